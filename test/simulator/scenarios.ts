@@ -10,6 +10,7 @@ export const scenarios: ReadonlyMap<string, () => Promise<Scenario>> = new Map([
   ["residency", async () => (await import("./residency/residency.ts")).residency],
   ["homes", async () => (await import("./homes/homes.ts")).homes],
   ["groups", async () => (await import("./groups/groups.ts")).groups],
+  ["local-reads", async () => (await import("./local-reads/local-reads.ts")).localReads],
   ["copies", async () => (await import("./copies/copies.ts")).copies],
   ["zones", async () => (await import("./zones/zones.ts")).zones],
   ["zones-control", async () => (await import("./zones/zones.ts")).zonesControl],

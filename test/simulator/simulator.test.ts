@@ -4,6 +4,7 @@ import { simulate } from "./command.ts";
 import { backends } from "./backends/backends.ts";
 import { core } from "./core/core.ts";
 import { hierarchy } from "./hierarchy/hierarchy.ts";
+import { localReads } from "./local-reads/local-reads.ts";
 import { occurrences } from "./plant.ts";
 import { plants } from "./plants/index.ts";
 import { recipes } from "./recipes/recipes.ts";
@@ -18,6 +19,7 @@ const seedsOf: readonly (readonly [Scenario, number])[] = [
   [hierarchy, 1],
   [recipes, 1],
   [residency, 1],
+  [localReads, 2],
   [backends, 4],
 ];
 

@@ -1,4 +1,11 @@
+import { EdgeObserver } from "@meridian/edge";
+import { memberLimits } from "@meridian/replica";
+import { NodeClock } from "@meridian/replica/harness";
+import { silentLog } from "@meridian/serving";
+import { Consistency } from "@meridian/wire";
 import { expect, test } from "vitest";
+import { groupIn } from "../groups/plans.ts";
+import { forcePromote } from "./faults.ts";
 import { Stage, writerRegions } from "../writers/stage.ts";
 
 const [zone, path] = ["/global/hot", "/global/hot/a"];
@@ -127,4 +134,162 @@ test("combinations that cannot be right are refused", async () => {
   ] as const;
   for (const [change, reason] of refusals)
     await expect(stage.done<unknown>(change())).rejects.toThrow(reason);
+});
+
+/** Regions of one member, and the group red. Each zone has the node `a`. */
+async function small(zones: Readonly<Record<string, object>>, sites = ["us-west"]) {
+  const exceptions = [{ ...groupIn("global", sites), isGroup: false }];
+  const groups = [groupIn("red", ["us-west"])];
+  const stage = new Stage(1, { globalVoters: 1, regionalVoters: 1, groups, exceptions });
+  const usual = { consistency: "strict", strictReads: "local", replicate: "all" };
+  await stage.start(Object.entries(zones).map(([prefix, own]) => ({ prefix, ...usual, ...own })));
+  const [far, middle, near] = writerRegions.map((region) => stage.client(region).client);
+  for (const prefix of Object.keys(zones)) await stage.done(near!.create(`${prefix}/a`, "0"));
+  await stage.scene.run(3_000);
+  return { stage, scene: stage.scene, far: far!, middle: middle!, near: near! };
+}
+
+test("a lock passes between regions with growing tokens, also after a move", async () => {
+  const { stage, scene, far, near } = await small({ "/z": {} });
+  let last = 0;
+  for (const home of ["red", "global"]) {
+    const held = await stage.done(near.lock("/z/lock").acquire());
+    const waiting = far.lock("/z/lock").acquire();
+    await stage.done(near.zones.move("/z", home));
+    await scene.run(3_000);
+    expect(await Promise.race([waiting, "waits"])).toBe("waits");
+    await stage.done(held.release());
+    const next = await stage.done(waiting);
+    expect(held.fencingToken).toBeGreaterThan(last);
+    expect(next.fencingToken).toBeGreaterThan(held.fencingToken);
+    last = next.fencingToken;
+    await stage.done(next.release());
+  }
+});
+
+test("a region names the leader with the owner's token, also after a move", async () => {
+  const { stage, scene, far, near } = await small({ "/z": { replicate: ["apac"] } });
+  const { reads } = stage.group("apac").leader!.sessions.settlement;
+  const expectToken = async (fencingToken: number) => {
+    await scene.run(3_000);
+    const before = { ...reads };
+    for (const client of [far, near])
+      expect(await stage.done(client.election("/z/e").leader())).toMatchObject({ fencingToken });
+    expect(reads.local).toBeGreaterThan(before.local);
+    expect(reads.forwarded).toBe(before.forwarded);
+  };
+  for (const home of ["red", "global"]) {
+    const leadership = await stage.done(near.election("/z/e").elect());
+    await expectToken(leadership.fencingToken);
+    await stage.done(near.zones.move("/z", home));
+    await expectToken(leadership.fencingToken);
+    await stage.done(leadership.resign());
+  }
+});
+
+test("an edge holds back a write until it is settled, and no longer", async () => {
+  const { stage, scene, near } = await small({ "/z": {} });
+  scene.join("edge");
+  const edge = new EdgeObserver({
+    node: "edge",
+    region: "eu-west",
+    version: "0.0.0",
+    log: silentLog,
+    limits: memberLimits,
+    upstreams: ["eu-west"],
+    topology: scene.topology,
+    follow: scene.follow("edge"),
+    clock: new NodeClock(scene.clock, 0),
+    random: scene.random,
+    memoryBytes: () => 0,
+  });
+  scene.network.serve("edge", edge.services());
+  await scene.run(3_000);
+  scene.link(["apac-1"], stage.group("global").names, { delayMs: 400 });
+  const written = near.set("/z/a", "1").then(() => scene.clock.nowMs());
+  await scene.run(200);
+  const channel = scene.network.openChannel("client-eu-west", "edge");
+  const request = { get: { path: "/z/a" }, consistency: Consistency.EVENTUAL };
+  const { response } = await stage.done(channel.execute(request));
+  expect(Buffer.from(response?.node?.data ?? []).toString()).toBe("1");
+  expect(Math.abs(scene.clock.nowMs() - (await stage.done(written)))).toBeLessThan(20);
+});
+
+test("a region that has half of a multi waits for the readers of the other half", async () => {
+  const { stage, scene, far, middle, near } = await small({
+    "/y": { home: "red", replicate: ["eu-west"] },
+    "/z": { home: "red", replicate: ["apac"] },
+  });
+  scene.link(["apac-1"], stage.group("red").names, { cut: true });
+  const write = near.multi(
+    ["/y/a", "/z/a"].map((each) => ({ kind: "set", path: each, data: "1" })),
+  );
+  await scene.run(200);
+  expect((await stage.done(middle.get("/y/a"))).text).toBe("1");
+  expect((await stage.done(far.get("/z/a"))).text).toBe("1");
+  await stage.done(write);
+});
+
+test.for(["moves away", "is read from a snapshot"])(
+  "the half of a multi in an ordinary zone stays hidden when it %s",
+  async (event) => {
+    const ordinary = { home: "red", strictReads: undefined, replicate: "none" };
+    const { stage, scene, far, middle, near } = await small({
+      "/y": ordinary,
+      "/z": { home: "red" },
+    });
+    const red = stage.group("red");
+    scene.link(["apac-1"], red.names, { cut: true });
+    const write = near.multi(
+      ["/y/a", "/z/a"].map((each) => ({ kind: "set", path: each, data: "1" })),
+    );
+    await scene.run(20);
+    if (event === "moves away") await stage.done(middle.zones.move("/y", "global"));
+    else {
+      const { log } = red.life("red-primary-1").storage;
+      while (log.snapshot() === undefined) await stage.done(middle.create(`/y/${log.lastIndex()}`));
+      red.crash("red-primary-1");
+      await red.boot("red-primary-1");
+    }
+    expect((await stage.done(middle.get("/y/a", { consistency: "eventual" }))).text).toBe("1");
+    expect((await stage.done(far.get("/z/a"))).text).toBe("1");
+    await stage.done(write);
+  },
+);
+
+test("a region that is being removed gives up its leases", async () => {
+  const { stage, scene, far, near } = await small({ "/z": { home: "red" } });
+  scene.link(["apac-1"], stage.group("red").names, { cut: true });
+  const removed = near.regions.remove("apac");
+  const { tree } = stage.group("global").leader!;
+  await scene.until("apac is removed", () => tree.isRemoved("apac"));
+  scene.isolate("apac-1");
+  scene.link(["apac-1"], ["client-apac"], { cut: false });
+  await stage.done(near.set("/z/a", "1"));
+  expect((await stage.done(far.get("/z/a"))).text).toBe("1");
+  await stage.done(removed);
+});
+
+test("a promoted member does not hand out the zone table of its last snapshot", async () => {
+  // Under that table, a group would drop the zones that have moved to it since.
+  const { stage, scene, near } = await small({ "/z": {} }, [...writerRegions]);
+  const group = stage.group("global");
+  await stage.done(near.zones.move("/z", "red"));
+  for (const node of ["primary-1", "witness-1"]) group.crash(node);
+  await scene.run(2_500);
+  const { appliedIndex } = group.member("secondary-1").tree;
+  await forcePromote(stage, "global", "secondary-1");
+  const follow = scene.follow("red-primary-1")("secondary-1");
+  const offered: number[] = [];
+  for (let tries = 0; tries < 500 && offered.length === 0; tries += 1) {
+    const stream = follow({
+      onFrame: ({ opened }) =>
+        void (opened?.position?.incarnation === 2 && offered.push(opened.position.index)),
+      onClose: () => {},
+    });
+    stream.send({ open: { consumer: "red" } });
+    await scene.run(10);
+    stream.close();
+  }
+  expect(offered[0]).toBeGreaterThanOrEqual(appliedIndex);
 });

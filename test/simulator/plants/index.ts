@@ -5,6 +5,7 @@ import { copyPlants } from "./copies.ts";
 import { groupPlants } from "./groups.ts";
 import { handoverPlants } from "./handover.ts";
 import { homePlants } from "./homes.ts";
+import { localReadPlants } from "./local-reads.ts";
 import { platformPlants } from "./platform.ts";
 import { recipePlants } from "./recipes.ts";
 import { replicaPlants } from "./replica.ts";
@@ -29,6 +30,7 @@ export const plants: readonly Plant[] = [
   ...homePlants,
   ...handoverPlants,
   ...groupPlants,
+  ...localReadPlants,
   ...backendPlants,
 ];
 

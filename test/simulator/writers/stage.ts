@@ -1,7 +1,15 @@
 import { RegionalMember, type Retention } from "@meridian/region";
 import type { GroupMemberOptions } from "@meridian/replica";
-import { type Group, type GroupPlan, type Part, Scene } from "@meridian/replica/harness";
-import { GlobalMember } from "@meridian/global";
+import {
+  type Group,
+  type GroupPlan,
+  type Hooks,
+  type Part,
+  type Restart,
+  Scene,
+} from "@meridian/replica/harness";
+import { GlobalMember, moveToIncarnation } from "@meridian/global";
+import { silentLog } from "@meridian/serving";
 import { ClientProcess } from "../platform/client-process.ts";
 import { overheard } from "../residency/border.ts";
 
@@ -19,6 +27,9 @@ export interface StageShape {
   /** Further groups. Their members share the fate of the regions that they are in. */
   readonly groups?: readonly GroupPlan[];
   readonly failbackMs?: number;
+  /** Plans that replace those of the global tier or of regions. */
+  readonly exceptions?: readonly GroupPlan[];
+  readonly hooks?: Hooks;
 }
 
 const regionalTiming = {
@@ -53,12 +64,13 @@ export class Stage {
   async start(zones: readonly object[] = []): Promise<void> {
     for (const plan of this.#plans()) {
       const isGlobal = plan.isGroup === true || plan.cluster === "global";
-      const make = (options: GroupMemberOptions): Part => {
-        return isGlobal ? this.#global(options) : this.#regional(options);
+      const make = (options: GroupMemberOptions, restart: Restart): Part => {
+        return isGlobal ? this.#global(options, restart) : this.#regional(options);
       };
       // Take snapshots often, so that restarts load one.
       const limits = { snapshotEntries: 60, keptEntries: 20 };
-      this.#groups.set(plan.cluster, await this.scene.group(plan, { make, limits }));
+      const { hooks = {} } = this.#shape;
+      this.#groups.set(plan.cluster, await this.scene.group(plan, { make, limits, hooks }));
     }
     for (const group of this.#groups.values()) await group.led();
     if (zones.length > 0) await this.#zone(zones);
@@ -153,15 +165,15 @@ export class Stage {
   }
 
   #plans(): readonly GroupPlan[] {
-    const { globalVoters, regionalVoters, observers = 0 } = this.#shape;
+    const { globalVoters, regionalVoters, observers = 0, exceptions = [] } = this.#shape;
     return [
       { cluster: "global", voters: globalVoters },
       ...writerRegions.map((cluster) => ({ cluster, voters: regionalVoters, observers })),
       ...(this.#shape.groups ?? []),
-    ];
+    ].map((plan) => exceptions.find(({ cluster }) => cluster === plan.cluster) ?? plan);
   }
 
-  #global(options: GroupMemberOptions): Part {
+  #global(options: GroupMemberOptions, restart: Restart): Part {
     const operate = this.#operate(options.place.node);
     const follow = this.#follow(options);
     const part = new GlobalMember({
@@ -169,6 +181,10 @@ export class Stage {
       operate,
       follow,
       failbackMs: this.#shape.failbackMs,
+      onIncarnation: (change) =>
+        restart(change.incarnation, (storage, disk) =>
+          moveToIncarnation(storage, change, disk, silentLog),
+        ),
     });
     return { member: part.member, services: () => part.services(), stop: () => part.stop() };
   }
