@@ -31,8 +31,14 @@ export const faults: Readonly<Record<string, Fault>> = {
   "stranded follower": (target) =>
     strand(target, target.stage.group(target.owner).followers[0]?.place.node),
   "lagging follower": ({ stage, draw, work }) => {
-    for (const [region, node] of work.servers)
-      stage.scene.link([node], stage.group(region).names, draw([{ delayMs: 300 }, { cut: true }]));
+    const { place } = writerRegions.flatMap((it) => stage.group(it).followers)[0] ?? {};
+    if (place === undefined) return;
+    stage.scene.link(
+      [place.node],
+      stage.group(place.region).names,
+      draw([{ delayMs: 300 }, { cut: true }]),
+    );
+    work.suspect = place;
   },
   "late table": (target) => borrow(target, "late table"),
   "slow link": (target) => borrow(target, "slow link"),
@@ -80,9 +86,10 @@ function stop(
   how: "pause" | "sleep",
 ): () => Promise<void> {
   const [{ scene }, group] = [stage, stage.group(cluster)];
-  const one = work.servers.get(cluster) ?? group.leader?.place.node ?? "";
+  const one = work.servers.get(cluster) ?? group.leader?.place.node ?? group.names[0]!;
   const nodes = draw([[one], group.names]).filter((node) => group.runs(node));
   const clocks = nodes.map((node) => group.life(node).clock);
+  if (cluster === region) work.suspect = { node: one, region };
   for (const clock of clocks) clock[how]();
   for (const node of nodes) scene.isolate(node);
   return async () => {

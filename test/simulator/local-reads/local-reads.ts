@@ -170,6 +170,7 @@ class Run implements Setting {
         scene.link(within(this, one), within(this, other), { delayMs });
       }
     }
+    this.#work.suspect = undefined;
     await this.stage.mend();
     await scene.run(1_200);
   }

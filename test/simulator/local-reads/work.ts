@@ -1,5 +1,6 @@
 import { MeridianError, type Receipt, type Watch } from "@meridian/client";
 import { parentOf } from "@meridian/tree";
+import { Consistency } from "@meridian/wire";
 import type { Draw } from "../groups/shape.ts";
 import type { ClientProcess } from "../platform/client-process.ts";
 import type { Counter } from "../platform/counter.ts";
@@ -37,6 +38,8 @@ export class Work {
   readonly servers: Map<string, string> = new Map();
   /** The owner that has had a forced promotion. */
   promoted: string | undefined;
+  /** A member that is also asked directly, because the SDK would avoid it. */
+  suspect: { readonly node: string; readonly region: string } | undefined;
   readonly #setting: Setting;
   readonly #readers: ClientProcess[] = [];
   readonly #latest = new Map<string, Seen>();
@@ -70,6 +73,7 @@ export class Work {
   readIn(region: string): void {
     for (const reader of this.#readers.filter((it) => it.region === region))
       for (const zone of zones) this.#list(reader, zone);
+    for (const key of zones.flatMap(keysOf)) this.#askSuspect(key);
   }
 
   /** Stops the clients, and waits for their operations. */
@@ -152,6 +156,28 @@ export class Work {
     });
   }
 
+  #askSuspect(key: string): void {
+    if (this.suspect === undefined) return;
+    const [{ stage }, { node, region }] = [this.#setting, this.suspect];
+    const process = stage.client(region);
+    this.#begin(process, "call", async () => {
+      const began = this.history.now();
+      const channel = stage.scene.network.openChannel(process.name, node);
+      const request = { get: { path: key }, consistency: Consistency.STRICT, acceptsMirror: true };
+      const { response } = await channel
+        .execute(request, { deadlineMs })
+        .finally(() => channel.close());
+      const { data, stat } = response?.node ?? {};
+      if (stat === undefined) return;
+      this.#see(
+        "call",
+        `${process.name} at ${node}`,
+        { key, value: textOf(data), version: stat.version },
+        began,
+      );
+    });
+  }
+
   #list(process: ClientProcess, zone: string): void {
     this.#begin(process, "children", async () => {
       const began = this.history.now();
@@ -198,6 +224,7 @@ export class Work {
     counter.count(`revealed by: ${kind}`);
     this.#latest.set(seen.key, seen);
     const key = revealed.find((it) => it !== seen.key) ?? seen.key;
+    this.#askSuspect(key);
     for (const reader of this.#readers) this.#get(reader, key, "strict");
   }
 
