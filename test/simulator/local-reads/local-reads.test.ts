@@ -157,7 +157,7 @@ test("a lock passes between regions with growing tokens, also after a move", asy
     const waiting = far.lock("/z/lock").acquire();
     await stage.done(near.zones.move("/z", home));
     await scene.run(3_000);
-    expect(await Promise.race([waiting, "waits"])).toBe("waits");
+    expect(await Promise.race([waiting, Promise.resolve("waits")])).toBe("waits");
     await stage.done(held.release());
     const next = await stage.done(waiting);
     expect(held.fencingToken).toBeGreaterThan(last);

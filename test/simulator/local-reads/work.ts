@@ -24,8 +24,8 @@ export interface Setting {
   readonly stage: Stage;
   readonly counter: Counter;
   readonly draw: Draw;
-  tell(text: string): void;
-  ownerOf(zone: string): string;
+  readonly tell: (text: string) => void;
+  readonly ownerOf: (zone: string) => string;
 }
 
 /**
@@ -45,7 +45,7 @@ export class Work {
   readonly #latest = new Map<string, Seen>();
   readonly #watches: Watch[] = [];
   #open = 0;
-  #failure: unknown;
+  #failure: Error | undefined;
   #isOver = false;
 
   constructor(setting: Setting) {
@@ -242,7 +242,8 @@ export class Work {
         this.#setting.tell(`${what} of ${process.name}: ${String(error)}`);
         if (error instanceof MeridianError && error.code === "CAUSALITY_LOST")
           this.#forget(process);
-        if (!(error instanceof MeridianError) || wrong.has(error.code)) this.#failure ??= error;
+        if (!(error instanceof MeridianError) || wrong.has(error.code))
+          this.#failure ??= error as Error;
         else this.#setting.counter.count(`error ${error.code}`);
       })
       .finally(() => (this.#open -= 1));
