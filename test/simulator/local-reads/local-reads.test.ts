@@ -257,6 +257,14 @@ test.for(["moves away", "is read from a snapshot"])(
   },
 );
 
+test("a region that drops a group's zone drops its leases too", async () => {
+  const { stage, scene, far, near } = await small({ "/z": { home: "red" } });
+  stage.client("apac").withholdsTopology = true;
+  await stage.done(near.zones.put("/z", { replicate: ["eu-west"] }));
+  await scene.run(100);
+  expect((await stage.done(far.get("/z/a"))).text).toBe("0");
+});
+
 test("a region that is being removed gives up its leases", async () => {
   const { stage, scene, far, near } = await small({ "/z": { home: "red" } });
   scene.link(["apac-1"], stage.group("red").names, { cut: true });

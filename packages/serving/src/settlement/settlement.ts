@@ -82,6 +82,7 @@ export class Settlement {
       };
       followed.local = local;
       this.zones.set(prefix, followed);
+      if (isNew) followed.run = newRun();
       if (!isNew || !tree.holding.has(prefix)) continue;
       followed.isRestored &&= followed.writes.hasWholeZone;
       followed.isRestored ||= isNewTree && local.owner === tree.cluster;
