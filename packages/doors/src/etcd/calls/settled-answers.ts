@@ -1,7 +1,11 @@
 import { depths, HeldOutput } from "@meridian/serving";
 import type { Header } from "../protocol/messages.ts";
+import { refusal } from "../protocol/status.ts";
 import type { StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
+
+/** Maximum number of held messages of a stream. Replies to its requests ignore a full buffer. */
+const heldMax = 100_000;
 
 /** Resolves when a store's answers may leave. A revision reveals every write of its zone. */
 export function settledIn({ pipeline, tree, root }: Store): Promise<unknown> | undefined {
@@ -12,7 +16,7 @@ export function settledIn({ pipeline, tree, root }: Store): Promise<unknown> | u
 /**
  * Delays the messages of a stream while the store has unsettled writes. A held message reports a
  * full buffer, so its sender goes on from the history. A lease's renewal must not arrive late: it
- * leaves at once, with the header of the one before.
+ * waits only for the message before it, and takes its header.
  */
 export function settledStream(
   store: Store,
@@ -33,13 +37,18 @@ export function settledStream(
       ({ header } = message);
       return (hasRoom = call.send(message));
     }
-    if (message.TTL && header && !isHolding) return (hasRoom = call.send({ ...message, header }));
-    (held ??= new HeldOutput(drain)).until(wait);
-    held.add(0, () => {
-      ({ header } = message);
-      hasRoom = call.send(message);
+    held ??= new HeldOutput(drain);
+    const isRenewal = Boolean(message.TTL) && (isHolding || header !== undefined);
+    if (!isRenewal) held.until(wait);
+    if (held.bytes >= heldMax) {
+      call.end(refusal("tooManyRequests"));
+      return false;
+    }
+    held.add(1, () => {
+      if (!isRenewal) ({ header } = message);
+      hasRoom = call.send(isRenewal ? { ...message, header } : message);
     });
-    return false;
+    return hasRoom && !held.isHolding;
   };
   return {
     caller: call.caller,

@@ -99,7 +99,7 @@ export class MaintenanceService {
     await this.#store.catchUp();
     const [at, { revisions }] = [numberOf(wanted), this.#store];
     revisions.check(at);
-    const hashed = at <= 0 ? revisions.shown(revisions.current) : at;
+    const hashed = at <= 0 ? revisions.inHeader(revisions.current) : at;
     return {
       header: this.#store.header(),
       hash: await inTurns(call.request.caller, this.#hashAt(revisions.upTo(hashed))),

@@ -72,10 +72,10 @@ export class TxnAnswer {
   }
 
   *#range(request: RangeRequest): Steps<ResponseOperation> {
-    const at = this.#store.revisions.upTo(numberOf(request.revision));
+    const at = numberOf(request.revision);
     const keys = new PastKeys(
       this.#store,
-      at > 0 ? at : this.#outcome.before,
+      at > 0 ? this.#store.revisions.upTo(at) : this.#outcome.before,
       rangeOfRequest(request),
     );
     if (this.#unknown.some((key) => hasKey(keys.range, key))) throw refusal("timeout");

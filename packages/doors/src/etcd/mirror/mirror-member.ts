@@ -62,7 +62,6 @@ export class MirrorMember {
     // The first member to answer tells the door which revision its clients may have seen.
     const isFit = this.#isYoung && this.#share.term > 0 && this.#isMirrored(leaderlessMs);
     if (!(isAlone ? this.#isWhole : isFit) || this.#service.revision < this.#missed) return;
-    if (tree.holding.zones.local.size > 0 && !isAlone && this.#lacksRevision) return;
     if (this.#lines.get(lane)?.isOver !== false) this.#lines.set(lane, this.#open());
     return this.#lines.get(lane);
   }
@@ -108,8 +107,9 @@ export class MirrorMember {
     // After a move, the owner counts the revisions of some keys apart from their zxids.
     if (zonesInForce !== this.#zones) this.#hasMoved = hasMovedBelow(this.#store);
     this.#zones = zonesInForce;
-    const { revisions } = this.#store;
-    const isKnown = !this.#closed.signal.aborted && !this.#hasMoved && revisions.position > 0;
+    const { revisions, pipeline } = this.#store;
+    const isNumbered = !this.#hasMoved && !(pipeline.settlement.isInUse && this.#lacksRevision);
+    const isKnown = !this.#closed.signal.aborted && isNumbered && revisions.position > 0;
     this.#isYoung = isKnown && this.#isMirrored(leaderlessMs);
     this.#isWhole = this.#isYoung || (isKnown && this.#isMirrored(Infinity));
     if (this.#isYoung) return revisions.note();

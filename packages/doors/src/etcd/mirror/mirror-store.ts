@@ -109,12 +109,13 @@ class MirrorRevisions extends Revisions {
   }
 
   override get position(): number {
-    return shownAt(this.numbering?.jumps ?? [], this.#store.node.reach(this.#cursor));
+    const index = Math.min(this.#store.node.reach(this.#cursor), this.#lastWrite);
+    return shownAt(this.numbering?.jumps ?? [], index);
   }
 
   override inHeader(index: number): number {
-    const last = this.#store.node.leases?.lastWriteAt(this.#store.root);
-    return Math.min(this.shown(index), last === undefined ? Infinity : this.#ownersAt(last));
+    const last = this.#lastWrite;
+    return Math.min(this.shown(index), last === Infinity ? last : this.#ownersAt(last));
   }
 
   /** Only a watch for which `upTo` has found no index begins before this. */
@@ -141,7 +142,7 @@ class MirrorRevisions extends Revisions {
 
   /** Notes how far the mirror has come. Call this at the end of each turn. */
   note(): void {
-    const revision = this.#ownersAt(this.#cursor.index);
+    const revision = this.#ownersAt(Math.min(this.#cursor.index, this.#lastWrite));
     if (revision === this.#arrivals.at(-1)?.revision) return;
     const count = this.#arrivals.push({ index: this.current, revision, shown: revision });
     if (count > 2 * arrivalsMax) this.#arrivals = this.#arrivals.slice(-arrivalsMax);
@@ -150,6 +151,11 @@ class MirrorRevisions extends Revisions {
   /** Forgets the arrivals, because the mirror may be copied anew. */
   forget(): void {
     this.#arrivals.length = 0;
+  }
+
+  /** The owner shows no later index, and would wait in vain for one that the door reports. */
+  get #lastWrite(): number {
+    return this.#store.node.leases?.lastWriteAt(this.#store.root) ?? Infinity;
   }
 
   get #cursor() {
