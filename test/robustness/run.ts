@@ -22,7 +22,7 @@ import { Crew } from "./crew.ts";
 import { Faults } from "./faults.ts";
 import { type Check, checks, type Finding, Findings } from "./findings.ts";
 import { Log } from "./log.ts";
-import { farOwner, home, Stage, strictRoot, twoRegions } from "./stage.ts";
+import { farOwner, home, Stage, strictRoot, threeReaders, twoRegions } from "./stage.ts";
 import { Values } from "./values.ts";
 import { Crowd } from "./workloads/crowd.ts";
 import { keyWatchTasks } from "./workloads/key-watches.ts";
@@ -47,6 +47,8 @@ export interface RunOptions {
   readonly isFar?: boolean;
   /** Whether no zone moves. Far doors then read and watch at their region's mirror. */
   readonly isStill?: boolean;
+  /** Whether three regions serve the root's strict reads. Implies `isFar` and `isStill`. */
+  readonly isReadLocally?: boolean;
   /** A bug to plant in the servers. */
   readonly plant?: SourceChange | undefined;
   /** Prints a progress line. */
@@ -64,11 +66,12 @@ export interface Report {
 }
 
 /** Runs all clients concurrently on a dedicated platform under faults, and checks the results. */
-export async function run(options: RunOptions): Promise<Report> {
-  const { scratch, plant } = options;
+export async function run(given: RunOptions): Promise<Report> {
+  const options = given.isReadLocally ? { ...given, isFar: true, isStill: true } : given;
+  const { scratch, plant, isReadLocally } = options;
   const programs = await buildPrograms();
   await using stage = await (options.isFar
-    ? Stage.start(scratch, farOwner, plant, strictRoot)
+    ? Stage.start(scratch, isReadLocally ? threeReaders : farOwner, plant, strictRoot)
     : Stage.start(scratch, twoRegions, plant));
   const { root } = stage;
   const operator = await stage.connect({ deadlineMs: patienceMs(30_000) });
@@ -78,6 +81,8 @@ export async function run(options: RunOptions): Promise<Report> {
   using reader = new HistoryReader(addresses, start, (transaction) => log.add(transaction));
   if (options.isStill !== true) await createZone(operator, root);
   await createNodes(operator, root);
+  if (isReadLocally)
+    await operator.zones.put(root, { consistency: "strict", strictReads: "local" });
   const watched = { path: `${root}${fixed}/busy`, kind: "persistent-recursive" } as const;
   await using watch = await RecordedWatch.start(stage, { ...watched, withData: true });
   stage.ways.push(watch.proxies);
@@ -131,6 +136,7 @@ async function work(options: RunOptions, parts: Parts): Promise<void> {
   ];
   const nodeClients = [...(await zooKeepers()), await clients.sdk()];
   const etcd = new EtcdClient(await clients.driver("clientv3"));
+  if (options.isReadLocally) etcd.onFall = (text) => findings.note("linearizable", text);
   const scene: Scene = { findings, values: new Values(), nodeClients, etcd };
   await until("etcd's door answers", 30_000, () => range(scene, `${fixed}/registers`));
   await etcd.compact(etcd.revision);
@@ -156,6 +162,11 @@ async function work(options: RunOptions, parts: Parts): Promise<void> {
   while (isLive && (elapsed() < seconds || !(faults.hasDoneRound || plant))) {
     say(`${elapsed().toFixed(1).padStart(6)} s ${await faults.next()}`);
     isLive = await advance();
+  }
+  if (isLive && options.isReadLocally) {
+    await stage
+      .untilReadLocally()
+      .catch(({ message }: Error) => findings.note("progress", message));
   }
   isLive &&= (await watchers.stops()) && (await writers.stops());
   if (isLive) await until("the wide directory is deleted", 30_000, () => deleteWide(scene));

@@ -6,6 +6,7 @@ import { environmentOf, type SourceChange } from "../simulator/plant.ts";
 import { nodeArguments } from "../simulator/run.ts";
 import { Server } from "../system/support/cluster.ts";
 import { patienceMs, settlesWithin, until } from "../system/support/condition.ts";
+import { counted } from "../system/support/counters.ts";
 import { leaderOf } from "../system/support/leader-killer.ts";
 import { Proxies } from "../system/support/proxy.ts";
 import { claimPorts, type Scratch } from "../system/support/scratch.ts";
@@ -38,11 +39,21 @@ export const farOwner: readonly Place[] = [
   { node: "global-3", region: abroad, role: "global-voter", group: "primary" },
 ];
 
+/** Like `farOwner`, with a third region. All three have etcd doors. */
+export const threeReaders: readonly Place[] = [
+  ...oneRegion,
+  { node: "third-1", region: "third", role: "regional-voter" },
+  ...farOwner.slice(oneRegion.length),
+];
+
 /** How far the wall clocks of the first servers are ahead: longer than any session timeout. */
 const clocksAheadMs = [150_000, 0, -150_000];
 
 /** A protocol for connecting to the home region. */
 export type Door = "etcd" | "native" | "zookeeper";
+
+/** The addresses of a server's other ports. */
+type Listeners = Partial<Record<"etcd" | "zookeeper" | "metrics", string>>;
 
 /** One process per server, with both doors on every node of the home region. */
 export class Stage implements AsyncDisposable {
@@ -55,17 +66,17 @@ export class Stage implements AsyncDisposable {
   readonly owners: readonly Server[];
   /** The proxies of each client. */
   readonly ways: Proxies[] = [];
-  readonly #base: number;
+  readonly #listeners: readonly Listeners[];
   readonly #clients: Meridian[] = [];
 
-  private constructor(servers: readonly Server[], base: number, root: string) {
+  private constructor(servers: readonly Server[], listeners: readonly Listeners[], root: string) {
     this.root = root;
     this.servers = servers;
     this.nodes = servers.filter(({ name }) => name.startsWith(home));
     this.owners = servers.filter(({ name }) =>
       name.startsWith(root === strictRoot ? "global" : home),
     );
-    this.#base = base;
+    this.#listeners = listeners;
   }
 
   /** Starts the servers from the build or, if a bug is planted, from source. */
@@ -76,11 +87,21 @@ export class Stage implements AsyncDisposable {
     root: string = `/regions/${home}/app`,
   ): Promise<Stage> {
     const base = await claimPorts("servers");
-    const members = places.map((place, at) => ({ ...place, address: address(base, "native", at) }));
+    const members = places.map((place, at) => ({ ...place, address: address(base + at) }));
+    const more = places === threeReaders ? await claimPorts("servers") : undefined;
+    const listeners = places.map(({ region, role }, at): Listeners => ({
+      ...(region === home && { zookeeper: address(base + 8 + at), etcd: address(base + 12 + at) }),
+      ...(more !== undefined &&
+        role === "regional-voter" && { etcd: address(more + at), metrics: address(more + 8 + at) }),
+    }));
     const servers = members.map((own, at) => {
-      const door = (name: Door): object => ({ listen: address(base, name, at), root });
-      const doors = own.region === home ? { zookeeper: door("zookeeper"), etcd: door("etcd") } : {};
-      const config = { ...configOf(own, members), data: join(scratch.path, own.node), doors };
+      const { zookeeper, etcd, metrics } = listeners[at] ?? {};
+      const doors = {
+        zookeeper: zookeeper && { listen: zookeeper, root },
+        etcd: etcd && { listen: etcd, root },
+      };
+      const ports = { doors, metrics: metrics && { listen: metrics } };
+      const config = { ...configOf(own, members), data: join(scratch.path, own.node), ...ports };
       const member = { name: own.node, address: own.address };
       const clock = new JumpingClock(scratch.path, own.node, 0);
       clock.set(clocksAheadMs[at] ?? 0);
@@ -91,7 +112,7 @@ export class Stage implements AsyncDisposable {
       return new Server(scratch, member, JSON.stringify(config), surroundings);
     });
     for (const server of servers) server.start();
-    return new Stage(servers, base, root);
+    return new Stage(servers, listeners, root);
   }
 
   /** Waits until the nodes with doors and the root's owners respond. Returns the root's leader. */
@@ -101,9 +122,19 @@ export class Stage implements AsyncDisposable {
     });
   }
 
+  /** Waits until each node with metrics has served a strict read from its mirror since its start. */
+  async untilReadLocally(): Promise<void> {
+    const served = /^meridian_strict_reads_total.*"(local|waited)"/;
+    for (const [at, { metrics }] of this.#listeners.entries()) {
+      if (metrics === undefined) continue;
+      const what = `${this.servers[at]?.name} serves a strict read`;
+      await until(what, 20_000, async () => (await counted(metrics, served)) || undefined);
+    }
+  }
+
   /** Returns a door's addresses for one client, routed through dedicated proxies. */
   async wayTo(door: Exclude<Door, "native">): Promise<string> {
-    const targets = this.nodes.map((_, at) => address(this.#base, door, at));
+    const targets = this.#listeners.flatMap((it) => it[door] ?? []);
     const proxies = await this.#proxies(targets);
     return targets.map((target) => proxies.addressOf(target)).join(",");
   }
@@ -136,8 +167,8 @@ export class Stage implements AsyncDisposable {
   }
 }
 
-function address(base: number, door: Door, place: number): string {
-  return `127.0.0.1:${base + { native: 0, zookeeper: 8, etcd: 12 }[door] + place}`;
+function address(port: number): string {
+  return `127.0.0.1:${port}`;
 }
 
 function planted(

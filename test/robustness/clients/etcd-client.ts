@@ -50,6 +50,8 @@ export class EtcdClient {
   revision = 0;
   /** The highest revision at which a compaction was requested. */
   compacted = 0;
+  /** Called if a linearizable call gets a lower revision than one that had ended before it. */
+  onFall: ((text: string) => void) | undefined;
   readonly #driver: Driver;
 
   constructor(driver: Driver) {
@@ -58,12 +60,12 @@ export class EtcdClient {
   }
 
   do(operation: Operation): Promise<Answer> {
-    return this.#answer(operation.kind, operation);
+    return this.#answer(operation.kind, operation, operation.isSerializable ? 0 : this.revision);
   }
 
   /** Runs a transaction. @throws {MeridianError} BAD_VERSION if the comparison fails. */
   txn(parts: readonly Operation[], comparison?: Comparison): Promise<Answer> {
-    return this.#answer("txn", { parts, ...comparison });
+    return this.#answer("txn", { parts, ...comparison }, this.revision);
   }
 
   compact(revision: number): Promise<void> {
@@ -106,8 +108,10 @@ export class EtcdClient {
     return this.#driver.call("progress");
   }
 
-  async #answer(op: string, fields: object): Promise<Answer> {
+  async #answer(op: string, fields: object, floor: number): Promise<Answer> {
     const answer = await this.#driver.call<Answer>(op, fields);
+    if (answer.revision < floor)
+      this.onFall?.(`${op} got revision ${answer.revision} after ${floor}`);
     this.revision = Math.max(this.revision, answer.revision);
     return answer;
   }
