@@ -49,12 +49,13 @@ test("the distance of a write is the way to the leader and on to its nearest vot
     "write-asia": 220,
     "lock-asia": 440,
     "watch-asia": 120,
+    "local-write-east": 220,
   });
   expect(writeDistanceMs("asia", groupVoters)).toBe(160);
 });
 
 test("no row follows the loss of a region on the same cluster", () => {
-  expect(regionRows.findLast(({ isInGroup }) => !isInGroup)?.kind).toBe("region-loss");
+  expect(regionRows.findLast(({ layout }) => layout === "global")?.kind).toBe("region-loss");
 });
 
 test("a load in which nothing completed has no figure", () => {

@@ -78,7 +78,8 @@ test.for([
   { system: "ZooKeeper", deploy: zookeeperDeployment, columns: { zookeeper } },
   {
     system: "Meridian",
-    deploy: (ground: Parameters<typeof meridianDeployment>[0]) => meridianDeployment(ground, false),
+    deploy: (ground: Parameters<typeof meridianDeployment>[0]) =>
+      meridianDeployment(ground, "global"),
     columns: { "zookeeper-door": zookeeper, "etcd-door": mirrored, sdk: mirrored, plain: mirrored },
   },
 ])("$system crosses as many links as the distance needs", { timeout: 600_000 }, async (it, on) => {

@@ -9,7 +9,7 @@ import { type Durations, failureOf, measureRow, rehearse } from "./measurement.t
 import { meridianDeployment } from "./meridian-deployment.ts";
 import { etcdDeployment, zookeeperDeployment } from "./peer-deployments.ts";
 import { type Cell, cellText, type RegionReport } from "./report.ts";
-import type { RegionRow } from "./rows.ts";
+import type { Layout, RegionRow } from "./rows.ts";
 import { Testbed, type TestbedOptions } from "./testbed.ts";
 
 /** Options for `compareRegions`. */
@@ -97,19 +97,32 @@ function partsOf({ rows, columns }: RegionOptions): readonly Part[] {
     title: string,
     deploy: Part["deploy"],
     own: readonly Column[],
-    isInGroup = false,
+    layout: Layout = "global",
   ): Part => ({
     title,
     deploy,
     columns: columns.filter((column) => own.includes(column)),
-    rows: rows.filter((row) => row.isInGroup === isInGroup),
+    rows: rows.filter((row) => row.layout === layout),
   });
   const meridian: readonly Column[] = ["zookeeper-door", "etcd-door", "sdk", "plain"];
   return [
-    part("Meridian", (ground) => meridianDeployment(ground, false), meridian),
+    part("Meridian", (ground) => meridianDeployment(ground, "global"), meridian),
     part("ZooKeeper", zookeeperDeployment, ["zookeeper"]),
     part("etcd", etcdDeployment, ["etcd"]),
-    part("Meridian with a group", (ground) => meridianDeployment(ground, true), meridian, true),
+    part(
+      "Meridian with a group",
+      (ground) => meridianDeployment(ground, "group"),
+      meridian,
+      "group",
+    ),
+    // ZooKeeper's reads are not linearizable.
+    part(
+      "Meridian with local reads",
+      (ground) => meridianDeployment(ground, "local"),
+      meridian.slice(1),
+      "local",
+    ),
+    part("etcd beside local reads", etcdDeployment, ["etcd"], "local"),
   ].filter((each) => each.columns.length > 0 && each.rows.length > 0);
 }
 
@@ -135,8 +148,9 @@ async function measurePart(
       for (const row of rows) record(row, column, failureOf(error));
     }
   }
+  const turn = { ...options, scheduled: new Map() };
   for (const row of rows) {
     signal.throwIfAborted();
-    await measureRow(testbed, row, ready, options, (column, cell) => record(row, column, cell));
+    await measureRow(testbed, row, ready, turn, (column, cell) => record(row, column, cell));
   }
 }

@@ -5,12 +5,19 @@ import type { LoadResult } from "../workload.ts";
 import type { Column } from "./deployment.ts";
 import { type Site, worldVoters } from "./geography.ts";
 import type { Cell } from "./report.ts";
-import type { RegionRow } from "./rows.ts";
+import type { Operation, RegionRow } from "./rows.ts";
 import type { Testbed } from "./testbed.ts";
 
 /** The durations of a row that is not stretched. */
 export type Durations = Pick<Load, "seconds" | "warmUpSeconds">;
 
+/** The durations, and the results of scheduled loads, which the rows of their percentiles share. */
+interface Turn extends Durations {
+  readonly scheduled: Map<string, LoadResult>;
+}
+
+/** A closed loop would hide waits: it sends nothing while a read waits. */
+const schedule = { ratePerSecond: 100, outstanding: 1_000 };
 const [leaderSite] = worldVoters;
 const watchedChanges = 30;
 
@@ -19,13 +26,12 @@ export async function measureRow(
   testbed: Testbed,
   row: RegionRow,
   columns: readonly Column[],
-  durations: Durations,
+  { seconds, warmUpSeconds, scheduled }: Turn,
   onCell: (column: Column, cell: Cell) => void,
 ): Promise<void> {
-  const { kind, from, outstanding, stretch } = row;
+  const { kind, from, outstanding, stretch, writesPerSecond } = row;
   await testbed.shape(row.lossPercent);
   if (kind === "region-loss") return await loseRegion(testbed, row, columns, onCell);
-  const { seconds, warmUpSeconds } = durations;
   const load = { outstanding, seconds: stretch * seconds, warmUpSeconds: stretch * warmUpSeconds };
   const measure = async (column: Column): Promise<Cell> => {
     await testbed.untilLed();
@@ -33,7 +39,17 @@ export async function measureRow(
       const delaysMs = await eventDelaysMs(testbed, column, from, watchedChanges);
       return { value: median(delaysMs) ?? 0, samples: watchedChanges };
     }
-    const result = await testbed.run(column, from, { kind: "load", operation: kind, load });
+    const run = (site: Site, operation: Operation, more: Partial<Load> = {}) =>
+      testbed.run(column, site, { kind: "load", operation, load: { ...load, ...more } });
+    if (writesPerSecond === undefined) return cellOf(await run(from, kind), row.statistic);
+    const key = `${column} ${writesPerSecond}`;
+    let result = scheduled.get(key);
+    if (result === undefined) {
+      const writes = { ...schedule, ratePerSecond: writesPerSecond };
+      const reading = run(from, kind, schedule);
+      if (writesPerSecond > 0) await all([reading, run(leaderSite, "write", writes)]);
+      scheduled.set(key, (result = await reading));
+    }
     return cellOf(result, row.statistic);
   };
   for (const column of columns) onCell(column, await measure(column).catch(failureOf));
@@ -47,12 +63,16 @@ export async function rehearse(
   seconds: number,
 ): Promise<void> {
   const sites = new Set(
-    rows.flatMap(({ from, kind }) => (kind === "watch" ? [from, leaderSite] : from)),
+    rows.flatMap(({ from, kind, writesPerSecond }) =>
+      kind === "watch" || writesPerSecond ? [from, leaderSite] : from,
+    ),
   );
   const load = { outstanding: 50, warmUpSeconds: 0, seconds };
   await all(
     [...sites].map((site) => testbed.run(column, site, { kind: "load", operation: "write", load })),
   );
+  const { from } = rows.find((row) => row.writesPerSecond !== undefined) ?? {};
+  if (from) await testbed.run(column, from, { kind: "load", operation: "read", load });
 }
 
 /** Reduces the result of a load to a row's figure. */

@@ -3,14 +3,16 @@ import { join } from "node:path";
 
 import type { Deployment, Ground } from "./deployment.ts";
 import { groupVoters, type Site, type Voters, worldVoters } from "./geography.ts";
+import type { Layout } from "./rows.ts";
 
 const ports = { meridian: 7_400, global: 7_401, near: 7_402, zookeeper: 2_181, etcd: 2_379 };
 
 /**
  * A global tier of three, and a region of one node with both doors in each site that has callers.
- * With `isInGroup`, the root of the doors and the SDK's keys are in a group that leads from asia.
+ * The doors' roots and the SDK's keys are in one zone.
  */
-export function meridianDeployment(ground: Ground, isInGroup: boolean): Deployment {
+export function meridianDeployment(ground: Ground, layout: Layout): Deployment {
+  const isInGroup = layout === "group";
   const { directory, program, hostOf } = ground;
   const at = (site: Site, port: keyof typeof ports): string => `${hostOf(site)}:${ports[port]}`;
   const root = isInGroup ? "/near" : "/global";
@@ -28,7 +30,11 @@ export function meridianDeployment(ground: Ground, isInGroup: boolean): Deployme
   const nodes = [...global, ...near, ...regional];
   const zones = [
     { prefix: "/", consistency: "strict" },
-    { prefix: root, consistency: "strict", home: "near" },
+    {
+      prefix: root,
+      consistency: "strict",
+      ...(isInGroup ? { home: "near" } : { strictReads: "local" }),
+    },
   ];
   const fleet = {
     platform: "bench",
@@ -36,7 +42,8 @@ export function meridianDeployment(ground: Ground, isInGroup: boolean): Deployme
     data: join(directory, "{node}"),
     certificates: "off",
     global: groupOf(worldVoters),
-    ...(isInGroup && { groups: { near: groupOf(groupVoters) }, zones }),
+    ...(isInGroup && { groups: { near: groupOf(groupVoters) } }),
+    ...(layout !== "global" && { zones }),
     regions: Object.fromEntries(regions.map((site) => [site, { voters: 1 }])),
     nodes: Object.fromEntries(nodes.map(({ name, settings }) => [name, settings])),
   };

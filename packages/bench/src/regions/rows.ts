@@ -3,6 +3,9 @@ import { groupVoters, roundTripMs, type Site, worldVoters, writeDistanceMs } fro
 /** An operation that callers repeat. */
 export type Operation = "write" | "large-write" | "read" | "stale-read" | "lock";
 
+/** Where Meridian's root is: in the global tier, in a group near asia, or read in each region. */
+export type Layout = "global" | "group" | "local";
+
 /** One row of the comparison across regions. */
 export interface RegionRow {
   readonly name: string;
@@ -18,8 +21,9 @@ export interface RegionRow {
   readonly stretch: number;
   /** Share of packets that every link drops in each direction. */
   readonly lossPercent: number;
-  /** Whether the root is in a group that leads from asia. Only Meridian has groups. */
-  readonly isInGroup: boolean;
+  readonly layout: Layout;
+  /** If set, a client in east writes at this rate, and the row's operations follow a schedule. */
+  readonly writesPerSecond?: number;
   /** The time that packets need on the shortest path, or null if the row has no such bound. */
   readonly distanceMs: number | null;
 }
@@ -55,15 +59,26 @@ export const regionRows: readonly RegionRow[] = [
   row("lossy-writers", "1 % loss: 500 writers", { ...writers, lossPercent: 1 }),
   row("region-loss", "east is lost → next write", { from: "europe", kind: "region-loss" }),
   row("group-write", "root in a group: write", {
-    isInGroup: true,
+    layout: "group",
     distanceMs: writeDistanceMs("asia", groupVoters),
   }),
-  row("group-read", "root in a group: read", { isInGroup: true, kind: "read" }),
+  row("group-read", "root in a group: read", { layout: "group", kind: "read" }),
+  ...[0, 1, 10].flatMap((writesPerSecond) =>
+    (["p50", "p99"] as const).map((statistic) => {
+      const title = `local reads, ${writesPerSecond} writes/s: read, ${statistic}`;
+      const traits = { layout: "local", kind: "read", statistic, writesPerSecond } as const;
+      return row(`local-read-${writesPerSecond}-${statistic}`, title, traits);
+    }),
+  ),
+  ...(["east", "asia"] as const).map((from) => {
+    const distanceMs = writeDistanceMs(from, worldVoters) + roundTripMs("east", "asia");
+    return row("local-write", "local reads: write", { layout: "local", from, distanceMs });
+  }),
 ];
 
 function row(stem: string, title: string, traits: Partial<RegionRow>): RegionRow {
   const { from = "asia" } = traits;
   const load = { kind: "write", statistic: "p50", outstanding: 1, stretch: 1 } as const;
-  const ground = { lossPercent: 0, isInGroup: false, distanceMs: null };
+  const ground = { lossPercent: 0, layout: "global", distanceMs: null } as const;
   return { name: `${stem}-${from}`, title, from, ...load, ...ground, ...traits };
 }
