@@ -6,7 +6,7 @@ import { environmentOf, type SourceChange } from "../simulator/plant.ts";
 import { nodeArguments } from "../simulator/run.ts";
 import { Server } from "../system/support/cluster.ts";
 import { patienceMs, settlesWithin, until } from "../system/support/condition.ts";
-import { counted } from "../system/support/counters.ts";
+import { counted } from "../system/support/figures.ts";
 import { leaderOf } from "../system/support/leader-killer.ts";
 import { Proxies } from "../system/support/proxy.ts";
 import { claimPorts, type Scratch } from "../system/support/scratch.ts";
@@ -122,7 +122,7 @@ export class Stage implements AsyncDisposable {
     });
   }
 
-  /** Waits until each node with metrics has served a strict read from its mirror since its start. */
+  /** Waits until each node with metrics has served a strict read itself since its start. */
   async untilReadLocally(): Promise<void> {
     const served = /^meridian_strict_reads_total.*"(local|waited)"/;
     for (const [at, { metrics }] of this.#listeners.entries()) {

@@ -1,25 +1,18 @@
-/** Tests `strictReads: local` through every way in. The owner is in `near`, the readers in `far`. */
+/** Tests `strictReads: local` through every way in. The owner is in `near`, readers in `far`. */
 import { readFileSync } from "node:fs";
+import { request } from "node:http";
+import { createInterface } from "node:readline";
 
 import type { Meridian } from "@meridian/client";
 import { openChannel } from "@meridian/transport";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 
-import {
-  dataAndStat,
-  pathOnly,
-  pathWatch,
-} from "../../../packages/doors/src/zookeeper/protocol/record.ts";
-import { RawClient as Etcd } from "../../../packages/doors/test/etcd/support/client.ts";
-import {
-  bodyOf,
-  RawClient as ZooKeeper,
-  request,
-} from "../../../packages/doors/test/support/raw-zookeeper.ts";
+import { callEtcd } from "../backends/real-etcd.ts";
 import { Server } from "../support/cluster.ts";
 import { settlesWithin, until } from "../support/condition.ts";
-import { counted } from "../support/counters.ts";
+import { counted } from "../support/figures.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
+import { ZookeeperFrames, zookeeperRequest } from "../support/zookeeper-frames.ts";
 import { GenericClient } from "./generic-client.ts";
 import { SmallRegions } from "./small-regions.ts";
 
@@ -33,6 +26,7 @@ const [zone, flag] = ["/doors", "/doors/flag"];
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 const key = base64("/flag");
 const forwarded = /^meridian_strict_reads_total.*"forwarded"/;
+const operations = /^meridian_operations_total.*"(get|exists|children|sync|multi)"/;
 const undo: (() => unknown)[] = [];
 let platform: SmallRegions;
 let writer: Meridian;
@@ -41,6 +35,7 @@ let addresses: Record<"global" | "near" | "far", string>;
 let ownerMetrics: string;
 /** A strict read of the flag through each way into `far`. */
 let ways: Record<string, () => Promise<string>>;
+let stopPings: () => void;
 let writes = 0;
 let highest = 0;
 
@@ -90,20 +85,20 @@ beforeAll(async () => {
   await writer.create(flag, "0", { parents: true });
   await writer.create("/other", "");
   const sdk = await platform.client("far");
-  const zooKeeper = new ZooKeeper(platform.address("far", "zookeeper"));
-  undo.push(() => zooKeeper.close());
-  zooKeeper.timeoutMs = 40_000;
-  await zooKeeper.greet();
-  const pings = setInterval(() => zooKeeper.send(request(-2, 11)), 5_000);
-  undo.push(() => clearInterval(pings));
+  const zooKeeper = await ZookeeperFrames.open(platform.address("far", "zookeeper"));
+  undo.push(() => zooKeeper[Symbol.dispose]());
+  const ping = Buffer.from("00000008fffffffe0000000b", "hex");
+  const pings = setInterval(() => zooKeeper.sendPart(ping), 2_000);
+  stopPings = () => clearInterval(pings);
+  undo.push(stopPings);
   await until("the edge answers", 30_000, () => platform.server("edge").status());
   ways = {
     sdk: async () => (await sdk.get(flag)).text,
     plain: () => readPlain(platform.address("far")),
     edge: () => readPlain(edgeAddress),
-    range: async () => valueOf(await etcd("far", "KV/Range", { key })),
+    range: async () => valueOf(await etcd("far", "kv/range", { key })),
     async txn() {
-      const { responses } = await etcd("far", "KV/Txn", { success: [{ request_range: { key } }] });
+      const { responses } = await etcd("far", "kv/txn", { success: [{ request_range: { key } }] });
       return valueOf(responses?.[0]?.response_range);
     },
     zooKeeper: () => syncAndRead(zooKeeper),
@@ -117,7 +112,8 @@ afterAll(async () => {
 test("every way reads the last write, and leaves the owner alone", async () => {
   await untilLocal();
   for (const [name, read] of Object.entries(ways)) {
-    for (let round = 0; round < 3; round += 1) expect(await write(), name).toBe(await read());
+    for (let round = 0; round < 3; round += 1)
+      expect(await write(), `by ${name}`).toBe(await read());
   }
 });
 
@@ -158,17 +154,17 @@ test("writes go on without a region, which then shows nothing older", async () =
 
 test("an idle store is listed in pages, and watched from the list's revision", async () => {
   for (const name of ["a", "b"])
-    await etcd("far", "KV/Put", { key: base64(`/list/${name}`), value: base64(name) });
+    await etcd("far", "kv/put", { key: base64(`/list/${name}`), value: base64(name) });
   await untilLocal(["range"]);
   await tour();
   const list = { key: base64("/list/"), range_end: base64("/list0") };
-  const first = await etcd("far", "KV/Range", { ...list, limit: 1 });
+  const first = await etcd("far", "kv/range", { ...list, limit: 1 });
   const revision = Number(first.header.revision);
-  const second = await etcd("far", "KV/Range", { ...list, key: base64("/list/a\0"), revision });
+  const second = await etcd("far", "kv/range", { ...list, key: base64("/list/a\0"), revision });
   expect([valueOf(first), valueOf(second)]).toEqual(["a", "b"]);
   const watch = watchAtFar({ ...list, start_revision: revision + 1 });
   await until("the watch is open", 10_000, () => watch.messages[0]);
-  const { header } = await etcd("near", "KV/Put", { key: base64("/list/c") });
+  const { header } = await etcd("near", "kv/put", { key: base64("/list/c") });
   await until("the event arrives", 10_000, () => watch.messages[1]);
   expect(watch.messages).toMatchObject([
     { created: true },
@@ -177,7 +173,7 @@ test("an idle store is listed in pages, and watched from the list's revision", a
 });
 
 test("revisions never fall through a compaction, a leap, and the option's changes", async () => {
-  await etcd("far", "KV/Compact", { revision: highest });
+  await etcd("far", "kv/compaction", { revision: highest });
   await tour();
   // A cutover raises the revisions, and then writes its record below the root.
   const channel = openChannel(platform.address("global"));
@@ -197,11 +193,15 @@ test("revisions never fall through a compaction, a leap, and the option's change
       await tour();
     } while (!(await settlesWithin(change, 0)));
     await change;
-    const told = watch.messages.map(({ header }) =>
-      Number((header as EtcdAnswer["header"]).revision),
-    );
+    await until("the watch tells its progress", 10_000, () => watch.messages[1]);
+    const told = watch.messages.map(({ header }) => Number(header.revision));
     await tour();
     expect(Math.max(...told)).toBeLessThanOrEqual(highest);
+    for (const name of strictReads === "owner" ? ["range", "txn"] : []) {
+      const before = await counted(ownerMetrics, operations);
+      await ways[name]?.();
+      expect(await counted(ownerMetrics, operations), `by ${name}`).toBeGreaterThan(before);
+    }
   }
   await untilLocal(["range"]);
   await tour();
@@ -214,6 +214,7 @@ test("revisions never fall through restarts from snapshots", async () => {
     for (let count = 0; count < 10; count += 1) await writer.set("/other", "");
     return ends.every(([{ output }, end]) => output.includes("snapshot taken", end)) || undefined;
   });
+  stopPings();
   await Promise.all([owner.stop("SIGKILL"), far.stop("SIGKILL")]);
   far.start();
   await until(
@@ -222,15 +223,14 @@ test("revisions never fall through restarts from snapshots", async () => {
     async () => (await far.status()).leader || undefined,
   );
   // The mirror is whole, but cannot know the zone's last write.
-  const client = new Etcd(addresses.far);
-  undo.push(() => client.close());
-  const early = client.call("KV/Range", { key, serializable: true });
+  const before = highest;
+  const early = until("the door answers", 30_000, () =>
+    callEtcd(addresses.far, "kv/range", { key, serializable: true }),
+  );
   await settlesWithin(early, 500);
   owner.start();
   await until("the owner takes a write", 30_000, () => writer.set("/other", ""));
-  const answer = await early;
-  if (answer.ok)
-    highest = Math.max(highest, Number((answer.message as unknown as EtcdAnswer).header.revision));
+  expect(await early).toMatchObject({ header: { revision: String(before) } });
   await tour();
   await untilLocal(["range"]);
   await tour();
@@ -246,7 +246,7 @@ async function untilLocal(names: readonly string[] = Object.keys(ways)): Promise
   const counts = () =>
     Promise.all([
       counted(platform.address("far", "metrics"), /^meridian_strict_reads_total.*"local"/),
-      counted(ownerMetrics, /^meridian_operations_total.*"(get|exists|children|sync|multi)"/),
+      counted(ownerMetrics, operations),
     ]);
   for (const name of names) {
     const failures: unknown[] = [];
@@ -269,28 +269,31 @@ async function untilLocal(names: readonly string[] = Object.keys(ways)): Promise
 async function tour(): Promise<void> {
   for (const door of ["global", "far", "near", "global"] as const) {
     await writer.set("/other", "");
-    expect(valueOf(await etcd(door, "KV/Range", { key }))).toBe(String(writes));
-    await etcd(door, "KV/Range", { key, serializable: true });
+    expect(valueOf(await etcd(door, "kv/range", { key }))).toBe(String(writes));
+    await etcd(door, "kv/range", { key, serializable: true });
   }
 }
 
 /** Calls an etcd door, and expects no lower revision than any door has answered before. */
 async function etcd(door: keyof typeof addresses, name: string, body: object): Promise<EtcdAnswer> {
-  const [client, floor] = [new Etcd(addresses[door]), highest];
-  const answer = await client.call(name, body).finally(() => client.close());
-  if (!answer.ok) throw new Error(`${name} at ${door}: ${answer.text}`);
-  const message = answer.message as unknown as EtcdAnswer;
+  const floor = highest;
+  const message = (await callEtcd(addresses[door], name, body)) as EtcdAnswer;
   expect(Number(message.header.revision), `${name} at ${door}`).toBeGreaterThanOrEqual(floor);
   highest = Math.max(highest, Number(message.header.revision));
   return message;
 }
 
 function watchAtFar(create_request: object) {
-  const client = new Etcd(addresses.far);
-  undo.push(() => client.close());
-  const watch = client.exchange("Watch/Watch");
-  watch.send({ create_request });
-  return watch;
+  const messages: EtcdAnswer[] = [];
+  const stream = request(`http://${addresses.far}/v3/watch`, { method: "POST" }, (input) => {
+    createInterface({ input })
+      .on("line", (line) => messages.push((JSON.parse(line) as { result: EtcdAnswer }).result))
+      .on("error", () => expect(stream.destroyed).toBe(true));
+  });
+  onTestFinished(() => void stream.destroy());
+  const send = (message: object): void => void stream.write(`${JSON.stringify(message)}\n`);
+  send({ create_request });
+  return { messages, send };
 }
 
 function valueOf(answer: EtcdAnswer | undefined): string {
@@ -304,21 +307,19 @@ async function readPlain(address: string): Promise<string> {
   return String(response.node?.data);
 }
 
-/** Sends `sync` and `getData` twice in one packet, and returns the distinct values. */
-async function syncAndRead(client: ZooKeeper): Promise<string> {
-  const sync = (xid: number) => request(xid, 9, bodyOf(pathOnly, { path: "/flag" }));
-  const get = (xid: number) => request(xid, 4, bodyOf(pathWatch, { path: "/flag", watch: false }));
-  client.send(Buffer.concat([sync(1), get(2), sync(3), get(4)]));
-  const values = new Set<string>();
-  for (const xid of [1, 2, 3, 4]) {
-    let reply = await client.reply();
-    // A door sends pings while a request waits.
-    while (reply?.xid === -2) reply = await client.reply();
-    expect(reply).toMatchObject({ xid, error: 0 });
-    if (reply && xid % 2 === 0)
-      values.add(Buffer.from(dataAndStat.read(reply.body).data ?? []).toString());
-  }
-  return [...values].join();
+/** Pipelines `sync` and `getData` twice, and returns the distinct values. */
+async function syncAndRead(client: ZookeeperFrames): Promise<string> {
+  const read = async (): Promise<string> => {
+    const { sync, getData } = zookeeperRequest;
+    const [code, reply] = await Promise.all([
+      client.ask(sync, "/flag"),
+      client.exchange(getData, "/flag", false),
+    ]);
+    expect(code).toBe(0);
+    const dataAt = 20;
+    return reply.toString("utf8", dataAt, dataAt + reply.readInt32BE(dataAt - 4));
+  };
+  return [...new Set(await Promise.all([read(), read()]))].join();
 }
 
 async function whileHung(cluster: string, work: () => Promise<void>): Promise<void> {

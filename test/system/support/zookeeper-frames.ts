@@ -13,6 +13,7 @@ export const zookeeperRequest = {
   getData: 4,
   setData: 5,
   getChildren: 8,
+  sync: 9,
   auth: 100,
 } as const;
 
@@ -55,12 +56,17 @@ export class ZookeeperFrames implements Disposable {
 
   /** Sends a request and returns the error code of its response, which is 0 on success. */
   async ask(type: number, ...fields: readonly Field[]): Promise<number> {
+    const errorAt = 12;
+    return (await this.exchange(type, ...fields)).readInt32BE(errorAt);
+  }
+
+  /** Sends a request and returns its whole response. */
+  async exchange(type: number, ...fields: readonly Field[]): Promise<Buffer> {
     this.send(type, ...fields);
     this.#latest = Promise.resolve(this.#latest).then(() => this.#answers.next());
     const { value, done } = await this.#latest;
     if (done === true) throw new Error("the server has ended the connection");
-    const errorAt = 12;
-    return (value as Buffer).readInt32BE(errorAt);
+    return value as Buffer;
   }
 
   /** Sends a request without reading its response. */

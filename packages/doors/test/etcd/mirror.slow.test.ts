@@ -1,7 +1,8 @@
 /** A door in a region that mirrors its strict root. Each answer is compared with the owner's. */
 import { setTimeout as pause } from "node:timers/promises";
 import { randomOf } from "@meridian/replica/harness";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { EtcdService } from "../../src/etcd/service.ts";
 import { eventually, livePlatform } from "../support/live-platform.ts";
 import { raiseRevisions } from "../support/raised-revisions.ts";
 import { type Exchange, RawClient } from "./support/client.ts";
@@ -219,4 +220,17 @@ test("keys in a zone that was created at another home are refused", async () => 
   ];
   expect(await Promise.all(answers)).toMatchObject([{ text }, { text }]);
   expect((await watch(near)).messages).toMatchObject([{ cancel_reason: text }]);
+});
+
+test("with local strict reads, the owner waits for no revision of another zone", async () => {
+  const { platform, near, put, isLocal } = await started();
+  await platform.setZones({ prefix: root, consistency: "strict", strictReads: "local" });
+  await put(near, "/a");
+  const other = new RawClient(await platform.etcdDoor("global", "/global/other"));
+  await put(other, "/b").finally(() => other.close());
+  await eventually(() => platform.tree("us").stat("/global/other/b"));
+  await eventually(isLocal);
+  using reach = vi.spyOn(EtcdService.prototype, "reach");
+  await put(near, "/a");
+  expect(reach).not.toHaveBeenCalled();
 });
