@@ -25,7 +25,8 @@ import { habitBreaches, noteBreaches, skipBreaches } from "./tidy/wording.ts";
 
 const everything = files(".");
 const paths = everything.filter((path) => /^(packages|protos|deploy|test)\//.test(path));
-const isGenerated = (path: string): boolean => path.startsWith("packages/wire/src/generated/");
+const isGenerated = (path: string): boolean =>
+  /^packages\/(wire\/src\/generated|go\/internal\/pb|python\/src\/meridian\/v1)\//.test(path);
 const sources = paths
   .filter((path) => /\.(tsx?|js|mjs)$/.test(path))
   .map((path) => parse(read(path)));

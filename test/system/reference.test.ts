@@ -48,6 +48,8 @@ test("every block of a page is one that is run", () => {
     const own = path === "three-regions.md" ? ["js"] : [];
     // `surroundings/nginx.test.ts` runs this page's settings.
     if (path === "operating/slow-links.md") own.push("nginx");
+    // `libraries/install.test.ts` runs the programs of these pages.
+    if (path.startsWith("libraries/")) own.push("go", "python");
     const known = ["ts", "sh", "yaml", "console", ...own];
     // `console` blocks start servers, so they have their own test.
     for (const language of languages) expect(known).toContain(language);

@@ -6,8 +6,9 @@ import { type Source, nameOf } from "./syntax.ts";
 export function pathBreaches(path: string): Breach[] {
   if (path.endsWith(".proto")) return []; // buf requires lower_snake_case here
   return path.split("/").flatMap((part) => {
-    // The names Dockerfile and Chart.yaml are dictated by their tools.
+    // These names are dictated by their tools.
     if (part.startsWith(".") || /^([A-Z]+(\.md)?|Dockerfile|Chart\.yaml)$/.test(part)) return [];
+    if (/^(__init__\.py|[a-z]+_test\.go)$/.test(part)) return [];
     if (!/^[a-z0-9]+(-[a-z0-9]+)*(\.[a-z0-9-]+)*$/.test(part)) {
       return [breach(path, 1, `${part} is not kebab-case`)];
     }

@@ -47,6 +47,8 @@ const ephemeral: ReadonlySet<string> = new Set([
   ".meridian",
   ".nx",
   ".test-results",
+  ".venv",
+  "__pycache__",
   "dist",
   "node_modules",
 ]);

@@ -7,7 +7,12 @@ import { promisify } from "node:util";
 
 import grpc from "@grpc/grpc-js";
 import { connect, type Meridian } from "@meridian/client";
-import { encodeStatusDetails, MeridianError, STATUS_DETAILS_KEY } from "@meridian/wire";
+import {
+  encodeStatusDetails,
+  MeridianError,
+  OpenSessionResponse,
+  STATUS_DETAILS_KEY,
+} from "@meridian/wire";
 import { expect, test, type TestContext } from "vitest";
 
 import { examplesOf, sectionOf } from "../reference/entries.ts";
@@ -36,7 +41,6 @@ test("the programs share a lock with the SDK while regions are lost", async (con
   const endpoints = [1, 0, 2].map((place) => `127.0.0.1:${port + place}`);
   const environment = {
     ...cleanEnvironment(),
-    PATH: `${join(root, "node_modules/.bin")}:${process.env["PATH"] ?? ""}`,
     PROTOS: join(root, "protos"),
     MERIDIAN_ENDPOINTS: endpoints.join(","),
   };
@@ -104,7 +108,7 @@ type Run = (name: string, line: string) => Promise<string>;
 
 function runner(context: TestContext, scratch: Scratch, environment: NodeJS.ProcessEnv): Run {
   return (name: string, line: string): Promise<string> => {
-    const options = { cwd: join(scratch.path, name), env: environment };
+    const options = { cwd: join(scratch.path, "deploy/examples", name), env: environment };
     const child = spawn("bash", ["-c", `exec ${line}`], options);
     context.onTestFinished(() => void child.kill("SIGKILL"));
     let output = "";
@@ -120,13 +124,18 @@ function runner(context: TestContext, scratch: Scratch, environment: NodeJS.Proc
 /** Runs all commands of a language but the last, which starts the program and is returned. */
 async function build(language: string, scratch: Scratch, run: Run) {
   const name = language.toLowerCase();
-  cpSync(join(root, "deploy/examples", name), join(scratch.path, name), { recursive: true });
+  for (const folder of name === "java" ? ["deploy/examples"] : ["deploy/examples", "packages"]) {
+    cpSync(join(root, folder, name), join(scratch.path, folder, name), { recursive: true });
+  }
   const examples = examplesOf(sectionOf(page, language));
   for (const { line } of examples.slice(0, -1)) expect(await run(name, line)).toBe("ok");
   return { name, line: "false", shown: [], ...examples.at(-1) };
 }
 
-/** A program repeats RESOURCE_EXHAUSTED only if it stands for OVERLOADED. */
+/**
+ * A program repeats RESOURCE_EXHAUSTED only if it stands for OVERLOADED. The one without a library
+ * also ends by its own clock if its renewals get no answer.
+ */
 async function expectFinalRefusals(
   { name, line }: { readonly name: string; readonly line: string },
   run: Run,
@@ -139,10 +148,11 @@ async function expectFinalRefusals(
     const same = (bytes: Buffer): Buffer => bytes;
     server.register(`/meridian.v1.${method}`, handler, same, same, "unary");
   };
-  serve("Coordination/Get", () => undefined);
+  for (const method of ["Get", "Execute"]) serve(`Coordination/${method}`, () => undefined);
+  for (const method of ["Lock", "KeepAlive"]) serve(`Recipes/${method}`, () => undefined);
   serve("Recipes/OpenSession", (_, done) => {
     const code = open.shift();
-    if (code === undefined) return done({ code: grpc.status.INTERNAL });
+    if (code === undefined) return done(null, OpenSessionResponse.encode({ timeoutMs: 2_000 }));
     const metadata = new grpc.Metadata();
     metadata.set(STATUS_DETAILS_KEY, encodeStatusDetails(new MeridianError(code, code)));
     done({ code: grpc.status.RESOURCE_EXHAUSTED, details: code, metadata });
@@ -150,7 +160,7 @@ async function expectFinalRefusals(
   const address = `127.0.0.1:${port}`;
   await promisify(server.bindAsync.bind(server))(address, grpc.ServerCredentials.createInsecure());
   try {
-    for (const code of codes.slice(1)) {
+    for (const code of [...codes.slice(1), ...(name === "java" ? ["the session is lost"] : [])]) {
       expect(await run(name, `env MERIDIAN_ENDPOINTS=${address} ${line}`)).toContain(code);
     }
   } finally {

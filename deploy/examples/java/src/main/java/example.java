@@ -22,6 +22,20 @@ class Example {
   static final List<Channel> nodes = new ArrayList<>();
   static volatile int current;
   static volatile boolean stopped;
+  static volatile boolean closed;
+  static volatile Moment renewed;
+  static volatile long timeoutMs;
+
+  /** Both clocks: the monotonic one stands still in a suspend, and the other may be set back. */
+  record Moment(long nanos, long wallMs) {
+    Moment() {
+      this(System.nanoTime(), System.currentTimeMillis());
+    }
+
+    long ageMs() {
+      return Math.max((System.nanoTime() - nanos) / 1_000_000, System.currentTimeMillis() - wallMs);
+    }
+  }
 
   public static void main(String[] args) {
     for (String endpoint : System.getenv("MERIDIAN_ENDPOINTS").split(",")) {
@@ -31,12 +45,18 @@ class Example {
     }
     inBackground(Example::followConfig);
     var opening = OpenSessionRequest.newBuilder().setPath(LOCK).setTimeoutMs(30_000).build();
-    var opened = call(node -> recipes(node, DEADLINE_MS).openSession(opening));
+    var opened = renew(node -> recipes(node, DEADLINE_MS).openSession(opening));
+    timeoutMs = opened.getTimeoutMs();
+    inBackground(
+        () -> {
+          for (; ; pause(50)) ensureSession();
+        });
     inBackground(() -> keepAlive(opened));
     while (!stopped) {
       takeTurn(opened.getSession());
       count();
     }
+    closed = true;
     var closing = CloseSessionRequest.newBuilder().setSession(opened.getSession()).build();
     call(node -> recipes(node, DEADLINE_MS).closeSession(closing));
   }
@@ -44,6 +64,7 @@ class Example {
   static void takeTurn(String session) {
     var lock = LockRequest.newBuilder().setPath(LOCK).setSession(session).build();
     long token = call(node -> recipes(node, DEADLINE_MS).lock(lock)).getFencingToken();
+    ensureSession();
     // Do the work here, and pass the token to whatever the lock protects.
     say("holds " + token);
     pause(50);
@@ -62,9 +83,27 @@ class Example {
   static void keepAlive(OpenSessionResponse opened) {
     var request = KeepAliveRequest.newBuilder().setSession(opened.getSession()).build();
     long thirdMs = opened.getTimeoutMs() / 3;
-    for (pause(thirdMs); !stopped; pause(thirdMs)) {
-      call(node -> recipes(node, thirdMs / 2).keepAlive(request));
+    while (true) {
+      pause(thirdMs - renewed.ageMs());
+      renew(node -> recipes(node, thirdMs / 2).keepAlive(request));
     }
+  }
+
+  /** The session lasts for its timeout from when the successful attempt was sent. */
+  static <T> T renew(Function<Channel, T> attempt) {
+    return call(
+        node -> {
+          var sent = new Moment();
+          T answer = attempt.apply(node);
+          renewed = sent;
+          return answer;
+        });
+  }
+
+  /** Ends the program a tenth of the timeout before the servers can give its lock to another. */
+  static void ensureSession() {
+    if (renewed.ageMs() < timeoutMs * 9 / 10) return;
+    throw new IllegalStateException("the session is lost: no renewal was confirmed in time");
   }
 
   static void followConfig() {
@@ -133,6 +172,7 @@ class Example {
     thread.setDaemon(true);
     thread.setUncaughtExceptionHandler(
         (failed, error) -> {
+          if (closed) return;
           error.printStackTrace();
           System.exit(1);
         });

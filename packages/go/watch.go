@@ -1,0 +1,124 @@
+package meridian
+
+import (
+	"context"
+	"iter"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
+
+	"meridian.invalid/meridian.git/packages/go/internal/pb"
+)
+
+// Event is a change, with its Kind, Path, Data and Stat.
+type Event = pb.WatchEvent
+
+// The kinds of an [Event].
+const (
+	Created         = pb.EventKind_EVENT_KIND_CREATED
+	Changed         = pb.EventKind_EVENT_KIND_CHANGED
+	Deleted         = pb.EventKind_EVENT_KIND_DELETED
+	ChildrenChanged = pb.EventKind_EVENT_KIND_CHILDREN
+)
+
+// WatchOptions configures a watch. Every field is optional.
+type WatchOptions struct {
+	Recursive bool   // Reports all descendants too.
+	From      string // Starts after the token of a receipt or a watch. Default: now.
+	Level     Level  // With Strict, the path's owner serves the watch.
+}
+
+// Watch reports every change, or ends with an error. Only Close is safe for concurrent use.
+type Watch struct {
+	client  *Client
+	life    context.Context
+	end     context.CancelCauseFunc
+	request *pb.WatchRequest
+	receive func() (*pb.WatchResponse, error)
+	message *pb.WatchResponse
+	taken   int // The events of the message that were yielded.
+}
+
+// Watch starts a watch, which lasts until the context ends. It misses nothing after it returns.
+func (c *Client) Watch(ctx context.Context, path string, options WatchOptions) (*Watch, error) {
+	watch := &pb.Watch{Path: path, Kind: pb.WatchKind_WATCH_KIND_PERSISTENT, WithData: true}
+	if options.Recursive {
+		watch.Kind = pb.WatchKind_WATCH_KIND_PERSISTENT_RECURSIVE
+	}
+	w := &Watch{client: c, request: &pb.WatchRequest{Watch: watch, Options: c.options(options.Level)}}
+	w.request.Options.Token = options.From
+	w.life, w.end = context.WithCancelCause(ctx)
+	var err error
+	if w.message, err = call(w.life, c, policy{}, w.open, w.request); err != nil {
+		w.Close()
+		return nil, err
+	}
+	return w, nil
+}
+
+// Events yields the changes in order, and at last the error that ends the watch. After a break,
+// another loop goes on with the next event.
+func (w *Watch) Events() iter.Seq2[*Event, error] {
+	return func(yield func(*Event, error) bool) {
+		for w.life.Err() == nil {
+			if events := w.message.GetEvents().GetEvents(); w.taken < len(events) {
+				event := events[w.taken]
+				w.taken++
+				if w.client.advance(event.Position); !yield(event, nil) {
+					return
+				}
+			} else if err := w.next(); err != nil {
+				w.end(err)
+			}
+		}
+		yield(nil, context.Cause(w.life))
+	}
+}
+
+// Token resumes the watch after the last transaction whose events were all yielded.
+func (w *Watch) Token() string {
+	if w.message != nil && w.taken == len(w.message.GetEvents().GetEvents()) {
+		return w.message.Token
+	}
+	return w.request.Options.Token
+}
+
+// Close ends the watch with [ErrClosed].
+func (w *Watch) Close() { w.end(ErrClosed) }
+
+func (w *Watch) next() (err error) {
+	w.request.Options.Token = w.Token()
+	w.taken = 0
+	if w.message, err = w.receive(); err == nil {
+		return nil
+	}
+	failure := failureOf(err, true)
+	if !failure.mayPass {
+		return failure
+	}
+	sleep(w.life, max(pauseMin, failure.retryAfter))
+	w.message, err = call(w.life, w.client, policy{}, w.open, w.request)
+	return err
+}
+
+// open returns a stream's first message with a token. The attempt's deadline applies until then.
+func (w *Watch) open(at node, attempt context.Context, request *pb.WatchRequest, _ ...grpc.CallOption) (*pb.WatchResponse, error) {
+	headers, _ := metadata.FromOutgoingContext(attempt)
+	ctx, cancel := context.WithCancel(metadata.NewOutgoingContext(w.life, headers))
+	defer context.AfterFunc(attempt, cancel)()
+	stream, err := at.Watch(ctx, request)
+	w.receive = func() (message *pb.WatchResponse, _ error) {
+		if err == nil {
+			message, err = stream.Recv()
+		}
+		if err != nil {
+			cancel()
+		}
+		return message, err
+	}
+	for {
+		if message, err := w.receive(); err != nil || message.Token != "" {
+			return message, err
+		}
+	}
+}
