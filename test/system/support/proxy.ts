@@ -18,10 +18,14 @@ const blind: Onlooker = {
   },
 };
 
+/** The bytes that a proxy holds back without closing a connection, as a cut cable does. */
+type Stalled = "nothing" | "requests" | "answers" | "both";
+
 /** A TCP proxy between one client and one node, which can cut its connections. */
 class Proxy {
   readonly #server: Server;
-  readonly #pairs = new Set<() => void>();
+  readonly #pairs = new Map<() => void, readonly [Socket, Socket]>();
+  #stalled: Stalled = "nothing";
   readonly #look: () => Onlooker;
   readonly #isDark: () => boolean;
   address = "";
@@ -47,8 +51,16 @@ class Proxy {
   /** Resets all connections, and returns their number. */
   cut(): number {
     const count = this.#pairs.size;
-    for (const end of this.#pairs) end();
+    for (const end of this.#pairs.keys()) end();
     return count;
+  }
+
+  stall(what: Stalled): void {
+    this.#stalled = what;
+    for (const [caller, node] of this.#pairs.values()) {
+      caller[what === "requests" || what === "both" ? "pause" : "resume"]();
+      node[what === "answers" || what === "both" ? "pause" : "resume"]();
+    }
   }
 
   close(): void {
@@ -71,7 +83,7 @@ class Proxy {
       reset(caller);
       reset(node);
     };
-    this.#pairs.add(end);
+    this.#pairs.set(end, [caller, node]);
     caller.on("data", (chunk: Buffer) => {
       onlooker.fromClient(chunk);
       node.write(chunk);
@@ -83,6 +95,7 @@ class Proxy {
       socket.on("error", end);
       socket.on("close", end);
     }
+    if (this.#stalled !== "nothing") this.stall(this.#stalled);
   }
 }
 
@@ -131,6 +144,11 @@ export class Proxies implements AsyncDisposable {
     let count = 0;
     for (const proxy of this.#byTarget.values()) count += proxy.cut();
     return count;
+  }
+
+  /** Holds bytes back on all connections. They arrive when the stall ends. */
+  stall(what: Stalled): void {
+    for (const proxy of this.#byTarget.values()) proxy.stall(what);
   }
 
   /** Cuts all connections, and blocks new ones until the block is lifted. */
