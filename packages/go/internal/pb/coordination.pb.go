@@ -424,6 +424,9 @@ type Request struct {
 	// Reads on a stream only: a watch, without `from`, that starts at the state that the response
 	// reflects. It does not start if the read fails. Its events carry the ID of this request.
 	ThenWatch *Watch `protobuf:"bytes,90,opt,name=then_watch,json=thenWatch,proto3" json:"then_watch,omitempty"`
+	// Whether a region may serve this strict read or sync, in a zone with local strict reads. It
+	// responds with MOVED if it cannot. Unary calls are routed, and need not set this.
+	AcceptsMirror bool `protobuf:"varint,99,opt,name=accepts_mirror,json=acceptsMirror,proto3" json:"accepts_mirror,omitempty"`
 	// The operation to execute.
 	//
 	// Types that are valid to be assigned to Operation:
@@ -456,6 +459,7 @@ type Request struct {
 	//	*Request_Addition
 	//	*Request_SessionCall
 	//	*Request_Recall
+	//	*Request_LeaseZones
 	Operation     isRequest_Operation `protobuf_oneof:"operation"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -566,6 +570,13 @@ func (x *Request) GetThenWatch() *Watch {
 		return x.ThenWatch
 	}
 	return nil
+}
+
+func (x *Request) GetAcceptsMirror() bool {
+	if x != nil {
+		return x.AcceptsMirror
+	}
+	return false
 }
 
 func (x *Request) GetOperation() isRequest_Operation {
@@ -827,6 +838,15 @@ func (x *Request) GetRecall() *Recall {
 	return nil
 }
 
+func (x *Request) GetLeaseZones() *LeaseZones {
+	if x != nil {
+		if x, ok := x.Operation.(*Request_LeaseZones); ok {
+			return x.LeaseZones
+		}
+	}
+	return nil
+}
+
 type isRequest_Operation interface {
 	isRequest_Operation()
 }
@@ -974,6 +994,11 @@ type Request_Recall struct {
 	Recall *Recall `protobuf:"bytes,98,opt,name=recall,proto3,oneof"`
 }
 
+type Request_LeaseZones struct {
+	// Asks a group which of its zones a region may serve strict reads of. For nodes only.
+	LeaseZones *LeaseZones `protobuf:"bytes,100,opt,name=lease_zones,json=leaseZones,proto3,oneof"`
+}
+
 func (*Request_Create) isRequest_Operation() {}
 
 func (*Request_Set) isRequest_Operation() {}
@@ -1029,6 +1054,8 @@ func (*Request_Addition) isRequest_Operation() {}
 func (*Request_SessionCall) isRequest_Operation() {}
 
 func (*Request_Recall) isRequest_Operation() {}
+
+func (*Request_LeaseZones) isRequest_Operation() {}
 
 // Adds to a counter. The response's node has the new value as its data. In an eventual zone that
 // does not merge counters, that node is the serving region's share, with the sum of all shares.
@@ -3206,6 +3233,7 @@ type Response struct {
 	//	*Response_Reads
 	//	*Response_Branches
 	//	*Response_Platform
+	//	*Response_ZoneLeases
 	Result        isResponse_Result `protobuf_oneof:"result"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3458,6 +3486,15 @@ func (x *Response) GetPlatform() *PlatformResult {
 	return nil
 }
 
+func (x *Response) GetZoneLeases() *ZoneLeases {
+	if x != nil {
+		if x, ok := x.Result.(*Response_ZoneLeases); ok {
+			return x.ZoneLeases
+		}
+	}
+	return nil
+}
+
 type isResponse_Result interface {
 	isResponse_Result()
 }
@@ -3533,6 +3570,11 @@ type Response_Platform struct {
 	Platform *PlatformResult `protobuf:"bytes,93,opt,name=platform,proto3,oneof"`
 }
 
+type Response_ZoneLeases struct {
+	// Result of `lease_zones`.
+	ZoneLeases *ZoneLeases `protobuf:"bytes,96,opt,name=zone_leases,json=zoneLeases,proto3,oneof"`
+}
+
 func (*Response_Node) isResponse_Result() {}
 
 func (*Response_Exists) isResponse_Result() {}
@@ -3560,6 +3602,8 @@ func (*Response_Reads) isResponse_Result() {}
 func (*Response_Branches) isResponse_Result() {}
 
 func (*Response_Platform) isResponse_Result() {}
+
+func (*Response_ZoneLeases) isResponse_Result() {}
 
 // The results of a `MultiRead`.
 type ReadResults struct {
@@ -5597,11 +5641,167 @@ func (x *UsedRoot) GetNextSequence() uint64 {
 	return 0
 }
 
+// A member's request for leases on strict reads.
+type LeaseZones struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The member's region.
+	Region        string `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LeaseZones) Reset() {
+	*x = LeaseZones{}
+	mi := &file_meridian_v1_coordination_proto_msgTypes[62]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LeaseZones) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LeaseZones) ProtoMessage() {}
+
+func (x *LeaseZones) ProtoReflect() protoreflect.Message {
+	mi := &file_meridian_v1_coordination_proto_msgTypes[62]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LeaseZones.ProtoReflect.Descriptor instead.
+func (*LeaseZones) Descriptor() ([]byte, []int) {
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{62}
+}
+
+func (x *LeaseZones) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+// The zones whose writes after the response's index wait for the region that asked.
+type ZoneLeases struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// One lease for each zone.
+	Leases        []*ZoneLease `protobuf:"bytes,1,rep,name=leases,proto3" json:"leases,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ZoneLeases) Reset() {
+	*x = ZoneLeases{}
+	mi := &file_meridian_v1_coordination_proto_msgTypes[63]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ZoneLeases) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ZoneLeases) ProtoMessage() {}
+
+func (x *ZoneLeases) ProtoReflect() protoreflect.Message {
+	mi := &file_meridian_v1_coordination_proto_msgTypes[63]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ZoneLeases.ProtoReflect.Descriptor instead.
+func (*ZoneLeases) Descriptor() ([]byte, []int) {
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{63}
+}
+
+func (x *ZoneLeases) GetLeases() []*ZoneLease {
+	if x != nil {
+		return x.Leases
+	}
+	return nil
+}
+
+// A lease on the strict reads of one zone.
+type ZoneLease struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The zone's prefix.
+	Prefix string `protobuf:"bytes,1,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	// The epoch of the last table that changed the zone. The holder's table must agree.
+	Epoch uint64 `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	// Index of the zone's last write, or 0 if the owner does not keep it.
+	LastWrite     uint64 `protobuf:"varint,3,opt,name=last_write,json=lastWrite,proto3" json:"last_write,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ZoneLease) Reset() {
+	*x = ZoneLease{}
+	mi := &file_meridian_v1_coordination_proto_msgTypes[64]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ZoneLease) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ZoneLease) ProtoMessage() {}
+
+func (x *ZoneLease) ProtoReflect() protoreflect.Message {
+	mi := &file_meridian_v1_coordination_proto_msgTypes[64]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ZoneLease.ProtoReflect.Descriptor instead.
+func (*ZoneLease) Descriptor() ([]byte, []int) {
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{64}
+}
+
+func (x *ZoneLease) GetPrefix() string {
+	if x != nil {
+		return x.Prefix
+	}
+	return ""
+}
+
+func (x *ZoneLease) GetEpoch() uint64 {
+	if x != nil {
+		return x.Epoch
+	}
+	return 0
+}
+
+func (x *ZoneLease) GetLastWrite() uint64 {
+	if x != nil {
+		return x.LastWrite
+	}
+	return 0
+}
+
 var File_meridian_v1_coordination_proto protoreflect.FileDescriptor
 
 const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\n" +
-	"\x1emeridian/v1/coordination.proto\x12\vmeridian.v1\x1a\x18meridian/v1/common.proto\"\xdc\x0e\n" +
+	"\x1emeridian/v1/coordination.proto\x12\vmeridian.v1\x1a\x18meridian/v1/common.proto\"\xbf\x0f\n" +
 	"\aRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x1a\n" +
 	"\bsequence\x18\x02 \x01(\x04R\bsequence\x12\x1f\n" +
@@ -5615,7 +5815,8 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\vtraceparent\x18\t \x01(\tR\vtraceparent\x12\x16\n" +
 	"\x06region\x18< \x01(\tR\x06region\x121\n" +
 	"\n" +
-	"then_watch\x18Z \x01(\v2\x12.meridian.v1.WatchR\tthenWatch\x12-\n" +
+	"then_watch\x18Z \x01(\v2\x12.meridian.v1.WatchR\tthenWatch\x12%\n" +
+	"\x0eaccepts_mirror\x18c \x01(\bR\racceptsMirror\x12-\n" +
 	"\x06create\x18\n" +
 	" \x01(\v2\x13.meridian.v1.CreateH\x00R\x06create\x12(\n" +
 	"\x03set\x18\v \x01(\v2\x14.meridian.v1.SetDataH\x00R\x03set\x12-\n" +
@@ -5651,7 +5852,9 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\tread_rate\x18_ \x01(\v2\x15.meridian.v1.ReadRateH\x00R\breadRate\x123\n" +
 	"\baddition\x18` \x01(\v2\x15.meridian.v1.AdditionH\x00R\baddition\x12=\n" +
 	"\fsession_call\x18a \x01(\v2\x18.meridian.v1.SessionCallH\x00R\vsessionCall\x12-\n" +
-	"\x06recall\x18b \x01(\v2\x13.meridian.v1.RecallH\x00R\x06recallB\v\n" +
+	"\x06recall\x18b \x01(\v2\x13.meridian.v1.RecallH\x00R\x06recall\x12:\n" +
+	"\vlease_zones\x18d \x01(\v2\x17.meridian.v1.LeaseZonesH\x00R\n" +
+	"leaseZonesB\v\n" +
 	"\toperation\"6\n" +
 	"\bAddition\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x16\n" +
@@ -5802,7 +6005,7 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\n" +
 	"attachment\x18^ \x01(\x04R\n" +
 	"attachment\x12#\n" +
-	"\rchanged_index\x18_ \x01(\x04R\fchangedIndex\"\xfc\b\n" +
+	"\rchanged_index\x18_ \x01(\x04R\fchangedIndex\"\xb8\t\n" +
 	"\bResponse\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x12.meridian.v1.ErrorR\x05error\x12\x14\n" +
@@ -5832,7 +6035,9 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\bzone_fit\x18R \x01(\v2\x14.meridian.v1.ZoneFitH\x00R\azoneFit\x120\n" +
 	"\x05reads\x18Z \x01(\v2\x18.meridian.v1.ReadResultsH\x00R\x05reads\x123\n" +
 	"\bbranches\x18[ \x01(\v2\x15.meridian.v1.BranchesH\x00R\bbranches\x129\n" +
-	"\bplatform\x18] \x01(\v2\x1b.meridian.v1.PlatformResultH\x00R\bplatformB\b\n" +
+	"\bplatform\x18] \x01(\v2\x1b.meridian.v1.PlatformResultH\x00R\bplatform\x12:\n" +
+	"\vzone_leases\x18` \x01(\v2\x17.meridian.v1.ZoneLeasesH\x00R\n" +
+	"zoneLeasesB\b\n" +
 	"\x06result\"P\n" +
 	"\vReadResults\x12-\n" +
 	"\x05parts\x18\x01 \x03(\v2\x17.meridian.v1.ReadResultR\x05parts\x12\x12\n" +
@@ -5982,7 +6187,18 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\x04stat\x18\x02 \x01(\v2\x11.meridian.v1.StatR\x04stat\x12\x1d\n" +
 	"\n" +
 	"is_guarded\x18\x03 \x01(\bR\tisGuarded\x12#\n" +
-	"\rnext_sequence\x18\x04 \x01(\x04R\fnextSequence*r\n" +
+	"\rnext_sequence\x18\x04 \x01(\x04R\fnextSequence\"$\n" +
+	"\n" +
+	"LeaseZones\x12\x16\n" +
+	"\x06region\x18\x01 \x01(\tR\x06region\"<\n" +
+	"\n" +
+	"ZoneLeases\x12.\n" +
+	"\x06leases\x18\x01 \x03(\v2\x16.meridian.v1.ZoneLeaseR\x06leases\"X\n" +
+	"\tZoneLease\x12\x16\n" +
+	"\x06prefix\x18\x01 \x01(\tR\x06prefix\x12\x14\n" +
+	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x1d\n" +
+	"\n" +
+	"last_write\x18\x03 \x01(\x04R\tlastWrite*r\n" +
 	"\vSessionStep\x12\x1c\n" +
 	"\x18SESSION_STEP_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11SESSION_STEP_OPEN\x10\x01\x12\x16\n" +
@@ -6040,7 +6256,7 @@ func file_meridian_v1_coordination_proto_rawDescGZIP() []byte {
 }
 
 var file_meridian_v1_coordination_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_meridian_v1_coordination_proto_msgTypes = make([]protoimpl.MessageInfo, 62)
+var file_meridian_v1_coordination_proto_msgTypes = make([]protoimpl.MessageInfo, 65)
 var file_meridian_v1_coordination_proto_goTypes = []any{
 	(SessionStep)(0),        // 0: meridian.v1.SessionStep
 	(CreateMode)(0),         // 1: meridian.v1.CreateMode
@@ -6110,24 +6326,27 @@ var file_meridian_v1_coordination_proto_goTypes = []any{
 	(*PlatformResult)(nil),  // 65: meridian.v1.PlatformResult
 	(*ReadRate)(nil),        // 66: meridian.v1.ReadRate
 	(*UsedRoot)(nil),        // 67: meridian.v1.UsedRoot
-	(Consistency)(0),        // 68: meridian.v1.Consistency
-	(*Position)(nil),        // 69: meridian.v1.Position
-	(*AccessList)(nil),      // 70: meridian.v1.AccessList
-	(Tier)(0),               // 71: meridian.v1.Tier
-	(*Jump)(nil),            // 72: meridian.v1.Jump
-	(*Error)(nil),           // 73: meridian.v1.Error
-	(*Node)(nil),            // 74: meridian.v1.Node
-	(*Stat)(nil),            // 75: meridian.v1.Stat
-	(*ZoneMisfit)(nil),      // 76: meridian.v1.ZoneMisfit
-	(ErrorCode)(0),          // 77: meridian.v1.ErrorCode
-	(*RegionMember)(nil),    // 78: meridian.v1.RegionMember
-	(*GroupVoter)(nil),      // 79: meridian.v1.GroupVoter
-	(*ZoneMove)(nil),        // 80: meridian.v1.ZoneMove
-	(*RegionChange)(nil),    // 81: meridian.v1.RegionChange
+	(*LeaseZones)(nil),      // 68: meridian.v1.LeaseZones
+	(*ZoneLeases)(nil),      // 69: meridian.v1.ZoneLeases
+	(*ZoneLease)(nil),       // 70: meridian.v1.ZoneLease
+	(Consistency)(0),        // 71: meridian.v1.Consistency
+	(*Position)(nil),        // 72: meridian.v1.Position
+	(*AccessList)(nil),      // 73: meridian.v1.AccessList
+	(Tier)(0),               // 74: meridian.v1.Tier
+	(*Jump)(nil),            // 75: meridian.v1.Jump
+	(*Error)(nil),           // 76: meridian.v1.Error
+	(*Node)(nil),            // 77: meridian.v1.Node
+	(*Stat)(nil),            // 78: meridian.v1.Stat
+	(*ZoneMisfit)(nil),      // 79: meridian.v1.ZoneMisfit
+	(ErrorCode)(0),          // 80: meridian.v1.ErrorCode
+	(*RegionMember)(nil),    // 81: meridian.v1.RegionMember
+	(*GroupVoter)(nil),      // 82: meridian.v1.GroupVoter
+	(*ZoneMove)(nil),        // 83: meridian.v1.ZoneMove
+	(*RegionChange)(nil),    // 84: meridian.v1.RegionChange
 }
 var file_meridian_v1_coordination_proto_depIdxs = []int32{
-	68,  // 0: meridian.v1.Request.consistency:type_name -> meridian.v1.Consistency
-	69,  // 1: meridian.v1.Request.after:type_name -> meridian.v1.Position
+	71,  // 0: meridian.v1.Request.consistency:type_name -> meridian.v1.Consistency
+	72,  // 1: meridian.v1.Request.after:type_name -> meridian.v1.Position
 	35,  // 2: meridian.v1.Request.then_watch:type_name -> meridian.v1.Watch
 	20,  // 3: meridian.v1.Request.create:type_name -> meridian.v1.Create
 	25,  // 4: meridian.v1.Request.set:type_name -> meridian.v1.SetData
@@ -6157,90 +6376,93 @@ var file_meridian_v1_coordination_proto_depIdxs = []int32{
 	7,   // 28: meridian.v1.Request.addition:type_name -> meridian.v1.Addition
 	8,   // 29: meridian.v1.Request.session_call:type_name -> meridian.v1.SessionCall
 	9,   // 30: meridian.v1.Request.recall:type_name -> meridian.v1.Recall
-	0,   // 31: meridian.v1.SessionCall.step:type_name -> meridian.v1.SessionStep
-	11,  // 32: meridian.v1.MultiRead.parts:type_name -> meridian.v1.ReadPart
-	15,  // 33: meridian.v1.KeepSessions.sessions:type_name -> meridian.v1.KeptSession
-	15,  // 34: meridian.v1.KeepSessions.closed:type_name -> meridian.v1.KeptSession
-	1,   // 35: meridian.v1.Create.mode:type_name -> meridian.v1.CreateMode
-	70,  // 36: meridian.v1.Create.access:type_name -> meridian.v1.AccessList
-	70,  // 37: meridian.v1.SetAccess.access:type_name -> meridian.v1.AccessList
-	29,  // 38: meridian.v1.Multi.operations:type_name -> meridian.v1.MultiOperation
-	27,  // 39: meridian.v1.MultiOperation.check:type_name -> meridian.v1.Check
-	20,  // 40: meridian.v1.MultiOperation.create:type_name -> meridian.v1.Create
-	25,  // 41: meridian.v1.MultiOperation.set:type_name -> meridian.v1.SetData
-	26,  // 42: meridian.v1.MultiOperation.delete:type_name -> meridian.v1.Delete
-	30,  // 43: meridian.v1.MultiOperation.base:type_name -> meridian.v1.Base
-	2,   // 44: meridian.v1.Watch.kind:type_name -> meridian.v1.WatchKind
-	69,  // 45: meridian.v1.Watch.from:type_name -> meridian.v1.Position
-	3,   // 46: meridian.v1.Watch.hidden:type_name -> meridian.v1.HiddenNodes
-	71,  // 47: meridian.v1.Welcome.tier:type_name -> meridian.v1.Tier
-	13,  // 48: meridian.v1.Welcome.branches:type_name -> meridian.v1.Branches
-	72,  // 49: meridian.v1.Welcome.jumps:type_name -> meridian.v1.Jump
-	73,  // 50: meridian.v1.Response.error:type_name -> meridian.v1.Error
-	69,  // 51: meridian.v1.Response.positions:type_name -> meridian.v1.Position
-	68,  // 52: meridian.v1.Response.consistency:type_name -> meridian.v1.Consistency
-	74,  // 53: meridian.v1.Response.node:type_name -> meridian.v1.Node
-	52,  // 54: meridian.v1.Response.exists:type_name -> meridian.v1.ExistsResult
-	53,  // 55: meridian.v1.Response.children:type_name -> meridian.v1.ChildrenResult
-	54,  // 56: meridian.v1.Response.multi:type_name -> meridian.v1.MultiResult
-	44,  // 57: meridian.v1.Response.losses:type_name -> meridian.v1.LossList
-	42,  // 58: meridian.v1.Response.receipts:type_name -> meridian.v1.ReceiptList
-	46,  // 59: meridian.v1.Response.access:type_name -> meridian.v1.AccessResult
-	50,  // 60: meridian.v1.Response.paths:type_name -> meridian.v1.PathsResult
-	51,  // 61: meridian.v1.Response.count:type_name -> meridian.v1.CountResult
-	47,  // 62: meridian.v1.Response.zone_digest:type_name -> meridian.v1.ZoneDigest
-	48,  // 63: meridian.v1.Response.zone_fit:type_name -> meridian.v1.ZoneFit
-	40,  // 64: meridian.v1.Response.reads:type_name -> meridian.v1.ReadResults
-	13,  // 65: meridian.v1.Response.branches:type_name -> meridian.v1.Branches
-	65,  // 66: meridian.v1.Response.platform:type_name -> meridian.v1.PlatformResult
-	41,  // 67: meridian.v1.ReadResults.parts:type_name -> meridian.v1.ReadResult
-	73,  // 68: meridian.v1.ReadResult.error:type_name -> meridian.v1.Error
-	74,  // 69: meridian.v1.ReadResult.node:type_name -> meridian.v1.Node
-	53,  // 70: meridian.v1.ReadResult.children:type_name -> meridian.v1.ChildrenResult
-	43,  // 71: meridian.v1.ReceiptList.receipts:type_name -> meridian.v1.WriteReceipt
-	45,  // 72: meridian.v1.LossList.losses:type_name -> meridian.v1.LostValue
-	70,  // 73: meridian.v1.AccessResult.access:type_name -> meridian.v1.AccessList
-	75,  // 74: meridian.v1.AccessResult.stat:type_name -> meridian.v1.Stat
-	76,  // 75: meridian.v1.ZoneFit.misfits:type_name -> meridian.v1.ZoneMisfit
-	49,  // 76: meridian.v1.ZoneFit.sizes:type_name -> meridian.v1.RangeSize
-	67,  // 77: meridian.v1.RangeSize.roots:type_name -> meridian.v1.UsedRoot
-	75,  // 78: meridian.v1.ExistsResult.stat:type_name -> meridian.v1.Stat
-	74,  // 79: meridian.v1.ChildrenResult.children:type_name -> meridian.v1.Node
-	75,  // 80: meridian.v1.ChildrenResult.stat:type_name -> meridian.v1.Stat
-	55,  // 81: meridian.v1.MultiResult.parts:type_name -> meridian.v1.MultiPart
-	74,  // 82: meridian.v1.MultiPart.node:type_name -> meridian.v1.Node
-	77,  // 83: meridian.v1.MultiPart.code:type_name -> meridian.v1.ErrorCode
-	4,   // 84: meridian.v1.MultiPart.outcome:type_name -> meridian.v1.MultiOutcome
-	57,  // 85: meridian.v1.WatchEvents.events:type_name -> meridian.v1.WatchEvent
-	69,  // 86: meridian.v1.WatchEvents.positions:type_name -> meridian.v1.Position
-	73,  // 87: meridian.v1.WatchEvents.error:type_name -> meridian.v1.Error
-	5,   // 88: meridian.v1.WatchEvent.kind:type_name -> meridian.v1.EventKind
-	75,  // 89: meridian.v1.WatchEvent.stat:type_name -> meridian.v1.Stat
-	69,  // 90: meridian.v1.WatchEvent.position:type_name -> meridian.v1.Position
-	68,  // 91: meridian.v1.CallOptions.consistency:type_name -> meridian.v1.Consistency
-	69,  // 92: meridian.v1.CallOptions.after:type_name -> meridian.v1.Position
-	6,   // 93: meridian.v1.ExecuteRequest.request:type_name -> meridian.v1.Request
-	58,  // 94: meridian.v1.ExecuteRequest.options:type_name -> meridian.v1.CallOptions
-	39,  // 95: meridian.v1.ExecuteResponse.response:type_name -> meridian.v1.Response
-	38,  // 96: meridian.v1.ExecuteResponse.served_by:type_name -> meridian.v1.Welcome
-	35,  // 97: meridian.v1.WatchRequest.watch:type_name -> meridian.v1.Watch
-	58,  // 98: meridian.v1.WatchRequest.options:type_name -> meridian.v1.CallOptions
-	56,  // 99: meridian.v1.WatchResponse.events:type_name -> meridian.v1.WatchEvents
-	78,  // 100: meridian.v1.ChangeRegion.members:type_name -> meridian.v1.RegionMember
-	79,  // 101: meridian.v1.ChangeRegion.voters:type_name -> meridian.v1.GroupVoter
-	73,  // 102: meridian.v1.PlatformResult.failure:type_name -> meridian.v1.Error
-	80,  // 103: meridian.v1.PlatformResult.move:type_name -> meridian.v1.ZoneMove
-	81,  // 104: meridian.v1.PlatformResult.region:type_name -> meridian.v1.RegionChange
-	75,  // 105: meridian.v1.UsedRoot.stat:type_name -> meridian.v1.Stat
-	59,  // 106: meridian.v1.Coordination.Execute:input_type -> meridian.v1.ExecuteRequest
-	61,  // 107: meridian.v1.Coordination.Watch:input_type -> meridian.v1.WatchRequest
-	60,  // 108: meridian.v1.Coordination.Execute:output_type -> meridian.v1.ExecuteResponse
-	62,  // 109: meridian.v1.Coordination.Watch:output_type -> meridian.v1.WatchResponse
-	108, // [108:110] is the sub-list for method output_type
-	106, // [106:108] is the sub-list for method input_type
-	106, // [106:106] is the sub-list for extension type_name
-	106, // [106:106] is the sub-list for extension extendee
-	0,   // [0:106] is the sub-list for field type_name
+	68,  // 31: meridian.v1.Request.lease_zones:type_name -> meridian.v1.LeaseZones
+	0,   // 32: meridian.v1.SessionCall.step:type_name -> meridian.v1.SessionStep
+	11,  // 33: meridian.v1.MultiRead.parts:type_name -> meridian.v1.ReadPart
+	15,  // 34: meridian.v1.KeepSessions.sessions:type_name -> meridian.v1.KeptSession
+	15,  // 35: meridian.v1.KeepSessions.closed:type_name -> meridian.v1.KeptSession
+	1,   // 36: meridian.v1.Create.mode:type_name -> meridian.v1.CreateMode
+	73,  // 37: meridian.v1.Create.access:type_name -> meridian.v1.AccessList
+	73,  // 38: meridian.v1.SetAccess.access:type_name -> meridian.v1.AccessList
+	29,  // 39: meridian.v1.Multi.operations:type_name -> meridian.v1.MultiOperation
+	27,  // 40: meridian.v1.MultiOperation.check:type_name -> meridian.v1.Check
+	20,  // 41: meridian.v1.MultiOperation.create:type_name -> meridian.v1.Create
+	25,  // 42: meridian.v1.MultiOperation.set:type_name -> meridian.v1.SetData
+	26,  // 43: meridian.v1.MultiOperation.delete:type_name -> meridian.v1.Delete
+	30,  // 44: meridian.v1.MultiOperation.base:type_name -> meridian.v1.Base
+	2,   // 45: meridian.v1.Watch.kind:type_name -> meridian.v1.WatchKind
+	72,  // 46: meridian.v1.Watch.from:type_name -> meridian.v1.Position
+	3,   // 47: meridian.v1.Watch.hidden:type_name -> meridian.v1.HiddenNodes
+	74,  // 48: meridian.v1.Welcome.tier:type_name -> meridian.v1.Tier
+	13,  // 49: meridian.v1.Welcome.branches:type_name -> meridian.v1.Branches
+	75,  // 50: meridian.v1.Welcome.jumps:type_name -> meridian.v1.Jump
+	76,  // 51: meridian.v1.Response.error:type_name -> meridian.v1.Error
+	72,  // 52: meridian.v1.Response.positions:type_name -> meridian.v1.Position
+	71,  // 53: meridian.v1.Response.consistency:type_name -> meridian.v1.Consistency
+	77,  // 54: meridian.v1.Response.node:type_name -> meridian.v1.Node
+	52,  // 55: meridian.v1.Response.exists:type_name -> meridian.v1.ExistsResult
+	53,  // 56: meridian.v1.Response.children:type_name -> meridian.v1.ChildrenResult
+	54,  // 57: meridian.v1.Response.multi:type_name -> meridian.v1.MultiResult
+	44,  // 58: meridian.v1.Response.losses:type_name -> meridian.v1.LossList
+	42,  // 59: meridian.v1.Response.receipts:type_name -> meridian.v1.ReceiptList
+	46,  // 60: meridian.v1.Response.access:type_name -> meridian.v1.AccessResult
+	50,  // 61: meridian.v1.Response.paths:type_name -> meridian.v1.PathsResult
+	51,  // 62: meridian.v1.Response.count:type_name -> meridian.v1.CountResult
+	47,  // 63: meridian.v1.Response.zone_digest:type_name -> meridian.v1.ZoneDigest
+	48,  // 64: meridian.v1.Response.zone_fit:type_name -> meridian.v1.ZoneFit
+	40,  // 65: meridian.v1.Response.reads:type_name -> meridian.v1.ReadResults
+	13,  // 66: meridian.v1.Response.branches:type_name -> meridian.v1.Branches
+	65,  // 67: meridian.v1.Response.platform:type_name -> meridian.v1.PlatformResult
+	69,  // 68: meridian.v1.Response.zone_leases:type_name -> meridian.v1.ZoneLeases
+	41,  // 69: meridian.v1.ReadResults.parts:type_name -> meridian.v1.ReadResult
+	76,  // 70: meridian.v1.ReadResult.error:type_name -> meridian.v1.Error
+	77,  // 71: meridian.v1.ReadResult.node:type_name -> meridian.v1.Node
+	53,  // 72: meridian.v1.ReadResult.children:type_name -> meridian.v1.ChildrenResult
+	43,  // 73: meridian.v1.ReceiptList.receipts:type_name -> meridian.v1.WriteReceipt
+	45,  // 74: meridian.v1.LossList.losses:type_name -> meridian.v1.LostValue
+	73,  // 75: meridian.v1.AccessResult.access:type_name -> meridian.v1.AccessList
+	78,  // 76: meridian.v1.AccessResult.stat:type_name -> meridian.v1.Stat
+	79,  // 77: meridian.v1.ZoneFit.misfits:type_name -> meridian.v1.ZoneMisfit
+	49,  // 78: meridian.v1.ZoneFit.sizes:type_name -> meridian.v1.RangeSize
+	67,  // 79: meridian.v1.RangeSize.roots:type_name -> meridian.v1.UsedRoot
+	78,  // 80: meridian.v1.ExistsResult.stat:type_name -> meridian.v1.Stat
+	77,  // 81: meridian.v1.ChildrenResult.children:type_name -> meridian.v1.Node
+	78,  // 82: meridian.v1.ChildrenResult.stat:type_name -> meridian.v1.Stat
+	55,  // 83: meridian.v1.MultiResult.parts:type_name -> meridian.v1.MultiPart
+	77,  // 84: meridian.v1.MultiPart.node:type_name -> meridian.v1.Node
+	80,  // 85: meridian.v1.MultiPart.code:type_name -> meridian.v1.ErrorCode
+	4,   // 86: meridian.v1.MultiPart.outcome:type_name -> meridian.v1.MultiOutcome
+	57,  // 87: meridian.v1.WatchEvents.events:type_name -> meridian.v1.WatchEvent
+	72,  // 88: meridian.v1.WatchEvents.positions:type_name -> meridian.v1.Position
+	76,  // 89: meridian.v1.WatchEvents.error:type_name -> meridian.v1.Error
+	5,   // 90: meridian.v1.WatchEvent.kind:type_name -> meridian.v1.EventKind
+	78,  // 91: meridian.v1.WatchEvent.stat:type_name -> meridian.v1.Stat
+	72,  // 92: meridian.v1.WatchEvent.position:type_name -> meridian.v1.Position
+	71,  // 93: meridian.v1.CallOptions.consistency:type_name -> meridian.v1.Consistency
+	72,  // 94: meridian.v1.CallOptions.after:type_name -> meridian.v1.Position
+	6,   // 95: meridian.v1.ExecuteRequest.request:type_name -> meridian.v1.Request
+	58,  // 96: meridian.v1.ExecuteRequest.options:type_name -> meridian.v1.CallOptions
+	39,  // 97: meridian.v1.ExecuteResponse.response:type_name -> meridian.v1.Response
+	38,  // 98: meridian.v1.ExecuteResponse.served_by:type_name -> meridian.v1.Welcome
+	35,  // 99: meridian.v1.WatchRequest.watch:type_name -> meridian.v1.Watch
+	58,  // 100: meridian.v1.WatchRequest.options:type_name -> meridian.v1.CallOptions
+	56,  // 101: meridian.v1.WatchResponse.events:type_name -> meridian.v1.WatchEvents
+	81,  // 102: meridian.v1.ChangeRegion.members:type_name -> meridian.v1.RegionMember
+	82,  // 103: meridian.v1.ChangeRegion.voters:type_name -> meridian.v1.GroupVoter
+	76,  // 104: meridian.v1.PlatformResult.failure:type_name -> meridian.v1.Error
+	83,  // 105: meridian.v1.PlatformResult.move:type_name -> meridian.v1.ZoneMove
+	84,  // 106: meridian.v1.PlatformResult.region:type_name -> meridian.v1.RegionChange
+	78,  // 107: meridian.v1.UsedRoot.stat:type_name -> meridian.v1.Stat
+	70,  // 108: meridian.v1.ZoneLeases.leases:type_name -> meridian.v1.ZoneLease
+	59,  // 109: meridian.v1.Coordination.Execute:input_type -> meridian.v1.ExecuteRequest
+	61,  // 110: meridian.v1.Coordination.Watch:input_type -> meridian.v1.WatchRequest
+	60,  // 111: meridian.v1.Coordination.Execute:output_type -> meridian.v1.ExecuteResponse
+	62,  // 112: meridian.v1.Coordination.Watch:output_type -> meridian.v1.WatchResponse
+	111, // [111:113] is the sub-list for method output_type
+	109, // [109:111] is the sub-list for method input_type
+	109, // [109:109] is the sub-list for extension type_name
+	109, // [109:109] is the sub-list for extension extendee
+	0,   // [0:109] is the sub-list for field type_name
 }
 
 func init() { file_meridian_v1_coordination_proto_init() }
@@ -6278,6 +6500,7 @@ func file_meridian_v1_coordination_proto_init() {
 		(*Request_Addition)(nil),
 		(*Request_SessionCall)(nil),
 		(*Request_Recall)(nil),
+		(*Request_LeaseZones)(nil),
 	}
 	file_meridian_v1_coordination_proto_msgTypes[23].OneofWrappers = []any{
 		(*MultiOperation_Check)(nil),
@@ -6300,6 +6523,7 @@ func file_meridian_v1_coordination_proto_init() {
 		(*Response_Reads)(nil),
 		(*Response_Branches)(nil),
 		(*Response_Platform)(nil),
+		(*Response_ZoneLeases)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -6307,7 +6531,7 @@ func file_meridian_v1_coordination_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_meridian_v1_coordination_proto_rawDesc), len(file_meridian_v1_coordination_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   62,
+			NumMessages:   65,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

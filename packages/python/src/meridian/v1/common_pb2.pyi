@@ -323,3 +323,15 @@ class GroupVoter(_message.Message):
     address: str
     address_from: _containers.ScalarMap[str, str]
     def __init__(self, node: _Optional[str] = ..., region: _Optional[str] = ..., group: _Optional[str] = ..., is_witness: _Optional[bool] = ..., address: _Optional[str] = ..., address_from: _Optional[_Mapping[str, str]] = ...) -> None: ...
+
+class SettleMark(_message.Message):
+    __slots__ = ("name", "owner", "incarnation", "index")
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    OWNER_FIELD_NUMBER: _ClassVar[int]
+    INCARNATION_FIELD_NUMBER: _ClassVar[int]
+    INDEX_FIELD_NUMBER: _ClassVar[int]
+    name: str
+    owner: str
+    incarnation: int
+    index: int
+    def __init__(self, name: _Optional[str] = ..., owner: _Optional[str] = ..., incarnation: _Optional[int] = ..., index: _Optional[int] = ...) -> None: ...

@@ -139,7 +139,7 @@ class Visitor(_message.Message):
     def __init__(self, identities: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class Request(_message.Message):
-    __slots__ = ("id", "sequence", "deadline_ms", "consistency", "max_staleness_ms", "after", "provisional", "own_work", "traceparent", "region", "then_watch", "create", "set", "delete", "multi", "get", "exists", "children", "sync", "watch", "unwatch", "ping", "losses", "receipts", "set_access", "get_access", "ephemerals", "descendants", "zone_digest", "fit_zones", "keep_sessions", "multi_read", "add_branch", "move_zone", "change_region", "read_rate", "addition", "session_call", "recall")
+    __slots__ = ("id", "sequence", "deadline_ms", "consistency", "max_staleness_ms", "after", "provisional", "own_work", "traceparent", "region", "then_watch", "accepts_mirror", "create", "set", "delete", "multi", "get", "exists", "children", "sync", "watch", "unwatch", "ping", "losses", "receipts", "set_access", "get_access", "ephemerals", "descendants", "zone_digest", "fit_zones", "keep_sessions", "multi_read", "add_branch", "move_zone", "change_region", "read_rate", "addition", "session_call", "recall", "lease_zones")
     ID_FIELD_NUMBER: _ClassVar[int]
     SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     DEADLINE_MS_FIELD_NUMBER: _ClassVar[int]
@@ -151,6 +151,7 @@ class Request(_message.Message):
     TRACEPARENT_FIELD_NUMBER: _ClassVar[int]
     REGION_FIELD_NUMBER: _ClassVar[int]
     THEN_WATCH_FIELD_NUMBER: _ClassVar[int]
+    ACCEPTS_MIRROR_FIELD_NUMBER: _ClassVar[int]
     CREATE_FIELD_NUMBER: _ClassVar[int]
     SET_FIELD_NUMBER: _ClassVar[int]
     DELETE_FIELD_NUMBER: _ClassVar[int]
@@ -179,6 +180,7 @@ class Request(_message.Message):
     ADDITION_FIELD_NUMBER: _ClassVar[int]
     SESSION_CALL_FIELD_NUMBER: _ClassVar[int]
     RECALL_FIELD_NUMBER: _ClassVar[int]
+    LEASE_ZONES_FIELD_NUMBER: _ClassVar[int]
     id: int
     sequence: int
     deadline_ms: int
@@ -190,6 +192,7 @@ class Request(_message.Message):
     traceparent: str
     region: str
     then_watch: Watch
+    accepts_mirror: bool
     create: Create
     set: SetData
     delete: Delete
@@ -218,7 +221,8 @@ class Request(_message.Message):
     addition: Addition
     session_call: SessionCall
     recall: Recall
-    def __init__(self, id: _Optional[int] = ..., sequence: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., consistency: _Optional[_Union[_common_pb2.Consistency, str]] = ..., max_staleness_ms: _Optional[int] = ..., after: _Optional[_Iterable[_Union[_common_pb2.Position, _Mapping]]] = ..., provisional: _Optional[bool] = ..., own_work: _Optional[bool] = ..., traceparent: _Optional[str] = ..., region: _Optional[str] = ..., then_watch: _Optional[_Union[Watch, _Mapping]] = ..., create: _Optional[_Union[Create, _Mapping]] = ..., set: _Optional[_Union[SetData, _Mapping]] = ..., delete: _Optional[_Union[Delete, _Mapping]] = ..., multi: _Optional[_Union[Multi, _Mapping]] = ..., get: _Optional[_Union[Get, _Mapping]] = ..., exists: _Optional[_Union[Exists, _Mapping]] = ..., children: _Optional[_Union[Children, _Mapping]] = ..., sync: _Optional[_Union[Sync, _Mapping]] = ..., watch: _Optional[_Union[Watch, _Mapping]] = ..., unwatch: _Optional[_Union[Unwatch, _Mapping]] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., losses: _Optional[_Union[ListLosses, _Mapping]] = ..., receipts: _Optional[_Union[ListReceipts, _Mapping]] = ..., set_access: _Optional[_Union[SetAccess, _Mapping]] = ..., get_access: _Optional[_Union[GetAccess, _Mapping]] = ..., ephemerals: _Optional[_Union[Ephemerals, _Mapping]] = ..., descendants: _Optional[_Union[Descendants, _Mapping]] = ..., zone_digest: _Optional[_Union[DigestZone, _Mapping]] = ..., fit_zones: _Optional[_Union[FitZones, _Mapping]] = ..., keep_sessions: _Optional[_Union[KeepSessions, _Mapping]] = ..., multi_read: _Optional[_Union[MultiRead, _Mapping]] = ..., add_branch: _Optional[_Union[AddBranch, _Mapping]] = ..., move_zone: _Optional[_Union[MoveZone, _Mapping]] = ..., change_region: _Optional[_Union[ChangeRegion, _Mapping]] = ..., read_rate: _Optional[_Union[ReadRate, _Mapping]] = ..., addition: _Optional[_Union[Addition, _Mapping]] = ..., session_call: _Optional[_Union[SessionCall, _Mapping]] = ..., recall: _Optional[_Union[Recall, _Mapping]] = ...) -> None: ...
+    lease_zones: LeaseZones
+    def __init__(self, id: _Optional[int] = ..., sequence: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., consistency: _Optional[_Union[_common_pb2.Consistency, str]] = ..., max_staleness_ms: _Optional[int] = ..., after: _Optional[_Iterable[_Union[_common_pb2.Position, _Mapping]]] = ..., provisional: _Optional[bool] = ..., own_work: _Optional[bool] = ..., traceparent: _Optional[str] = ..., region: _Optional[str] = ..., then_watch: _Optional[_Union[Watch, _Mapping]] = ..., accepts_mirror: _Optional[bool] = ..., create: _Optional[_Union[Create, _Mapping]] = ..., set: _Optional[_Union[SetData, _Mapping]] = ..., delete: _Optional[_Union[Delete, _Mapping]] = ..., multi: _Optional[_Union[Multi, _Mapping]] = ..., get: _Optional[_Union[Get, _Mapping]] = ..., exists: _Optional[_Union[Exists, _Mapping]] = ..., children: _Optional[_Union[Children, _Mapping]] = ..., sync: _Optional[_Union[Sync, _Mapping]] = ..., watch: _Optional[_Union[Watch, _Mapping]] = ..., unwatch: _Optional[_Union[Unwatch, _Mapping]] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., losses: _Optional[_Union[ListLosses, _Mapping]] = ..., receipts: _Optional[_Union[ListReceipts, _Mapping]] = ..., set_access: _Optional[_Union[SetAccess, _Mapping]] = ..., get_access: _Optional[_Union[GetAccess, _Mapping]] = ..., ephemerals: _Optional[_Union[Ephemerals, _Mapping]] = ..., descendants: _Optional[_Union[Descendants, _Mapping]] = ..., zone_digest: _Optional[_Union[DigestZone, _Mapping]] = ..., fit_zones: _Optional[_Union[FitZones, _Mapping]] = ..., keep_sessions: _Optional[_Union[KeepSessions, _Mapping]] = ..., multi_read: _Optional[_Union[MultiRead, _Mapping]] = ..., add_branch: _Optional[_Union[AddBranch, _Mapping]] = ..., move_zone: _Optional[_Union[MoveZone, _Mapping]] = ..., change_region: _Optional[_Union[ChangeRegion, _Mapping]] = ..., read_rate: _Optional[_Union[ReadRate, _Mapping]] = ..., addition: _Optional[_Union[Addition, _Mapping]] = ..., session_call: _Optional[_Union[SessionCall, _Mapping]] = ..., recall: _Optional[_Union[Recall, _Mapping]] = ..., lease_zones: _Optional[_Union[LeaseZones, _Mapping]] = ...) -> None: ...
 
 class Addition(_message.Message):
     __slots__ = ("path", "amount")
@@ -578,7 +582,7 @@ class Welcome(_message.Message):
     def __init__(self, session_id: _Optional[int] = ..., timeout_ms: _Optional[int] = ..., cluster: _Optional[str] = ..., incarnation: _Optional[int] = ..., region: _Optional[str] = ..., node: _Optional[str] = ..., tier: _Optional[_Union[_common_pb2.Tier, str]] = ..., leader: _Optional[str] = ..., applied_sequence: _Optional[int] = ..., zones_version: _Optional[int] = ..., has_whole_reads: _Optional[bool] = ..., index: _Optional[int] = ..., branches: _Optional[_Union[Branches, _Mapping]] = ..., jumps: _Optional[_Iterable[_Union[_common_pb2.Jump, _Mapping]]] = ..., attachment: _Optional[int] = ..., changed_index: _Optional[int] = ...) -> None: ...
 
 class Response(_message.Message):
-    __slots__ = ("id", "error", "index", "positions", "consistency", "staleness_ms", "provisional", "receipt_id", "acks", "state", "fence", "changed_index", "node", "exists", "children", "multi", "losses", "receipts", "access", "paths", "count", "zone_digest", "zone_fit", "reads", "branches", "platform")
+    __slots__ = ("id", "error", "index", "positions", "consistency", "staleness_ms", "provisional", "receipt_id", "acks", "state", "fence", "changed_index", "node", "exists", "children", "multi", "losses", "receipts", "access", "paths", "count", "zone_digest", "zone_fit", "reads", "branches", "platform", "zone_leases")
     ID_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
     INDEX_FIELD_NUMBER: _ClassVar[int]
@@ -605,6 +609,7 @@ class Response(_message.Message):
     READS_FIELD_NUMBER: _ClassVar[int]
     BRANCHES_FIELD_NUMBER: _ClassVar[int]
     PLATFORM_FIELD_NUMBER: _ClassVar[int]
+    ZONE_LEASES_FIELD_NUMBER: _ClassVar[int]
     id: int
     error: _common_pb2.Error
     index: int
@@ -631,7 +636,8 @@ class Response(_message.Message):
     reads: ReadResults
     branches: Branches
     platform: PlatformResult
-    def __init__(self, id: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.Error, _Mapping]] = ..., index: _Optional[int] = ..., positions: _Optional[_Iterable[_Union[_common_pb2.Position, _Mapping]]] = ..., consistency: _Optional[_Union[_common_pb2.Consistency, str]] = ..., staleness_ms: _Optional[int] = ..., provisional: _Optional[bool] = ..., receipt_id: _Optional[str] = ..., acks: _Optional[int] = ..., state: _Optional[bytes] = ..., fence: _Optional[int] = ..., changed_index: _Optional[int] = ..., node: _Optional[_Union[_common_pb2.Node, _Mapping]] = ..., exists: _Optional[_Union[ExistsResult, _Mapping]] = ..., children: _Optional[_Union[ChildrenResult, _Mapping]] = ..., multi: _Optional[_Union[MultiResult, _Mapping]] = ..., losses: _Optional[_Union[LossList, _Mapping]] = ..., receipts: _Optional[_Union[ReceiptList, _Mapping]] = ..., access: _Optional[_Union[AccessResult, _Mapping]] = ..., paths: _Optional[_Union[PathsResult, _Mapping]] = ..., count: _Optional[_Union[CountResult, _Mapping]] = ..., zone_digest: _Optional[_Union[ZoneDigest, _Mapping]] = ..., zone_fit: _Optional[_Union[ZoneFit, _Mapping]] = ..., reads: _Optional[_Union[ReadResults, _Mapping]] = ..., branches: _Optional[_Union[Branches, _Mapping]] = ..., platform: _Optional[_Union[PlatformResult, _Mapping]] = ...) -> None: ...
+    zone_leases: ZoneLeases
+    def __init__(self, id: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.Error, _Mapping]] = ..., index: _Optional[int] = ..., positions: _Optional[_Iterable[_Union[_common_pb2.Position, _Mapping]]] = ..., consistency: _Optional[_Union[_common_pb2.Consistency, str]] = ..., staleness_ms: _Optional[int] = ..., provisional: _Optional[bool] = ..., receipt_id: _Optional[str] = ..., acks: _Optional[int] = ..., state: _Optional[bytes] = ..., fence: _Optional[int] = ..., changed_index: _Optional[int] = ..., node: _Optional[_Union[_common_pb2.Node, _Mapping]] = ..., exists: _Optional[_Union[ExistsResult, _Mapping]] = ..., children: _Optional[_Union[ChildrenResult, _Mapping]] = ..., multi: _Optional[_Union[MultiResult, _Mapping]] = ..., losses: _Optional[_Union[LossList, _Mapping]] = ..., receipts: _Optional[_Union[ReceiptList, _Mapping]] = ..., access: _Optional[_Union[AccessResult, _Mapping]] = ..., paths: _Optional[_Union[PathsResult, _Mapping]] = ..., count: _Optional[_Union[CountResult, _Mapping]] = ..., zone_digest: _Optional[_Union[ZoneDigest, _Mapping]] = ..., zone_fit: _Optional[_Union[ZoneFit, _Mapping]] = ..., reads: _Optional[_Union[ReadResults, _Mapping]] = ..., branches: _Optional[_Union[Branches, _Mapping]] = ..., platform: _Optional[_Union[PlatformResult, _Mapping]] = ..., zone_leases: _Optional[_Union[ZoneLeases, _Mapping]] = ...) -> None: ...
 
 class ReadResults(_message.Message):
     __slots__ = ("parts", "more")
@@ -1030,3 +1036,25 @@ class UsedRoot(_message.Message):
     is_guarded: bool
     next_sequence: int
     def __init__(self, path: _Optional[str] = ..., stat: _Optional[_Union[_common_pb2.Stat, _Mapping]] = ..., is_guarded: _Optional[bool] = ..., next_sequence: _Optional[int] = ...) -> None: ...
+
+class LeaseZones(_message.Message):
+    __slots__ = ("region",)
+    REGION_FIELD_NUMBER: _ClassVar[int]
+    region: str
+    def __init__(self, region: _Optional[str] = ...) -> None: ...
+
+class ZoneLeases(_message.Message):
+    __slots__ = ("leases",)
+    LEASES_FIELD_NUMBER: _ClassVar[int]
+    leases: _containers.RepeatedCompositeFieldContainer[ZoneLease]
+    def __init__(self, leases: _Optional[_Iterable[_Union[ZoneLease, _Mapping]]] = ...) -> None: ...
+
+class ZoneLease(_message.Message):
+    __slots__ = ("prefix", "epoch", "last_write")
+    PREFIX_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    LAST_WRITE_FIELD_NUMBER: _ClassVar[int]
+    prefix: str
+    epoch: int
+    last_write: int
+    def __init__(self, prefix: _Optional[str] = ..., epoch: _Optional[int] = ..., last_write: _Optional[int] = ...) -> None: ...
