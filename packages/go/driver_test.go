@@ -135,7 +135,13 @@ func (d *driver) connect(it command) (err error) {
 		config.TLS.Certificates = []tls.Certificate{must(tls.LoadX509KeyPair(it.Certificate, it.Key))}
 	}
 	if it.Token != "" {
-		config.BearerToken = func() (string, error) { return it.Token, nil }
+		var calls atomic.Int64
+		config.BearerToken = func() (string, error) {
+			if calls.Add(1)%2 == 0 {
+				return "", errors.New("the token's file is being replaced")
+			}
+			return it.Token, nil
+		}
 	}
 	if d.Client, err = New(config); err == nil {
 		d.wall = func() time.Time { return time.Now().Round(0).Add(time.Duration(d.suspended.Load())) }

@@ -64,11 +64,15 @@ func call[In any, Out interface{ GetToken() string }](
 	last := &Error{Code: ErrUnavailable, Message: "no attempt was made", mayPass: true}
 	for tries := 1; ; tries++ {
 		signed, err := c.sign(ctx)
+		if ctx.Err() != nil || c.life.Err() != nil || elapsed() >= timeout {
+			break
+		}
+		// A token that is missing for a moment must not cost a lock.
 		if err != nil {
 			last = &Error{Code: ErrUnauthenticated, Message: err.Error(), causes: []error{err}}
-		}
-		if err != nil || ctx.Err() != nil || c.life.Err() != nil || elapsed() >= timeout {
-			break
+			sleep(ctx, pause)
+			pause = min(2*pause, pauseMax)
+			continue
 		}
 		var reached peer.Peer
 		began := time.Now()

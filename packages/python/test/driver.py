@@ -1,5 +1,6 @@
 """Carries out the commands of test/system/libraries/driver.ts, each in a thread."""
 
+import itertools
 import json
 import os
 import sys
@@ -80,10 +81,17 @@ def connect(endpoints, token, ms, rest):
     global client
     session_timeout = rest.pop("sessionMs", 20_000) / 1000
     files = {key: Path(file).read_bytes() for key, file in rest.items()}
+    calls = itertools.count()
+
+    def bearer():
+        if next(calls) % 2 == 1:
+            raise OSError("the token's file is being replaced")
+        return token
+
     client = meridian.Client(
         endpoints,
         tls=meridian.Tls(**files) if files else None,
-        bearer_token=(lambda: token) if token else None,
+        bearer_token=bearer if token else None,
         timeout=ms / 1000 or 30,
         session_timeout=session_timeout,
     )

@@ -1,7 +1,9 @@
 /** What docs/libraries/behavior.md promises, for both libraries at one node. */
+import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
 
 import type { Meridian } from "@meridian/client";
 import { decodeToken, encodeToken } from "@meridian/client/rules";
@@ -9,7 +11,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { Cluster } from "../support/cluster.ts";
 import { until } from "../support/condition.ts";
-import { meridianOk } from "../support/program.ts";
+import { meridianOk, root } from "../support/program.ts";
 import { Proxies } from "../support/proxy.ts";
 import { Scratch } from "../support/scratch.ts";
 import { buildDrivers, Driver, type Language, languages } from "./driver.ts";
@@ -278,4 +280,14 @@ test("certificates and bearer tokens admit a client", async () => {
     expect(await app.code("add", { path })).toBe("UNAUTHENTICATED");
     expect(await app.code("connect", { data, token })).toBe("BAD_ARGUMENTS");
   }
+});
+
+test("python: a client goes on after Ctrl-C within its calls", async () => {
+  const library = join(root, "packages/python");
+  const { stdout } = await promisify(execFile)(
+    commands.python[0]!,
+    [join(library, "test/interrupts.py"), cluster.nodes[0]!.address, "/regions/local/interrupts"],
+    { env: { PYTHONPATH: join(library, "src") }, timeout: 60_000 },
+  );
+  expect(stdout).toBe("None\n");
 });

@@ -13,6 +13,7 @@ import grpc
 from . import errors
 from .causality import Seen
 from .failure import Failure
+from .shield import shielded
 from .v1.coordination_pb2_grpc import CoordinationStub
 from .v1.recipes_pb2_grpc import RecipesStub
 
@@ -94,6 +95,19 @@ class Connection:
         send: Callable[..., Any] = lambda rpc, request, **options: rpc(request, **options),
     ) -> Any:
         """Sends one request to one endpoint after the other. `check` raises to end the call."""
+        return shielded(
+            lambda ends: self._call(method, request, timeout, patience, ends, send), check
+        )
+
+    def _call(
+        self,
+        method: str,
+        request: Any,
+        timeout: float | None,
+        patience: float,
+        check: Callable[[], None],
+        send: Callable[..., Any],
+    ) -> Any:
         is_write, in_doubt = bool(request.options.request_id), False
         limit = self.timeout if timeout is None else timeout
         limit = min(limit, _REQUEST_ID_LIFE if is_write else FOREVER)
@@ -104,7 +118,13 @@ class Connection:
         try:
             for tries in itertools.count(1):
                 check()
-                headers, began = self._headers(), elapsed()
+                try:
+                    headers, began = self._headers(), elapsed()
+                except Exception:
+                    # A token that is missing for a moment must not cost a lock.
+                    if self.closed.wait(pause := min(2 * pause, 1)) or elapsed() >= limit:
+                        raise
+                    continue
                 if self.closed.is_set():
                     raise errors.ClosedError("the client is closed")
                 if began >= limit:
