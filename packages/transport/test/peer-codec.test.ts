@@ -125,6 +125,14 @@ const frame: fc.Arbitrary<PeerFrame> = fc.record({
       wallMs: index,
       answeredAtMs: fc.nat(),
       hasReserve: fc.boolean(),
+      marks: fc.array(
+        fc.record({
+          name: fc.string(),
+          owner: fc.string(),
+          incarnation: fc.nat(),
+          index: fc.nat(),
+        }),
+      ),
       growthRefusal: fc.constantFrom("", "full"),
       silences: fc.array(fc.record({ session: index, ms: index })),
       taken: fc.array(

@@ -86,8 +86,9 @@ function restBytes({ forwardAnswers, liveness, livenessAnswer, traces = [] }: Pe
   const sessions = (liveness?.sessions.length ?? 0) + (liveness?.asked?.length ?? 0);
   const silences = livenessAnswer?.silences?.length ?? 0;
   const ages = livenessAnswer?.ages.length ?? 0;
-  const taken = livenessAnswer?.taken ?? [];
+  const { taken = [], marks = [] } = livenessAnswer ?? {};
   return (
+    marks.reduce((sum, it) => sum + ENVELOPE_BYTES + it.name.length, 0) +
     ENVELOPE_BYTES * (ages + taken.length + traces.length + 1) +
     taken.reduce((sum, { differences = [] }) => sum + differences.join().length, 0) +
     ITEM_BYTES * (forwardAnswers.length + sessions + silences)
