@@ -26,6 +26,7 @@ export {
   type ReadConsistency,
   localSteps,
   readSteps,
+  settlingMsMax,
   type Step,
   watchSteps,
   writeClusters,

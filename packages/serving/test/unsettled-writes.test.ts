@@ -5,7 +5,13 @@ import { depths, UnsettledWrites } from "../src/settlement/unsettled-writes.ts";
 function written(...paths: readonly string[]): UnsettledWrites {
   const writes = new UnsettledWrites();
   for (const [at, path] of paths.entries())
-    writes.add({ incarnation: 1, index: at + 1, dueAtMs: 0, changes: [{ path, stat: undefined }] });
+    writes.add({
+      incarnation: 1,
+      index: at + 1,
+      dueAtMs: 0,
+      isWide: false,
+      changes: [{ kind: "created", path, stat: undefined }],
+    });
   return writes;
 }
 

@@ -301,3 +301,31 @@ test("a promoted member does not hand out the zone table of its last snapshot", 
   }
   expect(offered[0]).toBeGreaterThanOrEqual(appliedIndex);
 });
+
+test("a list of names does not wait for a child's value", async () => {
+  const { stage, scene, timed, middle, near } = await staged();
+  stage.cut("apac", true);
+  const write = near.set(path, "1");
+  await scene.run(200);
+  for (const each of [zone, "/global"])
+    expect((await timed(middle.children(each))).ms).toBeLessThan(500);
+  await stage.done(write);
+});
+
+test("no region shows the nodes of a client that has closed", async () => {
+  const { stage, far, near } = await staged();
+  await stage.done(near.create(`${zone}/own`, "", { ephemeral: true }));
+  await stage.done(far.get(`${zone}/own`));
+  stage.cut("apac", true);
+  await stage.done(near.close());
+  await expect(stage.done(far.get(`${zone}/own`))).rejects.toThrow(/global/);
+});
+
+test("a read that waits for a write stays in its region", async () => {
+  const { stage, scene, middle, near } = await staged();
+  stage.cut("apac", true);
+  const write = near.set(path, "1");
+  await scene.run(100);
+  const [{ text, receipt }] = await stage.done(Promise.all([middle.get(path), write]));
+  expect([text, receipt.servedBy.region]).toEqual(["1", "eu-west"]);
+});

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { request } from "node:http";
 import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Meridian } from "@meridian/client";
 import { openChannel } from "@meridian/transport";
@@ -25,6 +26,7 @@ interface EtcdAnswer {
 const [zone, flag] = ["/doors", "/doors/flag"];
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 const key = base64("/flag");
+const ping = Buffer.from("00000008fffffffe0000000b", "hex");
 const forwarded = /^meridian_strict_reads_total.*"forwarded"/;
 const operations = /^meridian_operations_total.*"(get|exists|children|sync|multi)"/;
 const undo: (() => unknown)[] = [];
@@ -87,7 +89,6 @@ beforeAll(async () => {
   const sdk = await platform.client("far");
   const zooKeeper = await ZookeeperFrames.open(platform.address("far", "zookeeper"));
   undo.push(() => zooKeeper[Symbol.dispose]());
-  const ping = Buffer.from("00000008fffffffe0000000b", "hex");
   const pings = setInterval(() => zooKeeper.sendPart(ping), 2_000);
   stopPings = () => clearInterval(pings);
   undo.push(stopPings);
@@ -150,6 +151,22 @@ test("writes go on without a region, which then shows nothing older", async () =
     reads = Object.values(ways).map((read) => read());
   });
   expect(await Promise.all(reads)).toEqual(reads.map(() => String(writes)));
+});
+
+test("heartbeats and new leases do not suffer from answers that wait", async () => {
+  using client = await ZookeeperFrames.open(platform.address("near", "zookeeper"));
+  const lease = async (name: string, body: object) =>
+    (await callEtcd(addresses.global, `lease/${name}`, body)) as { ID: string; TTL?: string };
+  await whileHung("far", async () => {
+    const written = client.ask(zookeeperRequest.setData, "/flag", String((writes += 1)), -1);
+    client.sendPart(ping);
+    await settlesWithin(written, 100);
+    const granted = lease("grant", { TTL: 2 });
+    expect([await written, client.pongs]).toEqual([0, 1]);
+    const { ID } = await granted;
+    await sleep(700);
+    expect((await lease("timetolive", { ID })).TTL).not.toBe("-1");
+  });
 });
 
 test("an idle store is listed in pages, and watched from the list's revision", async () => {

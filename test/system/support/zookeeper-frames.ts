@@ -19,6 +19,8 @@ export const zookeeperRequest = {
 
 /** A connection that sends raw fields and returns the error code of each response. */
 export class ZookeeperFrames implements Disposable {
+  /** Number of answers to pings, counted while a response is awaited. */
+  pongs = 0;
   readonly #socket: Socket;
   readonly #answers: AsyncIterator<Buffer>;
   #xid = 0;
@@ -28,7 +30,7 @@ export class ZookeeperFrames implements Disposable {
   private constructor(address: string) {
     const [host = "", port = ""] = address.split(":");
     this.#socket = connect(Number(port), host);
-    this.#answers = packetsOf(this.#socket);
+    this.#answers = packetsOf(this.#socket, () => void (this.pongs += 1));
   }
 
   /** Connects and opens a session. */
@@ -101,7 +103,7 @@ function bytesOf(field: Field): Buffer {
   return bytes;
 }
 
-async function* packetsOf(socket: Socket): AsyncGenerator<Buffer> {
+async function* packetsOf(socket: Socket, onPong: () => void): AsyncGenerator<Buffer> {
   let bytes = Buffer.alloc(0);
   for await (const part of socket) {
     bytes = Buffer.concat([bytes, part as Buffer]);
@@ -109,6 +111,7 @@ async function* packetsOf(socket: Socket): AsyncGenerator<Buffer> {
       const end = 4 + bytes.readInt32BE();
       // A busy door sends pings, which answer no request.
       if (bytes.readInt32BE(4) !== pingXid) yield bytes.subarray(4, end);
+      else onPong();
       bytes = bytes.subarray(end);
     }
   }

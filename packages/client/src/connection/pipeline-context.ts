@@ -42,6 +42,8 @@ export interface PipelineOptions {
   isWatching(): boolean;
   /** See `Pipelines.whyPaused`. */
   readonly whyPaused: (path: string) => string | undefined;
+  /** Whether any zone has local strict reads. */
+  readonly hasLocalReads?: () => boolean;
   /** Whether zone moves have left a session with nothing to lose at this cluster. */
   readonly isVacated?: (session: ClusterSession) => boolean;
   /** Called with each path that the pipeline has deleted. */

@@ -22,7 +22,7 @@ import {
   isWithoutEffect,
   lostError,
 } from "./request-error.ts";
-import { GLOBAL } from "../routing/route.ts";
+import { GLOBAL, settlingMsMax } from "../routing/route.ts";
 import { holdMinMs, Throttle } from "./throttle.ts";
 
 /** Ping interval without a session. */
@@ -286,7 +286,8 @@ export class Pipeline {
     this.#isClosed = true;
     if (!isLeft && this.#session?.current.isOpen === true && this.#connector.sayGoodbye()) {
       await new Promise<void>((resolve) => {
-        const cancel = this.#context.runtime.after(closeMs, resolve);
+        const waitMs = this.#options.hasLocalReads?.() === true ? settlingMsMax : closeMs;
+        const cancel = this.#context.runtime.after(waitMs, resolve);
         this.#onGoodbye = () => {
           cancel();
           resolve();

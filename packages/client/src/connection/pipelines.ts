@@ -54,6 +54,7 @@ export class Pipelines {
       candidates: () => this.#directory().ways({ kind: "cluster", cluster }, "write"),
       isWatching: () => this.#isWatching(),
       whyPaused: (path) => this.whyPaused(path),
+      hasLocalReads: () => this.#directory().zones.hasLocalReads,
       isVacated: (session) => this.#isVacated(cluster, session, moved !== undefined),
       onDeleted: (path) => this.noteAbsent(path),
       // A write's response may arrive after the zone table that moves its zone.

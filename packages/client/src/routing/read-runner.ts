@@ -9,7 +9,7 @@ import type { Failover } from "./failover.ts";
 import { type Attempt, Hedging } from "./hedging.ts";
 import { readQuorum } from "./quorum-query.ts";
 import type { Outcome } from "./quorum-read.ts";
-import { defaultConsistency, originsOf, quorumOf, type Step } from "./route.ts";
+import { defaultConsistency, originsOf, quorumOf, settlingMsMax, type Step } from "./route.ts";
 import { errorAt, passedOn, reasonOf, unanswered, unheld, unowned, worse } from "./route-errors.ts";
 import type { Reading, RouterContext } from "./router-context.ts";
 import { submitUntil } from "./submission.ts";
@@ -60,7 +60,7 @@ export class ReadRunner {
       return;
     }
     // Almost all reads finish at the first step. This path needs one promise instead of six.
-    const limits = this.#limitsOf(steps.length, deadlineAtMs);
+    const limits = this.#limitsOf(steps.length, deadlineAtMs, policy);
     const settle: Settle = (error, response, stream) => {
       if (error === undefined && response !== undefined && stream !== undefined) {
         resolve({ response, stream, owner: this.#failover.clusterOf(policy) });
@@ -151,10 +151,11 @@ export class ReadRunner {
   }
 
   /** Limits for the first step of a plan with `steps` steps. */
-  #limitsOf(steps: number, deadlineAtMs: number): StepLimits {
+  #limitsOf(steps: number, deadlineAtMs: number, policy: ZonePolicy): StepLimits {
     if (steps === 1) return { deadlineAtMs, isFinal: true };
     const nowMs = this.#context.runtime.nowMs();
-    const share = Math.min(stepMsMax, (deadlineAtMs - nowMs) / steps);
+    const msMax = policy.isReadLocally === true ? settlingMsMax : stepMsMax;
+    const share = Math.min(msMax, (deadlineAtMs - nowMs) / steps);
     return { deadlineAtMs: nowMs + share, isFinal: false };
   }
 
@@ -179,7 +180,7 @@ export class ReadRunner {
     let redirects = redirectsMax;
     for (let step = open[0]; step !== undefined; step = open[0]) {
       open = open.slice(1);
-      const limits = this.#limitsOf(1 + open.length + behind, deadlineAtMs);
+      const limits = this.#limitsOf(1 + open.length + behind, deadlineAtMs, policy);
       const outcome = first ?? (await this.#ask(step, policy, reading, limits));
       first = undefined;
       const { response, stream } = outcome;

@@ -117,6 +117,9 @@ export function readSteps(
   return steps;
 }
 
+/** Maximum wait for an answer that must settle. That takes 2.25 s while a reader is lost. */
+export const settlingMsMax = 3_500;
+
 /** The step that precedes `readSteps` for a strict read, if the caller's region may serve it. */
 export function localSteps(policy: ZonePolicy, { region, regions }: Vantage): readonly Step[] {
   const isLocal = policy.isReadLocally && regions.includes(region) && holds(policy, region);

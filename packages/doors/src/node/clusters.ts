@@ -27,6 +27,8 @@ export interface PlatformView {
   hasMovedWhole?(root: string): boolean;
   /** Whether the zone of a path has local strict reads. */
   isReadLocally?(path: string): boolean;
+  /** Whether any zone has. */
+  hasLocalReads?(): boolean;
   /** See `mirrorTest`. */
   isMirrored(home: string): boolean;
   /** See `Numberings`. */
@@ -113,6 +115,11 @@ export class Clusters {
   /** See `PlatformView.isReadLocally`. */
   get isReadLocally(): boolean {
     return this.#platform.isReadLocally?.(this.root) === true;
+  }
+
+  /** See `PlatformView.hasLocalReads`. */
+  get hasLocalReads(): boolean {
+    return this.#platform.hasLocalReads?.() === true;
   }
 
   /** The home cluster for new sessions. */

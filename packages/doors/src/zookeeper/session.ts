@@ -22,7 +22,7 @@ import { JuteError, JuteReader } from "./jute/reader.ts";
 import { JuteWriter, type Packet } from "./jute/writer.ts";
 import type { Received } from "./packet-reader.ts";
 import { errorCode } from "./protocol/error-code.ts";
-import { isClose, opcode, writes, xid } from "./protocol/opcode.ts";
+import { isClose, isPing, opcode, writes, xid } from "./protocol/opcode.ts";
 import { replyHeader, requestHeader, watchEvent } from "./protocol/record.ts";
 import type { ReadOnlySession, ReadOnlySessions } from "./read-only-sessions.ts";
 import type { RootedPaths } from "./rooted-paths.ts";
@@ -76,6 +76,7 @@ export class ZookeeperSession implements ReadOnlySession {
   #isReadOnly = false;
   readonly #readers: ReadOnlySessions;
   readonly #answers: AnswerQueue;
+  readonly #clusters: SessionOptions["ways"]["clusters"];
   readonly #greeting: Greeting;
   readonly #outlet: SessionOutlet;
   readonly #translator: Translator;
@@ -95,6 +96,7 @@ export class ZookeeperSession implements ReadOnlySession {
   constructor(options: SessionOptions) {
     const { ways, paths, system, visitor, identities, greeting, outlet, traffic } = options;
     this.#readers = options.readers;
+    this.#clusters = ways.clusters;
     this.#greeting = greeting;
     this.#outlet = outlet;
     this.#answers = new AnswerQueue((packet) => outlet.write(packet), traffic);
@@ -150,7 +152,11 @@ export class ZookeeperSession implements ReadOnlySession {
   take(request: Received, ticket: Ticket | undefined): void {
     if (this.isClosing) return ticket?.release();
     this.isClosing = request.kind === "packet" && isClose(request.bytes);
-    this.#enqueue(request, ticket);
+    // An answer may wait for a write to settle for longer than a client waits for its heartbeat.
+    const mayWait = isPing(request.bytes) && this.#answers.size > 0 && this.#clusters.hasLocalReads;
+    if (!mayWait) return this.#enqueue(request, ticket);
+    ticket?.release();
+    this.#pingOutOfTurn(0);
   }
 
   flush(): void {
@@ -175,8 +181,13 @@ export class ZookeeperSession implements ReadOnlySession {
     const nowMs = performance.now();
     if (!this.#isAccepted || nowMs - this.#pingedAtMs < timeoutMs / 6) return;
     this.#pingedAtMs = nowMs;
+    this.#pingOutOfTurn(timeoutMs / 3);
+  }
+
+  /** Pings the node, and tells a client that has by then heard nothing for `silenceMs`. */
+  #pingOutOfTurn(silenceMs: number): void {
     this.#link.submit({ ping: {} }, ({ error }) => {
-      if (error !== undefined || this.#outlet.silenceMs() < timeoutMs / 3) return;
+      if (error !== undefined || this.#outlet.silenceMs() < silenceMs) return;
       const to = new JuteWriter();
       replyHeader.write(to, { xid: xid.ping, zxid: this.lastZxid, error: 0 });
       this.#outlet.write(to.packet());

@@ -41,6 +41,7 @@ export function platformOf(
       !member.tree.isGroup(holder) && mayHold(member.tree.ownership(path), holder),
     has: (path) => member.tree.stat(path) !== undefined,
     isReadLocally: (path) => member.tree.ownership(path).zone.strictReads === "local",
+    hasLocalReads: () => member.tree.holding.zones.local.size > 0,
     hasMovedWhole: (path) => {
       if (!member.tree.holding.zones.hasMoved) return false;
       const { prefix, moved } = member.tree.ownership(path).zone;

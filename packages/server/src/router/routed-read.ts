@@ -9,6 +9,7 @@ import {
   readQuorum,
   localSteps,
   readSteps,
+  settlingMsMax,
   type Step,
   type ZonePolicy,
 } from "@meridian/client/rules";
@@ -87,7 +88,8 @@ async function readAlong(hops: readonly Hop[], pass: Pass): Promise<Reply> {
   let failure: Reply | undefined;
   for (let hop = open.shift(); hop !== undefined; hop = open.shift()) {
     const leftMs = operation.deadlineAtMs - clock.nowMs();
-    const shareMs = open.length === 0 ? leftMs : Math.min(stepMsMax, leftMs / (open.length + 1));
+    const shareMs =
+      open.length === 0 ? leftMs : Math.min(stepMsIn(policy), leftMs / (open.length + 1));
     const request = { ...operation.request, consistency: levelNumbers[hop.consistency] };
     request.acceptsMirror = hop.acceptsMirror === true;
     // oxlint-disable-next-line no-await-in-loop -- each step follows the failure of the last
@@ -103,6 +105,10 @@ async function readAlong(hops: readonly Hop[], pass: Pass): Promise<Reply> {
   }
   const message = `no known region holds ${pass.path}`;
   return failure ?? forwarder.refused({ code: "REGION_UNAVAILABLE", message });
+}
+
+function stepMsIn({ isReadLocally }: ZonePolicy): number {
+  return isReadLocally === true ? settlingMsMax : stepMsMax;
 }
 
 /** Asks all regions that hold the zone, and merges the answers of the first majority. */

@@ -21,7 +21,9 @@ export function waitForResponse(
   response: Encodable<IResponse>,
 ): Promise<unknown> | undefined {
   const mayReveal = settlement.isPending && response.error?.code !== moved;
-  const wait = mayReveal ? settlement.wait(sightsOf(request, response)) : undefined;
+  const wait = mayReveal
+    ? settlement.wait([...sightsOfRead(request, response), ...sightsOfWrite(request, response)])
+    : undefined;
   if (!request.acceptsMirror) return wait;
   if (response.consistency !== Consistency.STRICT) settlement.reads.forwarded += 1;
   else settlement.reads[wait === undefined ? "local" : "waited"] += 1;
@@ -36,22 +38,28 @@ export function waitForReport(
   return settlement.wait(at(depths.stat, events));
 }
 
-function sightsOf(request: IRequest, { node, multi, error }: Encodable<IResponse>): Sight[] {
-  const { get, exists, getAccess, children, descendants, sessionCall, ephemerals } = request;
+function sightsOfRead(request: IRequest, { paths }: Encodable<IResponse>): Sight[] {
+  const { get, exists, getAccess, children, descendants, ephemerals } = request;
+  return [
+    ...at(depths.stat, [get, exists, getAccess, ...(request.multiRead?.parts ?? [])]),
+    ...at(children?.withStats || children?.withData ? depths.list : depths.stat, [children]),
+    // A watch promises all changes that a read after its opening does not show.
+    ...at(depths.subtree, [descendants, request.watch]),
+    ...(paths?.paths ?? []).map((path): Sight => [path, depths.node]),
+    ...(ephemerals ? [sessionEnds] : []),
+  ];
+}
+
+function sightsOfWrite(request: IRequest, { node, multi, error }: Encodable<IResponse>): Sight[] {
   const writes = [request, ...(request.multi?.operations ?? [])].flatMap((it) => {
     return [it.create, it.set, it.delete, "check" in it ? it.check : (it.setAccess ?? it.addition)];
   });
-  const own = at(depths.stat, [...writes, node, ...(multi?.parts ?? []).map((it) => it.node)]);
   // The outcome of a write also depends on the node's parent.
   const parents = at(depths.node, writes).filter(([path]) => path !== "/");
-  const isEnd = error?.code === expired || sessionCall?.step === SessionStep.CLOSE;
+  const isEnd = error?.code === expired || request.sessionCall?.step === SessionStep.CLOSE;
   return [
-    ...own,
+    ...at(depths.stat, [...writes, node, ...(multi?.parts ?? []).map((it) => it.node)]),
     ...parents.map(([path]): Sight => [parentOf(path), depths.node]),
-    ...at(depths.stat, [get, exists, getAccess, ...(request.multiRead?.parts ?? [])]),
-    ...at(depths.list, [children]),
-    // A watch promises all changes that a read after its opening does not show.
-    ...at(depths.subtree, [descendants, request.watch, ephemerals && { path: "/" }]),
     ...(isEnd ? [sessionEnds] : []),
   ];
 }

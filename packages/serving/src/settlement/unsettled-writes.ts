@@ -58,9 +58,17 @@ export class UnsettledWrites {
     this.first ??= queued;
     this.#last = queued;
     if (changes === undefined) this.#file(wholeZone, queued);
-    for (const { path, kind, stat } of changes ?? []) {
+    else this.#fileAll(changes, queued);
+  }
+
+  #fileAll(changes: NonNullable<UnsettledWrite["changes"]>, queued: QueuedWrite): void {
+    for (const { path, kind, stat } of changes) {
       if (kind === "deleted" && stat?.ephemeralOwner) this.#file(keyOf(...sessionEnds), queued);
-      let [at, depth] = [path, 0];
+      this.#file(keyOf(path, depths.node), queued);
+      if (path === "/") continue;
+      // A new value shows in its parent's list, and not in its Stat.
+      let depth: number = kind === "created" || kind === "deleted" ? depths.stat : depths.list;
+      let at = parentOf(path);
       while (this.#file(keyOf(at, depth), queued) && at !== "/") {
         [at, depth] = [parentOf(at), Math.min(depth + 1, depths.subtree)];
       }

@@ -6,11 +6,22 @@ import type { Store } from "../store/store.ts";
 
 /** Maximum number of held messages of a stream. Replies to its requests ignore a full buffer. */
 const heldMax = 100_000;
+/** A fraction of the shortest TTL. */
+const renewalMs = 500;
 
 /** Resolves when a store's answers may leave. A revision reveals every write of its zone. */
 export function settledIn({ pipeline, tree, root }: Store): Promise<unknown> | undefined {
   const { prefix, strictReads } = tree.ownership(root).zone;
   return pipeline.settlement.wait([[strictReads === "local" ? prefix : root, depths.subtree]]);
+}
+
+/** Renews a lease for as long as an answer with its TTL may wait, so that the TTL is true. */
+export function renewUntilSettled(store: Store, session: number): void {
+  const wait = store.pipeline.settlement.isPending ? settledIn(store) : undefined;
+  if (wait === undefined) return;
+  const renew = (): void => store.tree.session(session) && store.node.touch(session);
+  const timer = setInterval(renew, renewalMs).unref();
+  void wait.then(() => (clearInterval(timer), renew()));
 }
 
 /**

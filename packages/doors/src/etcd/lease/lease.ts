@@ -14,6 +14,7 @@ import { EtcdError, isMoved, meridianCodeOf, refusal, StatusCode } from "../prot
 import { chosenSessionOf, leaseOf, secretOf, sessionOf } from "../store/lease-id.ts";
 import { refuse, type Store } from "../store/store.ts";
 import type { LeaseAccess } from "./lease-access.ts";
+import { renewUntilSettled } from "../calls/settled-answers.ts";
 
 /** The response to `LeaseGrant`. */
 export interface LeaseGrantResponse {
@@ -68,6 +69,7 @@ export class LeaseService {
     const { isOpened, index } = await this.#store.submit(opening, call);
     if (isOpened !== true) throw refusal("leaseExists");
     await this.#access.claim(session, call);
+    renewUntilSettled(this.#store, session);
     return { header: this.#store.header(index), ID: bitsOf(id), TTL: ttlSeconds };
   }
 
@@ -187,6 +189,7 @@ export class LeaseService {
     // The new home of a moving store does not hear of renewals.
     if (this.#store.isSealed)
       return await this.#store.settled().then(() => this.#renew(id, caller));
+    if (found !== undefined) renewUntilSettled(this.#store, found.session.id);
     const TTL = this.#store.lease(id)?.lease.ttlSeconds ?? 0;
     return { header: this.#store.header(), ID: bitsOf(id), TTL };
   }

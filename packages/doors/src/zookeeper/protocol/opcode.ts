@@ -52,5 +52,10 @@ export function isClose(request: Buffer): boolean {
   return request.byteLength >= 8 && request.readInt32BE(4) === opcode.closeSession;
 }
 
+/** Whether a request, which begins with its header, is a heartbeat. */
+export function isPing(request: Buffer): boolean {
+  return request.byteLength === 8 && request.readInt32BE(4) === opcode.ping;
+}
+
 /** Reserved xids for packets outside the normal request sequence. */
 export const xid = { event: -1, ping: -2, auth: -4, setWatches: -8 } as const;
