@@ -124,6 +124,9 @@ function tierName(tier: number): ServedBy["tier"] {
 function positionOf(response: IResponse, welcome: IWelcome, owner: string): Position {
   if (owner !== welcome.cluster) {
     for (const position of response.positions) if (position.cluster === owner) return position;
+    // A mirror with a lease knows the owner better, and fencing tokens need its incarnation.
+    const leased = response.consistency === Consistency.STRICT ? response.positions[0] : undefined;
+    if (leased !== undefined) return leased;
   }
   const { cluster, incarnation } = welcome;
   return { cluster, incarnation, index: response.index };
