@@ -66,8 +66,7 @@ export async function latency(
     const notes = [section("Wrong already", problems, width), section("Not known", unknown, width)];
     const parts = [
       ...notes,
-      textOf(found, file === undefined),
-      tradeOf(found, localReads),
+      textOf(found, file === undefined, tradeOf(found, localReads)),
       ...others.map(([name, each]) => `Group ${name}:\n${textOf(each, file === undefined)}`),
     ];
     await print(parts.filter((part) => part !== "").join("\n"));
@@ -84,7 +83,7 @@ function tradeOf({ now }: WriteLatency, costs: LocalReadCosts | undefined): stri
   const rows = Object.entries(costs).map(([region, { readMs, writeMs }]) => {
     return [region, ...[readMs, writeMs].map((ms) => `${now.writeMs[region]} → ${ms}`)];
   });
-  return table(["WITH --strict-reads local", "READ MS", "WRITE MS"], rows);
+  return `${table(["WITH --strict-reads local", "READ MS", "WRITE MS"], rows)}\n`;
 }
 
 function jsonOf({ now, best, presentMs }: WriteLatency): object {
@@ -113,7 +112,7 @@ function nodesOf(topology: string | undefined): readonly PlannedNode[] {
   );
 }
 
-function textOf({ now, best, presentMs }: WriteLatency, isRunning: boolean): string {
+function textOf({ now, best, presentMs }: WriteLatency, isRunning: boolean, trade = ""): string {
   const usual = Object.entries(now.writeMs);
   const differs = isRunning && usual.some(([region, ms]) => presentMs?.[region] !== ms);
   const present = (cell: unknown): readonly unknown[] => (differs ? [cell] : []);
@@ -139,5 +138,5 @@ function textOf({ now, best, presentMs }: WriteLatency, isRunning: boolean): str
   const where = table(["PLACEMENT", "PRIMARY", "SECONDARY", "WITNESSES"], places);
   const isBest = best !== undefined && now.meanMs <= best.meanMs;
   const good = isBest ? "No placement is faster than the current one.\n" : "";
-  return `${costs}${good}\n${where}${best === undefined ? few : ""}`;
+  return `${costs}${good}\n${trade}${where}${best === undefined ? few : ""}`;
 }
