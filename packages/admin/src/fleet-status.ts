@@ -21,6 +21,8 @@ export interface FleetStatusOptions {
   readonly region?: string | undefined;
   /** Deadline per node. Nodes are queried in parallel. Defaults to 2 s. */
   readonly deadlineMs?: number | undefined;
+  /** Whether a node that misses the deadline is asked again if others show that it runs. */
+  readonly isPatient?: boolean | undefined;
 }
 
 /** The status of all nodes and clusters at the time of a poll. */
@@ -53,7 +55,12 @@ export async function fleetStatus(
   options: FleetStatusOptions,
 ): Promise<FleetStatus> {
   const places = (topology.nodes ?? []).map((node) => placeOf(node, options.region));
-  const seen = await Promise.all(places.map((place) => look(place, options)));
+  const first = await Promise.all(places.map((place) => look(place, options)));
+  const seen = await Promise.all(
+    first.map(async (it) =>
+      options.isPatient && isBusy(it, first) ? await look(it, options) : it,
+    ),
+  );
   const views = underPresentNames(seen.map((view) => unlessMisled(view, places)));
   const names = Object.values(clusterStatuses(views)).map(({ leader }) => leader);
   const leaders = views.filter(({ node, status }) => {
@@ -107,6 +114,15 @@ function placeOf(
     cluster: node.cluster ?? "",
     address: addressFor(node, region),
   };
+}
+
+/** Whether a node has timed out although its leader hears it, or others its silent leader. */
+function isBusy({ node, cluster, error }: NodeView, views: readonly NodeView[]): boolean {
+  if (error?.code !== "DEADLINE") return false;
+  const leader = views.find((it) => it.cluster === cluster && it.status?.state === "leader");
+  if (leader?.status) return leader.status.members.some((it) => it.node === node && it.active);
+  const mirrors = views.flatMap(({ status }) => status?.mirrors ?? []);
+  return mirrors.some(({ origin, stalenessMs }) => origin === cluster && stalenessMs < deadlineMs);
 }
 
 /** Discards the status of a node that has taken over the IP address behind another's name. */

@@ -185,3 +185,24 @@ test("a group that the topology file lacks is polled too", async () => {
   );
   expect((await fleetStatus(topology, nodes)).unreachable).toContain("j1");
 });
+
+test.for([
+  { isPatient: true, stalenessMs: 300, silent: ["w1"] },
+  { isPatient: true, stalenessMs: 9_000, silent: ["w1", "r1"] },
+  { isPatient: false, stalenessMs: 300, silent: ["g2", "w1", "r1"] },
+])("only nodes that others hear get a second chance: $silent stay silent", async (it) => {
+  const channels = saying({
+    g1: { state: "leader", members: [{ node: "g2", active: true }, { node: "w1" }] },
+    g2: {},
+    w1: {},
+    r1: {},
+    e1: { mirrors: [{ origin: "us-west", stalenessMs: it.stalenessMs }] },
+  });
+  const slow = new Set(["g2:1", "w1:1", "r1:1"]);
+  const status = () => Promise.reject(new MeridianError("DEADLINE", "no response"));
+  const openChannel = (address: string): StatusChannel => {
+    return { ...channels.openChannel(address), ...(slow.delete(address) && { status }) };
+  };
+  const { unreachable } = await fleetStatus(topology, { openChannel, isPatient: it.isPatient });
+  expect(unreachable).toEqual(it.silent);
+});

@@ -31,7 +31,10 @@ const noneResponds = "no node of the platform is responding";
  * request is retried once with the remainder of `searchMs`.
  * @throws {CommandError} with exit code 3 (unavailable) if no node responds.
  */
-export async function lookAtFleet(choice: PlatformChoice): Promise<FleetStatus> {
+export async function lookAtFleet(
+  choice: PlatformChoice,
+  isPatient: boolean = false,
+): Promise<FleetStatus> {
   // Route through a region only if the caller named it: a guessed region might be down.
   const { asked: region } = findPlatform(choice);
   const [{ fleetStatus }, openChannel] = await Promise.all([
@@ -41,7 +44,7 @@ export async function lookAtFleet(choice: PlatformChoice): Promise<FleetStatus> 
   const known = await knownNodes(choice);
   let reasons: readonly string[] = [];
   for (const deadlineMs of [answerMsMax, searchMs(choice) - answerMsMax].filter((ms) => ms > 0)) {
-    const fleet = await fleetStatus(known, { openChannel, region, deadlineMs });
+    const fleet = await fleetStatus(known, { openChannel, region, deadlineMs, isPatient });
     if (fleet.unreachable.length < fleet.nodes.length) return fleet;
     reasons = fleet.nodes.flatMap(({ error }) => error?.description ?? []);
   }

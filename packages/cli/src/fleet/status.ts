@@ -63,7 +63,7 @@ const nodeColumns: readonly Column<NodeView>[] = [
  * wrong or not known.
  */
 export async function status(choice: StatusChoice, output: Output): Promise<ExitCode> {
-  const fleet = await lookAtFleet(choice);
+  const fleet = await lookAtFleet(choice, true);
   const { nodes, clusters, failoverReady, unreachable } = fleet;
   const { backendRoots, fleetHealth } = await import("@meridian/admin");
   const health = fleetHealth(fleet);
