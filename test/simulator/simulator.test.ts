@@ -32,6 +32,13 @@ for (const [scenario, count] of seedsOf) {
   });
 }
 
+test("an old copy of a disk does not apply the tail that a later leader has replaced", async () => {
+  const events: string[] = [];
+  const trace = () => new EventTrace((event) => events.push(event));
+  expect((await outcomeOf(core, 1_070_638_459, trace)).failure).toBeUndefined();
+  expect(events.join("\n")).toContain("is put back to an old copy");
+});
+
 test("every bug can still be planted: its text is in the sources exactly once", () => {
   expect(plants.length).toBeGreaterThanOrEqual(25);
   expect(new Set(plants.map(({ name }) => name)).size).toBe(plants.length);

@@ -435,17 +435,25 @@ export class Replica implements PeerHandler {
     return this.#dormant || this.#stopped;
   }
 
-  /** Steps the core. A heartbeat that commits past the end of the log reveals stale data. */
+  /** Steps the core. A heartbeat that commits an entry which the log lacks reveals stale data. */
   #step(message: Message): void {
     if (this.#dormant) return;
     if (message.type === "read-index") return this.#raft.step(message, this.contact.lease.nowMs());
     if (message.type === "append") this.contact.firstCommit ??= message.commit;
-    const isAhead = message.type === "heartbeat" && message.commit > this.#raft.lastIndex;
+    const isAhead = message.type === "heartbeat" && this.#lacks(message.commit, message.logTerm);
     if (!isAhead || message.to !== this.node) return this.#raft.step(message);
     const { term, recovering } = this.#raft.status();
     if (recovering || message.term < term) return this.#raft.step(message);
     this.#dormant = true;
     for (const listener of this.#listeners.all) listener.onStale?.(message.from);
+  }
+
+  /** An old copy of a disk may have a longer log, whose tail a later leader has replaced. */
+  #lacks(index: number, term: number | undefined): boolean {
+    if (index <= this.#raft.commitIndex) return false;
+    return (
+      index > this.#raft.lastIndex || (term !== undefined && this.#raft.termAt(index) !== term)
+    );
   }
 
   #tick(): void {
@@ -527,7 +535,9 @@ export class Replica implements PeerHandler {
   }
 
   #send(message: Message): void {
-    if (message.type !== "snapshot") this.#outbox.message(message);
+    if (message.type === "heartbeat") {
+      this.#outbox.message({ ...message, logTerm: this.#raft.termAt(message.commit) });
+    } else if (message.type !== "snapshot") this.#outbox.message(message);
     else void this.#exchange.send(message.to, message.mark, this.#soft.term);
   }
 

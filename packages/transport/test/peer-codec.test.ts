@@ -65,7 +65,7 @@ const body = fc.oneof<fc.Arbitrary<unknown>[]>(
     }),
   record("append-answer", { index, reject: fc.boolean(), hint: index, logTerm: term }),
   record("heartbeat", { commit: index, context: index }),
-  record("heartbeat", { commit: index, context: index, sentMs }),
+  record("heartbeat", { commit: index, logTerm: fc.integer({ min: 1 }), context: index, sentMs }),
   record("heartbeat-answer", { context: index }),
   record("heartbeat-answer", { context: index, sentMs }),
   record("pre-vote", { index, logTerm: term, transfer: fc.boolean() }),

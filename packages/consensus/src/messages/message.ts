@@ -41,6 +41,8 @@ export type Message = Envelope &
     | {
         readonly type: "heartbeat";
         readonly commit: number;
+        /** Term of the entry at `commit`. A driver may add it, to detect an outdated disk. */
+        readonly logTerm?: number | undefined;
         /** Newest read round. */
         readonly context: number;
         /** Send time on the leader's monotonic clock. Present only if reads use leases. */

@@ -195,8 +195,19 @@ function messageFromWire(
     }
     case RaftMessageType.APPEND_ANSWER:
       return { type: "append-answer", from, to, term, index, reject, hint, logTerm };
-    case RaftMessageType.HEARTBEAT:
-      return { type: "heartbeat", from, to, term, commit, context, sentMs: sentMsOf(message) };
+    case RaftMessageType.HEARTBEAT: {
+      const sentMs = sentMsOf(message);
+      return {
+        type: "heartbeat",
+        from,
+        to,
+        term,
+        commit,
+        logTerm: logTerm || undefined,
+        context,
+        sentMs,
+      };
+    }
     case RaftMessageType.HEARTBEAT_ANSWER:
       return { type: "heartbeat-answer", from, to, term, context, sentMs: sentMsOf(message) };
     case RaftMessageType.PRE_VOTE:

@@ -397,7 +397,7 @@ export interface IRaftMessage {
   readonly index: number;
   /**
    * For appends, the term of the entry that precedes `entries`. For votes, the term of the last
-   * entry. For rejected appends, the term at `hint`.
+   * entry. For rejected appends, the term at `hint`. For heartbeats, the term at `commit`, or 0.
    */
   readonly logTerm: number;
   /** For appends: consecutive entries, starting at `index` + 1. */
