@@ -11,7 +11,7 @@ import { claimPorts, Scratch } from "../support/scratch.ts";
 import { buildDrivers, Driver, languages } from "./driver.ts";
 import { counter, Turns, zone } from "./turns.ts";
 
-const strict = { name: "strict", path: "/work/news", level: "strict" };
+const strict = { name: "strict", path: "/jobs/news", level: "strict" };
 const sessionMs = 5_000;
 
 test("one holder at a time, through cuts, pauses, lost regions and moves", async () => {

@@ -9,8 +9,8 @@ import { until } from "../support/condition.ts";
 import type { Scratch } from "../support/scratch.ts";
 import { type Driver, type Language, languages } from "./driver.ts";
 
-export const [zone, counter] = ["/work", "/work/turns"];
-const lock = "/work/lock";
+export const [zone, counter] = ["/jobs", "/jobs/turns"];
+const lock = "/jobs/lock";
 const names = [...languages, "sdk"] as const;
 
 /** The contenders. All append to one file, so the order of its lines is the order of events. */
