@@ -1,3 +1,4 @@
+import type { Suspensions } from "@meridian/transport";
 import type { PositionMap } from "./causality/position.ts";
 import type { ChannelPool } from "./connection/channel.ts";
 import type { Pipelines } from "./connection/pipelines.ts";
@@ -6,7 +7,6 @@ import type { ReadConsistency } from "./routing/route.ts";
 import type { Router } from "./routing/router.ts";
 import type { TopologySource } from "./routing/topology-source.ts";
 import type { Runtime } from "./runtime.ts";
-import type { Suspensions } from "./suspensions.ts";
 import type { Tracer } from "./tracing.ts";
 
 /** The internal components of a client. */

@@ -1,4 +1,4 @@
-import { type ClientTls, openChannel, renewedCertificates } from "@meridian/transport";
+import { type ClientTls, openChannel, renewedCertificates, Suspensions } from "@meridian/transport";
 import { MeridianError } from "@meridian/wire";
 import { type Position, PositionMap } from "./causality/position.ts";
 import { decodeToken } from "./causality/token.ts";
@@ -27,7 +27,6 @@ import { checkConsistency } from "./routing/route.ts";
 import { Router } from "./routing/router.ts";
 import { TopologySource } from "./routing/topology-source.ts";
 import { endingWith, type Runtime, systemRuntime } from "./runtime.ts";
-import { Suspensions } from "./suspensions.ts";
 
 const connectDeadlineMs = 10_000;
 const sessionTimeoutMsMax = 2 ** 31 - 1;

@@ -136,7 +136,7 @@ export class EdgeObserver implements ServingNode {
       incarnation: 0,
       index: 0,
       tree: new Tree(),
-      freshness: new Freshness(),
+      freshness: new Freshness(clock),
       parts: this.#choice.chosen,
     };
     this.sessions = new SessionService(this, clock, random, limits, options);
@@ -371,7 +371,8 @@ export class EdgeObserver implements ServingNode {
     if (isFirst || this.#next === undefined) {
       const tree = Tree.mirrorOf(cluster, incarnation, this.#options.region);
       const parts = this.#choice.chosen;
-      this.#next = { cluster, incarnation, tree, freshness: new Freshness(), index: 0, parts };
+      const freshness = new Freshness(this.#options.clock);
+      this.#next = { cluster, incarnation, tree, freshness, index: 0, parts };
       this.#seeded = false;
       this.#choice.begin();
     }
@@ -400,7 +401,7 @@ export class EdgeObserver implements ServingNode {
   }
 
   /** Handles a bookmark, sent with every frame of changes and several times a second when idle. */
-  #onBookmark({ position, ages, lacks }: IBookmark, askedAtMs: number): void {
+  #onBookmark({ position, ages, lacks, echoMs }: IBookmark, askedAtMs: number): void {
     const target = this.#target;
     if (position === undefined || target === undefined) return;
     target.index = position.index;
@@ -413,7 +414,7 @@ export class EdgeObserver implements ServingNode {
     );
     target.tree.ranges.mirrorLacks(lacks, ages.length > 0);
     for (const { origin, index, ageMs } of ages) {
-      target.freshness.note(origin, index, askedAtMs - ageMs);
+      target.freshness.note(origin, index, askedAtMs - ageMs, echoMs);
     }
     if (target === this.#next) this.#serve(target);
     this.sessions.onTurnEnd();

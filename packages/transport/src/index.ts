@@ -103,3 +103,4 @@ export { secureContextOf } from "./grpc/credentials/secure-context.ts";
 export { PATIENT_CONNECT_MS } from "./grpc/connecting.ts";
 export { detourAddress } from "./detours/detour-connector.ts";
 export type { Detours } from "./detours/detours.ts";
+export { Suspensions } from "./suspensions.ts";

@@ -329,3 +329,31 @@ test("a read that waits for a write stays in its region", async () => {
   const [{ text, receipt }] = await stage.done(Promise.all([middle.get(path), write]));
   expect([text, receipt.servedBy.region]).toEqual(["1", "eu-west"]);
 });
+
+test("a mirror's stated age includes the time for which its machine was suspended", async () => {
+  const { stage, scene, near } = await small({ "/z": { strictReads: undefined } });
+  const { clock } = stage.group("apac").life("apac-1");
+  scene.isolate("apac-1", "client-apac");
+  clock.sleep();
+  await stage.done(near.set("/z/a", "1"));
+  await scene.run(20_000);
+  clock.resume();
+  const { client } = stage.client("apac");
+  const { text, receipt } = await stage.done(client.get("/z/a", { consistency: "regional" }));
+  expect(text).toBe("0");
+  expect(receipt.stalenessMs).toBeGreaterThanOrEqual(20_000);
+});
+
+test("writes outlast the last lease of a region that is removed by force", async () => {
+  const { stage, scene, far, near } = await small({ "/z": { home: "red" } });
+  // The group hears of the removal late, and grants leases until then.
+  const [global, red] = [stage.group("global").names, stage.group("red").names];
+  await stage.done(far.get("/z/a"));
+  scene.isolate("apac-1", "client-apac", ...red);
+  scene.link(red, ["eu-west-1", "us-west-1", "client-us-west"], { cut: false });
+  await stage.done(near.regions.remove("apac", { force: true }));
+  scene.link(red, ["apac-1", "client-apac"], { cut: true });
+  scene.link(red, global, { cut: false });
+  await stage.done(near.set("/z/a", "1"));
+  await expect(stage.done(far.get("/z/a"))).rejects.toThrow(/red/);
+});

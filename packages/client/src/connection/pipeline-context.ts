@@ -1,8 +1,8 @@
+import type { Suspensions } from "@meridian/transport";
 import type { PositionMap } from "../causality/position.ts";
 import type { Place } from "../routing/directory.ts";
 import type { Runtime } from "../runtime.ts";
 import type { ClusterSession } from "../sessions/session.ts";
-import type { Suspensions } from "../suspensions.ts";
 import type { ChannelPool } from "./channel.ts";
 
 /** The states of a session. See `SessionEvent`. */

@@ -1,3 +1,4 @@
+import type { Suspensions } from "@meridian/transport";
 import type { Pipelines } from "../connection/pipelines.ts";
 import type {
   ChildList,
@@ -19,7 +20,6 @@ import type { ReadConsistency } from "../routing/route.ts";
 import type { OperationOptions, Pinned, Router } from "../routing/router.ts";
 import type { TopologySource } from "../routing/topology-source.ts";
 import type { Runtime } from "../runtime.ts";
-import type { Suspensions } from "../suspensions.ts";
 import type { Watch, WatchOptions } from "../watch/watch.ts";
 
 /** The operations of a client that recipes are built from. `Meridian` implements this interface. */

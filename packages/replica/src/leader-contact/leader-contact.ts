@@ -45,7 +45,7 @@ export class LeaderContact {
   readonly liveness: SessionLiveness;
   readonly questions: SilenceQuestions = new SilenceQuestions();
   /** Ages of the cluster's own state and of its mirrors, as far as this member knows. */
-  readonly freshness: Freshness = new Freshness();
+  readonly freshness: Freshness;
   /** How much of each origin's history the mirrors cover. */
   readonly coverage: MirrorCoverage = new MirrorCoverage();
   /** On the leader: ages of its mirrors, for the other members. Set by the regional tier. */
@@ -117,6 +117,7 @@ export class LeaderContact {
     this.#cluster = cluster;
     this.#incarnation = incarnation;
     this.#clock = clock;
+    this.freshness = new Freshness(clock);
     this.lease = new LeaseClock(clock);
     this.#time = clock instanceof SteadyClock ? new ClusterTime(clock) : undefined;
     this.#lifeMs = Math.floor(random() * 2 ** 40);
@@ -254,7 +255,7 @@ export class LeaderContact {
     this.liveness.confirmed(reportedAtMs);
     this.questions.answer(reportedAtMs, answer);
     for (const { origin, incarnation, index, ageMs, covers } of answer.ages) {
-      this.freshness.note(origin, index, reportedAtMs - ageMs);
+      this.freshness.note(origin, index, reportedAtMs - ageMs, reportedAtMs);
       this.coverage.note({ cluster: origin, incarnation, index }, covers);
     }
     this.partitionState = answer.partitionState;

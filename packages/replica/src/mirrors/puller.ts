@@ -202,7 +202,7 @@ export class Puller {
             this.#isMerging = bookmark.isMerging;
             this.#seen = new Map(bookmark.seen.map((position) => [position.cluster, position]));
           }
-          this.#onBookmark(index, asOfMs);
+          this.#onBookmark(index, asOfMs, bookmark.echoMs);
         };
         this.#arrive({ bytes: 0, take });
       },
@@ -530,7 +530,7 @@ export class Puller {
     return { ...seed, nodes, replaces: seed.replaces && !lacking.has("policies") };
   }
 
-  #onBookmark(index: number, asOfMs: number): void {
+  #onBookmark(index: number, asOfMs: number, stampMs: number): void {
     const { origin, replica } = this.#options;
     if (this.#seeding || this.#broken) return;
     if (replica.tree.ranges.lacks.all.length > 0 && !this.#needsWhole) this.#askRanges();
@@ -538,7 +538,7 @@ export class Puller {
       this.#take(index, [], 0);
     // All changes before this bookmark have been proposed. Once they are applied, the mirror is as
     // fresh as the bookmark.
-    replica.contact.freshness.note(origin, this.#proposed.index, asOfMs);
+    replica.contact.freshness.note(origin, this.#proposed.index, asOfMs, stampMs);
     replica.contact.coverage.note({ cluster: origin, ...this.#proposed }, index);
   }
 

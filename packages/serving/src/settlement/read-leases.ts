@@ -41,8 +41,8 @@ function isStaying(tree: Tree, region: string): boolean {
 /**
  * Tells whether a region's mirror has every settled write of a zone.
  *
- * The ages in bookmarks add up durations from several machines, and miss the time for which one of
- * them was suspended. A lease is measured on its holder's clock alone, from before its request.
+ * The ages in bookmarks add up durations from several machines' clocks. A lease is measured on its
+ * holder's clock alone, from before its request.
  */
 export class ReadLeases {
   readonly #member: LeaseHolder;

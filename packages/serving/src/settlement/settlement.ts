@@ -55,6 +55,8 @@ export class Settlement {
   readonly #marks = new Map<string, ISettleMark>();
   /** For a region, the last write that has waited for it in vain. */
   readonly #missed = new Map<string, Place & { dueAtMs: number }>();
+  /** How many regions were removed by force, and until when one may still hold a lease. */
+  #lost = { count: 0, untilMs: -Infinity };
 
   constructor(member: { readonly tree: Tree }, clock: Clock) {
     this.#member = member;
@@ -65,6 +67,7 @@ export class Settlement {
   review(isNewTree: boolean): void {
     const { tree } = this.#member;
     const { local: all } = tree.holding.zones;
+    this.#noteLostRegions();
     for (const [prefix, { local, writes }] of this.zones) {
       if (all.get(prefix)?.owner === local.owner) continue;
       // The handover has waited until no region serves the zone.
@@ -185,7 +188,15 @@ export class Settlement {
     if (isDue && !write.isWholeZone) {
       for (const region of lacking) this.#missed.set(region, { incarnation, index, dueAtMs });
     }
-    return isDue || lacking.length === 0;
+    this.#noteLostRegions();
+    return isDue || (lacking.length === 0 && this.#clock.nowMs() >= this.#lost.untilMs);
+  }
+
+  /** A region that is removed by force has not heard of it, and serves until its lease ends. */
+  #noteLostRegions(): void {
+    const { regionList } = this.#member.tree;
+    const count = regionList.filter(({ state, isLost }) => state === "removed" && isLost).length;
+    if (count !== this.#lost.count) this.#lost = { count, untilMs: this.#clock.nowMs() + settleMs };
   }
 
   #isReader(region: string): boolean {

@@ -1,3 +1,5 @@
+import { Suspensions } from "@meridian/transport";
+import type { Clock } from "../clock.ts";
 import { invariant } from "../invariant.ts";
 
 /** Proof that everything an origin had committed at local time `asOfMs` is at or below `index`. */
@@ -26,11 +28,23 @@ const proofsMax = 64;
  * time.
  */
 export class Freshness {
+  /** Its times include the machine's suspensions, which the monotonic clock misses. */
   readonly #origins = new Map<string, Known>();
+  readonly #clock: Pick<Clock, "nowMs">;
+  readonly #suspensions: Suspensions;
 
-  /** Records a proof. `asOfMs` is a time on the local monotonic clock. */
-  note(origin: string, index: number, asOfMs: number): void {
-    if (asOfMs === -Infinity) return;
+  constructor(clock: Pick<Clock, "nowMs"> & Partial<Clock>) {
+    this.#clock = clock;
+    this.#suspensions = new Suspensions(clock);
+  }
+
+  /**
+   * Records a proof. Both times are on the local monotonic clock: `atMs` is the time that it
+   * proves, and `stampMs` the reading of the clock from which that was derived.
+   */
+  note(origin: string, index: number, atMs: number, stampMs: number = atMs): void {
+    if (atMs === -Infinity) return;
+    const asOfMs = atMs + this.#suspendedMs() - this.#suspensions.sinceMs(stampMs);
     const proof = { index, asOfMs };
     const known = this.#origins.get(origin);
     if (known === undefined) {
@@ -53,12 +67,17 @@ export class Freshness {
       done += 1;
     }
     if (done > 0) known.waiting.splice(0, done);
-    return Math.max(0, nowMs - known.asOfMs);
+    return Math.max(0, nowMs + this.#suspensions.totalMs(nowMs) - known.asOfMs);
   }
 
   /** The latest proof, applied or not, for forwarding to other nodes. */
   newest(origin: string): Proof | undefined {
-    return this.#origins.get(origin)?.newest;
+    const proof = this.#origins.get(origin)?.newest;
+    return proof && { index: proof.index, asOfMs: proof.asOfMs - this.#suspendedMs() };
+  }
+
+  #suspendedMs(): number {
+    return this.#suspensions.totalMs(this.#clock.nowMs());
   }
 }
 

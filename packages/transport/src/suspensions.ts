@@ -1,4 +1,8 @@
-import type { Runtime } from "./runtime.ts";
+/** A monotonic clock and a wall clock. Without the latter, no suspension is noticed. */
+interface Clocks {
+  nowMs(): number;
+  wallMs?(): number;
+}
 
 /** Maximum drift between two clock readings that does not count as a suspension. */
 const toleranceMs = 50;
@@ -7,7 +11,7 @@ const keptMax = 16;
 
 interface Suspension {
   /**
-   * When the suspension was detected, on the runtime clock. That clock does not advance during a
+   * When the suspension was detected, on the monotonic clock. That clock does not advance during a
    * suspension.
    */
   readonly noticedAtMs: number;
@@ -21,27 +25,25 @@ interface Suspension {
  * unconfirmed, and cached copies as stale, until a server responds again.
  */
 export class Suspensions {
-  readonly #runtime: Runtime;
+  readonly #clocks: Clocks;
   #aheadMs: number;
   #totalMs = 0;
   #kept: Suspension[] = [];
 
-  constructor(runtime: Runtime) {
-    this.#runtime = runtime;
-    this.#aheadMs = this.#wallAheadMs(runtime.nowMs());
+  constructor(clocks: Clocks) {
+    this.#clocks = clocks;
+    this.#aheadMs = this.#wallAheadMs(clocks.nowMs());
   }
 
-  /** Total duration of all suspensions so far. `nowMs` is the runtime's current time. */
+  /** Total duration of all suspensions so far. `nowMs` is the monotonic time. */
   totalMs(nowMs: number): number {
     this.#look(nowMs);
     return this.#totalMs;
   }
 
-  /**
-   * Total duration of the suspensions that may have occurred after this time on the runtime clock.
-   */
+  /** Total duration of the suspensions that may have occurred after this monotonic time. */
   sinceMs(atMs: number): number {
-    this.#look(this.#runtime.nowMs());
+    this.#look(this.#clocks.nowMs());
     let sumMs = 0;
     for (const { noticedAtMs, durationMs } of this.#kept) {
       if (noticedAtMs >= atMs) sumMs += durationMs;
@@ -63,7 +65,7 @@ export class Suspensions {
   }
 
   #wallAheadMs(nowMs: number): number {
-    const wallMs = this.#runtime.wallMs?.();
+    const wallMs = this.#clocks.wallMs?.();
     return wallMs === undefined ? 0 : wallMs - nowMs;
   }
 }
