@@ -1,5 +1,8 @@
 import { type ChildProcess, fork } from "node:child_process";
+import { rm } from "node:fs/promises";
+import type { SourceChange } from "./plant.ts";
 import type { Outcome } from "./scenario.ts";
+import { bundleWorker } from "./worker-bundle.ts";
 import type { Assignment, Report } from "./worker.ts";
 
 /** Options for a fleet of workers. */
@@ -13,10 +16,9 @@ export interface FleetOptions {
   readonly seedMsMax: number;
   /** Called for each seed, in any order. Return true to stop the run. */
   readonly onOutcome: (outcome: Outcome) => boolean;
-  /** Node.js arguments that precede the worker's file. */
-  readonly nodeArguments: readonly string[];
-  readonly environment?: Readonly<Record<string, string>>;
-  /** Whether the workers print every event. */
+  /** A bug to plant. It must fit the sources. */
+  readonly plant?: SourceChange | undefined;
+  /** Whether the workers print every event, and name the source files in stack traces. */
   readonly events?: boolean;
 }
 
@@ -38,6 +40,7 @@ export class Fleet {
   readonly #options: FleetOptions;
   readonly #crews = new Set<Crew>();
   #next: number;
+  #program = "";
   #over = false;
   #done: () => void = () => undefined;
 
@@ -48,11 +51,13 @@ export class Fleet {
 
   /** Resolves when all seeds have run, or when `onOutcome` stops the run. */
   async run(): Promise<void> {
-    const { from, to, workers } = this.#options;
-    const count = Math.min(workers, Math.ceil((to - from + 1) / chunkSeeds));
+    const { from, to, workers, plant } = this.#options;
     const done = new Promise<void>((resolve) => (this.#done = resolve));
+    this.#program = await bundleWorker(plant);
+    const count = this.#over ? 0 : Math.min(workers, Math.ceil((to - from + 1) / chunkSeeds));
     for (let made = 0; made < count; made += 1) this.#launch(undefined);
     await done;
+    await rm(this.#program);
   }
 
   /** Stops all workers immediately. */
@@ -63,11 +68,10 @@ export class Fleet {
   }
 
   #launch(todo: Crew["todo"]): void {
-    const { nodeArguments, environment, events } = this.#options;
-    const child = fork(`${import.meta.dirname}/worker.ts`, {
-      execArgv: [...nodeArguments],
+    const { events } = this.#options;
+    const child = fork(this.#program, {
+      execArgv: events === true ? ["--enable-source-maps"] : [],
       stdio: ["ignore", events === true ? "inherit" : "ignore", "pipe", "ipc"],
-      env: { ...process.env, ...environment },
     });
     const crew: Crew = { child, todo: undefined, errors: "", timer: undefined };
     this.#crews.add(crew);

@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { Fleet } from "./fleet.ts";
-import { environmentOf, misfit, type Plant } from "./plant.ts";
-import { nodeArguments, seedMsMax } from "./run.ts";
+import { misfit, type Plant } from "./plant.ts";
+import { seedMsMax } from "./run.ts";
 import type { Outcome } from "./scenario.ts";
 
 /** The result for one planted bug. */
@@ -54,8 +54,7 @@ async function hunt(plant: Plant, signal: AbortSignal): Promise<Hunted> {
     to: plant.seedsMax,
     workers: 1,
     seedMsMax,
-    nodeArguments,
-    environment: environmentOf(plant),
+    plant,
     onOutcome: ({ seed: of, failure }: Outcome) => {
       tried += 1;
       if (failure === undefined) return false;
@@ -69,11 +68,8 @@ async function hunt(plant: Plant, signal: AbortSignal): Promise<Hunted> {
   await fleet.run();
   signal.removeEventListener("abort", stop);
   const elapsedMs = performance.now() - startedMs;
-  // If the sources were edited during the run, every seed fails, which proves nothing.
-  const grown = misfit(plant);
-  if (grown !== undefined) return { plant, seed: undefined, tried, noticed: grown, elapsedMs };
-  // A patch with a syntax error or an undefined name fails without exercising the bug.
-  if (/^(?:Reference|Syntax)Error\b/u.test(noticed)) {
+  // A patch with an undefined name fails without exercising the bug.
+  if (noticed.startsWith("ReferenceError")) {
     return { plant, seed: undefined, tried, noticed: `does not run: ${noticed}`, elapsedMs };
   }
   return { plant, seed, tried, noticed, elapsedMs };

@@ -34,7 +34,7 @@ export function misfit(plant: SourceChange): string | undefined {
   return found === 1 ? undefined : `does not fit: ${plant.file}, found ${found} times`;
 }
 
-/** Returns the environment variables that make a worker plant the bug. */
+/** Returns the environment variables that make `plant-loader.mjs` plant the bug. */
 export function environmentOf(change: SourceChange): Readonly<Record<string, string>> {
   const { file, find, replace } = change;
   const url = new URL(`../../${file}`, import.meta.url).href;

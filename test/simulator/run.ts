@@ -2,7 +2,6 @@ import { availableParallelism } from "node:os";
 import type { Request } from "./arguments.ts";
 import { Fleet } from "./fleet.ts";
 import type { RunResult } from "./report.ts";
-import { environmentOf } from "./plant.ts";
 import { plantOf } from "./plants/index.ts";
 import { scenarios } from "./scenarios.ts";
 import { Tally } from "./tally.ts";
@@ -38,8 +37,7 @@ export async function run(request: Request, signal: AbortSignal): Promise<RunRes
       if (outcome.failure !== undefined) showFailure(outcome.seed, outcome.failure.error);
       return tally.add(outcome);
     },
-    nodeArguments,
-    environment: plant === undefined ? {} : environmentOf(plantOf(plant)),
+    plant: plant === undefined ? undefined : plantOf(plant),
     events,
   });
   const stop = (): void => fleet.stop();

@@ -3,9 +3,8 @@ import { expect, test } from "vitest";
 import { simulate } from "./command.ts";
 import { Fleet } from "./fleet.ts";
 import { huntAll } from "./hunt.ts";
-import { environmentOf, type Plant } from "./plant.ts";
+import type { Plant } from "./plant.ts";
 import { plants } from "./plants/index.ts";
-import { nodeArguments } from "./run.ts";
 import type { Outcome } from "./scenario.ts";
 import { huntedLine, scoreOf } from "./score.ts";
 
@@ -91,8 +90,7 @@ test("a worker that dies or hangs costs its seed, and the others are run", async
     to: 6,
     workers: 1,
     seedMsMax: 6_000,
-    nodeArguments,
-    environment: environmentOf(plant),
+    plant,
     onOutcome: (outcome) => {
       outcomes.push(outcome);
       return false;
