@@ -72,6 +72,9 @@ func (d *driver) run(it command) (any, error) {
 	case "children":
 		names, _, err := d.Children(ctx, it.Path)
 		return names, err
+	case "list":
+		names, receipt, err := d.Children(ctx, it.Path)
+		return []any{len(names), receipt.Mixed}, err
 	case "set":
 		_, err := d.Set(ctx, it.Path, data, uint32(it.Version))
 		return nil, err

@@ -7,6 +7,8 @@ import (
 	"iter"
 	"time"
 
+	"google.golang.org/grpc"
+
 	"meridian.invalid/meridian.git/packages/go/internal/pb"
 )
 
@@ -52,12 +54,7 @@ func (c *Client) acquire(ctx context.Context, how policy, request *pb.LockReques
 		answer, err := call(wait, c, how, node.Lock, request)
 		cancel()
 		if err = cmp.Or(s.Err(), err); err == nil && answer.Held {
-			go func() {
-				change := &pb.LeaderRequest{Path: request.Path, Wait: true, Options: c.atOwner()}
-				change.KnownFencingToken = answer.FencingToken
-				_, err := call(s.life, c, waiting, node.Leader, change)
-				s.lose(cmp.Or(err, errors.New("the node of its lock was deleted")))
-			}()
+			go s.follow(request.Path, answer.FencingToken)
 			return &Held{s, answer.FencingToken, OpCheck(answer.Node, AnyVersion)}, nil
 		}
 		// The caller has no time left, so a slow cleanup goes on without it. If it fails, the
@@ -71,6 +68,29 @@ func (c *Client) acquire(ctx context.Context, how policy, request *pb.LockReques
 		}
 		sleep(ctx, pauseMin)
 	}
+}
+
+// follow loses the session when its lock has another holder. The call that waits for this begins
+// anew when a renewal succeeds at another endpoint, because its own may hang.
+func (s *Session) follow(path string, token uint64) {
+	change := &pb.LeaderRequest{Path: path, Wait: true, KnownFencingToken: token, Options: s.client.atOwner()}
+	for s.life.Err() == nil {
+		wait, cancel := context.WithCancel(s.life)
+		send := func(at node, ctx context.Context, request *pb.LeaderRequest, options ...grpc.CallOption) (*pb.LeaderResponse, error) {
+			s.following.Store(&following{at.ClientConn, cancel})
+			return at.Leader(ctx, request, options...)
+		}
+		if _, err := call(wait, s.client, waiting, send, change); err == nil || wait.Err() == nil {
+			s.lose(cmp.Or(err, errors.New("the node of its lock was deleted")))
+		}
+		cancel()
+	}
+}
+
+// following is the call with which a holder waits for the loss of its lock.
+type following struct {
+	at      *grpc.ClientConn
+	restart context.CancelFunc
 }
 
 // Leader is the leader of an election. Its FencingToken is 0 if there is none.

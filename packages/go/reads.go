@@ -37,6 +37,9 @@ type Receipt struct {
 	Staleness               time.Duration
 	Provisional             bool
 	ServedBy, Region, Token string
+	// Mixed marks a list that took several reads and kept changing, so that it is no snapshot. It
+	// still has every child that existed throughout.
+	Mixed bool
 }
 
 // Node is the result of a read or a write. Only Get fills in Data.
@@ -62,15 +65,24 @@ func (c *Client) Exists(ctx context.Context, path string, options ...ReadOption)
 }
 
 // Children returns all names in order. A long list takes several reads; the receipt is the first's.
+// If the list changes between them, it is read once more, and then marked as [Receipt.Mixed].
 func (c *Client) Children(ctx context.Context, path string, options ...ReadOption) (names []string, first Receipt, _ error) {
 	page := &pb.Children{Path: path}
 	request := &pb.Request{Operation: &pb.Request_Children{Children: page}}
-	for {
+	var parent *Stat
+	for isRepeated := false; ; {
 		response, receipt, err := c.execute(ctx, request, c.options(options...))
 		if err != nil {
 			return nil, Receipt{}, err
-		} else if names == nil {
-			first = receipt
+		}
+		if stat := response.GetChildren().GetStat(); names == nil {
+			first, parent = receipt, stat
+		} else if stat.GetPzxid() != parent.GetPzxid() || stat.GetCversion() != parent.GetCversion() {
+			if !isRepeated {
+				names, page.After, isRepeated = nil, "", true
+				continue
+			}
+			first.Mixed = true
 		}
 		for _, child := range response.GetChildren().GetChildren() {
 			names, page.After = append(names, child.Path), child.Path
@@ -102,7 +114,7 @@ func (c *Client) execute(ctx context.Context, request *pb.Request, options *pb.C
 	response, by := answer.GetResponse(), answer.GetServedBy()
 	return response, Receipt{
 		Level(response.GetConsistency()), time.Duration(response.GetStalenessMs()) * time.Millisecond,
-		response.GetProvisional(), by.GetNode(), by.GetRegion(), answer.GetToken(),
+		response.GetProvisional(), by.GetNode(), by.GetRegion(), answer.GetToken(), false,
 	}, err
 }
 

@@ -21,12 +21,15 @@ type Session struct {
 	end     context.CancelCauseFunc
 	lease   atomic.Pointer[lease]
 	release func() error
+
+	following atomic.Pointer[following]
 }
 
 // lease is a confirmed renewal. Its age counts from when the request was sent.
 type lease struct {
 	age     func() time.Duration
 	timeout time.Duration
+	at      *grpc.ClientConn
 }
 
 // NewSession opens a session for the zone of a path. The context limits only the opening.
@@ -100,6 +103,8 @@ func (s *Session) renew() {
 		how := policy{timeout: last.timeout, patience: min(firstPatience, last.timeout/6)}
 		if _, err := call(s.Context(), s.client, how, leasing(s, node.KeepAlive), request); err != nil {
 			s.lose(err)
+		} else if wait := s.following.Load(); wait != nil && wait.at != s.lease.Load().at {
+			wait.restart()
 		}
 	}
 }
@@ -110,7 +115,7 @@ func leasing[In any, Out interface{ GetTimeoutMs() uint32 }](s *Session, send me
 		age := s.client.stopwatch()
 		answer, err := send(at, ctx, request, options...)
 		if err == nil {
-			s.lease.Store(&lease{age, time.Duration(answer.GetTimeoutMs()) * time.Millisecond})
+			s.lease.Store(&lease{age, time.Duration(answer.GetTimeoutMs()) * time.Millisecond, at.ClientConn})
 		}
 		return answer, err
 	}

@@ -36,6 +36,9 @@ def run(op, path="", data="", name="", token="", version=-1, ms=0, level=None, *
             return client.exists(path) is not None
         case "children":
             return client.children(path)[0]
+        case "list":
+            names, receipt = client.children(path)
+            return [len(names), receipt.mixed]
         case "set":
             client.set(path, data.encode(), version)
         case "delete":

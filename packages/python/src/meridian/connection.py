@@ -164,10 +164,21 @@ class Connection:
             message = f"the write may have been applied, so read before you repeat it: {error}"
             raise errors.OutcomeUnknownError(message) from error
 
-    def wait(self, method: str, request: Any, check: Callable[[], None]) -> Any:
+    def endpoint_of(self, rpc: Any) -> int:
+        """The number of the endpoint to which a method sends."""
+        return next(at for at, node in enumerate(self._nodes) if rpc in node.values())
+
+    def wait(
+        self,
+        method: str,
+        request: Any,
+        check: Callable[[], None],
+        on_attempt: Callable[[int], None] = lambda _: None,
+    ) -> Any:
         """A call that waits for another client. A deadline would cost its place in the queue."""
 
         def send(rpc: Any, request: Any, timeout: float, metadata: Any) -> Any:
+            on_attempt(self.endpoint_of(rpc))
             future, done = rpc.future(request, metadata=metadata), threading.Event()
             try:
                 future.add_done_callback(lambda _: done.set())

@@ -1,7 +1,7 @@
 """Reads and writes."""
 
 import uuid
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Literal
 
 from .connection import Connection, milliseconds
@@ -23,6 +23,8 @@ class Receipt:
     served_by: str
     region: str
     token: str
+    mixed: bool = False
+    """Marks a list that is no snapshot. It still has every child that existed throughout."""
 
 
 @dataclass(frozen=True)
@@ -89,13 +91,23 @@ class Nodes:
     def children(
         self, path: str, level: Level | None = None, max_staleness: float | None = None
     ) -> tuple[list[str], Receipt]:
-        """All names in order. A long list takes several reads; the receipt is the first's."""
+        """All names in order. A long list takes several reads; the receipt is the first's.
+
+        If the list changes between them, it is read once more, and then marked as `mixed`.
+        """
         names: list[str] = []
-        first = None
+        is_repeated = False
         while True:
             page = pb.Children(path=path, after=names[-1] if names else "")
             answer, receipt = self._execute(self._options(level, max_staleness), children=page)
-            first = first or receipt
+            state = (answer.children.stat.pzxid, answer.children.stat.cversion)
+            if not names:
+                first, first_state = receipt, state
+            elif state != first_state:
+                if not is_repeated:
+                    names, is_repeated = [], True
+                    continue
+                first = replace(first, mixed=True)
             names += (child.path for child in answer.children.children)
             if not answer.children.more:
                 return names, first

@@ -52,6 +52,8 @@ class Session(Nodes):
         # A strict call needs no causal token, and must not fail for one of an abandoned history.
         self._at_owner = CallOptions(region=connection.region)
         self._lease = (stopwatch(), 0.0)
+        self._leased_at = 0
+        self._on_renewed: Callable[[], None] = lambda: None
         self.lost = Loss(self._left)
 
     def ensure(self) -> None:
@@ -84,6 +86,7 @@ class Session(Nodes):
         age = stopwatch()
         answer = rpc(request, **options)
         self._lease = (age, answer.timeout_ms / 1000)
+        self._leased_at = self._connection.endpoint_of(rpc)
         return answer
 
     def _left(self) -> float:
@@ -96,6 +99,7 @@ class Session(Nodes):
         while not self.lost.wait(self._lease[1] / 3 - self._lease[0]()):
             patience = min(PATIENCE, self._lease[1] / 6)
             self._connection.call("KeepAlive", request, FOREVER, patience, self.ensure, self._send)
+            self._on_renewed()
 
     def _guard(self, work: Callable[[], None]) -> None:
         """Runs work in the background. The session is lost if it fails."""
@@ -134,6 +138,10 @@ class Session(Nodes):
         return thread
 
 
+class _RenewedElsewhereError(Exception):
+    """Ends a holder's wait at an endpoint that its renewals have left, and that may hang."""
+
+
 class Held(Session):
     """A lock or a leadership.
 
@@ -168,5 +176,24 @@ class Held(Session):
         request = pb.LeaderRequest(
             path=path, wait=True, known_fencing_token=self.fencing_token, options=self._at_owner
         )
-        self._connection.wait("Leader", request, self.ensure)
+        while not self._await_change(request):
+            pass
         self.lost._set(SessionExpiredError("the session is lost: the node of its lock was deleted"))
+
+    def _await_change(self, request: pb.LeaderRequest) -> bool:
+        """Returns False once a renewal has succeeded at another endpoint than this call's."""
+        has_left = threading.Event()
+
+        def on_attempt(at: int) -> None:
+            self._on_renewed = lambda: None if self._leased_at == at else has_left.set()
+
+        def check() -> None:
+            self.ensure()
+            if has_left.is_set():
+                raise _RenewedElsewhereError
+
+        try:
+            self._connection.wait("Leader", request, check, on_attempt)
+        except _RenewedElsewhereError:
+            return False
+        return True
