@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import { type IResponse, MeridianError } from "@meridian/wire";
 import type { NearCache, NearCacheOptions } from "./cache/near-cache.ts";
 import { NearCaches } from "./cache/near-caches.ts";
 import { decodeToken, encodeToken } from "./causality/token.ts";
@@ -6,6 +6,7 @@ import type { Changes, ChangesOptions } from "./changes/changes.ts";
 import type { ClientContext } from "./client-context.ts";
 import { closed } from "./connection/request-error.ts";
 import { invalidArgument } from "./invalid-argument.ts";
+import { joinPages } from "./operations/child-list.ts";
 import {
   childrenDraft,
   createBody,
@@ -42,6 +43,7 @@ import {
   settledState,
   type WriteReceipt,
 } from "./operations/write-receipts.ts";
+import { isPlaceholder, rootDeadlineMs, withZoneRoots } from "./operations/zone-roots.ts";
 import type {
   ChildrenOptions,
   CreateOptions,
@@ -59,9 +61,6 @@ import { sharedDeadline } from "./routing/shared-deadline.ts";
 import { Streams } from "./watch/open-streams.ts";
 import { traced } from "./tracing.ts";
 import type { Watch, WatchOptions } from "./watch/watch.ts";
-
-/** Page size for listing all children. The server may return fewer entries. */
-const pageMax = 1_000;
 
 /**
  * The basic read, write and watch operations of a client, without the recipes. Each operation is
@@ -179,9 +178,8 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
   }
 
   /**
-   * Lists the children of a node. A long list takes several requests and is not a snapshot: it
-   * contains every child that existed throughout, and may contain children that were created or
-   * deleted during the listing.
+   * Lists the children of a node, as they were at one moment unless the result `isMixed`. The data
+   * and Stat of a child that begins another zone are read from that zone.
    */
   async children(path: string, options: ChildrenOptions = {}): Promise<ChildList> {
     const { withStats = false, withData = false, limit = Infinity } = options;
@@ -189,18 +187,17 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     const cache = this.#near(path, options);
     if (cache !== undefined) return cache.childList(path, options);
     const next = sharedDeadline(this.#context.runtime, options);
-    let after = options.startAfter ?? "";
-    let list: ChildList | undefined;
-    for (;;) {
-      const left = limit - (list?.names.length ?? 0);
-      const page = { withStats, withData, limit: Math.min(Math.ceil(left), pageMax), after };
+    return await joinPages(options.startAfter ?? "", Math.ceil(limit), async (after, count) => {
+      const page = { withStats, withData, limit: count, after };
       const answer = await this.#read(path, next(), () => childrenDraft(path, page));
-      const more = childPage(answer, withData);
-      list = list === undefined ? more : joined(list, more);
-      const last = list.names.at(-1);
-      if (!more.more || last === undefined || list.names.length >= limit) return list;
-      after = last;
-    }
+      const { response } = answer;
+      if (!response.children?.children.some(isPlaceholder)) return childPage(answer, withData);
+      const children = await withZoneRoots({ path, withData }, response.children, (root, draft) => {
+        return this.#readRoot(root, next(), draft);
+      });
+      options.signal?.throwIfAborted();
+      return childPage({ ...answer, response: { ...response, children } }, withData);
+    });
   }
 
   /**
@@ -324,6 +321,20 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     return this.#caches.find(path, options);
   }
 
+  /** Reads the root of a zone for a list. An eventual zone has no strict reads. */
+  async #readRoot(
+    path: string,
+    options: ReadOptions,
+    draft: () => ReturnType<typeof setRequest>,
+  ): Promise<IResponse> {
+    const asked = options.consistency ?? this.#context.consistency;
+    const isEventual = this.#context.router.policyOf(path).consistency === "eventual";
+    const consistency = isEventual && asked === "strict" ? "regional" : asked;
+    const deadlineMs = rootDeadlineMs(options.deadlineMs);
+    const how = { ...options, consistency, deadlineMs, pinned: undefined };
+    return (await this.#read(path, how, draft)).response;
+  }
+
   async #read(
     path: string,
     options: ReadOptions & Pinned,
@@ -370,12 +381,4 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
   protected openNearCache(subtree: CachedSubtree, options: NearCacheOptions): Promise<NearCache> {
     return this.#caches.over(subtree, options);
   }
-}
-
-function joined(list: ChildList, next: ChildList): ChildList {
-  return {
-    ...next,
-    names: [...list.names, ...next.names],
-    children: [...list.children, ...next.children],
-  };
 }

@@ -1,7 +1,9 @@
 // The pure rules that the SDK and the servers' router share. Nothing here opens a connection.
 export { type Position, PositionMap } from "./causality/position.ts";
 export { decodeToken, encodeToken } from "./causality/token.ts";
+export { unreadable } from "./operations/child-list.ts";
 export { textOf } from "./operations/text.ts";
+export { isPlaceholder, rootDeadlineMs, withZoneRoots } from "./operations/zone-roots.ts";
 export { CounterState } from "./recipes/counters/counter-state.ts";
 export { tokenOf } from "./recipes/fencing/fencing-token.ts";
 export { type EntityCopy, entityCopyAt, isHomeEntry } from "./recipes/homes/home-entry.ts";

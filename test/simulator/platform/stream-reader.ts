@@ -72,6 +72,8 @@ export class StreamReader {
       }
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
+      // A region that is cut off has no snapshot for a client that has seen more elsewhere.
+      if (error.code === "STALE") return;
       must(false, () => `the stream of ${this.#cluster} ended with ${error.message}`);
     }
   }

@@ -34,12 +34,15 @@ afterAll(async () => {
 });
 
 /** A client that is connected through a proxy. With `hasSpare`, the node is a second endpoint. */
-async function setUp(language: Language, { hasSpare = false, ...settings }: Settings = {}) {
+async function setUp(
+  language: Language,
+  { hasSpare = false, onAnswer, ...settings }: Settings = {},
+) {
   const [address, path] = [cluster.nodes[0]?.address ?? "", `/regions/local/${(paths += 1)}`];
   let look: ((chunk: Buffer) => void) | undefined;
   const line = await Proxies.before([address], () => ({
     fromClient: (chunk) => look?.(chunk),
-    fromServer: (chunk, pass) => (pass(chunk), true),
+    fromServer: (chunk, pass) => (onAnswer?.(chunk), pass(chunk), true),
   }));
   const app = new Driver(commands[language]);
   const data = [line.addressOf(address), ...(hasSpare ? [address] : [])].join(",");
@@ -66,6 +69,7 @@ async function setUp(language: Language, { hasSpare = false, ...settings }: Sett
 }
 
 interface Settings {
+  readonly onAnswer?: (chunk: Buffer) => void;
   readonly hasSpare?: boolean;
   readonly ms?: number;
   readonly sessionMs?: number;
@@ -84,6 +88,35 @@ test.concurrent.for(languages)("%s: locks leave a node that hangs", async (langu
   expect(await app.code("release", { name: "kept" })).toBe("");
 });
 
+test.concurrent.for(languages)("%s: a holder's news follows its renewals", async (language) => {
+  const sessionMs = 10_000;
+  await using scene = await setUp(language, { hasSpare: true, sessionMs });
+  const { app, line, path } = scene;
+  await app.ok("lock", { path });
+  line.stall("both");
+  await sdk.delete(path, { recursive: true });
+  await expect(Promise.race([app.ok("lost"), sleep(sessionMs)])).rejects.toThrow("was deleted");
+});
+
+test.concurrent.for(languages)("%s: a long list is a snapshot, or marked", async (language) => {
+  let writesLeft = 0;
+  // The request for the second page waits for a new child, which belongs on the first.
+  const onAnswer = (chunk: Buffer): void => {
+    if (!chunk.includes("a-first") || (writesLeft -= 1) < 0) return;
+    line.stall("requests");
+    void sdk.create(`${path}/b`, "", { sequential: true }).then(() => line.stall("nothing"));
+  };
+  await using scene = await setUp(language, { onAnswer });
+  const { app, line, path } = scene;
+  const names = ["a-first", ...Array.from({ length: 29 }, (_, at) => "n".repeat(30_000) + at)];
+  await sdk.create(path);
+  await sdk.multi(names.map((name) => ({ kind: "create", path: `${path}/${name}` })));
+  writesLeft = 1;
+  expect(await app.ok("list", { path })).toEqual([31, false]);
+  writesLeft = Infinity;
+  expect(await app.ok("list", { path })).toEqual([expect.any(Number), true]);
+});
+
 test.concurrent.for(languages)("%s: receipts and error codes", async (language) => {
   await using scene = await setUp(language);
   const { app, path } = scene;
@@ -94,6 +127,7 @@ test.concurrent.for(languages)("%s: receipts and error codes", async (language) 
   expect(await app.code("create", { path })).toBe("NODE_EXISTS");
   expect(await app.code("set", { path, version: 7 })).toBe("BAD_VERSION");
   expect(await app.code("lock", { path: "relative" })).toBe("BAD_PATH");
+  expect(await app.code("lock", { path: "/regions" })).toBe("BAD_ARGUMENTS");
   expect(await app.ok("exists", { path })).toBe(true);
   await app.ok("delete", { path, version: 0 });
   expect(await app.ok("exists", { path })).toBe(false);

@@ -238,6 +238,26 @@ test("restricted data does not pass through a node outside its regions", async (
   expect(await failure(at("a").get("/patients/1", { region: "a" }))).toBe("");
 });
 
+test("plain calls and the command read the roots of other zones, or name them", async () => {
+  const [sdk, path] = [await platform.client("b"), "/global/listed"];
+  const zone = { consistency: "regional", home: "b" } as const;
+  await sdk.zones.put(`${path}/closed`, { ...zone, residency: ["b"], outside: "refused" });
+  await sdk.zones.put(`${path}/open`, zone);
+  await sdk.set(`${path}/open`, "own");
+  await at("a").get(path, { ...regional, token: (await at("a").get(path)).token });
+  const { response } = await at("a").call("Children", { children: { path, withData: true } });
+  const children = [
+    { path: "closed", stat: null, withheld: "ERROR_CODE_RESIDENCY_DENIED" },
+    { data: Buffer.from("own"), stat: { version: 1 }, withheld: "ERROR_CODE_UNSPECIFIED" },
+  ];
+  expect(response).toMatchObject({ children: { children } });
+  const list = await platform.run("ls", path, "--with-data");
+  expect(list.stdout).toContain('open "own"');
+  expect(list.stderr).toContain("cannot read closed: RESIDENCY_DENIED");
+  const stream = await platform.run("changes", "--prefix", path, "--from", "start", "--once");
+  expect(stream.stderr).toContain(`the stream omits ${path}/closed`);
+});
+
 test("a forwarded call is not forwarded again", async () => {
   const channel = openChannel(platform.address("b"));
   const { response } = await channel.forward({

@@ -2,7 +2,7 @@ import type { ChangesEvent, NodeChange, Position } from "@meridian/client";
 import { line } from "@meridian/input";
 
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { print, printJson } from "../output/print.ts";
+import { note, print, printJson } from "../output/print.ts";
 import { EventLimit } from "./event-limit.ts";
 import { dataText, encodeData, statJson } from "./format.ts";
 import type { ChangesOptions } from "./options.ts";
@@ -28,9 +28,15 @@ export async function changes(options: ChangesOptions): Promise<ExitCode> {
       consumer: `meridian changes, process ${process.pid}`,
       signal: limit.signal,
     });
+    let noted = "";
     for await (const event of events) {
+      const { omitted } = events;
+      const zones = omitted.join(", ");
+      if (zones !== noted && output === "text")
+        note(`the stream omits ${zones || "no zone any more"}`);
+      noted = zones;
       if (event.kind === "bookmark" && options.bookmarks !== true) continue;
-      await (output === "json" ? printJson(jsonOf(event, options)) : print(textOf(event, options)));
+      await show(event, omitted, options);
       // With `--once`, the initial snapshot counts as one event so that it can be exported.
       const isWhole = event.kind === "snapshot-end" && options.once === true;
       if ((event.kind === "transaction" || isWhole) && limit.tell()) break;
@@ -38,6 +44,20 @@ export async function changes(options: ChangesOptions): Promise<ExitCode> {
   });
   limit.end();
   return exitCodes.ok;
+}
+
+async function show(
+  event: ChangesEvent,
+  omitted: readonly string[],
+  options: ChangesOptions,
+): Promise<void> {
+  if (options.output === "json") {
+    return await printJson({ ...jsonOf(event, options), ...(omitted.length > 0 && { omitted }) });
+  }
+  if (event.kind === "transaction" && event.isCopy) {
+    note(`${event.origin} was copied anew: these differences replace its transactions`);
+  }
+  await print(textOf(event, options));
 }
 
 function jsonOf(event: ChangesEvent, options: ChangesOptions): object {
@@ -51,8 +71,15 @@ function jsonOf(event: ChangesEvent, options: ChangesOptions): object {
     case "snapshot-end":
       return { kind, position: event.position, token: event.token };
     case "transaction": {
-      const { position, timeMs, token } = event;
-      return { kind, position, timeMs, changes: event.changes.map(told), token };
+      const { position, timeMs, token, isCopy } = event;
+      return {
+        kind,
+        position,
+        timeMs,
+        changes: event.changes.map(told),
+        token,
+        ...(isCopy && { isCopy }),
+      };
     }
     case "bookmark": {
       const { position, token } = event;

@@ -1,4 +1,4 @@
-import type { Meridian, Receipt, Stat } from "@meridian/client";
+import type { ChildList, Meridian, Receipt, Stat } from "@meridian/client";
 import { line, visibleLines } from "@meridian/input";
 
 import { usageError } from "../failure/command-error.ts";
@@ -72,18 +72,21 @@ export async function ls(path: string, options: ListOptions): Promise<ExitCode> 
       ? subtreeOf(meridian, path, asked, (at) => directory.zones.policyOf(at).prefix)
       : meridian.children(path, asked).then((all) => ({ list: all, isPartial: false }));
     const { list, isPartial } = await reading(options.consistency, listing);
-    if (list.more && output === "text") {
-      const last = list.names.at(-1) ?? "";
-      note(`more results are available; continue with --after '${last}'`);
-    }
+    if (output === "text") noteGaps(list);
     if (output === "json") {
-      const children = list.children.map(({ name, stat: own, data }) => ({
+      const children = list.children.map(({ name, stat: own, data, withheld }) => ({
         name,
+        ...(withheld === undefined ? {} : { withheld }),
         ...(data === undefined ? {} : encodeData(data)),
         ...(own === undefined ? {} : { stat: statJson(own) }),
       }));
-      const { stat: parent, receipt, more } = list;
-      await printRead(meridian, { path, children, more }, parent, receipt);
+      const { stat: parent, receipt, more, isMixed } = list;
+      await printRead(
+        meridian,
+        { path, children, more, ...(isMixed && { isMixed }) },
+        parent,
+        receipt,
+      );
     } else if (withStats) {
       const head = ["NAME", "VERSION", "BYTES", "CHILDREN", "KIND", "CHANGED"];
       const rows = list.children.map(({ name, stat: own }) => [name, ...longRow(own)]);
@@ -96,6 +99,14 @@ export async function ls(path: string, options: ListOptions): Promise<ExitCode> 
     } else await print(list.names.map((name) => line`${name}\n`).join(""));
     return isPartial ? exitCodes.partial : exitCodes.ok;
   });
+}
+
+function noteGaps({ children, names, more, isMixed }: ChildList): void {
+  for (const { name, withheld } of children) {
+    if (withheld !== undefined) note(`cannot read ${name}: ${withheld}`);
+  }
+  if (isMixed) note("the children changed while they were listed, so the list is no snapshot");
+  if (more) note(`more results are available; continue with --after '${names.at(-1) ?? ""}'`);
 }
 
 /** Implements `meridian sync`. */

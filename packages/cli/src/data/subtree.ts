@@ -18,7 +18,7 @@ export interface Subtree {
 /**
  * Lists a node's descendants. Nodes are read separately, so the result is not a consistent
  * snapshot. Subtrees that the caller may not read, or that are unavailable, are omitted.
- * `zoneAt` names the zone of a path: a list may have only an empty node for the root of another.
+ * `zoneAt` names the zone of a path: earlier releases list an empty node for the root of another.
  * @throws {MeridianError} when the node itself cannot be listed.
  */
 export async function subtreeOf(
@@ -54,9 +54,7 @@ export async function subtreeOf(
     }
   };
   for (let level = top.children; level.length > 0;) {
-    const parents = level.filter(
-      ({ name, stat }) => (stat?.numChildren ?? 0) > 0 || beginsZone(name),
-    );
+    const parents = level.filter(({ name, stat }) => stat?.numChildren !== 0 || beginsZone(name));
     const next: ChildList["children"][number][] = [];
     for (let at = 0; at < parents.length; at += concurrency) {
       const some = parents.slice(at, at + concurrency);

@@ -160,7 +160,14 @@ export class NearCache implements AsyncDisposable {
       return { name, stat: withStats || withData ? node?.stat : undefined, data };
     });
     const more = names.length < rest.length;
-    return { names, children, stat: parent.stat, more, receipt: this.#receipt(path) };
+    return {
+      names,
+      children,
+      stat: parent.stat,
+      more,
+      isMixed: false,
+      receipt: this.#receipt(path),
+    };
   }
 
   /** Closes the cache. Reads go to servers again, and `get` throws. */

@@ -161,6 +161,14 @@ export class TransactionEvent extends StreamEvent {
     this.timeMs = timeMs;
   }
 
+  /**
+   * Whether the changes are the differences that a new copy of the origin has brought. They stand
+   * for any number of transactions. To get each one, follow the origin itself.
+   */
+  get isCopy(): boolean {
+    return this.position.index === 0;
+  }
+
   /** The cluster where the transaction originated: a group or a region. */
   get origin(): string {
     return this.position.cluster;

@@ -89,6 +89,8 @@ export interface ChangesContext {
   readonly token: PositionMap;
   /** The cluster to follow if neither the caller nor the token names one. */
   readonly cluster: string;
+  /** The clusters whose writes the followed paths may have. */
+  readonly origins: readonly string[];
   candidates(cluster: string): readonly Place[];
   refreshTopology(): void;
   /** The client's open streams. Each stream adds and removes itself. */
@@ -115,7 +117,8 @@ const bookmarkMsDefault = 1_000;
  * The stream ends with FORKED when its history was abandoned, with MOVED when another cluster now
  * owns the paths, with RESIDENCY_DENIED when the paths may not be served in this region, with
  * PERMISSION_DENIED or UNAUTHENTICATED when the caller loses permission or its bearer token becomes
- * invalid, and with COMPACTED if snapshots are disabled.
+ * invalid, and with COMPACTED if snapshots are disabled. A snapshot reflects what the client had
+ * seen when it opened the stream, which ends with STALE if the cluster does not catch up with that.
  */
 export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDisposable {
   /** The followed cluster. */
@@ -181,6 +184,14 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
     return encodeStreamToken(this.#taken);
   }
 
+  /**
+   * The roots of the zones that the stream currently leaves out, because the cluster does not store
+   * them or their residency excludes the caller. It is known once the stream is `ready`.
+   */
+  get omitted(): readonly string[] {
+    return this.#follower.omitted;
+  }
+
   /** Returns the next event, or `done` after the end of the stream. */
   async next(): Promise<IteratorResult<ChangesEvent, undefined>> {
     this.#settleDue();
@@ -216,7 +227,7 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
   }
 
   #follow(prefixes: readonly string[]): Follower {
-    const { runtime, pool, region } = this.#context;
+    const { runtime, pool, region, token, origins } = this.#context;
     const { cluster } = this;
     const {
       consumer = "client",
@@ -227,7 +238,10 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
     if (!(windowBytes >= 1)) throw invalidArgument("windowBytes must be at least 1", windowBytes);
     const window = Math.min(Math.ceil(windowBytes), windowBytesMax);
     const bounds = { prefixes, ownOnly, skipsHidden: !complete, windowBytes: window };
+    // A backup takes what a cluster has, even one that is cut off. Its inventory has the positions.
+    const isBackup = this.#options.onInventory !== undefined;
     return new Follower({
+      after: isBackup ? [] : token.of(ownOnly ? [cluster] : origins),
       runtime,
       pool,
       consumer,

@@ -64,6 +64,8 @@ export interface FollowerOptions {
   readonly cluster: string;
   readonly prefixes: readonly string[];
   readonly ownOnly: boolean;
+  /** The positions that a snapshot must reflect. */
+  readonly after?: readonly Position[];
   /** Whether to omit nodes that an ACL hides, instead of failing at the first one. */
   readonly skipsHidden: boolean;
   /** Maximum number of bytes in flight or unprocessed. */
@@ -89,6 +91,8 @@ const askPeriodMs = 1_000;
 const silenceMaxMs = 4_000;
 /** Maximum lag of a member behind its cluster before the follower switches to another. */
 const outdatedMs = 5_000;
+/** How long the members may be too far behind the client for a snapshot. */
+const behindMaxMs = 10_000;
 const backoffMinMs = 50;
 const backoffMaxMs = 2_000;
 
@@ -98,6 +102,8 @@ const backoffMaxMs = 2_000;
  * control. It stores no events: the owner supplies the resume position.
  */
 export class Follower {
+  /** See `Changes.omitted`. */
+  omitted: readonly string[] = [];
   readonly #options: FollowerOptions;
   readonly #picker = new NodePicker();
   #connection: Connection | undefined;
@@ -106,6 +112,7 @@ export class Follower {
   /** The number of periods that have begun since a member last served the stream. */
   #quietPeriods = 0;
   #failures = 0;
+  #behindSinceMs: number | undefined;
   #isOver = false;
   #cancelRetry: () => void = () => undefined;
   #cancelAsk: () => void = () => undefined;
@@ -178,8 +185,9 @@ export class Follower {
     if (this.#connection !== connection) return;
     connection.stream = stream;
     const takesInventory = events.onInventory !== undefined;
+    const after = wanted && this.#options.after;
     stream.send({
-      open: { consumer, region, from, ownOnly, prefixes, skipsHidden, takesInventory },
+      open: { consumer, region, from, ownOnly, prefixes, skipsHidden, takesInventory, after },
       // Without credit the member sends only its position.
       creditBytes: wanted === undefined ? 0 : Math.max(0, windowBytes - this.#heldBytes),
       sentAtMs: stamp(nowMs),
@@ -195,7 +203,10 @@ export class Follower {
     this.#quietPeriods = 0;
     const { events } = this.#options;
     const { seed, transactions, bookmark, costBytes, inventory } = frame;
-    if (inventory !== undefined) events.onInventory?.(inventory);
+    if (inventory !== undefined) {
+      this.omitted = inventory.withheld.map(({ path }) => path);
+      events.onInventory?.(inventory);
+    }
     this.#heldBytes += costBytes;
     if (seed !== undefined) events.onSeed(seed, costBytes);
     else if (transactions.length > 0) events.onTransactions(transactions, costBytes);
@@ -217,7 +228,7 @@ export class Follower {
         const opening = events.onOpened(outcome === OpenOutcome.COMPACTED, at);
         if (opening === "elsewhere") return this.#fail(connection, undefined);
         this.#picker.succeeded(connection.place);
-        this.#failures = 0;
+        [this.#failures, this.#behindSinceMs, this.omitted] = [0, undefined, []];
         if (opening === "restart") this.restart();
         return;
       }
@@ -232,11 +243,25 @@ export class Follower {
         this.#options.refreshTopology();
         return this.#refuse(moved(owner === "" ? "a region" : owner, owner));
       }
+      case OpenOutcome.BEHIND:
+        return this.#onBehind(connection, fork);
       case OpenOutcome.DENIED:
         return this.#refuse(denied(cluster));
       default:
         return this.#refuse(new MeridianError("UNSUPPORTED", `unknown outcome ${outcome}`));
     }
+  }
+
+  #onBehind(connection: Connection, unreached: Position | undefined): void {
+    const { runtime, cluster } = this.#options;
+    this.#behindSinceMs ??= runtime.nowMs();
+    if (runtime.nowMs() - this.#behindSinceMs < behindMaxMs)
+      return this.#fail(connection, undefined);
+    const hint = unreached?.cluster ?? cluster;
+    const message =
+      `a snapshot of ${cluster} would be older than what this client has seen of ${hint}: ` +
+      `try again later, or accept older data with forget("${hint}")`;
+    this.#refuse(new MeridianError("STALE", message, { hint }));
   }
 
   #onClose(connection: Connection, error: Error | undefined): void {

@@ -92,11 +92,13 @@ export interface Child {
   readonly name: string;
   /** The child's Stat, if stats or data were requested. */
   readonly stat: Stat | undefined;
-  /**
-   * The child's data, if requested. If the caller may not read it, the data is empty but
-   * `stat.dataLength` is still accurate.
-   */
+  /** The child's data, if requested. It is empty if `withheld` is set. */
   readonly data: Uint8Array | undefined;
+  /**
+   * Why the requested data or Stat is missing: the error of reading this child, such as
+   * PERMISSION_DENIED, RESIDENCY_DENIED or the outage of the zone that it begins.
+   */
+  readonly withheld?: MeridianErrorCode;
 }
 
 /** The children of a node, sorted by name in UTF-16 code unit order. */
@@ -108,6 +110,11 @@ export interface ChildList {
   readonly stat: Stat;
   /** Whether more children remain beyond the limit. */
   readonly more: boolean;
+  /**
+   * Whether the list may mix several states, because it took several requests and kept changing. It
+   * still has every child that existed throughout. `stat` and `receipt` are those of its start.
+   */
+  readonly isMixed: boolean;
   readonly receipt: Receipt;
 }
 
@@ -239,16 +246,16 @@ export function existence(answer: Answer): Existence {
 export function childPage(answer: Answer, withData: boolean): ChildList {
   const { children } = answer.response;
   if (children === undefined) throw malformed("the children");
-  const list = children.children.map((child) => ({
-    name: child.path,
-    stat: child.stat,
-    data: withData ? new Uint8Array(child.data) : undefined,
-  }));
+  const list = children.children.map(({ path: name, stat, data, withheld }): Child => {
+    const child = { name, stat, data: withData ? new Uint8Array(data) : undefined };
+    return withheld ? { ...child, withheld: errorCodeName(withheld) } : child;
+  });
   return {
     names: list.map(({ name }) => name),
     children: list,
     stat: present(children.stat),
     more: children.more,
+    isMixed: false,
     receipt: receipt(answer),
   };
 }

@@ -77,7 +77,10 @@ async function readChildren(asked: IChildren, electorate: Electorate): Promise<A
   const { response } = answerOf(parent, policy);
   const { agreed, disputed, more } = compareLists(votes);
   const below = path === "/" ? "/" : `${path}/`;
-  const found = [...agreed];
+  const isNamesOnly = !asked.withStats && !asked.withData;
+  const found = agreed.map((child) => {
+    return isNamesOnly && child.withheld ? { ...child, stat: undefined, withheld: 0 } : child;
+  });
   for (let place = 0; place < disputed.length; place += atOnceMax) {
     const names = disputed.slice(place, place + atOnceMax);
     const reads = names.map((name) => voteOn(() => nodeAt(below + name), electorate));
@@ -123,6 +126,7 @@ function compareLists(votes: readonly Vote[]): {
 }
 
 function isSame(a: INode | undefined, b: INode): boolean {
+  if (b.withheld) return a?.withheld === b.withheld;
   const [first, second] = [a?.stat, b.stat];
   if (first === undefined || second === undefined) return false;
   const { origin, mtimeMs } = first;

@@ -91,6 +91,7 @@ export class Streams {
       open: this.#open,
       region: topology.region,
       cluster: cluster ?? this.#clusterOf(prefixes),
+      origins: this.#originsBelow(prefixes.length === 0 ? ["/"] : prefixes),
       candidates: (name) => topology.directory.ways({ kind: "cluster", cluster: name }),
       refreshTopology: () => void topology.refresh(),
     };
@@ -101,6 +102,17 @@ export class Streams {
   close(): void {
     for (const stream of this.#open) stream.close();
     this.#watches.close();
+  }
+
+  #originsBelow(paths: readonly string[]): readonly string[] {
+    const { directory } = this.#context.topology;
+    const { zones, regions } = directory;
+    const policies = paths.flatMap((at) => [zones.policyOf(at), ...zones.zonesBelow(at, regions)]);
+    const origins = policies.flatMap((policy) => {
+      const { movedFrom = [], lostBelow } = policy;
+      return originsOf(policy, directory).concat(lostBelow === undefined ? movedFrom : []);
+    });
+    return [...new Set(origins)];
   }
 
   #clusterOf(prefixes: readonly string[]): string {

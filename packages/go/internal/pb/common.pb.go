@@ -924,7 +924,11 @@ type Node struct {
 	// keep concurrent writes. Empty if there is only one value.
 	Siblings []*Sibling `protobuf:"bytes,4,rep,name=siblings,proto3" json:"siblings,omitempty"`
 	// Whether the data is null, which ZooKeeper clients distinguish from empty data. Set only by Get.
-	IsNull        bool `protobuf:"varint,5,opt,name=is_null,json=isNull,proto3" json:"is_null,omitempty"`
+	IsNull bool `protobuf:"varint,5,opt,name=is_null,json=isNull,proto3" json:"is_null,omitempty"`
+	// In a list of children: why the requested data or Stat is missing, as the error of reading this
+	// child. MOVED occurs only on a session stream: the child begins another zone, its fields are
+	// placeholders, and the client must read it by its own path.
+	Withheld      ErrorCode `protobuf:"varint,6,opt,name=withheld,proto3,enum=meridian.v1.ErrorCode" json:"withheld,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -992,6 +996,13 @@ func (x *Node) GetIsNull() bool {
 		return x.IsNull
 	}
 	return false
+}
+
+func (x *Node) GetWithheld() ErrorCode {
+	if x != nil {
+		return x.Withheld
+	}
+	return ErrorCode_ERROR_CODE_UNSPECIFIED
 }
 
 // One of several values that regions wrote to a node concurrently.
@@ -1545,13 +1556,14 @@ const file_meridian_v1_common_proto_rawDesc = "" +
 	"\vAccessEntry\x12 \n" +
 	"\vpermissions\x18\x01 \x01(\rR\vpermissions\x12\x16\n" +
 	"\x06scheme\x18\x02 \x01(\tR\x06scheme\x12\x0e\n" +
-	"\x02id\x18\x03 \x01(\tR\x02id\"\xa0\x01\n" +
+	"\x02id\x18\x03 \x01(\tR\x02id\"\xd4\x01\n" +
 	"\x04Node\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
 	"\x04data\x18\x02 \x01(\fR\x04data\x12%\n" +
 	"\x04stat\x18\x03 \x01(\v2\x11.meridian.v1.StatR\x04stat\x120\n" +
 	"\bsiblings\x18\x04 \x03(\v2\x14.meridian.v1.SiblingR\bsiblings\x12\x17\n" +
-	"\ais_null\x18\x05 \x01(\bR\x06isNull\"N\n" +
+	"\ais_null\x18\x05 \x01(\bR\x06isNull\x122\n" +
+	"\bwithheld\x18\x06 \x01(\x0e2\x16.meridian.v1.ErrorCodeR\bwithheld\"N\n" +
 	"\aSibling\x12\x12\n" +
 	"\x04data\x18\x01 \x01(\fR\x04data\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12\x17\n" +
@@ -1694,15 +1706,16 @@ var file_meridian_v1_common_proto_depIdxs = []int32{
 	10, // 3: meridian.v1.AccessList.entries:type_name -> meridian.v1.AccessEntry
 	5,  // 4: meridian.v1.Node.stat:type_name -> meridian.v1.Stat
 	12, // 5: meridian.v1.Node.siblings:type_name -> meridian.v1.Sibling
-	3,  // 6: meridian.v1.ZoneMove.kept:type_name -> meridian.v1.Position
-	18, // 7: meridian.v1.ZoneMove.stores:type_name -> meridian.v1.ZoneMove.StoresEntry
-	19, // 8: meridian.v1.RegionMember.address_from:type_name -> meridian.v1.RegionMember.AddressFromEntry
-	20, // 9: meridian.v1.GroupVoter.address_from:type_name -> meridian.v1.GroupVoter.AddressFromEntry
-	10, // [10:10] is the sub-list for method output_type
-	10, // [10:10] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	2,  // 6: meridian.v1.Node.withheld:type_name -> meridian.v1.ErrorCode
+	3,  // 7: meridian.v1.ZoneMove.kept:type_name -> meridian.v1.Position
+	18, // 8: meridian.v1.ZoneMove.stores:type_name -> meridian.v1.ZoneMove.StoresEntry
+	19, // 9: meridian.v1.RegionMember.address_from:type_name -> meridian.v1.RegionMember.AddressFromEntry
+	20, // 10: meridian.v1.GroupVoter.address_from:type_name -> meridian.v1.GroupVoter.AddressFromEntry
+	11, // [11:11] is the sub-list for method output_type
+	11, // [11:11] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_meridian_v1_common_proto_init() }

@@ -1,6 +1,6 @@
-import { CounterState, textOf } from "@meridian/client/rules";
+import { CounterState, textOf, unreadable } from "@meridian/client/rules";
 import { joinPath, type Zone } from "@meridian/tree";
-import { type IAddRequest, type INode, MeridianError } from "@meridian/wire";
+import { errorCodeName, type IAddRequest, type INode, MeridianError } from "@meridian/wire";
 import { listChildren } from "./listing.ts";
 import { hasCode, type RecipeCall } from "./recipe-call.ts";
 
@@ -25,6 +25,8 @@ export async function getCounter(call: RecipeCall, path: string, zone: Zone): Pr
 
 async function sumOfShares(call: RecipeCall, path: string): Promise<number> {
   const { children } = await listChildren((it) => call.execute(it), { path, withData: true });
+  const hidden = children.find(({ withheld }) => withheld);
+  if (hidden !== undefined) throw unreadable(path, hidden.path, errorCodeName(hidden.withheld));
   const sum = children.reduce((total, it) => total + valueIn(joinPath(path, it.path), it), 0);
   if (Number.isSafeInteger(sum)) return sum;
   throw new MeridianError("TOO_LARGE", `the shares of ${path} exceed 2^53 - 1 together`);

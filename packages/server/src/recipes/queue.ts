@@ -123,6 +123,18 @@ export class Queue {
   }
 }
 
+/**
+ * Checks that a path can have a queue.
+ * @throws {MeridianError} BAD_ARGUMENTS if a contender's name would be taken for that of a region.
+ */
+export function checkQueue(tree: QueueNode["tree"], path: string): void {
+  if (validatePath(path) !== undefined) return;
+  const { cluster, zone } = tree.ownership(joinPath(path, nameOf(0)));
+  if (cluster !== nameOf(0)) return;
+  const message = `each child of ${path} is a zone (${zone.prefix}): lock a path within one of them`;
+  throw new MeridianError("BAD_ARGUMENTS", message);
+}
+
 /** The name of the SDK's contenders, with the session in place of the random part. */
 function nameOf(session: number): string {
   return `${session.toString(16).padStart(32, "0")}${kazooMark}`;

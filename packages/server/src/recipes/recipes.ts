@@ -28,7 +28,7 @@ import type { RouterWays } from "../router/forwarder.ts";
 import { Contender } from "./contender.ts";
 import { add, getCounter } from "./counters.ts";
 import { OwnerCalls } from "./owner-call.ts";
-import { Queue, type QueueNode } from "./queue.ts";
+import { checkQueue, Queue, type QueueNode } from "./queue.ts";
 import { hasCode, RecipeCall } from "./recipe-call.ts";
 import { withdraw } from "./withdrawal.ts";
 
@@ -69,6 +69,7 @@ export function withRecipes(services: Services, means: RecipeMeans): Services {
   };
   const owners = means.ways && new OwnerCalls(node, means.ways);
   const locking = queued((call, request: ILockRequest) => {
+    checkQueue(node.tree, request.path);
     return lock(call, request, owners?.take(RecipesService.lock, call, request), { node, log });
   });
   const unlocking = queued(async (call, request: IUnlockRequest) => {

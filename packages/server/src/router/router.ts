@@ -1,4 +1,13 @@
-import { decodeToken, encodeToken, ownerOf, PositionMap } from "@meridian/client/rules";
+import {
+  decodeToken,
+  encodeToken,
+  isPlaceholder,
+  originsOf,
+  ownerOf,
+  PositionMap,
+  rootDeadlineMs,
+  withZoneRoots,
+} from "@meridian/client/rules";
 import {
   type Clock,
   type Refusal,
@@ -9,7 +18,14 @@ import {
 } from "@meridian/serving";
 import type { Caller } from "@meridian/transport";
 import { validatePath } from "@meridian/tree";
-import { MeridianError } from "@meridian/wire";
+import {
+  ChildrenResult,
+  Consistency,
+  type Encodable,
+  type IChildrenResult,
+  MeridianError,
+  Response,
+} from "@meridian/wire";
 import { codeOf, type Forwarder, isUnavailable, type Reply } from "./forwarder.ts";
 import type { NodeView } from "./node-view.ts";
 import { type Subject, subjectOf } from "./operation.ts";
@@ -49,12 +65,52 @@ export class Router {
       const { response, servedBy, isAudited } = reply;
       if (response.error !== undefined) return { response, servedBy, isAudited };
       cover(seen, reply);
-      return { response, servedBy, isAudited, token: encodeToken(seen.list()) };
+      const token = encodeToken(seen.list());
+      if (!response.children?.children?.some(isPlaceholder))
+        return { response, servedBy, isAudited, token };
+      const children = await this.#withRoots(response.children, operation, caller, seen);
+      return {
+        response: { ...response, children },
+        servedBy,
+        isAudited,
+        token: encodeToken(seen.list()),
+      };
     } catch (error) {
       if (error instanceof MeridianError) return this.#forwarder.refused(error);
       throw error;
     }
   };
+
+  /**
+   * Reads the children that begin other zones. `seen` keeps its position in the list's own cluster,
+   * because a watch from the list's token must report every later child.
+   */
+  #withRoots(
+    page: Encodable<IChildrenResult>,
+    list: UnaryOperation,
+    caller: Caller,
+    seen: PositionMap,
+  ): Promise<IChildrenResult> {
+    const { children: { path = "/", withData = false } = {}, consistency: asked } = list.request;
+    const { directory } = this.#view;
+    const own = originsOf(directory.zones.policyOf(path), directory);
+    const decoded = ChildrenResult.decode(ChildrenResult.encode(page));
+    return withZoneRoots({ path, withData }, decoded, async (root, draft) => {
+      const isEventual = directory.zones.policyOf(root).consistency === "eventual";
+      const consistency = isEventual && asked === Consistency.STRICT ? Consistency.REGIONAL : asked;
+      const { get, exists } = draft();
+      const request = { ...list.request, children: undefined, get, exists, consistency };
+      const nowMs = this.#clock.nowMs();
+      const deadlineAtMs = nowMs + rootDeadlineMs(list.deadlineAtMs - nowMs);
+      const reached = new PositionMap();
+      reached.addAll(seen.list());
+      const reply = await this.#reply({ ...list, request, deadlineAtMs }, caller, reached);
+      if (reply.response.error !== undefined) throw MeridianError.fromWire(reply.response.error);
+      cover(reached, reply);
+      seen.addAll(reached.list().filter(({ cluster }) => !own.includes(cluster)));
+      return Response.decode(Response.encode(reply.response));
+    });
+  }
 
   #reply(given: UnaryOperation, caller: Caller, seen: PositionMap): Promise<Reply> {
     const [view, forwarder, clock] = [this.#view, this.#forwarder, this.#clock];

@@ -46,6 +46,7 @@ import {
   refuseGaps,
   sharedIndex,
   tearsFor,
+  unreached,
   whereElse,
   wholeRoots,
 } from "./stream-opening.ts";
@@ -131,7 +132,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
   #access: StreamAccess | undefined;
   /** The test for the paths that a consuming cluster stores, and the key of that selection. */
   #selected: { readonly has: (path: string) => boolean; readonly key: string } | undefined;
-  /** The backup's inventory; undefined unless the consumer is a backup. */
+  /** What the stream omits; undefined for clusters and edges, which follow the zone table. */
   #inventory: Inventory | undefined;
   /** The index up to which the local history has been sent or filtered out. */
   #cursor = 0;
@@ -181,7 +182,8 @@ export class Consumer implements FrameHandler<IFollowFrame> {
       this.#edge = edgeOf(this.#open);
       const { selection } = frame.open;
       this.#selected = selection && { has: selectedBy(selection), key: JSON.stringify(selection) };
-      if (frame.open.takesInventory) this.#inventory = new Inventory(this.#member, this.#access);
+      if (frame.open.takesInventory || !frame.open.unpacks)
+        this.#inventory = new Inventory(this.#member, this.#access, frame.open);
       this.#begin(this.#open, this.#access);
     }
     if (frame.ranges.length > 0) this.#askRanges(this.#open, frame);
@@ -401,7 +403,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
       kept?.rewind(open.copiedParts) === true && !lacks(this.#member, open, kept.index);
     if (!resumes && from > 0 && open.from?.incarnation !== incarnation) return this.#fork(open);
     const compacted = resumes || this.#needsSnapshot(open, access, from);
-    const outcome = compacted ? OpenOutcome.COMPACTED : OpenOutcome.CONTINUE;
+    if (compacted && this.#isBehind(open, position)) return;
     this.#cursor = compacted ? tree.appliedIndex : from;
     this.#isSeeding = compacted;
     if (resumes) this.#cursor = kept.index;
@@ -409,9 +411,23 @@ export class Consumer implements FrameHandler<IFollowFrame> {
       this.#leaveCopy(true);
       this.#copy = this.#feed.copies.begin(this, open, access);
     }
+    this.#tellOpened(open, position);
+  }
+
+  #tellOpened(open: IOpenChanges, position: Position): void {
+    const outcome = this.#isSeeding ? OpenOutcome.COMPACTED : OpenOutcome.CONTINUE;
     this.#bookmarks.begin(open, this.#cursor, this.#isFar);
     const popular = popularFor(this.#member, this.#feed.popularity, open);
-    this.#stream.send({ opened: { outcome, position, popular } });
+    this.#stream.send({ opened: { outcome, position, popular }, ...this.#inventory?.opening() });
+  }
+
+  /** Whether a snapshot would be older than the consumer's token. If so, ends the stream. */
+  #isBehind(open: IOpenChanges, position: Position): boolean {
+    const fork = unreached(this.#member, open);
+    if (fork === undefined) return false;
+    this.#stream.send({ opened: { outcome: OpenOutcome.BEHIND, position, fork } });
+    this.cut();
+    return true;
   }
 
   #needsSnapshot(open: IOpenChanges, { identities }: StreamAccess, from: number): boolean {
@@ -598,7 +614,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     const following = this.#open && { open: this.#open, identities };
     const end = { costBytes, index: indexes.at(-1) ?? from };
     if (following && oversized.detect(following, transactions, end)) return undefined;
-    const isBackup = this.#inventory !== undefined;
+    const isBackup = this.#open?.takesInventory === true;
     const content =
       isShared && !isBackup
         ? packer.transactions(this.#keySince(from), transactions, costBytes, this.#isFar)

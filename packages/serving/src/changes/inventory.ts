@@ -1,5 +1,5 @@
 import { isInGroup, isWithin, type Loss, mayHold, type Zone, ZoneTable } from "@meridian/tree";
-import type { Encodable, IInventory, IWithheld } from "@meridian/wire";
+import type { Encodable, IInventory, IOpenChanges, IWithheld } from "@meridian/wire";
 import { hiddenBy } from "../access/visibility.ts";
 import { isHeldAt } from "../residency.ts";
 import { positionOf, type ServingNode } from "../serving-node.ts";
@@ -12,16 +12,17 @@ const lossBytesMax = 64 * 1024;
 const entryBytes = 128;
 
 /**
- * Sends a backup the list of zones that its stream omits, and the entries of the conflict journal.
+ * Tells a consumer which zones its stream omits. A backup also gets the conflict journal.
  */
 export class Inventory {
   readonly #member: ServingNode;
   readonly #access: StreamAccess;
+  readonly #open: IOpenChanges;
   /** The zones from which `#roots` was built. */
   #zones: readonly Zone[] | undefined;
   #roots: readonly string[] = [];
   /** The withheld zones and the incarnations last sent to the consumer, as JSON. */
-  #told = "";
+  #told = "[]";
   /** Id of the last journal entry that was sent or skipped. */
   #lastLoss: string | undefined;
   #hasMore = false;
@@ -30,7 +31,8 @@ export class Inventory {
   /** See `jumpsIn`; as of the last frame. */
   #jumps = 0;
 
-  constructor(member: ServingNode, access: StreamAccess) {
+  constructor(member: ServingNode, access: StreamAccess, open: IOpenChanges) {
+    this.#open = open;
     this.#member = member;
     this.#access = access;
   }
@@ -39,11 +41,19 @@ export class Inventory {
   get isDue(): boolean {
     const { tree } = this.#member;
     if (this.#hasMore || this.#zones !== tree.zonesInForce) return true;
+    if (!this.#open.takesInventory) return false;
     return this.#torn !== tornIn(tree) || this.#jumps !== jumpsIn(tree);
+  }
+
+  /** What an application is told together with the outcome of its request, if anything. */
+  opening(): { readonly inventory: Encodable<IInventory> } | undefined {
+    const inventory = this.#open.takesInventory ? undefined : this.#nextOmitted();
+    return inventory && { inventory };
   }
 
   /** The content of the next frame; undefined if the consumer is up to date. */
   next(): Encodable<IInventory> | undefined {
+    if (!this.#open.takesInventory) return this.#nextOmitted();
     const { tree } = this.#member;
     [this.#torn, this.#jumps] = [tornIn(tree), jumpsIn(tree)];
     const withheld = this.#withheld();
@@ -58,6 +68,16 @@ export class Inventory {
     if (told === this.#told && losses.length === 0) return undefined;
     this.#told = told;
     return { withheld, reached, losses, numberings };
+  }
+
+  #nextOmitted(): Encodable<IInventory> | undefined {
+    const { tree } = this.#member;
+    const withheld = this.#withheld().filter(({ home }) => {
+      return !this.#open.ownOnly || (home === "" ? !tree.holding.isGroup : home === tree.cluster);
+    });
+    const before = this.#told;
+    this.#told = JSON.stringify(withheld);
+    return this.#told === before ? undefined : { withheld };
   }
 
   #withheld(): readonly IWithheld[] {
@@ -87,6 +107,14 @@ export class Inventory {
     if (!tree.holding.has(path)) return isEmptyEverywhere(this.#member, home) ? undefined : "tier";
     if (!isHeldAt(place, ownership)) return "residency";
     if (!mayHold(ownership, this.#access.region)) return "caller";
+    // An edge serves a stream only if it has copied the followed paths themselves.
+    const isBelow = !this.#access.roots.includes(path);
+    if (place.tier === "edge" && isBelow && ownership.zone.edge !== undefined) return "edge";
+    return this.#uncopiedAt(path, home);
+  }
+
+  #uncopiedAt(path: string, home: string | undefined): "uncopied" | undefined {
+    const { tree, place } = this.#member;
     if (tree.copies.tornAt(path, false) !== undefined) return "uncopied";
     if (home === undefined || home === place.cluster) return undefined;
     const exists = tree.isGroup(home) || tree.regions.includes(home);

@@ -1,10 +1,11 @@
 import { Consistency, type IOpenChanges, type IPartReads, MeridianError } from "@meridian/wire";
-import { isInGroup } from "@meridian/tree";
+import { isInGroup, type Position } from "@meridian/tree";
 import { planRead } from "../reads/read-plan.ts";
-import type { ServingNode } from "../serving-node.ts";
+import { positionOf, type ServingNode } from "../serving-node.ts";
 import { edgeOf } from "./edge-filter.ts";
 import type { Popularity } from "./popularity.ts";
 import type { Refusal } from "../refusal.ts";
+import { isAtOrPast } from "../watches/early-watches.ts";
 import { gapsBelow } from "../watches/unheard-watch.ts";
 
 /** Number of popular subtrees reported to an edge when it starts. */
@@ -51,6 +52,17 @@ export function refuseGaps({ tree, place }: ServingNode, open: IOpenChanges): Re
     code: "UNSUPPORTED",
     message: `${place.cluster} does not store ${gap.prefix}: ${remedy}`,
   };
+}
+
+/** A position that the consumer has seen, and that a snapshot would not reflect yet. */
+export function unreached(member: ServingNode, { after }: IOpenChanges): Position | undefined {
+  const { tree, place } = member;
+  return after.find((seen) => {
+    if (seen.cluster === place.cluster) return !isAtOrPast(positionOf(member), seen);
+    if (tree.isRemoved(seen.cluster) || !tree.holding.follows(seen.cluster)) return false;
+    const cursor = tree.cursors().get(seen.cluster);
+    return cursor === undefined || !isAtOrPast({ ...cursor, index: member.reach(cursor) }, seen);
+  });
 }
 
 /** The prefixes of an application's stream. Clusters, edges and backups follow the zone table. */

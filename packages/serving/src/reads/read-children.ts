@@ -1,5 +1,11 @@
-import { joinPath, type Stat, type Tree } from "@meridian/tree";
-import type { Encodable, IChildren, INode, IResponse } from "@meridian/wire";
+import { joinPath, type Ownership, type Stat, type Tree } from "@meridian/tree";
+import {
+  type Encodable,
+  ErrorCode,
+  type IChildren,
+  type INode,
+  type IResponse,
+} from "@meridian/wire";
 import { hiddenBy, mayHide, type Reader } from "../access/visibility.ts";
 import { encodeStat } from "../codec/change-codec.ts";
 import { encodeRefusal } from "../refusal.ts";
@@ -58,7 +64,7 @@ function* partsOf(all: Iterable<string>, stat: Stat): LaterParts {
 
 /**
  * A page of a znode's children. A child hidden by access rules is omitted, unless it has a readable
- * descendant. For other hidden children, the caller receives what `exists` would return.
+ * descendant. Other hidden children are marked, and have what `exists` would return.
  */
 export function readChildren(tree: Tree, reader: Reader, request: IChildren): Encodable<IResponse> {
   const { path } = request;
@@ -68,6 +74,7 @@ export function readChildren(tree: Tree, reader: Reader, request: IChildren): En
   const rules = tree.rules?.permits(reader.identities, "read", path) ? undefined : tree.rules;
   const limit = Math.min(request.limit === 0 ? childrenMax : request.limit, childrenMax);
   const children: Encodable<INode>[] = [];
+  const above = tree.ownership(path);
   let { after } = request;
   let bytes = 0;
   let more = true;
@@ -78,7 +85,7 @@ export function readChildren(tree: Tree, reader: Reader, request: IChildren): En
       if (bytes > childrenBytesMax) break;
       after = name;
       if (rules?.reaches(reader.identities, "read", joinPath(path, name)) === false) continue;
-      const child = readChild(tree, reader, request, name);
+      const child = readChild(tree, reader, request, name, above);
       children.push(child);
       bytes += bytesOf(child);
     }
@@ -98,17 +105,34 @@ function readChild(
   reader: Reader,
   { path: parent, withStats, withData }: IChildren,
   name: string,
+  above: Ownership,
 ): Encodable<INode> {
   if (!withStats && !withData) return { path: name };
   const path = joinPath(parent, name);
   const aspect = withData ? "data" : "stat";
   const cause = mayHide(tree) ? hiddenBy(tree, reader, aspect, { path }) : undefined;
   const child = cause === undefined || cause === "acl" ? tree.get(path) : undefined;
-  if (child === undefined) return { path: name };
+  if (child === undefined) {
+    const withheld =
+      cause === "residency" ? ErrorCode.RESIDENCY_DENIED : ErrorCode.PERMISSION_DENIED;
+    return { path: name, withheld };
+  }
   const stat = encodeStat(child.stat);
-  return withData && cause === undefined
-    ? { path: name, stat, data: child.data }
-    : { path: name, stat };
+  if (cause !== undefined) return { path: name, stat, withheld: ErrorCode.PERMISSION_DENIED };
+  const shown = withData ? { path: name, stat, data: child.data } : { path: name, stat };
+  // Released SDKs skip a child without a Stat, so the placeholder stays.
+  return needsOwnRead(tree, above, path) ? { ...shown, withheld: ErrorCode.MOVED } : shown;
+}
+
+/**
+ * Whether a child begins a zone for which a read of its parent proves nothing. The tree may have a
+ * blank node in its place, or a copy that is older than the read's level and token allow.
+ */
+function needsOwnRead(tree: Tree, above: Ownership, path: string): boolean {
+  const { zone, cluster, residency } = tree.ownership(path);
+  if (zone === above.zone) return false;
+  const ownsBoth = cluster === tree.cluster && above.cluster === cluster;
+  return !ownsBoth || (residency ?? zone.edge ?? zone.moving) !== undefined;
 }
 
 /** The response for a znode that does not exist. */

@@ -2,10 +2,12 @@ import type { Caller } from "@meridian/transport";
 import { type AccessList, Tree } from "@meridian/tree";
 import {
   type Encodable,
+  ErrorCode,
   HiddenNodes,
   type IRequest,
   type IWatch,
   OpenOutcome,
+  Response,
   WatchKind,
 } from "@meridian/wire";
 import { describe, expect, test } from "vitest";
@@ -351,3 +353,16 @@ test.each([true, false])(
     expect((await node.call(ann, { fitZones })).code).not.toBe(denied);
   },
 );
+
+test("a list tells a child that an ACL hides from an empty one", async () => {
+  const node = new GuardedNode();
+  node.put(secret, "", onlyAnn);
+  const mark = async (caller: Caller, withData: boolean) => {
+    const { text } = await node.call(caller, {
+      children: { path: vault, withStats: true, withData },
+    });
+    return Response.decode(Buffer.from(text, "latin1")).children?.children[0]?.withheld;
+  };
+  expect(await mark(bob, true)).toBe(ErrorCode.PERMISSION_DENIED);
+  expect([await mark(ann, true), await mark(bob, false)]).toEqual([0, 0]);
+});

@@ -25,7 +25,7 @@ test("a backup hears of a withheld zone first, and of a later restriction", asyn
   expect(withheldIn(late)).toEqual([["/app/vault caller"]]);
   expect(late.frames.find(({ seed, inventory }) => seed ?? inventory)?.seed).toBeUndefined();
   expect(withheldIn(permitted)).toEqual([[]]);
-  expect(withheldIn(other)).toEqual([]);
+  expect(withheldIn(other)).toEqual([["/app/vault caller"]]);
 });
 
 test("a zone is withheld while the copy of its home has arrived only in part", async () => {

@@ -734,6 +734,12 @@ export interface INode {
   readonly siblings: readonly ISibling[];
   /** Whether the data is null, which ZooKeeper clients distinguish from empty data. Set only by Get. */
   readonly isNull: boolean;
+  /**
+   * In a list of children: why the requested data or Stat is missing, as the error of reading this
+   * child. MOVED occurs only on a session stream: the child begins another zone, its fields are
+   * placeholders, and the client must read it by its own path.
+   */
+  readonly withheld: number;
 }
 /** Codec of Node. */
 export const Node: Codec<INode> = codec("Node", writeNode, readNode);
@@ -759,6 +765,9 @@ export function writeNode(m: Encodable<INode>, w: Writer): void {
   if (m.isNull !== undefined && m.isNull !== false) {
     w.bool(40, m.isNull);
   }
+  if (m.withheld !== undefined && m.withheld !== 0) {
+    w.uint32(48, m.withheld);
+  }
 }
 
 export function readNode(r: Reader): INode {
@@ -767,6 +776,7 @@ export function readNode(r: Reader): INode {
   let statValue: IStat | undefined;
   const siblingsValue: ISibling[] = [];
   let isNullValue = false;
+  let withheldValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -785,6 +795,9 @@ export function readNode(r: Reader): INode {
       case 40:
         isNullValue = r.uint32() !== 0;
         break;
+      case 48:
+        withheldValue = r.uint32();
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -795,6 +808,7 @@ export function readNode(r: Reader): INode {
     stat: statValue,
     siblings: siblingsValue,
     isNull: isNullValue,
+    withheld: withheldValue,
   };
 }
 

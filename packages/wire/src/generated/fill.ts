@@ -322,6 +322,7 @@ function fillNode(m: Encodable<INode>): INode {
     stat: m.stat && fillStat(m.stat),
     siblings: m.siblings?.map(fillSibling) ?? [],
     isNull: m.isNull ?? false,
+    withheld: m.withheld === undefined ? 0 : integerWithin(m.withheld, 0, 0xffff_ffff),
   };
 }
 

@@ -3222,7 +3222,10 @@ export function readLoss(r: Reader): ILoss {
 
 /** All changes at one log index of one cluster. */
 export interface ITransaction {
-  /** Log index in the origin cluster. */
+  /**
+   * Log index in the origin cluster. 0 marks the differences that a new copy of the origin has
+   * brought, which stand for any number of its transactions.
+   */
   readonly index: number;
   /** Cluster in which the transaction originated. */
   readonly origin: string;

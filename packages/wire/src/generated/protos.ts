@@ -793,6 +793,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 stat: { type: "Stat", id: 3 },
                 siblings: { rule: "repeated", type: "Sibling", id: 4 },
                 isNull: { type: "bool", id: 5, protoName: "is_null" },
+                withheld: { type: "ErrorCode", id: 6 },
               },
             },
             Sibling: {
@@ -913,6 +914,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 copy: { type: "string", id: 12 },
                 copiedParts: { type: "uint64", id: 13, protoName: "copied_parts" },
                 selection: { type: "ZoneSelection", id: 14 },
+                after: { rule: "repeated", type: "Position", id: 15 },
               },
             },
             EdgeParts: { fields: { paths: { rule: "repeated", type: "string", id: 1 } } },
@@ -924,6 +926,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 OPEN_OUTCOME_FORKED: 3,
                 OPEN_OUTCOME_MOVED: 4,
                 OPEN_OUTCOME_DENIED: 5,
+                OPEN_OUTCOME_BEHIND: 6,
               },
             },
             ChangeFrame: {

@@ -94,8 +94,12 @@ export class DoubleBarrier extends Recipe {
     const options = { consistency: "strict", signal } as const;
     for (;;) {
       const opened = await this.#opened(signal);
-      const { children } = await this.client.children(this.path, options);
-      const waiting = inOrder(children).filter((each) => each.number > opened.upTo);
+      const { children, isMixed } = await this.client.children(this.path, options);
+      // A mixed list may have gaps among the later arrivals, which count for themselves.
+      const last = isMixed ? arrivalNumber(own.path) : Infinity;
+      const waiting = inOrder(children).filter(
+        ({ number }) => number > opened.upTo && number <= last,
+      );
       const completing = waiting[this.count - 1];
       if (opened.upTo >= arrivalNumber(own.path) || completing === undefined) return opened.upTo;
       const data = `${completing.number}`;

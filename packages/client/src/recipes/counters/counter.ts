@@ -1,4 +1,5 @@
 import { MeridianError } from "@meridian/wire";
+import { readable } from "../../operations/child-list.ts";
 import { textOf } from "../../operations/text.ts";
 import type { ReadOptions } from "../../options.ts";
 import type { Pinned } from "../../routing/router.ts";
@@ -184,7 +185,7 @@ export class Counter extends Recipe<WriterContext> {
   async #sum(options: ReadOptions & Pinned): Promise<number> {
     try {
       const list = await this.client.children(this.path, { ...options, withData: true });
-      return list.children.reduce((sum, { name, data }) => {
+      return readable(this.path, list).reduce((sum, { name, data }) => {
         const path = `${this.path}/${name}`;
         return sum + CounterState.decode(path, textOf(path, data ?? new Uint8Array(0))).value;
       }, 0);

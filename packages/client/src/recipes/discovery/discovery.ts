@@ -1,4 +1,5 @@
 import { MeridianError } from "@meridian/wire";
+import { readable } from "../../operations/child-list.ts";
 import { invalidArgument } from "../../invalid-argument.ts";
 import type { ReadOptions } from "../../options.ts";
 import { firstCreation } from "../membership/first-creation.ts";
@@ -92,8 +93,8 @@ export class Discovery extends Recipe<RenewingContext> {
     assertName(service);
     try {
       const path = `${this.path}/${service}`;
-      const { children } = await this.client.children(path, { ...options, withData: true });
-      return children.flatMap(({ name, data }) => {
+      const list = await this.client.children(path, { ...options, withData: true });
+      return readable(path, list).flatMap(({ name, data }) => {
         const instance = decodeInstance(service, name, data);
         return instance === undefined || !fits(instance, options) ? [] : [instance];
       });

@@ -1,4 +1,5 @@
 import { MeridianError } from "@meridian/wire";
+import { readable } from "../../operations/child-list.ts";
 import type { Stat } from "../../operations/receipt.ts";
 import { draftRequest } from "../../operations/request.ts";
 import type { MultiOperation } from "../../options.ts";
@@ -179,8 +180,8 @@ async function* nodesOf(
     yield { path, data, stat };
   }
   const how = { ...strict, withData: true, withStats: true };
-  const { children } = await client.children(`${root}${path}`, how);
-  for (const { name, data = new Uint8Array(0), stat } of children) {
+  const list = await client.children(`${root}${path}`, how);
+  for (const { name, data = new Uint8Array(0), stat } of readable(`${root}${path}`, list)) {
     const below = `${path}/${name}`;
     yield { path: below, data, stat };
     if ((stat?.numChildren ?? 0) > 0) yield* nodesOf(client, root, below, options);

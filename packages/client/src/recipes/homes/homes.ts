@@ -1,4 +1,5 @@
 import { MeridianError } from "@meridian/wire";
+import { readable } from "../../operations/child-list.ts";
 import { deleteSubtree } from "../../operations/recursive-delete.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
@@ -106,8 +107,8 @@ export class Homes implements HomeDirectory {
     const { home, ...how } = options;
     if (home !== undefined) this.#checkRegion(home);
     const paging = { ...how, withData: true, consistency: "regional" } as const;
-    const { children } = await this.#context.client.children(this.path, paging);
-    const records = children.map(({ name, data }) => {
+    const list = await this.#context.client.children(this.path, paging);
+    const records = readable(this.path, list).map(({ name, data }) => {
       return this.#recordOf(name, Buffer.from(data ?? "").toString());
     });
     return home === undefined ? records : records.filter((record) => record.home === home);

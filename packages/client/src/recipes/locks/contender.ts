@@ -1,3 +1,4 @@
+import type { Child, ChildList } from "../../operations/result.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { untilChanged } from "../waiting/node-change.ts";
@@ -12,8 +13,6 @@ import {
   unnumberedBefore,
 } from "./contestants.ts";
 import { HeldNode, type MadeNode } from "./held-node.ts";
-
-type Children = Awaited<ReturnType<RecipeClient["children"]>>["children"];
 
 /** Options for waiting in a queue of contenders. */
 export interface ContendOptions extends WaitOptions {
@@ -63,7 +62,7 @@ export class Contender {
   /** Whether kazoo contenders have been seen. */
   #isAmongKazoos = false;
   /** The list that was asked for together with the latest create. */
-  #early: Promise<Children | undefined> | undefined;
+  #early: Promise<ChildList | undefined> | undefined;
 
   constructor(context: RecipeContext, queue: string, contention: Contention) {
     this.#client = context.client;
@@ -160,9 +159,9 @@ export class Contender {
     return entered;
   }
 
-  async #list(signal: AbortSignal | undefined, withStats: boolean): Promise<Children> {
+  #list(signal: AbortSignal | undefined, withStats: boolean): Promise<ChildList> {
     const options = { consistency: "strict", withStats, signal } as const;
-    return (await this.#client.children(this.#queue, options)).children;
+    return this.#client.children(this.#queue, options);
   }
 
   #newMark(): string {
@@ -272,11 +271,13 @@ export class Contender {
     own: HeldNode | undefined,
     withStats: boolean = this.#contention.needsStats,
   ): Promise<{ readonly places: readonly Place[]; readonly others: readonly Place[] }> {
-    const isOwn = ({ name }: Children[number]): boolean => own?.path === `${this.#queue}/${name}`;
+    const isOwn = ({ name }: Child): boolean => own?.path === `${this.#queue}/${name}`;
     const early = await this.#early;
     this.#early = undefined;
-    // A list that lacks the contender's node was read before the create.
-    const children = early?.some(isOwn) ? early : await this.#list(signal, withStats);
+    // A list that lacks the contender's node was read before the create. A mixed one may have
+    // begun before it, and so lack an earlier contender.
+    const isCurrent = early !== undefined && !early.isMixed && early.children.some(isOwn);
+    const { children } = isCurrent ? early : await this.#list(signal, withStats);
     if (!withStats && children.some(isUnnumbered)) return await this.#places(signal, own, true);
     const mine = children.find(isOwn);
     return { places: inOrder(children), others: unnumberedBefore(children, mine?.stat) };

@@ -1,3 +1,4 @@
+import { readable } from "../../operations/child-list.ts";
 import { invalidArgument } from "../../invalid-argument.ts";
 import type { Stat } from "../../operations/receipt.ts";
 import { withText } from "../../operations/text.ts";
@@ -69,8 +70,8 @@ export class Membership extends Recipe<RenewingContext> {
   async members(options: ReadOptions = {}): Promise<readonly GroupMember[]> {
     try {
       const wanted = { ...options, withStats: true, withData: true };
-      const { children } = await this.client.children(this.path, wanted);
-      return children.flatMap(({ name, stat, data }) => {
+      const list = await this.client.children(this.path, wanted);
+      return readable(this.path, list).flatMap(({ name, stat, data }) => {
         return stat === undefined || data === undefined ? [] : membersOf(name, data, stat);
       });
     } catch (error) {

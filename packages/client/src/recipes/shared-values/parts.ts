@@ -1,5 +1,6 @@
 import { canonicalJson } from "@meridian/merge";
 import { MeridianError } from "@meridian/wire";
+import { readable } from "../../operations/child-list.ts";
 import type { ReadOptions } from "../../options.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { ensureAbsent } from "../waiting/acknowledged.ts";
@@ -50,7 +51,7 @@ export class Parts {
       if (!this.#isSpread) return this.#parse((await client.get(this.#path, options)).text);
       const list = await client.children(this.#path, { ...options, withData: true });
       return new Map(
-        list.children.map(({ name, data }) => {
+        readable(this.#path, list).map(({ name, data }) => {
           const text = new TextDecoder().decode(data);
           return [decodeURIComponent(name), JSON.parse(text) as JsonValue];
         }),

@@ -108,7 +108,7 @@ export class SubtreeLoader {
         if (child.stat === undefined) continue;
         const own = childOf(path, child.name);
         if (child.data?.byteLength !== child.stat.dataLength) throw hidden(own);
-        if (this.#isElsewhere(own, path)) {
+        if (child.withheld === "MOVED" || this.#isElsewhere(own, path)) {
           await this.#loadRoot(own);
           continue;
         }
@@ -131,7 +131,7 @@ export class SubtreeLoader {
     }
   }
 
-  /** Whether a child begins a zone for which its parent's list may have only an empty node. */
+  /** Whether a child may be a placeholder, which servers of earlier releases do not mark. */
   #isElsewhere(child: string, parent: string): boolean {
     const { router } = this.#context;
     const [own, above] = [router.policyOf(child), router.policyOf(parent)];

@@ -205,18 +205,20 @@ class AccessEntry(_message.Message):
     def __init__(self, permissions: _Optional[int] = ..., scheme: _Optional[str] = ..., id: _Optional[str] = ...) -> None: ...
 
 class Node(_message.Message):
-    __slots__ = ("path", "data", "stat", "siblings", "is_null")
+    __slots__ = ("path", "data", "stat", "siblings", "is_null", "withheld")
     PATH_FIELD_NUMBER: _ClassVar[int]
     DATA_FIELD_NUMBER: _ClassVar[int]
     STAT_FIELD_NUMBER: _ClassVar[int]
     SIBLINGS_FIELD_NUMBER: _ClassVar[int]
     IS_NULL_FIELD_NUMBER: _ClassVar[int]
+    WITHHELD_FIELD_NUMBER: _ClassVar[int]
     path: str
     data: bytes
     stat: Stat
     siblings: _containers.RepeatedCompositeFieldContainer[Sibling]
     is_null: bool
-    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., stat: _Optional[_Union[Stat, _Mapping]] = ..., siblings: _Optional[_Iterable[_Union[Sibling, _Mapping]]] = ..., is_null: _Optional[bool] = ...) -> None: ...
+    withheld: ErrorCode
+    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., stat: _Optional[_Union[Stat, _Mapping]] = ..., siblings: _Optional[_Iterable[_Union[Sibling, _Mapping]]] = ..., is_null: _Optional[bool] = ..., withheld: _Optional[_Union[ErrorCode, str]] = ...) -> None: ...
 
 class Sibling(_message.Message):
     __slots__ = ("data", "region", "time_ms")
