@@ -131,7 +131,7 @@ export function checkQueue(tree: QueueNode["tree"], path: string): void {
   if (validatePath(path) !== undefined) return;
   const { cluster, zone } = tree.ownership(joinPath(path, nameOf(0)));
   if (cluster !== nameOf(0)) return;
-  const message = `each child of ${path} is a zone (${zone.prefix}): lock a path within one of them`;
+  const message = `each child of ${path} is a zone (${zone.prefix}): lock a path within one`;
   throw new MeridianError("BAD_ARGUMENTS", message);
 }
 

@@ -45,7 +45,7 @@ export class Inventory {
     return this.#torn !== tornIn(tree) || this.#jumps !== jumpsIn(tree);
   }
 
-  /** What an application is told together with the outcome of its request, if anything. */
+  /** The omitted zones for the first frame to an application, if there are any. */
   opening(): { readonly inventory: Encodable<IInventory> } | undefined {
     const inventory = this.#open.takesInventory ? undefined : this.#nextOmitted();
     return inventory && { inventory };
