@@ -52,7 +52,8 @@ export class Barrier extends Recipe {
   }
 
   /**
-   * Waits until the barrier is lifted, or returns immediately if it is not raised.
+   * Waits until the barrier is lifted, or returns immediately if it is not raised. Raising it again
+   * holds up only later waiters.
    * @throws {MeridianError} UNSUPPORTED in an eventual zone; DEADLINE after `deadlineMs`; the
    * signal's abort reason.
    */
@@ -60,11 +61,14 @@ export class Barrier extends Recipe {
     this.requireOrder("barriers");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
+    let czxid: number | undefined;
     await untilDone(this.context, signal, async () => {
       for (;;) {
         const reading = { consistency: "strict", signal } as const;
-        if (!(await this.client.exists(this.path, reading)).exists) return;
-        await untilChanged(this.client, this.path, signal);
+        const { stat } = await this.client.exists(this.path, reading);
+        czxid ??= stat?.czxid;
+        if (stat === undefined || stat.czxid !== czxid) return;
+        await untilChanged(this.client, this.path, signal, czxid);
       }
     });
   }

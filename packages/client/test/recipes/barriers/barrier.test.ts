@@ -31,6 +31,25 @@ test("a barrier makes clients wait until it is lifted", async () => {
   expect(await fleet.runtime.until(barrier.isRaised())).toBe(false);
 });
 
+test("a barrier that is lifted and raised at once lets its waiters through", async () => {
+  const scene = await recipeScene(2);
+  const { fleet, path } = scene;
+  const [raiser, barrier] = [clientOf(scene, 0), clientOf(scene, 1).barrier(path)];
+  await fleet.runtime.until(raiser.barrier(path).raise());
+  await fleet.runtime.until(barrier.isRaised());
+  // The first round falls between the waiter's read and its watch.
+  for (const delayMs of [1, 1_000]) {
+    const waiting = barrier.wait({ deadlineMs: 5_000 });
+    await fleet.runtime.run(delayMs);
+    await fleet.runtime.until(Promise.all([raiser.delete(path), raiser.create(path)]));
+    await fleet.runtime.until(waiting);
+  }
+  const later = codeOf(barrier.wait({ deadlineMs: 5_000 }));
+  await fleet.runtime.run(1_000);
+  await fleet.runtime.until(raiser.set(path, "still up"));
+  expect(await fleet.runtime.until(later)).toBe("DEADLINE");
+});
+
 test("waiting at a barrier survives lost connections and changes of leader", async () => {
   const scene = await recipeScene(2);
   const { fleet, path } = scene;
