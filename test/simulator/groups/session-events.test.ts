@@ -52,3 +52,14 @@ test.each(["red", "blue"])("the loss of a node with %s is reported", async (grou
   await lose(group);
   expect([expired(), held.lost.aborted]).toEqual([[group], group === "blue"]);
 });
+
+test("a move expires nothing after another client has deleted the session's node", async () => {
+  const { stage, client, held, move, expired } = await staged();
+  await stage.done(held.release());
+  for (const home of ["blue", "eu-west"]) {
+    await stage.done(client.create("/z/e", "", { ephemeral: true }));
+    await stage.done(stage.client("eu-west").client.delete("/z/e"));
+    await move(home);
+  }
+  expect(expired()).toEqual([]);
+});

@@ -44,8 +44,11 @@ export interface PipelineOptions {
   readonly whyPaused: (path: string) => string | undefined;
   /** Whether any zone has local strict reads. */
   readonly hasLocalReads?: () => boolean;
-  /** Whether zone moves have left a session with nothing to lose at this cluster. */
-  readonly isVacated?: (session: ClusterSession) => boolean;
+  /**
+   * Whether zone moves have left a session with nothing to lose at this cluster. For `isStranger`,
+   * see `SessionKeeper`.
+   */
+  readonly isVacated?: (session: ClusterSession, isStranger: boolean) => boolean;
   /** Called with each path that the pipeline has deleted. */
   readonly onDeleted?: (path: string) => void;
   /** Called with the directories in which the session has created ephemeral nodes. */

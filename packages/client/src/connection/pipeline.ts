@@ -523,7 +523,7 @@ export class Pipeline {
     if (session === undefined || session.isExpired || this.#isClosed) return;
     this.#outbox.rewind();
     this.#throttle.rewind();
-    const isVacated = this.#options.isVacated?.(session.current) === true;
+    const isVacated = this.#options.isVacated?.(session.current, session.isStranger) === true;
     // A moved session takes no writes, and so needs no successor.
     if (isVacated ? this.#options.moved !== undefined : !session.isReplaceable) {
       // Expire the session first, so that a caller that reacts immediately cannot reuse it.

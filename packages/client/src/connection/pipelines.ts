@@ -55,7 +55,10 @@ export class Pipelines {
       isWatching: () => this.#isWatching(),
       whyPaused: (path) => this.whyPaused(path),
       hasLocalReads: () => this.#directory().zones.hasLocalReads,
-      isVacated: (session) => this.#isVacated(cluster, session, moved !== undefined),
+      isVacated: (session, isStranger) => {
+        if (moved !== undefined && isStranger && this.#hasAllNodes(cluster, session)) return true;
+        return this.#isVacated(cluster, session, moved !== undefined);
+      },
       onDeleted: (path) => this.noteAbsent(path),
       // A write's response may arrive after the zone table that moves its zone.
       onEphemerals: (directories) => {
@@ -70,6 +73,14 @@ export class Pipelines {
   noteAbsent(path: string): void {
     for (const { openSession } of [...this.sessions(), ...this.#moved.all()])
       openSession?.owned.delete(path);
+  }
+
+  /**
+   * Whether a new home got the session's zones with all their nodes. A move brings each session
+   * that owns one, so if that home lacks the session, other clients had deleted its nodes.
+   */
+  #hasAllNodes(cluster: string, { directories }: ClusterSession): boolean {
+    return ![...directories].some((it) => this.homeOf(it) === cluster && this.isTakenOver(it, 0));
   }
 
   /** Whether a session has followed a zone, and lives on elsewhere for each node that it owns. */

@@ -71,6 +71,11 @@ export class SessionKeeper {
     return this.#isExpired;
   }
 
+  /** Whether the cluster has never accepted the session, and cannot have timed it out yet. */
+  get isStranger(): boolean {
+    return this.#incarnation === 0 && this.#context.runtime.nowMs() < this.leaseEndsAtMs;
+  }
+
   /** Whether a new session may replace this one silently, because it never had ephemeral nodes. */
   get isReplaceable(): boolean {
     return !this.#current.ownsEphemerals;
