@@ -3,6 +3,7 @@ package meridian
 import (
 	"context"
 	"iter"
+	"slices"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
@@ -10,7 +11,7 @@ import (
 	"meridian.invalid/meridian.git/packages/go/internal/pb"
 )
 
-// Event is a change, with its Kind, Path, Data and Stat.
+// Event is a change, with its Kind, Path, Data and Stat. MaybeSeen marks a possible repeat.
 type Event = pb.WatchEvent
 
 // The kinds of an [Event].
@@ -36,6 +37,7 @@ type Watch struct {
 	request *pb.WatchRequest
 	receive func() (*pb.WatchResponse, error)
 	message *pb.WatchResponse
+	omitted []string
 	taken   int // The events of the message that were yielded.
 }
 
@@ -83,12 +85,19 @@ func (w *Watch) Token() string {
 	return w.request.Options.Token
 }
 
+// Omitted lists the zones below the path that a residency has kept from the watch so far.
+func (w *Watch) Omitted() []string {
+	zones := slices.Concat(w.omitted, w.message.GetEvents().GetOmitted())
+	slices.Sort(zones)
+	return slices.Compact(zones)
+}
+
 // Close ends the watch with [ErrClosed].
 func (w *Watch) Close() { w.end(ErrClosed) }
 
 func (w *Watch) next() (err error) {
 	w.request.Options.Token = w.Token()
-	w.taken = 0
+	w.taken, w.omitted = 0, w.Omitted()
 	if w.message, err = w.receive(); err == nil {
 		return nil
 	}

@@ -356,13 +356,20 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     };
     const { router, runtime, tracer } = this.#context;
     const beganMs = runtime.nowMs();
-    if (tracer === undefined) {
-      return await this.#streams.inOrder(reading, await router.read(reading), beganMs);
+    try {
+      if (tracer === undefined) {
+        return await this.#streams.inOrder(reading, await router.read(reading), beganMs);
+      }
+      return await traced(tracer, draft(), async (traceparent) => {
+        const marked = { ...reading, draft: () => ({ ...draft(), traceparent }) };
+        return await this.#streams.inOrder(marked, await router.read(marked), beganMs);
+      });
+    } catch (error) {
+      // This refusal may show a deletion.
+      const isAbsent = error instanceof MeridianError && error.code === "NO_NODE";
+      if (isAbsent) await this.#streams.catchUp(reading, beganMs);
+      throw error;
     }
-    return await traced(tracer, draft(), async (traceparent) => {
-      const marked = { ...reading, draft: () => ({ ...draft(), traceparent }) };
-      return await this.#streams.inOrder(marked, await router.read(marked), beganMs);
-    });
   }
 
   protected get isClosed(): boolean {

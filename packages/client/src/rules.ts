@@ -1,6 +1,6 @@
 // The pure rules that the SDK and the servers' router share. Nothing here opens a connection.
 export { type Position, PositionMap } from "./causality/position.ts";
-export { decodeToken, encodeToken } from "./causality/token.ts";
+export { decodeToken, encodeToken, encodeWatchToken } from "./causality/token.ts";
 export { unreadable } from "./operations/child-list.ts";
 export { textOf } from "./operations/text.ts";
 export { isPlaceholder, rootDeadlineMs, withZoneRoots } from "./operations/zone-roots.ts";
@@ -36,3 +36,4 @@ export {
 export { passedOn, worse } from "./routing/route-errors.ts";
 export type { ZonePolicy } from "./routing/zone-table.ts";
 export { zoneOf } from "@meridian/zones";
+export { Repeats } from "./watch/repeats.ts";

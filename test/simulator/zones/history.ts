@@ -112,8 +112,8 @@ export interface Call extends Request, Omit<Answer, "path">, Ending, Span {
 export interface Watched extends Span {
   readonly name: string;
   readonly root: string;
-  /** Whether it watches an ancestor of the plot, and so perhaps several zones. */
-  readonly isWide: boolean;
+  /** The zones that the watch has named as left out. */
+  readonly omitted: readonly string[];
   readonly events: Pick<Told, "kind" | "path" | "data">[];
 }
 

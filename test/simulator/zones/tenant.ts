@@ -182,16 +182,18 @@ export class Tenant {
     const path = isBystander ? root : recorder.draw([root, root, root, top]);
     const mode = recorder.draw([undefined, undefined, "strict"] as const);
     const name = `the ${mode ?? "regional"} watch of ${path} in ${region}`;
+    const omitted: string[] = [];
     let watched: Watched | undefined;
     try {
       const watch = process.client.watch(path, {
         recursive: true,
         consistency: mode ?? "regional",
+        onOmitted: (zone) => omitted.push(zone),
       });
       this.#watches.set(process, watch);
       await watch.ready;
       const span = { fromMs: recorder.nowMs, toMs: Infinity };
-      watched = { name, root, isWide: path !== root, events: [], ...span };
+      watched = { name, root, omitted, events: [], ...span };
       recorder.history.watches.push(watched);
       recorder.tell(`  ${name} is ready`);
       for await (const { kind, path: at, text } of watch) {

@@ -2,7 +2,7 @@ import type { WatchEvent, WatchOptions as ClientWatchOptions } from "@meridian/c
 import { hasCode, line } from "@meridian/input";
 
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { print, printJson } from "../output/print.ts";
+import { note, print, printJson } from "../output/print.ts";
 import { EventLimit } from "./event-limit.ts";
 import { dataText, encodeData, statJson } from "./format.ts";
 import type { WatchOptions } from "./options.ts";
@@ -18,9 +18,11 @@ export async function watch(path: string, options: WatchOptions): Promise<ExitCo
   await withMeridian(options, async (meridian) => {
     for (let place: string | undefined = from; ;) {
       const wanted = { ...reportedBy(options), withData, consistency, signal: limit.signal };
-      await using events = meridian.watch(path, { ...wanted, from: place });
+      await using events = meridian.watch(path, { ...wanted, from: place, onOmitted });
       try {
         for await (const event of events) {
+          if (event.maybeSeen && output !== "json")
+            note(`the next event of ${event.path} may be a repeat, or older than the last`);
           await (output === "json"
             ? printJson(jsonOf(event, withData))
             : print(textOf(event, options)));
@@ -38,6 +40,10 @@ export async function watch(path: string, options: WatchOptions): Promise<ExitCo
   return exitCodes.ok;
 }
 
+function onOmitted(zone: string): void {
+  note(`${zone} is omitted because of its residency: watch it from a permitted region`);
+}
+
 function reportedBy({ kind, depth }: WatchOptions): Pick<ClientWatchOptions, "kind" | "recursive"> {
   return kind === undefined ? { recursive: depth !== "self" } : { kind };
 }
@@ -51,6 +57,7 @@ function jsonOf(event: WatchEvent, withData: boolean): object {
     ...(stat === undefined ? {} : { stat: statJson(stat) }),
     position,
     token,
+    ...(event.maybeSeen ? { maybeSeen: true } : {}),
   };
 }
 

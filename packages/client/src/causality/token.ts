@@ -25,6 +25,41 @@ export function encodeStreamToken(positions: readonly Position[]): string {
   return encode(STREAM, positions);
 }
 
+/**
+ * By cluster, the index up to which a watch has reported events that its positions do not cover.
+ * The key "" stands for the clusters in which it has no position.
+ */
+export type Overhang = ReadonlyMap<string, number>;
+
+/**
+ * Encodes a watch's token. It stays a causal token for every release: the overhang consists of
+ * second positions in incarnation 0, and decoders keep only a cluster's latest. That of "" comes
+ * first, under the name of any cluster.
+ */
+export function encodeWatchToken(positions: readonly Position[], overhang?: Overhang): string {
+  if (overhang === undefined) return encodeToken(positions);
+  const names = positions.flatMap(({ cluster, incarnation }) => (incarnation > 0 ? cluster : []));
+  const entry = (cluster: string, index?: number): Position[] =>
+    index === undefined ? [] : [{ cluster, incarnation: 0, index }];
+  return encodeToken([
+    ...names.slice(0, 1).flatMap((name) => entry(name, overhang.get(""))),
+    ...positions,
+    ...names.flatMap((name) => entry(name, overhang.get(name))),
+  ]);
+}
+
+/**
+ * Decodes the overhang of a watch's token. Other tokens have none.
+ * @throws {MeridianError} BAD_ARGUMENTS for text that is not a token.
+ */
+export function decodeOverhang(token: string): Overhang {
+  const overhang = new Map<string, number>();
+  for (const [place, at] of decodeStreamToken(token).positions.entries()) {
+    if (at.incarnation === 0 && at.index > 0) overhang.set(place === 0 ? "" : at.cluster, at.index);
+  }
+  return overhang;
+}
+
 function encode(version: number, positions: readonly Position[]): string {
   if (positions.length === 0) return "";
   const bytes: number[] = [version];

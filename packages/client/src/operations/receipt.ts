@@ -34,6 +34,8 @@ export interface Receipt {
   readonly stalenessMs: number;
   /** Whether the write is not yet final, or the read reflects such a write. */
   readonly provisional: boolean;
+  /** Set if a read may show a change whose event a watch of this client has not received yet. */
+  readonly aheadOfWatch?: true;
   /** For a provisional write, its id in `Meridian.receipts`. */
   readonly id?: string;
   /**

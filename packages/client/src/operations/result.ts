@@ -174,6 +174,8 @@ export interface Answer {
   readonly stream: Source;
   /** The cluster that owns the path. */
   readonly owner: string;
+  /** See `Receipt.aheadOfWatch`. */
+  readonly isAheadOfWatch?: true;
 }
 
 /** Fetches the outcome of a provisional write. */
@@ -209,9 +211,10 @@ class WrittenNode extends FinishedWrite implements Written {
 }
 
 /** Builds the receipt for a response. */
-export function receipt({ response, stream, owner }: Answer): Receipt {
+export function receipt({ response, stream, owner, isAheadOfWatch }: Answer): Receipt {
   if (stream.welcome === undefined || stream.servedBy === undefined) throw malformed("a welcome");
-  return receiptOf(response, stream.welcome, stream.servedBy, owner);
+  const made = receiptOf(response, stream.welcome, stream.servedBy, owner);
+  return isAheadOfWatch ? { ...made, aheadOfWatch: true } : made;
 }
 
 /** Builds the result of a create or a set. */

@@ -175,6 +175,19 @@ export function watchSteps(
   throw new MeridianError("UNSUPPORTED", `${message}: watch each zone${remedy}`);
 }
 
+/** The regions that have a path and the zones below it, if a residency bars the first choice. */
+export function wholeSteps(
+  policy: ZonePolicy,
+  vantage: Vantage,
+  below: readonly ZonePolicy[],
+): readonly Step[] {
+  if (below.every(({ residency }) => residency === undefined)) return [];
+  const steps = regionSteps(policy, "strict", vantage, below).filter((step) => {
+    return below.every((zone) => receives(step, zone, vantage));
+  });
+  return steps.some((step) => isCluster(step, vantage.region)) ? [] : steps;
+}
+
 /** Leaves out the fallbacks that a residency bars from a zone which the first destination has. */
 function omittingNoMore(
   steps: readonly Step[],

@@ -4,8 +4,9 @@ import { decodeToken } from "../causality/token.ts";
 import { Changes, type ChangesContext, type ChangesOptions } from "../changes/changes.ts";
 import type { ClientContext } from "../client-context.ts";
 import type { Answer } from "../operations/result.ts";
-import { GLOBAL, originsOf, streamedBy, watchSteps } from "../routing/route.ts";
+import { GLOBAL, originsOf, streamedBy, watchSteps, wholeSteps } from "../routing/route.ts";
 import type { Reading } from "../routing/router.ts";
+import type { ZonePolicy } from "../routing/zone-table.ts";
 import { OpenWatches } from "./open-watches.ts";
 import { Watch, type WatchContext, type WatchOptions } from "./watch.ts";
 
@@ -27,6 +28,8 @@ export class Streams {
     const { runtime, router, pipelines, topology, token } = this.#context;
     const wanted = options.consistency ?? "regional";
     router.ownerOf(path);
+    const isWhole = options.complete === true && wanted !== "strict";
+    let needed: readonly ZonePolicy[] = [];
     const context: WatchContext = {
       runtime,
       token,
@@ -38,10 +41,14 @@ export class Streams {
         return topology.directory;
       },
       learnZones: () => topology.reach(0),
-      steps: (isRecursive) => {
+      steps: (isRecursive, isRunning) => {
         const { directory } = topology;
         const below = isRecursive ? directory.zones.zonesBelow(path, directory.regions) : [];
-        return watchSteps(directory.zones.policyOf(path), wanted, directory, below, path);
+        const policy = directory.zones.policyOf(path);
+        // A later restriction ends the watch, whose token may have passed withheld writes.
+        if (isWhole && !isRunning) needed = below;
+        const whole = wholeSteps(policy, directory, needed);
+        return whole.length > 0 ? whole : watchSteps(policy, wanted, directory, below, path);
       },
       pipeline: ({ destination }) => pipelines.sessionless(destination),
     };
@@ -51,20 +58,26 @@ export class Streams {
   /**
    * Delays a read's response until the client's own watches have received the changes that the
    * response reflects. The delay is short if a watch's node is unresponsive, and never exceeds the
-   * deadline of the read, which started at `beganMs`.
+   * deadline of the read, which started at `beganMs`. An answer that is still ahead says so.
    * @throws the abort reason of the read's signal.
    */
   async inOrder(reading: Reading, answer: Answer, beganMs: number): Promise<Answer> {
     if (this.#watches.isEmpty) return answer;
+    const isLevel = await this.catchUp(reading, beganMs, this.#shownBy(answer));
+    return isLevel ? answer : { ...answer, isAheadOfWatch: true };
+  }
+
+  /** Waits as `inOrder` does. Returns whether the watches have the events up to `shown`, or all. */
+  async catchUp(reading: Reading, beganMs: number, shown?: Position): Promise<boolean> {
     const { path, signal } = reading;
-    const late = this.#watches.behind(path, this.#shownBy(answer));
-    if (late.length === 0) return answer;
+    const late = this.#watches.behind(path, shown);
+    if (late.length === 0) return true;
     const { router, runtime } = this.#context;
     const deadlineAtMs = router.deadlineAtMs(router.policyOf(path), reading, beganMs);
     const withinMs = Math.min(catchUpMaxMs, deadlineAtMs - runtime.nowMs());
-    if (withinMs > 0) await Promise.all(late.map((watch) => watch.catchUp(withinMs, signal)));
+    const arrived = await Promise.all(late.map((watch) => watch.catchUp(path, withinMs, signal)));
     signal?.throwIfAborted();
-    return answer;
+    return !arrived.includes(false);
   }
 
   /** The last change that a response includes, or undefined if that cannot be determined. */

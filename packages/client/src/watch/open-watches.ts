@@ -8,10 +8,10 @@ export interface OrderedWatch {
   /** Whether all events up to this position have arrived. */
   hasShown(position: Position): boolean;
   /**
-   * Resolves once the events for everything that the client has seen have arrived. Resolves earlier
-   * if `withinMs` elapses or the signal is aborted.
+   * Resolves with true once the events for all that the client has seen of a path have arrived, and
+   * with false if `withinMs` elapses or the signal is aborted.
    */
-  catchUp(withinMs: number, signal?: AbortSignal): Promise<void>;
+  catchUp(path: string, withinMs: number, signal?: AbortSignal): Promise<boolean>;
 }
 
 /**

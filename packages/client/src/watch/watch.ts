@@ -10,7 +10,7 @@ import {
   WatchKind,
 } from "@meridian/wire";
 import { type Position, PositionMap } from "../causality/position.ts";
-import { encodeToken } from "../causality/token.ts";
+import { encodeWatchToken, type Overhang } from "../causality/token.ts";
 import type { NodeStream } from "../connection/node-stream.ts";
 import type { Pipeline } from "../connection/pipeline.ts";
 import { invalidArgument } from "../invalid-argument.ts";
@@ -20,11 +20,18 @@ import type { DraftRequest } from "../operations/request.ts";
 import { textOf } from "../operations/text.ts";
 import type { Directory } from "../routing/directory.ts";
 import { errorAt } from "../routing/route-errors.ts";
-import { ownerOf, type Destination, type ReadConsistency, type Step } from "../routing/route.ts";
+import {
+  originsOf,
+  ownerOf,
+  type Destination,
+  type ReadConsistency,
+  type Step,
+} from "../routing/route.ts";
 import { submitUntil } from "../routing/submission.ts";
 import type { Runtime } from "../runtime.ts";
 import { EventQueue } from "./event-queue.ts";
 import type { OpenWatches, OrderedWatch } from "./open-watches.ts";
+import { Repeats } from "./repeats.ts";
 import type { Subscription } from "./subscription.ts";
 
 /**
@@ -53,9 +60,12 @@ export interface WatchOptions {
   readonly withData?: boolean | undefined;
   /**
    * Ends the watch with an error, instead of skipping the event, when a change affects a node that
-   * the caller may not read. Defaults to false.
+   * the caller may not read. The watch starts in a region that may hold every zone below its path,
+   * and ends with RESIDENCY_DENIED instead of omitting one. Defaults to false.
    */
   readonly complete?: boolean | undefined;
+  /** Called with each zone that joins `Watch.omitted`. */
+  readonly onOmitted?: ((zone: string) => void) | undefined;
   /** Maximum number of unread events. Defaults to 16,384. */
   readonly bufferMax?: number | undefined;
   /** Closes the watch when aborted. The iteration then ends without an error. */
@@ -72,9 +82,15 @@ export class WatchEvent {
   readonly stat: Stat | undefined;
   /** Position of the change in the history of the owning cluster. */
   readonly position: Position | undefined;
+  /**
+   * Whether the caller may already have seen this change, or a later state of the node. The event
+   * may also be new, so apply it to a copy, but check before repeating a side effect.
+   */
+  readonly maybeSeen: boolean;
   readonly #resumeFrom: readonly Position[];
+  readonly #overhang: Overhang | undefined;
 
-  constructor(event: IWatchEvent, resumeFrom: readonly Position[]) {
+  constructor(event: IWatchEvent, resumeFrom: readonly Position[], overhang?: Overhang) {
     this.kind = kindName(event.kind);
     this.path = event.path;
     const hasData = this.kind === "created" || this.kind === "changed";
@@ -82,15 +98,16 @@ export class WatchEvent {
     this.stat = event.stat;
     this.position = event.position;
     this.#resumeFrom = resumeFrom;
+    this.#overhang = overhang;
+    this.maybeSeen = event.maybeSeen;
   }
 
   /**
-   * Token to resume from. A watch started from it misses nothing after this event. That watch
-   * repeats earlier events of the same transaction, because a position cannot point inside a
-   * transaction.
+   * Token to resume from. A watch started from it misses nothing after this event. If more events
+   * of the transaction follow, that watch reports the whole transaction with `maybeSeen`.
    */
   get token(): string {
-    return encodeToken(this.#resumeFrom);
+    return encodeWatchToken(this.#resumeFrom, this.#overhang);
   }
 
   /**
@@ -124,7 +141,7 @@ export interface WatchContext {
    * Destinations for the watch under the present directory, in order of preference.
    * @throws {MeridianError} if there is none.
    */
-  steps(isRecursive: boolean): readonly Step[];
+  steps(isRecursive: boolean, isRunning: boolean): readonly Step[];
   pipeline(step: Step): Pipeline;
 }
 
@@ -184,8 +201,13 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   readonly #reached = new PositionMap();
   /** Positions known only from a response. A new watch cannot resume from them. */
   readonly #shown = new PositionMap();
-  /** Positions up to which the caller has read. */
-  #read: readonly Position[];
+  /** The last event that the caller has read, while later ones are unread. */
+  #read: WatchEvent | undefined;
+  /** The positions and the overhang before the unread events, while `#read` is undefined. */
+  #beforeUnread: Parameters<typeof encodeWatchToken> = [[]];
+  readonly #repeats: Repeats;
+  readonly #onOmitted: WatchOptions["onOmitted"];
+  #omitted: Set<string> | undefined;
   /** Number of events that were queued but not yet returned by `next`. */
   #unread = 0;
   #settleReady: (error?: Error) => void = () => undefined;
@@ -216,11 +238,12 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
       throw invalidArgument(`kind must be one of ${Object.keys(kinds).join(", ")}`, this.#kind);
     }
     this.#directory = context.directory;
-    this.#steps = context.steps(this.isRecursive);
+    this.#steps = context.steps(this.isRecursive, false);
     this.#withData = o.withData ?? true;
     this.#hidden = o.complete === true ? HiddenNodes.REFUSE : HiddenNodes.UNSPECIFIED;
     this.#reached.addAll(from);
-    this.#read = from;
+    this.#repeats = new Repeats(o.from ?? "");
+    this.#onOmitted = o.onOmitted;
     if (from.length === 0) {
       for (const cluster of context.origins) {
         const position = context.token.get(cluster);
@@ -238,6 +261,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
       onStarted: (stream, response) => this.#onStarted(stream, response),
       onEvents: (_, events) => {
         this.#noteCopy(events);
+        for (const zone of events.omitted) this.#noteOmitted(zone);
         this.#onEvents(events);
       },
       onRefused: (error) => this.#onRefused(error),
@@ -253,7 +277,17 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
 
   /** Token after the last event that was read. A new watch started from it misses nothing. */
   get token(): string {
-    return encodeToken(this.#unread === 0 ? this.#reached.list() : this.#read);
+    if (this.#unread > 0) return this.#read?.token ?? encodeWatchToken(...this.#beforeUnread);
+    const reached = this.#reached.list();
+    return encodeWatchToken(reached, this.#repeats.beyond(reached));
+  }
+
+  /**
+   * The zones below the path that a residency has kept from this watch at any time. The watch may
+   * lack their events: watch them separately, or use `complete`.
+   */
+  get omitted(): readonly string[] {
+    return [...(this.#omitted ?? [])];
   }
 
   /** Returns the next event, or `done` after the end of the watch. */
@@ -261,7 +295,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     const event = await this.#queue.take();
     if (event === undefined) return { done: true, value: undefined };
     this.#unread -= 1;
-    this.#read = event.resumeFrom;
+    this.#read = this.#unread > 0 ? event : undefined;
     this.#context.token.addAll(event.resumeFrom);
     return { done: false, value: event };
   }
@@ -284,15 +318,21 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   }
 
   /**
-   * Waits for outstanding events. A response arrives after all events that were sent earlier on the
-   * same stream.
+   * Waits for the outstanding events of a path that was read, and returns whether they have come. A
+   * response arrives after all events that were sent earlier on the same stream.
    */
-  catchUp(withinMs: number, signal?: AbortSignal): Promise<void> {
-    const { runtime, origins, token } = this.#context;
+  catchUp(read: string, withinMs: number, signal?: AbortSignal): Promise<boolean> {
+    const { runtime, directory, token } = this.#context;
     const pipeline = this.#pipeline;
-    if (pipeline === undefined || !this.#isRunning) return Promise.resolve();
-    const seen = token.list();
-    const request = existsDraft(this.path);
+    // A watch without a position owes no events yet.
+    if (pipeline === undefined || !this.#isRunning || withinMs <= 0)
+      return Promise.resolve(this.#reached.size === 0);
+    // The watch's node may be outside the zone's residency, so it hears only of the zone's name.
+    const { prefix } = directory.zones.policyOf(read);
+    const path = this.isRecursive && prefix.length > this.path.length ? prefix : this.path;
+    const origins = originsOf(directory.zones.policyOf(path), directory);
+    const seen = token.of(origins);
+    const request = existsDraft(path);
     request.consistency = consistencyNumber("eventual");
     return new Promise((resolve) => {
       submitUntil(signal, pipeline, {
@@ -303,7 +343,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
         origins,
         settle: (error) => {
           if (error === undefined) this.#shown.addAll(seen);
-          resolve();
+          resolve(error === undefined);
         },
       });
     });
@@ -339,6 +379,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
 
   #draft(stream: NodeStream): DraftRequest {
     const from = this.#reached.list();
+    this.#repeats.resume(from);
     const request = watchDraft(this.path, kinds[this.#kind], from, this.#withData, this.#hidden);
     const step = this.#steps[this.#step];
     request.consistency = consistencyNumber(step?.consistency ?? "eventual");
@@ -356,7 +397,6 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     if (this.#reached.size === 0 && stream.welcome !== undefined) {
       this.#reached.add(stream.welcome.cluster, stream.welcome.incarnation, response.index);
       this.#reached.addAll(response.positions);
-      this.#read = this.#reached.list();
     }
     this.#isRunning = true;
     this.#settleReady();
@@ -378,24 +418,39 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     const before = this.#reached.list();
     const isFull = !this.#queue.hasRoomFor(events.length);
     if (isFull) {
-      this.#end(overloaded(this.path, encodeToken(before)));
+      this.#end(overloaded(this.path, encodeWatchToken(before, this.#repeats.beyond(before))));
       return;
     }
     // If no events are unread, the read position can advance to just before this batch.
-    if (this.#unread === 0) this.#read = before;
+    if (this.#unread === 0) this.#beforeUnread = [before, this.#repeats.beyond(before)];
     // Positions may move backward. A region that has not yet merged what the client saw elsewhere
     // may report a losing value, and must then report the winning value again.
     if (all.length > 0) this.#reached.moveTo(positions);
     else this.#reached.addAll(positions);
-
-    const after = this.#reached.list();
-    for (const [place, event] of events.entries()) {
-      const isLast = place === events.length - 1;
-      this.#unread += 1;
-      this.#queue.put(new WatchEvent(event, isLast ? after : before));
-    }
+    if (isProgress) this.#repeats.progress(positions);
+    this.#enqueue(events, before);
     const isOneShot = this.#kind !== "persistent" && this.#kind !== "persistent-recursive";
     if (isOneShot && events.length > 0) this.#end(undefined);
+  }
+
+  /** Queues the events of a transaction. Only the token of the last one passes it. */
+  #enqueue(events: readonly IWatchEvent[], before: readonly Position[]): void {
+    const maybeSeen = this.#repeats.report(events[0]?.position);
+    const within = events.length > 1 ? this.#repeats.beyond(before) : undefined;
+    const after = this.#reached.list();
+    for (const [place, given] of events.entries()) {
+      const event = maybeSeen ? { ...given, maybeSeen } : given;
+      this.#unread += 1;
+      if (place < events.length - 1) this.#queue.put(new WatchEvent(event, before, within));
+      else this.#queue.put(new WatchEvent(event, after, this.#repeats.beyond(after)));
+    }
+  }
+
+  #noteOmitted(zone: string): void {
+    if (this.#omitted?.has(zone) === true) return;
+    (this.#omitted ??= new Set()).add(zone);
+    // The caller's code must not interrupt the frame that is being read.
+    queueMicrotask(() => this.#onOmitted?.(zone));
   }
 
   /**
@@ -426,7 +481,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     this.#directory = directory;
     const here = nameOf(this.#steps[this.#step]?.destination);
     try {
-      this.#steps = this.#context.steps(this.isRecursive);
+      this.#steps = this.#context.steps(this.isRecursive, this.#isRunning);
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
       this.#end(error);
@@ -500,8 +555,9 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     );
   }
 
-  /** Whether a group may lack events because a zone below the path has left it. */
+  /** Whether a zone below the path may have left this group, or may be whole in another region. */
   #mayBeMisled({ code }: MeridianError): boolean {
+    if (code === "RESIDENCY_DENIED") return this.#hidden === HiddenNodes.REFUSE && !this.#isRunning;
     const { destination } = this.#steps[this.#step] ?? {};
     const isAtGroup =
       destination?.kind === "cluster" && !this.#directory.regions.includes(destination.cluster);

@@ -36,7 +36,9 @@ async function scene() {
           for (const { id: watch } of frame.responses) {
             watches.add(({ code, description: message }) => {
               const error = { code: errorCodeNumber(code), message, hint: "", retryAfterMs: 0 };
-              const events = [{ watch, events: [], positions: [], laterResponses: 0, error }];
+              const events = [
+                { watch, events: [], positions: [], omitted: [], laterResponses: 0, error },
+              ];
               handler.onFrame({ ...frame, welcome: undefined, responses: [], events });
             });
           }

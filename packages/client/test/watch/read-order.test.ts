@@ -7,7 +7,7 @@ function watchAt(path: string, isRecursive: boolean, shownTo: number): OrderedWa
     isRecursive,
     close: () => undefined,
     hasShown: ({ index }) => index <= shownTo,
-    catchUp: () => Promise.resolve(),
+    catchUp: () => Promise.resolve(true),
   };
 }
 

@@ -402,3 +402,23 @@ test.each([
   const told = await take(fleet, watch, 1).catch(({ code }: { code: string }) => [code]);
   expect(told).toEqual([isGone ? "COMPACTED" : "/global/n0"]);
 });
+
+test("events that came while the token stood still are marked when they come again", async () => {
+  const { fleet, client } = await scene();
+  const watch = client.watch("/global", { recursive: true });
+  await fleet.runtime.until(watch.ready);
+  const [server] = fleet.select(({ seen }) => seen.some((each) => each.watch !== undefined));
+  const id = server?.seen.find((each) => each.watch !== undefined)?.id ?? 0;
+  const position = { cluster: "global", incarnation: 1, index: fleet.cluster("global").index + 1 };
+  const events = [{ kind: EventKind.CREATED, path: "/global/n0", position }];
+  for (const { sink } of server?.streams ?? []) sink.send({ events: [{ watch: id, events }] });
+  const before = decodeToken(watch.token);
+  await take(fleet, watch, 1);
+  expect(decodeToken(watch.token)).toEqual(before);
+  server?.kill();
+  for (const path of numbered(0, 2)) fleet.cluster("global").seed(path);
+  for (const each of [watch, client.watch("/global", { recursive: true, from: watch.token })]) {
+    const told = await fleet.runtime.until(Promise.all([each.next(), each.next()]));
+    expect(told.map(({ value }) => value?.maybeSeen)).toEqual([true, false]);
+  }
+});

@@ -228,7 +228,7 @@ const (
 	HiddenNodes_HIDDEN_NODES_UNSPECIFIED HiddenNodes = 0
 	// The watch also continues if an access control list hides its own node, as in ZooKeeper.
 	HiddenNodes_HIDDEN_NODES_SKIP HiddenNodes = 1
-	// The watch ends with an error instead of skipping an event.
+	// The watch ends with an error instead of skipping an event or omitting a zone.
 	HiddenNodes_HIDDEN_NODES_REFUSE HiddenNodes = 2
 )
 
@@ -4776,8 +4776,11 @@ type WatchEvents struct {
 	// Number of responses in the same frame that are ordered after these events. With 0, all
 	// responses precede the events.
 	LaterResponses uint32 `protobuf:"varint,5,opt,name=later_responses,json=laterResponses,proto3" json:"later_responses,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Zones below the path that a residency has kept from this watch since it was opened. Set in each
+	// progress notification, and in the first message after the list has grown.
+	Omitted       []string `protobuf:"bytes,6,rep,name=omitted,proto3" json:"omitted,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *WatchEvents) Reset() {
@@ -4845,6 +4848,13 @@ func (x *WatchEvents) GetLaterResponses() uint32 {
 	return 0
 }
 
+func (x *WatchEvents) GetOmitted() []string {
+	if x != nil {
+		return x.Omitted
+	}
+	return nil
+}
+
 // A watch event.
 type WatchEvent struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4859,7 +4869,10 @@ type WatchEvent struct {
 	// Position of the change in its cluster's history.
 	Position *Position `protobuf:"bytes,5,opt,name=position,proto3" json:"position,omitempty"`
 	// Zero-based index of the change within its transaction.
-	Place         uint32 `protobuf:"varint,20,opt,name=place,proto3" json:"place,omitempty"`
+	Place uint32 `protobuf:"varint,20,opt,name=place,proto3" json:"place,omitempty"`
+	// The watcher may already have seen this change, or a later state of the node. The event may also
+	// be new, so apply it to a copy, but check before repeating a side effect.
+	MaybeSeen     bool `protobuf:"varint,21,opt,name=maybe_seen,json=maybeSeen,proto3" json:"maybe_seen,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4934,6 +4947,13 @@ func (x *WatchEvent) GetPlace() uint32 {
 		return x.Place
 	}
 	return 0
+}
+
+func (x *WatchEvent) GetMaybeSeen() bool {
+	if x != nil {
+		return x.MaybeSeen
+	}
+	return false
 }
 
 // Options that every unary method accepts.
@@ -6124,13 +6144,14 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\tMultiPart\x12%\n" +
 	"\x04node\x18\x01 \x01(\v2\x11.meridian.v1.NodeR\x04node\x12*\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x16.meridian.v1.ErrorCodeR\x04code\x123\n" +
-	"\aoutcome\x18\x03 \x01(\x0e2\x19.meridian.v1.MultiOutcomeR\aoutcome\"\xdc\x01\n" +
+	"\aoutcome\x18\x03 \x01(\x0e2\x19.meridian.v1.MultiOutcomeR\aoutcome\"\xf6\x01\n" +
 	"\vWatchEvents\x12\x14\n" +
 	"\x05watch\x18\x01 \x01(\x04R\x05watch\x12/\n" +
 	"\x06events\x18\x02 \x03(\v2\x17.meridian.v1.WatchEventR\x06events\x123\n" +
 	"\tpositions\x18\x03 \x03(\v2\x15.meridian.v1.PositionR\tpositions\x12(\n" +
 	"\x05error\x18\x04 \x01(\v2\x12.meridian.v1.ErrorR\x05error\x12'\n" +
-	"\x0flater_responses\x18\x05 \x01(\rR\x0elaterResponses\"\xd0\x01\n" +
+	"\x0flater_responses\x18\x05 \x01(\rR\x0elaterResponses\x12\x18\n" +
+	"\aomitted\x18\x06 \x03(\tR\aomitted\"\xef\x01\n" +
 	"\n" +
 	"WatchEvent\x12*\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x16.meridian.v1.EventKindR\x04kind\x12\x12\n" +
@@ -6138,7 +6159,9 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\x04data\x18\x03 \x01(\fR\x04data\x12%\n" +
 	"\x04stat\x18\x04 \x01(\v2\x11.meridian.v1.StatR\x04stat\x121\n" +
 	"\bposition\x18\x05 \x01(\v2\x15.meridian.v1.PositionR\bposition\x12\x14\n" +
-	"\x05place\x18\x14 \x01(\rR\x05place\"\x87\x02\n" +
+	"\x05place\x18\x14 \x01(\rR\x05place\x12\x1d\n" +
+	"\n" +
+	"maybe_seen\x18\x15 \x01(\bR\tmaybeSeen\"\x87\x02\n" +
 	"\vCallOptions\x12:\n" +
 	"\vconsistency\x18\x01 \x01(\x0e2\x18.meridian.v1.ConsistencyR\vconsistency\x12(\n" +
 	"\x10max_staleness_ms\x18\x02 \x01(\rR\x0emaxStalenessMs\x12+\n" +

@@ -22,6 +22,8 @@ class Event:
     path: str
     data: bytes
     stat: Stat
+    maybe_seen: bool = False
+    """Whether the caller may already have seen this change, or a later state of the node."""
 
 
 class Watch:
@@ -31,6 +33,8 @@ class Watch:
         self._connection, self._request = connection, request
         self._closed = threading.Event()
         self._stream: Any = None
+        self.omitted: frozenset[str] = frozenset()
+        """The zones below the path that a residency has kept from the watch so far."""
         self._accept(self._resume())
 
     @property
@@ -64,10 +68,11 @@ class Watch:
         if (at := event.position).cluster:
             self._connection.seen.advance(at.cluster.encode(), at.incarnation, at.index)
         kind = pb.EventKind.Name(event.kind).removeprefix("EVENT_KIND_").lower()
-        return Event(kind, event.path, event.data, event.stat)
+        return Event(kind, event.path, event.data, event.stat, event.maybe_seen)
 
     def _accept(self, message: pb.WatchResponse) -> None:
         self._events, self._token = deque(message.events.events), message.token
+        self.omitted = self.omitted.union(message.events.omitted)
 
     def _check(self) -> None:
         if self._closed.is_set() or self._connection.closed.is_set():

@@ -1,8 +1,9 @@
 import {
   decodeToken,
-  encodeToken,
+  encodeWatchToken,
   needsRegion,
   PositionMap,
+  Repeats,
   watchSteps,
 } from "@meridian/client/rules";
 import {
@@ -36,6 +37,7 @@ export function routedWatch(
     const { consistency = 0, token = "", after = [], region = "" } = options ?? {};
     const reached = new PositionMap();
     reached.addAll([...given.from, ...after, ...decodeToken(token)]);
+    const repeats = new Repeats(token);
     const { path } = given;
     const mayChange = isRecursive(given.kind) && isStrictPath(path, view);
     const route = (): string => {
@@ -44,9 +46,10 @@ export function routedWatch(
       return consistency === Consistency.STRICT ? "at the owner" : "here";
     };
     return followingMoves(
-      withTokens(mayChange ? whileRouted(out, route, view) : out, reached),
+      withTokens(mayChange ? whileRouted(out, route, view) : out, reached, repeats),
       (stream) => {
         const watch = { ...given, from: reached.list() };
+        repeats.resume(watch.from);
         const clusters = clustersOf(watch, consistency, view);
         if (clusters === undefined) {
           const led = consistency === Consistency.STRICT ? whileLed(stream, view) : stream;
@@ -187,18 +190,25 @@ function whileLed(stream: WatchStream, { node }: NodeView): WatchStream {
   };
 }
 
-/** Adds to each message the token from which the watch resumes after it. */
-function withTokens(stream: WatchStream, reached: PositionMap): WatchStream {
+/** Adds to each message the token from which the watch resumes after it, and marks repeats. */
+function withTokens(stream: WatchStream, reached: PositionMap, repeats: Repeats): WatchStream {
   return {
     get bufferedBytes() {
       return stream.bufferedBytes;
     },
     send({ events: report, stalenessMs }) {
       const positions = (report?.positions ?? []) as readonly IPosition[];
+      const events = report?.events ?? [];
       // With events, a position may move backward: see `WatchEvents.positions`.
-      if ((report?.events?.length ?? 0) > 0) reached.moveTo(positions);
+      if (events.length > 0) reached.moveTo(positions);
       else reached.addAll(positions);
-      stream.send({ events: report, token: encodeToken(reached.list()), stalenessMs });
+      if (events.length === 0) repeats.progress(positions);
+      const marked = repeats.report(events[0]?.position as IPosition | undefined)
+        ? { ...report, events: events.map((event) => ({ ...event, maybeSeen: true })) }
+        : report;
+      const after = reached.list();
+      const token = encodeWatchToken(after, repeats.beyond(after));
+      stream.send({ events: marked, token, stalenessMs });
     },
     close: (error) => stream.close(error),
   };

@@ -1,4 +1,4 @@
-import type { Position, Transaction, Tree } from "@meridian/tree";
+import type { Change, Position, Transaction, Tree } from "@meridian/tree";
 import type { Sighting } from "../access/visibility.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ResumeFilter } from "./resume-filter.ts";
@@ -75,7 +75,8 @@ export function newsOf(
   if (seen === undefined) return reportOf(watch, transaction, tree, { places, isHidden });
   const news = seen.newsOf(transaction, tree);
   const back = news === undefined ? [] : seen.backTo(news.changes);
-  const report = news === undefined ? undefined : reportOf(watch, news, tree, { isHidden }, back);
+  const maybeSeen = (change: Change): boolean => seen.maybeSeen(change, transaction, tree);
+  const report = news && reportOf(watch, news, tree, { isHidden, maybeSeen }, back);
   seen.pass(transaction, news?.changes ?? [], report !== undefined, tree);
   return report;
 }

@@ -7,6 +7,7 @@ import {
   type Transaction,
   type Tree,
 } from "@meridian/tree";
+import { isAtOrPast } from "./early-watches.ts";
 
 /** The position of a transaction in its origin's history. */
 type Place = Pick<LastMerge, "origin" | "incarnation" | "index">;
@@ -29,6 +30,8 @@ export class ResumeFilter {
    */
   readonly awaited: Set<string> = new Set();
   readonly #seen: ReadonlyMap<string, Position>;
+  /** The positions that the watcher has sent. `#seen` also passes over what it does not need. */
+  readonly #token: ReadonlyMap<string, Position>;
   /** The positions seen by the watcher that this node has not reached yet. */
   readonly #ahead: Map<string, Position>;
   /** This node's positions in the clusters for which it is behind the watcher. */
@@ -37,7 +40,12 @@ export class ResumeFilter {
   #told: Set<string> | undefined = new Set();
 
   /** `positions` are this node's own positions. */
-  constructor(seen: Iterable<Position>, positions: Iterable<Position>) {
+  constructor(
+    seen: Iterable<Position>,
+    positions: Iterable<Position>,
+    token: ReadonlyMap<string, Position>,
+  ) {
+    this.#token = token;
     this.#seen = new Map(Array.from(seen, (position) => [position.cluster, position]));
     this.#ahead = new Map(this.#seen);
     this.reach(positions);
@@ -83,6 +91,25 @@ export class ResumeFilter {
     const { changes } = transaction;
     const isAll = news.length === changes.length && news.every((one, at) => one === changes[at]);
     return isAll ? transaction : { ...transaction, changes: news };
+  }
+
+  /** Whether the watcher may know a change from `newsOf`, or a later state of its znode. */
+  maybeSeen(change: Change, transaction: Transaction, tree: Tree): boolean {
+    if (this.#covers(transaction)) return true;
+    const { cluster: owner, zone } = tree.ownership(change.path);
+    if (owner !== undefined) {
+      // A position in the new home may come from a read of this zone, or of another.
+      const isPastMove = (this.#token.get(owner)?.index ?? 0) > (zone.moved?.since ?? Infinity);
+      return isPastMove && transaction.origin !== owner;
+    }
+    // Each region makes blank parents on its own.
+    if (change.stamp === undefined) return true;
+    return [...this.#ahead.values()].some((known) => {
+      const { cluster } = known;
+      if (cluster === transaction.origin || !tree.regions.includes(cluster)) return false;
+      if (cluster === tree.cluster) return tree.appliedIndex < known.index;
+      return !isAtOrPast(tree.cursors().get(cluster), known);
+    });
   }
 
   /**

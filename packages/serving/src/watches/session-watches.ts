@@ -103,6 +103,7 @@ export class SessionWatches implements WatchSink {
     const outcome = watches.open(id, watch, member.tree, positionOf(this.#source.member), this);
     if (!outcome.ok) return elsewhereFirst(outcome.refusal, this.#source, watch);
     this.#watches.set(id, outcome.watch);
+    this.access.noteOmitted(outcome.watch);
     if (isStrict) (this.#strict ??= new WeakSet()).add(outcome.watch);
     this.#catchUp = outcome.catchUp;
     return undefined;
@@ -114,6 +115,7 @@ export class SessionWatches implements WatchSink {
     if (refusal !== undefined) return refusal;
     const watch = watchOf(id, request, this);
     this.#watches.set(id, watch);
+    this.access.noteOmitted(watch);
     this.#source.watches.begin(watch);
     return undefined;
   }
@@ -146,7 +148,7 @@ export class SessionWatches implements WatchSink {
     if (refusal !== undefined && !this.isLate(watch.id)) return this.fail(watch, refusal);
     const isLast = report.hasEvents && isOnce(watch.kind);
     if (isLast) this.#watches.delete(watch.id);
-    this.#tell(watch.id, report, isLast && !watch.withData);
+    this.#tell(watch.id, this.access.marked(watch, report), isLast && !watch.withData);
   }
 
   /**
@@ -157,7 +159,7 @@ export class SessionWatches implements WatchSink {
     const untold = this.#untold ?? this.#watches.values();
     const hasMore = step(untold, (watch) => {
       const report = watch.isUnresumable || this.isLate(watch.id) ? undefined : progress(watch);
-      if (report !== undefined) this.#tell(watch.id, report);
+      if (report !== undefined) this.#tell(watch.id, this.access.marked(watch, report));
     });
     this.#untold = hasMore ? untold : undefined;
   }

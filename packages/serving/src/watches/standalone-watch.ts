@@ -93,6 +93,7 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
     const outcome = watches.open(watchId, request, member.tree, own, this);
     if (!outcome.ok) return outcome.refusal;
     this.#watch = outcome.watch;
+    this.access.noteOmitted(outcome.watch);
     this.#catchUp = outcome.catchUp;
     this.flush();
     return undefined;
@@ -148,7 +149,7 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
     if (isSlow) return this.close(tooSlow());
     const { settlement } = this.#source;
     if (settlement.isPending) this.#hold(waitForReport(settlement, report));
-    this.#stream.send({ events: { watch: watchId, ...report.content } });
+    this.#stream.send({ events: { watch: watchId, ...this.access.marked(watch, report).content } });
     if (report.hasEvents && isOnce(watch.kind)) this.#finish(undefined);
   }
 
@@ -174,7 +175,8 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
     const report = progress(this.#watch);
     if (report === undefined) return;
     const stalenessMs = this.#stalenessMs(this.#watch.path);
-    this.#stream.send({ events: { watch: watchId, ...report.content }, stalenessMs });
+    const { content } = this.access.marked(this.#watch, report);
+    this.#stream.send({ events: { watch: watchId, ...content }, stalenessMs });
   }
 
   /** The age of the oldest data that may concern the watch. Every region writes eventual zones. */

@@ -12,7 +12,9 @@ import {
 } from "../access/visibility.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
+import { omittedZones, refuseOmitting } from "./omitted-zones.ts";
 import { kindFor, type WatchSubject } from "./watch-events.ts";
+import type { WatchReport } from "./watch-report.ts";
 
 /** A watch, and its policy for hidden znodes. */
 type GuardedWatch = WatchSubject & Pick<IWatch, "hidden">;
@@ -21,6 +23,8 @@ type GuardedWatch = WatchSubject & Pick<IWatch, "hidden">;
 export class WatchAccess {
   readonly #source: { readonly member: ServingNode; readonly audit: CallAudit | undefined };
   readonly #caller: Reader & AuditedCaller;
+  /** The zones that watches have omitted, and whether a report has named them all. */
+  #omitted: WeakMap<WatchSubject, { zones: readonly string[]; isTold: boolean }> | undefined;
 
   constructor(
     source: { readonly member: ServingNode; readonly audit: CallAudit | undefined },
@@ -33,12 +37,36 @@ export class WatchAccess {
   /** Returns a refusal if a watch may not be opened. The pipeline audits it with the request. */
   refuse(watch: GuardedWatch): Refusal | undefined {
     const outdated = refuseOutdated(this.#source.member, this.#caller.identities);
-    return outdated ?? this.#refuseOwn(watch, watch);
+    const refusal = outdated ?? this.#refuseOwn(watch, watch);
+    if (refusal !== undefined || watch.hidden !== HiddenNodes.REFUSE) return refusal;
+    return refuseOmitting(
+      watch.path,
+      omittedZones(this.#source.member, this.#caller.region, watch),
+    );
   }
 
   /** Returns a refusal if a watch may no longer stay open. */
   revoke(watch: GuardedWatch): Refusal | undefined {
+    this.noteOmitted(watch);
     return this.#audited(watch, this.refuse(watch));
+  }
+
+  /** Records the zones that an open watch omits under the present zone table. */
+  noteOmitted(watch: WatchSubject): void {
+    const now = omittedZones(this.#source.member, this.#caller.region, watch);
+    if (now.length === 0) return;
+    this.#omitted ??= new WeakMap();
+    const zones = [...new Set(now.concat(this.#omitted.get(watch)?.zones ?? []))];
+    this.#omitted.set(watch, { zones, isTold: false });
+  }
+
+  /** Names a watch's omitted zones in a report. Later reports of events stay shared. */
+  marked(watch: WatchSubject, report: WatchReport): WatchReport {
+    const omitted = this.#omitted?.get(watch);
+    if (omitted === undefined || (omitted.isTold && report.hasEvents)) return report;
+    const marked = report.omitting(omitted.zones);
+    omitted.isTold = marked.refusal === undefined;
+    return omitted.isTold ? marked : report;
   }
 
   /** Whether a znode is hidden from a watch. */

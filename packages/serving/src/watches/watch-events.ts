@@ -52,13 +52,15 @@ export interface ChangeChoice {
   readonly places?: readonly number[] | undefined;
   /** Returns true for znodes whose changes are omitted. By default, none are omitted. */
   readonly isHidden?: ((node: Sighting) => boolean) | undefined;
+  /** Returns true for changes that may be no news to the watcher. */
+  readonly maybeSeen?: ((change: Change) => boolean) | undefined;
 }
 
 /** A watch's events in one transaction. A one-shot watch fires only for the first change. */
 export function eventsOf(
   subject: WatchSubject,
   transaction: Transaction,
-  { places, isHidden }: ChangeChoice = {},
+  { places, isHidden, maybeSeen }: ChangeChoice = {},
 ): readonly Encodable<IWatchEvent>[] {
   const events: Encodable<IWatchEvent>[] = [];
   const position = positionOf(transaction);
@@ -68,17 +70,32 @@ export function eventsOf(
     const kind = kindFor(subject, change);
     if (kind === undefined || isOnlyOfAccess(change, transaction.index)) continue;
     if (isHidden?.(kind === EventKind.CHILDREN ? subject : change) === true) continue;
-    if (kind === EventKind.CHILDREN) {
-      events.push({ kind, path: subject.path, position, place });
-    } else {
-      const withStat = change.kind === "deleted" ? {} : { stat: encodeStat(change.stat) };
-      const isTold = subject.withData && change.kind !== "deleted";
-      const withData = isTold ? { data: change.data } : {};
-      events.push({ kind, path: change.path, position, place, ...withStat, ...withData });
-    }
+    const event = eventOf(subject, change, kind, position, place);
+    const isMarked = isRestated(change, transaction.index) || maybeSeen?.(change) === true;
+    events.push(isMarked ? { ...event, maybeSeen: true } : event);
     if (isOnce(subject.kind)) break;
   }
   return events;
+}
+
+function eventOf(
+  subject: WatchSubject,
+  change: Change,
+  kind: EventKind,
+  position: Position,
+  place: number,
+): Encodable<IWatchEvent> {
+  if (kind === EventKind.CHILDREN) return { kind, path: subject.path, position, place };
+  const { path, data } = change;
+  if (change.kind === "deleted") return { kind, path, position, place };
+  const stat = encodeStat(change.stat);
+  if (!subject.withData) return { kind, path, position, place, stat };
+  return { kind, path, position, place, stat, data };
+}
+
+/** Whether a change carries an earlier write, as when a new home takes over a zone's root. */
+function isRestated({ kind, stat, stamp }: Change, index: number): boolean {
+  return kind === "changed" && stamp === undefined && stat.mzxid !== index;
 }
 
 /**

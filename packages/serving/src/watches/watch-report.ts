@@ -51,6 +51,11 @@ export class WatchReport {
     return new WatchReport({ positions, error: encodeRefusal(refusal) }, undefined);
   }
 
+  /** Returns a copy that names the zones which its watch leaves out. */
+  omitting(omitted: readonly string[]): WatchReport {
+    return new WatchReport({ ...this.content, omitted }, this.position);
+  }
+
   /** Whether the report contains events. */
   get hasEvents(): boolean {
     return this.position !== undefined;
@@ -79,10 +84,10 @@ const tooLarge: Refusal = {
 /** Approximate size of a Stat, including its surrounding tags and lengths. */
 const baseBytes = 160;
 
-function bytesOf({ events = [], positions = [], error }: Content): number {
+function bytesOf({ events = [], positions = [], error, omitted }: Content): number {
   let bytes = 32 + positions.length * 32 + (error === undefined ? 0 : baseBytes);
   for (const { path = "", data } of events) {
     bytes += baseBytes + path.length + (data?.byteLength ?? 0);
   }
-  return bytes;
+  return bytes + (omitted?.join().length ?? 0);
 }

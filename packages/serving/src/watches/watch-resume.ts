@@ -51,7 +51,7 @@ export class WatchResume {
     if (skipsAbsence(watch, tree, seen, reached)) return "compacted";
     if (isInLack(watch, tree, furthest(seen, reached))) return "compacted";
     const here = [own, ...tree.cursors().values()];
-    watch.seen = new ResumeFilter(originsOf(watch, seen, tree).starts.values(), here);
+    watch.seen = new ResumeFilter(originsOf(watch, seen, tree).starts.values(), here, seen);
     comeBackTo(here, reached);
     return new WatchResume(watch, seen, reached, begin);
   }

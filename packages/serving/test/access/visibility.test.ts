@@ -366,3 +366,20 @@ test("a list tells a child that an ACL hides from an empty one", async () => {
   expect(await mark(bob, true)).toBe(ErrorCode.PERMISSION_DENIED);
   expect([await mark(ann, true), await mark(bob, false)]).toEqual([0, 0]);
 });
+
+test("a watch above a zone that refuses its caller names the zone", async () => {
+  const node = new GuardedNode();
+  const open = async (caller: Caller) => [
+    node.watch(caller, recursive),
+    await node.stream(caller, { watch: recursive }),
+  ];
+  const running = [...(await open(ann)), ...(await open(bob))];
+  node.restrictVault("refused");
+  node.put("/app/open", "");
+  const watches = [...running, ...(await open(bob))];
+  await node.settle();
+  const named = watches.map(({ text }) => text.includes(vault));
+  expect(named).toEqual([false, false, true, true, true, true]);
+  const complete = node.watch(bob, { ...recursive, hidden: HiddenNodes.REFUSE });
+  expect(complete.code).toBe("RESIDENCY_DENIED");
+});

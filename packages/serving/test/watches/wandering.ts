@@ -131,6 +131,8 @@ export class Watcher {
   readonly nodes = new Map<string, string>();
   /** Every event received. */
   told: string[] = [];
+  /** The events that were marked as possibly seen. */
+  readonly marked: string[] = [];
   /** Number of times that the watch could not resume and had to reread everything. */
   resets = 0;
   readonly #reached = new Map<string, Position>();
@@ -182,9 +184,10 @@ export class Watcher {
   }
 
   #take({ events, positions }: IWatchEvents): void {
-    for (const { kind, path, data } of events) {
+    for (const { kind, path, data, maybeSeen } of events) {
       const value = Buffer.from(data).toString();
       this.told.push(`${kindNames[kind]} ${path} ${value}`.trim());
+      if (maybeSeen) this.marked.push(...this.told.slice(-1));
       if (kind === EventKind.DELETED) this.nodes.delete(path);
       else this.nodes.set(path, value);
     }

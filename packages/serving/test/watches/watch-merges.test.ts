@@ -87,6 +87,7 @@ test("a value merged later is reported again if a loser was reported before it",
   ]);
   us.put("/shared/a", "later", 4_000);
   expect(watcher.told.slice(4)).toEqual(["changed /shared/a later"]);
+  expect(watcher.marked).toEqual(watcher.told.slice(0, 4));
 });
 
 test("a value merged while the watch catches up is reported again as well", () => {
@@ -156,6 +157,7 @@ test("a parent kept for a child is reported to a watcher that saw it deleted", (
   );
   expect(watcher.nodes).toEqual(new Map([...watcher.nodes, ...nodesOf(us)]));
   expect(watcher.nodes.has("/shared/p")).toBe(true);
+  expect(watcher.marked).toEqual(["created /shared/p"]);
   expect(ofSet.told).toEqual(["children /shared"]);
 });
 

@@ -104,7 +104,7 @@ export const HiddenNodes = {
   UNSPECIFIED: 0,
   /** The watch also continues if an access control list hides its own node, as in ZooKeeper. */
   SKIP: 1,
-  /** The watch ends with an error instead of skipping an event. */
+  /** The watch ends with an error instead of skipping an event or omitting a zone. */
   REFUSE: 2,
 } as const;
 /** A value of HiddenNodes. Decoded fields may contain other values from newer senders. */
@@ -4249,6 +4249,11 @@ export interface IWatchEvents {
    * responses precede the events.
    */
   readonly laterResponses: number;
+  /**
+   * Zones below the path that a residency has kept from this watch since it was opened. Set in each
+   * progress notification, and in the first message after the list has grown.
+   */
+  readonly omitted: readonly string[];
 }
 /** Codec of WatchEvents. */
 export const WatchEvents: Codec<IWatchEvents> = codec(
@@ -4281,6 +4286,10 @@ export function writeWatchEvents(m: Encodable<IWatchEvents>, w: Writer): void {
   if (m.laterResponses !== undefined && m.laterResponses !== 0) {
     w.uint32(40, m.laterResponses);
   }
+  if (m.omitted !== undefined)
+    for (const item of m.omitted) {
+      w.string(50, item);
+    }
 }
 
 export function readWatchEvents(r: Reader): IWatchEvents {
@@ -4289,6 +4298,7 @@ export function readWatchEvents(r: Reader): IWatchEvents {
   const positionsValue: IPosition[] = [];
   let errorValue: IError | undefined;
   let laterResponsesValue = 0;
+  const omittedValue: string[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -4307,6 +4317,9 @@ export function readWatchEvents(r: Reader): IWatchEvents {
       case 40:
         laterResponsesValue = r.uint32();
         break;
+      case 50:
+        omittedValue.push(readString(r));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -4317,6 +4330,7 @@ export function readWatchEvents(r: Reader): IWatchEvents {
     positions: positionsValue,
     error: errorValue,
     laterResponses: laterResponsesValue,
+    omitted: omittedValue,
   };
 }
 
@@ -4334,6 +4348,11 @@ export interface IWatchEvent {
   readonly position: IPosition | undefined;
   /** Zero-based index of the change within its transaction. */
   readonly place: number;
+  /**
+   * The watcher may already have seen this change, or a later state of the node. The event may also
+   * be new, so apply it to a copy, but check before repeating a side effect.
+   */
+  readonly maybeSeen: boolean;
 }
 /** Codec of WatchEvent. */
 export const WatchEvent: Codec<IWatchEvent> = codec("WatchEvent", writeWatchEvent, readWatchEvent);
@@ -4361,6 +4380,9 @@ export function writeWatchEvent(m: Encodable<IWatchEvent>, w: Writer): void {
   if (m.place !== undefined && m.place !== 0) {
     w.uint32(160, m.place);
   }
+  if (m.maybeSeen !== undefined && m.maybeSeen !== false) {
+    w.bool(168, m.maybeSeen);
+  }
 }
 
 export function readWatchEvent(r: Reader): IWatchEvent {
@@ -4370,6 +4392,7 @@ export function readWatchEvent(r: Reader): IWatchEvent {
   let statValue: IStat | undefined;
   let positionValue: IPosition | undefined;
   let placeValue = 0;
+  let maybeSeenValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -4391,6 +4414,9 @@ export function readWatchEvent(r: Reader): IWatchEvent {
       case 160:
         placeValue = r.uint32();
         break;
+      case 168:
+        maybeSeenValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -4402,6 +4428,7 @@ export function readWatchEvent(r: Reader): IWatchEvent {
     stat: statValue,
     position: positionValue,
     place: placeValue,
+    maybeSeen: maybeSeenValue,
   };
 }
 

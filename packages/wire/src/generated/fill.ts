@@ -280,6 +280,7 @@ function fillWatchEvents(m: Encodable<IWatchEvents>): IWatchEvents {
     error: m.error && fillError(m.error),
     laterResponses:
       m.laterResponses === undefined ? 0 : integerWithin(m.laterResponses, 0, 0xffff_ffff),
+    omitted: m.omitted?.slice() ?? [],
   };
 }
 
@@ -652,6 +653,7 @@ function fillWatchEvent(m: Encodable<IWatchEvent>): IWatchEvent {
     stat: m.stat && fillStat(m.stat),
     position: m.position && fillPosition(m.position),
     place: m.place === undefined ? 0 : integerWithin(m.place, 0, 0xffff_ffff),
+    maybeSeen: m.maybeSeen ?? false,
   };
 }
 

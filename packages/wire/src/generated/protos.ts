@@ -2182,6 +2182,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 positions: { rule: "repeated", type: "Position", id: 3 },
                 error: { type: "Error", id: 4 },
                 laterResponses: { type: "uint32", id: 5, protoName: "later_responses" },
+                omitted: { rule: "repeated", type: "string", id: 6 },
               },
             },
             EventKind: {
@@ -2201,6 +2202,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 stat: { type: "Stat", id: 4 },
                 position: { type: "Position", id: 5 },
                 place: { type: "uint32", id: 20 },
+                maybeSeen: { type: "bool", id: 21, protoName: "maybe_seen" },
               },
             },
             CallOptions: {

@@ -42,7 +42,7 @@ const watched = (...values: readonly string[]): Sketch => {
   const events = values.map(
     (data) => ({ kind: data === "a" ? "created" : "changed", path, data }) as const,
   );
-  const watch = { name: "watch", root, isWide: false, fromMs: 0, toMs: Infinity, events };
+  const watch = { name: "watch", root, omitted: [], fromMs: 0, toMs: Infinity, events };
   return { calls: [create, set, list(node("b", 1))], watches: [watch] };
 };
 

@@ -2,6 +2,7 @@ import { CommittedHistory } from "../../../watch-model/committed-history.ts";
 import type { Step } from "../../../watch-model/watch-log.ts";
 import { WatchModel } from "../../../watch-model/watch-model.ts";
 import type { Call, History, Watched } from "../history.ts";
+import { covers } from "../policy.ts";
 import type { Circumstances } from "./circumstances.ts";
 import type { Finding } from "./finding.ts";
 
@@ -20,7 +21,8 @@ export function* judgeWatches(plot: Circumstances, history: History): Iterable<F
   });
   for (const watch of history.watches.filter(({ root }) => root === plot.plot.root)) {
     const due = sure.filter((call) => {
-      const mayOmit = watch.isWide && plot.mayBe(call, ({ residency }) => residency !== "all");
+      const isNamed = watch.omitted.some((zone) => covers(zone, call.path));
+      const mayOmit = isNamed && plot.mayBe(call, ({ residency }) => residency !== "all");
       return call.fromMs > watch.fromMs && call.fromMs < watch.toMs && !mayOmit;
     });
     const restMs = plot.done("list").findLast(({ toMs }) => toMs <= watch.toMs)?.fromMs ?? 0;

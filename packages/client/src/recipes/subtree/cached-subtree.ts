@@ -229,7 +229,9 @@ export class CachedSubtree implements AsyncIterable<SubtreeChange>, AsyncDisposa
       } catch (error) {
         if (signal.aborted) return;
         const isOverrun = hasCode(error, "OVERLOADED");
-        if (!isOverrun && !this.#isPassing(error)) throw error;
+        // Another region may hold a zone that was restricted while this watch ran.
+        const isRestricted = hasCode(error, "RESIDENCY_DENIED") && this.#watch === watch;
+        if (!isRestricted && !this.#isPassing(error)) throw error;
         from = isOverrun && this.#watch === watch ? watch.token : undefined;
         await backoff.wait(error, signal).catch(() => undefined);
       } finally {

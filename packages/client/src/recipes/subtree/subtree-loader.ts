@@ -136,6 +136,7 @@ export class SubtreeLoader {
     const { router } = this.#context;
     const [own, above] = [router.policyOf(child), router.policyOf(parent)];
     if (own.prefix === above.prefix) return false;
+    if (own.residency !== undefined) return true;
     return this.#options.consistency === "strict" || isInGroup(own) || isInGroup(above);
   }
 

@@ -828,34 +828,38 @@ class MultiPart(_message.Message):
     def __init__(self, node: _Optional[_Union[_common_pb2.Node, _Mapping]] = ..., code: _Optional[_Union[_common_pb2.ErrorCode, str]] = ..., outcome: _Optional[_Union[MultiOutcome, str]] = ...) -> None: ...
 
 class WatchEvents(_message.Message):
-    __slots__ = ("watch", "events", "positions", "error", "later_responses")
+    __slots__ = ("watch", "events", "positions", "error", "later_responses", "omitted")
     WATCH_FIELD_NUMBER: _ClassVar[int]
     EVENTS_FIELD_NUMBER: _ClassVar[int]
     POSITIONS_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
     LATER_RESPONSES_FIELD_NUMBER: _ClassVar[int]
+    OMITTED_FIELD_NUMBER: _ClassVar[int]
     watch: int
     events: _containers.RepeatedCompositeFieldContainer[WatchEvent]
     positions: _containers.RepeatedCompositeFieldContainer[_common_pb2.Position]
     error: _common_pb2.Error
     later_responses: int
-    def __init__(self, watch: _Optional[int] = ..., events: _Optional[_Iterable[_Union[WatchEvent, _Mapping]]] = ..., positions: _Optional[_Iterable[_Union[_common_pb2.Position, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.Error, _Mapping]] = ..., later_responses: _Optional[int] = ...) -> None: ...
+    omitted: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, watch: _Optional[int] = ..., events: _Optional[_Iterable[_Union[WatchEvent, _Mapping]]] = ..., positions: _Optional[_Iterable[_Union[_common_pb2.Position, _Mapping]]] = ..., error: _Optional[_Union[_common_pb2.Error, _Mapping]] = ..., later_responses: _Optional[int] = ..., omitted: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class WatchEvent(_message.Message):
-    __slots__ = ("kind", "path", "data", "stat", "position", "place")
+    __slots__ = ("kind", "path", "data", "stat", "position", "place", "maybe_seen")
     KIND_FIELD_NUMBER: _ClassVar[int]
     PATH_FIELD_NUMBER: _ClassVar[int]
     DATA_FIELD_NUMBER: _ClassVar[int]
     STAT_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
     PLACE_FIELD_NUMBER: _ClassVar[int]
+    MAYBE_SEEN_FIELD_NUMBER: _ClassVar[int]
     kind: EventKind
     path: str
     data: bytes
     stat: _common_pb2.Stat
     position: _common_pb2.Position
     place: int
-    def __init__(self, kind: _Optional[_Union[EventKind, str]] = ..., path: _Optional[str] = ..., data: _Optional[bytes] = ..., stat: _Optional[_Union[_common_pb2.Stat, _Mapping]] = ..., position: _Optional[_Union[_common_pb2.Position, _Mapping]] = ..., place: _Optional[int] = ...) -> None: ...
+    maybe_seen: bool
+    def __init__(self, kind: _Optional[_Union[EventKind, str]] = ..., path: _Optional[str] = ..., data: _Optional[bytes] = ..., stat: _Optional[_Union[_common_pb2.Stat, _Mapping]] = ..., position: _Optional[_Union[_common_pb2.Position, _Mapping]] = ..., place: _Optional[int] = ..., maybe_seen: _Optional[bool] = ...) -> None: ...
 
 class CallOptions(_message.Message):
     __slots__ = ("consistency", "max_staleness_ms", "after", "token", "region", "request_id", "session")

@@ -1,0 +1,31 @@
+import { systemClock } from "@meridian/serving";
+import type { WatchStream } from "@meridian/transport";
+import { type IWatchResponse, Watch } from "@meridian/wire";
+import { expect, test } from "vitest";
+import { routedWatch } from "../src/router/routed-watch.ts";
+
+const at = (index: number) => ({ cluster: "eu", incarnation: 1, index });
+
+/** What a plain gRPC caller gets from a member that sends these reports. */
+function received(token: string, reports: readonly object[]): readonly IWatchResponse[] {
+  const frames: IWatchResponse[] = [];
+  const sessions = {
+    watch: (_: unknown, stream: WatchStream) => reports.map((events) => stream.send({ events })),
+  };
+  const serve = routedWatch(sessions as never, {} as never, { clock: systemClock } as never);
+  const out = { send: (frame: IWatchResponse) => frames.push(frame) };
+  serve(Watch.decode(Buffer.alloc(0)), out as never, {} as never, { token } as never);
+  return frames;
+}
+
+test.each([
+  ["while the token stood still", 6],
+  ["as the differences of a copy", 0],
+])("events that came %s are marked when they come again", (_, index) => {
+  const first = received("", [{ positions: [at(5)] }, { events: [{ position: at(index) }] }]);
+  const write = (next: number) => ({ events: [{ position: at(next) }], positions: [at(next)] });
+  const again = received(first[1]?.token ?? "", [write(6), { positions: [at(6)] }, write(7)]);
+  const events = [...first, ...again].flatMap((frame) => frame.events?.events ?? []);
+  expect(events.map(({ maybeSeen }) => maybeSeen)).toEqual([undefined, true, undefined]);
+  expect(again.at(-1)?.token).toBe(received("", [write(7)])[0]?.token);
+});
