@@ -7,7 +7,6 @@ import {
   type Transaction,
   type Tree,
 } from "@meridian/tree";
-import { isAtOrPast } from "./early-watches.ts";
 
 /** The position of a transaction in its origin's history. */
 type Place = Pick<LastMerge, "origin" | "incarnation" | "index">;
@@ -108,7 +107,7 @@ export class ResumeFilter {
       const { cluster } = known;
       if (cluster === transaction.origin || !tree.regions.includes(cluster)) return false;
       if (cluster === tree.cluster) return tree.appliedIndex < known.index;
-      return !isAtOrPast(tree.cursors().get(cluster), known);
+      return (tree.cursors().get(cluster)?.index ?? 0) < known.index;
     });
   }
 
