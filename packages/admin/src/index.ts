@@ -88,6 +88,7 @@ export {
   removeQuota,
 } from "./quota-table.ts";
 export {
+  notEnforcing,
   type QuotaChannel,
   type QuotaUsage,
   quotaUsages,

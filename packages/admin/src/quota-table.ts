@@ -29,7 +29,8 @@ export async function quotas(
 }
 
 /**
- * Adds or replaces the quota for a path and returns all quotas.
+ * Adds or replaces the quota for a path and returns all quotas. The quota binds once the path's
+ * owner has the table and has counted the existing nodes; see `notEnforcing`.
  * @throws {MeridianError} BAD_ARGUMENTS for an invalid quota; OVERLOADED if every attempt conflicts
  * with another writer; otherwise the same errors as `Meridian.set`.
  */

@@ -1,6 +1,7 @@
 import type { TopologySnapshot } from "@meridian/client";
 import type { IQuotasResponse, IQuotaUsage } from "@meridian/wire";
 import { addressFor, type TopologyNode } from "./address.ts";
+import type { Quota } from "./quota-table.ts";
 
 /** A connection for reading quota usage from one node. */
 export interface QuotaChannel {
@@ -82,6 +83,26 @@ export async function quotaUsages(
   );
   const lacking = new Set([...unreachable, ...unasked.map(({ owner }) => owner)]);
   return { quotas: [...quotas.values()], unreachable: [...lacking].sort() };
+}
+
+/**
+ * Returns the clusters that must enforce a quota and are not known to yet: they lack its table,
+ * still count the existing nodes, or do not respond. `owners` are the clusters that write its path.
+ */
+export async function notEnforcing(
+  topology: TopologySnapshot,
+  { path, nodesMax = 0, bytesMax = 0 }: Quota,
+  owners: readonly string[],
+  options: QuotaUsageOptions,
+): Promise<readonly string[]> {
+  const members = membersOf(topology);
+  const late = owners.map(async (cluster) => {
+    const answer = await askInTurn(members.get(cluster) ?? [], options);
+    const known = answer?.quotas.find((it) => it.path === path);
+    const isSame = known?.nodesMax === nodesMax && known.bytesMax === bytesMax;
+    return isSame && !known.counting ? [] : [cluster];
+  });
+  return (await Promise.all(late)).flat();
 }
 
 /** Members that store a tree, grouped by cluster. */

@@ -201,6 +201,11 @@ export interface CreateTraits {
    * releases ignore it, so `cversion` stays 0.
    */
   readonly sequenceStart?: number | undefined;
+  /**
+   * Version of a node that takes the place of one elsewhere. It defaults to 0. Eventual and
+   * provisional writes reject it with UNSUPPORTED. Servers that run earlier releases ignore it.
+   */
+  readonly versionStart?: number | undefined;
   /** Creates missing ancestors in the same transaction, as empty persistent nodes. */
   readonly parents?: boolean | undefined;
   /** Access control list of the node. By default, every client has full access. */

@@ -28,6 +28,7 @@ export const abilities = [
   "groups",
   "growth",
   "growth-refusals",
+  "guarded-copies",
   "handovers",
   "lease-checkpoints",
   "local-reads",
@@ -43,6 +44,7 @@ export const abilities = [
   "stores",
   "transactions",
   "values",
+  "version-start",
   "versions",
   "whole-copies",
   "whole-deletes",
@@ -148,16 +150,19 @@ function neededBy(operation: Operation | NodeOperation): readonly Ability[] {
   if (operation.kind === "check") return [];
   if (operation.kind === "values") return neededByValues(operation);
   const meaning = "path" in operation ? tables.get(operation.path) : undefined;
-  if (meaning !== undefined)
-    return "sequenceStart" in operation ? [meaning, "sequence-start"] : [meaning];
+  if (meaning !== undefined) return [meaning, ...neededByStarts(operation)];
   if (operation.kind === "create") {
     const needed: Ability[] = operation.mode === "value" ? ["values"] : [];
     if (operation.acl !== undefined) needed.push("access");
-    if (operation.sequenceStart !== undefined) needed.push("sequence-start");
-    return needed;
+    return [...needed, ...neededByStarts(operation)];
   }
   if (operation.kind === "set") return neededBySet(operation);
   return neededByKind(operation);
+}
+
+function neededByStarts(operation: Operation): readonly Ability[] {
+  const needed: Ability[] = "sequenceStart" in operation ? ["sequence-start"] : [];
+  return "versionStart" in operation ? [...needed, "version-start"] : needed;
 }
 
 function neededByValues({

@@ -2,6 +2,7 @@ import { applyOperation } from "./apply-operation.ts";
 import type { Command } from "./command.ts";
 import { failed } from "./failure.ts";
 import { invariant } from "./invariant.ts";
+import { applyAmidCopy } from "./remote/torn-writes.ts";
 import { answerRequest, rememberRequest } from "./requests/request-commands.ts";
 import type { Applied } from "./result.ts";
 import { endedBefore, forgotten, movedOn } from "./sessions/session-commands.ts";
@@ -60,7 +61,8 @@ function applyOnce(state: State, index: number, term: number, command: Command):
   const answered = request && answerRequest(state, index, command, request);
   if (answered !== undefined) return answered;
   const isOrphan = owner !== undefined && state.sessions.get(owner) === undefined;
-  let applied = isOrphan ? endedBefore(owner, index) : applyOperation(state, index, term, command);
+  const apply = state.copies.hasTorn && state.copies.all.size > 0 ? applyAmidCopy : applyOperation;
+  let applied = isOrphan ? endedBefore(owner, index) : apply(state, index, term, command);
   if (applied.result.kind === "failed")
     applied = refusalFor(state, term, command, applied, standIn);
   if (request !== undefined) rememberRequest(state, command, request, applied);

@@ -92,6 +92,8 @@ export type NodeOperation =
       readonly acl?: AccessList;
       /** Sequence number of the node's first sequential child. Defaults to 0. */
       readonly sequenceStart?: number;
+      /** Version of the new node. Defaults to 0. */
+      readonly versionStart?: number;
       /** Whether `data` is a number that is added to the node, if it exists. Not in a multi. */
       readonly isAddition?: boolean;
       readonly writtenMs?: number;
@@ -302,6 +304,8 @@ export type Operation =
       /** Eventual ranges of which the origin has no copy yet. They replace nothing. */
       readonly uncopied?: readonly string[];
       readonly replaces?: boolean;
+      /** Whether `applyAmidCopy` guards writes. It needs the `guarded-copies` ability. */
+      readonly guardsWrites?: boolean;
       /**
        * Number of the range in its snapshot, from 1. Numbered ranges count only in order, and take
        * effect together with the last. Without a number, a range takes effect at once.

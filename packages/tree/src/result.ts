@@ -19,6 +19,7 @@ export type TreeErrorCode =
   | "MOVED"
   | "UNSUPPORTED"
   | "OVERLOADED"
+  | "STALE"
   | "UNKNOWN";
 
 /**

@@ -303,7 +303,7 @@ export class State {
       if (cluster === old || cluster === this.cluster) continue;
       if (copies.all.get(old)?.torn.includes("mirrored") === true) copies.tear(cluster);
     }
-    for (const origin of copies.all.keys()) {
+    for (const origin of copies.origins()) {
       if (this.isRemoved(origin)) copies.end(origin, this.appliedIndex);
       else if (zones !== before) copies.abandon(origin);
     }

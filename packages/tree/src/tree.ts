@@ -314,7 +314,7 @@ export class Tree {
   }
 
   /** Provisional writes that this region accepted for other clusters, with their outcomes. */
-  get provisional(): Pick<ProvisionalWrites, "pending" | "pendingCount" | "entries" | "get"> {
+  get provisional(): Omit<ProvisionalWrites, "add" | "settle" | "hide"> {
     return this.#state.provisional;
   }
 

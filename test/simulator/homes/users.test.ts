@@ -99,7 +99,7 @@ test("a directory lists where entities live, and a move leaves nothing behind", 
   expect(await stage.done(users.list({ home: "us-west" }))).toEqual([]);
 });
 
-test("the versions of a moved user's nodes begin at 0", async () => {
+test("the versions of a moved user's nodes go on", async () => {
   const stage = await stageOf(26);
   const users = stage.client("eu-west").client.homes("/users");
   const ada = await stage.done(users.create("ada"));
@@ -107,7 +107,12 @@ test("the versions of a moved user's nodes begin at 0", async () => {
   await stage.done(ada.set("city", "Porto"));
   await stage.done(users.move("ada", "apac"));
   const { text, stat } = await stage.done(ada.get("city"));
-  expect([text, stat.version]).toEqual(["Porto", 0]);
+  expect([text, stat.version]).toEqual(["Porto", 1]);
+  const late = stage.done(ada.set("city", "Faro", { version: 0 }));
+  await expect(late).rejects.toMatchObject({ code: "BAD_VERSION" });
+  await stage.done(ada.set("city", "Faro", { version: 1 }));
+  const shared = stage.client("apac").client.create("/shared/a", "", { versionStart: 1 });
+  await expect(stage.done(shared)).rejects.toMatchObject({ code: "UNSUPPORTED" });
 });
 
 test("a directory that is not strict, and an unknown region, are refused", async () => {

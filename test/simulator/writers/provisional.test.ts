@@ -278,3 +278,42 @@ test("a thousand writes settle together, while others go on counting", async () 
   expect((await stage.done(other.client.get("/late/n"))).text).toBe(`${500 + counted}`);
   expect((await stage.done(other.client.children("/late"))).names).toHaveLength(501);
 });
+
+test("a list says that it lacks provisional writes, until they have settled", async () => {
+  const stage = await stageWith("lww");
+  const { client } = stage.client("apac");
+  const list = async (path: string) => {
+    const { names, receipt } = await stage.done(client.children(path, { consistency: "regional" }));
+    return [names.includes("a"), receipt.provisional];
+  };
+  await cutOff(stage);
+  const made = await stage.done(client.create("/late/a/b", "", { parents: true }));
+  expect(await list("/late")).toEqual([false, true]);
+  expect(await list("/global")).toEqual([false, false]);
+  stage.cut("apac", false);
+  await settled(stage, made);
+  expect(await list("/late")).toEqual([true, false]);
+});
+
+test("a member that lags waits for the provisional write in a reader's token", async () => {
+  const stage = new Stage(16, { globalVoters: 1, regionalVoters: 1, observers: 1 });
+  await stage.start([{ prefix: "/late", consistency: "strict", degraded: "provisional" }]);
+  const [voter = "", observer = ""] = stage.group("apac").names;
+  const { client } = stage.client("apac");
+  const { client: reader } = await stage.connect("apac", "reader");
+  stage.scene.link(["reader-apac"], [voter], { cut: true });
+  stage.scene.link(["client-apac"], [observer], { cut: true });
+  await cutOff(stage);
+  const read = () => reader.get("/late", { consistency: "regional", after: client.token });
+  await stage.done(client.set("/late", "old"));
+  await stage.done(read());
+  stage.scene.link([voter], [observer], { cut: true });
+  await stage.done(client.set("/late", "new"));
+  const reading = read();
+  await stage.scene.run(100);
+  stage.scene.link([voter], [observer], { cut: false });
+  expect(await stage.done(reading)).toMatchObject({
+    text: "new",
+    receipt: { servedBy: { node: observer } },
+  });
+});

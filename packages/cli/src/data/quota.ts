@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from "node:timers/promises";
+
 import type { Quota, QuotaUsage } from "@meridian/admin";
 
 import { channelOpener } from "../connection/certificates.ts";
@@ -12,6 +14,9 @@ import type { DataOptions } from "./options.ts";
 import { withMeridian } from "./session.ts";
 
 const head = ["PATH", "NODES", "OF", "BYTES", "OF", "OWNER"];
+/** How long `quota set` waits for its quota to bind, unless `--timeout` is given. */
+const bindingMs = 10_000;
+const pollMs = 100;
 
 /** `meridian quota ls`: lists quotas and usage. Exits with code 8 if a cluster is unreachable. */
 export async function list(path: string | undefined, options: DataOptions): Promise<ExitCode> {
@@ -34,7 +39,7 @@ export async function list(path: string | undefined, options: DataOptions): Prom
   return unreachable.length === 0 ? exitCodes.ok : exitCodes.partial;
 }
 
-/** `meridian quota set`: sets a subtree's quota, replacing any previous one. */
+/** `meridian quota set`: sets a subtree's quota, replacing any previous one, and awaits it. */
 export async function put(
   path: string,
   bounds: { readonly nodes?: number | undefined; readonly bytes?: number | undefined },
@@ -47,8 +52,13 @@ export async function put(
   noteWildcard(path);
   const { putQuota } = await import("@meridian/admin");
   await withMeridian(options, async (meridian) => {
-    const quotas = await putQuota(meridian, { path, nodesMax, bytesMax });
-    await tell(path, quotas, options);
+    const quota = { path, nodesMax, bytesMax };
+    const quotas = await putQuota(meridian, quota);
+    const notEnforcedBy = await awaitBinding(quota, options);
+    if (options.output === "json") await printJson({ path, quotas, notEnforcedBy });
+    for (const cluster of notEnforcedBy) {
+      note(`${cluster} may not enforce the quota on ${path} yet: check \`meridian quota ls\``);
+    }
   });
   await noteUncovered([{ path }], options);
   return exitCodes.ok;
@@ -64,21 +74,37 @@ export async function remove(path: string, options: DataOptions): Promise<ExitCo
       const message = `no quota is set on ${path}; existing quotas: ${others}`;
       throw new CommandError(exitCodes.noNode, "NO_NODE", message);
     }
-    await tell(path, await removeQuota(meridian, path), options);
+    const quotas = await removeQuota(meridian, path);
+    if (options.output === "json") await printJson({ path, quotas });
   });
   return exitCodes.ok;
 }
 
-/** Names the zones below each quota that it does not cover: groups count only their own zones. */
+/** Waits until a quota binds. Returns the clusters that have not confirmed that in time. */
+export async function awaitBinding(quota: Quota, options: DataOptions): Promise<readonly string[]> {
+  const { notEnforcing } = await import("@meridian/admin");
+  const { originsOf } = await import("@meridian/client/rules");
+  const [nodes, openChannel] = await Promise.all([knownNodes(options), channelOpener()]);
+  const directory = await directoryOf(await askTopology(options));
+  const asking = { openChannel, region: findPlatform(options).region };
+  const untilMs = performance.now() + (options.timeout ?? bindingMs);
+  const awaitAll = async (clusters: readonly string[]): Promise<readonly string[]> => {
+    const late = await notEnforcing(nodes, quota, clusters, asking);
+    if (late.length === 0 || performance.now() >= untilMs) return late;
+    return await awaitAll(await sleep(pollMs, late));
+  };
+  return await awaitAll(originsOf(directory.zones.policyOf(quota.path), directory));
+}
+
+/** Names the zones below each quota that other clusters write, where its count is not exact. */
 async function noteUncovered(quotas: readonly Quota[], options: DataOptions): Promise<void> {
   if (quotas.length === 0) return;
-  const { isInGroup, ownerOf } = await import("@meridian/client/rules");
+  const { originsOf } = await import("@meridian/client/rules");
   const directory = await directoryOf(await askTopology(options));
   for (const { path } of quotas) {
     const own = directory.zones.policyOf(path);
     const apart = directory.zones.zonesBelow(path, directory.regions).filter((zone) => {
-      if (own.consistency !== "strict" && !isInGroup(zone)) return false;
-      return ownerOf(zone, directory) !== ownerOf(own, directory);
+      return originsOf(zone, directory).join() !== originsOf(own, directory).join();
     });
     for (const prefix of new Set(apart.map((zone) => zone.prefix))) {
       note(
@@ -86,14 +112,6 @@ async function noteUncovered(quotas: readonly Quota[], options: DataOptions): Pr
       );
     }
   }
-}
-
-async function tell(
-  path: string,
-  quotas: readonly Quota[],
-  { output }: DataOptions,
-): Promise<void> {
-  if (output === "json") await printJson({ path, quotas });
 }
 
 function jsonOf({ nodesMax, bytesMax, ...usage }: QuotaUsage): object {

@@ -2,6 +2,7 @@ import { serve } from "@meridian/transport";
 import { type Encodable, type IZone, MeridianError } from "@meridian/wire";
 import { expect, onTestFinished, test, vi } from "vitest";
 
+import { awaitBinding } from "../../src/data/quota.ts";
 import { main } from "../../src/main.ts";
 import { collectOutput } from "../support/printed.ts";
 
@@ -48,6 +49,36 @@ test.each(["europe", "global"])("a promotion in %s names the zones it may empty"
 test("a quota names the zones that it does not cover", async () => {
   const told = await run("quota ls", [zone("/"), zone("/p/own"), zone("/p/v", "europe")]);
   expect(told).toMatch(/^0 meridian: the quota on \/p does not cover \/p\/v,.*\n$/);
+});
+
+test("a quota in a region names the zones of other regions", async () => {
+  const zones = [zone("/p", "us"), zone("/p/own", "us"), zone("/p/v", "eu")];
+  const told = await run(
+    "quota ls",
+    zones.map((it) => ({ ...it, consistency: "regional" })),
+  );
+  expect(told).toMatch(/^0 meridian: the quota on \/p does not cover \/p\/v,.*\n$/);
+});
+
+test("a new quota is awaited until its owner has it and has counted", async () => {
+  const quota = { path: "/p", nodesMax: 2 };
+  const states = [[], [{ ...quota, nodesMax: 9 }], [{ ...quota, counting: true }], [quota]];
+  const nodes: object[] = [];
+  const server = await serve({
+    listen: "127.0.0.1:0",
+    admin: {
+      status: () => ({}),
+      topology: () => ({ nodes, zones: [zone("/")] }),
+      transferLeadership: () => ({}),
+      quotas: () => ({ cluster: "global", quotas: states.shift() ?? [] }),
+    },
+  });
+  onTestFinished(() => server.close());
+  const { address } = server;
+  nodes.push({ node: "g", cluster: "global", region: "us", role: "global-voter", address });
+  const options = { endpoints: address, output: "json" } as const;
+  expect([await awaitBinding(quota, options), states]).toEqual([[], []]);
+  expect(await awaitBinding(quota, { ...options, timeout: 1_000 })).toEqual(["global"]);
 });
 
 test("a check of a group does not write to the global tier instead", async () => {

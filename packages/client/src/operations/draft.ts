@@ -59,7 +59,7 @@ export function createBody(
     throw invalidArgument(`mode must be one of ${Object.keys(modes).join(", ")}`, name);
   }
   const mode = modes[name];
-  const { ttlMs = 0, parents = false, access, sequenceStart = 0 } = traits;
+  const { ttlMs = 0, parents = false, access, sequenceStart = 0, versionStart = 0 } = traits;
   const hasTtl = mode === CreateMode.TTL || mode === CreateMode.TTL_SEQUENTIAL;
   if (hasTtl !== ttlMs > 0) throw badArguments("ttlMs and a ttl mode must be used together");
   if (!Number.isSafeInteger(ttlMs)) throw badArguments("ttlMs must be an integer");
@@ -68,8 +68,21 @@ export function createBody(
   if (sequenceStart !== sequenceStart >>> 0) {
     throw invalidArgument("sequenceStart must be an integer below 2^30", sequenceStart);
   }
+  if (versionStart !== versionStart >>> 0) {
+    throw invalidArgument("versionStart must be an integer below 2^31", versionStart);
+  }
   const list = access && { entries: access };
-  return { path, data: bytes, isNull, mode, ttlMs, parents, access: list, sequenceStart };
+  return {
+    path,
+    data: bytes,
+    isNull,
+    mode,
+    ttlMs,
+    parents,
+    access: list,
+    sequenceStart,
+    versionStart,
+  };
 }
 
 /** The body of a request that replaces data. */

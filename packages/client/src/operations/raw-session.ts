@@ -52,6 +52,7 @@ export class RawSession {
       parents: false,
       access: undefined,
       sequenceStart: 0,
+      versionStart: 0,
     };
     this.submit(createRequest(create), settle);
   }

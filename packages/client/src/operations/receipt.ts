@@ -32,7 +32,7 @@ export interface Receipt {
   readonly position: Position;
   /** Maximum age of the data in milliseconds; 0 for a read at the owner. */
   readonly stalenessMs: number;
-  /** Whether the write is not yet final, or the read reflects such a write. */
+  /** Whether the write is not yet final, the read reflects such a write, or the list lacks one. */
   readonly provisional: boolean;
   /** Set if a read may show a change whose event a watch of this client has not received yet. */
   readonly aheadOfWatch?: true;

@@ -147,6 +147,7 @@ export class ReadRunner {
 
   #isHedged(steps: readonly Step[], policy: ZonePolicy, reading: Reading): boolean {
     if ((reading.hedgeMs ?? this.#context.hedgeMs) === undefined || steps.length < 2) return false;
+    if (policy.isProvisional) return false;
     return (reading.consistency ?? defaultConsistency(policy)) === "eventual";
   }
 
@@ -236,6 +237,7 @@ export class ReadRunner {
     const isOfOwner = step.consistency === "strict" || reading.isOfOwner === true;
     const ownedPath = isOfOwner ? reading.path : undefined;
     const submission = { request, isWrite: false, ...limits, origins, ownedPath, settle };
+    if (policy.isProvisional) submission.origins = [...origins, this.#context.directory().region];
     if (movedFrom !== undefined && !isOfOwner) {
       submission.settle = this.#unlessOutdated(policy, origins, settle);
     }

@@ -99,6 +99,8 @@ export function readSteps(
   }
   if (consistency !== "strict") {
     if (holds(policy, vantage.region)) steps.push(inCluster(vantage.region, consistency));
+    // Only the region has its provisional writes, so its edges come second.
+    if (policy.isProvisional) steps.reverse();
     // Home replicas lag by milliseconds, and remote mirrors by more. Only the leader is fresher.
     if (isBounded && policy.home === vantage.region) steps.push(inCluster(owner, "strict"));
     if (policy.replicate === "all" && vantage.regions.length > 1) {

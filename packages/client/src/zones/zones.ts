@@ -19,7 +19,7 @@ import { Backoff } from "../recipes/waiting/backoff.ts";
 import { hasCode } from "../recipes/waiting/retry.ts";
 import { awaitSwap, swapping } from "./residency-swap.ts";
 import { checkAcks } from "./zone-acks.ts";
-import { writeChange } from "./earlier/owner-change.ts";
+import { tokenWarnings, writeChange } from "./earlier/owner-change.ts";
 import { awaitRegions, followZones } from "./platform-request.ts";
 import {
   type HomeMove,
@@ -75,7 +75,8 @@ export class Zones {
       if (await this.#isHandedOver(file, options))
         return (await this.#firstStep(file, plan, options)).plan;
       const found = await surveyed(this.#context, file.zones, plan, options);
-      return { ...(await this.#judged(file, found, options)), nodes: found.nodes };
+      const effects = [...found.effects, ...tokenWarnings(this.#context, { ...plan, file })];
+      return { ...(await this.#judged(file, found, options)), nodes: found.nodes, effects };
     });
   }
 
@@ -175,8 +176,9 @@ export class Zones {
     if (!(await this.#isHandedOver(file, options))) {
       const check = () => surveyed(this.#context, zones, plan, options).then(refuseMisfits);
       const checked = await check();
-      await writeChange(this.#context, { file, prefix, after, check, approve }, options);
-      return checked;
+      const change = { file, prefix, after, check, approve };
+      const warnings = await writeChange(this.#context, change, options);
+      return { ...checked, effects: [...checked.effects, ...warnings] };
     }
     const next = zonesWith(zones, prefix, after);
     // Only a dry run tells how many nodes were checked.

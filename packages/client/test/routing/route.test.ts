@@ -44,6 +44,12 @@ const cells: readonly [string, ZonePolicy, "strict" | "regional" | "eventual", s
     "eventual",
     ["edges:eventual", "us-west:eventual", "elsewhere:eventual", "global:strict"],
   ],
+  [
+    "zone with provisional writes, eventual read",
+    { ...strict, isProvisional: true },
+    "eventual",
+    ["us-west:eventual", "edges:eventual", "elsewhere:eventual", "global:strict"],
+  ],
   ["regional zone at home, strict read", regionalAtHome, "strict", ["us-west:strict"]],
   [
     "regional zone at home, regional read",

@@ -1860,6 +1860,9 @@ type Create struct {
 	// Sequence number of the node's first sequential child; less than 2^30. Not allowed for
 	// containers or in eventual zones.
 	SequenceStart uint32 `protobuf:"varint,8,opt,name=sequence_start,json=sequenceStart,proto3" json:"sequence_start,omitempty"`
+	// Version of the new node, which takes the place of one elsewhere; less than 2^31. Not allowed
+	// in eventual zones or in provisional writes.
+	VersionStart  uint32 `protobuf:"varint,9,opt,name=version_start,json=versionStart,proto3" json:"version_start,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1946,6 +1949,13 @@ func (x *Create) GetIsNull() bool {
 func (x *Create) GetSequenceStart() uint32 {
 	if x != nil {
 		return x.SequenceStart
+	}
+	return 0
+}
+
+func (x *Create) GetVersionStart() uint32 {
+	if x != nil {
+		return x.VersionStart
 	}
 	return 0
 }
@@ -3201,7 +3211,7 @@ type Response struct {
 	Consistency Consistency `protobuf:"varint,5,opt,name=consistency,proto3,enum=meridian.v1.Consistency" json:"consistency,omitempty"`
 	// Upper bound on the staleness of the data, or 0 if it was read at the owning cluster.
 	StalenessMs uint32 `protobuf:"varint,6,opt,name=staleness_ms,json=stalenessMs,proto3" json:"staleness_ms,omitempty"`
-	// Whether the write is provisional, or the response reflects a provisional write.
+	// Whether the write is provisional, the response reflects such a write, or the list lacks one.
 	Provisional bool `protobuf:"varint,7,opt,name=provisional,proto3" json:"provisional,omitempty"`
 	// ID of a provisional write, used to query its outcome.
 	ReceiptId string `protobuf:"bytes,8,opt,name=receipt_id,json=receiptId,proto3" json:"receipt_id,omitempty"`
@@ -5929,7 +5939,7 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x14\n" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\x12\x14\n" +
-	"\x05after\x18\x04 \x01(\tR\x05after\"\xff\x01\n" +
+	"\x05after\x18\x04 \x01(\tR\x05after\"\xa4\x02\n" +
 	"\x06Create\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
 	"\x04data\x18\x02 \x01(\fR\x04data\x12+\n" +
@@ -5938,7 +5948,8 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\aparents\x18\x05 \x01(\bR\aparents\x12/\n" +
 	"\x06access\x18\x06 \x01(\v2\x17.meridian.v1.AccessListR\x06access\x12\x17\n" +
 	"\ais_null\x18\a \x01(\bR\x06isNull\x12%\n" +
-	"\x0esequence_start\x18\b \x01(\rR\rsequenceStart\"j\n" +
+	"\x0esequence_start\x18\b \x01(\rR\rsequenceStart\x12#\n" +
+	"\rversion_start\x18\t \x01(\rR\fversionStart\"j\n" +
 	"\tSetAccess\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12/\n" +
 	"\x06access\x18\x02 \x01(\v2\x17.meridian.v1.AccessListR\x06access\x12\x18\n" +

@@ -184,6 +184,7 @@ export class Puller {
       settlement: options.settlement,
       from: () => this.#begin(),
       copied: () => (this.#part === 0 ? undefined : this.#copy),
+      needsWhole: () => this.#canWait,
       onSeed: (seed, costBytes) => {
         this.#arrive({ bytes: costBytes, take: () => this.#onSeed(seed, costBytes) });
       },
@@ -353,6 +354,14 @@ export class Puller {
     return this.#options.replica.tree.copies.all.get(this.#options.origin);
   }
 
+  /**
+   * Whether to wait while the origin's eventual zones are torn. A copy that has torn those of this
+   * region never waits, or regions that copy each other in a circle would wait forever.
+   */
+  get #canWait(): boolean {
+    return !this.#options.replica.tree.holding.isGroup && !this.#copy?.torn.includes("merged");
+  }
+
   /** Whether the tree has taken everything that was proposed, given its cursor's index. */
   #isInStep(index: number): boolean {
     if (!this.#seeding) return index === this.#proposed.index && this.#copy === undefined;
@@ -501,7 +510,9 @@ export class Puller {
     const replaces = this.#options.replaces && this.#copiedAt === Infinity;
     if (seed.afterPath === "") this.#part = lacking().has("whole-copies") ? 0 : 1;
     else if (this.#part > 0) this.#part += 1;
-    const numbering = this.#part === 0 ? { copy: "" } : { part: this.#part, heldBytesMax };
+    const guardsWrites = !lacking().has("guarded-copies");
+    const numbering =
+      this.#part === 0 ? { copy: "" } : { part: this.#part, heldBytesMax, guardsWrites };
     const seedRemote = this.#readable({ ...seed, replaces, ...numbering });
     if (!this.#propose({ seedRemote, large: hasLongPath(seed.nodes) }, to, costBytes)) return;
     if (this.#bringsOtherZones(seed)) this.#broken = true;

@@ -54,6 +54,8 @@ export async function readOnce(pass: Pass, isSync: boolean): Promise<Reply> {
   const steps = readSteps(policy, level, view.directory, isBounded);
   const here = view.serves(path, level) ? [{ cluster: undefined, consistency: level }] : [];
   const hops = [...here, ...ownLeader(steps, pass, level), ...view.hopsOf(steps)];
+  const isEdgeSecond = steps[1]?.destination.kind === "edges" && view.node.place.tier === "edge";
+  if (isEdgeSecond && here.length > 0) hops.unshift(...hops.splice(1, 1));
   const isLocal = policy.isReadLocally === true && level === "strict" && !pass.needsOwner;
   return await readAlong(isLocal ? [...localHops(pass), ...hops] : hops, pass);
 }
@@ -81,6 +83,7 @@ async function readAlong(hops: readonly Hop[], pass: Pass): Promise<Reply> {
   const origins = [
     ...originsOf(policy, view.directory),
     ...(policy.movedFrom ? [policy.movedFrom] : []),
+    ...(policy.isProvisional ? [view.directory.region] : []),
   ];
   const after = seen.of(origins);
   const open = [...hops];

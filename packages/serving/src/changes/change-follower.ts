@@ -76,6 +76,8 @@ export interface FollowOptions {
   readonly onDemand?: (() => readonly string[]) | undefined;
   /** The zones that the consumer stores, queried on every connect. Defaults to all. */
   readonly selection?: () => ZoneSelection | undefined;
+  /** See `OpenChanges.needs_whole`; queried on every connect. Defaults to false. */
+  readonly needsWhole?: () => boolean;
   /** Producers of the same cluster, nearest first. */
   readonly producers: readonly OpenFollow[];
   /** Asked every few seconds and after a loss. Without it, the producers are tried in turn. */
@@ -331,6 +333,7 @@ export class ChangeFollower {
         resumesCopies: this.#options.copied !== undefined,
         copy: copied?.id ?? this.#copy,
         copiedParts: copied?.parts ?? 0,
+        needsWhole: this.#options.needsWhole?.(),
         chooses: parts !== undefined,
         prefixes: parts?.prefixes() ?? [],
         selection: this.#options.selection?.(),

@@ -26,11 +26,11 @@ export class RangeSender {
     }
   }
 
-  /** The request to answer next. One under a table that this tree has yet to get must wait. */
-  due({ holding: { zones } }: Tree): IRangeRequest | undefined {
+  /** The request to answer next. It waits while this tree lacks its table, or has it torn. */
+  due({ holding: { zones }, copies }: Tree): IRangeRequest | undefined {
     for (const request of this.#requests.values()) {
       const { prefix, epoch } = request;
-      if (zones.placements.epoch < epoch) continue;
+      if (zones.placements.epoch < epoch || copies.mixedAt(prefix, false) !== undefined) continue;
       if (zones.epochOf(prefix) === epoch && mayHold(zones.ownership(prefix), this.#region)) {
         return request;
       }

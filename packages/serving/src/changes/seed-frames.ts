@@ -19,11 +19,13 @@ export function* seedFrames(
 ): Generator<Encodable<ISeedRemote>, Refusal | undefined> {
   const { tree, place, incarnation } = member;
   const { ownOnly, prefixes, region, selection } = open;
-  // Even a cluster's own snapshot has the eventual zones. A region gets them all the same, because
-  // two regions that copy each other would wait forever.
-  const isMixed = [...tree.copies.all.values()].some(({ torn }) => torn.includes("merged"));
+  // Even a cluster's own snapshot has the eventual zones. The region whose copy has torn them has
+  // the rest itself.
   const isReader = !open.unpacks && !open.takesInventory;
-  const torn = isMixed && isReader ? refuseTorn(member, access.roots, true) : undefined;
+  const isMixed = [...tree.copies.all].some(([origin, { torn }]) => {
+    return torn.includes("merged") && (isReader || (open.needsWhole && origin !== region));
+  });
+  const torn = isMixed ? refuseTorn(member, access.roots, true) : undefined;
   if (torn !== undefined) return torn;
   const filter = { ownOnly, prefixes, region, selection, edge: edgeOf(open) };
   const index = tree.appliedIndex;

@@ -306,9 +306,10 @@ function setOf(set: ISetData): Extract<NodeOperation, { kind: "set" }> {
 function createOf(create: ICreate): Extract<NodeOperation, { kind: "create" }> | undefined {
   const mode = modeOf(create.mode);
   if (mode === undefined) return undefined;
-  const { path, ttlMs, parents, access, sequenceStart } = create;
+  const { path, ttlMs, parents, access, sequenceStart, versionStart } = create;
   const usual = { kind: "create", path, data: dataOf(create), mode, ttlMs, parents } as const;
-  const known = sequenceStart > 0 ? { ...usual, sequenceStart } : usual;
+  const numbered = sequenceStart > 0 ? { ...usual, sequenceStart } : usual;
+  const known = versionStart > 0 ? { ...numbered, versionStart } : numbered;
   return access === undefined ? known : { ...known, acl: access.entries };
 }
 

@@ -1,5 +1,5 @@
 import { utf8Bytes } from "@meridian/merge";
-import type { Refused } from "@meridian/tree";
+import type { Refused, Tree } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import { type Placements, tableText, zonesPath } from "@meridian/zones";
 import type { Clock } from "../clock.ts";
@@ -55,7 +55,9 @@ export class TableWriter implements Driver {
         const { tree } = this.member;
         if (tree.hasAnswered(command)) return await propose(command).then(() => undefined);
         // A caller that may not write the table must not learn about the zones' contents.
-        const refused = tree.foresee(withTable(command, stamped(table, tree.holding.zones)));
+        const refused =
+          tree.foresee(withTable(command, stamped(table, tree.holding.zones))) ??
+          refuseCompany(tree, write);
         if (refused !== undefined || (await this.#attempt(write))) return refused;
       }
       return refusal("BAD_VERSION", `${zonesPath} keeps changing: try again`);
@@ -139,6 +141,19 @@ export class TableWriter implements Driver {
       this.#options.log.warn({ error: error.message }, "a closed range is left to the leader");
     }
   }
+}
+
+/** Refuses a multi that a region would show in part: its copy takes the table before the rest. */
+function refuseCompany(
+  { regions, cluster }: Tree,
+  { command: { operation }, isOwn }: TableWrite,
+): Refused | undefined {
+  if (isOwn || operation.kind !== "multi" || regions.every((it) => it === cluster))
+    return undefined;
+  const other = operation.operations.find((it) => it.kind !== "check" && it.path !== zonesPath);
+  if (other === undefined) return undefined;
+  const cause = `regions may show ${zonesPath} before the rest of a multi`;
+  return refusal("BAD_ARGUMENTS", `${cause}: write ${other.path} separately`);
 }
 
 function refusal(code: Refused["code"], message: string): Refused {

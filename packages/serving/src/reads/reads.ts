@@ -25,6 +25,7 @@ import { awaitsFirstCopy } from "./missing-copy.ts";
 import { positionsAfterMove, refuseLostHistory } from "./moved-positions.ts";
 import { moved, planLeasedRead, planRead, planTableRead, type ReadPlan } from "./read-plan.ts";
 import { mayHaveLeft } from "./sealed-zone.ts";
+import { meetsProvisional, takesProvisional } from "./provisional-reads.ts";
 import { refuseTornRead } from "./torn-paths.ts";
 import { readZoneDigest, refuseUnmerged } from "./zone-digest.ts";
 import { checkZones, listViolations } from "./zone-fit.ts";
@@ -371,7 +372,9 @@ export class Reads {
     const { request, deadlineAtMs, respond, paced } = open;
     // Positions of clusters that this read does not touch must not delay it.
     const concerns = (cluster: string): boolean =>
-      plan.eventual ? !this.#member.tree.isGroup(cluster) : cluster === plan.ageOf;
+      plan.eventual
+        ? !this.#member.tree.isGroup(cluster)
+        : cluster === plan.ageOf || takesProvisional(this.#member, cluster, pathOf(request));
     const lost = refuseLostHistory(this.#member, pathOf(request), request.after);
     if (lost !== undefined) return refuse(request, respond, lost);
     const after = positionsAfterMove(this.#member, pathOf(request), request.after);
@@ -496,7 +499,8 @@ export class Reads {
     const parts = whole
       ? inParts(request, whole)
       : readWholeChildren(tree, reader, pathOf(request));
-    const first = parts?.next().value ?? whole ?? {};
+    const part = parts?.next().value ?? whole ?? {};
+    const first = meetsProvisional(tree, request) ? { ...part, provisional: true } : part;
     const hasMore = (first.children ?? first.reads)?.more === true;
     respond(
       this.#responseOf(tree, request, pathOf(request), plan, ageMs, first),

@@ -2,6 +2,7 @@ import { Tree } from "@meridian/tree";
 import { OpenChanges } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { OutgoingCopies, type OutgoingCopy } from "../../src/changes/outgoing-copies.ts";
+import { RangeSender } from "../../src/changes/range-sender.ts";
 import { StreamAccess } from "../../src/changes/stream-access.ts";
 import type { ServingNode } from "../../src/serving-node.ts";
 import { mirrorsOf } from "../../src/status.ts";
@@ -96,4 +97,17 @@ test("a node's status shows a copy from its first part to its last", () => {
     ["eu", true, true],
     ["eu", undefined, false],
   ]);
+});
+
+test("a range waits while a copy has torn it", () => {
+  const { tree, create } = started();
+  create(2, 1);
+  const [us, ranges] = [treeOf("us"), new RangeSender("eu")];
+  ranges.ask([{ prefix: "/", epoch: 0, afterPath: "", parts: 1 }]);
+  const common = { kind: "seed-remote", origin: "eu", incarnation: 1, index: 3 } as const;
+  const isDue = [...tree.seed({ ownOnly: true, prefixes: [] }, 1)].map((range, at) => {
+    apply(us, { ...common, ...range, part: at + 1 });
+    return ranges.due(us) !== undefined;
+  });
+  expect(isDue.slice(-2)).toEqual([false, true]);
 });

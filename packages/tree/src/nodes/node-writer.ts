@@ -189,6 +189,13 @@ function setAccess(
   return { path: node.path, stat: lastStat(draft) };
 }
 
+/** The refusal of a node that cannot begin at the version that it asks for. */
+export const noVersionStart: Failure = {
+  code: "UNSUPPORTED",
+  message:
+    "the first version must be below 2^31, and cannot be set by eventual or provisional writes",
+};
+
 const noSharedAccess: Failure = {
   code: "UNSUPPORTED",
   message: "eventual zones do not support access control lists: use a strict or regional zone",
@@ -260,6 +267,7 @@ function create(
   node.ttlMs = ttlMs;
   if (mode.startsWith("ephemeral")) node.owner = owner;
   node.acl = operation.acl;
+  if (operation.versionStart !== undefined) node.version = operation.versionStart;
   if (operation.sequenceStart !== undefined) {
     node.nextSequence = operation.sequenceStart;
     node.cversion = cversionAfter(0, operation.sequenceStart);
@@ -363,7 +371,7 @@ export function createAncestors(
 }
 
 function refuseCreate(
-  { path, mode, ttlMs, acl, sequenceStart }: Create,
+  { path, mode, ttlMs, acl, sequenceStart, versionStart }: Create,
   session: number,
   isEventual: boolean,
 ): Failure | undefined {
@@ -387,6 +395,7 @@ function refuseCreate(
       return { code: "UNSUPPORTED", message };
     }
   }
+  if (versionStart !== undefined && (isEventual || versionStart >= 2 ** 31)) return noVersionStart;
   if (mode.startsWith("ttl") !== ttlMs > 0) {
     const message =
       "ttl nodes require a time to live above 0, and other nodes " +

@@ -5,7 +5,7 @@ import type { Command, NodeOperation, ProvisionalOperation } from "../command.ts
 import { type Failure, failed } from "../failure.ts";
 import { finishHash, hashNumber, hashText, newHash } from "../nodes/hash.ts";
 import { failedAt } from "../nodes/node-commands.ts";
-import { neededPermission, refuseIssuer } from "../nodes/node-writer.ts";
+import { neededPermission, noVersionStart, refuseIssuer } from "../nodes/node-writer.ts";
 import { Znode } from "../nodes/znode.ts";
 import type { Applied, PartResult } from "../result.ts";
 import { type State, unchanged } from "../state.ts";
@@ -276,8 +276,9 @@ function refuseZone(state: State, path: string): Failure | undefined {
 
 function refuseCreate(
   draft: Draft,
-  { path, mode, data, parents, acl }: Extract<NodeOperation, { kind: "create" }>,
+  { path, mode, data, parents, acl, versionStart }: Extract<NodeOperation, { kind: "create" }>,
 ): Failure | undefined {
+  if (versionStart !== undefined) return noVersionStart;
   if (acl !== undefined) {
     const message = "access control lists cannot be set while the region is cut off";
     return { code: "UNSUPPORTED", message };

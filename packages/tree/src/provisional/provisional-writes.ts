@@ -1,3 +1,4 @@
+import { parentOf } from "@meridian/zones";
 import {
   addHash,
   finishHash,
@@ -80,6 +81,8 @@ export class ProvisionalWrites {
   readonly #settled = new Map<number, ProvisionalWrite>();
   /** Index of the last pending write to each path. */
   readonly #latest = new Map<string, number>();
+  /** By path, the number of pending writes that may change its children. */
+  readonly #parents = new Map<string, number>();
   readonly #sum: Hash = { low: 0, high: 0 };
   #bytes = 0;
 
@@ -113,11 +116,17 @@ export class ProvisionalWrites {
     return write === undefined ? undefined : lastOf(partsOf(write), path);
   }
 
+  /** Whether a pending write may create, change or delete a child of a path. */
+  hasChildOf(path: string): boolean {
+    return this.#parents.has(path);
+  }
+
   /** Adds a new write, or restores one from a snapshot. */
   add(write: ProvisionalWrite): void {
     addHash(this.#sum, hashOf(write));
     if (write.state !== "PENDING") return this.#remember(write);
     this.#pending.set(write.index, write);
+    this.#countParents(write, 1);
     for (const { path, kind, data, base } of partsOf(write)) {
       if (kind !== "check") this.#latest.set(path, write.index);
       this.#bytes += data.byteLength + base.byteLength;
@@ -133,6 +142,7 @@ export class ProvisionalWrites {
     const write = this.#pending.get(index);
     if (write === undefined) return undefined;
     this.#pending.delete(index);
+    this.#countParents(write, -1);
     for (const { path, data, base } of partsOf(write)) {
       if (this.#latest.get(path) === index) this.#latest.delete(path);
       this.#bytes -= data.byteLength + base.byteLength;
@@ -166,6 +176,18 @@ export class ProvisionalWrites {
   /** Sum of the hashes of all writes, for the digest of a replica. */
   hash(): Hash {
     return this.#sum;
+  }
+
+  #countParents(write: ProvisionalWrite, sign: 1 | -1): void {
+    for (const { path, kind, parents } of partsOf(write)) {
+      if (kind === "check") continue;
+      for (let child = path; child !== "/"; child = parents ? parentOf(child) : "/") {
+        const parent = parentOf(child);
+        const count = (this.#parents.get(parent) ?? 0) + sign;
+        if (count === 0) this.#parents.delete(parent);
+        else this.#parents.set(parent, count);
+      }
+    }
   }
 
   #remember(write: ProvisionalWrite): void {

@@ -24,6 +24,8 @@ export interface CopyProgress {
   readonly replaces: boolean;
   /** The shares that were too large to hold back. They mix two states until the copy ends. */
   readonly torn: readonly Share[];
+  /** See `applyAmidCopy`. Logs of earlier releases were applied without it. */
+  readonly guardsWrites: boolean;
 }
 
 /** A copy in a snapshot: its progress, followed by the differences that are held back. */
@@ -123,16 +125,30 @@ export class Copies {
 
   /** Marks an origin's zones as torn until a new copy of it has ended. */
   tear(origin: string): void {
-    const { torn: known = [] } = this.#progress.get(origin) ?? {};
+    const { torn: known = [], guardsWrites = false } = this.#progress.get(origin) ?? {};
     const torn = shares.filter((share) => share === "mirrored" || known.includes(share));
     const position = { cluster: origin, incarnation: 0, index: 0 };
-    this.note({ position, id: "", parts: 0, nodes: 0, replaces: false, torn });
+    this.note({ position, id: "", parts: 0, nodes: 0, replaces: false, torn, guardsWrites });
     this.#held.delete(origin);
+  }
+
+  /**
+   * Hides shares that an unnumbered part has changed, until `end`. Earlier releases have no record
+   * of this, so it is in no snapshot, and no command's outcome may depend on it.
+   */
+  hide(origin: string, changed: readonly Share[]): void {
+    this.#markTorn(origin, changed, Infinity);
+  }
+
+  /** The origins whose copies are under way, or have torn a share. */
+  origins(): ReadonlySet<string> {
+    return new Set([...this.#progress.keys(), ...this.#tornUntil.keys()]);
   }
 
   /** Ends a copy at a local index. */
   end(origin: string, index: number): void {
-    this.#markTorn(origin, this.#progress.get(origin)?.torn ?? [], index);
+    const torn = shares.filter((share) => this.#tornUntil.get(origin)?.[share] === Infinity);
+    this.#markTorn(origin, torn, index);
     this.#progress.delete(origin);
     this.#held.delete(origin);
   }

@@ -40,6 +40,7 @@ export function takePart(state: State, timeMs: number, seed: SeedRemote): readon
     nodes: (before?.nodes ?? 0) + seed.nodes.length,
     replaces: seed.replaces === true,
     torn,
+    guardsWrites: seed.guardsWrites === true,
   });
   const due = (last ? shares : torn).flatMap((share) => copies.release(origin, share));
   const applied = apply(state, timeMs, seed, due);

@@ -3,7 +3,7 @@ import { boundsOf } from "../bounds.ts";
 import type { Change, Transaction } from "../change.ts";
 import type { Command, Operation } from "../command.ts";
 import { faultOfPart, takePart } from "./copy-part.ts";
-import { takeSeed, takeTransaction } from "./mirror.ts";
+import { shareOf, takeSeed, takeTransaction } from "./mirror.ts";
 import { takeRangePart } from "../ranges/range-copy.ts";
 import type { Applied } from "../result.ts";
 import { refused, type State, unchanged } from "../state.ts";
@@ -29,6 +29,8 @@ export function applyRemote(
     (operation.range && faultOfPaths(state, operation.range.nodes, boundsOf(command).path));
   if (fault !== undefined) return refused(index, fault);
   const { origin, incarnation, from, to } = operation;
+  // An unnumbered copy may be given up for a producer that still has the history.
+  if (state.copies.hasTorn) state.copies.end(origin, index);
   // Members running earlier releases do not track `completeAfter`.
   if (command.hasEarlierMerges === true) state.completeAfter.delete(origin);
   else if (!state.completeAfter.has(origin)) state.completeAfter.set(origin, from);
@@ -91,7 +93,7 @@ export function seedRemote(
 
 /**
  * Applies a range as releases without the `whole-copies` ability do: at once, so that the mirror
- * mixes two states until the last range.
+ * mixes two states until the last range. Readers are refused what it changes in a known mirror.
  */
 function takeInPlace(state: State, timeMs: number, seed: SeedRemote): readonly Transaction[] {
   const { origin, incarnation, index, last, afterPath } = seed;
@@ -99,6 +101,9 @@ function takeInPlace(state: State, timeMs: number, seed: SeedRemote): readonly T
   state.copies.abandon(origin);
   const draft = state.draft(state.appliedIndex, timeMs);
   takeSeed(state, draft, seed);
+  if (!last && known !== undefined) {
+    state.copies.hide(origin, [...new Set(draft.changes.map(({ path }) => shareOf(state, path)))]);
+  }
   const isKept = last && state.history.isInterrupted(origin);
   const source = { origin, incarnation, timeMs, index: last ? index : 0, isKept };
   const { transactions } = state.finish(draft, source, state.appliedIndex);

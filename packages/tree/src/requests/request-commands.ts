@@ -6,10 +6,10 @@ import { type State, unchanged } from "../state.ts";
 import { writtenPaths } from "../zones/withheld-writes.ts";
 
 /**
- * Refusals that leave a request id unused. A write that has MOVED is repeated elsewhere or later,
+ * Refusals that leave a request id unused. After MOVED or STALE, a write is repeated later,
  * and a caller without rights must not be able to fill the table.
  */
-const unremembered: ReadonlySet<TreeErrorCode> = new Set(["MOVED", "PERMISSION_DENIED"]);
+const unremembered: ReadonlySet<TreeErrorCode> = new Set(["MOVED", "STALE", "PERMISSION_DENIED"]);
 
 /** The answer to a write with a request id that must not be applied; undefined if it is new. */
 export function answerRequest(

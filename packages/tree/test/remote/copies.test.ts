@@ -150,3 +150,36 @@ test("an extended history keeps 64 MiB more, and no longer than asked", () => {
   eu.tree.extendHistory(false);
   expect(eu.tree.reaches(eu.index - 1)).toBe(false);
 });
+
+test.each([
+  [true, "STALE,STALE,STALE,STALE,STALE,,,NO_NODE"],
+  [false, ",BAD_VERSION,NO_NODE,NODE_EXISTS,NO_NODE,,,NO_NODE"],
+])("no write is judged by torn eventual zones, if the log says so: %s", (guardsWrites, codes) => {
+  const { eu, us } = behind();
+  eu.create("/shared/y");
+  const parts = partsOf(eu, 1).map((part) => ({ ...part, guardsWrites }));
+  while (textsAt(us, shared) !== "new,old") us.apply(parts.shift()!);
+  us.restart();
+  const outcomes = [
+    us.multi(shared.map((path, at) => ({ kind: "check", path, version: 1 - at }))),
+    us.set("/shared/z", "mine", 1),
+    us.delete("/shared/y"),
+    us.create("/shared/z"),
+    us.multi([set("/regions/us", ""), set("/shared/y", "")]),
+    us.set("/shared/a", "mine"),
+    us.multi([set("/regions/us", "", 0), set("/shared/a", "")]),
+    us.multi([set("/shared/a", ""), set("/regions/us/none", "")]),
+  ];
+  expect(outcomes.map(codeOf).join()).toBe(codes);
+  for (const part of parts) us.apply(part);
+  expect(codeOf(us.set("/shared/z", "mine", 1))).toBe("");
+});
+
+test("a copy in an earlier release's format hides half of a multi", () => {
+  const { eu, us } = behind();
+  const shown = (pair: readonly string[]): string =>
+    us.tree.copies.tornAt(pair[0]!, false) ? "torn" : textsAt(us, pair);
+  const seen = new Set<string>();
+  us.seed(eu, 1, () => seen.add(shown(own)).add(shown(shared)));
+  expect([...seen]).toEqual(["old,old", "torn", "new,new"]);
+});

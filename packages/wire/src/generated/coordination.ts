@@ -1606,6 +1606,11 @@ export interface ICreate {
    * containers or in eventual zones.
    */
   readonly sequenceStart: number;
+  /**
+   * Version of the new node, which takes the place of one elsewhere; less than 2^31. Not allowed
+   * in eventual zones or in provisional writes.
+   */
+  readonly versionStart: number;
 }
 /** Codec of Create. */
 export const Create: Codec<ICreate> = codec("Create", writeCreate, readCreate);
@@ -1637,6 +1642,9 @@ export function writeCreate(m: Encodable<ICreate>, w: Writer): void {
   if (m.sequenceStart !== undefined && m.sequenceStart !== 0) {
     w.uint32(64, m.sequenceStart);
   }
+  if (m.versionStart !== undefined && m.versionStart !== 0) {
+    w.uint32(72, m.versionStart);
+  }
 }
 
 export function readCreate(r: Reader): ICreate {
@@ -1648,6 +1656,7 @@ export function readCreate(r: Reader): ICreate {
   let accessValue: IAccessList | undefined;
   let isNullValue = false;
   let sequenceStartValue = 0;
+  let versionStartValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1675,6 +1684,9 @@ export function readCreate(r: Reader): ICreate {
       case 64:
         sequenceStartValue = r.uint32();
         break;
+      case 72:
+        versionStartValue = r.uint32();
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1688,6 +1700,7 @@ export function readCreate(r: Reader): ICreate {
     access: accessValue,
     isNull: isNullValue,
     sequenceStart: sequenceStartValue,
+    versionStart: versionStartValue,
   };
 }
 
@@ -2877,7 +2890,7 @@ export interface IResponse {
   readonly consistency: number;
   /** Upper bound on the staleness of the data, or 0 if it was read at the owning cluster. */
   readonly stalenessMs: number;
-  /** Whether the write is provisional, or the response reflects a provisional write. */
+  /** Whether the write is provisional, the response reflects such a write, or the list lacks one. */
   readonly provisional: boolean;
   /** ID of a provisional write, used to query its outcome. */
   readonly receiptId: string;

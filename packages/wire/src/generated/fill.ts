@@ -480,6 +480,7 @@ function fillCreate(m: Encodable<ICreate>): ICreate {
     isNull: m.isNull ?? false,
     sequenceStart:
       m.sequenceStart === undefined ? 0 : integerWithin(m.sequenceStart, 0, 0xffff_ffff),
+    versionStart: m.versionStart === undefined ? 0 : integerWithin(m.versionStart, 0, 0xffff_ffff),
   };
 }
 

@@ -3425,6 +3425,11 @@ export interface ISeedRemote {
   readonly heldBytesMax: number;
   /** Eventual ranges of which the origin has no copy yet. They replace nothing. */
   readonly uncopied: readonly string[];
+  /**
+   * With `part`: while the eventual zones are applied part by part, writes that depend on their
+   * state are refused.
+   */
+  readonly guardsWrites: boolean;
 }
 /** Codec of SeedRemote. */
 export const SeedRemote: Codec<ISeedRemote> = codec("SeedRemote", writeSeedRemote, readSeedRemote);
@@ -3473,6 +3478,9 @@ export function writeSeedRemote(m: Encodable<ISeedRemote>, w: Writer): void {
     for (const item of m.uncopied) {
       w.string(98, item);
     }
+  if (m.guardsWrites !== undefined && m.guardsWrites !== false) {
+    w.bool(104, m.guardsWrites);
+  }
 }
 
 export function readSeedRemote(r: Reader): ISeedRemote {
@@ -3489,6 +3497,7 @@ export function readSeedRemote(r: Reader): ISeedRemote {
   let partValue = 0;
   let heldBytesMaxValue = 0;
   const uncopiedValue: string[] = [];
+  let guardsWritesValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3531,6 +3540,9 @@ export function readSeedRemote(r: Reader): ISeedRemote {
       case 98:
         uncopiedValue.push(readString(r));
         break;
+      case 104:
+        guardsWritesValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3549,6 +3561,7 @@ export function readSeedRemote(r: Reader): ISeedRemote {
     part: partValue,
     heldBytesMax: heldBytesMaxValue,
     uncopied: uncopiedValue,
+    guardsWrites: guardsWritesValue,
   };
 }
 
@@ -3891,6 +3904,8 @@ export interface ISnapshotCopy {
   readonly replaces: boolean;
   /** The shares that are applied part by part: "mirrored", "merged", or both. */
   readonly torn: readonly string[];
+  /** See `SeedRemote.guards_writes`. */
+  readonly guardsWrites: boolean;
 }
 /** Codec of SnapshotCopy. */
 export const SnapshotCopy: Codec<ISnapshotCopy> = codec(
@@ -3921,6 +3936,9 @@ export function writeSnapshotCopy(m: Encodable<ISnapshotCopy>, w: Writer): void 
     for (const item of m.torn) {
       w.string(50, item);
     }
+  if (m.guardsWrites !== undefined && m.guardsWrites !== false) {
+    w.bool(56, m.guardsWrites);
+  }
 }
 
 export function readSnapshotCopy(r: Reader): ISnapshotCopy {
@@ -3930,6 +3948,7 @@ export function readSnapshotCopy(r: Reader): ISnapshotCopy {
   let nodesValue = 0;
   let replacesValue = false;
   const tornValue: string[] = [];
+  let guardsWritesValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3951,6 +3970,9 @@ export function readSnapshotCopy(r: Reader): ISnapshotCopy {
       case 50:
         tornValue.push(readString(r));
         break;
+      case 56:
+        guardsWritesValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3962,6 +3984,7 @@ export function readSnapshotCopy(r: Reader): ISnapshotCopy {
     nodes: nodesValue,
     replaces: replacesValue,
     torn: tornValue,
+    guardsWrites: guardsWritesValue,
   };
 }
 

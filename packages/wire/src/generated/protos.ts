@@ -793,7 +793,6 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 stat: { type: "Stat", id: 3 },
                 siblings: { rule: "repeated", type: "Sibling", id: 4 },
                 isNull: { type: "bool", id: 5, protoName: "is_null" },
-                withheld: { type: "ErrorCode", id: 6 },
               },
             },
             Sibling: {
@@ -914,7 +913,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 copy: { type: "string", id: 12 },
                 copiedParts: { type: "uint64", id: 13, protoName: "copied_parts" },
                 selection: { type: "ZoneSelection", id: 14 },
-                after: { rule: "repeated", type: "Position", id: 15 },
+                needsWhole: { type: "bool", id: 20, protoName: "needs_whole" },
               },
             },
             EdgeParts: { fields: { paths: { rule: "repeated", type: "string", id: 1 } } },
@@ -926,7 +925,6 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 OPEN_OUTCOME_FORKED: 3,
                 OPEN_OUTCOME_MOVED: 4,
                 OPEN_OUTCOME_DENIED: 5,
-                OPEN_OUTCOME_BEHIND: 6,
               },
             },
             ChangeFrame: {
@@ -1470,6 +1468,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 part: { type: "uint64", id: 10 },
                 heldBytesMax: { type: "uint64", id: 11, protoName: "held_bytes_max" },
                 uncopied: { rule: "repeated", type: "string", id: 12 },
+                guardsWrites: { type: "bool", id: 13, protoName: "guards_writes" },
               },
             },
             SnapshotRecord: {
@@ -1532,6 +1531,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 nodes: { type: "uint64", id: 4 },
                 replaces: { type: "bool", id: 5 },
                 torn: { rule: "repeated", type: "string", id: 6 },
+                guardsWrites: { type: "bool", id: 7, protoName: "guards_writes" },
               },
             },
             SnapshotDifference: {
@@ -1875,6 +1875,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 access: { type: "AccessList", id: 6 },
                 isNull: { type: "bool", id: 7, protoName: "is_null" },
                 sequenceStart: { type: "uint32", id: 8, protoName: "sequence_start" },
+                versionStart: { type: "uint32", id: 9, protoName: "version_start" },
               },
             },
             SetAccess: {
@@ -2182,7 +2183,6 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 positions: { rule: "repeated", type: "Position", id: 3 },
                 error: { type: "Error", id: 4 },
                 laterResponses: { type: "uint32", id: 5, protoName: "later_responses" },
-                omitted: { rule: "repeated", type: "string", id: 6 },
               },
             },
             EventKind: {
@@ -2202,7 +2202,6 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 stat: { type: "Stat", id: 4 },
                 position: { type: "Position", id: 5 },
                 place: { type: "uint32", id: 20 },
-                maybeSeen: { type: "bool", id: 21, protoName: "maybe_seen" },
               },
             },
             CallOptions: {

@@ -22,11 +22,12 @@ const portionBytesMax = 512 * 1024;
  */
 export async function checkMovable(
   { router, client }: RecipeContext,
-  { data: path }: Whereabouts,
+  from: Whereabouts,
   to: Whereabouts,
   options: OperationOptions,
   isBegun: boolean = false,
 ): Promise<void> {
+  const path = from.data;
   const [old, now] = [router.policyOf(path), router.policyOf(to.data)];
   if (old.residency !== undefined && now.residency === undefined) {
     const message = `${old.prefix} has a residency, and ${now.prefix} has none: give it one first`;
@@ -49,11 +50,12 @@ export async function checkMovable(
     const message = `${found}, which a move would lose: remove them first`;
     throw new MeridianError("BAD_ARGUMENTS", message);
   }
-  if (!isBegun) await checkSequencesGoOn(client, to, options);
+  // A new home of an earlier release would pass the trial, but then the old one is not finalized.
+  if (!isBegun) await Promise.all([from, to].map((at) => checkNumbersGoOn(client, at, options)));
 }
 
-/** Refuses a new home at which sequence numbers would begin again, as before `fleet finalize`. */
-async function checkSequencesGoOn(
+/** Refuses a home at which versions or sequence numbers restart, as before `fleet finalize`. */
+async function checkNumbersGoOn(
   client: RecipeClient,
   { filling: path }: Whereabouts,
   options: OperationOptions,
@@ -61,10 +63,10 @@ async function checkSequencesGoOn(
   // No node satisfies both operations, so this writes nothing.
   const trial: readonly MultiOperation[] = [
     { kind: "check", path },
-    { kind: "create", path, sequenceStart: 1 },
+    { kind: "create", path, sequenceStart: 1, versionStart: 1 },
   ];
   await client.multi(trial, options).catch((error: unknown) => {
-    if (!hasCode(error, "NO_NODE")) throw error;
+    if (!hasCode(error, "NO_NODE", "NODE_EXISTS")) throw error;
   });
 }
 
@@ -99,7 +101,8 @@ export async function transfer(
       throw new MeridianError("PERMISSION_DENIED", `the mover may not read ${from.data}${path}`);
     // `cversion` counts each deleted child twice. The others use their numbers up again.
     const sequenceStart = stat && Math.max(0, Math.ceil((stat.cversion - stat.numChildren) / 2));
-    portion.push({ kind: "create", path: `${to.data}${path}`, data, sequenceStart });
+    const numbers = { sequenceStart, versionStart: stat?.version };
+    portion.push({ kind: "create", path: `${to.data}${path}`, data, ...numbers });
     bytes += data.byteLength + path.length;
     const isFull = portion.length === portionMax || bytes > portionBytesMax;
     // Another client may already have opened the copy.
@@ -127,16 +130,13 @@ async function make(
     return true;
   } catch (error) {
     if (hasCode(error, "NO_NODE")) return false;
-    // An earlier release began this move, and its members cannot skip sequence numbers.
-    if (
-      hasCode(error, "UNSUPPORTED") &&
-      parts.some((it) => "sequenceStart" in it && it.sequenceStart)
-    ) {
-      return await make(
-        client,
-        parts.map((it) => ({ ...it, sequenceStart: 0 })),
-        options,
-      );
+    // An earlier release began this move, and its members cannot skip such numbers.
+    const unknown = (["versionStart", "sequenceStart"] as const).find((start) => {
+      return parts.some((it) => it.kind === "create" && it[start]);
+    });
+    if (hasCode(error, "UNSUPPORTED") && unknown !== undefined) {
+      const plain = parts.map((it) => ({ ...it, [unknown]: 0 }));
+      return await make(client, plain, options);
     }
     if (!hasCode(error, "NODE_EXISTS")) throw error;
   }

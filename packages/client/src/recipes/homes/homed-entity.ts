@@ -69,7 +69,7 @@ export class HomedEntity {
     return this.#write(options, (root) => ({ ...created, path: root + below(path) }));
   }
 
-  /** Replaces the data of one of the entity's nodes. Versions restart when the entity moves. */
+  /** Replaces the data of one of the entity's nodes. Versions go on when the entity moves. */
   set(
     path: string,
     data: string | Uint8Array,

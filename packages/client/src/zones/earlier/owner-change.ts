@@ -20,6 +20,8 @@ import { changedRanges } from "../zone-ranges.ts";
 /** Covers the tokens that the table's own cluster issues until the new table is in its log. */
 const tokenMargin = 2 ** 20;
 
+const untilFinal = ": the upgrade is not finalized (`meridian fleet finalize`).";
+
 /** A change to the entry of one prefix. */
 export interface TableChange {
   readonly file: ZoneFile;
@@ -32,6 +34,7 @@ export interface TableChange {
   readonly approve: () => Promise<unknown>;
 }
 
+type Step = Pick<TableChange, "file" | "prefix" | "after">;
 type Zones = readonly ZoneSettings[];
 
 /** A path that a change takes from a cluster that writes it. An eventual zone has no owner. */
@@ -53,12 +56,14 @@ type Fences = readonly (readonly [string, number])[];
  * and would acknowledge writes until then. So the zone is first closed, as a move to its own home,
  * and checked again. If this client dies, the servers reopen it. The table's own cluster stays
  * open: its writes reach the new owner before the table does.
+ *
+ * Returns a sentence for each promise that the servers could not keep.
  */
 export async function writeChange(
   context: RecipeContext,
   change: TableChange,
   options: OperationOptions,
-): Promise<void> {
+): Promise<readonly string[]> {
   const { file, prefix, after } = change;
   const { regions } = context.router;
   const handovers = handoversOf(change, regions);
@@ -69,7 +74,11 @@ export async function writeChange(
   const ids = await close(context, file, others, options);
   if (ids.length === 0) {
     const fences = await fencesFor(context, change, handovers, options);
-    return await write(context, file, tableAfter(file.zones, prefix, after, fences), options);
+    await write(context, file, tableAfter(file.zones, prefix, after, fences), options);
+    const unpaused = others.map(({ path }) => {
+      return `Writes to ${path} were not paused, and any during the change may be lost${untilFinal}`;
+    });
+    return [...unpaused, ...tokenWarnings(context, change)];
   }
   try {
     const writers = others.flatMap((handover) => handover.writers);
@@ -77,6 +86,7 @@ export async function writeChange(
     await change.check();
     const fences = await fencesFor(context, change, handovers, options);
     await reopen(context, ids, (zones) => tableAfter(zones, prefix, after, fences), options);
+    return tokenWarnings(context, change);
   } catch (error) {
     // The caller needs the first error. If reopening fails too, the servers do it.
     await reopen(context, ids, (zones) => zones, options).catch(() => undefined);
@@ -84,8 +94,15 @@ export async function writeChange(
   }
 }
 
+/** A sentence for each path whose fencing tokens a change may lower. */
+export function tokenWarnings(context: RecipeContext, step: Step): readonly string[] {
+  return handoversOf(step, context.router.regions)
+    .filter((it) => it.owner !== undefined && !isFenced(context, step, it))
+    .map(({ path }) => `Later fencing tokens in ${path} may be below earlier ones${untilFinal}`);
+}
+
 function handoversOf(
-  { file: { zones }, prefix, after }: TableChange,
+  { file: { zones }, prefix, after }: Step,
   regions: readonly string[],
 ): readonly Handover[] {
   const next = zonesWith(zones, prefix, after);
@@ -154,16 +171,22 @@ function ofEarlierRelease(error: unknown): readonly string[] {
 }
 
 /** The first SDK ignores offsets, so without groups a new or deleted zone gets none. */
+function isFenced(
+  { router }: RecipeContext,
+  { prefix, after }: Step,
+  { old, owner, heir }: Handover,
+): boolean {
+  const isKept = after !== undefined && old.prefix === prefix && heir !== undefined;
+  return owner !== undefined && (isKept || router.sites.groups.length > 1);
+}
+
 function fencesFor(
   context: RecipeContext,
-  { prefix, after }: TableChange,
+  step: Step,
   handovers: readonly Handover[],
   options: OperationOptions,
 ): Promise<Fences> {
-  const fenced = handovers.filter(({ old, owner, heir }) => {
-    const isKept = after !== undefined && old.prefix === prefix && heir !== undefined;
-    return owner !== undefined && (isKept || context.router.sites.groups.length > 1);
-  });
+  const fenced = handovers.filter((it) => isFenced(context, step, it));
   return Promise.all(
     fenced.map(async (it) => [it.path, await fenceFor(context, it, options)] as const),
   );

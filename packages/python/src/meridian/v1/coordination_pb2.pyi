@@ -343,7 +343,7 @@ class ListLosses(_message.Message):
     def __init__(self, path: _Optional[str] = ..., id: _Optional[str] = ..., limit: _Optional[int] = ..., after: _Optional[str] = ...) -> None: ...
 
 class Create(_message.Message):
-    __slots__ = ("path", "data", "mode", "ttl_ms", "parents", "access", "is_null", "sequence_start")
+    __slots__ = ("path", "data", "mode", "ttl_ms", "parents", "access", "is_null", "sequence_start", "version_start")
     PATH_FIELD_NUMBER: _ClassVar[int]
     DATA_FIELD_NUMBER: _ClassVar[int]
     MODE_FIELD_NUMBER: _ClassVar[int]
@@ -352,6 +352,7 @@ class Create(_message.Message):
     ACCESS_FIELD_NUMBER: _ClassVar[int]
     IS_NULL_FIELD_NUMBER: _ClassVar[int]
     SEQUENCE_START_FIELD_NUMBER: _ClassVar[int]
+    VERSION_START_FIELD_NUMBER: _ClassVar[int]
     path: str
     data: bytes
     mode: CreateMode
@@ -360,7 +361,8 @@ class Create(_message.Message):
     access: _common_pb2.AccessList
     is_null: bool
     sequence_start: int
-    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., mode: _Optional[_Union[CreateMode, str]] = ..., ttl_ms: _Optional[int] = ..., parents: _Optional[bool] = ..., access: _Optional[_Union[_common_pb2.AccessList, _Mapping]] = ..., is_null: _Optional[bool] = ..., sequence_start: _Optional[int] = ...) -> None: ...
+    version_start: int
+    def __init__(self, path: _Optional[str] = ..., data: _Optional[bytes] = ..., mode: _Optional[_Union[CreateMode, str]] = ..., ttl_ms: _Optional[int] = ..., parents: _Optional[bool] = ..., access: _Optional[_Union[_common_pb2.AccessList, _Mapping]] = ..., is_null: _Optional[bool] = ..., sequence_start: _Optional[int] = ..., version_start: _Optional[int] = ...) -> None: ...
 
 class SetAccess(_message.Message):
     __slots__ = ("path", "access", "version")
