@@ -61,7 +61,7 @@ function applyOnce(state: State, index: number, term: number, command: Command):
   const answered = request && answerRequest(state, index, command, request);
   if (answered !== undefined) return answered;
   const isOrphan = owner !== undefined && state.sessions.get(owner) === undefined;
-  const apply = state.copies.hasTorn && state.copies.all.size > 0 ? applyAmidCopy : applyOperation;
+  const apply = state.copies.hasTorn ? applyAmidCopy : applyOperation;
   let applied = isOrphan ? endedBefore(owner, index) : apply(state, index, term, command);
   if (applied.result.kind === "failed")
     applied = refusalFor(state, term, command, applied, standIn);

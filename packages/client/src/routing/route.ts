@@ -94,13 +94,8 @@ export function readSteps(
     );
   }
   const steps: Step[] = [];
-  if (consistency === "eventual" && edgesHold(policy, vantage.region)) {
-    steps.push({ destination: { kind: "edges" }, consistency: "eventual" });
-  }
   if (consistency !== "strict") {
-    if (holds(policy, vantage.region)) steps.push(inCluster(vantage.region, consistency));
-    // Only the region has its provisional writes, so its edges come second.
-    if (policy.isProvisional) steps.reverse();
+    addNearSteps(steps, policy, consistency, vantage.region);
     // Home replicas lag by milliseconds, and remote mirrors by more. Only the leader is fresher.
     if (isBounded && policy.home === vantage.region) steps.push(inCluster(owner, "strict"));
     if (policy.replicate === "all" && vantage.regions.length > 1) {
@@ -117,6 +112,20 @@ export function readSteps(
   }
   if (!steps.some((step) => isCluster(step, owner))) steps.push(inCluster(owner, "strict"));
   return steps;
+}
+
+/** Adds the edges and the region. Only the region has provisional writes, so then it is first. */
+function addNearSteps(
+  steps: Step[],
+  policy: ZonePolicy,
+  consistency: Step["consistency"],
+  region: string,
+): void {
+  if (consistency === "eventual" && edgesHold(policy, region)) {
+    steps.push({ destination: { kind: "edges" }, consistency: "eventual" });
+  }
+  if (holds(policy, region)) steps.push(inCluster(region, consistency));
+  if (policy.isProvisional) steps.reverse();
 }
 
 /** Maximum wait for an answer that must settle. That takes 2.25 s while a reader is lost. */

@@ -79,13 +79,8 @@ function ownLeader(steps: readonly Step[], { view }: Pass, level: string): reado
 }
 
 async function readAlong(hops: readonly Hop[], pass: Pass): Promise<Reply> {
-  const { operation, policy, view, forwarder, clock, seen } = pass;
-  const origins = [
-    ...originsOf(policy, view.directory),
-    ...(policy.movedFrom ? [policy.movedFrom] : []),
-    ...(policy.isProvisional ? [view.directory.region] : []),
-  ];
-  const after = seen.of(origins);
+  const { operation, policy, view, forwarder, clock } = pass;
+  const after = awaitedBy(pass);
   const open = [...hops];
   const asked = new Set(hops.map(({ cluster }) => cluster));
   let failure: Reply | undefined;
@@ -108,6 +103,16 @@ async function readAlong(hops: readonly Hop[], pass: Pass): Promise<Reply> {
   }
   const message = `no known region holds ${pass.path}`;
   return failure ?? forwarder.refused({ code: "REGION_UNAVAILABLE", message });
+}
+
+/** The positions of the caller's token that a read must reflect. */
+function awaitedBy({ policy, view, seen }: Pass): readonly Position[] {
+  const origins = [
+    ...originsOf(policy, view.directory),
+    ...(policy.movedFrom ? [policy.movedFrom] : []),
+    ...(policy.isProvisional ? [view.directory.region] : []),
+  ];
+  return seen.of(origins);
 }
 
 function stepMsIn({ isReadLocally }: ZonePolicy): number {

@@ -267,12 +267,15 @@ function create(
   node.ttlMs = ttlMs;
   if (mode.startsWith("ephemeral")) node.owner = owner;
   node.acl = operation.acl;
-  if (operation.versionStart !== undefined) node.version = operation.versionStart;
-  if (operation.sequenceStart !== undefined) {
-    node.nextSequence = operation.sequenceStart;
-    node.cversion = cversionAfter(0, operation.sequenceStart);
-  }
+  startNumbers(node, operation);
   return insert(state, draft, parent, node, shared) ?? { path, stat: lastStat(draft) };
+}
+
+function startNumbers(node: Znode, { sequenceStart, versionStart }: Create): void {
+  if (versionStart !== undefined) node.version = versionStart;
+  if (sequenceStart === undefined) return;
+  node.nextSequence = sequenceStart;
+  node.cversion = cversionAfter(0, sequenceStart);
 }
 
 /**
@@ -395,14 +398,17 @@ function refuseCreate(
       return { code: "UNSUPPORTED", message };
     }
   }
-  if (versionStart !== undefined && (isEventual || versionStart >= 2 ** 31)) return noVersionStart;
   if (mode.startsWith("ttl") !== ttlMs > 0) {
     const message =
       "ttl nodes require a time to live above 0, and other nodes " +
       `cannot have one: found ${mode}, ${ttlMs} ms`;
     return { code: "BAD_ARGUMENTS", message };
   }
-  return undefined;
+  return versionStart === undefined ? undefined : refuseVersionStart(versionStart, isEventual);
+}
+
+function refuseVersionStart(version: number, isEventual: boolean): Failure | undefined {
+  return isEventual || version >= 2 ** 31 ? noVersionStart : undefined;
 }
 
 /** Returns a refusal if the data is too large for a node, otherwise undefined. */

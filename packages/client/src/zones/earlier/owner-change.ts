@@ -76,7 +76,7 @@ export async function writeChange(
     const fences = await fencesFor(context, change, handovers, options);
     await write(context, file, tableAfter(file.zones, prefix, after, fences), options);
     const unpaused = others.map(({ path }) => {
-      return `Writes to ${path} were not paused, and any during the change may be lost${untilFinal}`;
+      return `Writes to ${path} were not paused, so concurrent ones may be lost${untilFinal}`;
     });
     return [...unpaused, ...tokenWarnings(context, change)];
   }
