@@ -8,8 +8,8 @@ export { CounterState } from "./recipes/counters/counter-state.ts";
 export { tokenOf } from "./recipes/fencing/fencing-token.ts";
 export { type EntityCopy, entityCopyAt, isHomeEntry } from "./recipes/homes/home-entry.ts";
 export {
+  endingBehind,
   inOrder,
-  isKazoos,
   isMisnamed,
   kazooMark,
   type Place,

@@ -1,12 +1,11 @@
 /** kube-apiserver and Curator run through the moves of their stores, whose old home then dies. */
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
 import { ControlPlane, missingKubernetes } from "../../programs/kubernetes/control-plane.ts";
 import { collection, configMap, own } from "../../programs/kubernetes/objects.ts";
+import { curatorClasses } from "../doors/curator.ts";
 import { until } from "../support/condition.ts";
-import { root } from "../support/program.ts";
 import { Gateway } from "./gateway.ts";
 import { LineProgram } from "./line-program.ts";
 import { StorePlatform, threeHomes } from "./store-platform.ts";
@@ -49,15 +48,8 @@ test("kube-apiserver keeps its watches and leases, and no version falls", async 
 }, 600_000);
 
 test("Curator keeps its sessions, its lock and its place in the queue", async (context) => {
-  const project = join(root, "packages/doors/test/zookeeper/clients/curator/pom.xml");
   await using platform = await StorePlatform.start(threeHomes);
-  const list = join(platform.scratch.path, "libraries");
-  const goal = ["dependency:build-classpath", `-Dmdep.outputFile=${list}`];
-  const code = await new LineProgram("mvn", ["-q", "-B", "-f", project, ...goal]).ended.catch(
-    String,
-  );
-  context.skip(code !== 0, "needs Maven, Java, a registry: apt-get install maven default-jdk");
-  const classes = readFileSync(list, "utf8").trim();
+  const classes = await curatorClasses(platform.scratch, context);
   const doorAt = await platform.create("locks", "zookeeper", "--home", "eu");
   const [source, doors] = [join(import.meta.dirname, "curator-holder.java"), ["eu-1", "us-1"]];
   using curator = new LineProgram("java", ["-cp", classes, source, doors.map(doorAt).join()]);

@@ -1,6 +1,6 @@
 import {
+  endingBehind,
   inOrder,
-  isKazoos,
   isMisnamed,
   kazooMark,
   type Place,
@@ -92,8 +92,7 @@ export class Queue {
 
   /** The path of a session's new node, without its number. */
   newPathFor(session: number): string {
-    const dash = this.places.some(isKazoos) ? "" : "-";
-    return this.pathOf({ name: `${nameOf(session)}${dash}` });
+    return this.pathOf({ name: `${nameOf(session)}${endingBehind(this.places)}` });
   }
 
   /** The contender that a place, or else a newcomer, must wait for. */
@@ -101,7 +100,7 @@ export class Queue {
     return this.#before(place).at(-1) ?? unnumberedBefore(this.#children, place?.stat).at(-1);
   }
 
-  /** Whether a place must be taken anew, under a name that kazoo's contenders understand. */
+  /** Whether a place must be taken anew, under a name that other recipes understand. */
   isMisnamed(place: Place): boolean {
     return isMisnamed(place, this.#before(place));
   }

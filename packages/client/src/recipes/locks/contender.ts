@@ -5,6 +5,8 @@ import { untilChanged } from "../waiting/node-change.ts";
 import { hasCode, mayPass } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 import {
+  curatorMarks,
+  endingBehind,
   inOrder,
   isMisnamed,
   isUnnumbered,
@@ -47,10 +49,9 @@ export const oneByOne: Contention = {
  * sequential node under a path, and proceeds when no earlier node blocks it. A random part of the
  * name identifies the node if the response to the create is lost.
  *
- * This lock is mutually exclusive with kazoo and etcd locks at the same path. Names end in
- * `__lock__-` followed by the sequence number. Earlier releases need the dash, but kazoo parses it
- * as a minus sign and so waits for all such nodes, even later ones. A contender that finds a kazoo
- * node ahead of it therefore requeues without the dash.
+ * This lock is mutually exclusive with the locks of kazoo, Curator and etcd at the same path. Names
+ * end in `__lock__-` and the sequence number, as earlier releases need. A contender that finds a
+ * node of kazoo or Curator ahead of it requeues under another ending: see `endingBehind`.
  */
 export class Contender {
   readonly #client: RecipeClient;
@@ -59,8 +60,8 @@ export class Contender {
   readonly #contention: Contention;
   /** This contender's nodes that were found to be missing from the queue. */
   readonly #isMissing = new WeakSet<HeldNode>();
-  /** Whether kazoo contenders have been seen. */
-  #isAmongKazoos = false;
+  /** What precedes the number in this contender's next name. */
+  #ending = "-";
   /** The list that was asked for together with the latest create. */
   #early: Promise<ChildList | undefined> | undefined;
 
@@ -118,7 +119,7 @@ export class Contender {
       if (blocker === undefined) return own;
     } catch (error) {
       void own.remove();
-      if (this.#isAmongKazoos && own.isAlive) return undefined;
+      if (this.#isMissing.has(own) && this.#ending !== "-" && own.isAlive) return undefined;
       throw error;
     }
     await own.remove();
@@ -166,7 +167,13 @@ export class Contender {
 
   #newMark(): string {
     const random = Buffer.from(this.#context.runtime.randomBytes(16)).toString("hex");
-    return `${this.#contention.prefix}${random}${kazooMark}${this.#isAmongKazoos ? "" : "-"}`;
+    // Ten zeros sort before every later sequence number.
+    const id = random.slice(10).padStart(random.length, "0");
+    return `${this.#contention.prefix}${id}${kazooMark}${this.#ending}`;
+  }
+
+  #nameBehind(before: readonly Place[]): void {
+    this.#ending = endingBehind(before, this.#contention.prefix.endsWith(curatorMarks.read));
   }
 
   /**
@@ -245,9 +252,8 @@ export class Contender {
     const { places, others } = await this.#places(signal, own);
     const place = places.findIndex(({ name }) => own.path === `${this.#queue}/${name}`);
     const before = places.slice(0, Math.max(place, 0));
-    const isAmongKazoos = isMisnamed({ name: own.path }, before);
-    if (place < 0 || isAmongKazoos) {
-      this.#isAmongKazoos ||= isAmongKazoos;
+    if (place < 0 || isMisnamed({ name: own.path }, before)) {
+      this.#nameBehind(before);
       this.#isMissing.add(own);
       throw own.gone();
     }
@@ -258,6 +264,7 @@ export class Contender {
   async #isTaken(signal: AbortSignal | undefined): Promise<boolean> {
     try {
       const { places, others } = await this.#places(signal, undefined);
+      this.#nameBehind(places);
       return (this.#contention.blocker(places) ?? others[0]) !== undefined;
     } catch (error) {
       if (hasCode(error, "NO_NODE")) return false;

@@ -33,9 +33,25 @@ export interface Contestant {
 /** The marker that precedes the number in the name of a kazoo contender. */
 export const kazooMark = "__lock__";
 
-/** Whether a queue entry has a kazoo-style name, with no dash before the number. */
-export function isKazoos({ name }: Pick<Place, "name">): boolean {
-  return /__r?lock__\d{10}$/.test(name);
+/** What precedes the number of a reader and of a writer in Curator's read/write lock. */
+export const curatorMarks = { read: "__READ__", write: "__WRIT__" } as const;
+
+/**
+ * What must follow `kazooMark` in a contender's name, so that those ahead of it sort it by number.
+ *
+ * Under the usual dash, a contender sorts before all of kazoo's, which take the dash for a minus
+ * sign, and before all of Curator's, which compare its leading zeros with their numbers. So later
+ * arrivals wait for it. Earlier ones would too, and so it takes their ending instead.
+ */
+export function endingBehind(before: readonly Place[], isReader: boolean = false): string {
+  if (before.some(({ name }) => /__r?lock__\d{10}$/.test(name))) return "";
+  for (const { name } of before) {
+    if (/^_c_.*__(?:READ|WRIT)__\d{10}$/.test(name))
+      return curatorMarks[isReader ? "read" : "write"];
+    const ending = /^_c_.*(-lock-|-latch-)\d{10}$/.exec(name)?.[1];
+    if (ending !== undefined) return ending;
+  }
+  return "-";
 }
 
 /** Whether a name belongs to a contender of etcd's lock recipe, or is the key of a Consul lock. */
@@ -48,7 +64,7 @@ export function inOrder(
   children: readonly { readonly name: string; readonly stat?: Stat | undefined }[],
 ): readonly Place[] {
   return children
-    .filter(({ name }) => /-\d{10,}$/.test(name) || isKazoos({ name }))
+    .filter(({ name }) => /(?:-\d{10,}|__(?:r?lock|READ|WRIT)__\d{10})$/.test(name))
     .map(({ name, stat }) => ({ name, stat, number: Number(/\d+$/.exec(name)?.[0]) }))
     .sort((a, b) => a.number - b.number);
 }
@@ -74,9 +90,9 @@ function arrivalOf(stat: Stat | undefined): number {
   return stat.fencingToken > 0 ? stat.fencingToken - Number.MAX_SAFE_INTEGER : stat.czxid;
 }
 
-/** Whether kazoo contenders ahead of a node would wait for it, because its name has a dash. */
+/** Whether contenders of other recipes ahead of a node would wait for it. See `endingBehind`. */
 export function isMisnamed(own: Pick<Place, "name">, before: readonly Place[]): boolean {
-  return before.some(isKazoos) && !isKazoos(own);
+  return /__-\d+$/.test(own.name) && endingBehind(before) !== "-";
 }
 
 /** Lists the contenders in a queue in order of arrival, with their queue entries. */

@@ -2,20 +2,21 @@ import type { OperationOptions } from "../../routing/router.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
 import { Contender, type ContendOptions, type Contention, oneByOne } from "./contender.ts";
-import { type Contestant, contestants, type Place } from "./contestants.ts";
+import { type Contestant, contestants, curatorMarks, type Place } from "./contestants.ts";
 import type { HeldNode } from "./held-node.ts";
 import { HeldLock } from "./lock.ts";
 
 const writePrefix = "write-";
 const readPrefix = "read-";
-const kazooReadMark = "__rlock__";
+/** What marks a reader of kazoo or Curator. */
+const readMarks = ["__rlock__", curatorMarks.read];
 
 const reading: Contention = {
-  prefix: readPrefix,
+  prefix: readPrefix + curatorMarks.read,
   needsStats: true,
   blocker: (before) => before.findLast(isWriter),
 };
-const writing: Contention = { ...oneByOne, prefix: writePrefix };
+const writing: Contention = { ...oneByOne, prefix: writePrefix + curatorMarks.write };
 
 /**
  * A fair read/write lock, held by many readers or one writer. A reader waits for the nearest writer
@@ -112,7 +113,7 @@ export class HeldWriteLock extends HeldLock {
  */
 function isWriter({ name, stat }: Place): boolean {
   if (name.startsWith(writePrefix)) return (stat?.version ?? 0) === 0;
-  return !name.startsWith(readPrefix) && !name.includes(kazooReadMark);
+  return !name.startsWith(readPrefix) && !readMarks.some((mark) => name.includes(mark));
 }
 
 /** Number of clients at the head of the queue that hold the lock. */

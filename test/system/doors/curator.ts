@@ -1,0 +1,18 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { TestContext } from "vitest";
+
+import { LineProgram } from "../stores/line-program.ts";
+import { root } from "../support/program.ts";
+import type { Scratch } from "../support/scratch.ts";
+
+/** Returns Curator's class path, or skips the test. */
+export async function curatorClasses(scratch: Scratch, context: TestContext): Promise<string> {
+  const project = join(root, "packages/doors/test/zookeeper/clients/curator/pom.xml");
+  const list = join(scratch.path, "libraries");
+  const goal = ["dependency:build-classpath", `-Dmdep.outputFile=${list}`];
+  const maven = new LineProgram("mvn", ["-q", "-B", "-f", project, ...goal]);
+  const code = await maven.ended.catch(String);
+  context.skip(code !== 0, "needs Maven, Java, a registry: apt-get install maven default-jdk");
+  return readFileSync(list, "utf8").trim();
+}
