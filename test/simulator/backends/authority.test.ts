@@ -312,3 +312,16 @@ test("writes that are missed right after the first import are replayed", async (
   const kinds = changes.flatMap((it) => it.transaction.changes).filter(({ path }) => path === a);
   expect(kinds.map(({ kind }) => kind)).toEqual(["created", "deleted"]);
 });
+
+test.each([1, 750_000])(
+  "a native transaction with values of %i bytes stays whole",
+  async (size) => {
+    const { first, tree, level } = await startRegion(30);
+    await level();
+    first.putLeased([a, b], "x".repeat(size));
+    await level();
+    const [one, other] = [tree().stat(a), tree().stat(b)];
+    expect(other).toMatchObject({ mzxid: one?.mzxid, dataLength: size });
+    expect(new Set([0, one?.ephemeralOwner, other?.ephemeralOwner]).size).toBe(3);
+  },
+);

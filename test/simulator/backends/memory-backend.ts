@@ -75,7 +75,8 @@ export class MemoryBackend {
       isTree,
       servers: this.servers,
       ...limits,
-      holds: (path) => path.startsWith(`${root}/`) && !this.outside.has(path),
+      holds: (path) =>
+        path.startsWith(`${root}/`) && !path.includes("/%!") && !this.outside.has(path),
       leaseMs: (timeoutMs) => Math.min(Math.max(40_000, 2 * timeoutMs), this.leaseMsMax),
       connect: async (listener) => {
         await this.wait();
@@ -114,6 +115,13 @@ export class MemoryBackend {
     this.revision += 1;
     const owner = lease === undefined ? undefined : { id: lease, timeoutMs: 8_000, keepsNodes };
     this.#tell({ gone: [], nodes: [this.store(path, Buffer.from(data), owner)] });
+  }
+
+  /** Like `put`, for several keys in one transaction. Each has the lease with its own path. */
+  putLeased(paths: readonly string[], data: string): void {
+    this.revision += 1;
+    const nodes = paths.map((id) => this.store(id, Buffer.from(data), { id, timeoutMs: 8_000 }));
+    this.#tell({ gone: [], nodes });
   }
 
   delete(...paths: readonly string[]): void {

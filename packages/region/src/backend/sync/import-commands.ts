@@ -6,7 +6,7 @@ import {
   type Operation,
   type ValueOperation,
 } from "@meridian/tree";
-import type { BackendNode, NativeOwner } from "../backend.ts";
+import type { BackendChange, BackendNode, NativeOwner } from "../backend.ts";
 import type { OwnNodes } from "../own-nodes.ts";
 
 /** A backend node to import into the tree, or a path to delete from it. */
@@ -23,8 +23,8 @@ export interface Portioning {
 
 /** The commands that import a batch of nodes. */
 export interface ImportCommands {
-  /** Opens the session of the nodes' owner, if they have one in the backend. */
-  readonly opening: Extract<Operation, { kind: "open-session" }> | undefined;
+  /** Open the sessions of the nodes' owners in the backend. A multi has at most one. */
+  readonly openings: readonly Extract<Operation, { kind: "open-session" }>[];
   readonly write: Operation;
   /** ACL changes, which cannot be part of the write. */
   readonly access: readonly Operation[];
@@ -36,6 +36,8 @@ export interface ImportCommands {
  */
 const bytesMax = 1024 * 1024;
 const nodeBytes = 32;
+/** A log entry, less room for the command's other fields. That is above etcd's request limit. */
+const wholeBytesMax = (2048 - 64) * 1024;
 
 /**
  * Sorts a change and splits it into commands. Ordered nodes come last, with each creation in its
@@ -62,6 +64,26 @@ export function portionsOf(
 }
 
 /**
+ * Returns one transaction of a key-value backend as a single portion, so that readers never see a
+ * part of it. Returns undefined if the change merges several, or might not fit into a log entry.
+ */
+export function wholeOf(change: BackendChange): Imported[][] | undefined {
+  if (change.revision === 0 || change.nodes.some((it) => it.revision !== change.revision))
+    return undefined;
+  const portions = batchesOf(
+    differences(change, () => false),
+    {
+      countMax: Infinity,
+      bytesMax: wholeBytesMax,
+      // A written node is named a second time, with its version.
+      bytesOf: ({ path, node }) =>
+        (node ? 2 : 1) * (nodeBytes + Buffer.byteLength(path)) + (node?.data.length ?? 0),
+    },
+  );
+  return portions.length === 1 ? portions : undefined;
+}
+
+/**
  * Builds the commands that import a batch of nodes. With `isGuarded`, the write fails if one of the
  * nodes changes in the tree first.
  */
@@ -70,22 +92,25 @@ export function commandsOf(
   portion: readonly Imported[],
   isGuarded: boolean,
 ): ImportCommands {
-  const owner = nativeOf(portion.at(-1)?.node);
-  const opening = owner && own.openingOf(owner);
+  const owners = portion.flatMap(({ node }) => nativeOf(node) ?? []);
+  const byOwner = new Map(owners.map((owner) => [owner.id, own.openingOf(owner)]));
+  const openings = [...byOwner.values()];
   if (!own.backend.isTree) {
     const expected = (isGuarded ? portion : []).map(({ path }): ValueOperation => {
       return { kind: "expect", path, mzxid: own.at(path)?.stat.mzxid ?? 0 };
     });
-    const steps = portion.flatMap((item) => stepsOf(item, opening?.session));
+    const steps = portion.flatMap((item) => {
+      return stepsOf(item, byOwner.get(nativeOf(item.node)?.id ?? "")?.session);
+    });
     const write = { kind: "values", operations: [...expected, ...steps] } as const;
-    return { opening, write, access: portion.flatMap((item) => accessOf(own, item)) };
+    return { openings, write, access: portion.flatMap((item) => accessOf(own, item)) };
   }
   const deleted = new Set(portion.flatMap(({ path, node }) => (node === undefined ? [path] : [])));
   const operations = portion.flatMap((item) => partsOf(own, item, deleted, isGuarded));
   // A create already includes its ACL.
   const staying = portion.filter(({ path }) => !deleted.has(path) && own.at(path) !== undefined);
   const access = staying.flatMap((item) => accessOf(own, item));
-  return { opening, write: { kind: "multi", operations, isWhole: true }, access };
+  return { openings, write: { kind: "multi", operations, isWhole: true }, access };
 }
 
 function accessOf(own: OwnNodes, { path, node }: Imported): readonly Operation[] {

@@ -2,7 +2,7 @@ import { type Command, type Decided, type Loss, lossId, type Result } from "@mer
 import type { BackendChange, BackendNode } from "../backend.ts";
 import type { KeptNodes } from "../kept-nodes.ts";
 import { type OwnNodes, sealed } from "../own-nodes.ts";
-import { commandsOf, type Imported, portionsOf } from "./import-commands.ts";
+import { commandsOf, type Imported, portionsOf, wholeOf } from "./import-commands.ts";
 import type { LeaseLoss } from "./lease-loss.ts";
 import type { LinkContext } from "./link-context.ts";
 
@@ -142,7 +142,9 @@ export class Importer {
       return !isLeftOver;
     });
     const isOrdered = ({ path }: BackendNode): boolean => revision === 0 && !this.#own.at(path);
-    const portions = portionsOf({ gone, nodes: wanted }, { isOrdered });
+    const change = { revision, gone, nodes: wanted };
+    const whole = this.#own.backend.isTree ? undefined : wholeOf(change);
+    const portions = whole ?? portionsOf(change, { isOrdered });
     if (portions.length === 0 && sequences.length > 0) portions.push([]);
     return portions.map((portion, place) => {
       const isLast = place === portions.length - 1;
@@ -203,14 +205,14 @@ export class Importer {
 
   #commandsOf({ portion, decided }: Step, isGuarded: boolean): readonly Command[] {
     const { regionLog } = this.#context;
-    const { opening, write, access } = commandsOf(this.#own, portion, isGuarded);
-    if (opening !== undefined) regionLog.member.touch(opening.session);
-    const session = (write.kind === "multi" ? opening?.session : undefined) ?? 0;
+    const { openings, write, access } = commandsOf(this.#own, portion, isGuarded);
+    for (const opening of openings) regionLog.member.touch(opening.session);
+    const session = (write.kind === "multi" ? openings[0]?.session : undefined) ?? 0;
     const versions = portion.flatMap(({ path, node: { version = 0 } = {} }) => {
       return version > 0 && version <= versionMax ? [{ path, version }] : [];
     });
     return [
-      ...(opening === undefined ? [] : [regionLog.commandOf(opening)]),
+      ...openings.map((opening) => regionLog.commandOf(opening)),
       { ...regionLog.commandOf(write), session, decided: decided && { ...decided, versions } },
       ...access.map((operation) => regionLog.commandOf(operation)),
     ];
