@@ -28,6 +28,8 @@ export interface Snapshot {
   readonly revision?: number;
   /** Set if the source may have silently omitted nodes. Describes the cause and the remedy. */
   readonly incomplete?: string;
+  /** The nodes that have Consul's flags. */
+  readonly flagged?: readonly string[];
 }
 
 /** An event from a followed system, delivered in source order. */
@@ -67,8 +69,9 @@ export async function* sourceEventsOf(
         for (const node of page) nodes.push(sourceNodeOf(node));
         onRead(nodes.length);
       }
-      const { incomplete, position: revision } = connection;
-      yield { kind: "whole", nodes, revision, ...(incomplete !== undefined && { incomplete }) };
+      const { incomplete, flagged, position: revision } = connection;
+      const remarks = { ...(incomplete && { incomplete }), ...(flagged && { flagged }) };
+      yield { kind: "whole", nodes, revision, ...remarks };
       const renewAtMs = system.isTree ? performance.now() + renewMs : Infinity;
       while (!signal.aborted && performance.now() < renewAtMs) {
         const beganMs = performance.now();

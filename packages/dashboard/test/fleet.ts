@@ -113,5 +113,14 @@ function awayIn(region: string): object {
   const reason = "no etcd server answers there";
   const backend = { name, root: `/regions/${region}/etcd`, state: "away", reason, waiting: 12 };
   const change = { successor: name, obstacle: `${name} is away: ${reason}` };
-  return { ...backend, kept: [], authority: "meridian", epoch: 2, held: false, ...change };
+  return {
+    ...backend,
+    kept: [],
+    flagged: [],
+    flaggedCount: 0,
+    authority: "meridian",
+    epoch: 2,
+    held: false,
+    ...change,
+  };
 }

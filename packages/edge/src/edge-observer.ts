@@ -31,6 +31,7 @@ import type { Services } from "@meridian/transport";
 import { type Position, Tree } from "@meridian/tree";
 import {
   type Encodable,
+  type IBackendAge,
   type IBookmark,
   type ISeedRemote,
   type IStatusResponse,
@@ -190,11 +191,15 @@ export class EdgeObserver implements ServingNode {
     done(false);
   }
 
-  ageMs(cluster: string): number {
+  ageMs(cluster: string, path?: string): number {
     const { tree, freshness } = this.#mirror;
     const own = cluster === this.#mirror.cluster;
     const index = own ? tree.appliedIndex : (tree.cursors().get(cluster)?.index ?? 0);
-    return freshness.ageMs(cluster, index, this.#options.clock.nowMs());
+    return freshness.ageMs(cluster, index, this.#options.clock.nowMs(), path);
+  }
+
+  backendAges(cluster: string, index: number): readonly IBackendAge[] {
+    return this.#mirror.freshness.backends(cluster, this.#options.clock.nowMs(), index);
   }
 
   /**
@@ -401,10 +406,12 @@ export class EdgeObserver implements ServingNode {
   }
 
   /** Handles a bookmark, sent with every frame of changes and several times a second when idle. */
-  #onBookmark({ position, ages, lacks, echoMs }: IBookmark, askedAtMs: number): void {
+  #onBookmark({ position, ages, lacks, gaps, echoMs }: IBookmark, askedAtMs: number): void {
     const target = this.#target;
     if (position === undefined || target === undefined) return;
     target.index = position.index;
+    for (const gap of gaps) target.tree.authorities.addGap(gap);
+    if (gaps.length > 0) this.sessions.watches.endAtGaps(this.tree);
     const others = ages.filter(({ origin }) => origin !== target.cluster);
     // The new mirror is served only after the first bookmark that reports all ages.
     if (target === this.#next && ages.length === 0) return;
@@ -413,8 +420,9 @@ export class EdgeObserver implements ServingNode {
       others.map(({ origin, incarnation, index }) => ({ cluster: origin, incarnation, index })),
     );
     target.tree.ranges.mirrorLacks(lacks, ages.length > 0);
-    for (const { origin, index, ageMs } of ages) {
+    for (const { origin, index, ageMs, backends } of ages) {
       target.freshness.note(origin, index, askedAtMs - ageMs, echoMs);
+      target.freshness.noteBackends(origin, backends, askedAtMs, echoMs);
     }
     if (target === this.#next) this.#serve(target);
     this.sessions.onTurnEnd();

@@ -5,6 +5,7 @@ import { Holders, holdersMsMax } from "./holders.ts";
 import { MigrationError } from "./migration-error.ts";
 import type { Mirror } from "./mirror.ts";
 import { followSource, type Move, readSource } from "./move.ts";
+import { type Omission, omissionsOf } from "./omissions.ts";
 import { refusePartial } from "./partial-source.ts";
 import { readRecord } from "./record.ts";
 
@@ -42,6 +43,7 @@ export interface CutOver {
   readonly pauseMs: number;
   /** Number of nodes that leases or sessions in the source still owned. */
   readonly abandoned: number;
+  readonly omissions: readonly Omission[];
 }
 
 /** Maximum number of sequence numbers to consume between checks of the source. */
@@ -57,6 +59,7 @@ export class Cutover {
   #holdersUntilMs: number | undefined;
   /** The source's revision at the last comparison. */
   #revision = 0;
+  #omissions: readonly Omission[] = [];
   #hasStopped: boolean;
   #writtenAtMs = Date.now();
   #stage: "copying" | "waiting" | "compared" = "copying";
@@ -95,7 +98,8 @@ export class Cutover {
     if (nodes === undefined) {
       throw new MigrationError("INTERRUPTED", "interrupted: the cutover was not performed");
     }
-    return { nodes, pauseMs: Date.now() - this.#writtenAtMs, abandoned: this.#holders.size };
+    const pauseMs = Date.now() - this.#writtenAtMs;
+    return { nodes, pauseMs, abandoned: this.#holders.size, omissions: this.#omissions };
   }
 
   /** Whether the target has caught up and writes to the source have stopped. */
@@ -140,6 +144,7 @@ export class Cutover {
     const snapshot = await readSource(this.#move);
     refusePartial(snapshot, this.#move.to, "the cutover was not performed");
     this.#revision = snapshot.revision ?? 0;
+    this.#omissions = omissionsOf(this.#move.address, snapshot);
     const isHeld = !this.#options.abandonsSessions && snapshot.nodes.some((it) => it.ephemeral);
     return (await mirror.apply(snapshot)) === 0 && !isHeld;
   }

@@ -1,10 +1,9 @@
 import type { SourceEvent } from "@meridian/connectors";
-import { counted } from "@meridian/input";
+
+import { named } from "./omissions.ts";
 
 /** How long a cutover waits for the leases and sessions of stopped programs to expire. */
 export const holdersMsMax: number = 10_000;
-/** Maximum number of nodes listed in a message. */
-const namedMax = 5;
 
 /**
  * The source nodes that are owned by leases or sessions. A program that holds a lock may write
@@ -19,9 +18,7 @@ export class Holders {
 
   /** Lists the first few nodes, using their target paths. */
   get text(): string {
-    const named = [...this.#paths].toSorted().slice(0, namedMax).join(", ");
-    const more = this.size > namedMax ? `, and ${this.size - namedMax} more` : "";
-    return `leases or sessions own ${counted(this.size, "node")}: ${named}${more}`;
+    return `leases or sessions own ${named([...this.#paths])}`;
   }
 
   take(event: SourceEvent): void {

@@ -7,6 +7,7 @@ import { hasCode, InputError } from "@meridian/input";
 import { refuseLateImport } from "./late-import.ts";
 import { MigrationError } from "./migration-error.ts";
 import { readSource } from "./move.ts";
+import { type Omission, omissionsOf } from "./omissions.ts";
 import { refusePartial } from "./partial-source.ts";
 import { restoreGuarded } from "./restore.ts";
 
@@ -27,6 +28,7 @@ export interface Imported extends RestoreResult {
   readonly from: string;
   readonly to: string;
   readonly deleted: number;
+  readonly omissions: readonly Omission[];
 }
 
 /**
@@ -66,7 +68,7 @@ export async function importSource(
     if (options.delete === true) deleted = await deleteOthers(meridian, to, start, nodes);
   };
   const copied = await restoreGuarded(meridian, records, options.onWritten, { more });
-  return { from: address, to, ...copied, deleted };
+  return { from: address, to, ...copied, deleted, omissions: omissionsOf(address, snapshot) };
 }
 
 /** Sets empty values explicitly. A node that was never set counts as a parent, not as a key. */

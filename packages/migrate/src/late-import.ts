@@ -2,9 +2,18 @@ import type { Meridian } from "@meridian/client";
 import { startOf } from "@meridian/connectors";
 import { type ImportSource, parseRecordedSource } from "@meridian/connectors/address";
 import { hasCode, InputError } from "@meridian/input";
+import { formerBackendsPath } from "@meridian/tree";
 
 import { MigrationError } from "./migration-error.ts";
-import { type MoveRecord, readRecord, recordPath } from "./record.ts";
+import { readRecord, recordPath } from "./record.ts";
+
+/** A cutover, or the removal of a backend. */
+interface FinishedMove {
+  readonly address: string;
+  readonly atMs: number;
+  /** The node that records it, as a shell takes it. */
+  readonly node: string;
+}
 
 /** Maximum number of reads in flight. */
 const readsMax = 256;
@@ -27,25 +36,29 @@ export async function refuseLateImport(
   const around = isTree ? parentsOf([recordPath(to), ...nodes.map(({ path }) => path)]) : [];
   const targets = around.filter((at) => at !== to);
   const unchecked: string[] = [];
+  const isMoved = (address: string, at: string): boolean => {
+    const moved = parseRecordedSource(address);
+    if (moved.kind !== source.kind || (at !== to && !sharesServer(moved, source))) return false;
+    const [theirs, ours] = [startOf(moved, at), startOf(source, to)];
+    return theirs.startsWith(ours) || ours.startsWith(theirs);
+  };
   const check = async (at: string): Promise<void> => {
     const isAbove = at.length < to.length;
-    const record = await recordAt(meridian, at, isAbove).catch((error: unknown) => {
+    const moves = await movesAt(meridian, at, isAbove).catch((error: unknown) => {
       const isDenied = hasCode(error, "PERMISSION_DENIED") || hasCode(error, "RESIDENCY_DENIED");
       if (!isDenied || !isAbove) throw error;
       unchecked.push(at);
+      return [];
     });
-    if (record?.cutOverMs === undefined) return;
-    const moved = parseRecordedSource(record.source);
-    if (moved.kind !== source.kind || (at !== to && !sharesServer(moved, source))) return;
-    const [theirs, ours] = [startOf(moved, at), startOf(source, to)];
-    if (!theirs.startsWith(ours) && !ours.startsWith(theirs)) return;
-    const when = new Date(record.cutOverMs).toISOString();
+    const move = moves.find(({ address }) => isMoved(address, at));
+    if (move === undefined) return;
+    const when = new Date(move.atMs).toISOString();
     throw new MigrationError(
       "CONFLICT",
       "nothing was copied: " +
-        `${at} was cut over from ${record.source} at ${when} and may contain newer values. ` +
+        `${at} was cut over from ${move.address} at ${when} and may contain newer values. ` +
         "Import to another path, " +
-        `or run \`meridian delete ${recordPath(at)}\` first to overwrite them`,
+        `or run \`meridian delete ${move.node}\` first to overwrite them`,
     );
   };
   // After this strict read, the region's copy shows at least as much of the same cluster.
@@ -57,23 +70,33 @@ export async function refuseLateImport(
 }
 
 /**
- * Reads a record at its owner, which the import writes to anyway. Above the target it reads the
+ * Reads records at their owner, which the import writes to anyway. Above the target it reads the
  * region's own copy, so that an import does not depend on the global tier.
  */
-async function recordAt(
+async function movesAt(
   meridian: Pick<Meridian, "get">,
   at: string,
   isAbove: boolean,
-): Promise<MoveRecord | undefined> {
+): Promise<readonly FinishedMove[]> {
   // The children of `/regions` are regions, so a record there would name an unknown region.
-  if (at === "/regions") return undefined;
+  if (at === "/regions") return [];
+  const consistency = isAbove ? "regional" : "strict";
+  const moves: FinishedMove[] = [];
   try {
-    return (await readRecord(meridian, at, isAbove ? "regional" : "strict"))?.record;
+    const { record } = (await readRecord(meridian, at, consistency)) ?? {};
+    if (record?.cutOverMs !== undefined) {
+      moves.push({ address: record.source, atMs: record.cutOverMs, node: recordPath(at) });
+    }
+    const path = formerBackendsPath(at);
+    const { text, stat } = await meridian.get(path, { consistency });
+    for (const address of text.split("\n"))
+      moves.push({ address, atMs: stat.mtimeMs, node: `'${path}'` });
   } catch (error) {
     // No migration can target an eventual zone or an invalid path.
-    if (error instanceof InputError || hasCode(error, "BAD_PATH")) return undefined;
-    throw error;
+    if (error instanceof InputError || hasCode(error, "BAD_PATH")) return moves;
+    if (!hasCode(error, "NO_NODE")) throw error;
   }
+  return moves;
 }
 
 /** Returns all ancestors of the paths, each once. */

@@ -5,6 +5,7 @@ import { type Snapshot, snapshotOf, type SourceEvent, startOf } from "@meridian/
 import type { ImportSource } from "@meridian/connectors/address";
 import { diagnose, hasCode, OperatorError } from "@meridian/input";
 
+import { refuseLateImport } from "./late-import.ts";
 import { MigrationError } from "./migration-error.ts";
 import { mergedChanges } from "./merged-changes.ts";
 import { Mirror, TargetMovedError } from "./mirror.ts";
@@ -99,6 +100,7 @@ async function beginMove(meridian: Meridian, move: Move): Promise<StoredRecord> 
   const { address, to } = move;
   const stored = await readRecord(meridian, to);
   if (stored === undefined) {
+    await refuseLateImport(meridian, move.source, to, []);
     const fresh = { format: 1, source: address, token: "", others: [], currentMs: 0 } as const;
     const { stat } = await meridian.create(recordPath(to), encodeRecord(fresh), { parents: true });
     return { record: fresh, version: stat.version, czxid: stat.czxid, mzxid: stat.mzxid };

@@ -3,6 +3,7 @@ import type { Meridian } from "@meridian/client";
 import { dataBytesMax, isWithin, validatePath } from "@meridian/tree";
 
 import { type Move, readSource } from "./move.ts";
+import { type Omission, omissionsOf } from "./omissions.ts";
 import { digestOf, TargetCopy } from "./target-copy.ts";
 
 /** A node that cannot be copied, and why. */
@@ -18,6 +19,7 @@ export interface Survey {
   readonly ofSessions: number;
   readonly withAccessLists: number;
   readonly misfits: readonly RejectedNode[];
+  readonly omissions: readonly Omission[];
   /** Expected downtime, from the last write to the source to the end of the cutover. */
   readonly pauseMs: number;
 }
@@ -37,7 +39,8 @@ export async function survey(
   isBackend: boolean = false,
 ): Promise<Survey> {
   const startedMs = performance.now();
-  const { nodes } = await readSource(move);
+  const snapshot = await readSource(move);
+  const { nodes } = snapshot;
   const pauseMs = pauseMsMin + performance.now() - startedMs;
   await using target = await TargetCopy.watch(meridian, move.to, !isBackend);
   const lasting = nodes.filter(({ ephemeral }) => ephemeral !== true);
@@ -59,6 +62,7 @@ export async function survey(
     ofSessions: nodes.length - lasting.length,
     withAccessLists: lasting.filter(({ access }) => access !== undefined).length,
     misfits,
+    omissions: omissionsOf(move.address, snapshot),
     pauseMs: Math.round(pauseMs),
   };
 }

@@ -17,6 +17,8 @@ const meridian = {
   get(path: string) {
     const code = path.startsWith("/eventual") ? "UNSUPPORTED" : "NO_NODE";
     if (denied.has(path)) return Promise.reject(new MeridianError("PERMISSION_DENIED", path));
+    const text = "etcd://old:2379/app/\nzookeeper://standby:2181/s";
+    if (path === "/r/backed/%!backends") return Promise.resolve({ text, stat: { mtimeMs: 1 } });
     if (!records.has(path)) return Promise.reject(new MeridianError(code, path));
     return Promise.resolve({ text: JSON.stringify(records.get(path)), stat: {} });
   },
@@ -31,6 +33,8 @@ test.each([
   ["etcd://another-member:2379", "/r/etcd"],
   ["zookeeper://old:2181/app/part", "/r/app/part"],
   ["zookeeper://old:2181", "/r"],
+  ["etcd://old:2379", "/r/backed"],
+  ["zookeeper://standby:2181/s/part", "/r/backed/part"],
 ])("%s is not imported to %s, whose data was cut over", async (address, to) => {
   await expect(importing(address, to)).rejects.toMatchObject({ code: "CONFLICT" });
 });
@@ -38,6 +42,7 @@ test.each([
 test.each([
   ["etcd://old:2379/other/", "/r/etcd"],
   ["etcd://old:2379", "/r/followed"],
+  ["etcd://old:2379/other/", "/r/backed"],
   ["etcd://old:2379", "/r/app/etcd"],
   ["etcd://old:2379", "/eventual"],
   ["zookeeper://other:2181", "/r/app/other"],

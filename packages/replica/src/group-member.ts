@@ -12,6 +12,7 @@ import { type Lacking, type Operation, platformOf, type Position, type Tree } fr
 import {
   Command,
   type Encodable,
+  type IBackendAge,
   type IMeetResponse,
   type IStatusResponse,
   MeetOutcome,
@@ -426,11 +427,15 @@ export class GroupMember implements ServingNode {
     return this.replica.retryAfterMs;
   }
 
-  ageMs(cluster: string): number {
+  ageMs(cluster: string, path?: string): number {
     const { tree, contact } = this.replica;
     const own = cluster === this.place.cluster;
     const index = own ? tree.appliedIndex : (tree.cursors().get(cluster)?.index ?? 0);
-    return contact.freshness.ageMs(cluster, index, this.#options.clock.nowMs());
+    return contact.freshness.ageMs(cluster, index, this.#options.clock.nowMs(), path);
+  }
+
+  backendAges(cluster: string, index: number): readonly IBackendAge[] {
+    return this.replica.contact.freshness.backends(cluster, this.#options.clock.nowMs(), index);
   }
 
   get quorumAgeMs(): number | undefined {

@@ -1,5 +1,5 @@
 import type { Lacking, Position, Tree } from "@meridian/tree";
-import type { Encodable, IRequest, IResponse } from "@meridian/wire";
+import type { Encodable, IBackendAge, IRequest, IResponse } from "@meridian/wire";
 import type { OtherClusters } from "./platform/other-clusters.ts";
 import type { TracedChange } from "./traces/traces.ts";
 import type { TableWriting } from "./handover/table-write.ts";
@@ -114,8 +114,11 @@ export interface ServingNode {
   ): void;
   /**
    * Upper bound on the age of this node's view of a cluster, in milliseconds; Infinity if unknown.
+   * With `path`, it includes the lag behind the backends at or below that path.
    */
-  ageMs(cluster: string): number;
+  ageMs(cluster: string, path?: string): number;
+  /** The ages of a cluster's subtrees that a backend decides, as applied up to `index`. */
+  backendAges?(cluster: string, index: number): readonly IBackendAge[];
   /**
    * Time since the node's own cluster last confirmed a quorum. It stays small if the node is merely
    * lagging. Undefined if there has been no confirmation.

@@ -84,7 +84,15 @@ const message = fc
   .tuple(fc.record({ from: id, to: id, term }), body)
   .map(([envelope, rest]) => ({ ...envelope, ...rest }) as Message);
 
-const age = fc.record({ origin: id, incarnation: index, index, ageMs: index, covers: index });
+const backends = fc.array(fc.record({ path: id, index, ageMs: index }), { maxLength: 2 });
+const age = fc.record({
+  origin: id,
+  incarnation: index,
+  index,
+  ageMs: index,
+  covers: index,
+  backends,
+});
 
 const traceparent = fc.stringMatching(/^00-[0-9a-f]{32}-[0-9a-f]{16}-01$/);
 const forward = fc.record({

@@ -18,6 +18,7 @@ export {
 } from "./access/revocations.ts";
 export type { Decided } from "./authority/decided.ts";
 export { batchesOf, type Difference, differences } from "./nodes/differ.ts";
+export { formerBackendsPath } from "./authority/former-backends.ts";
 export { type Gap, gapOf, isInGap, lastGap } from "./authority/gaps.ts";
 export { indexUpTo, type Jumps, revisionMax, shownAt } from "./authority/jumps.ts";
 export type { Rehearsed } from "./authority/rehearsal.ts";

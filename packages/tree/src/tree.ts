@@ -477,7 +477,7 @@ export class Tree {
   }
 
   /** The roots whose authority is, or once was, a backend, and the numberings of mirrors. */
-  get authorities(): Pick<Authorities, "all" | "get" | "gaps" | "numberings"> {
+  get authorities(): Pick<Authorities, "all" | "get" | "gaps" | "addGap" | "numberings"> {
     return this.#state.authorities;
   }
 

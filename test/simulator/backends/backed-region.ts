@@ -105,6 +105,7 @@ function valuesIn(tree: Tree): Record<string, string> {
   const found: [string, string][] = [];
   const visit = (parent: string): void => {
     for (const { name, value } of tree.values.list(parent, "", 10_000)) {
+      if (name.startsWith("%!")) continue;
       if (value !== undefined) found.push([`${parent}/${name}`, textOf(value.data)]);
       visit(`${parent}/${name}`);
     }

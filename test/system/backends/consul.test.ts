@@ -1,5 +1,6 @@
 /** Tests the Consul connector. */
 import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 
@@ -18,6 +19,7 @@ import {
   startConsul,
   startConsulAgent,
 } from "./real-consul.ts";
+import { level, root } from "./real-systems.ts";
 import { claimed, Follower, note, put, snapshotAt } from "./sources.ts";
 
 test("what Consul hides is not taken for deleted", async (context) => {
@@ -186,4 +188,36 @@ test("with ACLs, keys that no URL can name are deleted like others", async (cont
   expect(await connection.commit({ writes: [put("/app/a", "1", leased)] }, note)).toBeDefined();
   const redirected = snapshotAt(`consul://${address}/app//a/`, { auth });
   await expect(redirected).rejects.toThrow("the Consul agent returned 301");
+});
+
+test("a move names the keys with flags, and its source is not imported again", async (context) => {
+  context.skip(!hasConsul, `needs Consul: ${consulInstallation}`);
+  await using scratch = new Scratch("consul-move");
+  const server = await startConsul(scratch);
+  for (const key of ["a?flags=7", "b"]) await callConsul(server, "PUT", `kv/app/${key}`, "old");
+  const address = `consul://${server}/app/`;
+  await using cluster = await Cluster.start(scratch, 1, { backend: { address, root } });
+  await level(cluster);
+  const told = `only Consul stores the flags of 1 node: ${root}/app/a\n`;
+  for (const command of ["backends check", `migrate plan ${address}`, "backends switch meridian"]) {
+    expect((await cluster.run(command.split(" "))).stderr).toContain(told);
+  }
+  for (const node of cluster.nodes) {
+    await node.stop();
+    const config = JSON.parse(readFileSync(node.config, "utf8")) as object;
+    writeFileSync(node.config, JSON.stringify({ ...config, backend: undefined }));
+    node.start();
+  }
+  await cluster.untilWritable();
+  const record = `${root}/%!backends`;
+  for (const command of [["import"], ["migrate", "cutover", "--yes"]]) {
+    const refused = await cluster.run([...command, address, root]);
+    expect(refused).toMatchObject({ code: 5, stderr: expect.stringContaining(record) });
+  }
+  await (await cluster.client()).delete(record);
+  const { code, stderr } = await cluster.run(["import", address, root]);
+  expect([code, stderr]).toEqual([
+    0,
+    expect.stringContaining(`${told}meridian: Consul before 1.11`),
+  ]);
 });

@@ -59,6 +59,11 @@ test("a lease stops a cutover until it is abandoned, and is fenced then", async 
   const over = await region.json("migrate", "cutover", source, ...atOnce, "--abandon-sessions");
   expect(over).toMatchObject({ nodes: 2, abandoned: 1, doors: [region.door] });
   expect(over).not.toHaveProperty("notRaised");
+  const omissions = [
+    { kind: "ephemeral", paths: ["/regions/local/etcd/app/lock"] },
+    { kind: "users" },
+  ];
+  expect(over).toMatchObject({ omissions });
   expect(await put(region.door, "/app/lock")).toBeGreaterThan(token);
 });
 
@@ -89,6 +94,7 @@ test("without the role admin a cutover succeeds, and says what it left undone", 
   const args = ["migrate", "cutover", source, ...atOnce, "--abandon-sessions"];
   const over = await meridian(args, { environment });
   expect(over).toMatchObject({ code: 0, stdout: expect.stringContaining("has all 2 nodes") });
+  expect(over.stderr).toContain("users and roles are not moved");
   expect(over.stderr).toMatch(/doors may report revisions below the source's \d+: .*admin/);
 });
 

@@ -22,6 +22,7 @@ test("a tree comes whole, though its lists forbid others to write below it", asy
 
   const first = await cluster.run([...copy, "-o", "json"]);
   expect(JSON.parse(first.stdout)).toMatchObject({ created: 4, refused: [] });
+  expect(JSON.parse(first.stdout)).toMatchObject({ omissions: [{ kind: "containers" }] });
   const leaf = await cluster.run(["get", "/regions/local/app/mid/item-0000000004"]);
   expect(leaf.stdout).toBe("leaf");
   for (const path of ["app/new", "app/mid/new"]) {

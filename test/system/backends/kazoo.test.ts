@@ -32,7 +32,10 @@ test("kazoo moves from ZooKeeper without a second leader or a failed write", asy
   await application.restart("a", "moved-a", front.doors);
   expect(application.leaders).toEqual(["a", "moved-b"]);
 
-  expect(await front.takeOver()).toMatchObject({ code: 0, stderr: "" });
+  expect(await front.takeOver()).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(/^meridian: containers and TTL nodes.*\n$/),
+  });
   await application.untilRounds();
   await zookeeper[Symbol.asyncDispose]();
   // The sessions must outlive any state that ZooKeeper kept for them.

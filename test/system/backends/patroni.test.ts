@@ -47,7 +47,10 @@ test("Patroni moves from etcd without a failover or a failed write", async (cont
   await first.control("pause", "--wait");
   await leader.runAt(front.doors, "leader");
   await leader.control("resume", "--wait");
-  expect(await front.takeOver()).toMatchObject({ code: 0, stderr: "" });
+  expect(await front.takeOver()).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(/^meridian: etcd.s users and roles.*\n$/),
+  });
   expect(etcd?.process.kill("SIGKILL")).toBe(true);
   const writesBefore = client.acknowledged;
   await leader.untilCycles(cyclesPerLease, "leader");

@@ -2,6 +2,7 @@ import { fleetHealth, isGroup } from "@meridian/admin";
 import { capabilitiesOf, systemAt } from "@meridian/connectors";
 import type { SourceOptions } from "@meridian/connectors/address";
 import { counted } from "@meridian/input";
+import { flagsOf } from "@meridian/migrate/omissions";
 import type { Backend, BackendConnection, BackendNode } from "@meridian/region";
 
 import type { Output } from "../command/options.ts";
@@ -59,6 +60,7 @@ function notesOf(row: RegionBackend): readonly string[] {
     successor && `${root} is switching to ${successor}${waits}`,
     held && `failover of ${root} is suspended until \`meridian backends release\``,
     lost > 0 && `${counted(lost, "value")} overwritten in ${name}; see \`meridian journal ls\``,
+    ...flagsOf(row).map(({ message }) => message),
     ...kept.map(({ path, reason: why }) => `${path} ${why}`),
   ].filter((text) => typeof text === "string" && text !== "") as string[];
 }

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import type { FleetStatus } from "@meridian/admin";
 import { diagnose, hasCode } from "@meridian/input";
+import { type Omission, omissionsAt } from "@meridian/migrate/omissions";
 import type { Encodable, IBackendStatus, IChangeAuthorityRequest } from "@meridian/wire";
 
 import type { Output } from "../command/options.ts";
@@ -10,7 +11,7 @@ import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { lookAtFleet, withChannel } from "../fleet/fleet.ts";
 import { StatusLine } from "../migrate/status-line.ts";
-import { print, printJson } from "../output/print.ts";
+import { note, print, printJson } from "../output/print.ts";
 
 /** Options for the commands that change a root's authority. */
 export interface AuthorityOptions extends PlatformChoice {
@@ -23,6 +24,13 @@ export interface AuthorityOptions extends PlatformChoice {
 export interface RegionBackend extends IBackendStatus {
   readonly region: string;
   readonly address: string;
+}
+
+/** A finished change of authority. */
+interface HandedOver extends Readonly<Record<"region" | "root" | "from" | "to", string>> {
+  readonly epoch: number;
+  /** What only the former authority has. */
+  readonly omissions: readonly Omission[];
 }
 
 const pollMs = 200;
@@ -47,7 +55,10 @@ export function backendsOf({ nodes }: FleetStatus): readonly RegionBackend[] {
 export async function switchAuthority(to: string, options: AuthorityOptions): Promise<ExitCode> {
   const done = await handOver(to, options);
   if (options.output === "json") await printJson(done);
-  else await print(`${to} is the authority for ${done.root}, in epoch ${done.epoch}\n`);
+  else {
+    await print(`${to} is the authority for ${done.root}, in epoch ${done.epoch}\n`);
+    for (const { message } of done.omissions) note(message);
+  }
   return exitCodes.ok;
 }
 
@@ -74,10 +85,7 @@ export async function holdAuthority(
  * @throws {CommandError} CONFLICT if the change needs operator action. The request is then
  * withdrawn.
  */
-export async function handOver(
-  to: string,
-  options: AuthorityOptions,
-): Promise<{ region: string; root: string; from: string; to: string; epoch: number }> {
+export async function handOver(to: string, options: AuthorityOptions): Promise<HandedOver> {
   using line = new StatusLine(options.output === "text" && process.stderr.isTTY);
   const { root, backends, first } = await ask({ to }, options);
   const { region, authority: from } = first;
@@ -87,7 +95,8 @@ export async function handOver(
     const { authority, epoch = 0, obstacle = "" } = rows[0] ?? {};
     const target = rows.find(({ name }) => name === to);
     const isReady = target === undefined || target.state === "connected";
-    if (authority === to && isReady) return { region, root, from, to, epoch };
+    const omissions = rows.filter(({ name }) => name === from && name !== to).flatMap(omissionsAt);
+    if (authority === to && isReady) return { region, root, from, to, epoch, omissions };
     line.show(obstacle || `waiting for ${to}`);
     if (rows.length > 0 && passing.test(obstacle)) blockedSinceMs = Date.now();
     // Allow a few seconds for a backend to restart or a client to disconnect.

@@ -51,6 +51,7 @@ export async function importData(
       `${to}: ${created} created, ${changed} changed, ${unchanged} unchanged, ` +
         `${deleted} deleted, ${skipped} ephemeral skipped\n`,
     );
+    for (const { message } of result.omissions) note(message);
     for (const refused of result.refused) note(`${refused.path}: ${refused.reason}`);
   }
   return result.refused.length === 0 ? exitCodes.ok : exitCodes.partial;

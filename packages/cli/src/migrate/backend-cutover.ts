@@ -50,8 +50,8 @@ export async function cutOverBackend(
     throw new MigrationError("INTERRUPTED", "interrupted: the cutover was not performed");
   }
   const beganMs = Date.now();
-  await handOver(ownStore, { ...options, region, root });
-  return { nodes, pauseMs: Date.now() - beganMs, abandoned: 0 };
+  const { omissions } = await handOver(ownStore, { ...options, region, root });
+  return { nodes, pauseMs: Date.now() - beganMs, abandoned: 0, omissions };
 }
 
 /**

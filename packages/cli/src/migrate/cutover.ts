@@ -69,6 +69,7 @@ export async function cutover(
     await printJson({ ...result, doors: result.doors ?? [] });
     return exitCodes.ok;
   }
+  for (const { message } of result.omissions) note(message);
   const { to, nodes, pauseMs, doors } = result;
   const { kind } = parseSource(address);
   const system = { consul: "Consul", etcd: "etcd", zookeeper: "ZooKeeper" }[kind];

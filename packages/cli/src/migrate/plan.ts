@@ -11,7 +11,7 @@ import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { knownNodes } from "../fleet/fleet.ts";
-import { print, printJson } from "../output/print.ts";
+import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { wholeBackendOf } from "./source-backend.ts";
 import { StatusLine } from "./status-line.ts";
@@ -72,6 +72,7 @@ export async function plan(
     await print(rows.map(([name = "", text]) => `${name.padEnd(14)}${text}\n`).join(""));
     const lines = misfits.map((each) => [each.path, each.reason]);
     if (lines.length > 0) await print(`\n${table(["PATH", "WHY"], lines)}`);
+    found.omissions.forEach(({ message }) => note(message));
   }
   const fits = misfits.length === 0 && needed < (memory?.freeBytes ?? Infinity);
   return fits ? exitCodes.ok : exitCodes.partial;

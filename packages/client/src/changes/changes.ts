@@ -340,7 +340,11 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
     if (this.#isBookmarkQueued || nowMs - this.#bookmarkedAtMs < bookmarkMs) return;
     this.#bookmarkedAtMs = nowMs;
     this.#isBookmarkQueued = true;
-    const byCluster = new Map(ages.map(({ origin, ageMs }) => [origin, ageMs]));
+    const byCluster = new Map(
+      ages.map(({ origin, ageMs, backends }) => {
+        return [origin, Math.max(ageMs, ...backends.map((backend) => backend.ageMs))];
+      }),
+    );
     this.#put(new BookmarkEvent(position, byCluster, this.#progress.list), 0);
   }
 

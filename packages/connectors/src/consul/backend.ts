@@ -119,6 +119,12 @@ class ConsulLink implements BackendConnection {
     return this.#known.size;
   }
 
+  get flagged(): readonly string[] {
+    return [...this.#known].flatMap(([path, key]) =>
+      key.Flags === "0" || key.Session ? [] : path,
+    );
+  }
+
   async readNote(): Promise<StoredNote | undefined> {
     const { note, notePlace } = this.#paths;
     const found = await readKey(this.#connection, note).catch(naming(notePlace));

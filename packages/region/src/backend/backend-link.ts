@@ -54,6 +54,8 @@ export class BackendLink {
   /** See `BackendNote.store`; undefined while disconnected. */
   store: string | undefined;
   kept: KeptNodes;
+  /** The tree has had, since log index `index`, all that the authority had committed at `asOfMs`. */
+  proof: { readonly index: number; readonly asOfMs: number } = { index: 0, asOfMs: -Infinity };
   readonly #context: LinkContext;
   readonly #mayConnect: () => boolean;
   #interruption = new Interruption();
@@ -66,6 +68,7 @@ export class BackendLink {
   #cancelNote: (() => void) | undefined;
   /** The log index up to which a client has compacted at a door of this backend, or 0. */
   #compacted = 0;
+  #isProofDue = true;
   #isWoken = false;
   #onWoken: () => void = () => {};
   #isStopped = false;
@@ -88,6 +91,11 @@ export class BackendLink {
   /** Number of nodes not yet written to the backend. */
   get waiting(): number {
     return this.#context.backlog.size;
+  }
+
+  /** See `BackendConnection`. */
+  get flagged(): readonly string[] {
+    return this.#fenced?.flagged ?? [];
   }
 
   get memory(): Readonly<LinkContext["memory"]> {
@@ -257,7 +265,18 @@ export class BackendLink {
       if (backlog.size === 0) await claimAuthority(connected, epoch);
       return true;
     }
+    await this.#prove(connected);
     return (await decider?.decide()) === true || backlog.size > 0;
+  }
+
+  /** Bounds the tree's lag once for each renewal. The absence of events proves nothing. */
+  async #prove(connected: ConnectedBackend): Promise<void> {
+    if (!this.#isProofDue) return;
+    this.#isProofDue = false;
+    const { regionLog } = this.#context;
+    const asOfMs = regionLog.member.clock.nowMs();
+    await absorb(connected, await connected.fenced.sync());
+    this.proof = { index: regionLog.tree.appliedIndex, asOfMs };
   }
 
   /** Imports the backend's changes, and sends it the next part of the backlog or a new note. */
@@ -294,6 +313,8 @@ export class BackendLink {
         const sentAtMs = clock.nowMs();
         await this.health.time(interruption.guard(connection.renew()));
         [this.health.unrenewedMs, this.health.renewedAtMs] = [0, sentAtMs];
+        this.#isProofDue = true;
+        if (this.isInOffice) this.wake();
         await sleep(clock, renewMs);
       }
     } catch (error) {

@@ -199,6 +199,8 @@ export interface BackendConnection {
   readonly size: number;
   /** Set if the backend may silently hide nodes. Describes the cause and the remedy. */
   readonly incomplete?: string | undefined;
+  /** The delivered nodes without an owner that have flags, which only this backend stores. */
+  readonly flagged?: readonly string[];
   /** After `readAll`, a revision that no change in the backend's scope exceeds, if one is known. */
   readonly changedAt?: number;
   readNote(): Promise<StoredNote | undefined>;

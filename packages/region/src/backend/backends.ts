@@ -2,12 +2,13 @@ import { type Log, sleep } from "@meridian/serving";
 import type { Applied } from "@meridian/tree";
 import {
   type Encodable,
+  type IBackendAge,
   type IBackendStatus,
   type IChangeAuthorityRequest,
   type IChangeAuthorityResponse,
   MeridianError,
 } from "@meridian/wire";
-import { nextEpoch, recording, storedRecord } from "./authority/authority-record.ts";
+import { farewell, nextEpoch, recording, storedRecord } from "./authority/authority-record.ts";
 import { Root } from "./authority/root.ts";
 import { Gate } from "./gate/gate.ts";
 import { type LeadingMember, RegionLog } from "./region-log.ts";
@@ -52,6 +53,11 @@ export class Backends {
 
   get status(): readonly Encodable<IBackendStatus>[] {
     return this.#roots.flatMap((root) => root.status);
+  }
+
+  /** How far the tree may lag behind each backend that is an authority. */
+  agesAt(nowMs: number): readonly IBackendAge[] {
+    return this.#roots.flatMap((root) => root.agesAt(nowMs));
   }
 
   /**
@@ -113,19 +119,24 @@ export class Backends {
 
   /**
    * Makes the region's log the authority for a root whose backends were removed from the
-   * configuration.
+   * configuration, and leaves a node that keeps `import` from bringing their old data back.
    */
   async #takeOver(root: string): Promise<void> {
     const regionLog = this.#regionLog;
     const { member } = regionLog;
     const record = storedRecord(regionLog.tree, root);
-    if (record === undefined || record.authority === ownStore) return;
-    const next = nextEpoch(regionLog, root, record, ownStore, false);
-    const command = regionLog.encode(recording(regionLog, root, next, true));
-    while (member.propose([command]) === undefined) {
+    const isNewEpoch = record?.authority !== ownStore;
+    if (record === undefined || (!isNewEpoch && record.mounted === undefined)) return;
+    const next = isNewEpoch ? nextEpoch(regionLog, root, record, ownStore, false) : record;
+    const commands = [
+      recording(regionLog, root, { ...next, mounted: undefined }, isNewEpoch),
+      ...farewell(regionLog, record),
+    ].map((command) => regionLog.encode(command));
+    while (member.propose(commands) === undefined) {
       await sleep(member.clock, retryMs);
       if (this.#isStopped) return;
     }
-    this.#log.warn({ root }, `transferring the authority for ${root} to ${ownStore}`);
+    if (isNewEpoch)
+      this.#log.warn({ root }, `transferring the authority for ${root} to ${ownStore}`);
   }
 }

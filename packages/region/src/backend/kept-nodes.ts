@@ -4,7 +4,7 @@ import type { Log } from "@meridian/serving";
 import { parentOf } from "@meridian/tree";
 
 /** Maximum number of nodes in a status report. */
-const listedMax = 500;
+export const listedMax = 500;
 /**
  * Maximum number of refused nodes. The note lists each one, and must fit alongside the largest
  * value.

@@ -65,7 +65,24 @@ export class MemberBackends {
       submit: replica.submit.bind(replica),
     };
     this.reads = new StrictReads(reading, this.#plans);
-    this.#cancel = inStep(clock, tickMs, () => clock.defer(() => this.#leading?.tick(tickMs)));
+    this.#cancel = inStep(clock, tickMs, () => clock.defer(() => this.#tick()));
+    this.#noteAges();
+  }
+
+  #tick(): void {
+    if (this.#leading === undefined) return;
+    this.#leading.tick(tickMs);
+    this.#noteAges();
+  }
+
+  /** States the lag behind the authorities. Until a leader has measured it, it is unknown. */
+  #noteAges(): void {
+    const { replica, place, clock } = this.#member;
+    const nowMs = clock.nowMs();
+    const ages =
+      this.#leading?.agesAt(nowMs) ??
+      this.#plans.map(({ root }) => ({ path: root, index: 0, ageMs: Infinity }));
+    replica.contact.freshness.noteBackends(place.cluster, ages, nowMs);
   }
 
   /**
@@ -152,6 +169,7 @@ export class MemberBackends {
       log,
       random,
     });
+    this.#noteAges();
     // Writes that were waiting for the backends to start are offered again.
     if (this.#plans.length > 0) replica.wake();
   }

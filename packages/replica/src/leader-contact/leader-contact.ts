@@ -214,7 +214,10 @@ export class LeaderContact {
     const answeredAtMs = this.#compareClock(member, report);
     const wallMs = this.#time?.nowMs ?? 0;
     const { partitionState } = this;
-    const ages = [...this.#ownAge(), ...this.ages()];
+    const ages = [...this.#ownAge(), ...this.ages()].map((age) => {
+      const backends = this.freshness.backends(age.origin, this.#clock.nowMs());
+      return backends.length === 0 ? age : Object.assign({ backends }, age);
+    });
     const silences = (report.asked ?? []).map((session) => {
       return { session, ms: Math.ceil(this.liveness.silenceMs(session, this.#clock.nowMs())) };
     });
@@ -254,8 +257,9 @@ export class LeaderContact {
     this.#echoOffsetMs = answeredAtMs > 0 ? answeredAtMs - this.#clock.nowMs() : undefined;
     this.liveness.confirmed(reportedAtMs);
     this.questions.answer(reportedAtMs, answer);
-    for (const { origin, incarnation, index, ageMs, covers } of answer.ages) {
+    for (const { origin, incarnation, index, ageMs, covers, backends = [] } of answer.ages) {
       this.freshness.note(origin, index, reportedAtMs - ageMs, reportedAtMs);
+      this.freshness.noteBackends(origin, backends, reportedAtMs);
       this.coverage.note({ cluster: origin, incarnation, index }, covers);
     }
     this.partitionState = answer.partitionState;

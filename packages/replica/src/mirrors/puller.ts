@@ -11,6 +11,7 @@ import {
 } from "@meridian/serving";
 import {
   type CopyProgress,
+  gapOf,
   hasLongPath,
   Holding,
   type Lacking,
@@ -204,6 +205,7 @@ export class Puller {
             this.#seen = new Map(bookmark.seen.map((position) => [position.cluster, position]));
           }
           this.#onBookmark(index, asOfMs, bookmark.echoMs);
+          this.#onBackends(bookmark, askedAtMs);
         };
         this.#arrive({ bytes: 0, take });
       },
@@ -551,6 +553,23 @@ export class Puller {
     // fresh as the bookmark.
     replica.contact.freshness.note(origin, this.#proposed.index, asOfMs, stampMs);
     replica.contact.coverage.note({ cluster: origin, ...this.#proposed }, index);
+  }
+
+  /** Takes over how far the origin lags behind its backends, and which writes it has missed. */
+  #onBackends({ ages, gaps, position }: IBookmark, askedAtMs: number): void {
+    const { origin, replica, lacking } = this.#options;
+    if (this.#seeding || this.#broken) return;
+    const told = ages.find((age) => age.origin === origin)?.backends;
+    const backends = told?.map(({ path, ageMs }) => ({ path, ageMs, index: this.#proposed.index }));
+    if (backends) replica.contact.freshness.noteBackends(origin, backends, askedAtMs);
+    for (const { path, index: originIndex } of gaps) {
+      const known = replica.tree.authorities.gaps.find((gap) => gap.path === path);
+      if (known?.originIndex === originIndex || lacking().has("authorities")) continue;
+      // Watchers that begin from now on must get a position behind the gap.
+      if (position && this.#proposed.index <= originIndex) this.#take(position.index, [], 0);
+      const govern = gapOf({ path, index: replica.lastIndex, origin, originIndex });
+      if (this.#proposed.index <= originIndex || !this.#propose({ govern }, 0, 0)) return;
+    }
   }
 
   /**

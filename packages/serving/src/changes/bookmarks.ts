@@ -1,9 +1,10 @@
-import type { Lack, Numbering, Position } from "@meridian/tree";
+import type { Gap, Lack, Numbering, Position } from "@meridian/tree";
 import type { Encodable, IBookmark, IOpenChanges } from "@meridian/wire";
 import { type RecentChanges, recentChanges } from "@meridian/zones";
 import type { Clock } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { ageOf } from "../status.ts";
+import { follows } from "./stream-opening.ts";
 
 /** Interval at which this region's replication positions are sent to another region. */
 const seenPeriodMs = 2_000;
@@ -16,7 +17,11 @@ export class Bookmarks {
   isAwaited = false;
   readonly #member: ServingNode;
   readonly #clock: Clock;
-  #open: Pick<IOpenChanges, "ownOnly" | "unpacks"> = { ownOnly: false, unpacks: false };
+  #open: Pick<IOpenChanges, "ownOnly" | "unpacks" | "prefixes"> = {
+    ownOnly: false,
+    unpacks: false,
+    prefixes: [],
+  };
   #isFar = false;
   #echoMs = 0;
   #echoedAtMs = 0;
@@ -29,6 +34,8 @@ export class Bookmarks {
   #lacksToldAt = 0;
   /** The size of the numbering that a cluster was last sent. */
   #numberingTold = 0;
+  /** The index before which a cluster or an edge has heard of all gaps. */
+  #gapsToldAt = 0;
 
   constructor(member: ServingNode, clock: Clock) {
     this.#member = member;
@@ -68,6 +75,17 @@ export class Bookmarks {
 
   /** The bookmark at an index. With `brief`, only its place, if a full one was sent recently. */
   at(index: number, brief: boolean): Encodable<IBookmark> {
+    const { gaps: all } = this.#member.tree.authorities;
+    // A consumer passes over a bookmark without an echo.
+    if (all.length === 0 || !this.#open.unpacks || this.#echoMs === 0)
+      return this.#at(index, brief);
+    const isNew = (gap: Gap): boolean => this.#gapsToldAt <= gap.index && gap.index < index;
+    const gaps = all.filter((gap) => isNew(gap) && follows(this.#open, gap));
+    for (const gap of gaps) this.#gapsToldAt = Math.max(this.#gapsToldAt, gap.index + 1);
+    return gaps.length === 0 ? this.#at(index, brief) : { ...this.#at(index, false), gaps };
+  }
+
+  #at(index: number, brief: boolean): Encodable<IBookmark> {
     const { tree } = this.#member;
     const least = this.placeAt(index);
     // The ages are valid only for a consumer that has received everything. A consumer that is ahead
@@ -86,7 +104,9 @@ export class Bookmarks {
       return { ...cursor, index: this.#member.reach(cursor) };
     });
     const ages = (isAll ? [position, ...others] : []).map(({ cluster, ...place }) => {
-      return { ...place, origin: cluster, ageMs: ageOf(this.#member, cluster) };
+      const all = this.#member.backendAges?.(cluster, place.index);
+      const backends = all?.filter((subtree) => follows(this.#open, subtree));
+      return { ...place, origin: cluster, ageMs: ageOf(this.#member, cluster), backends };
     });
     const [echoMs, heldMs] = [this.#echoMs, Math.ceil(this.#clock.nowMs() - this.#echoedAtMs)];
     const seen = isAll && ownOnly ? this.#seen() : [];

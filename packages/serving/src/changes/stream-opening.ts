@@ -1,5 +1,5 @@
 import { Consistency, type IOpenChanges, type IPartReads, MeridianError } from "@meridian/wire";
-import { isInGroup, type Position } from "@meridian/tree";
+import { type Gap, isInGap, isInGroup, type Position } from "@meridian/tree";
 import { planRead } from "../reads/read-plan.ts";
 import { positionOf, type ServingNode } from "../serving-node.ts";
 import { edgeOf } from "./edge-filter.ts";
@@ -86,10 +86,27 @@ export function lacks({ tree }: ServingNode, open: IOpenChanges, index: number):
   if (tree.lacks(open.region, index, fetches)) return true;
   // Other consumers drop evicted data only with a snapshot.
   if (!fetches && tree.evictedIndex > index) return true;
+  // Bookmarks tell clusters and edges of the gaps in a backend's writes.
+  if (!fetches && !open.unpacks && passesGap(tree, open, index)) return true;
   const { copies } = tree;
   if (copies.hasTorn && wholeRoots(open).some((at) => copies[tearsFor(open)](at, true, index)))
     return true;
   return edgeOf(open) !== undefined && tree.lacksAtEdge(index, open.edge !== undefined);
+}
+
+function passesGap(tree: ServingNode["tree"], open: IOpenChanges, index: number): boolean {
+  return tree.authorities.gaps.some((gap) => {
+    return index <= gap.index && gap.index < tree.appliedIndex && follows(open, gap);
+  });
+}
+
+/** Whether a consumer gets changes of a backend's subtree. */
+export function follows(
+  { prefixes, ownOnly }: Pick<IOpenChanges, "prefixes" | "ownOnly">,
+  subtree: Pick<Gap, "path" | "origin">,
+): boolean {
+  if (ownOnly && subtree.origin) return false;
+  return prefixes.length === 0 || prefixes.some((prefix) => isInGap(subtree, prefix, true));
 }
 
 /**

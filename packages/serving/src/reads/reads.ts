@@ -478,8 +478,12 @@ export class Reads {
   #answer(open: OpenRead, plan: Serve): void {
     const { request, reader, respond } = open;
     const { tree } = this.#member;
-    const ageMs = this.#ageMs(plan);
     const path = pathOf(request);
+    let ageMs = this.#ageMs(plan, path);
+    if (request.multiRead !== undefined) {
+      for (const part of request.multiRead.parts)
+        ageMs = Math.max(ageMs, this.#ageMs(plan, part.path));
+    }
     const torn = tree.copies.hasTorn ? refuseTornRead(this.#member, request, path) : undefined;
     const stale = torn ?? this.#refuseStale(request, plan, ageMs);
     if (stale !== undefined) return refuse(request, respond, stale);
@@ -542,9 +546,9 @@ export class Reads {
    * Upper bound on the age of a response's data. All regions write to eventual zones, so a response
    * from such a zone is as old as the stalest region's data.
    */
-  #ageMs({ barrier, eventual, ageOf }: Serve): number {
+  #ageMs({ barrier, eventual, ageOf }: Serve, path: string): number {
     const { tree, place } = this.#member;
-    const ageMs = barrier ? 0 : this.#member.ageMs(ageOf);
+    const ageMs = barrier ? 0 : this.#member.ageMs(ageOf, path);
     if (!eventual) return ageMs;
     const others = tree.regions.filter((region) => region !== place.cluster);
     return Math.max(ageMs, ...others.map((region) => this.#member.ageMs(region)));

@@ -1,5 +1,7 @@
 import { Suspensions } from "@meridian/transport";
 import type { Clock } from "../clock.ts";
+import { isWithin } from "@meridian/tree";
+import type { IBackendAge } from "@meridian/wire";
 import { invariant } from "../invariant.ts";
 
 /** Proof that everything an origin had committed at local time `asOfMs` is at or below `index`. */
@@ -20,6 +22,8 @@ interface Known {
  * Maximum number of proofs waiting for their index to be applied. More would not tighten the bound.
  */
 const proofsMax = 64;
+/** The age that stands for an unknown one in a message. */
+const ageMaxMs = 2 ** 40;
 
 /**
  * Tracks an upper bound on the age of mirrored data, per origin, without comparing clocks across
@@ -32,6 +36,8 @@ export class Freshness {
   readonly #origins = new Map<string, Known>();
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #suspensions: Suspensions;
+  /** By origin, the subtrees that a backend decides. Each has proofs under `origin + path`. */
+  readonly #backends = new Map<string, readonly string[]>();
 
   constructor(clock: Pick<Clock, "nowMs"> & Partial<Clock>) {
     this.#clock = clock;
@@ -56,8 +62,16 @@ export class Freshness {
     known.waiting = inserted(known.waiting, proof);
   }
 
-  /** The age of an origin's data as applied up to `appliedIndex`; Infinity if unknown. */
-  ageMs(origin: string, appliedIndex: number, nowMs: number): number {
+  /**
+   * The age of an origin's data as applied up to `appliedIndex`; Infinity if unknown. With `path`,
+   * it includes the lag behind the backends at or below that path.
+   */
+  ageMs(origin: string, appliedIndex: number, nowMs: number, path?: string): number {
+    if (path !== undefined && this.#backends.size > 0) {
+      const tops = this.#backends.get(origin) ?? [];
+      const met = tops.filter((top) => isWithin(path, top) || isWithin(top, path));
+      return Math.max(...["", ...met].map((top) => this.ageMs(origin + top, appliedIndex, nowMs)));
+    }
     const known = this.#origins.get(origin);
     if (known === undefined) return Infinity;
     let done = 0;
@@ -68,6 +82,27 @@ export class Freshness {
     }
     if (done > 0) known.waiting.splice(0, done);
     return Math.max(0, nowMs + this.#suspensions.totalMs(nowMs) - known.asOfMs);
+  }
+
+  /** Records all subtrees of an origin that a backend decides, with their ages at `atMs`. */
+  noteBackends(origin: string, backends: readonly IBackendAge[], atMs: number, stampMs: number = atMs): void {
+    if (backends.length === 0) return void this.#backends.delete(origin);
+    const paths = backends.map(({ path }) => path);
+    this.#backends.set(origin, paths);
+    for (const { path, index, ageMs } of backends) {
+      if (ageMs < ageMaxMs) this.note(origin + path, index, atMs - ageMs, stampMs);
+    }
+  }
+
+  /** The ages of those subtrees, for forwarding. By default, they follow the latest proofs. */
+  backends(origin: string, nowMs: number, appliedIndex: number = Infinity): readonly IBackendAge[] {
+    return (this.#backends.get(origin) ?? []).map((path) => {
+      const { index = 0, asOfMs = -Infinity } = this.newest(origin + path) ?? {};
+      const ageMs =
+        index <= appliedIndex ? nowMs - asOfMs : this.ageMs(origin + path, appliedIndex, nowMs);
+      const boundMs = Math.min(Math.max(0, Math.ceil(ageMs)), ageMaxMs);
+      return { path, index: Math.min(index, appliedIndex), ageMs: boundMs };
+    });
   }
 
   /** The latest proof, applied or not, for forwarding to other nodes. */

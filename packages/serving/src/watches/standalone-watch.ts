@@ -185,7 +185,7 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
     const { cluster } = member.tree.ownership(path);
     const isWide = cluster === undefined || (this.#watch && spansZones(this.#watch, member.tree));
     const origins = isWide ? [member.place.cluster, ...member.tree.cursors().keys()] : [cluster];
-    const ageMs = Math.max(...origins.map((origin) => member.ageMs(origin)));
+    const ageMs = Math.max(...origins.map((origin) => member.ageMs(origin, path)));
     return Math.min(Math.ceil(ageMs), 2 ** 32 - 1);
   }
 

@@ -105,7 +105,7 @@ export class WatchResume {
 
   #read(tree: Tree, reached: Map<string, Position>, roomBytes: number): CaughtUp {
     const { watch } = this;
-    if (skipsGap(watch, tree, reached.get(tree.cluster))) return lost(watch.path, "compacted");
+    if (skipsGap(watch, tree, reached)) return lost(watch.path, "compacted");
     // While this node is behind the watcher, changes to all paths must be examined.
     const path = watch.seen?.isAhead === true ? undefined : watch.path;
     const missed = tree.changesAfter(reached, this.#next, path);
@@ -203,9 +203,15 @@ function furthest(
 }
 
 /** Whether a lasting watch would pass over changes of a backend that were never imported. */
-function skipsGap({ path, kind }: RegisteredWatch, tree: Tree, from?: Position): boolean {
-  if (from === undefined || isOnce(kind)) return false;
-  return from.index <= lastGap(tree, path, isRecursive(kind));
+function skipsGap(
+  { path, kind }: RegisteredWatch,
+  tree: Tree,
+  reached: ReadonlyMap<string, Position>,
+): boolean {
+  if (tree.authorities.gaps.length === 0 || isOnce(kind)) return false;
+  return [...reached.values()].some(({ cluster, index }) => {
+    return index <= lastGap(tree, path, isRecursive(kind), cluster === tree.cluster ? "" : cluster);
+  });
 }
 
 /** Whether a lasting watch would pass over a time in which this cluster did not store its zone. */

@@ -1,4 +1,4 @@
-import type { Forward, PeerFrame, PeerMessage } from "./peer.ts";
+import type { Forward, OriginAge, PeerFrame, PeerMessage } from "./peer.ts";
 
 /** Upper bound on the encoding overhead of a message, entry or command. */
 const ENVELOPE_BYTES = 256;
@@ -85,12 +85,19 @@ function forwardBytes({ commands, traceparents = [] }: Forward): number {
 function restBytes({ forwardAnswers, liveness, livenessAnswer, traces = [] }: PeerFrame): number {
   const sessions = (liveness?.sessions.length ?? 0) + (liveness?.asked?.length ?? 0);
   const silences = livenessAnswer?.silences?.length ?? 0;
-  const ages = livenessAnswer?.ages.length ?? 0;
-  const { taken = [], marks = [] } = livenessAnswer ?? {};
+  const { ages = [], taken = [], marks = [] } = livenessAnswer ?? {};
   return (
     marks.reduce((sum, it) => sum + ENVELOPE_BYTES + it.name.length, 0) +
-    ENVELOPE_BYTES * (ages + taken.length + traces.length + 1) +
+    ages.reduce(addAge, 0) +
+    ENVELOPE_BYTES * (taken.length + traces.length + 1) +
     taken.reduce((sum, { differences = [] }) => sum + differences.join().length, 0) +
     ITEM_BYTES * (forwardAnswers.length + sessions + silences)
+  );
+}
+
+function addAge(bytes: number, { backends = [] }: OriginAge): number {
+  return backends.reduce(
+    (sum, it) => sum + ENVELOPE_BYTES + it.path.length,
+    bytes + ENVELOPE_BYTES,
   );
 }

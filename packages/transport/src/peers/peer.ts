@@ -1,6 +1,7 @@
 import type { Message, NodeId, SnapshotMark } from "@meridian/consensus";
 import type {
   Encodable,
+  IBackendAge,
   IMeetResponse,
   IRefoundRequest,
   IRefoundResponse,
@@ -131,6 +132,8 @@ export interface OriginAge {
   readonly ageMs: number;
   /** The origin's index up to which the mirror has all changes, as of log index `index`. */
   readonly covers: number;
+  /** The subtrees whose authority is a backend, if there are any. */
+  readonly backends?: readonly IBackendAge[];
 }
 
 /**

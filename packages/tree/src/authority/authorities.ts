@@ -36,7 +36,13 @@ export class Authorities {
   restore({ root, record, number, revision }: RootAuthority): void {
     this.#roots.set(root, { root, record, number, revision });
     const gap = gapIn(root, record);
-    if (gap !== undefined) this.gaps = [...this.gaps.filter(({ path }) => path !== gap.path), gap];
+    if (gap !== undefined) this.addGap(gap);
+  }
+
+  /** Lists a gap, unless it is known. Only an edge calls this outside of a command. */
+  addGap(gap: Gap): void {
+    if (this.gaps.some(({ path, index }) => path === gap.path && index === gap.index)) return;
+    this.gaps = [...this.gaps.filter(({ path }) => path !== gap.path), gap];
   }
 
   /** Replaces the record of a root. If the store changes, the revisions are reset. */

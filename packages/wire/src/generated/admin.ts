@@ -723,6 +723,10 @@ export interface IBackendStatus {
    * leader moved to the conflict journal.
    */
   readonly lost: number;
+  /** Znodes whose keys in Consul have flags, which no other store gets. At most a few hundred. */
+  readonly flagged: readonly string[];
+  /** Number of such znodes. */
+  readonly flaggedCount: number;
 }
 /** Codec of BackendStatus. */
 export const BackendStatus: Codec<IBackendStatus> = codec(
@@ -774,6 +778,13 @@ export function writeBackendStatus(m: Encodable<IBackendStatus>, w: Writer): voi
   if (m.lost !== undefined && m.lost !== 0) {
     w.uint64(104, m.lost);
   }
+  if (m.flagged !== undefined)
+    for (const item of m.flagged) {
+      w.string(114, item);
+    }
+  if (m.flaggedCount !== undefined && m.flaggedCount !== 0) {
+    w.uint64(120, m.flaggedCount);
+  }
 }
 
 export function readBackendStatus(r: Reader): IBackendStatus {
@@ -790,6 +801,8 @@ export function readBackendStatus(r: Reader): IBackendStatus {
   let heldValue = false;
   let holdersValue = 0;
   let lostValue = 0;
+  const flaggedValue: string[] = [];
+  let flaggedCountValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -832,6 +845,12 @@ export function readBackendStatus(r: Reader): IBackendStatus {
       case 104:
         lostValue = readUint64(r);
         break;
+      case 114:
+        flaggedValue.push(readString(r));
+        break;
+      case 120:
+        flaggedCountValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -850,6 +869,8 @@ export function readBackendStatus(r: Reader): IBackendStatus {
     held: heldValue,
     holders: holdersValue,
     lost: lostValue,
+    flagged: flaggedValue,
+    flaggedCount: flaggedCountValue,
   };
 }
 

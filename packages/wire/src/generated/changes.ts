@@ -869,6 +869,8 @@ export interface IBookmark {
   readonly neededEpoch: number;
   /** For a cluster: the producer's leader, if that is in another region than the producer. */
   readonly leader: string;
+  /** For clusters and edges: the gaps before `position` that this stream has not named yet. */
+  readonly gaps: readonly IBackendGap[];
 }
 /** Codec of Bookmark. */
 export const Bookmark: Codec<IBookmark> = codec("Bookmark", writeBookmark, readBookmark);
@@ -923,6 +925,12 @@ export function writeBookmark(m: Encodable<IBookmark>, w: Writer): void {
   if (m.leader !== undefined && m.leader !== "") {
     w.string(378, m.leader);
   }
+  if (m.gaps !== undefined)
+    for (const item of m.gaps) {
+      const start = w.begin(442);
+      writeBackendGap(item, w);
+      w.end(start);
+    }
 }
 
 export function readBookmark(r: Reader): IBookmark {
@@ -938,6 +946,7 @@ export function readBookmark(r: Reader): IBookmark {
   let recentChangesValue: IRecentChanges | undefined;
   let neededEpochValue = 0;
   let leaderValue = "";
+  const gapsValue: IBackendGap[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -977,6 +986,9 @@ export function readBookmark(r: Reader): IBookmark {
       case 378:
         leaderValue = readString(r);
         break;
+      case 442:
+        gapsValue.push(readNested(r, readBackendGap));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -994,6 +1006,7 @@ export function readBookmark(r: Reader): IBookmark {
     recentChanges: recentChangesValue,
     neededEpoch: neededEpochValue,
     leader: leaderValue,
+    gaps: gapsValue,
   };
 }
 
@@ -1015,6 +1028,8 @@ export interface IOriginAge {
    * between the members of a region.
    */
   readonly covers: number;
+  /** The origin's subtrees whose authority is a backend. Their data may be older than `age_ms`. */
+  readonly backends: readonly IBackendAge[];
 }
 /** Codec of OriginAge. */
 export const OriginAge: Codec<IOriginAge> = codec("OriginAge", writeOriginAge, readOriginAge);
@@ -1035,6 +1050,12 @@ export function writeOriginAge(m: Encodable<IOriginAge>, w: Writer): void {
   if (m.covers !== undefined && m.covers !== 0) {
     w.uint64(40, m.covers);
   }
+  if (m.backends !== undefined)
+    for (const item of m.backends) {
+      const start = w.begin(50);
+      writeBackendAge(item, w);
+      w.end(start);
+    }
 }
 
 export function readOriginAge(r: Reader): IOriginAge {
@@ -1043,6 +1064,7 @@ export function readOriginAge(r: Reader): IOriginAge {
   let incarnationValue = 0;
   let ageMsValue = 0;
   let coversValue = 0;
+  const backendsValue: IBackendAge[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1061,6 +1083,9 @@ export function readOriginAge(r: Reader): IOriginAge {
       case 40:
         coversValue = readUint64(r);
         break;
+      case 50:
+        backendsValue.push(readNested(r, readBackendAge));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1071,7 +1096,111 @@ export function readOriginAge(r: Reader): IOriginAge {
     incarnation: incarnationValue,
     ageMs: ageMsValue,
     covers: coversValue,
+    backends: backendsValue,
   };
+}
+
+/** An upper bound on the staleness of a subtree whose writes commit in etcd, ZooKeeper or Consul. */
+export interface IBackendAge {
+  /** Root of the subtree. */
+  readonly path: string;
+  /** The origin's index from which the bound holds. */
+  readonly index: number;
+  /** The subtree includes everything that the backend committed at least this long ago. */
+  readonly ageMs: number;
+}
+/** Codec of BackendAge. */
+export const BackendAge: Codec<IBackendAge> = codec("BackendAge", writeBackendAge, readBackendAge);
+
+export function writeBackendAge(m: Encodable<IBackendAge>, w: Writer): void {
+  if (m.path !== undefined && m.path !== "") {
+    w.string(10, m.path);
+  }
+  if (m.index !== undefined && m.index !== 0) {
+    w.uint64(16, m.index);
+  }
+  if (m.ageMs !== undefined && m.ageMs !== 0) {
+    w.uint64(24, m.ageMs);
+  }
+}
+
+export function readBackendAge(r: Reader): IBackendAge {
+  let pathValue = "";
+  let indexValue = 0;
+  let ageMsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        pathValue = readString(r);
+        break;
+      case 16:
+        indexValue = readUint64(r);
+        break;
+      case 24:
+        ageMsValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { path: pathValue, index: indexValue, ageMs: ageMsValue };
+}
+
+/** A point at which a region took a backend's latest state without the writes that led to it. */
+export interface IBackendGap {
+  /** The writes were at or below this path. */
+  readonly path: string;
+  /** A watcher at or before this index of the producer may have missed them. */
+  readonly index: number;
+  /** The region with the backend. Empty if that is the producer. */
+  readonly origin: string;
+  /** Like `index`, in the log of `origin`. */
+  readonly originIndex: number;
+}
+/** Codec of BackendGap. */
+export const BackendGap: Codec<IBackendGap> = codec("BackendGap", writeBackendGap, readBackendGap);
+
+export function writeBackendGap(m: Encodable<IBackendGap>, w: Writer): void {
+  if (m.path !== undefined && m.path !== "") {
+    w.string(10, m.path);
+  }
+  if (m.index !== undefined && m.index !== 0) {
+    w.uint64(16, m.index);
+  }
+  if (m.origin !== undefined && m.origin !== "") {
+    w.string(26, m.origin);
+  }
+  if (m.originIndex !== undefined && m.originIndex !== 0) {
+    w.uint64(32, m.originIndex);
+  }
+}
+
+export function readBackendGap(r: Reader): IBackendGap {
+  let pathValue = "";
+  let indexValue = 0;
+  let originValue = "";
+  let originIndexValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        pathValue = readString(r);
+        break;
+      case 16:
+        indexValue = readUint64(r);
+        break;
+      case 26:
+        originValue = readString(r);
+        break;
+      case 32:
+        originIndexValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { path: pathValue, index: indexValue, origin: originValue, originIndex: originIndexValue };
 }
 
 /** Selects paths by zone prefixes, which may contain {region}. The longest matching prefix decides. */

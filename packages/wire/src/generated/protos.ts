@@ -159,6 +159,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 held: { type: "bool", id: 11 },
                 holders: { type: "uint64", id: 12 },
                 lost: { type: "uint64", id: 13 },
+                flagged: { rule: "repeated", type: "string", id: 14 },
+                flaggedCount: { type: "uint64", id: 15, protoName: "flagged_count" },
               },
             },
             ChangeAuthorityRequest: {
@@ -983,6 +985,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 recentChanges: { type: "RecentChanges", id: 45, protoName: "recent_changes" },
                 neededEpoch: { type: "uint64", id: 46, protoName: "needed_epoch" },
                 leader: { type: "string", id: 47 },
+                gaps: { rule: "repeated", type: "BackendGap", id: 55 },
               },
             },
             OriginAge: {
@@ -992,6 +995,22 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 incarnation: { type: "uint64", id: 3 },
                 ageMs: { type: "uint64", id: 4, protoName: "age_ms" },
                 covers: { type: "uint64", id: 5 },
+                backends: { rule: "repeated", type: "BackendAge", id: 6 },
+              },
+            },
+            BackendAge: {
+              fields: {
+                path: { type: "string", id: 1 },
+                index: { type: "uint64", id: 2 },
+                ageMs: { type: "uint64", id: 3, protoName: "age_ms" },
+              },
+            },
+            BackendGap: {
+              fields: {
+                path: { type: "string", id: 1 },
+                index: { type: "uint64", id: 2 },
+                origin: { type: "string", id: 3 },
+                originIndex: { type: "uint64", id: 4, protoName: "origin_index" },
               },
             },
             ZoneSelection: {

@@ -1,4 +1,4 @@
-import type { Command, Tree } from "@meridian/tree";
+import { type Command, formerBackendsPath, type Tree } from "@meridian/tree";
 import type { RegionLog } from "../region-log.ts";
 import { ownStore, type RootPlan } from "../root-plan.ts";
 
@@ -37,6 +37,8 @@ export interface AuthorityRecord {
    * another region's log.
    */
   readonly returnedAt?: number | undefined;
+  /** The backends' addresses and their root, until they have left the configuration. */
+  readonly mounted?: { readonly root: string; readonly sources: readonly string[] } | undefined;
   /** The final states of the most recent epochs in which a backend was the authority. */
   readonly ends?: readonly EpochEnd[];
 }
@@ -61,6 +63,22 @@ export function recording(
   isNewEpoch: boolean,
 ): Command {
   return log.commandOf({ kind: "govern", root, record: JSON.stringify(record), isNewEpoch });
+}
+
+/** The command that lists a root's backends as former ones, with the others at the same path. */
+export function farewell(log: RegionLog, { mounted }: AuthorityRecord): readonly Command[] {
+  if (mounted === undefined) return [];
+  const { tree } = log;
+  const path = formerBackendsPath(mounted.root);
+  const sources = tree.authorities.all.flatMap(({ root }) => {
+    const other = root.startsWith("/") ? storedRecord(tree, root)?.mounted : undefined;
+    return other?.root === mounted.root ? other.sources : [];
+  });
+  const earlier = Buffer.from(tree.get(path)?.data ?? [])
+    .toString()
+    .split("\n");
+  const data = Buffer.from([...new Set([...earlier, ...sources])].join("\n").trim());
+  return [log.commandOf({ kind: "values", operations: [{ kind: "put", path, data, owner: 0 }] })];
 }
 
 /** Returns the record for a move of the authority to another store, based on the current tree. */

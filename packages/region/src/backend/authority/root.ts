@@ -1,9 +1,15 @@
 import { type Log, sleep } from "@meridian/serving";
 import type { Applied, Zone } from "@meridian/tree";
-import { type Encodable, type IBackendStatus, MeridianError } from "@meridian/wire";
+import {
+  type Encodable,
+  type IBackendAge,
+  type IBackendStatus,
+  MeridianError,
+} from "@meridian/wire";
 import { BackendLink } from "../backend-link.ts";
 import type { Gate } from "../gate/gate.ts";
 import type { Offer } from "../gate/offer.ts";
+import { listedMax } from "../kept-nodes.ts";
 import type { RegionLog } from "../region-log.ts";
 import { type FailoverPolicy, overlap, ownStore, type RootPlan } from "../root-plan.ts";
 import type { LinkedRoot } from "../sync/link-context.ts";
@@ -89,13 +95,21 @@ export class Root implements LinkedRoot {
     const successor = this.#wanted === authority ? "" : this.#wanted;
     const ofRoot = { authority, epoch, held, successor, obstacle: successor && this.#obstacle };
     return [...this.#links.values()].map((link) => {
-      const { backend, waiting, kept, memory, health } = link;
+      const { backend, waiting, kept, memory, health, flagged } = link;
       const isSilent = health.silentMs >= this.#options.policy.latencyMs && health.isUp;
       const state = isSilent ? { state: "away", reason: silence(health.silentMs) } : link;
       const counts = { waiting, holders: this.#leases.holdersAt(link).length, lost: memory.lost };
       const named = { name: backend.name, root: backend.root, kept: kept.listed };
-      return { ...named, state: state.state, reason: state.reason, ...counts, ...ofRoot };
+      const flags = { flagged: flagged.slice(0, listedMax), flaggedCount: flagged.length };
+      return { ...named, ...flags, state: state.state, reason: state.reason, ...counts, ...ofRoot };
     });
+  }
+
+  /** How far the tree may lag behind the authority, if that is a backend. */
+  agesAt(nowMs: number): readonly IBackendAge[] {
+    if (this.#authority === undefined) return [];
+    const { backend, proof } = this.#authority;
+    return [{ path: backend.top, index: proof.index, ageMs: nowMs - proof.asOfMs }];
   }
 
   governs({ paths, ranges }: Offer): boolean {
@@ -233,7 +247,7 @@ export class Root implements LinkedRoot {
     } else if (this.#wanted !== record.authority) {
       this.#obstacle = this.#obstacleTo(this.#wanted) ?? "";
       if (this.#obstacle === "") this.#handOver(this.#wanted, undefined);
-    }
+    } else if (record.mounted === undefined) this.#begin(() => this.#write(record));
   }
 
   /**
@@ -363,7 +377,10 @@ export class Root implements LinkedRoot {
 
   async #write(record: AuthorityRecord, isNewEpoch = false): Promise<void> {
     const { regionLog } = this.#options;
-    await regionLog.append([recording(regionLog, this.plan.name, record, isNewEpoch)]);
+    const mounted = { root: this.plan.root, sources: [...this.#links.keys()] };
+    await regionLog.append([
+      recording(regionLog, this.plan.name, { ...record, mounted }, isNewEpoch),
+    ]);
   }
 
   /** Starts a task. If it fails, the next tick retries it. */

@@ -105,6 +105,11 @@ export class FencedBackend {
     return this.#connection.changedAt ?? Infinity;
   }
 
+  /** See `BackendConnection`. */
+  get flagged(): readonly string[] {
+    return this.#connection.flagged ?? [];
+  }
+
   async replay(after: number): Promise<readonly BackendChange[] | undefined> {
     const changes = this.#connection.replay?.(after);
     return changes && (await this.#context.guard(changes));

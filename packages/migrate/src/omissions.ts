@@ -1,0 +1,70 @@
+import type { Snapshot } from "@meridian/connectors";
+import { type ImportSource, parseRecordedSource } from "@meridian/connectors/address";
+import { counted } from "@meridian/input";
+
+/** Something that a source has, or may have, and that Meridian does not get. */
+export interface Omission {
+  readonly kind: "ephemeral" | "flags" | "users" | "containers" | "hidden";
+  readonly message: string;
+  /** The nodes concerned, if the source shows them. */
+  readonly paths?: readonly string[];
+}
+
+/** Some of the keys with flags, and their number. */
+interface Flagged {
+  readonly flagged: readonly string[];
+  readonly flaggedCount: number;
+}
+
+/** Maximum number of nodes listed in a message. */
+const namedMax = 5;
+
+/** What each system does not show to an ordinary client. */
+const unseen: Readonly<Record<ImportSource["kind"], Omission>> = {
+  etcd: {
+    kind: "users",
+    message: "etcd's users and roles are not moved: if there are any, create them at the door",
+  },
+  zookeeper: {
+    kind: "containers",
+    message: "containers and TTL nodes, if there are any, become ordinary nodes and never expire",
+  },
+  consul: {
+    kind: "hidden",
+    message: "Consul before 1.11 omits keys that the token may not read: grant it the whole prefix",
+  },
+};
+
+/** What a copy of the system at an address lacks. */
+export function omissionsOf(address: string, snapshot: Snapshot): readonly Omission[] {
+  const { nodes, flagged = [], incomplete } = snapshot;
+  const paths = nodes.flatMap(({ path, ephemeral }) => (ephemeral ? path : []));
+  const message = `leases or sessions own ${named(paths)}; only their owners can recreate them`;
+  return [
+    ...(paths.length === 0 ? [] : [{ kind: "ephemeral", message, paths } as const]),
+    ...flagsOf({ flagged, flaggedCount: flagged.length }),
+    incomplete ? { kind: "hidden", message: incomplete } : unseenAt(address),
+  ];
+}
+
+/** What stays behind when the authority leaves a backend. */
+export function omissionsAt(backend: Flagged & { readonly name: string }): readonly Omission[] {
+  return [...flagsOf(backend), unseenAt(backend.name)];
+}
+
+/** Names the keys with Consul's flags, if there are any. */
+export function flagsOf(keys: Flagged): readonly Omission[] {
+  const { flagged: paths, flaggedCount: count } = keys;
+  const message = `only Consul stores the flags of ${named(paths, count)}`;
+  return count === 0 ? [] : [{ kind: "flags", message, paths }];
+}
+
+/** Counts nodes, and lists the first few. */
+export function named(paths: readonly string[], count: number = paths.length): string {
+  const more = count > namedMax ? `, and ${count - namedMax} more` : "";
+  return `${counted(count, "node")}: ${paths.toSorted().slice(0, namedMax).join(", ")}${more}`;
+}
+
+function unseenAt(address: string): Omission {
+  return unseen[parseRecordedSource(address).kind];
+}
