@@ -1,7 +1,9 @@
 /** What readers of a backend's keys are told, in its region, in another one, and at edges. */
+import { EdgeObserver } from "@meridian/edge";
 import { RegionalMember } from "@meridian/region";
-import type { GroupMemberOptions } from "@meridian/replica";
-import { codeOf, type Part, Scene, SessionClient } from "@meridian/replica/harness";
+import { type GroupMemberOptions, memberLimits } from "@meridian/replica";
+import { codeOf, NodeClock, type Part, Scene, SessionClient } from "@meridian/replica/harness";
+import { silentLog } from "@meridian/serving";
 import {
   Consistency,
   type IChangeFrame,
@@ -11,7 +13,6 @@ import {
   WatchKind,
 } from "@meridian/wire";
 import { expect, test } from "vitest";
-import { joinEdge } from "../../../packages/edge/test/support/edge.ts";
 import { root } from "./backed-region.ts";
 import { MemoryBackend } from "./memory-backend.ts";
 
@@ -20,6 +21,16 @@ const plans = [
   { cluster: "eu-west", voters: 3 },
   { cluster: "us-west", voters: 3 },
 ] as const;
+
+function startEdge(scene: Scene, region: string): string {
+  const [node, { topology, random }] = [`edge ${region}`, scene];
+  scene.join(node);
+  const place = { node, region, upstreams: [region], topology, follow: scene.follow(node) };
+  const rest = { version: "0.0.0", log: silentLog, limits: memberLimits, memoryBytes: () => 0 };
+  const clock = new NodeClock(scene.clock, 777_777);
+  scene.network.serve(node, new EdgeObserver({ ...place, ...rest, clock, random }).services());
+  return node;
+}
 
 async function started() {
   const scene = new Scene(1, plans);
@@ -33,11 +44,7 @@ async function started() {
   };
   const groups = [await scene.group(plans[0], { make }), await scene.group(plans[1], { make })];
   for (const group of groups) await group.led();
-  const edges = plans.map(({ cluster: region }) => {
-    const edge = joinEdge(scene, `edge ${region}`, { region, upstreams: [region] });
-    scene.network.serve(`edge ${region}`, edge.services());
-    return `edge ${region}`;
-  });
+  const edges = plans.map(({ cluster }) => startEdge(scene, cluster));
   await scene.run(5_000);
   const nodes = [...groups.flatMap(({ names }) => names), ...edges];
   let clients = 0;

@@ -54,7 +54,7 @@ export class BackendLink {
   /** See `BackendNote.store`; undefined while disconnected. */
   store: string | undefined;
   kept: KeptNodes;
-  /** The tree has had, since log index `index`, all that the authority had committed at `asOfMs`. */
+  /** From log index `index` on, the tree has all that the authority had committed at `asOfMs`. */
   proof: { readonly index: number; readonly asOfMs: number } = { index: 0, asOfMs: -Infinity };
   readonly #context: LinkContext;
   readonly #mayConnect: () => boolean;
