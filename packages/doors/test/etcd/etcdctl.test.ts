@@ -1,7 +1,11 @@
 import { execFile, execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { type LiveDoors, openDoors } from "./support/live-door.ts";
+import { freePort, isInstalled as canRun, startEtcd } from "./support/real-etcd.ts";
 
 const run = promisify(execFile);
 const isInstalled = (() => {
@@ -74,4 +78,41 @@ describe("etcdctl", () => {
       "Error: etcdserver: mvcc: required revision is a future revision",
     );
   });
+});
+
+test("an etcd restored from a snapshot keeps authentication on", async (context) => {
+  context.skip(!canRun("etcd", "--version"), "needs etcd: apt-get install etcd-server");
+  live = await openDoors();
+  const folder = mkdtempSync(join(tmpdir(), "snapshot-"));
+  onTestFinished(() => (rmSync(folder, { recursive: true }), live.close()));
+  // The test certificate has the common name `node`.
+  const users = ["root", "node"].flatMap((it) => [
+    `user add ${it}:old`,
+    `user grant-role ${it} root`,
+  ]);
+  for (const line of ["put /k v", ...users, "auth enable"]) await etcdctl(...line.split(" "));
+  await etcdctl("--user=root:old", "snapshot", "save", `${folder}/db`);
+  await etcdctl("snapshot", "restore", `${folder}/db`, `--data-dir=${folder}/data`);
+  const files = join(import.meta.dirname, "../../../transport/test/certificates");
+  const [ca, cert, key] = [`${files}/authority.pem`, `${files}/node.pem`, `${files}/node.key`];
+  const secure = `https://127.0.0.1:${await freePort()}`;
+  // A newer etcd cannot start from what this etcdctl restores.
+  const etcd = await startEtcd("etcd", (url) => ({
+    "data-dir": `${folder}/data`,
+    "listen-client-urls": `${url},${secure}`,
+    "client-cert-auth": "true",
+    "trusted-ca-file": ca,
+    "cert-file": cert,
+    "key-file": key,
+  }));
+  onTestFinished(() => etcd.close());
+  const get = (...login: string[]) =>
+    run("etcdctl", ["--endpoints", etcd.address, ...login, "get", "/k"]);
+  await expect(get()).rejects.toThrow("user name is empty");
+  await expect(get("--user=root:old")).rejects.toThrow("authentication failed");
+  const tls = ["--endpoints", secure, "--cacert", ca, "--cert", cert, "--key", key];
+  execFileSync("etcdctl", [...tls, "user", "passwd", "root", "--interactive=false"], {
+    input: "new\n",
+  });
+  expect((await get("--user=root:new")).stdout).toBe("/k\nv\n");
 });

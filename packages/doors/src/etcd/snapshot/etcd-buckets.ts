@@ -22,7 +22,8 @@ type Field = readonly [number, Int64 | Uint8Array | undefined];
 
 /**
  * The buckets of etcd's database for a store. It is compacted at its revision. etcd cannot check
- * the hashes of the passwords, so the users have none, and authentication is off.
+ * the hashes of the passwords, so the users have none. If authentication is on, it stays on: root
+ * signs in with a certificate, and sets them again.
  */
 export function etcdBuckets(state: StoreState): Readonly<Record<string, readonly BoltEntry[]>> {
   const { revision, keys, leases, accounts } = state;
@@ -49,7 +50,7 @@ export function etcdBuckets(state: StoreState): Readonly<Record<string, readonly
     lease: granted.sort(byKey),
     meta: marks.map((name) => boltEntry(name, revisionKey(revision, 0))),
     auth: [
-      boltEntry("authEnabled", Buffer.of(0)),
+      boltEntry("authEnabled", Buffer.of(Number(accounts.enabled))),
       boltEntry("authRevision", bigEndian(BigInt(accounts.revision))),
     ],
     authUsers: users.sort(byKey),
