@@ -117,8 +117,20 @@ test.each(["running", "lost"])("revisions leap when a store's %s group goes", as
   const before = tree.appliedIndex;
   if (state === "lost")
     for (const { place } of stage.group("busy").members) stage.group("busy").crash(place.node, 0);
+  await expect(done(client.groups.remove("busy"))).rejects.toThrow(/\/busy, .* lower revisions/);
   await done(client.groups.remove("busy", { force: true }));
   expect(shownAt(tree.jumps, tree.appliedIndex)).toBeGreaterThan(old.appliedIndex);
   const { text } = await done(client.get(`/busy/${compactionMark}`));
   expect(Number(text)).toBeGreaterThan(before);
+});
+
+test("a region that serves an etcd store for a zone that has left goes only by force", async () => {
+  const { client, done } = await staged();
+  await done(client.zones.put("/left", { consistency: "regional", home: "apac" }));
+  await done(client.create(`/left/${storeMark}`));
+  await done(client.zones.move("/left", "jobs"));
+  const obstacles = async (force: boolean) =>
+    String((await done(client.regions.remove("apac", { dryRun: true, force }))).obstacles);
+  expect(await obstacles(false)).toMatch(/etcd store \/left, .* lower revisions/);
+  expect(await obstacles(true)).not.toContain("/left");
 });

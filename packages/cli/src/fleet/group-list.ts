@@ -6,7 +6,7 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { askNewNode, lookAtFleet } from "./fleet.ts";
-import { tellAdded, tellRemoved, withZoneTable } from "./region.ts";
+import { planRemoval, tellAdded, tellRemoved, withZoneTable } from "./region.ts";
 
 /** Options for `group remove`. */
 export interface RemovalOptions extends DataOptions {
@@ -48,11 +48,9 @@ export async function add(name: string, address: string, options: DataOptions): 
 
 /** `meridian group remove`: removes a group, or lists what must be done first. */
 export async function remove(name: string, options: RemovalOptions): Promise<ExitCode> {
-  const { dryRun = false, force } = options;
+  const { dryRun = false, force = false } = options;
   const change = await withZoneTable(options, async ({ groups }) => {
-    const plan = await groups.remove(name, { dryRun: true, force });
-    const { obstacles } = plan;
-    if (obstacles.length > 0) throw usageError(`cannot remove ${name}: ${obstacles.join("; ")}`);
+    const plan = await planRemoval(groups, name, force);
     return dryRun ? plan : await groups.remove(name, { force });
   });
   return await tellRemoved(change, dryRun, options);

@@ -38,9 +38,8 @@ export async function remove(
   options: DataOptions,
 ): Promise<ExitCode> {
   const change = await withZoneTable(options, async ({ regions }) => {
-    const plan = await regions.remove(name, { dryRun: true });
-    const { obstacles, silent } = plan;
-    if (obstacles.length > 0) throw usageError(`cannot remove ${name}: ${obstacles.join("; ")}`);
+    const plan = await planRemoval(regions, name, yes);
+    const { silent } = plan;
     const loss =
       `no response from ${silent.join(", ")}: ` + `writes that exist only in ${name} will be lost`;
     if (silent.length > 0 && !yes && !dryRun) throw usageError(`${loss}; confirm with --yes`);
@@ -51,6 +50,21 @@ export async function remove(
     return await regions.remove(name, { force: yes });
   });
   return await tellRemoved(change, dryRun, options);
+}
+
+/** Checks a removal, and prints each obstacle that `force` overrides. Throws if others remain. */
+export async function planRemoval(
+  clusters: Pick<Meridian["regions" | "groups"], "remove">,
+  name: string,
+  force: boolean,
+): Promise<RegionChange> {
+  const unforced = await clusters.remove(name, { dryRun: true });
+  const isForced = force && unforced.obstacles.length > 0;
+  const plan = isForced ? await clusters.remove(name, { dryRun: true, force }) : unforced;
+  const { obstacles } = plan;
+  if (obstacles.length > 0) throw usageError(`cannot remove ${name}: ${obstacles.join("; ")}`);
+  for (const obstacle of unforced.obstacles) note(`overriding: ${obstacle}`);
+  return plan;
 }
 
 /** Reports that a region or a group was added. */

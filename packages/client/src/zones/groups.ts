@@ -16,7 +16,10 @@ export interface GroupVoter extends Omit<RegionMember, "isObserver"> {
 export interface GroupRemovalOptions extends OperationOptions {
   /** Reports what would prevent the removal, without removing the group. */
   readonly dryRun?: boolean | undefined;
-  /** Proceeds even if the group still serves clients of zones that have left it. */
+  /**
+   * Proceeds even if the group still serves clients of zones that have left it. The keys of an etcd
+   * store among them may get lower revisions; a dry run without `force` names those stores.
+   */
   readonly force?: boolean | undefined;
 }
 

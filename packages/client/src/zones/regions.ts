@@ -22,7 +22,7 @@ export interface RegionRemovalOptions extends OperationOptions {
   readonly dryRun?: boolean | undefined;
   /**
    * Proceeds even if a region is unreachable. Writes that exist only in the removed region are
-   * lost.
+   * lost. Also gives up the etcd stores that stayed there, as `GroupRemovalOptions.force` does.
    */
   readonly force?: boolean | undefined;
 }

@@ -19,7 +19,7 @@ import { uncopied } from "./move-copies.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import { addCluster } from "./region-changes.ts";
 import { listWith, refuseObstacles } from "./region-removal.ts";
-import { handOverStores } from "./store-handover.ts";
+import { handOverStores, storeObstacles } from "./store-handover.ts";
 import { theNode } from "./tables.ts";
 
 /** Adds and removes the platform's groups. They are stored in the region list. */
@@ -101,19 +101,21 @@ export class GroupChanges {
 
   #obstacles(group: string, force: boolean): readonly string[] {
     if (group === globalCluster) return ["the global tier stores the system tables, and must stay"];
-    return this.#context.tables.zones.flatMap(({ prefix, home, moving, copiedBy, stores = {} }) => {
+    const { zones } = this.#context.tables;
+    const ofZones = zones.flatMap(({ prefix, home, moving, copiedBy, stores = {} }) => {
       if (moving?.to === group) return `${prefix} is moving to ${group}: cancel that move first`;
       if (home === group) {
         const command = `meridian zone move ${prefix} --to HOME`;
         return `${prefix} has its home in ${group}: run \`${command}\` first`;
       }
       if (force || copiedBy?.includes(group) !== true) return [];
-      const root = Object.keys(stores).find((each) => stores[each] === group);
-      return root === undefined
-        ? `${group} may still serve sessions and watches of ${prefix}: ` +
-            "try again in half a minute, or force the removal to end them"
-        : `${group} serves the etcd store ${root}: stop its programs, then force the removal`;
+      if (Object.values(stores).includes(group)) return [];
+      return (
+        `${group} may still serve sessions and watches of ${prefix}: ` +
+        "try again in half a minute, or force the removal to end them"
+      );
     });
+    return force ? ofZones : [...ofZones, ...storeObstacles(this.#context, group)];
   }
 }
 

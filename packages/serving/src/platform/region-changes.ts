@@ -10,6 +10,7 @@ import { topologyWith } from "../topology.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import { listWith, refuseObstacles, refuseSilent, RegionRemoval } from "./region-removal.ts";
 import { silentMs } from "./regions-asked.ts";
+import { storeObstacles } from "./store-handover.ts";
 import { theNode } from "./tables.ts";
 
 /**
@@ -79,7 +80,8 @@ export class RegionChanges {
       other === undefined
         ? []
         : [`${other.region} is being removed: wait for the removal to finish`];
-    const obstacles = [...survey.obstacles, ...waits];
+    const stores = force ? [] : storeObstacles(this.#context, region);
+    const obstacles = [...survey.obstacles, ...waits, ...stores];
     if (dryRun) return { ...survey, obstacles };
     refuseObstacles(obstacles);
     if (!force) refuseSilent(survey.silent, region);

@@ -15,10 +15,8 @@ const margin = 2 ** 20;
  * @throws {MeridianError} if such a home does not respond.
  */
 export async function handOverStores(context: PlatformContext, cluster: string): Promise<void> {
-  const { tables, member, others } = context;
-  const roots = tables.zones.flatMap(({ stores = {} }) => {
-    return Object.keys(stores).filter((root) => stores[root] === cluster);
-  });
+  const { member, others } = context;
+  const roots = rootsIn(context, cluster);
   if (roots.length === 0) return;
   const last = await raise(context, cluster, 0).catch((error: unknown) => {
     if (!(error instanceof MeridianError)) throw error;
@@ -36,6 +34,21 @@ export async function handOverStores(context: PlatformContext, cluster: string):
     const isNew = response?.exists?.stat === undefined;
     await others.execute(home, isNew ? { create: mark } : { set: { ...mark, version: -1 } });
   }
+}
+
+/** What `handOverStores` would do to each store. Only a forced removal accepts that. */
+export function storeObstacles(context: PlatformContext, cluster: string): readonly string[] {
+  return rootsIn(context, cluster).map(
+    (root) =>
+      `${cluster} serves the etcd store ${root}, whose leases would end and whose keys may get ` +
+      "lower revisions: stop its programs, then force the removal",
+  );
+}
+
+function rootsIn({ tables }: PlatformContext, cluster: string): readonly string[] {
+  return tables.zones.flatMap(({ stores = {} }) => {
+    return Object.keys(stores).filter((root) => stores[root] === cluster);
+  });
 }
 
 /** Raises a cluster's revisions above a number, and returns its current one. */

@@ -36,7 +36,8 @@ Examples:
     .option("--dry-run", "check whether the region can be removed, without changing anything")
     .option(
       "--yes",
-      "if a region is unreachable, accept the loss of writes that exist only in the removed region",
+      "if a region is unreachable, accept the loss of writes that exist only in the removed " +
+        "region; end the etcd stores that it serves for zones that have left",
     )
     .action(async (name: string, options: DataOptions & RemoveFlags) => {
       process.exitCode = await (await load()).remove(name, options, options);
