@@ -21,6 +21,8 @@ export interface PlatformView {
   zones(): unknown;
   /** Whether the node's own tree contains a path. */
   has(path: string): boolean;
+  /** Whether a quota is set on exactly this path. */
+  hasQuota?(path: string): boolean;
   /** The log index at which a path moved to its current home; 0 if its zone has never moved. */
   arrivalOf(path: string): number;
   /** Whether the store at a root has moved whole, so that its sessions are at its present home. */

@@ -102,7 +102,11 @@ export class ZookeeperDoor {
     this.#input = options.input ?? new InputBudget();
     this.#admission = admissionOf(options.admission, options.root);
     this.#paths = new RootedPaths(options.root);
-    this.#system = new SystemNodes(this.#paths, (path) => options.platform?.has(path) === true);
+    this.#system = new SystemNodes(
+      this.#paths,
+      (path) => options.platform?.has(path) === true,
+      (path) => options.platform?.hasQuota?.(path) === true,
+    );
     const clusters = new Clusters(options.node, options.root, options.platform);
     this.#ways = { clusters, absent: new AbsentClusters() };
     const facts = new DoorFacts(this.#connections, this.#traffic, options);

@@ -130,7 +130,10 @@ export class FourLetterWords {
       ...paths.map((path) => `\t${path}`),
     ]);
     const heading = `Sessions with Ephemerals (${all.length}):`;
-    return `${["SessionTracker dump:", "ephemeral nodes dump:", heading, ...lines].join("\n")}\n`;
+    const tracker =
+      `SessionTracker dump:\nGlobal Sessions(${status.store.sessions}): ` +
+      "not listed here; `cons` lists those of each door";
+    return `${[tracker, "ephemeral nodes dump:", heading, ...lines].join("\n")}\n`;
   }
 
   #watchSummary(): string {

@@ -6,10 +6,12 @@ import {
   type IResponse,
   type IStat,
 } from "@meridian/wire";
+import { refusalOf } from "../node/access.ts";
 import { errorCode } from "./protocol/error-code.ts";
 import type { RootedPaths } from "./rooted-paths.ts";
 
 const topName = "zookeeper";
+const quotaNode = /^\/quota(|\/.*)\/zookeeper_(?:limits|stats)$/;
 const readOnly = { entries: [{ permissions: 1, scheme: "world", id: "anyone" }] };
 
 /**
@@ -22,9 +24,15 @@ export class SystemNodes {
   readonly #top: string;
   readonly #children: ReadonlyMap<string, readonly string[]>;
   readonly #isStored: (path: string) => boolean;
+  readonly #hasQuota: (clientPath: string) => boolean;
 
-  /** `isStored` tells whether the tree has a node. */
-  constructor(paths: RootedPaths, isStored: (path: string) => boolean) {
+  /** `isStored` tells whether the tree has a node, and `hasQuota` whether a path has a quota. */
+  constructor(
+    paths: RootedPaths,
+    isStored: (path: string) => boolean,
+    hasQuota: (path: string) => boolean,
+  ) {
+    this.#hasQuota = (clientPath) => hasQuota(paths.toNode(clientPath));
     this.#root = paths.root;
     this.#top = paths.toNode(`/${topName}`);
     this.#isStored = isStored;
@@ -65,12 +73,23 @@ export class SystemNodes {
   }
 
   #at<Result extends Partial<IResponse>>(path: string, result: Result): Result {
+    if (this.#isOfQuota(path)) {
+      const { error } = refusalOf("UNSUPPORTED", "`meridian quota` shows this quota");
+      return { ...result, error };
+    }
     const names = this.#children.get(path);
     if ((names === undefined && path !== this.#root) || this.#isStored(this.#top)) return result;
     if (names === undefined) return { ...result, ...this.#withTop(result) };
     const { error, exists } = result;
     const isMissing = error ? errorCodeName(error.code) === "NO_NODE" : exists && !exists.stat;
     return isMissing === true ? { ...result, ...resultsOf(names) } : result;
+  }
+
+  /** Whether ZooKeeper would describe a quota in this node. Its absence would deny the quota. */
+  #isOfQuota(path: string): boolean {
+    if (!path.startsWith(this.#top) || this.#isStored(this.#top)) return false;
+    const [, limited] = quotaNode.exec(path.slice(this.#top.length)) ?? [];
+    return limited !== undefined && this.#hasQuota(limited || "/");
   }
 
   /** The results for the root, which has one more child than in the tree. */

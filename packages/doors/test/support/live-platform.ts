@@ -163,6 +163,7 @@ function viewOf(
       !member.tree.isGroup(holder) && mayHold(member.tree.ownership(path), holder),
     zones: () => member.tree.zonesInForce,
     has: (path) => member.tree.stat(path) !== undefined,
+    hasQuota: (path) => member.tree.quotas().some((quota) => quota.path === path),
     arrivalOf: (path) => member.tree.handovers.arrivalOf(path),
     isMirrored: mirrorTest(member, root),
     numberingOf: (origin, incarnation) =>

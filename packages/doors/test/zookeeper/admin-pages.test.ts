@@ -1,5 +1,6 @@
 import net from "node:net";
-import { expect, test } from "vitest";
+import { text } from "node:stream/consumers";
+import { expect, onTestFinished, test } from "vitest";
 import { AdminPages } from "../../src/zookeeper/admin-pages.ts";
 import { DoorFacts } from "../../src/zookeeper/door-facts.ts";
 import { Traffic } from "../../src/zookeeper/traffic.ts";
@@ -51,4 +52,14 @@ test("the pages list no clients or paths for a caller that may not inspect", asy
   }
   pages.close();
   server.close();
+});
+
+test("`dump` counts the sessions that it does not list", async () => {
+  const live = await openZookeeperDoors();
+  const client = new RawClient(live.addresses);
+  onTestFinished(() => (client.close(), live.close()));
+  await client.greet();
+  const socket = net.connect(Number(live.addresses.split(":")[1]), "127.0.0.1");
+  socket.write("dump");
+  expect(await text(socket)).toContain("Global Sessions(1): not listed here");
 });

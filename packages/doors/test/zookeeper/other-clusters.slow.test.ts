@@ -1,5 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
+import { OwnNode } from "../../src/node/own-node.ts";
 import { errorCode } from "../../src/zookeeper/protocol/error-code.ts";
 import { opcode } from "../../src/zookeeper/protocol/opcode.ts";
 import {
@@ -286,4 +287,46 @@ test("a session in the global tier goes on with eventual writes in the next regi
   expect(await client.set("/shared/a", "1")).toBe(0);
   expect(await client.get("/shared/a")).toBe("1");
   expect(platform.tree("eu").stat("/global/shared/a")).toMatchObject({ origin: "eu" });
+});
+
+test.each([
+  ["/regions/us", {}],
+  ["/global", { outside: "refused" }],
+])("below %s, a withheld zone refuses counts and recursive watches", async (root, more) => {
+  const zone = { ...far, prefix: `${root}/far` };
+  const { platform, client, door } = await started(root, [zone]);
+  await Promise.all([client.create("/far/a"), client.create("/b")]);
+  const watch = (path: string) => client.code(opcode.addWatch, addWatchRequest, { path, mode: 1 });
+  const count = (path: string) => client.code(opcode.getAllChildrenNumber, pathOnly, { path });
+  expect(await watch("/")).toBe(0);
+  await platform.setZones({ ...zone, residency: ["eu"], ...more });
+  await eventually(() => !client.isConnected);
+  expect(await resumed(client, door)).toBe("open");
+  expect([await watch("/"), await count("/")]).toEqual([errorCode.noAuth, errorCode.unimplemented]);
+  expect([await watch("/b"), await count("/b")]).toEqual([0, 0]);
+});
+
+test("a move fires no watch on an ephemeral node", async () => {
+  const { platform, door } = await started("/regions/us", [near]);
+  const client = await PlainClient.at(door, 60_000);
+  await client.create("/far/lock", ephemeral);
+  await client.get("/far/lock", true);
+  for (const zone of [near, far]) {
+    await move(platform, zone);
+    expect(await client.create(`/far/${zone.home}`)).toBe(0);
+    expect(client.events).toEqual([]);
+  }
+  await client.delete("/far/lock");
+  expect(client.events).toEqual(["2 /far/lock"]);
+});
+
+test("`listquota` is refused for a path with a quota, and finds none elsewhere", async () => {
+  const { platform, client } = await started("/regions/us", []);
+  const table = ["/regions/us", "/regions/us/a"].map((path) => ({ path, nodesMax: 9 }));
+  const create = { path: "/meridian/quotas", data: Buffer.from(JSON.stringify(table)) };
+  await new OwnNode(platform.group("global").leader!.sessions.handlers()).execute({ create });
+  await eventually(() => platform.tree("us").quotas().length > 0);
+  const reads = ["", "/a", "/b"].map((it) => client.get(`/zookeeper/quota${it}/zookeeper_limits`));
+  const { unimplemented, noNode } = errorCode;
+  expect(await Promise.all(reads)).toEqual([unimplemented, unimplemented, noNode]);
 });

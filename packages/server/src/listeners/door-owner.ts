@@ -47,6 +47,7 @@ export function platformOf(
       const { prefix, moved } = member.tree.ownership(path).zone;
       return prefix === path && moved?.revision !== undefined;
     },
+    hasQuota: (path) => member.tree.quotas().some((quota) => quota.path === path),
     arrivalOf: (path) => member.tree.handovers.arrivalOf(path),
     numberingOf: (origin, incarnation) =>
       member.tree.authorities.numberings.of(origin, incarnation),

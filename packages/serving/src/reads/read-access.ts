@@ -1,5 +1,6 @@
-import { type AccessList, isInGroup, permission, permits, type Tree } from "@meridian/tree";
+import { type AccessList, isWithin, mayHold, permission, permits, type Tree } from "@meridian/tree";
 import type { Encodable, IAccessList, IEphemerals, IRequest, IResponse } from "@meridian/wire";
+import { expandPrefix } from "@meridian/zones";
 import { type Aspect, hiddenBy, type Reader } from "../access/visibility.ts";
 import { encodeStat } from "../codec/change-codec.ts";
 import { encodeRefusal } from "../refusal.ts";
@@ -37,16 +38,23 @@ export function readAround(
   return { access: { access: encodeAccess(shown), stat: encodeStat(stat) } };
 }
 
-/** Counts a znode's descendants, unless groups keep some of them from this cluster. */
+/** Counts a znode's descendants, unless this cluster lacks some of them. */
 function readCount(tree: Tree, path: string, withBound: boolean): Encodable<IResponse> {
-  const { zone: own } = tree.ownership(path);
-  const gap = gapsBelow(tree.holding, path).find((zone) => isInGroup(own) || isInGroup(zone));
+  const gap = gapsBelow(tree.holding, path)[0]?.prefix ?? withheldBelow(tree, path);
   if (gap === undefined) {
     const bound = withBound ? tree.countBound(path) : undefined;
     return { count: { count: tree.countBelow(path) ?? 0, bound, hasBound: withBound } };
   }
-  const message = `${tree.cluster} does not store ${gap.prefix}: count each zone separately`;
+  const message = `${tree.cluster} does not store ${gap}: count each zone separately`;
   return { error: encodeRefusal({ code: "UNSUPPORTED", message }) };
+}
+
+/** The root of a zone below a path that a residency keeps out of this region. */
+function withheldBelow(tree: Tree, path: string): string | undefined {
+  if (!tree.isRestricted || tree.holding.isGroup) return undefined;
+  return tree.zonesInForce
+    .flatMap(({ prefix }) => expandPrefix(prefix, tree.regions))
+    .find((root) => isWithin(root, path) && !mayHold(tree.ownership(root), tree.cluster));
 }
 
 /**

@@ -100,7 +100,10 @@ export class WatchAccess {
 
   #refuseOwn(watch: GuardedWatch, node: Sighting): Refusal | undefined {
     const reader = watch.hidden === HiddenNodes.SKIP ? this.#exempt() : this.#caller;
-    return refuseHidden(this.#tree, reader, this.#aspectOf(watch), node);
+    const refusal = refuseHidden(this.#tree, reader, this.#aspectOf(watch), node);
+    if (refusal !== undefined || watch.hidden !== HiddenNodes.SKIP) return refusal;
+    // ZooKeeper's protocol cannot name the zones that a watch omits.
+    return refuseOmitting(watch.path, omittedZones(this.#source.member, reader.region, watch));
   }
 
   #refuseBelow(watch: GuardedWatch, { path }: Sighting): Refusal | undefined {
