@@ -80,6 +80,6 @@ test("a restriction clears the disk, and the etcd door refuses the keys", async 
   expect(await etcdctl("watch", "/p/k")).toMatch(/PermissionDenied .* is restricted to b/u);
   expect(await etcdctl("get", "--prefix", "/p.")).toBe("/p.open\n1\n");
   await a.zones.put("/doors/p", { outside: "refused" });
-  expect(await etcdctl("get", "--prefix", "/")).toBe("/p.open\n1\n");
+  expect(await etcdctl("get", "--prefix", "/")).toContain("is restricted to b");
   expect(await etcdctl("del", "--prefix", "/")).toContain("is restricted to b");
 });

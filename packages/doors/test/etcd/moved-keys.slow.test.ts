@@ -1,5 +1,5 @@
 import { Consistency } from "@meridian/wire";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { chosenSessionOf } from "../../src/etcd/store/lease-id.ts";
 import { OwnNode } from "../../src/node/own-node.ts";
 import { opcode } from "../../src/zookeeper/protocol/opcode.ts";
@@ -217,4 +217,59 @@ test("an old home that has missed the end of a move serves no replaced value", a
   cut("eu", false);
   expect(await waiting).not.toBe(base64("old"));
   expect(await native).toMatch(/STALE|MOVED/);
+});
+
+test("a range over a zone that refuses the door's region is refused, not shortened", async () => {
+  const { platform, client, call } = await started();
+  const all = { key: base64("/"), range_end: base64("0") };
+  const watch = client.exchange("Watch/Watch");
+  watch.send({ create_request: all });
+  await eventually(() => watch.messages.length > 0);
+  const closed = { prefix: `${root}/p`, home: "eu", residency: ["eu"], outside: "refused" };
+  await platform.setZones(zone, { ...zone, ...closed });
+  const refused = await Promise.all([
+    client.call("KV/Range", all),
+    client.call("KV/Range", { ...all, count_only: true }),
+    client.call("KV/Txn", { compare: [{ ...all, target: "VERSION", version: 0 }] }),
+    client.call("KV/DeleteRange", all),
+    client.call("Maintenance/Snapshot", {}),
+  ]);
+  const text = expect.stringContaining("is restricted to eu");
+  expect(refused).toMatchObject(refused.map(() => ({ text })));
+  await expect.poll(() => watch.messages.at(-1)?.["cancel_reason"]).toEqual(text);
+  await call("Range", { ...all, key: base64("/q") });
+});
+
+test("two writes of a key at another home never share a revision", async () => {
+  const { platform, put, get } = await started();
+  await put("first");
+  await move(platform, zone);
+  await put("away");
+  const values = Array.from({ length: 10 }, (_, at) => String(at));
+  const revisions = await Promise.all(values.map(put));
+  const found = await Promise.all(revisions.map((revision) => get(revision)));
+  expect(found.map(({ value }) => value)).toEqual(values.map(base64));
+
+  // After a copy of the home, the history has no entry for a write.
+  vi.spyOn(platform.tree("us"), "changesSince").mockReturnValue({ outcome: "compacted" });
+  const answers = await Promise.all(values.map((value) => put(value).catch(String)));
+  const { value, mod_revision } = await get();
+  const mistaken = values.filter((it, at) => answers[at] === mod_revision && base64(it) !== value);
+  expect(mistaken).toEqual([]);
+});
+
+test("a revocation is answered with a revision after its deletions, or fails", async () => {
+  const { platform, client, call, put } = await started();
+  await move(platform, zone);
+  await put("away");
+  for (const lease of [1, 2, 3]) await client.call("Lease/LeaseGrant", { ID: lease, TTL: 600 });
+  for (const lease of [1, 2]) await call("Put", { key: base64(`/z/${lease}`), lease });
+  const revoke = (ID: number) => client.call("Lease/LeaseRevoke", { ID });
+  const { revision } = ((await revoke(1)) as unknown as { message: Message }).message.header;
+  expect((await call("Range", { key: base64("/z/1"), revision })).kvs).toBeUndefined();
+  platform.scene.link(platform.group("us").names, platform.group("eu").names, { cut: true });
+  expect(await Promise.all([2, 3].map(revoke))).toMatchObject([
+    { text: expect.stringContaining("eu has not confirmed the deletion") },
+    { ok: true },
+  ]);
 });

@@ -32,6 +32,7 @@ import {
 import { EarlyTables, tableIn } from "./early-tables.ts";
 import { EarlyWrites } from "./early-writes.ts";
 import { RangeRequests } from "./range-requests.ts";
+import { splitAtRewrites } from "./rewritten-keys.ts";
 import type { Replica } from "../replica.ts";
 
 /** The dependencies of `Puller`. */
@@ -399,7 +400,11 @@ export class Puller {
       if (next !== early && (place === 0 || tableIn(next) === undefined)) continue;
       const [run, end] = [transactions.slice(start, place), next.index - 1];
       // The cursor may have to pass a release before the table for `next` is applied.
-      this.#arrivals.push({ bytes: 0, transactions: run, take: () => this.#take(end, run, 0) });
+      this.#arrivals.push({
+        bytes: 0,
+        transactions: run,
+        take: () => this.#takeApart(end, run, 0),
+      });
       start = place;
     }
     this.#arriveInPortions(to, transactions.slice(start), costBytes, traces);
@@ -427,7 +432,7 @@ export class Puller {
       this.#arrive({
         bytes,
         transactions: portion,
-        take: () => this.#take(end, portion, bytes, own),
+        take: () => this.#takeApart(end, portion, bytes, own),
       });
     }
   }
@@ -584,6 +589,22 @@ export class Puller {
       const point = home === origin ? moved.since + 1 : moved.index;
       return this.#proposed.index < point && point <= index;
     });
+  }
+
+  /** Proposes transactions in as many entries as their keys need. The first bears the cost. */
+  #takeApart(
+    to: number,
+    transactions: readonly ITransaction[],
+    costBytes: number,
+    traces: readonly TracedChange[] = [],
+  ): void {
+    const runs = splitAtRewrites(this.#options.replica.tree, transactions);
+    for (const [at, run] of runs.entries()) {
+      const isLast = at === runs.length - 1;
+      const end = isLast ? to : (run.at(-1)?.index ?? to);
+      this.#take(end, run, at === 0 ? costBytes : 0, isLast ? traces : []);
+      if (this.#proposed.index !== end) return;
+    }
   }
 
   #take(

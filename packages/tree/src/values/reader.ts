@@ -80,6 +80,18 @@ export class ValueReader {
     this.#state.nodes.versioned.add(root);
   }
 
+  /** Whether the tree has the root of any key-value store. */
+  get hasRoots(): boolean {
+    return this.#state.nodes.versioned.count > 0;
+  }
+
+  /** The root of the key-value store at a path, and whether this server keeps its versions. */
+  rootAt(path: string): { readonly root: string; readonly isKept: boolean } | undefined {
+    const { versioned } = this.#state.nodes;
+    const root = versioned.rootOf(path);
+    return root === undefined ? undefined : { root, isKept: versioned.covers(path) };
+  }
+
   /** Lowest index after which `since` has all transactions of the store at a root. */
   floorAt(root: string): number {
     const { history } = this.#state;

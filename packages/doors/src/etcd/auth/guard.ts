@@ -97,7 +97,7 @@ export class Guard {
       if (!isGranted || !this.#rules.mayUse(identities, use, keys)) throw new DeniedKeys(use, keys);
       if (!this.#withheld.isAny) return;
       const range = spanOf(keyOf(keys.key), keys.range_end ? keyOf(keys.range_end) : "");
-      this.#withheld.check(range, use === "read" || use === "watch");
+      this.#withheld.check(range);
     });
   }
 

@@ -88,13 +88,16 @@ export class LeaseService {
     }
     if (isEnforcing) this.#guard.checkKeys("erase", this.#access.keysOf(found.session), caller);
     const session = found.session.id;
+    const { clusters: homes } = this.#store.tree.branchesOf(session, true);
     const { endedSessions, index } = await this.#store.submit(
       { kind: "close-session", session, isWhole: true },
       call,
     );
     if (!endedSessions.includes(session)) throw refusal("leaseNotFound");
-    await this.#store.moved.end(found.session);
-    return { header: this.#store.header(index) };
+    await this.#store.moved.end(found.session, homes);
+    // The deletions at other homes have arrived after the lease's own end.
+    const isSpread = homes.length > 0 && !this.#store.moved.zones.isEmpty;
+    return { header: this.#store.header(isSpread ? this.#store.revision : index) };
   }
 
   /**

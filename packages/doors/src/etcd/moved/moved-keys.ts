@@ -4,6 +4,7 @@ import {
   type HistoryEntry,
   type KeyRange,
   mayHold,
+  revisionsOf,
   type Session,
   type ValueOperation,
 } from "@meridian/tree";
@@ -121,8 +122,9 @@ export class MovedKeys {
 
   /**
    * Closes a session in the clusters that own moved keys. If that fails, the session expires later.
+   * @throws {EtcdError} if it fails at one of the `homes` of its keys.
    */
-  async end(session: Session): Promise<void> {
+  async end(session: Session, homes: readonly string[]): Promise<void> {
     const closed = [keptAbroad(session)];
     const all = this.zones.meeting({ from: "", to: undefined });
     const clusters = [...new Set(all.map(({ cluster }) => cluster))];
@@ -130,7 +132,15 @@ export class MovedKeys {
       await this.#execute(cluster, { keepSessions: { closed } });
       await this.#catchUp(cluster);
     });
-    await Promise.allSettled(ends);
+    for (const [at, end] of (await Promise.allSettled(ends)).entries()) {
+      if (end.status === "fulfilled" || !homes.includes(clusters[at] ?? "")) continue;
+      const message =
+        `meridian: the lease has ended, but ${clusters[at]} has not confirmed the deletion ` +
+        "of its keys there: wait for the lease's TTL";
+      // On `Unavailable`, clients would repeat the call, and learn only that the lease is gone.
+      const options = { cause: end.reason as unknown, meridianCode: "UNKNOWN" } as const;
+      throw new EtcdError(StatusCode.UNKNOWN, message, options);
+    }
   }
 
   async #execute(cluster: string, request: Encodable<IRequest>): Promise<HomeAnswer> {
@@ -156,7 +166,9 @@ export class MovedKeys {
       await this.#copied(cluster, answer, index);
       refuseLost(this.#own.tree, cluster, operations);
       const entry = this.#entryOf(cluster, index, since);
-      return this.#done(entry && shows(entry, plan.operations) ? entry : undefined);
+      if (entry && shows(entry, plan.operations)) return this.#done(entry);
+      refuseReplaced(this.#own.tree, index, operations);
+      return this.#done(undefined);
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
       if (unclear.has(error.code)) throw refusal("timeout");
@@ -241,6 +253,22 @@ function refuseLost(
   for (const step of steps) {
     const moved = "path" in step ? tree.ownership(step.path).zone.moved : undefined;
     if (moved?.isLost === true && moved.from === cluster) throw refusal("timeout");
+  }
+}
+
+/**
+ * Doubts a write at the home's `index` that came with a copy, if the present revision is that of a
+ * later value of its key. A compare with that revision would take the later value for the writer's.
+ */
+function refuseReplaced(
+  tree: OwnCopy["tree"],
+  index: number,
+  steps: readonly ValueOperation[],
+): void {
+  for (const step of steps) {
+    const stat = step.kind === "put" ? tree.stat(step.path) : undefined;
+    if (stat && stat.mzxid > index && revisionsOf(stat).modified === tree.appliedIndex)
+      throw refusal("timeout");
   }
 }
 

@@ -38,13 +38,12 @@ export class WithheldKeys {
   }
 
   /**
-   * Rejects a range that contains withheld keys. As when listing children, a read of a wider range
-   * skips any zone that denies callers from other regions.
+   * Rejects a range that contains withheld keys.
    * @throws {EtcdError} PERMISSION_DENIED, naming the regions that hold the keys.
    */
-  check(range: KeyRange, isRead: boolean): void {
+  check(range: KeyRange): void {
     const { tree, root } = this.#place;
-    const paths = isOneKey(range) ? [pathOf(root, range.from)] : this.#meeting(range, isRead);
+    const paths = isOneKey(range) ? [pathOf(root, range.from)] : this.#meeting(range);
     for (const path of paths) {
       const ownership = tree.ownership(path);
       if (this.#isStored(path)) continue;
@@ -66,7 +65,7 @@ export class WithheldKeys {
   }
 
   /** The roots of the restricted zones that overlap a range. */
-  #meeting({ from, to }: KeyRange, isRead: boolean): readonly string[] {
+  #meeting({ from, to }: KeyRange): readonly string[] {
     const { tree, root } = this.#place;
     if (tree.zonesInForce !== this.#zones) {
       this.#zones = tree.zonesInForce;
@@ -79,7 +78,6 @@ export class WithheldKeys {
       // "0" is the character after the slash.
       const [first, end] = [`${key}/`, `${key}0`];
       if (from >= key && to !== undefined && to <= end) return from === key || to > first;
-      if (isRead && tree.ownership(path).zone.outside === "refused") return false;
       return from < end && (to === undefined || to > (from <= key ? key : first));
     });
   }
