@@ -1,5 +1,5 @@
 import { AccountBook } from "./auth/accounts.ts";
-import { AuthService } from "./auth/auth.ts";
+import { AuthService, mayBeEnabled } from "./auth/auth.ts";
 import { CurrentAccounts } from "./auth/current-accounts.ts";
 import { Guard } from "./auth/guard.ts";
 import { RuleGuard } from "./auth/rule-guard.ts";
@@ -70,9 +70,9 @@ export function handlersOf(parts: ServiceParts): Handlers {
     return (message: Request, caller: Caller): T | Promise<Awaited<T>> => {
       const run = (call: EtcdCall): T => handler(message, call);
       const login = guard.authenticate(caller);
-      if (!login.accounts.enabled) return calls.serve(name, message, caller, run, login);
-      return current.judge({ name, message, caller }, login, (known) =>
-        calls.serve(name, message, caller, run, known),
+      if (!mayBeEnabled(login.accounts)) return calls.serve(name, message, caller, run, login);
+      return current.judge({ name, message, caller }, login, (known, failure) =>
+        calls.serve(name, message, caller, failure ? () => fail(failure) : run, known),
       );
     };
   };
@@ -107,6 +107,10 @@ export function handlersOf(parts: ServiceParts): Handlers {
       }
     }),
   };
+}
+
+function fail(error: Error): never {
+  throw error;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { type Encodable, type IRequest, Request } from "@meridian/wire";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { RuleGuard } from "../../src/etcd/auth/rule-guard.ts";
 import { RawClient } from "./support/client.ts";
 import { type LiveDoors, openDoors } from "./support/live-door.ts";
 
@@ -80,11 +81,12 @@ test("an ACL that permits only to read keeps a key and its children from writes"
   expect(await answer("KV/Put", { key, lease: 7 })).toContain("permission denied");
 });
 
-test("hidden values stay hidden in watches, prev_kv and earlier revisions", async () => {
+test("a watch ends at the first event that an ACL hides, which no read shows", async () => {
   const range = { key: base64("/c/"), range_end: base64("/c0"), prev_kv: true };
   const [present, resumed] = [client.exchange("Watch/Watch"), client.exchange("Watch/Watch")];
   present.send({ create_request: range });
   await expect.poll(() => present.messages.length).toBe(1);
+  const first = await create("/c/first", "open");
   const revision = await create("/c/gone", "SECRET", ann);
   await write({ delete: { path: `${root}/c/gone`, version: -1 } });
   const path = `${root}/c/opened`;
@@ -92,9 +94,11 @@ test("hidden values stay hidden in watches, prev_kv and earlier revisions", asyn
   await write({ set: { path, data: Buffer.from("later"), version: -1 } });
   await write({ setAccess: { path, version: -1 } });
   await create("/c/end", "end");
-  resumed.send({ create_request: { ...range, start_revision: revision } });
+  resumed.send({ create_request: { ...range, start_revision: first } });
   for (const exchange of [present, resumed]) {
-    await expect.poll(() => JSON.stringify(exchange.messages)).toContain(base64("/c/end"));
+    await expect.poll(() => exchange.messages.at(-1)?.["cancel_reason"]).toContain("denied");
+    const told = exchange.messages.flatMap(({ events = [] }) => events);
+    expect(told).toMatchObject([{ kv: { key: base64("/c/first") } }]);
     expect(JSON.stringify(exchange.messages)).not.toContain(secret);
     expect(JSON.stringify(exchange.messages)).not.toContain(base64("/c/gone"));
     exchange.close();
@@ -111,4 +115,12 @@ test("the watch of one key ends when an ACL hides that key", async () => {
   await expect.poll(() => exchange.messages[1]?.["cancel_reason"]).toContain("permission denied");
   expect(JSON.stringify(exchange.messages)).not.toContain(secret);
   exchange.close();
+});
+
+test("a put says so if an ACL that its member had not seen hides prev_kv", async () => {
+  await create("/e", "SECRET", ann, { ...readers, permissions: 2 });
+  using _ = vi.spyOn(RuleGuard.prototype, "mayUse").mockReturnValue(true);
+  const put = { key: base64("/e"), value: secret, prev_kv: true };
+  expect(await answer("KV/Put", put)).toContain("was applied, but an ACL hides");
+  expect(await answer("KV/Txn", { success: [{ request_put: put }] })).toContain("an ACL hides");
 });

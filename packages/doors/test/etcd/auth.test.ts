@@ -1,5 +1,7 @@
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { Guard } from "../../src/etcd/auth/guard.ts";
+import { refusal } from "../../src/etcd/protocol/status.ts";
+import { Store } from "../../src/etcd/store/store.ts";
 import { RawClient } from "./support/client.ts";
 import { type LiveDoors, openDoors } from "./support/live-door.ts";
 
@@ -156,6 +158,17 @@ test("a request is checked once, with or without users", async () => {
   expect(await checksOf((await signIn("mine")).user)).toBe(2);
 });
 
+test("a write waits for the accounts only in a store that has the user root", async () => {
+  await call("Auth/UserDelete", { name: "root" });
+  using waits = vi.spyOn(Store.prototype, "catchUp");
+  await answerOf("KV/Put", { key });
+  expect(waits).not.toHaveBeenCalled();
+  const { root } = await signIn("ida");
+  waits.mockRejectedValueOnce(refusal("timeout"));
+  expect(await call("KV/DeleteRange", { key }, root)).toContain("timed out");
+  expect(await answerOf("KV/Range", { key }, root)).toMatchObject({ count: "1" });
+});
+
 test("a permission that is granted again keeps its place in the role", async () => {
   await call("Auth/RoleAdd", { name: "ordered" });
   const [first, second] = ["/x", "/y"].map((end) => ({ key, range_end: base64(end) }));
@@ -223,7 +236,7 @@ test("a token lasts while it is used, and a stream keeps its first token", async
   for (const stream of [watch, renewals]) stream.close();
 });
 
-test("a member that lags judges a read by the accounts of its leader", async () => {
+test("a member that lags judges reads and writes by the accounts of its leader", async () => {
   const three = await openDoors(3);
   const place = three.members.findIndex(({ replica }) => replica.isLeader);
   const [near, far] = [place, (place + 1) % 3].map((at) => {
@@ -240,7 +253,8 @@ test("a member that lags judges a read by the accounts of its leader", async () 
   const nodes = three.members.map((member) => member.place.node);
   three.scene.link([nodes[(place + 1) % 3] ?? ""], nodes, { delayMs: 200 });
   await near.call("Auth/AuthEnable", {});
-  expect.soft(await far.call("KV/Range", { key })).toMatchObject({ ok: false, code: 3 });
+  const early = await Promise.all(["KV/Range", "KV/Put"].map((name) => far.call(name, { key })));
+  expect.soft(early).toMatchObject([{ code: 3 }, { code: 3 }]);
   const login = async (name: string, password: string): Promise<string> => {
     const answer = await far.call("Auth/Authenticate", { name, password });
     return answer.ok ? String(answer.message["token"]) : "";
@@ -249,7 +263,15 @@ test("a member that lags judges a read by the accounts of its leader", async () 
   await near.call("Auth/UserGrantRole", { user: "fay", role: "root" }, root);
   expect.soft(await far.call("KV/Range", { key }, fay)).toMatchObject({ ok: true });
   await near.call("Auth/UserRevokeRole", { name: "fay", role: "root" }, root);
+  const watch = far.exchange("Watch/Watch", fay);
+  watch.send({ create_request: { key } });
+  const later = near.call("KV/Put", { key }, root);
   const refused = await Promise.all([
+    far.call("KV/Put", { key }, fay),
+    far.call("KV/DeleteRange", { key }, fay),
+    far.call("KV/Txn", { success: [{ request_put: { key } }] }, fay),
+    far.call("KV/Compact", { revision: 2 }, fay),
+    far.call("v3lockpb.Lock/Unlock", { key }, fay),
     far.call("KV/Range", { key }, fay),
     far.call("KV/Txn", { success: [{ request_range: { key } }] }, fay),
     far.call("v3electionpb.Election/Leader", { name: base64("/mine") }, fay),
@@ -257,6 +279,9 @@ test("a member that lags judges a read by the accounts of its leader", async () 
     far.call("Auth/RoleAdd", { name: "late" }, fay),
   ]);
   expect(refused.map((answer) => !answer.ok && answer.text)).toEqual(refused.map(() => denied));
+  expect(await later).toMatchObject({ ok: true });
+  await expect.poll(() => watch.messages.at(-1)?.["cancel_reason"]).toContain(denied);
+  expect(watch.messages.filter(({ events }) => events)).toEqual([]);
 });
 
 test("no change of a password lets the empty password in", async () => {

@@ -227,6 +227,11 @@ export class AuthService {
   }
 }
 
+/** Whether authentication is on, or another member may have enabled it. That needs root. */
+export function mayBeEnabled({ users }: Accounts): boolean {
+  return rootUser in users;
+}
+
 /** As in etcd, a password takes precedence over a hash. */
 function refuseHash({ password, hashedPassword }: WithPassword): void {
   if (password === "" && hashedPassword)

@@ -1,4 +1,4 @@
-import type { EtcdRequest } from "../calls/meaning.ts";
+import { type EtcdRequest, isWrite } from "../calls/meaning.ts";
 import type { RangeRequest } from "../protocol/messages.ts";
 import { admitted } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
@@ -7,7 +7,7 @@ import type { Guard, Login } from "./guard.ts";
 /**
  * Keeps a member that lags from judging by old accounts. Suppose root changes ann's roles at member
  * 1, and ann's next request reaches member 2 before that change does. If member 2 would refuse the
- * request, it catches up first.
+ * request, it catches up first. So it does before every write, which it could not take back.
  */
 export class CurrentAccounts {
   readonly #store: Store;
@@ -18,20 +18,27 @@ export class CurrentAccounts {
     this.#guard = guard;
   }
 
-  /** Calls `serve`, which executes or refuses a unary request. @throws {EtcdError} */
+  /**
+   * Calls `serve`, which executes or refuses a unary request. Given a `failure`, it must refuse.
+   * @throws {EtcdError}
+   */
   judge<T>(
     request: EtcdRequest,
     login: Login,
-    serve: (login?: Login) => T,
+    serve: (login?: Login, failure?: Error) => T,
   ): T | Promise<Awaited<T>> {
+    const { caller } = request;
+    const again = (failure?: Error) => admitted(caller, 0, () => serve(undefined, failure));
+    const anew = () => again();
+    if (isWrite(request))
+      return this.#store.catchUpToWrite(caller).then(anew, again) as Promise<Awaited<T>>;
     const isLocal = (request.message as RangeRequest).serializable === true;
     if (isLocal || this.#store.node.leader === undefined) return serve(login);
     try {
       this.#guard.check(request.name, request.message, login);
     } catch {
-      const again = () => admitted(request.caller, 0, () => serve());
       // A member that cannot catch up refuses the request by the accounts that it has.
-      return this.#store.catchUp().then(again, again) as Promise<Awaited<T>>;
+      return this.#store.catchUp().then(anew, anew) as Promise<Awaited<T>>;
     }
     return serve({ ...login, isChecked: true });
   }

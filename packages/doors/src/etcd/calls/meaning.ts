@@ -56,6 +56,10 @@ const free = /^Lease\/LeaseKeepAlive|^Maintenance\/Status$|Health\/Check$/;
 /** Matches changes to etcd's own access rules, which are always audited. */
 const ruleChanges = /^Auth\/.*(?:able|Add|Delete|Password|Role|Permission)$/;
 
+/** Matches the methods that may change keys or leases. */
+const writes =
+  /\/(?:Put|DeleteRange|Txn|Compact|LeaseGrant|LeaseRevoke|Lock|Unlock|Campaign|Proclaim|Resign)$/;
+
 /** Adapts the requests of the door at `root` to the node's pipeline. */
 export function etcdProtocol(
   root: string,
@@ -91,6 +95,11 @@ export function etcdProtocol(
 export function isRead({ name, message }: EtcdRequest): boolean {
   if (name === "KV/Txn") return onlyReads(message as TxnRequest);
   return name === "KV/Range" || name === "v3electionpb.Election/Leader";
+}
+
+/** Whether a request may change keys or leases. */
+export function isWrite(request: EtcdRequest): boolean {
+  return writes.test(request.name) && !isRead(request);
 }
 
 function onlyReads({ success, failure }: TxnRequest): boolean {

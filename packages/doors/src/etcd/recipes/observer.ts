@@ -1,4 +1,4 @@
-import { directoryOf, hasKey, type Key, type KeyRange, lastGap } from "@meridian/tree";
+import { directoryOf, hasKey, type KeyRange, lastGap } from "@meridian/tree";
 import type { Permit } from "../calls/calls.ts";
 import { onlyKey } from "../kv/range.ts";
 import { keyOf } from "../protocol/key-bytes.ts";
@@ -86,10 +86,11 @@ export class Observer {
       if (part === undefined) return this.#skipToPresent();
       for (const entry of part.entries) {
         if (this.#drained !== undefined) return;
-        const [watched, hidden] = [this.#watched, new Set<Key>()];
-        const events = eventsOf(this.#store, entry, this.#directory, hidden);
+        const watched = this.#watched;
+        const events = eventsOf(this.#store, entry, this.#directory);
         if (events === undefined) return this.#skipToPresent();
-        if ([...hidden].some((key) => hasKey(watched, key))) throw refusal("permissionDenied");
+        if (events.some(({ key, hidden }) => hidden === "event" && hasKey(watched, key)))
+          throw refusal("permissionDenied");
         const last = events.findLast(({ key }) => hasKey(watched, key));
         if (last?.isDeletion === false && this.#leader !== undefined) {
           this.#tell(last.event.kv as KeyValue, entry.index);

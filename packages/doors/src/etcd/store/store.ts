@@ -38,6 +38,7 @@ import {
 } from "../protocol/status.ts";
 import { zoneRootsIn } from "../moved/foreign-zones.ts";
 import { MovedKeys } from "../moved/moved-keys.ts";
+import type { Caller } from "../server/call.ts";
 import { Conditions } from "./conditions.ts";
 import { identifierOf } from "./identifier.ts";
 import type { KeyVersions } from "./key-changes.ts";
@@ -267,9 +268,15 @@ export class Store {
     return this.revisions.shown(index);
   }
 
-  /** A previous value as clients receive it; undefined if there was none, or its ACL hid it. */
+  /**
+   * A previous value as clients receive it; undefined if there was none.
+   * @throws {EtcdError} if an ACL came to hide it between a write's check and its commit.
+   */
   formerValue(key: Key, value: Value | undefined): KeyValue | undefined {
-    return value === undefined || isHidden(value.acl) ? undefined : this.keyValue(key, value);
+    if (!isHidden(value?.acl)) return value && this.keyValue(key, value);
+    // `permission denied` would imply that nothing was written.
+    const message = "meridian: the write was applied, but an ACL hides its prev_kv: omit prev_kv";
+    throw new EtcdError(StatusCode.UNKNOWN, message, { meridianCode: "UNKNOWN" });
   }
 
   /** The previous values of the given changes. */
@@ -295,6 +302,14 @@ export class Store {
       };
       this.node.barrier(this.#options.clock.nowMs() + waitMs, done, paths);
     });
+  }
+
+  /** Like `catchUp`, but waits for a leader only if the caller's write would. */
+  async catchUpToWrite(caller: Caller): Promise<void> {
+    await this.#leader(caller, this.#deadline());
+    if (this.node.serving) return await this.catchUp();
+    this.failedWrites += 1;
+    throw refusal("noLeader");
   }
 
   /**
@@ -412,16 +427,20 @@ export class Store {
     }
   }
 
-  /** As in etcd, a client's write waits for a leader, unless the client requires one. */
   #propose(write: Write): Promise<Applied> {
-    const [untilMs, caller] = [this.#deadline(), write.call?.request.caller];
+    const untilMs = this.#deadline();
+    const led = this.#leader(write.call?.request.caller, untilMs);
+    return led?.then(() => this.#enter(write, untilMs)) ?? this.#enter(write, untilMs);
+  }
+
+  /** As in etcd, a client's write waits for a leader, unless the client requires one. */
+  #leader(caller: Caller | undefined, untilMs: number): Promise<void> | undefined {
     const mayWait = !this.node.serving && this.#leaderless < leaderlessWritesMax;
-    if (!mayWait || caller?.requiresLeader !== false) return this.#enter(write, untilMs);
+    if (!mayWait || caller?.requiresLeader !== false) return undefined;
     this.#leaderless += 1;
     return this.conditions
       .until(() => this.node.serving || this.#options.clock.nowMs() >= untilMs, caller.signal)
-      .finally(() => (this.#leaderless -= 1))
-      .then(() => this.#enter(write, untilMs));
+      .finally(() => (this.#leaderless -= 1));
   }
 
   #enter({ operation, identities, call }: Write, untilMs: number): Promise<Applied> {

@@ -11,6 +11,7 @@ import {
   type Transaction,
   type Value,
 } from "@meridian/tree";
+import { isHidden } from "../auth/rule-guard.ts";
 import { bytesOf } from "../protocol/key-bytes.ts";
 import type { KeyValue, WatchEvent } from "../protocol/messages.ts";
 import { type KeyChange, keyChangesOf } from "../store/key-changes.ts";
@@ -22,19 +23,20 @@ export interface KeyEvent {
   readonly revision: number;
   readonly isDeletion: boolean;
   readonly event: WatchEvent;
-  /** The previous value; undefined if there was none, or an ACL hid it. */
+  /** The part that an ACL hides. A hidden `event` has no value, and must not be sent. */
+  readonly hidden: "event" | "before" | undefined;
+  /** The previous value; undefined if there was none. */
   readonly before: () => KeyValue | undefined;
 }
 
 /**
  * The events of a transaction for the keys at or below a path, in order; undefined if the events or
- * the previous values are unknown. Keys hidden by an ACL are added to `hidden` instead.
+ * the previous values are unknown.
  */
 export function eventsOf(
   store: Store,
   entry: HistoryEntry,
   within: string,
-  hidden: Set<Key>,
 ): readonly KeyEvent[] | undefined {
   const { index: revision, transaction } = entry;
   const changes = keyChangesOf(store.root, transaction, within);
@@ -53,13 +55,20 @@ export function eventsOf(
   // twice.
   const formers = new Map(changes.toReversed().map(({ key, before }) => [key, before]));
   for (const each of changes) {
-    if (!aclPermits(store.tree, [], permission.read, each.change)) hidden.add(each.key);
-    else if (isWrite(each))
-      events.push(eventOf(store, each, [revision, shown], each.before && formers.get(each.key)));
+    const isShown = isVisible(store, each);
+    if (isShown && !isWrite(each)) continue;
+    const replaced = each.before && formers.get(each.key);
+    events.push(eventOf(store, each, [revision, shown], replaced, isShown));
   }
   // One request may delete many keys, and etcd reports them in key order.
   if (!events.every(({ isDeletion }) => isDeletion)) return events;
   return events.toSorted((a, b) => (a.key < b.key ? -1 : 1));
+}
+
+/** Whether ACLs show a change. One that came and went between two writes has hidden nothing. */
+function isVisible({ tree }: Store, each: KeyChange): boolean {
+  if (aclPermits(tree, [], permission.read, each.change)) return true;
+  return !isWrite(each) && !isHidden(tree.accessOf(each.path));
 }
 
 /** Whether the differences of a copy may hide writes at or below a path. */
@@ -100,11 +109,13 @@ function eventOf(
   { key, before, after }: KeyChange,
   [revision, shown]: readonly [number, number],
   replaced: Value | undefined,
+  isShown: boolean,
 ): KeyEvent {
   const isDeletion = after === undefined;
-  const kv = isDeletion
-    ? { key: bytesOf(key), mod_revision: shown }
-    : store.keyValue(key, writtenAt(after, revision, before === undefined));
+  const kv =
+    isDeletion || !isShown
+      ? { key: bytesOf(key), mod_revision: shown }
+      : store.keyValue(key, writtenAt(after, revision, before === undefined));
   let former: KeyValue | undefined;
   const event = { type: Number(isDeletion), kv };
   return {
@@ -112,6 +123,7 @@ function eventOf(
     revision,
     isDeletion,
     event,
+    hidden: isShown ? (isHidden(replaced?.acl) ? "before" : undefined) : "event",
     before: () => (former ??= store.formerValue(key, replaced)),
   };
 }

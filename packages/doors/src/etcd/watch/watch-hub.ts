@@ -1,12 +1,4 @@
-import {
-  coverOf,
-  directoryOf,
-  type Gap,
-  isOneKey,
-  type Key,
-  lastGap,
-  revisionsOf,
-} from "@meridian/tree";
+import { coverOf, directoryOf, type Gap, isOneKey, lastGap, revisionsOf } from "@meridian/tree";
 import type { EtcdCalls } from "../calls/calls.ts";
 import type { WatchRequest, WatchResponse } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
@@ -53,8 +45,6 @@ export class WatchHub implements WatchFeed {
    */
   #calls: EtcdCalls | undefined;
   #authority: unknown;
-  /** Keys whose events an ACL has hidden since the watches were last checked. */
-  readonly #hidden = new Set<Key>();
 
   constructor(store: Store) {
     this.#store = store;
@@ -116,7 +106,6 @@ export class WatchHub implements WatchFeed {
     this.#gaps = gaps;
     const concerned = isGap ? undefined : this.#concerned(first, revision);
     this.#next = revision + 1;
-    if (this.#hidden.size > 0) this.#endHidden();
     for (const [watch, events] of concerned ?? []) watch.stream.tellLive(watch, events, first);
     if (concerned === undefined) for (const stream of this.#streams) stream.fallBehind(first);
     for (const stream of this.#owed) {
@@ -139,19 +128,6 @@ export class WatchHub implements WatchFeed {
       at = read.through;
     }
     return concerned;
-  }
-
-  /**
-   * Cancels watches on a single hidden key, which would otherwise go silent. Range watches skip
-   * hidden keys.
-   */
-  #endHidden(): void {
-    for (const key of this.#hidden) {
-      this.index.visit(key, (watch) => {
-        if (isOneKey(watch)) watch.stream.confirmPermit(watch);
-      });
-    }
-    this.#hidden.clear();
   }
 
   #confirmPermits(): void {
@@ -250,7 +226,7 @@ export class WatchHub implements WatchFeed {
     if (part === undefined) return { floor: values.floorAt(this.#store.root) };
     const events: KeyEvent[] = [];
     for (const entry of part.entries) {
-      const found = entry.index > last ? [] : eventsOf(this.#store, entry, within, this.#hidden);
+      const found = entry.index > last ? [] : eventsOf(this.#store, entry, within);
       if (found === undefined) return { floor: entry.index };
       for (const event of found) events.push(event);
     }

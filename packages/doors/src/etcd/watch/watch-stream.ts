@@ -171,6 +171,7 @@ export class WatchStream implements CallerStream {
     const told: WatchEvent[] = [];
     for (const event of events) {
       const selected = watch.select(event);
+      if (selected === "denied") return this.#deny(watch, told, event);
       if (selected !== undefined) told.push(selected);
     }
     watch.next = Math.max(watch.next, upTo + 1);
@@ -282,6 +283,16 @@ export class WatchStream implements CallerStream {
     else if (!this.#ended.delete(id)) return;
     this.#send({ watch_id: id, canceled: true });
     this.settle();
+  }
+
+  /** Ends a watch before the revision of an event that an ACL hides from it. */
+  #deny(watch: OpenWatch, told: readonly WatchEvent[], { event, revision }: KeyEvent): void {
+    const earlier = told.filter(({ kv }) => kv.mod_revision < event.kv.mod_revision);
+    if (earlier.length > 0) this.#tellEvents(watch, earlier, revision - 1);
+    // This audits the denial, unless the key is gone or visible again.
+    this.confirmPermit(watch);
+    if (this.watches.has(watch.id))
+      this.#end(watch, { cancel_reason: reasonOf(refusal("permissionDenied")) });
   }
 
   /** Ends a watch that the client has not cancelled. */

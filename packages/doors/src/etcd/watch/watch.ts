@@ -55,10 +55,18 @@ export class Watch<Stream> {
   }
 
   /** An event as this watch reports it; undefined if the watch filters it out. */
-  select({ key, revision, isDeletion, event, before }: KeyEvent): WatchEvent | undefined {
+  select({
+    key,
+    revision,
+    isDeletion,
+    event,
+    before,
+    hidden,
+  }: KeyEvent): WatchEvent | "denied" | undefined {
     if (revision < this.next || !hasKey(this, key)) return undefined;
     if (event.kv.mod_revision < this.start) return undefined;
     if (this.#filters.includes(isDeletion ? noDelete : noPut)) return undefined;
+    if (hidden === "event" || (hidden === "before" && this.#withBefore)) return "denied";
     return this.#withBefore ? { ...event, prev_kv: before() } : event;
   }
 }
