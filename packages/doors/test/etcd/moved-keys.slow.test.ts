@@ -241,21 +241,34 @@ test("a range over a zone that refuses the door's region is refused, not shorten
 });
 
 test("two writes of a key at another home never share a revision", async () => {
-  const { platform, put, get } = await started();
-  await put("first");
+  const { platform, client, put, get } = await started();
+  const { scene, group } = platform;
   await move(platform, zone);
   await put("away");
-  const values = Array.from({ length: 10 }, (_, at) => String(at));
-  const revisions = await Promise.all(values.map(put));
-  const found = await Promise.all(revisions.map((revision) => get(revision)));
-  expect(found.map(({ value }) => value)).toEqual(values.map(base64));
+  const watch = client.exchange("Watch/Watch");
+  watch.send({ create_request: { key } });
+  await eventually(() => watch.messages.length > 0);
+  const home = new OwnNode(group("eu").leader!.sessions.handlers());
+  const set = { path: `${zone.prefix}/k`, data: Buffer.from("x"), version: -1 };
+  scene.link(group("us").names, group("eu").names, { cut: true });
+  await Promise.all(Array.from({ length: 10 }, () => home.execute({ set })));
+  scene.link(group("us").names, group("eu").names, { cut: false });
+  const told = () => watch.messages.flatMap(({ events = [] }) => events as { kv: KeyValue }[]);
+  await eventually(() => told().length === 10);
+  expect.soft(new Set(told().map(({ kv }) => kv.mod_revision)).size).toBe(10);
 
-  // After a copy of the home, the history has no entry for a write.
-  vi.spyOn(platform.tree("us"), "changesSince").mockReturnValue({ outcome: "compacted" });
-  const answers = await Promise.all(values.map((value) => put(value).catch(String)));
-  const { value, mod_revision } = await get();
-  const mistaken = values.filter((it, at) => answers[at] === mod_revision && base64(it) !== value);
-  expect(mistaken).toEqual([]);
+  // A put is replaced before its answer comes and, as after a copy, the history lacks its entry.
+  const { others, tree } = group("us").leader!;
+  const execute = others.execute.bind(others);
+  vi.spyOn(others, "execute").mockImplementation(async (...call) => {
+    const answer = await execute(...call);
+    if (call[1].multi === undefined) return answer;
+    await home.execute({ set });
+    await eventually(() => told().length === 12);
+    vi.spyOn(tree, "changesSince").mockReturnValue({ outcome: "compacted" });
+    return answer;
+  });
+  expect(await put("replaced").catch(String)).not.toBe((await get()).mod_revision);
 });
 
 test("a revocation is answered with a revision after its deletions, or fails", async () => {
