@@ -65,6 +65,8 @@ export interface EdgeObserverOptions {
   /** Records client actions and refusals in the audit trail. */
   readonly record?: RecordAct | undefined;
   readonly limits: SessionLimits;
+  /** Called with each new mirror, before any client is served from it. */
+  readonly onCopy?: (tree: Tree) => void;
   /**
    * Memory budget for the mirror, which then holds only the most-read subtrees. Unlimited if
    * undefined.
@@ -430,6 +432,7 @@ export class EdgeObserver implements ServingNode {
   }
 
   #serve(mirror: Mirror): void {
+    this.#options.onCopy?.(mirror.tree);
     this.#mirror = mirror;
     this.#next = undefined;
     this.#seeded = false;

@@ -339,3 +339,12 @@ test("nothing is left to happen once an edge and its regions have stopped", asyn
   await scene.run(60_000);
   expect(scene.clock.pending).toBe(0);
 });
+
+test("an edge hands its first copy over before it serves, for the deny list", async () => {
+  const { scene } = await started(1);
+  const seen: unknown[] = [];
+  const onCopy = (tree: Tree): void => void seen.push(late.serving, tree.stat(home) !== undefined);
+  const late = joinEdge(scene, "late", { onCopy });
+  await scene.until("the edge serves", () => late.serving);
+  expect(seen).toEqual([false, true]);
+});

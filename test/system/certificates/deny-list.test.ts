@@ -54,10 +54,24 @@ test("every port drops a revoked admin within 5 s, and cut-off nodes keep it out
   await Promise.all([voter, witness, regional].map((node) => node.stop("SIGKILL")));
   for (const node of [witness, regional]) node.start();
   for (const { address } of [witness, regional, edge]) {
-    await untilAnswer(address, ann, /^$/);
+    await untilAnswer(address, ann, address === witness.address ? /has not loaded/ : /^$/);
     expect(await answerAt(address, gone)).toMatch(/is revoked/);
   }
-  voter.start();
+  expect(await answerAt(witness.address, tlsIn(scratch.path, "voter"))).toBe("");
+
+  // An edge that cannot reach its region has no list, and passes no change on to the global tier.
+  await Promise.all([regional, edge].map((node) => node.stop("SIGKILL")));
+  for (const node of [voter, edge]) node.start();
+  await untilAnswer(edge.address, gone, /has not loaded/);
+  const channel = openChannel(edge.address, { tls: gone });
+  const put = channel.admin(
+    "putZone",
+    { zone: { prefix: "/z", consistency: "strict" } },
+    patiently,
+  );
+  await expect(put.finally(() => channel.close())).rejects.toThrow("has not loaded");
+  regional.start();
+  await untilAnswer(edge.address, gone, /is revoked/);
 
   // An admin that no rule names is no longer an operator, even on a witness, which has no tree.
   const rule = { prefix: "/", verbs };

@@ -92,7 +92,8 @@ async function openZookeeper(
     platformId,
     accounts,
     status: (withPaths = false) => zookeeperState(admin, member, { root, withPaths }),
-    mayInspect: (identities) => mayInspect(member.tree.rules, identities),
+    mayInspect: (identities) =>
+      mayInspect(member.holdsState ? member.tree.rules : "unknown", identities),
     security,
     input,
     admission: pipeline.admission,

@@ -3,7 +3,13 @@ import { join } from "node:path";
 
 import { InputError, replaceFile } from "@meridian/input";
 import { type DenyList, type Holder, identityUri } from "@meridian/transport";
-import { parseRevocations, serialTarget, type Stat } from "@meridian/tree";
+import {
+  parseRevocations,
+  revocationsPath,
+  serialTarget,
+  type Stat,
+  type Tree,
+} from "@meridian/tree";
 import * as z from "zod";
 
 import type { Log } from "../observability/log.ts";
@@ -38,6 +44,12 @@ export class RevokedCertificates implements DenyList {
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
+  }
+
+  /** Applies the deny list of a tree, if it has one. */
+  takeFrom(tree: Tree | undefined): void {
+    const node = tree?.get(revocationsPath);
+    if (node !== undefined) this.take(node.data, node.stat);
   }
 
   /**

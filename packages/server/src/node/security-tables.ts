@@ -1,5 +1,4 @@
-import { inStep, systemClock } from "@meridian/serving";
-import { type AccessRules, revocationsPath } from "@meridian/tree";
+import { inStep, type KnownRules, systemClock } from "@meridian/serving";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import type { Tier, TierContext } from "./tier.ts";
@@ -7,8 +6,7 @@ import { WitnessTables } from "./witness-tables.ts";
 
 /** Keeps a node's deny list up to date, and provides its access rules. */
 export interface SecurityTables {
-  /** The access rules in force, or undefined if there are none. */
-  readonly rules: () => AccessRules | undefined;
+  readonly rules: () => KnownRules;
   stop(): void;
 }
 
@@ -24,12 +22,16 @@ export function followSecurityTables(
   const { revoked, tls } = context;
   const holder = tier.member ?? tier;
   if (config.role === "witness" && tls !== undefined) return new WitnessTables(config, context);
-  const rules = () => holder.tree?.rules;
+  const isLoaded = (): boolean => tier.member?.holdsState ?? tier.ready;
+  const rules = (): KnownRules => (isLoaded() ? holder.tree?.rules : "unknown");
   if (revoked === undefined) return { rules, stop: () => undefined };
+  const loaded = new AbortController();
   const look = (): void => {
-    const node = holder.tree?.get(revocationsPath);
-    if (node !== undefined) revoked.take(node.data, node.stat);
+    revoked.takeFrom(holder.tree);
+    if (isLoaded()) loaded.abort();
   };
+  // A new member must not serve its first data before the next look. An edge has `onCopy`.
+  tier.member?.replica.listen({ onTurnEnd: look, onRestored: look }, loaded.signal);
   look();
   return { rules, stop: inStep(systemClock, lookMs, look) };
 }

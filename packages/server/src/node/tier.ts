@@ -98,6 +98,7 @@ export function startEdge(config: NodeConfig, context: TierContext): Tier {
     random: Math.random,
     limits: limitsOf(config),
     mirrorBytesMax: config.limits.mirrorBytes,
+    onCopy: (tree) => context.revoked?.takeFrom(tree),
   });
 }
 

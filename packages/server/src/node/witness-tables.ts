@@ -1,4 +1,4 @@
-import { addressFor, inStep, systemClock } from "@meridian/serving";
+import { addressFor, inStep, type KnownRules, systemClock } from "@meridian/serving";
 import { accessPath, AccessRules, parseAccess, revocationsPath } from "@meridian/tree";
 import type { IChange } from "@meridian/wire";
 
@@ -24,7 +24,7 @@ export class WitnessTables {
   readonly #silent = new Set<string>();
   /** The rules reported by each responding voter; undefined if the voter has none. */
   readonly #answers = new Map<string, IChange | undefined>();
-  #rules: IChange | undefined;
+  #rules: IChange | "unknown" | undefined = "unknown";
   #isStopped = false;
   readonly #stopAsking: () => void;
 
@@ -39,8 +39,8 @@ export class WitnessTables {
   }
 
   /** Returns the newest rules among the voters' latest responses. */
-  readonly rules = (): AccessRules | undefined => {
-    if (this.#rules === undefined) return undefined;
+  readonly rules = (): KnownRules => {
+    if (typeof this.#rules !== "object") return this.#rules;
     const table = parseAccess(Buffer.from(this.#rules.data).toString());
     return new AccessRules(typeof table === "string" ? undefined : table);
   };
