@@ -29,7 +29,7 @@ const noneResponds = "no node of the platform is responding";
 /**
  * Fetches every node's status. If none responds in time, the machine may simply be busy, so the
  * request is retried once with the remainder of `searchMs`.
- * @throws {CommandError} with exit code 3 (unavailable) if no node responds.
+ * @throws {CommandError} with exit code 3 (unavailable) if no node responds, or 6 if refused.
  */
 export async function lookAtFleet(
   choice: PlatformChoice,
@@ -42,11 +42,13 @@ export async function lookAtFleet(
     channelOpener(choice.credentials),
   ]);
   const known = await knownNodes(choice);
-  let reasons: readonly string[] = [];
+  let reasons: readonly Reason[] = [];
   for (const deadlineMs of [answerMsMax, searchMs(choice) - answerMsMax].filter((ms) => ms > 0)) {
     const fleet = await fleetStatus(known, { openChannel, region, deadlineMs, isPatient });
     if (fleet.unreachable.length < fleet.nodes.length) return fleet;
-    reasons = fleet.nodes.flatMap(({ error }) => error?.description ?? []);
+    reasons = fleet.nodes.flatMap(({ error }) =>
+      error ? { code: error.code, message: error.description } : [],
+    );
   }
   throw unreachable(reasons);
 }
@@ -95,7 +97,7 @@ export async function directoryOf(topology: TopologySnapshot): Promise<Directory
 
 /**
  * Sends a hedged request to the platform's endpoints and returns the first successful response.
- * @throws {CommandError} with exit code 3 (unavailable) if no endpoint responds.
+ * @throws {CommandError} with exit code 3 (unavailable) if no endpoint responds, or 6 if refused.
  */
 export async function askFirst<T>(
   choice: PlatformChoice,
@@ -115,7 +117,7 @@ export async function askFirst<T>(
     return await Promise.any(answers);
   } catch (error) {
     const errors = (error as AggregateError).errors as readonly unknown[];
-    throw unreachable(errors.map((each) => failureOf(each).message));
+    throw unreachable(errors.map((each) => failureOf(each)));
   } finally {
     over.abort();
   }
@@ -167,11 +169,22 @@ function snapshotOf({ nodes }: Topology): TopologySnapshot {
   };
 }
 
+/** Why one node gave no answer. */
+interface Reason {
+  readonly code: string;
+  readonly message: string;
+}
+
 /**
  * Builds the error for an unreachable platform. A TLS failure takes precedence, because it shows
  * that a node is running and its message includes the remedy.
  */
-function unreachable(reasons: readonly string[]): CommandError {
+function unreachable(failures: readonly Reason[]): CommandError {
+  for (const { code, message } of failures) {
+    if (code !== "UNAUTHENTICATED" && code !== "PERMISSION_DENIED") continue;
+    return new CommandError(exitCodes.denied, code, `cannot connect to the platform: ${message}`);
+  }
+  const reasons = failures.map(({ message }) => message);
   const ofTls = reasons.find((reason) => /\bTLS\b|\bcertificate\b/.test(reason));
   const message =
     ofTls === undefined

@@ -29,3 +29,10 @@ test.each([
 test("a platform that refuses all connections may not be running", async () => {
   await expect(failing("connection refused")).rejects.toThrow("is it running?");
 });
+
+test("a caller that a node refuses is not told that the platform is unavailable", async () => {
+  const codes = ["REGION_UNAVAILABLE", "UNAUTHENTICATED"] as const;
+  const errors = codes.map((code) => new MeridianError(code, "the certificate is revoked"));
+  const asked = askFirst({ endpoints: "a:7400,b:7400" }, () => Promise.reject(errors.shift()));
+  await expect(asked).rejects.toMatchObject({ exitCode: 6, code: "UNAUTHENTICATED" });
+});
