@@ -3740,7 +3740,9 @@ type ReceiptList struct {
 	// The provisional writes.
 	Receipts []*WriteReceipt `protobuf:"bytes,1,rep,name=receipts,proto3" json:"receipts,omitempty"`
 	// Whether older writes follow the last one listed.
-	More          bool `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
+	More bool `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
+	// Why writes may be missing: the oldest settled ones were "dropped" to make room.
+	Omitted       []string `protobuf:"bytes,3,rep,name=omitted,proto3" json:"omitted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3787,6 +3789,13 @@ func (x *ReceiptList) GetMore() bool {
 		return x.More
 	}
 	return false
+}
+
+func (x *ReceiptList) GetOmitted() []string {
+	if x != nil {
+		return x.Omitted
+	}
+	return nil
 }
 
 // A write that a region accepted while it was partitioned from the cluster that owns the path.
@@ -3886,7 +3895,10 @@ type LossList struct {
 	// The losing values.
 	Losses []*LostValue `protobuf:"bytes,1,rep,name=losses,proto3" json:"losses,omitempty"`
 	// Whether older values follow the last one listed.
-	More          bool `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
+	More bool `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
+	// Why values may be missing: "residency" keeps some out of the caller's region, or the oldest
+	// were "dropped" to make room. Empty if the list has all that the caller has the right to read.
+	Omitted       []string `protobuf:"bytes,3,rep,name=omitted,proto3" json:"omitted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3933,6 +3945,13 @@ func (x *LossList) GetMore() bool {
 		return x.More
 	}
 	return false
+}
+
+func (x *LossList) GetOmitted() []string {
+	if x != nil {
+		return x.Omitted
+	}
+	return nil
 }
 
 // A value that lost to a concurrent write.
@@ -6077,20 +6096,22 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"ReadResult\x12(\n" +
 	"\x05error\x18\x01 \x01(\v2\x12.meridian.v1.ErrorR\x05error\x12%\n" +
 	"\x04node\x18\x02 \x01(\v2\x11.meridian.v1.NodeR\x04node\x127\n" +
-	"\bchildren\x18\x03 \x01(\v2\x1b.meridian.v1.ChildrenResultR\bchildren\"X\n" +
+	"\bchildren\x18\x03 \x01(\v2\x1b.meridian.v1.ChildrenResultR\bchildren\"r\n" +
 	"\vReceiptList\x125\n" +
 	"\breceipts\x18\x01 \x03(\v2\x19.meridian.v1.WriteReceiptR\breceipts\x12\x12\n" +
-	"\x04more\x18\x02 \x01(\bR\x04more\"\x8d\x01\n" +
+	"\x04more\x18\x02 \x01(\bR\x04more\x12\x18\n" +
+	"\aomitted\x18\x03 \x03(\tR\aomitted\"\x8d\x01\n" +
 	"\fWriteReceipt\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04path\x18\x02 \x01(\tR\x04path\x12\x12\n" +
 	"\x04kind\x18\x03 \x01(\tR\x04kind\x12\x14\n" +
 	"\x05state\x18\x04 \x01(\tR\x05state\x12\x16\n" +
 	"\x06detail\x18\x05 \x01(\tR\x06detail\x12\x17\n" +
-	"\atime_ms\x18\x06 \x01(\x04R\x06timeMs\"N\n" +
+	"\atime_ms\x18\x06 \x01(\x04R\x06timeMs\"h\n" +
 	"\bLossList\x12.\n" +
 	"\x06losses\x18\x01 \x03(\v2\x16.meridian.v1.LostValueR\x06losses\x12\x12\n" +
-	"\x04more\x18\x02 \x01(\bR\x04more\"\xed\x01\n" +
+	"\x04more\x18\x02 \x01(\bR\x04more\x12\x18\n" +
+	"\aomitted\x18\x03 \x03(\tR\aomitted\"\xed\x01\n" +
 	"\tLostValue\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04path\x18\x02 \x01(\tR\x04path\x12\x12\n" +

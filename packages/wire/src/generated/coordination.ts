@@ -3336,6 +3336,8 @@ export interface IReceiptList {
   readonly receipts: readonly IWriteReceipt[];
   /** Whether older writes follow the last one listed. */
   readonly more: boolean;
+  /** Why writes may be missing: the oldest settled ones were "dropped" to make room. */
+  readonly omitted: readonly string[];
 }
 /** Codec of ReceiptList. */
 export const ReceiptList: Codec<IReceiptList> = codec(
@@ -3354,11 +3356,16 @@ export function writeReceiptList(m: Encodable<IReceiptList>, w: Writer): void {
   if (m.more !== undefined && m.more !== false) {
     w.bool(16, m.more);
   }
+  if (m.omitted !== undefined)
+    for (const item of m.omitted) {
+      w.string(26, item);
+    }
 }
 
 export function readReceiptList(r: Reader): IReceiptList {
   const receiptsValue: IWriteReceipt[] = [];
   let moreValue = false;
+  const omittedValue: string[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3368,11 +3375,14 @@ export function readReceiptList(r: Reader): IReceiptList {
       case 16:
         moreValue = r.uint32() !== 0;
         break;
+      case 26:
+        omittedValue.push(readString(r));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { receipts: receiptsValue, more: moreValue };
+  return { receipts: receiptsValue, more: moreValue, omitted: omittedValue };
 }
 
 /** A write that a region accepted while it was partitioned from the cluster that owns the path. */
@@ -3466,6 +3476,11 @@ export interface ILossList {
   readonly losses: readonly ILostValue[];
   /** Whether older values follow the last one listed. */
   readonly more: boolean;
+  /**
+   * Why values may be missing: "residency" keeps some out of the caller's region, or the oldest
+   * were "dropped" to make room. Empty if the list has all that the caller has the right to read.
+   */
+  readonly omitted: readonly string[];
 }
 /** Codec of LossList. */
 export const LossList: Codec<ILossList> = codec("LossList", writeLossList, readLossList);
@@ -3480,11 +3495,16 @@ export function writeLossList(m: Encodable<ILossList>, w: Writer): void {
   if (m.more !== undefined && m.more !== false) {
     w.bool(16, m.more);
   }
+  if (m.omitted !== undefined)
+    for (const item of m.omitted) {
+      w.string(26, item);
+    }
 }
 
 export function readLossList(r: Reader): ILossList {
   const lossesValue: ILostValue[] = [];
   let moreValue = false;
+  const omittedValue: string[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3494,11 +3514,14 @@ export function readLossList(r: Reader): ILossList {
       case 16:
         moreValue = r.uint32() !== 0;
         break;
+      case 26:
+        omittedValue.push(readString(r));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { losses: lossesValue, more: moreValue };
+  return { losses: lossesValue, more: moreValue, omitted: omittedValue };
 }
 
 /** A value that lost to a concurrent write. */

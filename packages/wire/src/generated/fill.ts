@@ -345,11 +345,19 @@ function fillMultiResult(m: Encodable<IMultiResult>): IMultiResult {
 }
 
 function fillLossList(m: Encodable<ILossList>): ILossList {
-  return { losses: m.losses?.map(fillLostValue) ?? [], more: m.more ?? false };
+  return {
+    losses: m.losses?.map(fillLostValue) ?? [],
+    more: m.more ?? false,
+    omitted: m.omitted?.slice() ?? [],
+  };
 }
 
 function fillReceiptList(m: Encodable<IReceiptList>): IReceiptList {
-  return { receipts: m.receipts?.map(fillWriteReceipt) ?? [], more: m.more ?? false };
+  return {
+    receipts: m.receipts?.map(fillWriteReceipt) ?? [],
+    more: m.more ?? false,
+    omitted: m.omitted?.slice() ?? [],
+  };
 }
 
 function fillAccessResult(m: Encodable<IAccessResult>): IAccessResult {

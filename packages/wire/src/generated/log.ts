@@ -1345,6 +1345,8 @@ export interface IProvisionalWrite {
   readonly others: readonly IProvisionalWrite[];
   /** Whether the client specified an expected version. */
   readonly isConditional: boolean;
+  /** The ACL of the node at the time of the write. Absent if it had none. */
+  readonly access: IAccessList | undefined;
 }
 /** Codec of ProvisionalWrite. */
 export const ProvisionalWrite: Codec<IProvisionalWrite> = codec(
@@ -1393,6 +1395,11 @@ export function writeProvisionalWrite(m: Encodable<IProvisionalWrite>, w: Writer
   if (m.isConditional !== undefined && m.isConditional !== false) {
     w.bool(96, m.isConditional);
   }
+  if (m.access !== undefined) {
+    const start = w.begin(106);
+    writeAccessList(m.access, w);
+    w.end(start);
+  }
 }
 
 export function readProvisionalWrite(r: Reader): IProvisionalWrite {
@@ -1408,6 +1415,7 @@ export function readProvisionalWrite(r: Reader): IProvisionalWrite {
   let detailValue = "";
   const othersValue: IProvisionalWrite[] = [];
   let isConditionalValue = false;
+  let accessValue: IAccessList | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1447,6 +1455,9 @@ export function readProvisionalWrite(r: Reader): IProvisionalWrite {
       case 96:
         isConditionalValue = r.uint32() !== 0;
         break;
+      case 106:
+        accessValue = readNested(r, readAccessList);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1464,6 +1475,7 @@ export function readProvisionalWrite(r: Reader): IProvisionalWrite {
     detail: detailValue,
     others: othersValue,
     isConditional: isConditionalValue,
+    access: accessValue,
   };
 }
 
@@ -3141,6 +3153,10 @@ export interface ILoss {
   readonly lostTo: IStamp | undefined;
   /** Whether the losing write was a deletion. */
   readonly isDeletion: boolean;
+  /** The ACL that guarded the value. Absent if there was none. */
+  readonly access: IAccessList | undefined;
+  /** Whether older values were dropped to make room. */
+  readonly followsDropped: boolean;
 }
 /** Codec of Loss. */
 export const Loss: Codec<ILoss> = codec("Loss", writeLoss, readLoss);
@@ -3171,6 +3187,14 @@ export function writeLoss(m: Encodable<ILoss>, w: Writer): void {
   if (m.isDeletion !== undefined && m.isDeletion !== false) {
     w.bool(56, m.isDeletion);
   }
+  if (m.access !== undefined) {
+    const start = w.begin(66);
+    writeAccessList(m.access, w);
+    w.end(start);
+  }
+  if (m.followsDropped !== undefined && m.followsDropped !== false) {
+    w.bool(72, m.followsDropped);
+  }
 }
 
 export function readLoss(r: Reader): ILoss {
@@ -3181,6 +3205,8 @@ export function readLoss(r: Reader): ILoss {
   let reasonValue = "";
   let lostToValue: IStamp | undefined;
   let isDeletionValue = false;
+  let accessValue: IAccessList | undefined;
+  let followsDroppedValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3205,6 +3231,12 @@ export function readLoss(r: Reader): ILoss {
       case 56:
         isDeletionValue = r.uint32() !== 0;
         break;
+      case 66:
+        accessValue = readNested(r, readAccessList);
+        break;
+      case 72:
+        followsDroppedValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3217,6 +3249,8 @@ export function readLoss(r: Reader): ILoss {
     reason: reasonValue,
     lostTo: lostToValue,
     isDeletion: isDeletionValue,
+    access: accessValue,
+    followsDropped: followsDroppedValue,
   };
 }
 

@@ -915,6 +915,8 @@ export interface ILivenessAnswer {
    * has persisted all entries up to it.
    */
   readonly safeIndex: number;
+  /** Index up to which the log may have data that a residency bars. Witnesses purge up to it. */
+  readonly residueIndex: number;
   /** The wall clock time that the leader uses, or 0 if it does not report one. */
   readonly wallMs: number;
   /**
@@ -956,6 +958,9 @@ export function writeLivenessAnswer(m: Encodable<ILivenessAnswer>, w: Writer): v
   if (m.safeIndex !== undefined && m.safeIndex !== 0) {
     w.uint64(32, m.safeIndex);
   }
+  if (m.residueIndex !== undefined && m.residueIndex !== 0) {
+    w.uint64(240, m.residueIndex);
+  }
   if (m.wallMs !== undefined && m.wallMs !== 0) {
     w.uint64(40, m.wallMs);
   }
@@ -993,6 +998,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
   const agesValue: IOriginAge[] = [];
   let partitionStateValue = 0;
   let safeIndexValue = 0;
+  let residueIndexValue = 0;
   let wallMsValue = 0;
   const takenValue: ITakenPosition[] = [];
   const silencesValue: ISessionSilence[] = [];
@@ -1014,6 +1020,9 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
         break;
       case 32:
         safeIndexValue = readUint64(r);
+        break;
+      case 240:
+        residueIndexValue = readUint64(r);
         break;
       case 40:
         wallMsValue = readUint64(r);
@@ -1045,6 +1054,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
     ages: agesValue,
     partitionState: partitionStateValue,
     safeIndex: safeIndexValue,
+    residueIndex: residueIndexValue,
     wallMs: wallMsValue,
     taken: takenValue,
     silences: silencesValue,

@@ -1230,6 +1230,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 detail: { type: "string", id: 10 },
                 others: { rule: "repeated", type: "ProvisionalWrite", id: 11 },
                 isConditional: { type: "bool", id: 12, protoName: "is_conditional" },
+                access: { type: "AccessList", id: 13 },
               },
             },
             WriteValues: {
@@ -1451,6 +1452,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 reason: { type: "string", id: 5 },
                 lostTo: { type: "Stamp", id: 6, protoName: "lost_to" },
                 isDeletion: { type: "bool", id: 7, protoName: "is_deletion" },
+                access: { type: "AccessList", id: 8 },
+                followsDropped: { type: "bool", id: 9, protoName: "follows_dropped" },
               },
             },
             Transaction: {
@@ -2092,6 +2095,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               fields: {
                 receipts: { rule: "repeated", type: "WriteReceipt", id: 1 },
                 more: { type: "bool", id: 2 },
+                omitted: { rule: "repeated", type: "string", id: 3 },
               },
             },
             WriteReceipt: {
@@ -2108,6 +2112,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               fields: {
                 losses: { rule: "repeated", type: "LostValue", id: 1 },
                 more: { type: "bool", id: 2 },
+                omitted: { rule: "repeated", type: "string", id: 3 },
               },
             },
             LostValue: {
@@ -2574,6 +2579,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 ages: { rule: "repeated", type: "OriginAge", id: 2 },
                 partitionState: { type: "uint32", id: 3, protoName: "partition_state" },
                 safeIndex: { type: "uint64", id: 4, protoName: "safe_index" },
+                residueIndex: { type: "uint64", id: 30, protoName: "residue_index" },
                 wallMs: { type: "uint64", id: 5, protoName: "wall_ms" },
                 taken: { rule: "repeated", type: "TakenPosition", id: 60 },
                 silences: { rule: "repeated", type: "SessionSilence", id: 6 },

@@ -660,12 +660,14 @@ class ReadResult(_message.Message):
     def __init__(self, error: _Optional[_Union[_common_pb2.Error, _Mapping]] = ..., node: _Optional[_Union[_common_pb2.Node, _Mapping]] = ..., children: _Optional[_Union[ChildrenResult, _Mapping]] = ...) -> None: ...
 
 class ReceiptList(_message.Message):
-    __slots__ = ("receipts", "more")
+    __slots__ = ("receipts", "more", "omitted")
     RECEIPTS_FIELD_NUMBER: _ClassVar[int]
     MORE_FIELD_NUMBER: _ClassVar[int]
+    OMITTED_FIELD_NUMBER: _ClassVar[int]
     receipts: _containers.RepeatedCompositeFieldContainer[WriteReceipt]
     more: bool
-    def __init__(self, receipts: _Optional[_Iterable[_Union[WriteReceipt, _Mapping]]] = ..., more: _Optional[bool] = ...) -> None: ...
+    omitted: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, receipts: _Optional[_Iterable[_Union[WriteReceipt, _Mapping]]] = ..., more: _Optional[bool] = ..., omitted: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class WriteReceipt(_message.Message):
     __slots__ = ("id", "path", "kind", "state", "detail", "time_ms")
@@ -684,12 +686,14 @@ class WriteReceipt(_message.Message):
     def __init__(self, id: _Optional[str] = ..., path: _Optional[str] = ..., kind: _Optional[str] = ..., state: _Optional[str] = ..., detail: _Optional[str] = ..., time_ms: _Optional[int] = ...) -> None: ...
 
 class LossList(_message.Message):
-    __slots__ = ("losses", "more")
+    __slots__ = ("losses", "more", "omitted")
     LOSSES_FIELD_NUMBER: _ClassVar[int]
     MORE_FIELD_NUMBER: _ClassVar[int]
+    OMITTED_FIELD_NUMBER: _ClassVar[int]
     losses: _containers.RepeatedCompositeFieldContainer[LostValue]
     more: bool
-    def __init__(self, losses: _Optional[_Iterable[_Union[LostValue, _Mapping]]] = ..., more: _Optional[bool] = ...) -> None: ...
+    omitted: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, losses: _Optional[_Iterable[_Union[LostValue, _Mapping]]] = ..., more: _Optional[bool] = ..., omitted: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class LostValue(_message.Message):
     __slots__ = ("id", "path", "data", "region", "time_ms", "reason", "lost_to", "lost_to_time_ms", "is_deletion")
