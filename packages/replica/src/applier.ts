@@ -125,6 +125,7 @@ export class Applier {
 
   /** Takes a snapshot if one is due. `isStalled` means that the disk takes no writes. */
   sweep(isStalled: boolean): void {
+    this.snapshots.leaderResidueIndex = this.#parts.contact.residueIndex;
     if (!this.restoring)
       this.snapshots.sweep(this.#applied, this.#parts.contact.safeIndex, isStalled);
   }

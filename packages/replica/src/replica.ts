@@ -595,7 +595,8 @@ export class Replica implements PeerHandler {
       const exists = (session: number): boolean =>
         this.#applier.tree.session(session) !== undefined;
       const answer = this.contact.answerTo(from, report, this.#raft.status().safeIndex, exists);
-      this.#outbox.livenessAnswer(from, answer);
+      const { residueIndex } = this.#applier.tree;
+      this.#outbox.livenessAnswer(from, residueIndex === 0 ? answer : { ...answer, residueIndex });
     }
   }
 

@@ -130,6 +130,7 @@ const frame: fc.Arbitrary<PeerFrame> = fc.record({
       ages: fc.array(age),
       partitionState: fc.nat(3),
       safeIndex: index,
+      residueIndex: index,
       wallMs: index,
       answeredAtMs: fc.nat(),
       hasReserve: fc.boolean(),

@@ -4,8 +4,8 @@ import { Stage } from "../writers/stage.ts";
 import { groupIn } from "./plans.ts";
 
 /** Writes a secret to /z, and moves the zone to a group in us-west. */
-async function moved(settings: object) {
-  const groups = [groupIn("europe", ["eu-west"], 3), groupIn("jobs", ["us-west"])];
+async function moved(settings: object, europe = groupIn("europe", ["eu-west"], 3)) {
+  const groups = [europe, groupIn("jobs", ["us-west"])];
   const stage = new Stage(1, { globalVoters: 1, regionalVoters: 1, groups });
   await stage.start([{ prefix: "/z", consistency: "strict", ...settings }]);
   const { client } = stage.client("us-west");
@@ -37,6 +37,19 @@ test.each([
   // Only the former home gives up its history.
   const restarted = ["europe", "global"].filter((it) => stage.group(it).leader?.tree.evictedIndex);
   expect(restarted).toEqual(["home" in settings ? "europe" : "global"]);
+});
+
+test("a witness purges too, and reports it while the secondary still needs its log", async () => {
+  const europe = groupIn("europe", ["eu-west", "us-east", "apac"], 1);
+  const { stage, client, holders } = await moved({ home: "europe" }, europe);
+  const witness = stage.group("europe").members.find(({ place }) => place.region === "apac");
+  await stage.toggle("europe", 1);
+  await stage.done(client.zones.put("/z", { residency: ["us-west"] }));
+  await stage.scene.run(5_000);
+  expect(witness?.status().residue).toBe(true);
+  await stage.mend();
+  await stage.scene.run(10_000);
+  expect([holders(), witness?.status().residue]).toEqual([["jobs", "us-west"], false]);
 });
 
 test("a restricted zone that leaves a group does not end the history of the others", async () => {

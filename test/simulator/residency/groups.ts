@@ -23,6 +23,10 @@ export async function writeToWrongGroup(stage: Stage): Promise<void> {
   await stage.mend();
   await stage.done(stale.client.create("/open/club/mark-club", "mark-club"));
   await stage.done(stale.client.close());
+  // The new residency has purged the first mark from the witness.
+  await stage.scene.run(5_000);
+  await stage.done(stage.client("eu-west").client.set("/open/mark-open", "mark-open"));
+  await stage.scene.run(1_000);
 }
 
 /** Moves a restricted zone out of its group and back. A group with a site outside is refused. */

@@ -69,6 +69,8 @@ export class LeaderContact {
   partitionState = 0;
   /** Index up to which witnesses may drop the log. */
   safeIndex = 0;
+  /** The highest `Tree.residueIndex` that a leader has reported. */
+  residueIndex = 0;
   /** The leader's commit index from the first append received since startup. */
   firstCommit: number | undefined;
   /**
@@ -264,6 +266,7 @@ export class LeaderContact {
     }
     this.partitionState = answer.partitionState;
     this.safeIndex = answer.safeIndex;
+    this.residueIndex = Math.max(this.residueIndex, answer.residueIndex ?? 0);
     this.health?.onVerdict(answer.growthRefusal ?? "", answer.hasReserve === true);
   }
 

@@ -95,6 +95,8 @@ interface Rewrite {
 export class SnapshotTaker {
   /** The current scarcity of disk space. Less of the log is retained as space runs low. */
   disk: Level = "ample";
+  /** The `Tree.residueIndex` of the leader. A witness has no tree that could tell. */
+  leaderResidueIndex = 0;
   readonly #options: SnapshotOptions;
   readonly #tree: () => Tree;
   readonly #onFailure: (error: unknown) => void;
@@ -143,6 +145,8 @@ export class SnapshotTaker {
     const firstIndex = storage.log.firstIndex();
     const { appliedIndex, nodeCount } = this.#tree();
     if (witness) {
+      if (this.holdsResidue) this.#purgeWitness(applied, Math.min(safeIndex, appliedIndex));
+      if (this.#busy) return;
       const wanted = Math.max(safeIndex - keptEntries, lastIndex - witnessEntriesMax);
       const floor = Math.min(wanted, appliedIndex, lastIndex);
       if (floor - firstIndex <= snapshotEntries || !this.#isStored(applied, floor)) return;
@@ -208,7 +212,8 @@ export class SnapshotTaker {
    * snapshot from before the restriction.
    */
   get holdsResidue(): boolean {
-    const { residueIndex } = this.#tree();
+    const { witness } = this.#options;
+    const residueIndex = witness ? this.leaderResidueIndex : this.#tree().residueIndex;
     if (residueIndex === 0) return false;
     const { log, storedFrom } = this.#options.storage;
     return storedFrom <= residueIndex || (log.snapshot()?.index ?? 0) < residueIndex;
@@ -225,6 +230,17 @@ export class SnapshotTaker {
     if (saved >= Math.max(first, residueIndex)) {
       void this.#run(() => storage.compact(first <= residueIndex ? residueIndex : saved));
     } else if (appliedIndex > saved) this.#begin(applied);
+  }
+
+  /** Like `#purge`. A witness waits until the full members have the entries, up to `safeIndex`. */
+  #purgeWitness(applied: AppliedLog, safeIndex: number): void {
+    const { storage } = this.#options;
+    const [first, saved] = [storage.log.firstIndex(), storage.log.snapshot()?.index ?? 0];
+    if (saved >= first) return void this.#run(() => storage.compact(saved));
+    const index = first <= this.leaderResidueIndex ? this.leaderResidueIndex : safeIndex;
+    if (index < first || index > safeIndex || !this.#isStored(applied, index)) return;
+    const configuration = applied.configurationAt(index);
+    if (configuration !== undefined) void this.#run(() => this.#forget(index, configuration));
   }
 
   /**

@@ -92,6 +92,8 @@ export interface LivenessAnswer {
   readonly partitionState: number;
   /** The index up to which witnesses may discard entries. */
   readonly safeIndex: number;
+  /** The index up to which witnesses must purge the log; 0 or absent if they need not. */
+  readonly residueIndex?: number;
   /** The wall time that the leader uses; 0 or absent if not reported. */
   readonly wallMs?: number;
   /** The leader's monotonic time, to be echoed; 0 or absent unless the clocks seem apart. */
