@@ -2,6 +2,7 @@
 import { GroupMember } from "@meridian/replica";
 import { beginCall, plainCall, Scene } from "@meridian/replica/harness";
 import { type AuditedAct, sessionString } from "@meridian/serving";
+import { lostHistory, requestKeptMs } from "@meridian/tree";
 import { CreateMode, SessionStep } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { startFleet } from "./support/ack-fleet.ts";
@@ -50,6 +51,19 @@ test("a request id belongs to its caller, and its write is audited once", async 
   const recall = { recall: { key: "a", fingerprint: "b" } };
   const refused = await plainCall(scene, recall, { at: group.leader, identities: ann });
   expect(refused.code).toBe("PERMISSION_DENIED");
+});
+
+test("a restored cluster refuses request ids for as long as its backup may have one", async () => {
+  const { scene, leader } = await startGroup(1);
+  Object.assign(leader.tree.formerHomes, { all: [lostHistory(leader.clock.wallMs())] });
+  const code = async (request: object, requestId: string) =>
+    (await plainCall(scene, request, { at: leader, identities: admin, requestId })).code;
+  const recall = { recall: { key: "a", fingerprint: "b" } };
+  const check = { multi: { operations: [{ check: { path: "/global/a", version: -1 } }] } };
+  expect([await code(item, "1"), await code(recall, "")]).toEqual(["UNKNOWN", "UNKNOWN"]);
+  expect([await code(item, ""), await code(check, "2")]).toEqual(["", ""]);
+  await scene.run(requestKeptMs + 1_000);
+  expect(await code(item, "1")).toBe("");
 });
 
 test("a repeat is answered although its first attempt has filled the quota", async () => {

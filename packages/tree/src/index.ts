@@ -56,6 +56,7 @@ export {
   partsOf,
   type ProvisionalWrite,
   type Settlement,
+  settledMax,
 } from "./provisional/provisional-writes.ts";
 export type { QuotaRecord, QuotaUsage } from "./quotas/quota-meter.ts";
 export type { Quota } from "./quotas/quota-table.ts";
@@ -67,7 +68,7 @@ export type {
   Result,
   TreeErrorCode,
 } from "./result.ts";
-export type { FormerHome } from "./requests/former-homes.ts";
+export { type FormerHome, lostHistory } from "./requests/former-homes.ts";
 export {
   pathsOf,
   requestKeptMs,

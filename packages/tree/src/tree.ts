@@ -89,7 +89,7 @@ export class Tree {
   readonly ranges: TreeRanges;
   readonly stores: Stores;
   readonly requests: Pick<State["requests"], "get" | "isDue">;
-  readonly formerHomes: Pick<State["formerHomes"], "at">;
+  readonly formerHomes: Pick<State["formerHomes"], "at" | "all">;
   readonly handovers: Pick<
     State["handovers"],
     "of" | "arrivalOf" | "sharingOf" | "periods" | "wasDropped" | "awaitsCopy" | "unseen"

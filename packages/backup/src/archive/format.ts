@@ -70,7 +70,7 @@ export interface Manifest {
   readonly incarnations?: Readonly<Record<string, number>>;
   /** Highest known index of each cluster. Absent in old backups. */
   readonly indexes?: Readonly<Record<string, number>>;
-  /** The jumps of the doors' revisions, by cluster. Absent in old backups, and without jumps. */
+  /** The jumps of the doors' revisions, by cluster. Absent in old backups. */
   readonly jumps?: Readonly<Record<string, Inventory["numberings"][number]["jumps"]>>;
   /**
    * Zones that were omitted at any point during the backup. Absent if no node reported omissions;

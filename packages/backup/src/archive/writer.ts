@@ -83,7 +83,7 @@ export class BackupWriter {
   number({ origin, jumps }: Inventory["numberings"][number]): void {
     const { jumps: known = {} } = this.#manifest;
     // A member that lags reports fewer.
-    if (jumps.length <= (known[origin]?.length ?? 0)) return;
+    if (jumps.length <= (known[origin]?.length ?? -1)) return;
     this.#manifest = { ...this.#manifest, jumps: { ...known, [origin]: jumps } };
   }
 

@@ -24,18 +24,20 @@ export async function list(
   options: DataOptions & { readonly limit?: number },
 ): Promise<ExitCode> {
   const { limit } = options;
-  const { regions: unanswered, onUnanswered } = new Unanswered();
+  const { regions: unanswered, onUnanswered, omitted, onOmitted } = new Unanswered();
   const entries = await withMeridian(options, (meridian) =>
-    meridian.journal.list({ path, limit, onUnanswered }),
+    meridian.journal.list({ path, limit, onUnanswered, onOmitted }),
   );
-  if (options.output === "json") await printJson({ entries: entries.map(jsonOf), unanswered });
+  if (options.output === "json")
+    await printJson({ entries: entries.map(jsonOf), unanswered, omitted });
   else await print(fittingTable(columns, entries, terminalWidth()));
   return exitCodes.ok;
 }
 
 /** `meridian journal show`: prints the details of one journal entry. */
 export async function show(id: string, options: DataOptions): Promise<ExitCode> {
-  const entry = await withMeridian(options, (meridian) => meridian.journal.get(id));
+  const { onOmitted } = new Unanswered();
+  const entry = await withMeridian(options, (meridian) => meridian.journal.get(id, { onOmitted }));
   if (options.output === "json") await printJson(jsonOf(entry));
   else await print(storyOf(entry));
   return exitCodes.ok;

@@ -11,15 +11,17 @@ const head = ["ID", "PATH", "WRITE", "TAKEN", "STATE", "WHY"];
 
 /** `meridian receipts`: lists provisional writes, newest first. */
 export async function receipts(id: string | undefined, options: DataOptions): Promise<ExitCode> {
-  const { regions: unanswered, onUnanswered } = new Unanswered();
-  const found = await withMeridian(options, (meridian) => meridian.receipts({ id, onUnanswered }));
+  const { regions: unanswered, onUnanswered, omitted, onOmitted } = new Unanswered();
+  const found = await withMeridian(options, (meridian) =>
+    meridian.receipts({ id, onUnanswered, onOmitted }),
+  );
   if (id !== undefined && found.length === 0) {
     const message = `provisional write ${id} not found in any reachable region`;
     throw new CommandError(exitCodes.noNode, "NO_NODE", message);
   }
   if (options.output === "json") {
     const rows = found.map(({ timeMs, ...receipt }) => ({ ...receipt, time: isoTime(timeMs) }));
-    await printJson({ receipts: rows, unanswered });
+    await printJson({ receipts: rows, unanswered, omitted });
   } else {
     const rows = found.map(({ id: own, path, kind, timeMs, state, detail }) => {
       return [own, path, kind, isoTime(timeMs), state, detail];

@@ -65,6 +65,7 @@ async function listOf(
     const wanted = Math.min(limit - found.length, pageMax);
     const page = await ask(context, region, { id, limit: wanted, after }, next());
     found.push(...(page.receipts as readonly WriteReceipt[]));
+    for (const cause of page.omitted) options.onOmitted?.(region, cause);
     after = found.at(-1)?.id ?? "";
     if (!page.more || after === "" || found.length >= limit) return found;
   }
@@ -106,5 +107,5 @@ async function ask(
     signal,
     draft: () => receiptsDraft(asked),
   });
-  return response.receipts ?? { receipts: [], more: false };
+  return response.receipts ?? { receipts: [], more: false, omitted: [] };
 }

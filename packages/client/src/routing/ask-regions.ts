@@ -8,6 +8,11 @@ const elsewhereMs = 2_000;
 export interface GatherOptions extends OperationOptions {
   /** Called for each other region that did not respond, and whose entries may thus be missing. */
   readonly onUnanswered?: ((region: string, error: Error) => void) | undefined;
+  /**
+   * Called for each page from which a region has left entries out. The cause is "residency" if they
+   * may not enter the caller's region, or "dropped" if the oldest had to make room.
+   */
+  readonly onOmitted?: ((region: string, cause: string) => void) | undefined;
 }
 
 /**

@@ -1,6 +1,22 @@
 import { expect, test } from "vitest";
 import { FakeFleet } from "../fakes/fake-fleet.ts";
 
+test("a list tells why a region has left entries out", async () => {
+  const fleet = new FakeFleet();
+  const client = await fleet.client();
+  for (const server of fleet.servers.values()) {
+    server.script = ({ losses, receipts }) => {
+      if (losses !== undefined) return { losses: { omitted: ["residency"] } };
+      return receipts === undefined ? undefined : { receipts: { omitted: ["dropped"] } };
+    };
+  }
+  const told: string[] = [];
+  const options = { region: "apac", onOmitted: (...facts: string[]) => void told.push(...facts) };
+  await fleet.runtime.until(client.journal.list(options));
+  await fleet.runtime.until(client.receipts(options));
+  expect(told).toEqual(["apac", "residency", "apac", "dropped"]);
+});
+
 test("a list that leaves a region out names it", async () => {
   const fleet = new FakeFleet();
   const client = await fleet.client();

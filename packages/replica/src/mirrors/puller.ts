@@ -561,12 +561,12 @@ export class Puller {
   }
 
   /** Takes over how far the origin lags behind its backends, and which writes it has missed. */
-  #onBackends({ ages, gaps, position }: IBookmark, askedAtMs: number): void {
+  #onBackends({ ages, gaps, position, echoMs }: IBookmark, askedAtMs: number): void {
     const { origin, replica, lacking } = this.#options;
     if (this.#seeding || this.#broken) return;
     const told = ages.find((age) => age.origin === origin)?.backends;
     const backends = told?.map(({ path, ageMs }) => ({ path, ageMs, index: this.#proposed.index }));
-    if (backends) replica.contact.freshness.noteBackends(origin, backends, askedAtMs);
+    if (backends) replica.contact.freshness.noteBackends(origin, backends, askedAtMs, echoMs);
     for (const { path, index: originIndex } of gaps) {
       const known = replica.tree.authorities.gaps.find((gap) => gap.path === path);
       if (known?.originIndex === originIndex || lacking().has("authorities")) continue;

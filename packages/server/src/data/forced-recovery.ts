@@ -156,6 +156,7 @@ async function refound(
       quotas: dataAt(quotasPath),
       clock: { ms: Math.max(lastWriteMs, Date.now()), counter: 0 },
       jumps: tree.jumps,
+      formerHomes: tree.formerHomes.all,
       incarnation,
       index,
       sequenceGap: sequenceGap * gapShare,

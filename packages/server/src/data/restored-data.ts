@@ -23,6 +23,7 @@ import {
   type Founding,
   isWithin,
   type Loss,
+  lostHistory,
   nextIncarnation,
   quotasPath,
   sequenceGap,
@@ -98,13 +99,18 @@ export async function readRestoration(
   };
   await checkZones(config, { ...copy, before }, source, log);
   const restores = new Restores(await store.list());
-  const histories = (await listBackups(store)).map(({ incarnations, indexes }) => {
+  const backups = await listBackups(store);
+  const histories = backups.map(({ incarnations, indexes }) => {
     return { incarnation: incarnations?.[cluster] || 1, index: indexes?.[cluster] ?? 0 };
   });
   if (mirror !== undefined) histories.push({ ...mirror, incarnation: mirror.incarnation || 1 });
   const begun = restores.incarnations.get(cluster) ?? 1;
   const used = Math.max(begun, ...histories.map((each) => each.incarnation));
-  const { incarnation = used + 1 } = source;
+  // A zone may have moved to any other cluster after the backup, and got tokens of its incarnation.
+  const ofAll = backups.flatMap(({ incarnations = {} }) => Object.values(incarnations));
+  const { incarnation = Math.max(used, ...ofAll) + 1 } = source;
+  for (const doubt of doubtsOf(config, source, mirror !== undefined))
+    log.warn({ incarnation }, doubt);
   if (incarnation <= used)
     log.warn(
       { incarnation, used },
@@ -117,6 +123,35 @@ export async function readRestoration(
   const gaps = gapsAfter(copy.incarnation) + restores.writtenSince(manifest);
   const jumps = manifest.jumps?.[cluster] ?? [];
   return { copy, incarnation, index, sequenceGap: gaps * sequenceGap, jumps };
+}
+
+/** What a restore cannot rule out. `isMirrored` means that a region has outlived the cluster. */
+function doubtsOf(
+  config: NodeConfig,
+  source: RestoreSource,
+  isMirrored: boolean,
+): readonly string[] {
+  const { global, regions, region, doors } = config;
+  const hasOthers = global.length > 0 || Object.keys(regions).some((name) => name !== region);
+  const hasEtcd = (doors.etcd ?? doors.ports) !== undefined;
+  const doubts: string[] = [];
+  if (hasOthers && !isMirrored && source.incarnation === undefined) {
+    doubts.push(
+      "fencing tokens may fall in a zone that changed its home after the backup: if one did, " +
+        "restore again with an --incarnation above any that a cluster has had, plus one for " +
+        "each takeover",
+    );
+  }
+  if (source.manifest.jumps === undefined && (hasEtcd || doors.zookeeper !== undefined)) {
+    doubts.push(
+      "the backup is of an earlier release and has no offset for the doors: if a cutover or a " +
+        "backend had raised their revisions, these are lower now, so restart the doors' clients",
+    );
+  }
+  if (hasOthers && hasEtcd) {
+    doubts.push("etcd keys that another home wrote may have other revisions: read them again");
+  }
+  return doubts;
 }
 
 /**
@@ -133,7 +168,7 @@ export async function restoreData(
   const clock = { ms: copy.atMs, counter: 0 };
   const founding = foundingOf(config, regions, zones);
   const quotas = copy.tree.get(quotasPath)?.data ?? new Uint8Array(0);
-  const next = { founding, quotas, clock, ...numbers };
+  const next = { founding, quotas, clock, formerHomes: [lostHistory(copy.atMs)], ...numbers };
   const isWitness = config.role === "witness";
   const identity = { cluster, node: config.node, incarnation };
   const storage = await openLevelStorage(await storageOptions(config, identity, log));

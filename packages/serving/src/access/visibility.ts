@@ -1,10 +1,12 @@
 import {
   type AccessRules,
   type Change,
+  type Loss,
   mayHold,
   parentOf,
   permission,
   permits,
+  type ProvisionalWrite,
   refuseByRules,
   type Tree,
   type Verb,
@@ -96,6 +98,15 @@ export function hiddenBy(
   if (rules !== undefined && !rulesShow(rules, identities, aspect, path)) return "rules";
   if (permissions === 0 || isExempt === true) return undefined;
   return aclPermits(tree, identities, permissions, node) ? undefined : "acl";
+}
+
+/** Like `hiddenBy`, for a lost value or a receipt, which keep the ACL of their time. */
+export function recordHiddenBy(
+  tree: Tree,
+  reader: Reader,
+  { path, access }: Loss | ProvisionalWrite,
+): ReturnType<typeof hiddenBy> {
+  return hiddenBy(tree, reader, "record", { path, ...(access && { acl: access.entries }) });
 }
 
 /** Whether the access rules let a caller see an aspect of a path. */

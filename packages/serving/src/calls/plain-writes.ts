@@ -47,6 +47,16 @@ const requestIdBytesMax = 128;
 /** Early refusals that the first attempt of a write may itself have caused, or outlived. */
 const outlived: ReadonlySet<string> = new Set(["QUOTA_EXCEEDED", "SESSION_EXPIRED"]);
 
+/** The answer while a restored cluster may have a write, but not its request id. */
+const restored: Encodable<IResponse> = {
+  error: encodeRefusal({
+    code: "UNKNOWN",
+    message:
+      "this attempt was not applied, but the backup from which the cluster was restored may have " +
+      "an earlier one: request ids work again 90 seconds after the end of that backup",
+  }),
+};
+
 /** Carries out the writes that have a request id or a session, and additions to counters. */
 export class PlainWrites {
   readonly #member: ServingNode;
@@ -93,7 +103,9 @@ export class PlainWrites {
     if (!(await this.#catchUp(deadlineAtMs)))
       return { error: encodeRefusal(noLeader(this.#member)) };
     const outcome = await this.#repeat(digests, deadlineAtMs);
-    return outcome === undefined ? { count: {} } : this.#writes.responseTo(outcome, undefined);
+    if (outcome !== undefined) return this.#writes.responseTo(outcome, undefined);
+    const homes = this.#member.tree.formerHomes.at(["/"], this.#writes.wallMs());
+    return homes.some(({ cluster }) => cluster === "") ? restored : { count: {} };
   }
 
   #refuse({ requestId, session, operation }: PlainWrite): Refusal | undefined {
@@ -117,9 +129,12 @@ export class PlainWrites {
     if (repeat !== undefined) return await repeat;
     if (refusal !== undefined) return { kind: "refused", refusal };
     const request = { ...digests, zonesVersion: tree.zones().version, isRecall: false };
+    // Checks change nothing, so they may be repeated. Unlock relies on that.
+    const isCheck =
+      operation.kind === "multi" && operation.operations.every(({ kind }) => kind === "check");
     const homes = tree.formerHomes
       .at(writtenPaths(operation), this.#writes.wallMs())
-      .filter(({ cluster }) => cluster !== place.cluster);
+      .filter(({ cluster, isLost }) => cluster !== place.cluster && !(isLost && isCheck));
     const answers = await Promise.all(homes.map((home) => this.#ask(home, digests, deadlineAtMs)));
     const recalled = answers.find((it) => it?.servedBy !== undefined) ?? answers.find(Boolean);
     if (recalled !== undefined) return recalled;
@@ -171,6 +186,7 @@ export class PlainWrites {
         `${prefix} left it, and ${why}: request ids work again within 90 seconds of the move`;
       return { response: { error: encodeRefusal({ code: "UNKNOWN", message }) }, isRepeat: true };
     };
+    if (cluster === "") return { response: restored, isRepeat: true };
     const { others } = this.#member;
     if (isLost || others === undefined) return unknown("is lost");
     const attempt = async ({ channel }: ClusterMember, limits: { readonly deadlineMs: number }) => {

@@ -1,6 +1,6 @@
 import { isInGroup, isWithin, type Loss, mayHold, type Zone, ZoneTable } from "@meridian/tree";
 import type { Encodable, IInventory, IOpenChanges, IWithheld } from "@meridian/wire";
-import { hiddenBy } from "../access/visibility.ts";
+import { recordHiddenBy } from "../access/visibility.ts";
 import { isHeldAt } from "../residency.ts";
 import { positionOf, type ServingNode } from "../serving-node.ts";
 import { isGroupMember } from "../topology.ts";
@@ -60,9 +60,9 @@ export class Inventory {
     const losses = this.#nextLosses();
     const reached = [positionOf(this.#member), ...tree.cursors().values()];
     const own = { origin: tree.cluster, incarnation: tree.incarnation, jumps: tree.jumps };
-    const numberings = [own, ...tree.authorities.numberings.all].filter(
-      ({ jumps }) => jumps.length > 0,
-    );
+    // Its own is told even without jumps, so that a restore can tell none from unknown.
+    const mirrored = tree.authorities.numberings.all.filter(({ jumps }) => jumps.length > 0);
+    const numberings = [own, ...mirrored];
     const incarnations = reached.map(({ incarnation }) => incarnation);
     const told = JSON.stringify([withheld, incarnations, numberings]);
     if (told === this.#told && losses.length === 0) return undefined;
@@ -137,7 +137,7 @@ export class Inventory {
       if (bytes >= lossBytesMax) break;
       this.#lastLoss = loss.id;
       if (!this.#access.roots.some((root) => isWithin(loss.path, root))) continue;
-      if (hiddenBy(tree, this.#access, "record", loss) !== undefined) continue;
+      if (recordHiddenBy(tree, this.#access, loss) !== undefined) continue;
       losses.push(loss);
       bytes += entryBytes + loss.path.length + loss.data.byteLength;
     }

@@ -16,10 +16,16 @@ export function encodeValue(value: ReplicatedValue): Encodable<IReplicatedValue>
 }
 
 /** Decodes an entry of the divergence journal. */
-export function decodeLoss({ id, path, data, stamp, reason, lostTo, isDeletion }: ILoss): Loss {
+export function decodeLoss(message: ILoss): Loss {
+  const { id, path, data, stamp, reason, lostTo, isDeletion, access, followsDropped } = message;
   const why = reason as LossReason;
   const loss = { id, path, data, stamp: stampOf(stamp), reason: why, lostTo: stampOf(lostTo) };
-  return isDeletion ? { ...loss, isDeletion } : loss;
+  return {
+    ...loss,
+    ...(isDeletion && { isDeletion }),
+    ...(access && { access }),
+    ...(followsDropped && { followsDropped }),
+  };
 }
 
 function encodeVersion(version: Version): Encodable<IVersion> {

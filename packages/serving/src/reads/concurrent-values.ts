@@ -8,7 +8,7 @@ import {
   type ISibling,
   ReplicatedValue,
 } from "@meridian/wire";
-import { hiddenBy, type Reader } from "../access/visibility.ts";
+import { type Reader, recordHiddenBy } from "../access/visibility.ts";
 import { encodeValue } from "../codec/replicated-value-codec.ts";
 
 /** Maximum number of lost values in one response, and the approximate limit on their size. */
@@ -36,15 +36,21 @@ export function listLosses(tree: Tree, request: IListLosses, reader: Reader): En
   const all = [...tree.losses()].toReversed();
   const from = after === "" ? 0 : all.findIndex((loss) => loss.id === after) + 1;
   const losses: Encodable<ILostValue>[] = [];
+  const omitted: string[] = [];
   let bytes = 0;
   for (const loss of all.slice(from)) {
     if ((id !== "" && loss.id !== id) || (path !== "" && !isWithin(loss.path, path))) continue;
-    if (hiddenBy(tree, reader, "record", loss) !== undefined) continue;
-    if (losses.length >= limit || bytes > lossBytesMax) return { losses: { losses, more: true } };
+    const cause = recordHiddenBy(tree, reader, loss);
+    if (cause === "residency") omitted[0] = cause;
+    if (cause !== undefined) continue;
+    if (losses.length >= limit || bytes > lossBytesMax)
+      return { losses: { losses, more: true, omitted } };
     losses.push(encodeLoss(loss));
     bytes += loss.data.byteLength;
   }
-  return { losses: { losses, more: false } };
+  if (all.some(({ followsDropped }) => followsDropped) && losses[0]?.id !== id)
+    omitted.push("dropped");
+  return { losses: { losses, more: false, omitted } };
 }
 
 function encodeLoss({

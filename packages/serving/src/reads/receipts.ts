@@ -1,6 +1,6 @@
-import { type ProvisionalWrite, receiptOf, type Tree } from "@meridian/tree";
+import { type ProvisionalWrite, receiptOf, settledMax, type Tree } from "@meridian/tree";
 import type { Encodable, IListReceipts, IResponse, IWriteReceipt } from "@meridian/wire";
-import { hiddenBy, type Reader } from "../access/visibility.ts";
+import { type Reader, recordHiddenBy } from "../access/visibility.ts";
 
 /** Maximum number of provisional writes in one response. */
 const receiptsMax = 1_000;
@@ -21,7 +21,7 @@ export function listReceipts(
   const named = all.map((write) => ({ ...write, id: receiptOf(tree.cluster, write.index) }));
   const from = after === "" ? 0 : named.findIndex((write) => write.id === after) + 1;
   const causesOf = (write: ProvisionalWrite): readonly (string | undefined)[] =>
-    [write, ...(write.others ?? [])].map(({ path }) => hiddenBy(tree, reader, "record", { path }));
+    [write, ...(write.others ?? [])].map((part) => recordHiddenBy(tree, reader, part));
   const found = named.slice(from).filter((write) => {
     if (id !== "") return write.id === id;
     return causesOf(write).every((cause) => cause === undefined || cause === "residency");
@@ -33,5 +33,8 @@ export function listReceipts(
     const kind = others.length === 0 ? write.kind : "multi";
     return { id: write.id, path, kind, state, detail, timeMs };
   });
-  return { receipts: { receipts, more: found.length > receipts.length } };
+  const more = found.length > receipts.length;
+  const isFull = all.length - tree.provisional.pendingCount >= settledMax;
+  const omitted = isFull && !more && receipts[0]?.id !== id ? ["dropped"] : [];
+  return { receipts: { receipts, more, omitted } };
 }

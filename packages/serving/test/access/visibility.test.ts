@@ -1,16 +1,18 @@
 import type { Caller } from "@meridian/transport";
-import { type AccessList, Tree } from "@meridian/tree";
+import { type AccessList, settledMax, Tree } from "@meridian/tree";
 import {
   type Encodable,
   ErrorCode,
   HiddenNodes,
   type IRequest,
   type IWatch,
+  Loss,
   OpenOutcome,
   Response,
   WatchKind,
 } from "@meridian/wire";
 import { describe, expect, test } from "vitest";
+import { decodeLoss } from "../../src/codec/replicated-value-codec.ts";
 import { readEphemerals } from "../../src/reads/read-access.ts";
 import { certified, GuardedNode, onlyAnn, type Received } from "./guarded-node.ts";
 
@@ -287,6 +289,44 @@ test("a page of the journal is filled with the values that the caller may read",
   node.apply({ kind: "settle", settlements: [], losses });
   node.setRules({ prefix: "/app/OPEN", verbs: ["read"] });
   expect((await node.stream(bob, { losses: { limit: 1 } })).text).toContain("OPEN");
+});
+
+test("a lost value stays hidden when the node whose ACL hid it is deleted", async () => {
+  const node = new GuardedNode();
+  writeSecrets(node, onlyAnn);
+  node.apply({ kind: "delete", path: secret, version: -1 });
+  expect((await node.stream(ann, { losses: {} })).text).toContain("SECRET");
+  expect((await node.stream(bob, { losses: {} })).text).not.toContain("SECRET");
+  const [loss] = node.tree.losses();
+  expect(decodeLoss(Loss.decode(Loss.encode(loss!))).access).toEqual({ entries: onlyAnn });
+});
+
+test("the journal says that residency or its bound has left values out", async () => {
+  const node = new GuardedNode();
+  const listed = async (caller: Caller) =>
+    (await node.call(caller, { losses: { path: vault } })).text;
+  writeSecrets(node);
+  node.restrictVault("routed");
+  expect(await listed(bob)).toContain("residency");
+  expect(await listed(ann)).not.toMatch(/residency|dropped/);
+  const [first] = node.tree.losses();
+  const large = { ...first!, path: "/app", data: Buffer.alloc(2 ** 20) };
+  const losses = Array.from({ length: 33 }, (_, at) => ({ ...large, id: `large-${at}` }));
+  node.apply({ kind: "settle", settlements: [], losses });
+  expect(await listed(ann)).toContain("dropped");
+});
+
+test("the receipts say that the oldest were dropped", async () => {
+  const node = new GuardedNode();
+  const create = { kind: "create", data: Buffer.from("x"), mode: "persistent", ttlMs: 0 } as const;
+  const receipts = { id: `eu-${node.tree.appliedIndex + 1}` };
+  expect((await node.call(ann, { receipts })).text).not.toContain("dropped");
+  for (let count = 0; count <= settledMax; count += 1) {
+    node.apply({ kind: "provisional", operation: { ...create, path: "/far/a", parents: true } });
+    const outcome = { state: "COMMITTED", detail: "", lostToMs: 0 } as const;
+    node.apply({ kind: "settle", settlements: [{ ...outcome, index: node.tree.appliedIndex }] });
+  }
+  expect((await node.call(ann, { receipts })).text).toContain("dropped");
 });
 
 test("a receipt has its outcome, but not its path, for a caller that may not read it", async () => {

@@ -9,7 +9,7 @@ import { neededPermission, noVersionStart, refuseIssuer } from "../nodes/node-wr
 import { Znode } from "../nodes/znode.ts";
 import type { Applied, PartResult } from "../result.ts";
 import { type State, unchanged } from "../state.ts";
-import { type Loss, lossId, type LossReason } from "../zones/journal.ts";
+import { guardedBy, type Loss, lossId, type LossReason } from "../zones/journal.ts";
 import {
   lastOf,
   partsOf,
@@ -100,6 +100,7 @@ function writeOf(
     baseVersion: versionBefore(draft, path),
     base: kind === "check" && !isConditional ? nothing : (nodeAt(draft, path)?.data ?? nothing),
     ...(isConditional && { isConditional }),
+    ...guardedBy(draft.state.nodes.get(path)?.acl),
     timeMs,
     state: "PENDING",
     detail: "",
@@ -116,7 +117,10 @@ export function settleWrites(
   settlements: readonly Settlement[],
   losses: readonly Loss[] = [],
 ): Applied {
-  for (const loss of losses) if (state.mayKeep(loss.path)) state.journal.add(loss);
+  for (const loss of losses.filter(({ path }) => state.mayKeep(path))) {
+    const write = state.provisional.latest(loss.path);
+    state.journal.add({ ...loss, ...guardOf(state, write ?? loss) });
+  }
   for (const { index: settled, state: fate, detail, lostToMs } of settlements) {
     const write = state.provisional.settle(settled, fate, detail);
     if (write !== undefined && partsOf(write).some(({ path }) => !state.mayKeep(path))) {
@@ -127,8 +131,10 @@ export function settleWrites(
     }
     const isLost = write !== undefined && (fate === "SUPERSEDED" || fate === "REJECTED");
     const reason: LossReason = fate === "REJECTED" ? "refused by the owner" : "provisional";
-    for (const { path, kind, data, timeMs } of isLost ? journaledOf(state, write) : []) {
+    for (const part of isLost ? journaledOf(state, write) : []) {
+      const { path, kind, data, timeMs } = part;
       state.journal.add({
+        ...guardOf(state, part),
         ...(kind === "delete" && { isDeletion: true }),
         id: lossId(path, state.cluster, settled),
         path,
@@ -140,6 +146,14 @@ export function settleWrites(
     }
   }
   return unchanged(index);
+}
+
+/** The ACL of a write's node, or the one that it had if the owner has deleted it meanwhile. */
+function guardOf(
+  { nodes }: State,
+  { path, access }: Loss | ProvisionalWrite,
+): Pick<Loss, "access"> {
+  return guardedBy(nodes.get(path)?.acl ?? access?.entries);
 }
 
 /** Returns the parts of a write that are journaled if the write loses. */

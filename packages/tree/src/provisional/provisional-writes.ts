@@ -10,6 +10,7 @@ import {
   subtractHash,
 } from "../nodes/hash.ts";
 import type { Stat } from "../nodes/stat.ts";
+import type { Loss } from "../zones/journal.ts";
 
 /** The outcome of a write that a region accepted while it was partitioned from the path's owner. */
 export type ProvisionalState =
@@ -49,6 +50,8 @@ export interface ProvisionalWrite {
   readonly base: Uint8Array;
   /** Whether the client specified an expected version. Defaults to false. */
   readonly isConditional?: boolean;
+  /** The ACL of the node at the time of the write. */
+  readonly access?: Loss["access"];
   readonly timeMs: number;
   readonly state: ProvisionalState;
   /** The reason the outcome differs from the request, or "" if it does not. */
@@ -73,7 +76,7 @@ export interface ProvisionalNode {
 const pendingMax = 100_000;
 const pendingBytesMax = 64 * 1024 * 1024;
 /** Maximum number of settled writes whose outcome a client can still query. */
-const settledMax = 10_000;
+export const settledMax = 10_000;
 
 /** A region's provisional writes, in order, and the node states that result from them. */
 export class ProvisionalWrites {

@@ -4,6 +4,7 @@ import { requestKeptMs, type RequestTable } from "./request-table.ts";
 /** A cluster that a zone has recently left, and that may have applied writes with request ids. */
 export interface FormerHome {
   readonly prefix: string;
+  /** The cluster, or "" for the history of this one before a restore. */
   readonly cluster: string;
   /** Whether the zone was taken over, so that the cluster cannot be asked. */
   readonly isLost: boolean;
@@ -26,6 +27,11 @@ export class FormerHomes {
       return nowMs < untilMs && paths.some((path) => isWithin(path, prefix));
     });
   }
+}
+
+/** Stands for a backup that ends at `endMs`: it has the effects of writes, but not their ids. */
+export function lostHistory(endMs: number): FormerHome {
+  return { prefix: "/", cluster: "", isLost: true, untilMs: endMs + requestKeptMs };
 }
 
 /** A cluster whose zone table has just changed. */

@@ -111,10 +111,9 @@ export class RequestTable {
 
   /** Replaces the results that name a matching path with UNKNOWN. Their ids stay used. */
   withhold(matches: (path: string, index: number) => boolean, message: string): void {
-    const result: Result = { kind: "failed", code: "UNKNOWN", message, hint: "", parts: [] };
     for (const request of this.#requests.values()) {
       if (!pathsOf(request).some((path) => matches(path, request.index))) continue;
-      this.set({ ...request, path: "", result });
+      this.set(withheld(request, message));
     }
   }
 
@@ -122,6 +121,12 @@ export class RequestTable {
     this.#bytes -= sizeOf(request);
     subtractHash(this.#sum, hashOf(request));
   }
+}
+
+/** A remembered write whose id stays used, but whose result is UNKNOWN. */
+export function withheld(request: RememberedRequest, message: string): RememberedRequest {
+  const result: Result = { kind: "failed", code: "UNKNOWN", message, hint: "", parts: [] };
+  return { ...request, path: "", result };
 }
 
 /** The paths that a remembered write named. */

@@ -6,6 +6,8 @@ import type { NodeRecord } from "../nodes/node-view.ts";
 import { cversionAfter } from "../nodes/sequence-numbers.ts";
 import { Znode } from "../nodes/znode.ts";
 import { parseQuotas } from "../quotas/quota-table.ts";
+import type { FormerHome } from "../requests/former-homes.ts";
+import { pathsOf, type RememberedRequest, withheld } from "../requests/request-table.ts";
 import { jumpsPastStores } from "../stores/store-move.ts";
 import type { SnapshotRecord } from "./snapshot.ts";
 import { Holding } from "../groups/holding.ts";
@@ -23,6 +25,8 @@ export interface NextIncarnation {
   readonly clock: HybridTime;
   /** The leaps of the doors' revisions so far, if they are known. */
   readonly jumps?: Jumps;
+  /** Where writes may have been applied whose request ids the copy lacks. */
+  readonly formerHomes?: readonly FormerHome[];
   /** How many sequence numbers each of this cluster's nodes skips. Defaults to none. */
   readonly sequenceGap?: number;
 }
@@ -30,8 +34,8 @@ export interface NextIncarnation {
 /**
  * Converts a snapshot of a mirror, such as an edge's, into the first snapshot of the cluster's next
  * incarnation. Nodes keep their data and their Stat, apart from the gap in `cversion`. The conflict
- * journal is kept. Sessions are dropped, along with their nodes. A region does not receive data
- * that it may not hold, even if the mirror has it. Other clusters are copied again.
+ * journal and request ids are kept. Sessions are dropped, along with their nodes. A region does not
+ * receive data that it may not hold, even if the mirror has it. Other clusters are copied again.
  */
 export function* nextIncarnation(
   copy: Iterable<SnapshotRecord>,
@@ -48,6 +52,7 @@ export function* nextIncarnation(
   yield* quotaRecords(quotas);
   for (const record of withRoots(copy, roots)) {
     if (isKeptBesideNodes(record, holding)) yield record;
+    if (record.kind === "request") yield requestRecord(record.request, holding);
     if (record.kind !== "node" || record.change.stat.ephemeralOwner !== 0) continue;
     const { path } = record.change;
     const ownership = zones.ownership(path);
@@ -57,6 +62,18 @@ export function* nextIncarnation(
     else if (roots.has(path)) yield blank(path);
   }
   return undefined;
+}
+
+/** A newer zone table may have given a write's zone to a cluster that lacks the write. */
+function requestRecord(known: RememberedRequest, { cluster, zones }: Holding): SnapshotRecord {
+  const isOwn = pathsOf(known).every((path) => {
+    const ownership = zones.ownership(path);
+    return ownership.cluster === undefined
+      ? mayHold(ownership, cluster)
+      : ownership.cluster === cluster;
+  });
+  const request = isOwn ? known : withheld(known, `the zone has left ${cluster}`);
+  return { kind: "request", request };
 }
 
 /** Whether a record is a tombstone, a lost value or a provisional write that the cluster keeps. */

@@ -1,4 +1,5 @@
 import type { Stamp } from "../change.ts";
+import type { AccessList } from "../nodes/access-list.ts";
 import {
   addHash,
   finishHash,
@@ -44,6 +45,10 @@ export interface Loss {
   readonly lostTo: Stamp;
   /** Whether the losing write is a deletion. */
   readonly isDeletion?: boolean;
+  /** The ACL that guarded the value. The digest omits it, since earlier releases do not keep it. */
+  readonly access?: { readonly entries: AccessList };
+  /** Whether older losses were dropped to make room. Snapshots and backups carry this along. */
+  readonly followsDropped?: boolean;
 }
 
 /** Limits for a journal. The oldest entries are dropped to make room. */
@@ -63,6 +68,7 @@ export class Journal {
   readonly #losses = new Map<string, Loss>();
   readonly #sum: Hash = { low: 0, high: 0 };
   #bytes = 0;
+  #hasDropped = false;
 
   constructor(limits: JournalLimits) {
     this.#limits = limits;
@@ -91,12 +97,21 @@ export class Journal {
     for (const oldest of this.#losses.values()) {
       if (this.#losses.size <= journalEntriesMax && this.#bytes <= journalBytesMax) break;
       this.#drop(oldest);
+      this.#hasDropped = true;
     }
+    this.#hasDropped ||= loss.followsDropped === true;
+    this.#markOldest();
   }
 
   /** Drops the losses at the matching paths. */
   evict(isAway: (path: string) => boolean): void {
     for (const loss of this.#losses.values()) if (isAway(loss.path)) this.#drop(loss);
+    this.#markOldest();
+  }
+
+  #markOldest(): void {
+    const [oldest] = this.#hasDropped ? this.#losses.values() : [];
+    if (oldest !== undefined) this.#losses.set(oldest.id, { ...oldest, followsDropped: true });
   }
 
   #drop(loss: Loss): void {
@@ -109,6 +124,11 @@ export class Journal {
   hash(): Hash {
     return this.#sum;
   }
+}
+
+/** The field with which a record keeps its node's ACL, since it may outlive the node. */
+export function guardedBy(acl: AccessList | undefined): Pick<Loss, "access"> {
+  return acl === undefined ? {} : { access: { entries: acl } };
 }
 
 /** Identifies a loss by the write that lost and its path. */

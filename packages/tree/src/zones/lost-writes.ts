@@ -1,6 +1,6 @@
 import type { Moved, ZoneTable } from "@meridian/zones";
 import type { NodeStore } from "../nodes/node-store.ts";
-import { type Journal, type Loss, lossId } from "./journal.ts";
+import { guardedBy, type Journal, type Loss, lossId } from "./journal.ts";
 
 /** A cluster's data, and the journal for the values that it loses. */
 export interface LosingState {
@@ -32,6 +32,7 @@ export function keepLostWrites(state: LosingState, before: ZoneTable, timeMs: nu
       id: lossId(path, cluster, mzxid),
       path,
       data: node.data,
+      ...guardedBy(node.acl),
       stamp: { ms: node.mtimeMs, counter: 0, region: cluster },
       reason: "home was lost",
       lostTo: { ms: timeMs, counter: 0, region: zone.home },

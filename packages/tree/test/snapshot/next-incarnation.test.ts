@@ -123,3 +123,22 @@ test("a home skips sequence numbers in a way that its copies take over", () => {
   const { result } = eu.apply(eu.appliedIndex + 1, 1, command);
   expect(result).toMatchObject({ path: "/regions/eu/empty/0000001000" });
 });
+
+test("a member that is recovered by force applies no write with a request id again", () => {
+  const world = new Cluster("global");
+  const operation = create("/global/item-", "", { mode: "persistent-sequential" });
+  const request = { key: "a", fingerprint: "same", zonesVersion: 0, isRecall: false };
+  const { result } = world.apply(operation, { request });
+  const table = world.tree.get(zonesPath)?.data ?? bytes("");
+  const founding = { kind: "bootstrap", cluster: "global", regions, zones: table } as const;
+  const next = {
+    founding,
+    quotas: bytes(""),
+    incarnation: 2,
+    index: 99,
+    clock: { ms: 9, counter: 0 },
+  };
+  const tree = restored([...nextIncarnation(recordsOf(world.tree), next)]);
+  const command = { session: 0, sequence: 0, acknowledged: 0, timeMs: 9, operation, request };
+  expect(tree.apply(100, 2, command)).toMatchObject({ result, isRepeat: true });
+});

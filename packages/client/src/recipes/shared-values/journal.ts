@@ -132,7 +132,7 @@ export class DivergenceJournal {
   async #ask(
     asked: IListLosses,
     region: string,
-    { deadlineMs, signal }: JournalOptions,
+    { deadlineMs, signal, onOmitted }: JournalOptions,
   ): Promise<{ readonly losses: readonly LostValue[]; readonly more: boolean }> {
     this.#context.assertOpen();
     const { response } = await this.#context.router.askCluster(region, {
@@ -143,7 +143,8 @@ export class DivergenceJournal {
       signal,
       draft: () => lossesDraft(asked),
     });
-    const { losses = [], more = false } = response.losses ?? {};
+    const { losses = [], more = false, omitted = [] } = response.losses ?? {};
+    for (const cause of omitted) onOmitted?.(region, cause);
     return { losses: losses.map(lostValue), more };
   }
 }

@@ -1,0 +1,42 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import { type Manifest, openStore } from "@meridian/backup";
+import { silentLog } from "@meridian/serving";
+import { expect, onTestFinished, test } from "vitest";
+
+import { type NodeConfig, singleNode } from "../src/config.ts";
+import { readRestoration } from "../src/data/restored-data.ts";
+
+/** Reads an empty backup for the region `local`. Returns its incarnation and the warnings. */
+async function restore(settings: Partial<NodeConfig>, facts: Partial<Manifest>) {
+  const data = mkdtempSync(join(tmpdir(), "meridian-restored-"));
+  onTestFinished(() => rmSync(data, { recursive: true }));
+  const store = await openStore(data);
+  const id = "1970-01-01T00-00-00-000Z";
+  const empty = { path: "/", startedMs: 0, untilMs: 0, isWhole: true, segments: [], lacks: [] };
+  const manifest: Manifest = { format: 1, id, ...empty, ...facts };
+  await store.write(`${id}/manifest.json`, Buffer.from(JSON.stringify(manifest)));
+  let warned = "";
+  const log = { ...silentLog, warn: (_: object, text: string) => void (warned += text) };
+  const source = { store, manifest, moment: Infinity, incarnation: undefined, without: [] };
+  const config = { ...singleNode({ data }), ...settings };
+  const { incarnation } = await readRestoration(config, source, log);
+  return { incarnation, warned };
+}
+
+test("a restore passes the tokens of every known cluster, and warns of others", async () => {
+  const found = await restore({ regions: { far: [] } }, { incarnations: { local: 1, far: 3 } });
+  expect(found).toEqual({ incarnation: 4, warned: expect.stringContaining("tokens may fall") });
+  expect(await restore({}, {})).toEqual({ incarnation: 2, warned: "" });
+});
+
+test("a restore warns of the revisions that it cannot keep", async () => {
+  const [doors, jumps] = [{ ports: "2379-2380" }, { local: [] }];
+  expect((await restore({ doors }, {})).warned).toContain("no offset");
+  expect((await restore({ doors }, { jumps })).warned).toBe("");
+  expect((await restore({ doors, regions: { far: [] } }, { jumps })).warned).toContain(
+    "another home",
+  );
+});
