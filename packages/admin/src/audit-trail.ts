@@ -18,6 +18,7 @@ export interface AuditRecord {
   readonly who: readonly string[];
   /** The caller's address, as host:port. */
   readonly from: string;
+  /** What the caller did, or "gap" where a crash may have lost records. */
   readonly action: string;
   /** Path that the action targets, or "" if it has none. */
   readonly path: string;
@@ -38,6 +39,8 @@ export interface AuditCheck {
   readonly brokenAt: number | undefined;
   /** SHA-256 of the last record. Store it elsewhere to detect truncation later. */
   readonly last: string;
+  /** Sequence numbers of the records before which others may be missing. Absent without any. */
+  readonly gaps?: readonly number[];
 }
 
 const deadlineMs = 5_000;
@@ -93,14 +96,16 @@ export function verifyRecords(
   earlier: AuditCheck = { count: 0, brokenAt: undefined, last: "" },
 ): AuditCheck {
   let { count, brokenAt, last } = earlier;
+  const gaps = [...(earlier.gaps ?? [])];
   for (const line of records) {
     const record = parsed(line);
     const follows = record !== undefined && (count === 0 || record.before === last);
     count += 1;
+    if (record?.action === "gap") gaps.push(record.sequence);
     if (!follows) brokenAt ??= record?.sequence ?? count;
     last = createHash("sha256").update(line).digest("hex");
   }
-  return { count, brokenAt, last };
+  return { count, brokenAt, last, ...(gaps.length > 0 && { gaps }) };
 }
 
 function parsed(line: string): AuditRecord | undefined {

@@ -70,6 +70,24 @@ test("each record holds the hash of the one before, also across a restart", asyn
   expect(verifyRecords(records)).toMatchObject({ count: 3, brokenAt: undefined });
 });
 
+test("a crash leaves a gap in the chain, and an orderly stop none", async () => {
+  file = join(folder, "audit.jsonl");
+  for (const end of ["close", "settled", "close", "close"] as const) {
+    const trail = openTrail();
+    await trail.begin("global");
+    trail.record(act("/a"));
+    await trail[end]();
+  }
+  const check = verifyRecords(await recordsOf(openTrail()));
+  expect(check).toMatchObject({ count: 5, brokenAt: undefined, gaps: [3] });
+});
+
+test("a reader that follows an edge gets its records after a restart", async () => {
+  const restarted = openTrail(false);
+  restarted.record(act("/a"));
+  expect(await recordsOf(restarted, 40)).toHaveLength(1);
+});
+
 test("a record that was changed or taken out is found", async () => {
   const trail = openTrail();
   for (const path of ["/a", "/b", "/c", "/d"]) trail.record(act(path));

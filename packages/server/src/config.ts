@@ -15,3 +15,4 @@ export { singleNode, type SingleNodeOptions } from "./config/single-node.ts";
 export { backendSchema } from "./config/backend-schema.ts";
 export { defaultZones } from "./config/default-zones.ts";
 export { storeTlsFiles } from "./config/store-tls-files.ts";
+export { unappliedStores, unappliedZones } from "./config/unapplied.ts";

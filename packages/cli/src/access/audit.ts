@@ -94,6 +94,9 @@ async function check(
     });
     await print(table(["NODE", "RECORDS", "CHAIN", "LAST"], rows));
   }
+  for (const { node, gaps } of checks) {
+    if (gaps) note(`${node} may have lost records in a crash, before record ${gaps.join(", ")}`);
+  }
   if (checks.some(({ brokenAt }) => brokenAt !== undefined)) return exitCodes.failure;
   return unreachable.length === 0 ? exitCodes.ok : exitCodes.partial;
 }

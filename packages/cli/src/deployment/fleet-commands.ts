@@ -13,15 +13,18 @@ import {
   statusAs,
   weaknesses,
 } from "@meridian/fleet/deployment";
-import { parseFleet, readFleet, warningsOf } from "@meridian/fleet/file";
+import { nodeConfig, parseFleet, readFleet, warningsOf } from "@meridian/fleet/file";
 import { ConfigError, counted, listOf, makeDirectory } from "@meridian/input";
+import { type NodeConfig, unappliedStores, unappliedZones } from "@meridian/server/config";
 import { version } from "@meridian/server/version";
 
 import type { Output } from "../command/options.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { failureOf } from "../failure/report.ts";
 import { askTopology } from "../fleet/fleet.ts";
+import { allStores } from "../fleet/stores.ts";
 import { note, print, printJson } from "../output/print.ts";
 
 /** Options for `fleet init`. */
@@ -136,20 +139,44 @@ export async function ready(file: string, name: string): Promise<ExitCode> {
 }
 
 /**
- * `meridian fleet diff`: compares the running platform to the file. Exits with code 1 if they
- * differ.
+ * `meridian fleet diff`: compares the running platform to the file. Exits with code 1 if their
+ * nodes differ. Zones and stores are only reported, since commands change them on purpose.
  */
 export async function diff(
   file: string,
   choice: PlatformChoice & { readonly output: Output },
 ): Promise<ExitCode> {
-  const { nodes } = readFleet(file);
-  const { nodes: running } = await askTopology(choice);
-  const found = differences(nodes, running);
-  if (choice.output === "json") await printJson({ differences: found });
-  else if (found.length === 0) await print("no differences\n");
-  else for (const difference of found) await print(`${inWords(difference)}\n`);
+  const fleet = readFleet(file);
+  const { nodes: running, zones } = await askTopology(choice);
+  const found = differences(fleet.nodes, running);
+  const configs = fleet.nodes.map(({ name }) => nodeConfig(fleet, name));
+  const ofZones = configs.flatMap((config) => {
+    if (zones.length > 0 || config.zones === undefined) return unappliedZones(config, zones);
+    return "zones were not compared: the node that answered has none; ask a voter";
+  });
+  const unapplied = [...new Set([...ofZones, ...(await storesInWords(configs, choice))])];
+  const lines = [...found.map(inWords), ...unapplied.map((text) => `! ${text}`)];
+  if (choice.output === "json") await printJson({ differences: found, unapplied });
+  else await print(`${lines.join("\n") || "no differences"}\n`);
   return found.length === 0 ? exitCodes.ok : exitCodes.failure;
+}
+
+/** Describes where the platform lacks the stores of these files, or has other settings. */
+async function storesInWords(
+  configs: readonly NodeConfig[],
+  choice: PlatformChoice,
+): Promise<readonly string[]> {
+  const names = configs.flatMap(({ stores = {} }) => Object.keys(stores));
+  try {
+    const running = names.length === 0 ? [] : await allStores(choice);
+    const missing = names.filter((name) => !running.some((it) => it.name === name));
+    return [
+      ...missing.map((name) => `store ${name}: it is not in the platform; see \`meridian events\``),
+      ...configs.flatMap((config) => unappliedStores(config, running)),
+    ];
+  } catch (error) {
+    return [`stores were not compared: ${failureOf(error).message}`];
+  }
 }
 
 function inWords({ node, difference, file, running }: Difference): string {

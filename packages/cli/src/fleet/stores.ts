@@ -1,6 +1,6 @@
 import type { IStore, IStoresResponse } from "@meridian/wire";
 
-import { findPlatform } from "../connection/whereabouts.ts";
+import { findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
 import type { DataOptions } from "../data/options.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
@@ -35,9 +35,14 @@ export async function create(name: string, options: CreateOptions): Promise<Exit
   return tellFaults([store]);
 }
 
+/** Fetches all stores of the platform. */
+export async function allStores(options: PlatformChoice): Promise<readonly IStore[]> {
+  return ((await call("stores", {}, options)) as IStoresResponse).stores;
+}
+
 /** `meridian store ls`. Exits with code 8 if a door is missing. */
 export async function list(options: DataOptions): Promise<ExitCode> {
-  const { stores } = (await call("stores", {}, options)) as IStoresResponse;
+  const stores = await allStores(options);
   const rows = stores.map(({ name, protocol, port, home, quotaBytes, endpoints }) => {
     return [name, protocol, port, home, quotaBytes || "none", endpoints.length];
   });
@@ -101,7 +106,7 @@ async function find(name: string, options: DataOptions): Promise<IStore> {
 async function call(
   method: "stores" | "createStore" | "removeStore",
   request: object,
-  options: DataOptions,
+  options: PlatformChoice,
 ): Promise<object> {
   const [{ region }, { nodes }] = [findPlatform(options), await askTopology(options)];
   const voters = nodes

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, truncateSync } from "node:fs";
-import { appendFile, mkdir, readFile, rename } from "node:fs/promises";
+import { appendFile, mkdir, readFile, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { AuditedAct } from "@meridian/serving";
 import type { Encodable, IAuditRequest, IAuditResponse } from "@meridian/wire";
@@ -49,6 +49,7 @@ export class AuditTrail {
   #waitingLength = 0;
   #writing: Promise<void> | undefined;
   #hasFailed = false;
+  #hasBegun = false;
   /** Number of actions dropped since the last record. */
   #skipped = 0;
   #second = 0;
@@ -58,6 +59,36 @@ export class AuditTrail {
     this.#options = options;
     this.#load();
   }
+
+  /**
+   * Adds a `gap` record if the last run did not close the trail, since the chain cannot show that
+   * its end is missing. Call this once no other process can have the directory.
+   */
+  async begin(cluster: string): Promise<void> {
+    const { file } = this.#options;
+    if (file === undefined || this.#hasBegun) return;
+    this.#hasBegun = true;
+    if (existsSync(openMarkOf(file))) {
+      const reason = "records may be missing here: the node crashed, or could not write them all";
+      const act = { who: [], from: "", action: "gap", path: "", isRefused: false };
+      this.record({ ...act, reason, cluster, index: 0 });
+    } else await flush(openMarkOf(file)).catch(this.#fail);
+  }
+
+  /** Makes all records durable. If none is missing, the next run records no gap. */
+  async close(): Promise<void> {
+    await this.settled();
+    const { file } = this.#options;
+    if (file === undefined || !this.#hasBegun || this.#hasFailed || this.#skipped > 0) return;
+    await Promise.all([olderOf(file), file].filter((it) => existsSync(it)).map(flush))
+      .then(() => rm(openMarkOf(file), { force: true }))
+      .catch(this.#fail);
+  }
+
+  readonly #fail = (error: unknown): void => {
+    if (!this.#hasFailed) this.#options.onFailure(error as Error);
+    this.#hasFailed = true;
+  };
 
   /** Adds a record. */
   readonly record = (act: AuditedAct): void => {
@@ -92,7 +123,9 @@ export class AuditTrail {
     const { node, file } = this.#options;
     const lines = file === undefined ? this.#held : await linesIn(file);
     // The first page starts at the first line, even if it is corrupt.
-    const first = after === 0 ? 0 : lines.findIndex((line) => sequenceOf(line) > after);
+    // A reader is ahead of a trail in memory if that has restarted.
+    const isNew = after === 0 || (file === undefined && after > this.#last);
+    const first = isNew ? 0 : lines.findIndex((line) => sequenceOf(line) > after);
     const found = first === -1 ? [] : lines.slice(first);
     const count = limit === 0 ? pageMax : Math.min(limit, pageMax);
     const wanted = newest ? found.slice(-count) : found.slice(0, count);
@@ -147,8 +180,7 @@ export class AuditTrail {
         await this.#append(file, text);
       }
     } catch (error) {
-      if (!this.#hasFailed) this.#options.onFailure(error as Error);
-      this.#hasFailed = true;
+      this.#fail(error);
     }
     this.#writing = undefined;
   }
@@ -185,6 +217,16 @@ function hashOf(line: string): string {
 
 function olderOf(file: string): string {
   return `${file}.1`;
+}
+
+/** An empty file that exists while records may be missing from the disk. */
+function openMarkOf(file: string): string {
+  return `${file}.open`;
+}
+
+/** Makes a file durable, creating it if necessary. */
+function flush(path: string): Promise<void> {
+  return appendFile(path, "", { flush: true });
 }
 
 async function linesIn(file: string): Promise<readonly string[]> {

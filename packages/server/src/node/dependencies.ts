@@ -57,7 +57,7 @@ export async function openDependencies(
   disposers.defer(() => tokens?.close());
 
   const audit = openAudit(config, log);
-  disposers.defer(() => audit.settled());
+  disposers.defer(() => audit.close());
   const traces = openTraces(config, clusterOf(config), log);
   disposers.defer(() => traces?.close());
   const growth = GrowthWatch.open(config, log);

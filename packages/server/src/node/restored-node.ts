@@ -48,7 +48,10 @@ export async function startRestoring(
   const { data } = config;
   if (data === undefined) return await start();
   const isKept = await hasData(config, data, log);
-  if (isKept) log.info({ data }, "skipping the restore: the node already has data");
+  if (isKept) {
+    const remedy = "to restore, move it aside on every member; otherwise remove --restore";
+    log.warn({ data }, `skipping the restore: the node already has data; ${remedy}`);
+  }
   const running = isKept ? undefined : await restore(config, request, log);
   if (running !== undefined)
     log.warn({ data }, "skipping the restore: the cluster is already running");

@@ -25,6 +25,7 @@ import { createDeclaredStores } from "../listeners/declared-stores.ts";
 import { withStores } from "../listeners/store-calls.ts";
 import { withZones } from "../listeners/zones.ts";
 import { refusedOperator, withAudit } from "../observability/audit.ts";
+import { logUnapplied } from "../observability/unapplied-log.ts";
 import { watchEvents, withEvents } from "../observability/events.ts";
 import { PeerNames } from "../observability/peer-names.ts";
 import { crowdingOf, ProcessAlarm } from "../observability/process-alarm.ts";
@@ -69,6 +70,7 @@ export async function startServer(
   const data = config.data === undefined ? undefined : await openData(config, identity, log);
   disposers.defer(() => data?.storage.close());
   const stop = disposers.checkpoint();
+  await dependencies.audit.begin(identity.cluster);
 
   const meter = new OperationMeter(() => systemClock.nowMs());
   const channels = new Channels(tls);
@@ -186,6 +188,7 @@ function servicesOf(
   const [{ stores: declared }, { stores } = {}] = [config, services.admin];
   if (declared && member && stores)
     disposers.defer(createDeclaredStores(declared, member, stores, context.log));
+  if (member) disposers.defer(logUnapplied(config, member, context.log));
   services = withDoors(services, doors, context.relayed);
   services = withEncryption(services, config);
   const { storage, log } = context;
