@@ -36,6 +36,9 @@ const pageMax = 500;
 /** Errors that make etcd's own client authenticate again. */
 const staleToken = /invalid auth token|revision of auth store is old/;
 
+/** The releases whose progress responses can overtake events: before 3.4.25 and 3.5.8. */
+const earlyProgress = /^3\.(4\.(1?\d|2[0-4])|5\.[0-7])\b/;
+
 /** One page of a range that is read at a single revision. */
 export interface RangePage {
   readonly kvs: readonly KeyValue[];
@@ -44,6 +47,8 @@ export interface RangePage {
 
 /** A connection to an etcd server. */
 export class EtcdConnection implements Disposable {
+  /** Whether the server may answer a progress request before it has sent all events. */
+  hasEarlyProgress = false;
   readonly #client: Client;
   readonly #methods = loadMethods();
   readonly #metadata = new Metadata();
@@ -75,6 +80,7 @@ export class EtcdConnection implements Disposable {
       await connection.#logIn(proofMsMax);
       const request: RangeRequest = { key, range_end: Buffer.alloc(0), count_only: true };
       await connection.#call("KV/Range", request, proofMsMax);
+      connection.hasEarlyProgress = earlyProgress.test(await connection.#version());
       return connection;
     } catch (error) {
       connection[Symbol.dispose]();
@@ -164,6 +170,18 @@ export class EtcdConnection implements Disposable {
    */
   txn(request: TxnRequest): Promise<TxnResponse> {
     return this.#ask("KV/Txn", request);
+  }
+
+  /** The server's release, or "" if it does not tell. Those with early progress tell any user. */
+  async #version(): Promise<string> {
+    try {
+      const name = "Maintenance/Status";
+      return (await this.#call<object, { version: string }>(name, {}, proofMsMax)).version;
+    } catch (error) {
+      const { message, cause } = error as Error & { readonly cause?: ServiceError };
+      if (cause?.code === status.UNIMPLEMENTED || message.includes("permission denied")) return "";
+      throw error;
+    }
   }
 
   async #logIn(withinMs: number): Promise<void> {

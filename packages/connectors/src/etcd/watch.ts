@@ -3,6 +3,7 @@ import type { BackendListener } from "@meridian/region";
 
 import { type EtcdConnection, refusalOf } from "./connection.ts";
 import type { EtcdRange } from "./keys.ts";
+import { ProgressCheck } from "./progress-check.ts";
 
 /** Above this many events or bytes, the stream is paused until they are consumed. */
 const [eventsMax, eventBytesMax] = [10_000, 32 << 20];
@@ -29,7 +30,8 @@ interface Awaited {
  *
  * Revisions without an event in the range leave gaps. etcd's response to a progress request
  * confirms that these gaps hide no events. Before 3.4.25 and 3.5.8 that response can overtake
- * events, so if there is a note, the request waits for the note's own event on the same stream.
+ * events, so a `ProgressCheck` must agree. If there is a note, the request waits for the note's own
+ * event on the same stream, by which time the range's events have usually ended the wait.
  */
 export class EtcdWatch {
   readonly #connection: EtcdConnection;
@@ -45,6 +47,7 @@ export class EtcdWatch {
   /** Revision up to which all events of the range have arrived. */
   #seen: number;
   #noted = 0;
+  #check: ProgressCheck | undefined;
   #awaited: Awaited | undefined;
   #asking: NodeJS.Timeout | undefined;
   /** Intervals of `#asking` since the last response with events. */
@@ -110,6 +113,8 @@ export class EtcdWatch {
     stream.on("end", () => isUsed() && this.#end(new Error("the server ended the watch")));
     stream.on("data", (response: WatchResponse) => isUsed() && this.#onResponse(response));
     [this.#ids, this.#fragments] = [[], []];
+    const [keys] = this.#connection.hasEarlyProgress ? this.#ranges : [];
+    this.#check = keys && new ProgressCheck(this.#connection, keys, this.#seen);
     for (const range of this.#ranges) {
       const create_request = { ...range, start_revision: this.#seen + 1, fragment: true };
       stream.write({ create_request });
@@ -149,6 +154,7 @@ export class EtcdWatch {
     this.#fragments = [];
     for (const event of events) {
       this.#events.push(event);
+      this.#check?.add(event);
       this.#bytes += event.kv.value?.byteLength ?? 0;
     }
     this.#seen = Math.max(this.#seen, revision);
@@ -159,7 +165,22 @@ export class EtcdWatch {
 
   #onProgress(revision: number): void {
     const { revision: wanted = Infinity } = this.#awaited ?? {};
-    if (this.#asking !== undefined && revision >= wanted) this.#seen = Math.max(this.#seen, wanted);
+    if (this.#asking === undefined || revision < wanted) return;
+    if (this.#check === undefined) this.#seen = Math.max(this.#seen, wanted);
+    else void this.#confirm(this.#check, wanted);
+  }
+
+  async #confirm(check: ProgressCheck, revision: number): Promise<void> {
+    this.#unanswered = 0;
+    try {
+      if (await check.confirms(revision)) this.#seen = Math.max(this.#seen, revision);
+      this.#look();
+    } catch (error) {
+      // Events may have made the check needless.
+      if (this.#seen >= revision) return;
+      const { message } = error as Error;
+      this.#end(message.includes("compacted") ? new CompactedError(message) : (error as Error));
+    }
   }
 
   #look(): void {
