@@ -136,18 +136,24 @@ export class PersistentNode implements AsyncDisposable {
   /**
    * Changes the data. Resolves when it is stored. A later call supersedes data that has not been
    * stored yet.
-   * @throws {MeridianError} DEADLINE after `deadlineMs`; the data is still stored as soon as
-   * possible.
+   * @throws {MeridianError} DEADLINE after `deadlineMs`, with the hint "pending". Like `signal`, it
+   * ends only the wait: the data is still stored as soon as possible.
    */
   async setData(data: string | Uint8Array, options: WaitOptions = {}): Promise<void> {
     if (this.#stop.signal.aborted) throw this.#failure ?? closed(this.#base);
+    using limit = new WaitLimit(this.#context.runtime, this.#base, options);
     this.#data = dataBytes(data);
     this.#generation += 1;
     const stored = this.#whenStored(this.#generation);
     stored.catch(() => undefined); // The caller may have canceled the wait.
     this.#rouse.abort();
-    using limit = new WaitLimit(this.#context.runtime, this.#base, options);
-    await Promise.race([stored, aborted(limit.signal)]);
+    await Promise.race([stored, aborted(limit.signal)]).catch((cause: unknown) => {
+      if (!limit.isOver) throw cause;
+      const message =
+        `${this.#base}: timed out after ${options.deadlineMs} ms, but the data will still be ` +
+        "stored: set other data to replace it";
+      throw new MeridianError("DEADLINE", message, { cause, hint: "pending" });
+    });
   }
 
   /**

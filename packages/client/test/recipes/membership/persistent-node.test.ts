@@ -143,6 +143,21 @@ test("data set while the node cannot be reached is stored later, the last of it"
   expect(nodeAt(scene, path).text).toBe("3");
 });
 
+test("a deadline says that the data is still stored, and a refused call stores none", async () => {
+  const scene = await recipeScene(1);
+  const { fleet, path } = scene;
+  const node = clientOf(scene, 0).persistentNode(path, "0");
+  await fleet.runtime.until(node.ready);
+  fleet.cluster("global").isStuck = true;
+  const late = node.setData("late", { deadlineMs: 100 }).catch((error: unknown) => error);
+  expect(await fleet.runtime.until(late)).toMatchObject({ code: "DEADLINE", hint: "pending" });
+  expect(String(await late)).toContain("will still be stored");
+  expect(await codeOf(node.setData("refused", { deadlineMs: -1 }))).toBe("BAD_ARGUMENTS");
+  fleet.cluster("global").isStuck = false;
+  await fleet.runtime.run(10_000);
+  expect(nodeAt(scene, path).text).toBe("late");
+});
+
 test("a node that is to stay is left there", async () => {
   const scene = await recipeScene(1);
   const { fleet, path } = scene;
