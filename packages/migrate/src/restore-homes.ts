@@ -3,9 +3,10 @@ import { type HomeRecord, type Meridian, MeridianError } from "@meridian/client"
 import { type EntityCopy, entityCopyAt, isHomeEntry } from "@meridian/client/rules";
 import { nameOf, parentOf } from "@meridian/zones";
 import { forEachInFlight } from "./in-flight.ts";
+import type { Unrestored } from "./restore-table.ts";
 
 /** The nodes of a backup, with each entity's data at its present home. */
-interface Rehomed {
+interface Rehomed extends Unrestored {
   readonly nodes: readonly NodeRecord[];
   /** The entities whose home is not known, or about to change. */
   readonly refused: RestoreResult["refused"];
@@ -22,7 +23,7 @@ export async function atPresentHomes(
   const copies = new Map(nodes.map((node) => [node, entityCopyAt(node.path)]));
   const entryOf = (node: NodeRecord): string => copies.get(node)?.entry ?? node.path;
   const concerned = nodes.filter((node) => copies.get(node) ?? isEntry(node));
-  if (concerned.length === 0) return { nodes, refused: [] };
+  if (concerned.length === 0) return { nodes, refused: [], unrestored: [] };
   const present = new Map<string, HomeRecord>();
   const refused = new Map<string, string>();
   await forEachInFlight(new Set(concerned.map(entryOf)), async (path) => {
@@ -48,7 +49,17 @@ export async function atPresentHomes(
     const isData = `${node.path}/`.startsWith(`${copy.data}/`);
     return isData ? { ...node, path: record.path + node.path.slice(copy.data.length) } : [];
   });
-  return { nodes: rehomed, refused: [...refused].map(([path, reason]) => ({ path, reason })) };
+  const entries = new Map(concerned.filter((it) => !copies.get(it)).map((it) => [it.path, it]));
+  const unrestored = [...present].flatMap(([path, { home, path: data }]) => {
+    const entry = entries.get(path);
+    const isSame = entry ? homeIn(entry) === home : best.get(path)?.data === data;
+    return isSame ? [] : { path, reason: `kept the entity's present home, ${home}` };
+  });
+  return {
+    nodes: rehomed,
+    unrestored,
+    refused: [...refused].map(([path, reason]) => ({ path, reason })),
+  };
 }
 
 /** A backup from during a move has two copies: the open one counts, or else the complete one. */
@@ -63,6 +74,10 @@ function bestCopies(
     if (copy && (known === undefined || rank(copy) > rank(known))) best.set(copy.entry, copy);
   }
   return best;
+}
+
+function homeIn({ data = "" }: NodeRecord): string {
+  return (JSON.parse(Buffer.from(data, "base64").toString()) as Pick<HomeRecord, "home">).home;
 }
 
 function isEntry({ data = "" }: NodeRecord): boolean {

@@ -1,6 +1,14 @@
 import type { NodeRecord, RestoreResult } from "@meridian/backup";
 import { type Meridian, MeridianError } from "@meridian/client";
-import { accessPath, accountsName, nameOf, storesPath } from "@meridian/tree";
+import {
+  accessPath,
+  accountsName,
+  nameOf,
+  regionsPath,
+  revocationsPath,
+  storesPath,
+} from "@meridian/tree";
+import type { Unrestored } from "./restore-table.ts";
 
 /** The nodes with access rules or fencing tokens that a restore leaves alone. */
 interface KeptRules {
@@ -37,6 +45,29 @@ export async function keptRules(
     }
   }
   return { kept, refused };
+}
+
+/** Names the lists that no restore replaces, unless they are known to equal the backup's. */
+export async function keptLists(
+  meridian: Meridian,
+  nodes: readonly NodeRecord[],
+): Promise<Unrestored["unrestored"]> {
+  const kept: { path: string; reason: string }[] = [];
+  for (const { path, data = "" } of nodes) {
+    if (path !== regionsPath && path !== revocationsPath) continue;
+    const reason = `kept the present list of ${path === regionsPath ? "regions" : "revocations"}`;
+    try {
+      const present = await meridian.get(path, { consistency: "eventual" });
+      if (!Buffer.from(data, "base64").equals(present.data)) kept.push({ path, reason });
+    } catch (error) {
+      if (!(error instanceof MeridianError)) throw error;
+      kept.push({
+        path,
+        reason: error.code === "NO_NODE" ? reason : `${reason}: ${error.message}`,
+      });
+    }
+  }
+  return kept;
 }
 
 /** The fencing token that some data spells, or -1. */

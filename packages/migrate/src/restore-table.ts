@@ -5,6 +5,11 @@ import { type Meridian, MeridianError, type ZoneSettings } from "@meridian/clien
 import { type StoreRecord, storesPath } from "@meridian/tree";
 import { entriesOf, fenceOf, moveKeys, type Zone, zonesPath, ZoneTable } from "@meridian/zones";
 
+/** What differs from the backup and stays so, whatever path the operator names. */
+export interface Unrestored {
+  readonly unrestored: readonly { readonly path: string; readonly reason: string }[];
+}
+
 type Zones = readonly ZoneSettings[];
 
 /**
@@ -14,7 +19,7 @@ type Zones = readonly ZoneSettings[];
 export async function restoreTable(
   meridian: Meridian,
   backup: Zones,
-): Promise<Pick<RestoreResult, "changed" | "unchanged" | "refused">> {
+): Promise<Pick<RestoreResult, "changed" | "unchanged" | "refused"> & Unrestored> {
   const found = await meridian.get(zonesPath, { consistency: "strict" });
   const before: Zones = entriesOf(found.text);
   // The first table of a new platform is no operator's choice.
@@ -47,7 +52,27 @@ export async function restoreTable(
     changed: Number(!isSame),
     unchanged: Number(isSame && refused.size === 0),
     refused: [...refused].map(([path, reason]) => ({ path, reason })),
+    unrestored: refused.has(zonesPath)
+      ? []
+      : differences(table, backup).filter(({ path }) => !refused.has(path)),
   };
+}
+
+/** Describes each zone whose policy is not that of the backup. */
+function differences(table: Zones, backup: Zones): Unrestored["unrestored"] {
+  const byPrefix = (zones: Zones) =>
+    new Map(zones.map((it) => [it.prefix, new Map<string, unknown>(Object.entries(policyOf(it)))]));
+  const [present, saved] = [byPrefix(table), byPrefix(backup)];
+  return [...new Set([...present.keys(), ...saved.keys()])].flatMap((path) => {
+    const [now, then] = [present.get(path), saved.get(path)];
+    if (then === undefined) return { path, reason: "kept this zone, which the backup lacks" };
+    if (now === undefined) return { path, reason: "kept the outer zone in place of the backup's" };
+    const old = [...new Set([...now.keys(), ...then.keys()])]
+      .filter((key) => !isDeepStrictEqual(now.get(key), then.get(key)))
+      .map((key) => (then.has(key) ? `${key} ${JSON.stringify(then.get(key))}` : `no ${key}`));
+    const reason = `kept the zone's present settings; the backup has ${old.join(", ")}`;
+    return old.length === 0 ? [] : { path, reason };
+  });
 }
 
 /** The roots of the present stores, each of which needs its zone. */

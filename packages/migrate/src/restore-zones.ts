@@ -9,19 +9,26 @@ import {
 } from "@meridian/tree";
 
 import { entriesOf } from "@meridian/zones";
-import { restoreTable } from "./restore-table.ts";
+import { restoreTable, type Unrestored } from "./restore-table.ts";
 
 type Refused = RestoreResult["refused"][number];
 
 /** The outcome of restoring a zone table. */
-interface RestoredZones extends RestoreResult {
+interface RestoredZones extends RestoreResult, Unrestored {
   /** The remaining nodes that can be written now. */
   readonly nodes: readonly NodeRecord[];
   /** Those with an access control list that the zone table has created without one. */
   readonly roots: readonly string[];
 }
 
-const nothing: RestoreResult = { created: 0, changed: 0, unchanged: 0, skipped: 0, refused: [] };
+const nothing: RestoreResult & Unrestored = {
+  created: 0,
+  changed: 0,
+  unchanged: 0,
+  skipped: 0,
+  refused: [],
+  unrestored: [],
+};
 
 /**
  * Prepares a running platform for the nodes of a backup: restores the zone table if it is among

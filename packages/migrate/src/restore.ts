@@ -4,7 +4,8 @@ import { hasCode } from "@meridian/input";
 
 import { forEachInFlight } from "./in-flight.ts";
 import { atPresentHomes } from "./restore-homes.ts";
-import { keptRules } from "./restore-rules.ts";
+import { keptLists, keptRules } from "./restore-rules.ts";
+import type { Unrestored } from "./restore-table.ts";
 import { restoreZones } from "./restore-zones.ts";
 
 /** The client methods needed to set access control lists. */
@@ -56,7 +57,7 @@ export async function restoreBackup(
   { nodes, table, path }: ChosenNodes,
   onProgress: (done: number) => void,
   gaps: number,
-): Promise<RestoreResult & { readonly kept: readonly string[] }> {
+): Promise<RestoreResult & Unrestored & { readonly kept: readonly string[] }> {
   const homes = await atPresentHomes(meridian, nodes);
   const zones = await restoreZones(meridian, homes.nodes, table);
   const { kept, refused } = await keptRules(meridian, zones.nodes, path);
@@ -69,6 +70,7 @@ export async function restoreBackup(
     unchanged: zones.unchanged + rest.unchanged,
     refused: [...homes.refused, ...zones.refused, ...refused, ...rest.refused],
     kept,
+    unrestored: [...zones.unrestored, ...homes.unrestored, ...(await keptLists(meridian, others))],
   };
 }
 

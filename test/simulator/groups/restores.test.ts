@@ -34,7 +34,9 @@ test.each([[["busy"]], [["busy", "jobs"]]])("a restore keeps the moves to %j", a
   const restore = await backUp();
   for (const home of tour) await done(client.zones.move("/z", home));
   const before = await token("/z");
-  expect(await restore()).toMatchObject({ refused: [] });
+  const moved = { path: "/z", reason: expect.stringContaining('the backup has home "jobs"') };
+  const unrestored = tour.at(-1) === "jobs" ? [] : [moved];
+  expect(await restore()).toMatchObject({ refused: [], unrestored });
   expect(await token("/z")).toBeGreaterThan(before);
   expect(await done(client.zones.show("/z"))).toMatchObject({ home: tour.at(-1) });
 });
@@ -60,7 +62,11 @@ test("a restore resets policies, and keeps a later zone that has its own home", 
   await done(client.zones.put("/z/part", {}));
   const { after } = await done(client.zones.put("/z/later", { home: "busy" }));
   const before = await token("/z/later");
-  expect(await restore()).toMatchObject({ changed: 1, refused: [] });
+  expect(await restore()).toMatchObject({
+    changed: 1,
+    refused: [],
+    unrestored: [{ path: "/z/later" }],
+  });
   const policies = (all: readonly (object | undefined)[]) =>
     new Set(all.map((zone) => ({ ...zone, fence: undefined })));
   expect(policies(await done(client.zones.list()))).toEqual(policies([...zones, after]));
@@ -79,7 +85,10 @@ test("a restore lifts no restriction that is newer than its backup", async () =>
   for (const path of ["/regions/{region}", "/shared/safe"])
     await done(client.zones.put(path, { acks: 1 }));
   const zones = await done(client.zones.list());
-  await restore();
+  const named = (await restore()).unrestored.map(({ path }) => path).sort();
+  expect(named.join(" ")).toBe(
+    "/global/keys /r /r/gone /regions/{region} /shared/own /shared/safe",
+  );
   expect(await done(client.zones.list())).toEqual(zones);
 });
 

@@ -21,6 +21,12 @@ test("a restore admits no former holder to a fenced node", async () => {
   await expect(done(fenced.write(5, "stale"))).rejects.toThrow(StaleTokenError);
 });
 
+test("a restore says that it keeps the list of regions", async () => {
+  const { restore } = await restoring();
+  const { unrestored } = await restore({ path: "/meridian/regions", data: btoa("[{}]") });
+  expect(unrestored).toMatchObject([{ reason: "kept the present list of regions" }]);
+});
+
 test("a restore refuses a node that a session owns now", async () => {
   const { client, done, restore } = await restoring();
   await done(client.create("/z/primary", "live", { ephemeral: true }));
@@ -60,11 +66,16 @@ test.each([
   ["the whole backup", 0],
   ["its old home alone", 1],
 ])("an entity that has moved gets its data where it is now, from %s", async (_, first) => {
-  const { client, done, restore, users, bob, saved, read } = await withSavedUser();
+  const { client, done, restore, users, bob, entry, saved, read } = await withSavedUser();
+  expect((await restore(...saved.slice(first))).unrestored).toEqual([]);
   await done(users.move("bob", b));
   await done(bob.create("order", "paid"));
   await done(bob.set("city", "by mistake"));
-  expect(await restore(...saved.slice(first))).toMatchObject({ changed: 1, refused: [] });
+  expect(await restore(...saved.slice(first))).toMatchObject({
+    changed: 1,
+    refused: [],
+    unrestored: [{ path: entry }],
+  });
   expect([await read("city"), await read("order")]).toEqual(["Portland", "paid"]);
   expect((await done(client.exists(saved[1]!.path))).exists).toBe(false);
 });

@@ -129,6 +129,7 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
     return await restoreBackup(meridian, backup, onProgress, await countRestore(store, manifest));
   });
   result.kept.forEach(noteKept);
+  for (const left of result.unrestored) note(`${left.path}: ${left.reason}`);
   const at = new Date(atMs).toISOString();
   if (choice.output === "json") await printJson({ id: manifest.id, at, ...result, lacks });
   else {
