@@ -5,6 +5,7 @@ import {
   CreateMode,
   type Encodable,
   type IError,
+  type IPosition,
   type IRequest,
   type IResponse,
 } from "@meridian/wire";
@@ -72,6 +73,11 @@ export class RequestRouter {
   readonly #watched = new Set<string>();
   /** The region that has replaced an unreachable one. Going back could reorder the writes. */
   #substitute = "";
+  /** The last write to a path without an owner in each region. */
+  readonly #written = new Map<string, IPosition>();
+  /** The substitute that is known to have those writes, and whether one is being asked. */
+  #caughtUp = "";
+  #isCatchingUp = false;
   #count = 0;
   #isOver = false;
 
@@ -142,7 +148,7 @@ export class RequestRouter {
 
   #sendNext(): boolean {
     const errand = this.#waiting[this.#first];
-    if (errand === undefined) return false;
+    if (errand === undefined || this.#isCatchingUp) return false;
     const { home, branches } = this.#options;
     const cluster = this.#clusterOf(errand);
     // A read in another cluster waits for that cluster's quorum, so a write could overtake it.
@@ -155,9 +161,33 @@ export class RequestRouter {
     const stream = cluster === home ? this.#options.stream : branches.to(cluster, owns(request));
     if (stream === undefined) return false;
     this.#sent.add(errand);
-    const sent = errand.isWrite ? request : this.#readAt(cluster, errand);
-    stream.submit(sent, (response) => this.#answer(errand, cluster, stream, response));
+    this.#send(errand, cluster, stream);
     return true;
+  }
+
+  #send(errand: Errand, cluster: string, stream: ClusterStream): void {
+    if (errand.isWrite && errand.spare !== undefined && cluster === this.#substitute) {
+      if (this.#written.size === 0) this.#caughtUp = cluster;
+      if (this.#caughtUp !== cluster) return this.#catchUp(errand, cluster, stream);
+    }
+    const sent = errand.isWrite ? errand.request : this.#readAt(cluster, errand);
+    stream.submit(sent, (response) => this.#answer(errand, cluster, stream, response));
+  }
+
+  /**
+   * Holds a write until a substitute has the client's earlier ones. Otherwise the client could
+   * create a node in one region, and be told by the next that there is none to delete.
+   */
+  #catchUp(errand: Errand, cluster: string, stream: ClusterStream): void {
+    const [exists, after] = [{ path: ownedPathOf(errand.request) }, [...this.#written.values()]];
+    const wait = { exists, after, consistency: Consistency.EVENTUAL, deadlineMs: mirrorMaxMs };
+    this.#isCatchingUp = true;
+    stream.submit(wait, ({ error }) => {
+      this.#isCatchingUp = false;
+      if (error !== undefined) return this.#finish(errand, unserved(error.message));
+      this.#caughtUp = cluster;
+      this.#return(errand);
+    });
   }
 
   /** Ensures that a read reflects all of the client's earlier writes. */
@@ -198,12 +228,13 @@ export class RequestRouter {
     if (!errand.isWrite && (code === "REGION_UNAVAILABLE" || code === "GLOBAL_UNAVAILABLE")) {
       return this.#finish(errand, unserved(`${cluster} has no quorum`));
     }
-    const after = [branches.see(cluster, response.index)];
+    const position = branches.see(cluster, response.index);
     const path = ownedPathOf(errand.request);
     if (code !== undefined || !errand.isWrite || path === undefined) {
       return this.#finish(errand, { ...response, index: 0 });
     }
-    const exists = { path: response.node?.path || path };
+    if (errand.spare !== undefined) this.#written.set(cluster, position);
+    const [exists, after] = [{ path: response.node?.path || path }, [position]];
     const wait = { exists, after, consistency: Consistency.EVENTUAL, deadlineMs: mirrorMaxMs };
     stream.submit(wait, ({ index }) => this.#finish(errand, { ...response, index }));
     stream.flush();

@@ -277,6 +277,23 @@ test("on a strict root, sessions go to the global leader, even past a nearer mem
   expect(group("global").members.map(({ sessions }) => sessions.connections)).toEqual([6, 0, 0]);
 });
 
+test("the next region takes no eventual write before it has the client's earlier ones", async () => {
+  const shared = { prefix: "/global/shared", consistency: "eventual" };
+  const { platform, client } = await started("/global", [shared], "global");
+  const { scene, group } = platform;
+  cut(platform);
+  expect(await client.create("/shared/a")).toBe(0);
+  scene.link(group("us").names, group("global").names, { cut: true });
+  // The read finds the region gone.
+  expect(await client.get("/shared/a")).toBe(errorCode.operationTimeout);
+  expect(await client.delete("/shared/a")).toBe(errorCode.operationTimeout);
+  cut(platform, false);
+  await eventually(() => platform.tree("eu").stat("/global/shared/a"));
+  expect(await Promise.all([client.set("/shared/a", "1"), client.delete("/shared/a")])).toEqual([
+    0, 0,
+  ]);
+});
+
 test("a session in the global tier goes on with eventual writes in the next region", async () => {
   const shared = { prefix: "/global/shared", consistency: "eventual" };
   const { platform, client } = await started("/global", [shared], "global");
