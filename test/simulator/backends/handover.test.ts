@@ -337,3 +337,19 @@ test("a node of a native session that releases its nodes outlasts the session", 
   await scene.run(20_000);
   expect([values(), tree().stat(a)?.ephemeralOwner]).toEqual([{ [a]: "kept" }, 0]);
 });
+
+test.each([false, true])(
+  "a first authority's overwrites are journaled (tree: %s)",
+  async (isTree) => {
+    const old = { a: "there", same: "1", only: "2" };
+    const region = await startRegion(1, { stores: [], isTree, old });
+    const { client, outcome, group } = region;
+    await outcome(client.create(a, "here"));
+    await outcome(client.create(`${root}/same`, "1"));
+    region.configured.stores = ["first"];
+    for (const node of group.names) group.crash(node);
+    for (const node of group.names) await group.boot(node);
+    await region.level();
+    expect([region.values()[a], region.losses()]).toEqual(["there", [[a, "here"]]]);
+  },
+);

@@ -89,7 +89,7 @@ export class Importer {
 
   /** Journals the values written by the backend's clients that the tree's state overwrites. */
   async lose(items: readonly Imported[], revision: number): Promise<void> {
-    const { regionLog, memory, random } = this.#context;
+    const { regionLog, random } = this.#context;
     const { cluster: region, clock } = regionLog.member;
     const ms = Math.floor(clock.wallMs());
     const losses = items.flatMap(({ path, node }): Loss[] => {
@@ -105,6 +105,30 @@ export class Importer {
       const what = node === undefined ? { data: noData, isDeletion: true } : { data: node.data };
       return [{ id, path, ...what, stamp: { ms, counter: 0, region }, reason, lostTo }];
     });
+    await this.#journal(losses);
+  }
+
+  /** Journals the tree's values that these nodes of a new authority are about to overwrite. */
+  async loseOwn(nodes: readonly BackendNode[]): Promise<void> {
+    const { regionLog, random } = this.#context;
+    const { cluster: region, clock } = regionLog.member;
+    const lostTo = { ms: Math.floor(clock.wallMs()), counter: 0, region };
+    const losses = nodes.flatMap((node): Loss[] => {
+      const { path } = node;
+      const own = node.unreadable === undefined ? this.#own.at(path) : undefined;
+      if (own === undefined || Buffer.compare(own.data, node.data) === 0) return [];
+      const { data, stat } = own;
+      // A mere parent has no value to lose.
+      if (this.#own.backend.isTree && data.byteLength === 0 && stat.version === 0) return [];
+      const id = lossId(`${path} ${random()}`, region, stat.mzxid);
+      const stamp = { ms: stat.mtimeMs, counter: 0, region };
+      return [{ id, path, data, stamp, reason: "later write", lostTo }];
+    });
+    await this.#journal(losses);
+  }
+
+  async #journal(losses: readonly Loss[]): Promise<void> {
+    const { regionLog, memory } = this.#context;
     const window: Promise<unknown>[] = [];
     for (const [place, loss] of losses.entries()) {
       const operation = { kind: "settle", settlements: [], losses: [loss] } as const;

@@ -135,6 +135,7 @@ class Reconciliation {
     await importer.lose(lost, fenced.position);
     const change = { revision: 0, gone: this.#gone, nodes: this.#theirs };
     if (this.#base.rule === "merge") return await importer.adopt(change, this.#untouched);
+    if (this.#base.rule === "first") await importer.loseOwn(this.#theirs);
     await this.#raiseRevisions();
     await importer.follow([change]);
   }
