@@ -34,6 +34,13 @@ const copiesInB = "b<a b<c b<global";
 const cases: Readonly<Record<string, Case>> = {
   "no fault": { says: [] },
   "a busy leader, far ahead in entries": { said: { a1: { commitIndex: 900_000 } }, says: [] },
+  "a folder that no purge reaches": {
+    said: { a2: { unpurged: ["abandoned-1"] } },
+    says: [
+      "a2 may keep restricted data in the folder abandoned-1, which is never purged: " +
+        "delete it when it is no longer needed",
+    ],
+  },
   "a follower that has just started": {
     said: { a2: { uptimeMs: 900, ageMs: never } },
     unknown: "a2",

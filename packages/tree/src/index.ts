@@ -141,6 +141,7 @@ export {
   defaultReplicate,
   type EdgeConsumer,
   faultOfAcks,
+  effectOnZxids,
   fenceAfter,
   fenceOf,
   globalCluster,

@@ -19,6 +19,11 @@ export function effectsOf(
   ];
 }
 
+/** The effect that every move of a zone's home has on ZooKeeper's clients. */
+export const effectOnZxids: string =
+  "Unless the zone is a store, its zxids at a ZooKeeper door may fall: " +
+  "use sequence numbers as fencing tokens there.";
+
 /** A zone's conflict policy, or undefined if it cannot have conflicts. */
 export function conflictOf(zone: ZoneSettings | undefined): ConflictPolicy | undefined {
   const { consistency, degraded, conflict = "lww" } = zone ?? {};

@@ -1,7 +1,7 @@
 export { faultOfAcks, otherHolders } from "./acks.ts";
 export { edgeAfter, residencyOf, settingsOf } from "./changed-settings.ts";
 export { type EdgeConsumer, type EdgeCopies, mayCopy } from "./edge-policy.ts";
-export { conflictOf, effectsOf } from "./effects.ts";
+export { conflictOf, effectOnZxids, effectsOf } from "./effects.ts";
 export {
   keepingFence,
   settingsAt,

@@ -137,6 +137,7 @@ test("the zone of one region moves out of its template, or stays if that fails",
   cut(false);
   const plan = await stage.done(asia.zones.planMove("/regions/us-west", "eu-west"));
   expect(plan).toMatchObject({ from: "us-west", nodes: 2, bytes: 1 });
+  expect(plan.effects.join(" ")).toContain("zxids at a ZooKeeper door may fall");
   await stage.done(asia.zones.move("/regions/us-west", "eu-west"));
   const { receipt } = await stage.done(west.set("/regions/us-west/a", "3"));
   expect(receipt.position.cluster).toBe("eu-west");

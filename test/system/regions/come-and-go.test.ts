@@ -37,7 +37,7 @@ test("a region is added, and another one removed", async () => {
   expect(await told("region", "remove", "a")).toMatch(/^2 .*global-1\): replace/s);
   expect(await told("region", "remove", "b")).toMatch(/^2 .*zone move \/regions\/b --to a/s);
   expect(await told("region", "remove", "mars")).toMatch(/^2 .*no region mars/s);
-  expect(await told("zone", "move", "/regions/b", "--to", "c")).toMatch(/^0 /);
+  expect(await told("zone", "move", "/regions/b", "--to", "c")).toMatch(/^0 .*zxids.*may fall/s);
   expect(await told("region", "remove", "b", "--dry-run")).toBe("0 b can be removed\n");
   await b.set("/shared/from-b", "last");
   expect(await told("region", "remove", "b")).toMatch(/^0 b was removed/);

@@ -45,6 +45,7 @@ export function ownHealth(status: IStatusResponse): OwnHealth {
     ...(state === "removed" ? [] : staleMirrors(status)),
     ...backendFindings(status),
     ...(residue ? [notice("residue", node, purging)] : []),
+    ...unpurgedFindings(status),
   ];
   const isReady = role === "edge" ? appliedIndex > 0 : standing.verdict === "good" && !isStalled;
   return { isReady, findings, standing };
@@ -137,6 +138,13 @@ function staleMirrors(status: IStatusResponse): readonly Finding[] {
   const stale = ownMirrors(status, status.node).filter(({ verdict }) => verdict === "bad");
   return stale.flatMap((mirror) => {
     return findingsOf(mirror.isCopying ? "copying" : "mirror-stale", status.node, mirror);
+  });
+}
+
+function unpurgedFindings({ node, unpurged }: IStatusResponse): readonly Finding[] {
+  return unpurged.map((folder) => {
+    const kept = `${node} may keep restricted data in the folder ${folder}, which is never purged`;
+    return notice("residue", node, `${kept}: delete it when it is no longer needed`);
   });
 }
 

@@ -1,5 +1,6 @@
 import type { HomeMovePlan, LostHome, Meridian, MoveStep } from "@meridian/client";
 import { counted, line } from "@meridian/input";
+import { effectOnZxids } from "@meridian/tree";
 
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
@@ -45,6 +46,7 @@ export async function move(
     zones.move(prefix, to, { onStep, onCopying }),
   );
   for (const text of storesInWords(moved)) note(text);
+  if (moved.from !== to) note(effectOnZxids);
   if (done.at(-1) === "switched") {
     note(`${to} has not confirmed that it accepts writes: see \`meridian status\``);
   }
@@ -91,6 +93,7 @@ async function giveUp(
 ): Promise<ExitCode> {
   const plan = await zones.planLost(prefix, to);
   const told = lossOf(plan);
+  note(effectOnZxids);
   if (!yes) throw usageError(`${told}; confirm with --yes`);
   note(told);
   const moved = await zones.moveLost(prefix, plan.to);
@@ -100,9 +103,10 @@ async function giveUp(
   return exitCodes.ok;
 }
 
-function lossOf({ prefix, from, to, ephemerals, kept }: LostHome): string {
+function lossOf({ prefix, from, to, ephemerals, kept, isTorn }: LostHome): string {
   const seconds = (kept.ageMs / 1_000).toFixed(1);
   const position = `position ${kept.index} of ${from}, which is ${seconds} s old`;
   const ends = ephemerals === 0 ? "" : `, along with ${counted(ephemerals, "ephemeral node")}`;
-  return `${to} has ${prefix} up to ${position}: later writes will be lost${ends}`;
+  const torn = isTorn ? `; ${to} was copying ${from} anew, and may keep half of a multi` : "";
+  return `${to} has ${prefix} up to ${position}: later writes will be lost${ends}${torn}`;
 }

@@ -34,6 +34,8 @@ export interface RegionChange {
   readonly obstacles: readonly string[];
   /** Regions that do not respond. */
   readonly silent: readonly string[];
+  /** Regions amid a copy of the region. After a forced removal, they may keep half of a multi. */
+  readonly torn: readonly string[];
   /** The platform's regions after the change. */
   readonly regions: readonly string[];
 }

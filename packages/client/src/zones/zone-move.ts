@@ -64,6 +64,8 @@ export interface LostHome extends HomeMovePlan {
     /** Time since the last update from the lost home, in milliseconds. */
     readonly ageMs: number;
   };
+  /** Whether the new home was amid a copy of the lost home, and so may have half of a multi. */
+  readonly isTorn: boolean;
 }
 
 type Asked = Pick<IMoveZone, "prefix" | "to"> & Partial<IMoveZone>;
@@ -113,7 +115,8 @@ export async function moveLost(
   const moved = await ask(context, { ...asked, lost: true }, options);
   if (asked.dryRun !== true) await followZones(context, options);
   const { incarnation = 0, index = 0 } = moved.kept ?? {};
-  return { ...planOf(moved), kept: { incarnation, index, ageMs: moved.keptAgeMs } };
+  const { keptAgeMs: ageMs, isTorn } = moved;
+  return { ...planOf(moved), kept: { incarnation, index, ageMs }, isTorn };
 }
 
 async function ask(

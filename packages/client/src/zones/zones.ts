@@ -1,6 +1,7 @@
 import { type IZoneFit, MeridianError } from "@meridian/wire";
 import {
   covers,
+  effectOnZxids,
   effectsOf,
   noSuchRegion,
   settingsAt,
@@ -110,7 +111,7 @@ export class Zones {
     const before = settingsAt(await this.list(options), prefix);
     const consistency = this.#context.router.sites.groups.includes(to) ? "strict" : "regional";
     const after = settingsOf(prefix, before, undefined, { consistency, home: to });
-    return { ...plan, effects: effectsOf(before, after) };
+    return { ...plan, effects: [...effectsOf(before, after), effectOnZxids] };
   }
 
   /**

@@ -1151,7 +1151,9 @@ type ZoneMove struct {
 	// Age of the new home's copy at `kept`, in milliseconds.
 	KeptAgeMs uint64 `protobuf:"varint,11,opt,name=kept_age_ms,json=keptAgeMs,proto3" json:"kept_age_ms,omitempty"`
 	// The etcd stores in the zone that the new home does not serve: their clusters, by root.
-	Stores        map[string]string `protobuf:"bytes,12,rep,name=stores,proto3" json:"stores,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	Stores map[string]string `protobuf:"bytes,12,rep,name=stores,proto3" json:"stores,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// Whether the new home was amid a copy of the lost home, and so may have half of a multi.
+	IsTorn        bool `protobuf:"varint,13,opt,name=is_torn,json=isTorn,proto3" json:"is_torn,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1270,6 +1272,13 @@ func (x *ZoneMove) GetStores() map[string]string {
 	return nil
 }
 
+func (x *ZoneMove) GetIsTorn() bool {
+	if x != nil {
+		return x.IsTorn
+	}
+	return false
+}
+
 // Result or preview of adding or removing a region.
 type RegionChange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1281,7 +1290,10 @@ type RegionChange struct {
 	// lost.
 	Silent []string `protobuf:"bytes,3,rep,name=silent,proto3" json:"silent,omitempty"`
 	// Regions of the platform after the change.
-	Regions       []string `protobuf:"bytes,4,rep,name=regions,proto3" json:"regions,omitempty"`
+	Regions []string `protobuf:"bytes,4,rep,name=regions,proto3" json:"regions,omitempty"`
+	// Regions that are amid a copy of the region. If a forced removal ends that copy, they keep what
+	// has arrived of its eventual data, which may be half of a multi.
+	Torn          []string `protobuf:"bytes,5,rep,name=torn,proto3" json:"torn,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1340,6 +1352,13 @@ func (x *RegionChange) GetSilent() []string {
 func (x *RegionChange) GetRegions() []string {
 	if x != nil {
 		return x.Regions
+	}
+	return nil
+}
+
+func (x *RegionChange) GetTorn() []string {
+	if x != nil {
+		return x.Torn
 	}
 	return nil
 }
@@ -1571,7 +1590,7 @@ const file_meridian_v1_common_proto_rawDesc = "" +
 	"\n" +
 	"ZoneMisfit\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x16\n" +
-	"\x06reason\x18\x02 \x01(\tR\x06reason\"\x92\x03\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\"\xab\x03\n" +
 	"\bZoneMove\x12\x16\n" +
 	"\x06prefix\x18\x01 \x01(\tR\x06prefix\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x0e\n" +
@@ -1587,15 +1606,17 @@ const file_meridian_v1_common_proto_rawDesc = "" +
 	"\x04kept\x18\n" +
 	" \x01(\v2\x15.meridian.v1.PositionR\x04kept\x12\x1e\n" +
 	"\vkept_age_ms\x18\v \x01(\x04R\tkeptAgeMs\x129\n" +
-	"\x06stores\x18\f \x03(\v2!.meridian.v1.ZoneMove.StoresEntryR\x06stores\x1a9\n" +
+	"\x06stores\x18\f \x03(\v2!.meridian.v1.ZoneMove.StoresEntryR\x06stores\x12\x17\n" +
+	"\ais_torn\x18\r \x01(\bR\x06isTorn\x1a9\n" +
 	"\vStoresEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"v\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x8a\x01\n" +
 	"\fRegionChange\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x1c\n" +
 	"\tobstacles\x18\x02 \x03(\tR\tobstacles\x12\x16\n" +
 	"\x06silent\x18\x03 \x03(\tR\x06silent\x12\x18\n" +
-	"\aregions\x18\x04 \x03(\tR\aregions\"\xec\x01\n" +
+	"\aregions\x18\x04 \x03(\tR\aregions\x12\x12\n" +
+	"\x04torn\x18\x05 \x03(\tR\x04torn\"\xec\x01\n" +
 	"\fRegionMember\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x18\n" +
 	"\aaddress\x18\x02 \x01(\tR\aaddress\x12M\n" +

@@ -4159,7 +4159,9 @@ type ZoneDigest struct {
 	// A revision of the zone's home that is at or after its last change of a sealed zone.
 	StoreRevision uint64 `protobuf:"varint,14,opt,name=store_revision,json=storeRevision,proto3" json:"store_revision,omitempty"`
 	// Number of the cluster's sessions. Each of these answers visits them all.
-	Sessions      uint64 `protobuf:"varint,15,opt,name=sessions,proto3" json:"sessions,omitempty"`
+	Sessions uint64 `protobuf:"varint,15,opt,name=sessions,proto3" json:"sessions,omitempty"`
+	// The regions of whose eventual data the cluster has applied only a part of a copy, in any zone.
+	TornBy        []string `protobuf:"bytes,16,rep,name=torn_by,json=tornBy,proto3" json:"torn_by,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4297,6 +4299,13 @@ func (x *ZoneDigest) GetSessions() uint64 {
 		return x.Sessions
 	}
 	return 0
+}
+
+func (x *ZoneDigest) GetTornBy() []string {
+	if x != nil {
+		return x.TornBy
+	}
+	return nil
 }
 
 // The nodes that are incompatible with a zone table.
@@ -6125,7 +6134,7 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"isDeletion\"f\n" +
 	"\fAccessResult\x12/\n" +
 	"\x06access\x18\x01 \x01(\v2\x17.meridian.v1.AccessListR\x06access\x12%\n" +
-	"\x04stat\x18\x02 \x01(\v2\x11.meridian.v1.StatR\x04stat\"\xce\x03\n" +
+	"\x04stat\x18\x02 \x01(\v2\x11.meridian.v1.StatR\x04stat\"\xe7\x03\n" +
 	"\n" +
 	"ZoneDigest\x12\x16\n" +
 	"\x06digest\x18\x01 \x01(\tR\x06digest\x12\x14\n" +
@@ -6145,7 +6154,8 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\x0earriving_nodes\x18\f \x01(\x04R\rarrivingNodes\x12!\n" +
 	"\fstore_digest\x18\r \x01(\tR\vstoreDigest\x12%\n" +
 	"\x0estore_revision\x18\x0e \x01(\x04R\rstoreRevision\x12\x1a\n" +
-	"\bsessions\x18\x0f \x01(\x04R\bsessions\"\x89\x01\n" +
+	"\bsessions\x18\x0f \x01(\x04R\bsessions\x12\x17\n" +
+	"\atorn_by\x18\x10 \x03(\tR\x06tornBy\"\x89\x01\n" +
 	"\aZoneFit\x121\n" +
 	"\amisfits\x18\x01 \x03(\v2\x17.meridian.v1.ZoneMisfitR\amisfits\x12,\n" +
 	"\x05sizes\x18\x02 \x03(\v2\x16.meridian.v1.RangeSizeR\x05sizes\x12\x1d\n" +

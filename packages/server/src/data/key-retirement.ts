@@ -1,10 +1,9 @@
-import { readdir } from "node:fs/promises";
-
-import { isSetAside, type Storage } from "@meridian/storage";
+import type { Storage } from "@meridian/storage";
 import type { Services } from "@meridian/transport";
 import { MeridianError } from "@meridian/wire";
 
 import type { Log } from "../observability/log.ts";
+import { setAsideIn } from "./set-aside.ts";
 
 /** The parts of a member that retire a key. */
 export interface KeyHolder {
@@ -27,7 +26,7 @@ export function withKeyRetirement(services: Services, holder: KeyHolder): Servic
     const [currentKey = ""] = keys;
     const standing = key === currentKey ? "current" : keys.includes(key) ? "retired" : "absent";
     if (standing === "retired") await retire(holder, key);
-    const setAside = (await readdir(holder.directory)).filter(isSetAside).sort();
+    const setAside = await setAsideIn(holder.directory);
     return { standing, currentKey, setAside };
   };
   return { ...services, admin: { ...admin, retireKey } };

@@ -16,6 +16,7 @@ import type { NodeConfig } from "../config/node-config.ts";
 import { clusterOf } from "../config/role.ts";
 import { withEncryption } from "../data/data-keys.ts";
 import { withKeyRetirement } from "../data/key-retirement.ts";
+import { withUnpurged } from "../data/set-aside.ts";
 import { openData } from "../data/member-data.ts";
 import { Doors, withDoors } from "../listeners/doors.ts";
 import { serveAtOwnAddress } from "../listeners/own-address.ts";
@@ -194,7 +195,9 @@ function servicesOf(
   const { storage, log } = context;
   if (member !== undefined && storage !== undefined) {
     const { rewrite } = member.replica;
-    services = withKeyRetirement(services, { directory: config.data ?? "", storage, rewrite, log });
+    const directory = config.data ?? "";
+    services = withKeyRetirement(services, { directory, storage, rewrite, log });
+    services = withUnpurged(services, directory, () => member.tree.holding.zones.isRestricted, log);
   }
   services = withUsage(services, config, { meter, growth, member, traffic: channels.traffic });
   services = withEvents(services, journal, events.elections);

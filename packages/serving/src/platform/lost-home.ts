@@ -259,5 +259,6 @@ function reportOf(
   { region, copy, kept }: Omit<Candidate, "copy"> & { readonly copy: ZoneCopy | undefined },
 ): Encodable<IZoneMove> {
   const { nodes = 0, bytes = 0, ephemerals = 0, ageMs: keptAgeMs = 0 } = copy ?? {};
-  return { prefix, from: kept.cluster, to: region, nodes, bytes, ephemerals, kept, keptAgeMs };
+  const size = { nodes, bytes, ephemerals };
+  return { prefix, from: kept.cluster, to: region, ...size, kept, keptAgeMs, isTorn: copy?.isTorn };
 }

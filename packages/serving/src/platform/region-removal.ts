@@ -12,6 +12,8 @@ export interface Survey {
   readonly obstacles: readonly string[];
   /** Regions that did not respond. */
   readonly silent: readonly string[];
+  /** Regions that have applied only a part of a copy of it. */
+  readonly torn: readonly string[];
 }
 
 /** Time allowed for the other regions to receive a leaving region's last writes. */
@@ -43,8 +45,13 @@ export class RegionRemoval {
     const { regions } = this.#context.member.tree;
     const found = await Promise.all(regions.map((region) => this.#livingIn(region)));
     const silent = regions.filter((_, at) => found[at] === undefined);
-    const living = new Set(found.flatMap((each) => each ?? []));
-    return { obstacles: [...this.#obstacles(silent.includes(this.#region)), ...living], silent };
+    const living = new Set(found.flatMap((each) => each?.living ?? []));
+    const torn = regions.filter((_, at) => found[at]?.isTorn);
+    return {
+      obstacles: [...this.#obstacles(silent.includes(this.#region)), ...living],
+      silent,
+      torn,
+    };
   }
 
   /** Runs step 1 of the removal. With `isLost`, does not wait for unresponsive regions. */
@@ -106,10 +113,12 @@ export class RegionRemoval {
   }
 
   /**
-   * The data homed in the leaving region, as seen by the region `asked`; undefined if that region
-   * does not respond.
+   * The data homed in the leaving region, as seen by the region `asked`, and whether its copy is
+   * torn; undefined if that region does not respond.
    */
-  async #livingIn(asked: string): Promise<readonly string[] | undefined> {
+  async #livingIn(
+    asked: string,
+  ): Promise<{ living: readonly string[]; isTorn: boolean } | undefined> {
     const { tables, member, clock } = this.#context;
     const region = this.#region;
     const others = member.tree.regions.filter((name) => name !== region);
@@ -119,15 +128,13 @@ export class RegionRemoval {
     if (own === undefined || copies.includes(undefined)) return undefined;
     const filled = zones.filter((_, at) => (copies[at]?.nodes ?? 0) > 1 || copies[at]?.bytes !== 0);
     const living = filled.map((zone) => adviceFor(zone, region, others));
-    if (asked !== region) return living;
+    if (asked !== region) return { living, isTorn: own.tornBy.includes(region) };
     const request = { receipts: { limit: 1 } };
     const { response } = await this.#asked.ask(region, request, clock.nowMs() + silentMs);
     // Provisional writes settle in order, and the newest is listed first.
-    if (response?.receipts?.receipts[0]?.state !== "PENDING") return living;
-    return [
-      ...living,
-      `${region} has provisional writes: wait until \`meridian receipts\` lists none`,
-    ];
+    if (response?.receipts?.receipts[0]?.state === "PENDING")
+      living.push(`${region} has provisional writes: wait until \`meridian receipts\` lists none`);
+    return { living, isTorn: false };
   }
 
   #obstacles(isLost: boolean): readonly string[] {

@@ -34,6 +34,7 @@ const noZone = {
   strangers: 0,
   backend: "",
   isTorn: false,
+  tornBy: [],
   stores: [],
   isInUse: false,
   splitsSession: false,

@@ -35,8 +35,16 @@ export function readZoneDigest(
       zonesVersion: tree.zones().version,
       backend: member.backendIn?.(path),
       isTorn: (lack ?? tree.copies.tornAt(path, false)) !== undefined,
+      tornBy: tornBy(tree),
     },
   };
+}
+
+/** The regions of whose eventual data a tree has applied only a part of a copy. */
+function tornBy({ copies, ranges: { lacks } }: ServingNode["tree"]): readonly string[] {
+  const whole = [...copies.all].filter(([, { torn }]) => torn.includes("merged"));
+  const ranges = lacks.all.filter((lack) => lack.nodes > 0 && lacks.isMerged(lack));
+  return [...new Set([...whole.map(([origin]) => origin), ...ranges.map(({ origin }) => origin)])];
 }
 
 /**

@@ -15,12 +15,15 @@ async function heirOf(copies: Record<string, { index: number; isTorn: boolean }>
     asking: () => ({ copyIfAny }),
   } as unknown as PlatformContext;
   const move = { prefix: "/orders", to, id: "1", dryRun: true, lost: true };
-  return (await moveLost(context, move as never, {} as never)).to;
+  return await moveLost(context, move as never, {} as never);
 }
 
 test("a takeover chooses a torn copy only if the caller names it", async () => {
   const torn = { index: 7, isTorn: true };
-  expect(await heirOf({ b: torn, c: { index: 7, isTorn: false } })).toBe("c");
+  expect(await heirOf({ b: torn, c: { index: 7, isTorn: false } })).toMatchObject({
+    to: "c",
+    isTorn: false,
+  });
   await expect(heirOf({ b: torn })).rejects.toThrow("half of a multi: wait for a, or accept");
-  expect(await heirOf({ b: torn }, "b")).toBe("b");
+  expect(await heirOf({ b: torn }, "b")).toMatchObject({ to: "b", isTorn: true });
 });

@@ -140,6 +140,11 @@ export interface IStatusResponse {
   readonly away: readonly string[];
   /** Whether the disk may still hold data that a residency rule now excludes from this region. */
   readonly residue: boolean;
+  /**
+   * While any zone has a residency: the folders with data that the member has set aside. No purge
+   * reaches them.
+   */
+  readonly unpurged: readonly string[];
   /** Regional leader only: the backends that store part of the tree. */
   readonly backends: readonly IBackendStatus[];
   /** Edges with a memory limit only: the subtrees that the edge holds. */
@@ -295,6 +300,10 @@ export function writeStatusResponse(m: Encodable<IStatusResponse>, w: Writer): v
   if (m.residue !== undefined && m.residue !== false) {
     w.bool(496, m.residue);
   }
+  if (m.unpurged !== undefined)
+    for (const item of m.unpurged) {
+      w.string(994, item);
+    }
   if (m.backends !== undefined)
     for (const item of m.backends) {
       const start = w.begin(506);
@@ -378,6 +387,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
   const laggingMembersValue: string[] = [];
   const awayValue: string[] = [];
   let residueValue = false;
+  const unpurgedValue: string[] = [];
   const backendsValue: IBackendStatus[] = [];
   const partsValue: string[] = [];
   let encryptedValue = false;
@@ -506,6 +516,9 @@ export function readStatusResponse(r: Reader): IStatusResponse {
       case 496:
         residueValue = r.uint32() !== 0;
         break;
+      case 994:
+        unpurgedValue.push(readString(r));
+        break;
       case 506:
         backendsValue.push(readNested(r, readBackendStatus));
         break;
@@ -582,6 +595,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
     laggingMembers: laggingMembersValue,
     away: awayValue,
     residue: residueValue,
+    unpurged: unpurgedValue,
     backends: backendsValue,
     parts: partsValue,
     encrypted: encryptedValue,

@@ -926,6 +926,8 @@ export interface IZoneMove {
   readonly keptAgeMs: number;
   /** The etcd stores in the zone that the new home does not serve: their clusters, by root. */
   readonly stores: Readonly<Record<string, string>>;
+  /** Whether the new home was amid a copy of the lost home, and so may have half of a multi. */
+  readonly isTorn: boolean;
 }
 /** Codec of ZoneMove. */
 export const ZoneMove: Codec<IZoneMove> = codec("ZoneMove", writeZoneMove, readZoneMove);
@@ -973,6 +975,9 @@ export function writeZoneMove(m: Encodable<IZoneMove>, w: Writer): void {
       w.string(18, value ?? "");
       w.end(start);
     }
+  if (m.isTorn !== undefined && m.isTorn !== false) {
+    w.bool(104, m.isTorn);
+  }
 }
 
 export function readZoneMove(r: Reader): IZoneMove {
@@ -988,6 +993,7 @@ export function readZoneMove(r: Reader): IZoneMove {
   let keptValue: IPosition | undefined;
   let keptAgeMsValue = 0;
   const storesValue: Record<string, string> = Object.create(null);
+  let isTornValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1027,6 +1033,9 @@ export function readZoneMove(r: Reader): IZoneMove {
       case 98:
         readNested(r, (r) => readMapEntry(r, storesValue));
         break;
+      case 104:
+        isTornValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1044,6 +1053,7 @@ export function readZoneMove(r: Reader): IZoneMove {
     kept: keptValue,
     keptAgeMs: keptAgeMsValue,
     stores: storesValue,
+    isTorn: isTornValue,
   };
 }
 
@@ -1060,6 +1070,11 @@ export interface IRegionChange {
   readonly silent: readonly string[];
   /** Regions of the platform after the change. */
   readonly regions: readonly string[];
+  /**
+   * Regions that are amid a copy of the region. If a forced removal ends that copy, they keep what
+   * has arrived of its eventual data, which may be half of a multi.
+   */
+  readonly torn: readonly string[];
 }
 /** Codec of RegionChange. */
 export const RegionChange: Codec<IRegionChange> = codec(
@@ -1084,6 +1099,10 @@ export function writeRegionChange(m: Encodable<IRegionChange>, w: Writer): void 
     for (const item of m.regions) {
       w.string(34, item);
     }
+  if (m.torn !== undefined)
+    for (const item of m.torn) {
+      w.string(42, item);
+    }
 }
 
 export function readRegionChange(r: Reader): IRegionChange {
@@ -1091,6 +1110,7 @@ export function readRegionChange(r: Reader): IRegionChange {
   const obstaclesValue: string[] = [];
   const silentValue: string[] = [];
   const regionsValue: string[] = [];
+  const tornValue: string[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1106,6 +1126,9 @@ export function readRegionChange(r: Reader): IRegionChange {
       case 34:
         regionsValue.push(readString(r));
         break;
+      case 42:
+        tornValue.push(readString(r));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1115,6 +1138,7 @@ export function readRegionChange(r: Reader): IRegionChange {
     obstacles: obstaclesValue,
     silent: silentValue,
     regions: regionsValue,
+    torn: tornValue,
   };
 }
 

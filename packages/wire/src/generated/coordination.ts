@@ -3713,6 +3713,8 @@ export interface IZoneDigest {
   readonly storeRevision: number;
   /** Number of the cluster's sessions. Each of these answers visits them all. */
   readonly sessions: number;
+  /** The regions of whose eventual data the cluster has applied only a part of a copy, in any zone. */
+  readonly tornBy: readonly string[];
 }
 /** Codec of ZoneDigest. */
 export const ZoneDigest: Codec<IZoneDigest> = codec("ZoneDigest", writeZoneDigest, readZoneDigest);
@@ -3764,6 +3766,10 @@ export function writeZoneDigest(m: Encodable<IZoneDigest>, w: Writer): void {
   if (m.sessions !== undefined && m.sessions !== 0) {
     w.uint64(120, m.sessions);
   }
+  if (m.tornBy !== undefined)
+    for (const item of m.tornBy) {
+      w.string(130, item);
+    }
 }
 
 export function readZoneDigest(r: Reader): IZoneDigest {
@@ -3782,6 +3788,7 @@ export function readZoneDigest(r: Reader): IZoneDigest {
   let storeDigestValue = "";
   let storeRevisionValue = 0;
   let sessionsValue = 0;
+  const tornByValue: string[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3830,6 +3837,9 @@ export function readZoneDigest(r: Reader): IZoneDigest {
       case 120:
         sessionsValue = readUint64(r);
         break;
+      case 130:
+        tornByValue.push(readString(r));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3850,6 +3860,7 @@ export function readZoneDigest(r: Reader): IZoneDigest {
     storeDigest: storeDigestValue,
     storeRevision: storeRevisionValue,
     sessions: sessionsValue,
+    tornBy: tornByValue,
   };
 }
 

@@ -393,6 +393,7 @@ function fillZoneDigest(m: Encodable<IZoneDigest>): IZoneDigest {
     storeDigest: m.storeDigest ?? "",
     storeRevision: m.storeRevision === undefined ? 0 : integerWithin(m.storeRevision, 0, Infinity),
     sessions: m.sessions === undefined ? 0 : integerWithin(m.sessions, 0, Infinity),
+    tornBy: m.tornBy?.slice() ?? [],
   };
 }
 
@@ -768,6 +769,7 @@ function fillZoneMove(m: Encodable<IZoneMove>): IZoneMove {
     kept: m.kept && fillPosition(m.kept),
     keptAgeMs: m.keptAgeMs === undefined ? 0 : integerWithin(m.keptAgeMs, 0, Infinity),
     stores: Object.assign(Object.create(null), m.stores),
+    isTorn: m.isTorn ?? false,
   };
 }
 
@@ -777,6 +779,7 @@ function fillRegionChange(m: Encodable<IRegionChange>): IRegionChange {
     obstacles: m.obstacles?.slice() ?? [],
     silent: m.silent?.slice() ?? [],
     regions: m.regions?.slice() ?? [],
+    torn: m.torn?.slice() ?? [],
   };
 }
 

@@ -123,6 +123,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 },
                 away: { rule: "repeated", type: "string", id: 45 },
                 residue: { type: "bool", id: 62 },
+                unpurged: { rule: "repeated", type: "string", id: 124 },
                 backends: { rule: "repeated", type: "BackendStatus", id: 63 },
                 parts: { rule: "repeated", type: "string", id: 64 },
                 encrypted: { type: "bool", id: 80 },
@@ -821,6 +822,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 kept: { type: "Position", id: 10 },
                 keptAgeMs: { type: "uint64", id: 11, protoName: "kept_age_ms" },
                 stores: { rule: "repeated", type: "StoresEntry", id: 12 },
+                isTorn: { type: "bool", id: 13, protoName: "is_torn" },
               },
               nested: {
                 StoresEntry: {
@@ -835,6 +837,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 obstacles: { rule: "repeated", type: "string", id: 2 },
                 silent: { rule: "repeated", type: "string", id: 3 },
                 regions: { rule: "repeated", type: "string", id: 4 },
+                torn: { rule: "repeated", type: "string", id: 5 },
               },
             },
             RegionMember: {
@@ -2148,6 +2151,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 storeDigest: { type: "string", id: 13, protoName: "store_digest" },
                 storeRevision: { type: "uint64", id: 14, protoName: "store_revision" },
                 sessions: { type: "uint64", id: 15 },
+                tornBy: { rule: "repeated", type: "string", id: 16, protoName: "torn_by" },
               },
             },
             ZoneFit: {

@@ -239,7 +239,7 @@ class ZoneMisfit(_message.Message):
     def __init__(self, path: _Optional[str] = ..., reason: _Optional[str] = ...) -> None: ...
 
 class ZoneMove(_message.Message):
-    __slots__ = ("prefix", "to", "nodes", "bytes", "ephemerals", "step", "id", "pause_ms", "kept", "kept_age_ms", "stores")
+    __slots__ = ("prefix", "to", "nodes", "bytes", "ephemerals", "step", "id", "pause_ms", "kept", "kept_age_ms", "stores", "is_torn")
     class StoresEntry(_message.Message):
         __slots__ = ("key", "value")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -259,6 +259,7 @@ class ZoneMove(_message.Message):
     KEPT_FIELD_NUMBER: _ClassVar[int]
     KEPT_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     STORES_FIELD_NUMBER: _ClassVar[int]
+    IS_TORN_FIELD_NUMBER: _ClassVar[int]
     prefix: str
     to: str
     nodes: int
@@ -270,19 +271,22 @@ class ZoneMove(_message.Message):
     kept: Position
     kept_age_ms: int
     stores: _containers.ScalarMap[str, str]
-    def __init__(self, prefix: _Optional[str] = ..., to: _Optional[str] = ..., nodes: _Optional[int] = ..., bytes: _Optional[int] = ..., ephemerals: _Optional[int] = ..., step: _Optional[str] = ..., id: _Optional[str] = ..., pause_ms: _Optional[int] = ..., kept: _Optional[_Union[Position, _Mapping]] = ..., kept_age_ms: _Optional[int] = ..., stores: _Optional[_Mapping[str, str]] = ..., **kwargs) -> None: ...
+    is_torn: bool
+    def __init__(self, prefix: _Optional[str] = ..., to: _Optional[str] = ..., nodes: _Optional[int] = ..., bytes: _Optional[int] = ..., ephemerals: _Optional[int] = ..., step: _Optional[str] = ..., id: _Optional[str] = ..., pause_ms: _Optional[int] = ..., kept: _Optional[_Union[Position, _Mapping]] = ..., kept_age_ms: _Optional[int] = ..., stores: _Optional[_Mapping[str, str]] = ..., is_torn: _Optional[bool] = ..., **kwargs) -> None: ...
 
 class RegionChange(_message.Message):
-    __slots__ = ("region", "obstacles", "silent", "regions")
+    __slots__ = ("region", "obstacles", "silent", "regions", "torn")
     REGION_FIELD_NUMBER: _ClassVar[int]
     OBSTACLES_FIELD_NUMBER: _ClassVar[int]
     SILENT_FIELD_NUMBER: _ClassVar[int]
     REGIONS_FIELD_NUMBER: _ClassVar[int]
+    TORN_FIELD_NUMBER: _ClassVar[int]
     region: str
     obstacles: _containers.RepeatedScalarFieldContainer[str]
     silent: _containers.RepeatedScalarFieldContainer[str]
     regions: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, region: _Optional[str] = ..., obstacles: _Optional[_Iterable[str]] = ..., silent: _Optional[_Iterable[str]] = ..., regions: _Optional[_Iterable[str]] = ...) -> None: ...
+    torn: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, region: _Optional[str] = ..., obstacles: _Optional[_Iterable[str]] = ..., silent: _Optional[_Iterable[str]] = ..., regions: _Optional[_Iterable[str]] = ..., torn: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class RegionMember(_message.Message):
     __slots__ = ("node", "address", "address_from", "is_observer")

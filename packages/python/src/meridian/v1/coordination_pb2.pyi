@@ -726,7 +726,7 @@ class AccessResult(_message.Message):
     def __init__(self, access: _Optional[_Union[_common_pb2.AccessList, _Mapping]] = ..., stat: _Optional[_Union[_common_pb2.Stat, _Mapping]] = ...) -> None: ...
 
 class ZoneDigest(_message.Message):
-    __slots__ = ("digest", "nodes", "bytes", "ephemerals", "zones_version", "strangers", "backend", "is_torn", "stores", "is_in_use", "splits_session", "arriving_nodes", "store_digest", "store_revision", "sessions")
+    __slots__ = ("digest", "nodes", "bytes", "ephemerals", "zones_version", "strangers", "backend", "is_torn", "stores", "is_in_use", "splits_session", "arriving_nodes", "store_digest", "store_revision", "sessions", "torn_by")
     DIGEST_FIELD_NUMBER: _ClassVar[int]
     NODES_FIELD_NUMBER: _ClassVar[int]
     BYTES_FIELD_NUMBER: _ClassVar[int]
@@ -742,6 +742,7 @@ class ZoneDigest(_message.Message):
     STORE_DIGEST_FIELD_NUMBER: _ClassVar[int]
     STORE_REVISION_FIELD_NUMBER: _ClassVar[int]
     SESSIONS_FIELD_NUMBER: _ClassVar[int]
+    TORN_BY_FIELD_NUMBER: _ClassVar[int]
     digest: str
     nodes: int
     bytes: int
@@ -757,7 +758,8 @@ class ZoneDigest(_message.Message):
     store_digest: str
     store_revision: int
     sessions: int
-    def __init__(self, digest: _Optional[str] = ..., nodes: _Optional[int] = ..., bytes: _Optional[int] = ..., ephemerals: _Optional[int] = ..., zones_version: _Optional[int] = ..., strangers: _Optional[int] = ..., backend: _Optional[str] = ..., is_torn: _Optional[bool] = ..., stores: _Optional[_Iterable[str]] = ..., is_in_use: _Optional[bool] = ..., splits_session: _Optional[bool] = ..., arriving_nodes: _Optional[int] = ..., store_digest: _Optional[str] = ..., store_revision: _Optional[int] = ..., sessions: _Optional[int] = ...) -> None: ...
+    torn_by: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, digest: _Optional[str] = ..., nodes: _Optional[int] = ..., bytes: _Optional[int] = ..., ephemerals: _Optional[int] = ..., zones_version: _Optional[int] = ..., strangers: _Optional[int] = ..., backend: _Optional[str] = ..., is_torn: _Optional[bool] = ..., stores: _Optional[_Iterable[str]] = ..., is_in_use: _Optional[bool] = ..., splits_session: _Optional[bool] = ..., arriving_nodes: _Optional[int] = ..., store_digest: _Optional[str] = ..., store_revision: _Optional[int] = ..., sessions: _Optional[int] = ..., torn_by: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class ZoneFit(_message.Message):
     __slots__ = ("misfits", "sizes", "hands_over")
