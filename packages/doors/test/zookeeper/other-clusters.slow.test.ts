@@ -277,7 +277,7 @@ test("on a strict root, sessions go to the global leader, even past a nearer mem
   expect(group("global").members.map(({ sessions }) => sessions.connections)).toEqual([6, 0, 0]);
 });
 
-test("the next region takes no eventual write before it has the client's earlier ones", async () => {
+test("the next region takes no eventual write before it has the earlier ones", async () => {
   const shared = { prefix: "/global/shared", consistency: "eventual" };
   const { platform, client } = await started("/global", [shared], "global");
   const { scene, group } = platform;
