@@ -117,7 +117,7 @@ test("a start names nodes that it waits for once they are few", () => {
   const waiting = { event: "waiting", nodes: 38 } as const;
   const reasons = ["a-1 is not responding", "a-2 has no leader"];
   expect(lineOf({ ...waiting, answering: 3, count: 35, for: reasons })).toBe(
-    "3 of 38 nodes are responding; 35 are not ready yet",
+    "3 of 38 nodes are responding; 3 ready so far",
   );
   expect(lineOf({ ...waiting, answering: 37, count: 2, for: reasons })).toBe(
     "37 of 38 nodes are responding; a-1 is not responding, a-2 has no leader",

@@ -83,14 +83,15 @@ export interface Waiting {
   readonly settling: readonly string[];
 }
 
-/** Lists the reasons why the platform is not ready. Both lists are empty once it is ready. */
+/** Lists one reason for each node that is not ready. */
 export function waitingFor(states: readonly NodeState[]): Waiting {
   const tell = (why: (state: NodeState) => string | undefined): readonly string[] =>
     states.flatMap((state) => {
       const reason = why(state);
       return reason === undefined ? [] : [`${state.node.name} ${reason}`];
     });
-  return { serving: tell(whyNotServing), settling: tell(whyNotSettled) };
+  const settling = tell((state) => (whyNotServing(state) ? undefined : whyNotSettled(state)));
+  return { serving: tell(whyNotServing), settling };
 }
 
 /** Whether a node is serving and has a fresh view of other regions. */

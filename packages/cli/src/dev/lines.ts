@@ -22,7 +22,7 @@ function textOf(event: DevEvent): string | undefined {
     case "waiting": {
       const { answering, nodes, count, for: reasons } = event;
       // Early in startup nearly every node is pending, so print only a count.
-      const what = count > reasons.length ? `${count} are not ready yet` : reasons.join(", ");
+      const what = count > reasons.length ? `${nodes - count} ready so far` : reasons.join(", ");
       return `${answering} of ${nodes} nodes are responding; ${what}`;
     }
     case "ready":
