@@ -20,8 +20,18 @@ groups:
         annotations:
           summary: "{{ $labels.node }} is not responding"
           description: A cluster goes on while a majority of its voters answers.
+      - alert: MeridianClusterDown
+        expr: max by (cluster) (up{job="meridian",cluster!=""}) == 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "No node of {{ $labels.cluster }} is responding"
+          description: Its zones and stores may be down; `meridian status` has the repairs.
       - alert: MeridianNoLeader
-        expr: max by (cluster) (meridian_raft_has_leader) == 0
+        # During a hold, followers go on naming a leader that is gone, and fall behind.
+        expr: >-
+          max by (cluster) (meridian_raft_has_leader) unless max by (cluster)
+          (meridian_raft_has_leader == 1 unless on (cluster, node) meridian_problem{kind="behind"} == 1)
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -107,6 +117,13 @@ groups:
         annotations:
           summary: "Group {{ $labels.cluster }} is cut off from the global tier"
           description: It serves its zones, but misses changes to zones and access rules.
+      - alert: MeridianReaderSlow
+        expr: max by (cluster) (meridian_alarm{kind="reader-slow"}) == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }} delays writes for a region with local strict reads"
+          description: "`meridian status` names the region. Restore it, or take it out of `replicate`."
       - alert: MeridianCopiesOld
         expr: max by (region, origin) (meridian_mirror_stale) == 1
         for: 1m

@@ -213,3 +213,19 @@ tests:
             exp_annotations:
               summary: Group europe is cut off from the global tier
               description: It serves its zones, but misses changes to zones and access rules.
+  # The region eu is lost. It held the leadership of the group jobs, and read a zone of global.
+  - interval: 15s
+    input_series:
+      - { series: 'up{job="meridian",cluster="eu",node="eu-1"}', values: "0x8" }
+      - { series: 'up{job="meridian",cluster="jobs",node="eu-jobs-1"}', values: "0x8" }
+      - { series: 'up{job="meridian",cluster="jobs",node="us-jobs-1"}', values: 1x8 }
+      - { series: 'meridian_raft_has_leader{cluster="jobs",node="us-jobs-1"}', values: 1x8 }
+      - { series: 'meridian_problem{kind="behind",cluster="jobs",node="us-jobs-1"}', values: 1x8 }
+      - { series: 'meridian_alarm{kind="reader-slow",cluster="global"}', values: 1x8 }
+    promql_expr_test:
+      - expr: count by (alertname, cluster) (ALERTS{alertstate="firing",node=""})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="MeridianClusterDown",cluster="eu"}', value: 1 }
+          - { labels: '{alertname="MeridianNoLeader",cluster="jobs"}', value: 1 }
+          - { labels: '{alertname="MeridianReaderSlow",cluster="global"}', value: 1 }
