@@ -15,7 +15,7 @@ test("a group is no region, and having one site is no fault", () => {
   expect([verdict, findings]).toEqual(["good", []]);
   expect(zones.filter(({ owner }) => owner === "eu")).toMatchObject([{ consistency: "strict" }]);
   expect(groupFailovers).toEqual({
-    eu: { verdict: "good", reason: "" },
+    eu: { verdict: "good", reason: "", stops: ["a", "jobs"] },
     jobs: { verdict: "bad", reason: "its only site is a" },
   });
   expect(fleetHealth(polledFleet())).not.toHaveProperty("groupFailovers");
@@ -51,4 +51,12 @@ test("a group that is cut off is named, and does not prove that the global tier 
 
 test("a group cannot acknowledge a region's writes", () => {
   expect(said({ stale: ["*<c"] })).toContain("too few regions can acknowledge");
+});
+
+test.each<[string, Faults, string[]]>([
+  ["one site", {}, ["a", "jobs"]],
+  ["a site lost", { killed: ["u2"], unheard: ["u2"] }, ["a", "eu", "jobs"]],
+  ["a hold", { said: { u: { heldBy: "primary" } } }, ["a", "eu", "jobs"]],
+])("ready to lose a region names the clusters that would stop: %s", (_, faults, stops) => {
+  expect(healthOf(faults).failover).toMatchObject({ verdict: "good", stops });
 });

@@ -3,9 +3,16 @@ import type { FleetStatus } from "../fleet-status.ts";
 import { type ClusterHealth, clusterHealth, isQuorum, votersOf } from "./cluster-health.ts";
 import { type Finding, good, groupCommand, type Judgement, judgementOf, worst } from "./finding.ts";
 import { fleetFindings } from "./fleet-findings.ts";
+import { stopsWithout } from "./margin.ts";
 import { type MirrorHealth, mirrorHealths } from "./mirror-health.ts";
 import { type NodeHealth, nodeHealth } from "./node-health.ts";
 import { type ZoneHealth, zoneHealths } from "./zone-health.ts";
+
+/** Whether a group would survive the loss of its leader's region. */
+export interface Failover extends Judgement {
+  /** If it would, the other clusters that would stop. Absent if there are none. */
+  readonly stops?: readonly string[];
+}
 
 /** The health of a platform and of each of its parts. The verdict is the worst of them. */
 export interface FleetHealth extends Judgement {
@@ -22,9 +29,9 @@ export interface FleetHealth extends Judgement {
    * Whether the global tier would survive the loss of its leader's region without losing a write.
    * Undefined without a global tier. It does not affect the platform's verdict.
    */
-  readonly failover: Judgement | undefined;
+  readonly failover: Failover | undefined;
   /** The same for each other group, by name. Absent on a platform without groups. */
-  readonly groupFailovers?: Readonly<Record<string, Judgement>>;
+  readonly groupFailovers?: Readonly<Record<string, Failover>>;
 }
 
 /** Judges a platform by one poll of its nodes. A pure function. */
@@ -52,10 +59,11 @@ function failoverHealth(
   { name, leader, verdict, reason, state }: ClusterHealth,
   nodes: readonly NodeHealth[],
   { clusters, nodes: views }: FleetStatus,
-): Judgement {
+): Failover {
   const cluster = clusters[name];
   if (leader === "" || cluster === undefined || state === "unknown") return { verdict, reason };
-  const { heldBy = "" } = views.find(({ node }) => node === leader)?.status ?? {};
+  const holdAt = (led: string) => views.find(({ node }) => node === led)?.status?.heldBy ?? "";
+  const heldBy = holdAt(leader);
   if (heldBy !== "") {
     const remedy = `until \`${groupCommand("release", name)}\``;
     return { verdict: "bad", reason: `voter group ${heldBy} holds leadership ${remedy}` };
@@ -71,7 +79,12 @@ function failoverHealth(
       return region !== leaderRegion && isHeard && nodes.some((it) => it.node === node && test(it));
     });
   };
-  if (failoverReady && remainsWith(({ isReady }) => isReady === true)) return good;
+  if (failoverReady && remainsWith(({ isReady }) => isReady === true)) {
+    const stops = Object.values(clusters)
+      .filter((it) => it !== cluster && stopsWithout(leaderRegion, it, nodes, holdAt(it.leader)))
+      .map((it) => it.name);
+    return stops.length === 0 ? good : { ...good, stops };
+  }
   const voting = `voters outside ${leaderRegion}`;
   return failoverReady && remainsWith(({ isReady }) => isReady !== false)
     ? { verdict: "unknown", reason: `too few ${voting} are responding` }

@@ -45,9 +45,7 @@ export function marginOf(
   const voters = votersOf(cluster).filter(({ node }) => {
     return membership?.members.find((each) => each.node === node)?.standing !== "learner";
   });
-  const working = voters.filter(({ node }) => {
-    return nodes.some((each) => each.node === node && isInService(each, cluster));
-  });
+  const working = inService(voters, cluster, nodes);
   const heldBy = membership?.heldBy ?? "";
   if (!takesWrites(voters, working, heldBy)) return { survives: "no failure", warning: undefined };
   const [now, planned] = [fatalLosses(voters, working, heldBy), fatalLosses(voters, voters, "")];
@@ -64,6 +62,29 @@ export function marginOf(
   ];
   const warning = `Losing ${listed(fatal, "or")} would stop ${writes}. ${causes.join(" ")}`;
   return { survives, warning };
+}
+
+/** Whether a cluster has the voters to accept writes now, but not without a region. */
+export function stopsWithout(
+  region: string,
+  cluster: ClusterStatus,
+  nodes: readonly NodeHealth[],
+  heldBy: string,
+): boolean {
+  const voters = votersOf(cluster);
+  const working = inService(voters, cluster, nodes);
+  const rest = working.filter((voter) => voter.region !== region);
+  return takesWrites(voters, working, heldBy) && !takesWrites(voters, rest, heldBy);
+}
+
+function inService(
+  voters: readonly ClusterMember[],
+  cluster: ClusterStatus,
+  nodes: readonly NodeHealth[],
+): readonly ClusterMember[] {
+  return voters.filter(({ node }) => {
+    return nodes.some((each) => each.node === node && isInService(each, cluster));
+  });
 }
 
 function takesWrites(

@@ -13,6 +13,7 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { fittingTable, terminalWidth, type Column } from "../output/fitting-table.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
+import { wrapped } from "../plan/paragraphs.ts";
 import { backendTable } from "./backend-table.ts";
 import { lookAtFleet } from "./fleet.ts";
 
@@ -91,13 +92,16 @@ export async function status(choice: StatusChoice, output: Output): Promise<Exit
     const up = nodes.length - unreachable.length;
     await print(`\n${up} of ${nodes.length} nodes are responding; use --nodes to list them\n`);
   }
-  if (health.failover !== undefined) {
-    const { verdict } = health.failover;
-    await print(`\nready to lose the global leader's region: ${verdictWords[verdict]}\n`);
-  }
-  for (const [name, { verdict, reason }] of Object.entries(health.groupFailovers ?? {})) {
-    const why = reason === "" || problems.includes(reason) ? "" : ` (${reason})`;
-    await print(`ready to lose the ${name} leader's region: ${verdictWords[verdict]}${why}\n`);
+  if (health.failover !== undefined) await print("\n");
+  const failovers = {
+    ...(health.failover && { global: health.failover }),
+    ...health.groupFailovers,
+  };
+  for (const [name, { verdict, reason, stops }] of Object.entries(failovers)) {
+    const remark = stops === undefined ? reason : `but ${stops.join(", ")} would stop`;
+    const why = remark === "" || problems.includes(remark) ? "" : ` (${remark})`;
+    const answer = `ready to lose the ${name} leader's region: ${verdictWords[verdict]}${why}`;
+    await print(wrapped(answer, width, "  "));
   }
   return exitCode;
 }
