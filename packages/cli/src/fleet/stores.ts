@@ -40,7 +40,7 @@ export async function allStores(options: PlatformChoice): Promise<readonly IStor
   return ((await call("stores", {}, options)) as IStoresResponse).stores;
 }
 
-/** `meridian store ls`. Exits with code 8 if a door is missing. */
+/** `meridian store ls`. Exits with code 8 if a door is missing, or a home is silent. */
 export async function list(options: DataOptions): Promise<ExitCode> {
   const stores = await allStores(options);
   const rows = stores.map(({ name, protocol, port, home, quotaBytes, endpoints }) => {
@@ -68,10 +68,8 @@ export async function show(name: string, options: DataOptions): Promise<ExitCode
   ];
   if (options.output === "json") await printJson(jsonOf(store));
   else await print(`${table(["store", name], rows)}\n${connectionOf(store)}\n`);
-  if (facts !== undefined) return tellFaults([store]);
-  note(`${home} does not respond, or has no leader`);
-  tellFaults([store]);
-  return exitCodes.partial;
+  const exitCode = tellFaults([store]);
+  return facts === undefined ? exitCodes.partial : exitCode;
 }
 
 /** `meridian store move`: moves the store's zone. */

@@ -30,10 +30,20 @@ export function withStores(
   const stores: StoreHandlers = {
     async list({ name }, caller) {
       const all = await operating(caller, (operator) => operator.list(name));
-      const [only] = name === "" ? [] : all;
-      if (only === undefined) return { stores: all };
-      const facts = await measureStore(member, only.home, { root: only.root, withPaths: false });
-      return { stores: [{ ...only, facts }] };
+      // Doors stay open without their home, so each home is asked about one of its stores.
+      const asked = [...new Map(all.map(({ home, root }) => [home, root]))].map(
+        async ([home, root]) => {
+          return [home, await measureStore(member, home, { root, withPaths: false })] as const;
+        },
+      );
+      const homes = new Map(await Promise.all(asked));
+      const told = all.map((store) => {
+        const facts = homes.get(store.home);
+        if (facts !== undefined) return name === "" ? store : { ...store, facts };
+        const fault = `${store.home}: not responding or without a leader, so its stores may be down`;
+        return { ...store, faults: [fault, ...store.faults] };
+      });
+      return { stores: told };
     },
     measure(request) {
       const { tree, place, vouches } = member;

@@ -5341,7 +5341,10 @@ export interface IStore {
   readonly ownTls: boolean;
   /** host:port of its open doors. Ignored in requests. */
   readonly endpoints: readonly string[];
-  /** Why nodes have not opened a door, each beginning with the node's name. Ignored in requests. */
+  /**
+   * Why nodes have not opened a door, and whether its home is silent. Each begins with the name of
+   * the node or the home. Ignored in requests.
+   */
   readonly faults: readonly string[];
   /** Its present figures. Absent if its home does not respond, and in a list of all stores. */
   readonly facts: IStoreFacts | undefined;
