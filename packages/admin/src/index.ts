@@ -37,6 +37,7 @@ export {
   ConsistencyChecker,
   type ConsistencyCheckerOptions,
 } from "./checks/consistency-checker.ts";
+export type { ClusterCoverage, Coverage } from "./checks/coverage.ts";
 export type { CheckedPromise, ConsistencyScore, PromiseTally, Violation } from "./checks/tally.ts";
 export {
   type CountedNode,
@@ -105,4 +106,4 @@ export {
 } from "./session-list.ts";
 export { reinstateCertificate, revocations, revokeCertificate } from "./revocations.ts";
 export type { TableCallOptions, TableClient } from "./table-node.ts";
-export { type NodeDoors, StoreOperator } from "./store-operator.ts";
+export { type NodeDoors, StoreOperator, storeRecords } from "./store-operator.ts";

@@ -207,6 +207,15 @@ export class StoreOperator {
   }
 }
 
+/** Reads the nearest copy of the table of stores, which outlasts an outage of its owner. */
+export async function storeRecords(
+  client: Meridian,
+  deadlineMs: number,
+): Promise<readonly StoreRecord[]> {
+  const read = client.get(storesPath, { consistency: "regional", deadlineMs });
+  return recordsIn((await read.catch(unlessMissing))?.text);
+}
+
 /** Completes and checks the record of a new store. */
 function recordOf(
   { name, protocol, allow, ownTls, ...wish }: IStore,

@@ -30,6 +30,11 @@ export class FaultyPlatform {
     this.#from = from;
   }
 
+  /** Drops the latest writes, as a faulty failover would. */
+  lose(count: number): void {
+    this.#log.splice(-count);
+  }
+
   client(region: "owner" | "mirror"): CheckedClient {
     const client = {
       region,
@@ -72,7 +77,11 @@ export class FaultyPlatform {
     const text = isOther ? "9999" : value.data;
     const isCounted = isMirror && this.#fault === "other version" && after !== undefined;
     const stat = { ...value, version: value.version + Number(isCounted), origin: "" };
-    const receipt = { servedBy: { region }, position: { index: value.mzxid }, stalenessMs: 10 };
+    const receipt = {
+      servedBy: { region, node: region },
+      position: { index: value.mzxid },
+      stalenessMs: 10,
+    };
     return { text, data: Buffer.from(text), stat, receipt };
   }
 

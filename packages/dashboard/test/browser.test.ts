@@ -121,6 +121,18 @@ test("the overview leads to the node with a full disk in two clicks", async () =
   await page.close();
 });
 
+test("the score, the map and the heat map say what they leave out", async () => {
+  if (isMissing) return console.log(`skipped: ${why}`);
+  const { page, url } = await open(40, 1280);
+  await page.goto(url);
+  expect(await page.innerText(".gap")).toContain("leaves out writes to eu-west");
+  expect(await page.innerText(".score")).toMatch(/100 % in global .*not everything is checked/);
+  expect(await page.innerText(".omitted")).toContain("unknown: region-1, region-2");
+  await page.goto(`${url}#sessions`);
+  expect(await page.innerText(".heat + .legend")).toContain("doors are not counted");
+  await page.close();
+});
+
 test("events are filtered, ended ones say so, and the heat map counts clients", async () => {
   if (isMissing) return console.log(`skipped: ${why}`);
   const { page, url } = await open(7, 1280);

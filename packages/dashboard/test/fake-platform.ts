@@ -130,6 +130,13 @@ export function fakePlatform(fleet: FleetStatus, done: string[] = []): Platform 
     startChecks: () =>
       Promise.resolve({
         score,
+        coverage: {
+          clusters: [{ cluster: "global", state: "checked", reason: "", strictReads: 1_234 }],
+          readFrom: ["eu-west"],
+          gaps: [
+            { what: "writes to eu-west", reason: "the checks need a zone of their own there" },
+          ],
+        },
         missing: [],
         noteFleet: () => undefined,
         close: () => Promise.resolve(),

@@ -33,3 +33,14 @@ test("a hold narrows a group's margin", () => {
     "no failure",
   );
 });
+
+test("data at risk counts no copy that fails with the group, or that lacks the zone", () => {
+  const entriesAt = (site: string, replicate: readonly string[]) => {
+    const fleet = withGroup([site, site, site]);
+    const zones = fleet.zones?.map((zone) => ({ ...zone, replicate }));
+    return viewOf({ ...fleet, zones }, 0).losses.at(-1)?.entries;
+  };
+  expect(entriesAt("a", ["all"])).toBeTypeOf("number");
+  expect(entriesAt("us-east", ["all"])).toBeUndefined();
+  expect(entriesAt("a", ["b"])).toBeUndefined();
+});

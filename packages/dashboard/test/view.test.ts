@@ -125,8 +125,11 @@ test("a failover tells what it cost clients, and only checks around it vouch for
     const promises = [{ promise: "strict reads", checked: 1_200, violated }] as const;
     return { score: { score: 1, promises }, checked: { fromMs, toMs } };
   };
-  const cost = "Strict writes were paused for at least 1.9 s until eu-central took over.";
-  expect(summary(events, checks(0, 5_000))).toBe(`${cost} 1,200 checks found no lost writes.`);
+  const cost =
+    "Writes to the global tier were paused for at least 1.9 s until eu-central took over.";
+  expect(summary(events, checks(0, 5_000))).toBe(
+    `${cost} The consistency checks lost none of their own writes there.`,
+  );
   for (const unsure of [checks(0, 5_000, 1), checks(3_000, 5_000), checks(0, 2_000), {}]) {
     expect(summary(events, unsure)).toBe(cost);
   }
@@ -143,7 +146,8 @@ test.each([
   ["a neighbour", [election("eu-central-2", 10, 14), election("eu-central-1", 15, 31, "election")]],
 ])("a pause lasts over all its elections, also if the first is won by %s", (_, events) => {
   expect(summary([election("us-east-1", 0, 1), ...events])).toBe(
-    "Strict writes were paused for about 21 s, over 2 elections, until eu-central took over.",
+    "Writes to the global tier were paused for about 21 s, over 2 elections, " +
+      "until eu-central took over.",
   );
 });
 

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { ConsistencyScore, FleetStatus, Violation } from "@meridian/admin";
+import type { ConsistencyScore, Coverage, FleetStatus, Violation } from "@meridian/admin";
 import type { Meridian, TopologySnapshot } from "@meridian/client";
 import type { Encodable, IEvent } from "@meridian/wire";
 
@@ -10,9 +10,10 @@ import type { FleetAccess } from "./access.ts";
 /** Consistency checks that run until they are closed. */
 export interface RunningChecks {
   readonly score: ConsistencyScore;
+  readonly coverage: Coverage;
   /** Regions that are unreachable, and therefore not checked. */
   readonly missing: readonly string[];
-  /** Passes a fleet status to the checker, which compares the replicas. */
+  /** Tells the checker which clusters exist. It writes to none before the first call. */
   noteFleet(fleet: FleetStatus): void;
   close(): Promise<void>;
 }
@@ -22,20 +23,20 @@ const periodMs = 1_000;
 const regionsMax = 7;
 const connectMsMax = 5_000;
 const noteMsMax = 3_000;
-/** Number of rounds between attempts to reconnect to unreachable regions. */
-const retryRounds = 30;
+/** Interval between attempts to reconnect to unreachable regions. */
+const retryMs = 30_000;
 /** Minimum interval between reports of the same violation. */
 const quietMs = 60_000;
 
 /**
  * Starts checking a platform's guarantees from outside, because a checker inside a node would share
- * that node's faults and memory. Each violation is recorded as an event on a nearby node. The
- * checks write below `records`, and so to the cluster that owns that path.
+ * that node's faults and memory. Each violation is recorded as an event on a nearby node. With
+ * `cluster`, the checks write to no other.
  */
 export async function startChecks(
   access: FleetAccess,
   onViolation: (violation: Violation) => void = () => {},
-  records: string = "/meridian",
+  cluster?: string,
 ): Promise<RunningChecks> {
   const [{ ConsistencyChecker }, topology] = await Promise.all([
     import("@meridian/admin"),
@@ -43,7 +44,8 @@ export async function startChecks(
   ]);
   const toldAtMs = new Map<string, number>();
   const checker = new ConsistencyChecker({
-    path: `${records}/checks/${randomBytes(6).toString("hex")}`,
+    newName: () => randomBytes(6).toString("hex"),
+    cluster,
     nowMs: () => performance.now(),
     random: Math.random,
     onViolation(violation) {
@@ -56,36 +58,29 @@ export async function startChecks(
       noteViolation(access, topology, violation, key).catch(() => {});
     },
   });
-  const clients: Meridian[] = [];
   let missing = drawn(regionsOf(topology));
-  const reach = async (): Promise<void> => {
-    const failed = await Promise.all(
-      missing.map(async (region) => {
-        try {
-          const client = await clientIn(access, region, topology);
-          clients.push(client);
-          checker.add(client);
-          return [];
-        } catch {
-          return [region];
-        }
-      }),
-    );
-    missing = failed.flat();
-  };
   const stopping = new AbortController();
   const { signal } = stopping;
-  const run = async (): Promise<void> => {
-    for (let round = 0; !signal.aborted; round += 1) {
-      if (missing.length > 0 && round % retryRounds === 0) await reach();
-      await checker.round();
-      await sleep(periodMs, undefined, { signal }).catch(() => {});
+  const reaching = missing.map(async (region) => {
+    while (!signal.aborted) {
+      const client = await clientIn(access, region, topology).catch(() => undefined);
+      if (client !== undefined) {
+        missing = missing.filter((it) => it !== region);
+        checker.add(client);
+        if (!signal.aborted) void checker.round();
+        return client;
+      }
+      await sleep(retryMs, undefined, { signal }).catch(() => {});
     }
-  };
-  const running = run();
+    return undefined;
+  });
+  const timer = setInterval(() => void checker.round(), periodMs);
   return {
     get score() {
       return checker.score;
+    },
+    get coverage() {
+      return checker.coverage;
     },
     get missing() {
       return missing;
@@ -93,8 +88,11 @@ export async function startChecks(
     noteFleet: (fleet) => checker.noteFleet(fleet),
     async close() {
       stopping.abort();
+      clearInterval(timer);
       checker.stop();
-      await Promise.all([running, ...clients.map((client) => client[Symbol.asyncDispose]())]);
+      await Promise.all(
+        reaching.map(async (client) => await (await client)?.[Symbol.asyncDispose]()),
+      );
     },
   };
 }
@@ -120,10 +118,11 @@ export async function clientIn(
   });
 }
 
-/** Regions with a cluster of their own. */
+/** Regions with a cluster of their own or, if there are none, the sites of the groups. */
 function regionsOf({ nodes = [] }: TopologySnapshot): readonly string[] {
   const own = nodes.filter(({ role }) => role === "regional-voter");
-  return [...new Set(own.map(({ region = "" }) => region))];
+  const voters = own.length > 0 ? own : nodes.filter(({ role }) => role === "global-voter");
+  return [...new Set(voters.map(({ region = "" }) => region))];
 }
 
 function drawn(regions: readonly string[]): readonly string[] {

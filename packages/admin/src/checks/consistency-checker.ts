@@ -1,52 +1,40 @@
+import { isGroup } from "../cluster-status.ts";
 import type { FleetStatus } from "../fleet-status.ts";
 import type { CheckedClient } from "./checked-client.ts";
+import { type ClusterCoverage, type Coverage, folderIn, gapsOf, skipped } from "./coverage.ts";
 import { MirrorCheck } from "./mirror-check.ts";
+import { RegisterCheck } from "./register-check.ts";
 import { noteReplicas } from "./replicas.ts";
-import { Register } from "./register.ts";
 import { type ConsistencyScore, Tally, type Violation } from "./tally.ts";
-import { WatchJudge } from "./watch-judge.ts";
 
 /** Options for `ConsistencyChecker`. */
 export interface ConsistencyCheckerOptions {
-  /**
-   * Path of the register node, which only this checker writes. The node expires after the checker
-   * stops.
-   */
-  readonly path: string;
+  /** Returns an unused name for a register node. The node expires after the checker stops. */
+  readonly newName: () => string;
+  /** The only cluster to write to. Defaults to all that have a place for a register. */
+  readonly cluster?: string | undefined;
   /** Monotonic time in milliseconds. */
   readonly nowMs: () => number;
   readonly random: () => number;
   readonly onViolation: (violation: Violation) => void;
 }
 
-const deadlineMs = 5_000;
-/** The register's TTL: it is deleted if it is not written for this long. */
-const lifeMs = 600_000;
-/** Tolerance for rounding and for the delay between measuring staleness and responding. */
-const ageSlackMs = 1_000;
-
-/** Ignores a failed operation, since availability is measured elsewhere. */
-const unanswered = (): undefined => undefined;
-
 /**
- * Checks the consistency guarantees of a live platform. It writes increasing numbers to its own
- * register and reads them in every region, so it knows which values each read may return. A round
- * is one write and a few reads in one region, so the load does not depend on the size of the fleet.
+ * Checks the consistency guarantees of a live platform, with a register in each cluster that has a
+ * place for one. It also compares mirrors with their owners, and replicas with each other.
  */
 export class ConsistencyChecker {
   readonly #options: ConsistencyCheckerOptions;
-  readonly #register = new Register();
   readonly #tally: Tally;
   readonly #mirrors: MirrorCheck;
   /** One client per checked region. The first is the writer. */
   readonly #clients: CheckedClient[] = [];
-  readonly #judges = new Map<CheckedClient, WatchJudge>();
-  readonly #stopping = new AbortController();
-  /** Highest value that each client has seen. */
-  readonly #seen = new Map<CheckedClient, number>();
-  /** Version of the register for the next conditional write, or undefined if unknown. */
-  #version: number | undefined;
-  #round = 0;
+  readonly #registers = new Map<string, RegisterCheck>();
+  /** The checks that have not finished their last round. */
+  readonly #busy = new Set<object>();
+  /** Each check takes the regions in turn, however many rounds it has missed. */
+  readonly #turns = new WeakMap<object, number>();
+  #fleet: Pick<FleetStatus, "clusters" | "zones"> = { clusters: {} };
 
   constructor(options: ConsistencyCheckerOptions) {
     this.#options = options;
@@ -57,161 +45,69 @@ export class ConsistencyChecker {
   /** Adds the client's region to the regions that are checked. */
   add(client: CheckedClient): void {
     this.#clients.push(client);
-    this.#judges.set(client, new WatchJudge(client.region, this.#register, this.#tally));
   }
 
   get score(): ConsistencyScore {
     return this.#tally.score;
   }
 
-  /** Runs one round, which is a write followed by reads in the next region. Never rejects. */
-  async round(): Promise<void> {
-    const clients = this.#clients;
-    const [writer] = clients;
-    const reader = clients[this.#round % clients.length];
-    this.#round += 1;
-    if (writer === undefined || reader === undefined) return;
-    if (this.#register.latest === undefined) await this.#write(writer);
-    if (!this.#seen.has(reader)) void this.#follow(reader);
-    this.#saw(reader, 0);
-    await Promise.all([
-      this.#write(writer).then((value) => this.#readAfter(reader, writer, value)),
-      this.#readStrictly(reader),
-      this.#readNearby(reader),
-      this.#mirrors.look(writer, reader).catch(unanswered),
-    ]);
+  get coverage(): Coverage {
+    const { clusters: all, zones } = this.#fleet;
+    const clusters = Object.keys(all).map((cluster): ClusterCoverage => {
+      const register = this.#registers.get(cluster);
+      if (register !== undefined) return { cluster, ...register.coverage };
+      const kind = isGroup(all[cluster]) ? "group" : "region";
+      const reason = skipped[this.#isChosen(cluster) ? kind : "unchosen"];
+      return { cluster, state: "skipped", reason, strictReads: 0 };
+    });
+    const readFrom = this.#clients.map(({ region }) => region).sort();
+    return { clusters, readFrom, gaps: gapsOf(clusters, zones) };
   }
 
-  /** Compares the replica digests of each cluster in a fleet status. */
+  /**
+   * Runs one round of each check that has finished its last. Calls may overlap, so that a lost
+   * cluster does not hold up the others. Never rejects.
+   */
+  async round(): Promise<void> {
+    const clients = this.#clients;
+    const rounds = [...this.#registers.values(), this.#mirrors].map(async (check) => {
+      const turn = this.#turns.get(check) ?? 0;
+      const [writer, reader] = [clients[0], clients[turn % clients.length]];
+      if (writer === undefined || reader === undefined || this.#busy.has(check)) return;
+      this.#turns.set(check, turn + 1);
+      this.#busy.add(check);
+      await check.look(writer, reader).finally(() => this.#busy.delete(check));
+    });
+    // An operation that fails counts as no check, since availability is measured elsewhere.
+    await Promise.allSettled(rounds);
+  }
+
+  /** Learns which clusters to check, and compares the replica digests of each. */
   noteFleet(fleet: FleetStatus): void {
     noteReplicas(fleet, this.#tally);
+    const { clusters, zones = this.#fleet.zones } = fleet;
+    if (zones === undefined) return;
+    this.#fleet = { clusters, zones };
+    const { newName, nowMs } = this.#options;
+    for (const cluster of new Set([...this.#registers.keys(), ...Object.keys(clusters)])) {
+      const isWanted = cluster in clusters && this.#isChosen(cluster);
+      const folder = isWanted ? folderIn(cluster, isGroup(clusters[cluster]), zones) : undefined;
+      const known = this.#registers.get(cluster);
+      if (known?.folder === folder) continue;
+      known?.stop();
+      this.#registers.delete(cluster);
+      if (folder === undefined) continue;
+      const options = { cluster, folder, name: newName(), nowMs };
+      this.#registers.set(cluster, new RegisterCheck(options, this.#tally));
+    }
   }
 
   /** Closes the watches. The caller remains responsible for closing the clients. */
   stop(): void {
-    this.#stopping.abort();
+    for (const register of this.#registers.values()) register.stop();
   }
 
-  /** Writes the next number and returns it, or returns 0 if the outcome is unknown. */
-  async #write(client: CheckedClient): Promise<number> {
-    const { path, nowMs } = this.#options;
-    try {
-      if (this.#version === undefined) await this.#learn(client);
-      const value = this.#register.begin();
-      const options = { version: this.#version, deadlineMs };
-      const { stat } = await client.set(path, String(value), options);
-      this.#version = stat.version;
-      this.#register.acknowledge(value, nowMs());
-      return value;
-    } catch {
-      // The write may still commit, so the next one rereads the version first.
-      this.#version = undefined;
-      return 0;
-    }
-  }
-
-  /** Reads the register's version, creating the register if it does not exist. */
-  async #learn(client: CheckedClient): Promise<void> {
-    const { path } = this.#options;
-    try {
-      const { stat } = await client.get(path, { consistency: "strict", deadlineMs });
-      this.#version = stat.version;
-    } catch (error) {
-      if ((error as { readonly code?: unknown }).code !== "NO_NODE") throw error;
-      const how = { mode: "ttl", ttlMs: lifeMs, parents: true, deadlineMs } as const;
-      const { stat } = await client.create(path, "0", how);
-      this.#version = stat.version;
-    }
-  }
-
-  async #readStrictly(client: CheckedClient): Promise<void> {
-    const { nowMs } = this.#options;
-    const beganAtMs = nowMs();
-    const answer = await this.#read(client, { consistency: "strict" });
-    if (answer === undefined) return;
-    const expected = this.#register.strictFloorAt(beganAtMs);
-    const { value, from } = answer;
-    this.#register.noteRead(value, nowMs());
-    if (value >= expected) return this.#tally.note("strict reads");
-    const { region } = client;
-    const text = `a strict read in ${region} returned a stale value`;
-    this.#tally.note("strict reads", { region, text, evidence: { expected, value, from } });
-  }
-
-  async #readNearby(client: CheckedClient): Promise<void> {
-    const { nowMs } = this.#options;
-    const beganAtMs = nowMs();
-    const seen = this.#seen.get(client) ?? 0;
-    const answer = await this.#read(client, { consistency: "regional" });
-    if (answer === undefined) return;
-    const { region } = client;
-    const { value, from, ageMs } = answer;
-    const evidence = { value, ageMs, from };
-    const old = value < seen;
-    const back = `a client in ${region} read a value older than one it had already seen`;
-    const broken = { region, text: back, evidence: { ...evidence, seen } };
-    this.#tally.note("monotonic reads", old ? broken : undefined);
-    this.#saw(client, value);
-    this.#judges.get(client)?.onRead(value, nowMs());
-    const expected = this.#register.floorAt(beganAtMs - ageMs - ageSlackMs);
-    const text = `a read in ${region} missed a change older than its reported staleness`;
-    const lacking = { region, text, evidence: { ...evidence, expected } };
-    this.#tally.note("stated age", value < expected ? lacking : undefined);
-  }
-
-  async #readAfter(client: CheckedClient, writer: CheckedClient, written: number): Promise<void> {
-    if (written === 0) return;
-    const answer = await this.#read(client, { consistency: "regional", after: writer.token });
-    if (answer === undefined) return;
-    const { region } = client;
-    const { value, from } = answer;
-    this.#saw(client, value);
-    const text =
-      `a read in ${region} did not return a write, ` + "although it carried that write's token";
-    const broken = { region, text, evidence: { written, value, from } };
-    this.#tally.note("read your writes", value < written ? broken : undefined);
-  }
-
-  #saw(client: CheckedClient, value: number): void {
-    this.#seen.set(client, Math.max(value, this.#seen.get(client) ?? 0));
-  }
-
-  /**
-   * Reads the register, or returns undefined on failure. A register that was deleted prematurely
-   * reads as 0.
-   */
-  async #read(
-    client: CheckedClient,
-    options: Parameters<CheckedClient["get"]>[1],
-  ): Promise<
-    { readonly value: number; readonly ageMs: number; readonly from: object } | undefined
-  > {
-    const { path, nowMs } = this.#options;
-    const isAlive = nowMs() - (this.#register.latest?.atMs ?? -Infinity) < lifeMs / 2;
-    try {
-      const { text, receipt } = await client.get(path, { ...options, deadlineMs });
-      const { servedBy, position, stalenessMs: ageMs } = receipt;
-      return { value: Number(text), ageMs, from: { ...servedBy, index: position.index } };
-    } catch (error) {
-      const isGone = (error as { readonly code?: unknown }).code === "NO_NODE";
-      return isGone && isAlive ? { value: 0, ageMs: Infinity, from: {} } : undefined;
-    }
-  }
-
-  /** Watches the register in a client's region until the checker stops. */
-  async #follow(client: CheckedClient): Promise<void> {
-    const { signal } = this.#stopping;
-    const judge = this.#judges.get(client);
-    while (!signal.aborted) {
-      judge?.restart();
-      try {
-        for await (const event of client.watch(this.#options.path, { signal })) {
-          if (event.kind === "changed") judge?.onEvent(Number(event.text));
-        }
-      } catch {
-        // A watch fails if it cannot resume without a gap. Open a new one.
-      }
-      if (!signal.aborted) await new Promise((resolve) => setTimeout(resolve, deadlineMs).unref());
-    }
+  #isChosen(cluster: string): boolean {
+    return (this.#options.cluster ?? cluster) === cluster;
   }
 }

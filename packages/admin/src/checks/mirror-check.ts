@@ -18,6 +18,8 @@ const regional: ReadonlySet<string> = new Set(["cversion", "pzxid"]);
 interface Copy {
   readonly data: Uint8Array;
   readonly stat: Stat;
+  /** The server that responded. */
+  readonly node: string;
 }
 
 /** A node whose copy in a region differs from the owner's. */
@@ -49,7 +51,7 @@ export class MirrorCheck {
     const first = await compare(owner, region, path);
     if (first === "equal") return this.#tally.note("mirrors");
     // The node may have been changed, deleted or moved to another home in the meantime.
-    const second = first === "changed" ? first : await compare(owner, region, path);
+    const second = typeof first === "string" ? first : await compare(owner, region, path);
     if (typeof second === "string") return;
     const { original, copy, fields } = second;
     const text = `${region.region} and ${owner.region} differ in ${fields.join(", ")} of ${path}`;
@@ -92,7 +94,7 @@ async function compare(
   owner: CheckedClient,
   region: CheckedClient,
   path: string,
-): Promise<"equal" | "changed" | Difference> {
+): Promise<"equal" | "changed" | "no mirror" | Difference> {
   let isShared = false;
   const original = await newest((consistency) => {
     isShared = consistency === "regional";
@@ -102,7 +104,7 @@ async function compare(
   const copy = await read(region, path, { consistency: "regional", after: owner.token });
   if (copy === "provisional" || original === "provisional") return "changed";
   const fields = differences(original, copy).filter((name) => !isShared || !regional.has(name));
-  if (fields.length === 0) return "equal";
+  if (fields.length === 0) return copy?.node === original.node ? "no mirror" : "equal";
   const again = await newest((consistency) =>
     read(owner, path, { consistency, after: region.token }),
   );
@@ -142,7 +144,7 @@ async function read(
 ): Promise<Copy | "provisional" | undefined> {
   try {
     const { data, stat, receipt } = await client.get(path, { ...options, deadlineMs });
-    return receipt.provisional ? "provisional" : { data, stat };
+    return receipt.provisional ? "provisional" : { data, stat, node: receipt.servedBy.node };
   } catch (error) {
     if (codeOf(error) === "NO_NODE") return undefined;
     throw error;

@@ -66,7 +66,7 @@ function addCheck(program: Command): void {
   const check = program
     .command("check")
     .description("verify the consistency guarantees of a live platform")
-    .option("--cluster <cluster>", "check a group instead of the global tier")
+    .option("--cluster <cluster>", "write only to this group")
     .addOption(
       new Option("--for <time>", "duration of the check")
         .argParser(duration(1_000, dayMs))
@@ -75,11 +75,13 @@ function addCheck(program: Command): void {
     .addHelpText(
       "after",
       `
-Writes increasing numbers to a node under /meridian/checks, then reads and
-watches them in up to seven regions. It also compares nodes with their mirrors,
-and replicas with each other. The load is about eight operations per second. A
-violation is recorded as an event with evidence, and the exit code is 1. It is 8
-if a region, or everything, could not be checked.
+Writes increasing numbers to nodes of its own, then reads and watches them in up
+to seven regions. It writes to the global tier, each group, and each region that
+has the zone /meridian-checks/REGION, and lists what it leaves out. It also
+compares nodes with their mirrors, and replicas with each other. Each cluster
+gets at most about eight operations per second. A violation is recorded as an
+event with evidence, and the exit code is 1. It is 8 if a region, or a cluster
+that it writes to, could not be checked.
 
 Examples:
   $ meridian check

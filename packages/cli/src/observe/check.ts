@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { ConsistencyScore, Violation } from "@meridian/admin";
+import type { ConsistencyScore, Coverage, Violation } from "@meridian/admin";
 import { startChecks } from "@meridian/fleet";
 import { globalCluster, groupsPath } from "@meridian/tree";
 
@@ -11,13 +11,15 @@ import { interruption } from "../data/interruption.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { checkGroup, directoryOf, lookAtFleet } from "../fleet/fleet.ts";
+import { terminalWidth } from "../output/fitting-table.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
+import { section, wrapped } from "../plan/paragraphs.ts";
 
 /** Options for `meridian check`. */
 export interface CheckChoice extends PlatformChoice {
   readonly for: number;
-  /** The group that receives the writes. Defaults to the global tier. */
+  /** The only group that receives writes. */
   readonly cluster?: string;
 }
 
@@ -27,13 +29,12 @@ const violationsMax = 100;
 /** `meridian check`: checks the consistency guarantees. Exits with code 1 if any was violated. */
 export async function check(choice: CheckChoice, output: Output): Promise<ExitCode> {
   const violations: Violation[] = [];
-  const { cluster = globalCluster } = choice;
-  const records = cluster === globalCluster ? undefined : `${groupsPath}/${cluster}`;
-  if (records !== undefined) {
-    const fleet = await lookAtFleet(choice);
+  const { cluster } = choice;
+  const fleet = await lookAtFleet(choice);
+  if (cluster !== undefined && cluster !== globalCluster) {
     checkGroup(fleet, cluster);
     const { zones } = await directoryOf({ zones: fleet.zones });
-    if (zones.policyOf(records).home !== cluster) {
+    if (zones.policyOf(`${groupsPath}/${cluster}`).home !== cluster) {
       throw usageError(
         `${cluster} accepts no writes while no zone is in a group: ` +
           `run \`meridian zone put PREFIX --home ${cluster}\` first`,
@@ -44,30 +45,51 @@ export async function check(choice: CheckChoice, output: Output): Promise<ExitCo
     if (violations.length < violationsMax) violations.push(violation);
     if (output === "text") note(`${violation.text}: ${JSON.stringify(violation.evidence)}`);
   };
-  const checks = await startChecks(accessTo(choice), onViolation, records);
+  // Without a global tier, "global" stands for the owner of the system tables.
+  const only = fleet.clusters[cluster ?? ""]?.name;
+  const checks = await startChecks(accessTo(choice), onViolation, only);
+  checks.noteFleet(fleet);
   const seconds = Math.round(choice.for / 1_000);
-  if (output === "text")
-    note(`checking for ${seconds} s; press Ctrl-C to stop early and see the results so far`);
+  if (output === "text") note(`checking for ${seconds} s; press Ctrl-C to see the results so far`);
   const stopped = interruption();
   const endsAtMs = performance.now() + choice.for;
   while (performance.now() < endsAtMs) {
-    checks.noteFleet(await lookAtFleet(choice));
     const restMs = Math.max(0, Math.min(fleetPeriodMs, endsAtMs - performance.now()));
     if ((await Promise.race([stopped, sleep(restMs)])) !== undefined) break;
+    checks.noteFleet(await lookAtFleet(choice));
   }
-  const { score, missing } = checks;
+  const { score, coverage, missing } = checks;
   await checks.close();
-  if (output === "json") await printJson({ ...score, violations, missing });
-  else await print(textOf(score));
+  if (output === "json") await printJson({ ...score, ...coverage, violations, missing });
+  else await print(textOf(score, coverage, terminalWidth()));
   for (const region of output === "json" ? [] : missing) note(`${region} could not be checked`);
   if (violations.length > 0) return exitCodes.failure;
-  return missing.length === 0 && score.score !== undefined ? exitCodes.ok : exitCodes.partial;
+  return missing.length === 0 && hasSucceeded(coverage) ? exitCodes.ok : exitCodes.partial;
 }
 
-function textOf({ score, promises }: ConsistencyScore): string {
+/** Whether every cluster that the checks write to was checked, and there is at least one. */
+function hasSucceeded({ clusters }: Coverage): boolean {
+  const states = new Set(clusters.map(({ state }) => state));
+  return states.has("checked") && !states.has("failing");
+}
+
+function textOf(
+  { score, promises }: ConsistencyScore,
+  { clusters, gaps }: Coverage,
+  width: number | undefined,
+): string {
   const rows = promises.map(({ promise, checked, violated }) => [promise, checked, violated]);
-  const all = score === undefined ? "nothing was checked" : `score ${percent(score)}`;
-  return `${table(["PROMISE", "CHECKED", "BROKEN"], rows)}\n${all}\n`;
+  const names = clusters.flatMap(({ cluster, state }) => (state === "checked" ? cluster : []));
+  const scope = `with writes to ${names.join(", ") || "no cluster"}`;
+  const all = score === undefined ? "nothing was checked" : `score ${percent(score)} ${scope}`;
+  const left = gaps.map(({ what, reason }) => `${what} (${reason})`);
+  return [
+    table(["PROMISE", "CHECKED", "BROKEN"], rows),
+    section("Not checked", left, width),
+    wrapped(all, width),
+  ]
+    .filter(Boolean)
+    .join("\n");
 }
 
 /** Formats a percentage, rounding down so that only a perfect score shows as 100. */

@@ -12,7 +12,7 @@ const togetherMs = 6_000;
 
 /**
  * Summarizes the last failover: how long writes stalled, over all elections that it took, and
- * whether checks before and after it confirm that no write was lost. Returns undefined if there was
+ * whether the checks have read their own writes before and after it. Returns undefined if there was
  * no recent failover, or while the global tier has no confirmed leader.
  */
 export function aftermath({
@@ -35,12 +35,11 @@ export function aftermath({
     elections.length === 1
       ? `at least ${waited}`
       : `about ${waited}, over ${elections.length} elections,`;
-  const cost = `Strict writes were paused for ${span} until ${elections.at(-1)?.region} took over.`;
+  const cost = `Writes to the global tier were paused for ${span} until ${elections.at(-1)?.region} took over.`;
   const promises = score?.promises ?? [];
   const isCovered = checked !== undefined && checked.fromMs < fromMs && checked.toMs > toMs;
   if (!isCovered || promises.some(({ violated }) => violated > 0)) return cost;
-  const count = promises.reduce((sum, each) => sum + each.checked, 0);
-  return `${cost} ${count.toLocaleString("en")} checks found no lost writes.`;
+  return `${cost} The consistency checks lost none of their own writes there.`;
 }
 
 /**

@@ -9,7 +9,7 @@ export function ClientHeatMap({ view }: { readonly view: View }): JSX.Element {
   const most = Math.max(1, ...view.nodes.map(({ connections }) => connections));
   return (
     <section class="wide">
-      <h2>Client connections by region and node</h2>
+      <h2>SDK connections by region and node</h2>
       <div class="heat">
         {view.regions.map(({ name: region, ...count }) => (
           <div>
@@ -38,7 +38,8 @@ export function ClientHeatMap({ view }: { readonly view: View }): JSX.Element {
         ))}
       </div>
       <p class="legend">
-        0 <i class="scale" /> {`${amount(most)} per node`}
+        0 <i class="scale" />{" "}
+        {`${amount(most)} per node. Clients of the etcd and ZooKeeper doors are not counted.`}
       </p>
     </section>
   );

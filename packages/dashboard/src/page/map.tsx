@@ -36,6 +36,7 @@ export function RegionMap(props: {
     const place = map.places[region.name];
     return place === undefined ? [] : [{ ...region, x: place[0], y: place[1] }];
   });
+  const omitted = view.regions.flatMap(({ name }) => (name in map.places ? [] : name));
   const { width, height } = map;
   const box = [crop.left * width, crop.top * height, crop.width * width, crop.height * height];
   return (
@@ -59,13 +60,16 @@ export function RegionMap(props: {
               {[
                 name,
                 ...details,
-                `clients: ${clientsText({ clients, isCounted, condition })}`,
+                `SDK clients: ${clientsText({ clients, isCounted, condition })}`,
               ].join("\n")}
             </title>
           </g>
         ))}
       </svg>
       <Legend />
+      {omitted.length === 0 ? null : (
+        <p class="legend omitted">{`Not on the map, location unknown: ${omitted.join(", ")}`}</p>
+      )}
     </section>
   );
 }
@@ -85,7 +89,7 @@ function Legend(): JSX.Element {
         return entry(<path class={`marker ${condition}`} d={path} />, label);
       })}
       {entry(<circle class="leader" r={9} />, "global leader")}
-      {entry(<circle class="halo" r={10} />, "clients (circle area)")}
+      {entry(<circle class="halo" r={10} />, "SDK clients (circle area)")}
     </ul>
   );
 }

@@ -89,7 +89,7 @@ function factsOf(node: NodeRow, view: View): readonly Fact[] {
     ...place,
     ...(role === "edge" ? [] : raftFactsOf(cluster, report, view)),
     ["znodes", amount(report.znodes)],
-    ["clients", amount(node.connections)],
+    ["SDK clients", amount(node.connections)],
     ["watches", amount(node.watches)],
     ["memory", bytes(node.memoryBytes)],
     ["free disk space", bytes(report.diskFreeBytes)],

@@ -5,6 +5,7 @@ import { filterEvents } from "./event-filter.ts";
 import { EventBand, TimeLine } from "./events.tsx";
 import { RegionMap } from "./map.tsx";
 import { Linked } from "./names.tsx";
+import { ScoreGaps } from "./score.tsx";
 import { Clusters, HealthMatrix } from "./sections.tsx";
 import type { Seen } from "./state.ts";
 import { Table } from "./table.tsx";
@@ -32,6 +33,7 @@ export function Overview(props: {
       <section>
         <h2>Clusters</h2>
         <Clusters view={view} />
+        <ScoreGaps seen={seen} />
       </section>
       <section>
         <h2 class="title">

@@ -8,9 +8,16 @@ import { Note, useAnswer } from "./query.tsx";
 
 /** The replication page: staleness, round-trip times, and the expected loss if a region fails. */
 export function Replication({ view }: { readonly view: View }): JSX.Element {
-  if (view.copies.rows.length < 2) {
+  if (view.regions.length < 2) {
     return <p class="quiet">The platform has one region, so nothing is replicated to another.</p>;
   }
+  const risk = (
+    <section>
+      <h2>Data at risk</h2>
+      <Losses view={view} />
+    </section>
+  );
+  if (view.copies.rows.length === 0) return risk;
   return (
     <>
       <section>
@@ -21,10 +28,7 @@ export function Replication({ view }: { readonly view: View }): JSX.Element {
         <h2>Round trips between regions, in milliseconds</h2>
         <LatencyMatrix view={view} />
       </section>
-      <section>
-        <h2>Data at risk</h2>
-        <Losses view={view} />
-      </section>
+      {risk}
       <section>
         <h2>Staleness of the global state, highest node</h2>
         <StalenessChart />

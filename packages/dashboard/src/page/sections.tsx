@@ -18,7 +18,7 @@ export function HealthMatrix(props: {
   // Alarms come first, so that they are visible on a phone without scrolling.
   const columns = ["alarms", ...checks.filter((check) => check !== "alarms")];
   return (
-    <Table class="matrix" heads={["region", ...columns, "clients"]}>
+    <Table class="matrix" heads={["region", ...columns, "SDK clients"]}>
       {view.regions.map(({ name, health, labels, details, ...count }) => (
         <tr key={name}>
           <th scope="row">
@@ -82,7 +82,16 @@ export function Clusters({ view }: { readonly view: View }): JSX.Element {
 export function Nodes({ nodes }: { readonly nodes: readonly NodeRow[] }): JSX.Element {
   const rank = ({ report, verdict }: NodeRow): number =>
     verdict === "good" && report?.alarms.length === 0 ? 1 : 0;
-  const heads = ["node", "alarms", "state", "role", "version", "clients", "memory", "free disk"];
+  const heads = [
+    "node",
+    "alarms",
+    "state",
+    "role",
+    "version",
+    "SDK clients",
+    "memory",
+    "free disk",
+  ];
   return (
     <Table heads={heads}>
       {nodes

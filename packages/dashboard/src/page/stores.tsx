@@ -10,7 +10,7 @@ interface ListedStore {
   readonly home: string;
   readonly quotaBytes: number;
   readonly endpoints: readonly string[];
-  /** Why doors are missing, each with its node. */
+  /** What is wrong, each beginning with the name of a node or of the home. */
   readonly faults: readonly string[];
 }
 
@@ -33,7 +33,7 @@ export function Stores(): JSX.Element {
               <th scope="row">{name}</th>
               <td>{protocol}</td>
               <td class="number">{port}</td>
-              <td>{home}</td>
+              <td class={faults.some((it) => it.startsWith(`${home}:`)) ? "bad" : ""}>{home}</td>
               <td class="number">{quotaBytes > 0 ? bytes(quotaBytes) : "none"}</td>
               <td
                 class={faults.length > 0 ? "number warning" : "number"}

@@ -1,5 +1,6 @@
 import type {
   ConsistencyScore,
+  Coverage,
   FleetEvent,
   FleetEventList,
   FleetStatus,
@@ -12,6 +13,7 @@ import { outdated, type View, viewOf } from "./view.ts";
 /** A handle to running consistency checks. */
 export interface ObservedChecks {
   readonly score: ConsistencyScore;
+  readonly coverage: Coverage;
   readonly missing: readonly string[];
   noteFleet(fleet: FleetStatus): void;
   close(): Promise<void>;
@@ -48,7 +50,8 @@ export interface Observation {
   /** Why the platform refuses to list its events, if it does. */
   readonly eventsRefusal: string | undefined;
   readonly score: ConsistencyScore | undefined;
-  /** The first and the last strict read of the checks; undefined before the first. */
+  readonly coverage: Coverage | undefined;
+  /** The first and the last checked strict read of the global tier; undefined before the first. */
   readonly checked: CheckedSpan | undefined;
   /** Regions whose consistency is not checked. */
   readonly unchecked: readonly string[];
@@ -143,15 +146,16 @@ export class Observer {
       unheard: this.#found.unreachable,
       eventsRefusal: this.#found.refusal?.message,
       score: this.#running?.score,
+      coverage: this.#running?.coverage,
       checked: this.#checked,
       unchecked: this.#running?.missing ?? [],
     };
   }
 
   #noteChecks(): void {
-    const tally = this.#running?.score.promises.find(({ promise }) => promise === "strict reads");
-    if (tally === undefined || tally.checked === this.#strictReads) return;
-    this.#strictReads = tally.checked;
+    const global = this.#running?.coverage.clusters.find(({ cluster }) => cluster === "global");
+    if (global === undefined || global.strictReads === this.#strictReads) return;
+    this.#strictReads = global.strictReads;
     const toMs = this.#options.nowMs();
     this.#checked = { fromMs: this.#checked?.fromMs ?? toMs, toMs };
   }

@@ -72,7 +72,8 @@ export function expectedLosses(fleet: FleetStatus, health: FleetHealth): readonl
   return health.clusters.map((judged): ExpectedLoss => {
     const { name: cluster, leader } = judged;
     const known = { cluster, reason: "", whole: zonesOnlyIn(cluster, fleet) };
-    if (isSpread(judged, fleet, health)) return { ...known, entries: 0, ageMs: 0 };
+    const fatal = fatalRegions(judged, fleet, health);
+    if (fatal.length === 0) return { ...known, entries: 0, ageMs: 0 };
     // A region follows a group even if it stores none of the group's zones.
     const sites = new Set(fleet.clusters[cluster]?.members.map(({ region }) => region));
     const bare = unmirroredZones(cluster, sites, fleet);
@@ -84,17 +85,44 @@ export function expectedLosses(fleet: FleetStatus, health: FleetHealth): readonl
     const copies = health.mirrors.filter(({ origin, region }) => {
       return origin === cluster && !isGroup(fleet.clusters[region]);
     });
-    const entries = least(copies.map(({ behind }) => behind));
-    const ageMs = least(copies.map((copy) => copy.ageMs));
+    // Each zone has only the copies of the regions that store it, and that outlast the failure.
+    const choices = holdersOf(cluster, known.whole, fleet).flatMap((holds) => {
+      return fatal.map((lost) => copies.filter(({ region }) => region !== lost && holds(region)));
+    });
+    const entries = worstOfBest(choices.map((each) => each.map(({ behind }) => behind)));
+    const ageMs = worstOfBest(choices.map((each) => each.map((copy) => copy.ageMs)));
     if (entries !== undefined) return { ...known, entries, ageMs };
-    const reason = leader === "" ? judged.reason : `no region reports a copy of ${cluster}`;
+    const reason = leader === "" ? judged.reason : `no other region reports a copy of ${cluster}`;
     return { ...known, entries, ageMs, reason };
   });
 }
 
-function least(values: readonly (number | undefined)[]): number | undefined {
-  const known = values.flatMap((value) => value ?? []);
-  return known.length === 0 ? undefined : Math.min(...known);
+/** The highest of the lists' lowest values; undefined if a list has no value. */
+function worstOfBest(lists: readonly (readonly (number | undefined)[])[]): number | undefined {
+  const worst = Math.max(...lists.map((list) => Math.min(...list.map((it) => it ?? Infinity))));
+  return worst === Infinity ? undefined : worst;
+}
+
+/** For a cluster's log, and each zone that it writes but those in `whole`: the regions with it. */
+function holdersOf(
+  cluster: string,
+  whole: readonly string[],
+  { zones = [], clusters }: FleetStatus,
+): readonly ((region: string) => boolean)[] {
+  const fill = (text: string): string => text.replaceAll("{region}", cluster);
+  const allows = (list: readonly string[], region: string): boolean =>
+    list.length === 0 || list.includes("all") || list.map(fill).includes(region);
+  const own = zones.filter(({ prefix, consistency, home, residency }) => {
+    if (isGroup(clusters[cluster]))
+      return consistency === "strict" && (home || "global") === cluster;
+    if (whole.includes(fill(prefix))) return false;
+    return consistency === "eventual" ? allows(residency, cluster) : fill(home) === cluster;
+  });
+  const tests = own.map(({ consistency, home, residency, replicate }) => (region: string) => {
+    const isInGroup = consistency === "strict" && home !== "";
+    return allows(residency, region) && (!isInGroup || allows(replicate, region));
+  });
+  return [() => true, ...tests];
 }
 
 /** The zones of a group that no region outside its sites stores. */
@@ -115,13 +143,17 @@ function zonesOnlyIn(region: string, { zones = [], clusters }: FleetStatus): rea
     .map(({ prefix }) => fill(prefix));
 }
 
-/** Whether every acknowledged write is on a voter in service, whichever region fails. */
-function isSpread({ name }: ClusterHealth, fleet: FleetStatus, { nodes }: FleetHealth): boolean {
+/** The regions whose failure could leave an acknowledged write on no voter in service. */
+function fatalRegions(
+  { name }: ClusterHealth,
+  fleet: FleetStatus,
+  { nodes }: FleetHealth,
+): readonly string[] {
   const cluster = fleet.clusters[name];
   const voters = cluster === undefined ? [] : votersOf(cluster);
   const out = new Set(nodes.flatMap((it) => (isInService(it, cluster) ? [] : it.node)));
   const hasAll = (region: string): boolean => {
     return isQuorum(voters, (voter) => voter.region === region || out.has(voter.node));
   };
-  return voters.length > 0 && !voters.some(({ region }) => hasAll(region));
+  return voters.length === 0 ? [name] : [...new Set(voters.map((it) => it.region))].filter(hasAll);
 }

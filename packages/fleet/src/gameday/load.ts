@@ -87,12 +87,14 @@ export class GamedayLoad {
     const id = randomBytes(4).toString("hex");
     try {
       await holder.create(token, "", { ephemeral: true }).catch(refuseSecond);
+      const fleet = await access.look();
       const starts = clients.flatMap((client) =>
         scenario.paths.map((path) => {
           return PathWriter.start(client, path.replaceAll("{region}", client.region), id);
         }),
       );
       const [writers, checks] = await Promise.all([Promise.all(starts), startChecks(access)]);
+      checks.noteFleet(fleet);
       return new GamedayLoad(access, scenario, options, topology, {
         holder,
         clients,

@@ -132,4 +132,10 @@ test("the writes of continuous checks are not recorded", async () => {
   expect(taken()).toContain("super:root create /meridian/checks");
   await execute(root, { create: { path: "/meridian/checks/a" } });
   expect(taken()).toEqual([]);
+  for (const path of ["/meridian/groups", "/meridian/groups/eu", "/meridian/groups/eu/checks"]) {
+    await execute(root, { create: { path } });
+  }
+  expect(taken()).toContain("super:root create /meridian/groups/eu/checks");
+  await execute(root, { create: { path: "/meridian/groups/eu/checks/a" } });
+  expect(taken()).toEqual([]);
 });

@@ -32,7 +32,7 @@ export interface AuditedCaller {
 const pathLengthMax = 4_096;
 const systemPrefix = `${systemPath}/`;
 /** The dashboard's checks write here every second, which would push other records out. */
-const checksPrefix = `${systemPath}/checks/`;
+const checksPattern = /^\/meridian(?:\/groups\/[^/]+)?\/checks\//;
 
 /**
  * Records refusals, changes to the platform's own tables, and writes that the rules mark for audit.
@@ -48,7 +48,7 @@ export class CallAudit {
 
   /** Whether writes to a path are recorded. Writes to access rules, quotas and zones always are. */
   records(path: string): boolean {
-    const isTable = path.startsWith(systemPrefix) && !path.startsWith(checksPrefix);
+    const isTable = path.startsWith(systemPrefix) && !checksPattern.test(path);
     return isTable || this.#member.tree.rules?.records(path) === true;
   }
 
