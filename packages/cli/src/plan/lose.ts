@@ -127,7 +127,7 @@ function sentenceOf(loss: ToldLoss, hasGlobal: boolean): string {
   const { region, leader, leaders = {}, nodes, clients, critical } = loss;
   const leads = hasGlobal ? `${leader ?? "no region"} leads and ` : "";
   const left = `${nodes.after} of ${counted(nodes.all, "node")} remain`;
-  const moved = clients ? ` to serve ${counted(clients, "additional client")}` : "";
+  const moved = clients ? ` to serve ${counted(clients, "additional SDK client")}` : "";
   const next = critical.join(" or ");
   const then = next === "" ? "" : `; losing ${next} as well would stop strict writes`;
   const groups = Object.entries(leaders).map(([name, at]) => {

@@ -12,6 +12,7 @@ import type { FleetAccess } from "../access.ts";
 import { nodeConfig, readFleet } from "../deployment/fleet.ts";
 import { roundTripMs } from "../wan/round-trip-times.ts";
 import { roundTripTimesOf } from "../wan/table.ts";
+import { runningDoors, withDeclaredStores } from "./placed-stores.ts";
 import { groupNames, type PlacedPlatform } from "./region-loss.ts";
 
 /** A platform model and the assumptions behind it. */
@@ -43,16 +44,17 @@ export function platformOfFile(file: string, wan: string): FoundPlatform {
     const voters = nodes.filter((it) => it.role === "global-voter" && clusterOf(it) === cluster);
     return voters.length > 0 ? voters.map(({ region }) => region) : [cluster];
   };
-  return {
-    platform: {
-      nodes: nodes.map((node) => ({ ...node, node: node.name })),
-      zones: zones.map(({ acks = "async", ...zone }) => ({ ...zone, acks: acksOf(acks) })),
-      copyAgeMs(cluster, region) {
-        const ways = sources(cluster).map((from) => roundTripMs(times, from, region) ?? Infinity);
-        const nearest = Math.min(...ways);
-        return nearest === Infinity ? undefined : nearest;
-      },
+  const platform: PlacedPlatform = {
+    nodes: nodes.map((node) => ({ ...node, node: node.name })),
+    zones: zones.map(({ acks = "async", ...zone }) => ({ ...zone, acks: acksOf(acks) })),
+    copyAgeMs(cluster, region) {
+      const ways = sources(cluster).map((from) => roundTripMs(times, from, region) ?? Infinity);
+      const nearest = Math.min(...ways);
+      return nearest === Infinity ? undefined : nearest;
     },
+  };
+  return {
+    platform: withDeclaredStores(platform, fleet),
     assumptions: [`copies lag by one round trip: ${times.source}`],
     problems: [],
     unknown: [],
@@ -64,12 +66,16 @@ export function platformOfFile(file: string, wan: string): FoundPlatform {
 export async function runningPlatform(access: FleetAccess): Promise<FoundPlatform> {
   const polled = await access.look();
   const groups = new Set(polled.nodes.flatMap((node) => groupOf(node) ?? []));
-  const [zones, heldBy, ...holds] = await Promise.all([
+  const [doors, zones, heldBy, ...holds] = await Promise.all([
+    runningDoors(access, polled),
     polled.zones ?? access.topology().then((topology) => topology.zones),
     holderOf(access, polled, "global"),
     ...[...groups].map(async (name) => [name, await holderOf(access, polled, name)] as const),
   ]);
-  return platformOfFleet({ ...polled, zones }, heldBy, new Map(holds));
+  const found = platformOfFleet({ ...polled, zones }, heldBy, new Map(holds));
+  if (typeof doors !== "string") return { ...found, platform: { ...found.platform, doors } };
+  const assumed = `every store keeps a door; the doors could not be listed: ${doors}`;
+  return { ...found, assumptions: [...found.assumptions, assumed] };
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { Verdict } from "@meridian/admin";
+import { settlingMsMax } from "@meridian/client/rules";
 import { Quorum, type VoterGroup } from "@meridian/consensus";
 import { electionTiming, type GroupRank } from "@meridian/global";
 
@@ -26,6 +27,8 @@ export interface PlacedZone {
   readonly residency?: readonly string[] | undefined;
   /** Number of other regions that must have a write before it is acknowledged; Infinity for all. */
   readonly acks: number;
+  /** `local` if the regions in `replicate` serve strict reads. */
+  readonly strictReads?: string | undefined;
   /** The etcd stores in the zone that a former home serves: their clusters, by root. */
   readonly stores?: Readonly<Record<string, string>>;
 }
@@ -34,6 +37,8 @@ export interface PlacedZone {
 export interface PlacedPlatform {
   readonly nodes: readonly PlacedNode[];
   readonly zones: readonly PlacedZone[];
+  /** The nodes that have a door of each store, by its root. */
+  readonly doors?: ReadonlyMap<string, readonly string[]> | undefined;
   /** Region of the global leader. Defaults to the region of the first voters. */
   readonly leader?: string | undefined;
   /** Voter group that an operator has pinned leadership to. */
@@ -69,7 +74,7 @@ export interface ZoneLoss {
   readonly lossMs: number;
   /** Command that restores writes, or "" if none is needed or none would help. */
   readonly remedy: string;
-  /** What to do if writes stop and no command restores them; otherwise "". */
+  /** What to do if writes stop or slow down, and no command restores them; otherwise "". */
   readonly advice: string;
   /** Whether the zone accepts writes before the loss; undefined for a fleet file. */
   readonly now: Verdict | undefined;
@@ -184,11 +189,35 @@ function zoneLoss(
       : consistency === "eventual"
         ? eventualLoss(zone, then)
         : regionalLoss(zone, platform, then);
-  const pause = withStores(own, zone, before, then);
+  const served = withStores(withReaders(own, zone, then), zone, before, then);
+  const pause = withDoors(served, platform.doors?.get(prefix), then);
   const now = platform.verdictOn?.(prefix);
   // No bound can be promised for a zone that is not known to accept writes even now.
   const downtimeMs = (now ?? "good") === "good" ? pause.downtimeMs : Infinity;
   return { prefix, consistency, home, ...pause, downtimeMs, ...loss, now };
+}
+
+/** Adds the wait of each write for the lost regions that served the zone's strict reads. */
+function withReaders(own: Pause, zone: PlacedZone, then: Survivors): Pause {
+  if (zone.strictReads !== "local") return own;
+  const mirrors = [zone.replicate ?? "all"].flat();
+  const lost = then
+    .holdersOf(zone)
+    .lost.filter((it) => mirrors.includes("all") || mirrors.includes(it));
+  if (lost.length === 0) return own;
+  const advice = `every write takes over 2 s until --replicate leaves out ${lost.join(", ")}`;
+  return longer(own, settlingMsMax, advice);
+}
+
+/** Stops a store that has no door left, although the SDK may still write its zone. */
+function withDoors(own: Pause, doors: readonly string[] | undefined, then: Survivors): Pause {
+  if (doors === undefined || then.nodes.some(({ node }) => doors.includes(node))) return own;
+  const advice = "the store has no door left: allow its port in `doors.ports` of another region";
+  return longer(own, Infinity, advice);
+}
+
+function longer({ downtimeMs, remedy, advice }: Pause, byMs: number, more: string): Pause {
+  return { downtimeMs: downtimeMs + byMs, remedy, advice: advice ? `${advice}; ${more}` : more };
 }
 
 /** Adds the pauses of the etcd stores that stayed at a zone's former homes. */

@@ -1,0 +1,62 @@
+import { type FleetStatus, storeRecords } from "@meridian/admin";
+import { zoneOf } from "@meridian/client/rules";
+import { MeridianError } from "@meridian/wire";
+
+import type { FleetAccess } from "../access.ts";
+import { clientIn } from "../checks.ts";
+import { type Fleet, nodeConfig } from "../deployment/fleet.ts";
+import { type PlacedPlatform, type PlacedZone, zonesOf } from "./region-loss.ts";
+
+const deadlineMs = 2_000;
+
+/** Adds the zones and the doors of the stores that a fleet file declares. */
+export function withDeclaredStores(platform: PlacedPlatform, fleet: Fleet): PlacedPlatform {
+  const configs = fleet.nodes.map(({ name }) => nodeConfig(fleet, name));
+  const declared = new Map(configs.flatMap(({ stores = {} }) => Object.entries(stores)));
+  const named = zonesOf(platform).map(({ zone }) => zone);
+  const zones = new Map(platform.zones.map((zone) => [zone.prefix, zone]));
+  const doors = new Map<string, readonly string[]>();
+  for (const [name, { root = `/stores/${name}`, home, port }] of declared) {
+    const above = zoneOf(named, root) ?? { prefix: "/", consistency: "strict", home: "", acks: 0 };
+    const consistency = (home ?? "") in fleet.document.regions ? "regional" : "strict";
+    // A zone with another home than its parent does not inherit the parent's mirrors.
+    const mirrors = above.prefix !== root && { replicate: "none", strictReads: "owner" };
+    const isInherited = home === undefined || home === (above.home || "global");
+    const zone: PlacedZone = isInherited ? above : { ...above, ...mirrors, consistency, home };
+    zones.set(root, { ...zone, prefix: root });
+    const hosts = configs.flatMap(({ node, doors: { ports = "" } }) => {
+      const [first = 0, last = first] = ports.split("-").map(Number);
+      return port >= first && port <= last ? node : [];
+    });
+    doors.set(root, hosts);
+  }
+  return { ...platform, zones: [...zones.values()], doors };
+}
+
+/** Asks which of the responding nodes have a door of each store, or describes why that fails. */
+export async function runningDoors(
+  access: FleetAccess,
+  fleet: FleetStatus,
+): Promise<PlacedPlatform["doors"] | string> {
+  const nodes = fleet.nodes.filter(({ status, role }) => status && /voter|observer/.test(role));
+  if (nodes[0] === undefined) return "no member responds";
+  try {
+    // Only the table lists a store whose doors are all down.
+    const client = await clientIn(access, nodes[0].region, { nodes });
+    const reading = storeRecords(client, deadlineMs);
+    await Promise.allSettled([reading]);
+    await client.close();
+    const stores = await reading;
+    if (stores.length === 0) return undefined;
+    const asked = nodes.map(async ({ node, address }) => {
+      const { doors } = await access.withChannel(address, (it) => it.doors({ deadlineMs }));
+      return doors.map(({ store }) => ({ node, store }));
+    });
+    const open = (await Promise.all(asked)).flat();
+    const hostsOf = (name: string) => open.flatMap((it) => (it.store === name ? it.node : []));
+    return new Map(stores.map(({ name, root }) => [root, hostsOf(name)]));
+  } catch (error) {
+    if (!(error instanceof MeridianError)) throw error;
+    return error.description;
+  }
+}
