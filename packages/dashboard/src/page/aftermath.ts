@@ -35,7 +35,8 @@ export function aftermath({
     elections.length === 1
       ? `at least ${waited}`
       : `about ${waited}, over ${elections.length} elections,`;
-  const cost = `Writes to the global tier were paused for ${span} until ${elections.at(-1)?.region} took over.`;
+  const heir = elections.at(-1)?.region;
+  const cost = `Writes to the global tier were paused for ${span} until ${heir} took over.`;
   const promises = score?.promises ?? [];
   const isCovered = checked !== undefined && checked.fromMs < fromMs && checked.toMs > toMs;
   if (!isCovered || promises.some(({ violated }) => violated > 0)) return cost;

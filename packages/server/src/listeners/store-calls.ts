@@ -40,7 +40,7 @@ export function withStores(
       const told = all.map((store) => {
         const facts = homes.get(store.home);
         if (facts !== undefined) return name === "" ? store : { ...store, facts };
-        const fault = `${store.home}: not responding or without a leader, so its stores may be down`;
+        const fault = `${store.home}: not responding or without a leader; its stores may be down`;
         return { ...store, faults: [fault, ...store.faults] };
       });
       return { stores: told };
