@@ -17,6 +17,6 @@ test("each promise on the page of guarantees names a test that exists", () => {
   for (const promise of promises) expect(promise).toContain("][");
   for (const [, name] of page.matchAll(/\]\[(\w+)\]/g)) {
     const file = new RegExp(`^\\[${name}\\]: (\\.\\./test/.+)$`, "m").exec(page)?.[1];
-    expect(file !== undefined && existsSync(`${docs}/${file}`), name).toBe(true);
+    expect([name, existsSync(`${docs}/${file}`)]).toEqual([name, true]);
   }
 });

@@ -18,8 +18,8 @@ interface Project {
 }
 
 /**
- * Prints a line when a project finishes, and a line as soon as a file fails. The slowest files
- * and full failures follow at the end; `gate.mjs` adds the summary.
+ * Prints a line when a project finishes, and a first cause as soon as a file fails. The slowest
+ * files and full failures follow at the end; `gate.mjs` adds the summary.
  */
 export default class Progress extends DefaultReporter {
   readonly #projects = new Map<string, Project>();
@@ -51,6 +51,9 @@ export default class Progress extends DefaultReporter {
     }
     if (module.state() === "failed") {
       this.log(`${name.padEnd(width)} FAILED ${module.relativeModuleId}`);
+      const [test] = module.children.allTests("failed");
+      const [error] = test?.result().errors ?? module.errors();
+      this.log(`  ${test?.name ?? ""}: ${(error?.stack ?? "").slice(0, causeMax)}`);
     }
     if (project.left === 0) this.log(lineOf(name, project));
   }
@@ -82,6 +85,7 @@ export function projectOf({ project, moduleId }: TestSpecification | TestModule)
 }
 
 const width = 16;
+const causeMax = 800;
 const slowestMax = 10;
 
 function slowestOf(modules: readonly TestModule[]): string {
