@@ -50,7 +50,9 @@ export async function searchDisks(recorder: Recorder, table: Table): Promise<voi
   const untilMs = recorder.nowMs + purgeMs;
   for (;;) {
     const found = roots.flatMap((root) => sightingsOf(recorder, root));
-    const isPurged = found.every((it) => permits(zoneAt(table, it.root), it.region));
+    const isPurged = found.every(
+      (it) => it.isWitness || permits(zoneAt(table, it.root), it.region),
+    );
     if (isPurged || recorder.nowMs >= untilMs) {
       history.sightings.push(...found);
       // A search that finds nothing where the data belongs would prove nothing.
@@ -62,7 +64,7 @@ export async function searchDisks(recorder: Recorder, table: Table): Promise<voi
 
 function sightingsOf({ stage, history }: Recorder, root: string): readonly Sighting[] {
   const foundIn = history.rounds.length - 1;
-  return stage.scene.topology.flatMap(({ cluster, node, region }) => {
+  return stage.scene.topology.flatMap(({ cluster, node, region, role }) => {
     const disk = stage.group(cluster).disk(node);
     return [...history.rounds.keys()]
       .filter((round) => (disk?.find(Buffer.from(markOf(root, round))) ?? []).length > 0)
@@ -70,6 +72,7 @@ function sightingsOf({ stage, history }: Recorder, root: string): readonly Sight
         root,
         node,
         region,
+        isWitness: role === "witness",
         writtenIn,
         foundIn,
       }));

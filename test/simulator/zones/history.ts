@@ -122,6 +122,7 @@ export interface Sighting {
   readonly root: string;
   readonly node: string;
   readonly region: string;
+  readonly isWitness: boolean;
   /** Indexes of the rounds in which the values were written, and found. */
   readonly writtenIn: number;
   readonly foundIn: number;

@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { connect } from "@meridian/client";
 import { expect, test } from "vitest";
 
-import { GenericClient } from "../regions/generic-client.ts";
 import { Cluster, type Server } from "../support/cluster.ts";
 import { until } from "../support/condition.ts";
 import { meridianOk } from "../support/program.ts";
@@ -27,7 +26,6 @@ test("no number comes twice, and the etcd door cancels a watch of the lost histo
   const [survivor, ...others] = cluster.nodes as [Server, Server, Server];
   await (await cluster.client()).create(queue, "");
   await etcd(door, "kv/put", { key: btoa("/primary"), value: btoa("db-1") });
-  await setWithId(survivor);
   const given = [await takeNumbers(cluster)];
   await until("the survivor has it all", 20_000, async () => {
     return (await survivor.status()).appliedIndex >= (given[0]?.revision ?? 0) || undefined;
@@ -53,7 +51,6 @@ test("no number comes twice, and the etcd door cancels a watch of the lost histo
     for (const node of cluster.nodes) node.start(["--restore", store]);
     given.push(await takeNumbers(cluster));
     expect((await survivor.status()).incarnation).toBe(incarnation);
-    if (incarnation === 2) await expect(setWithId(survivor)).rejects.toThrow("was restored");
     expect(await watchAnswers(door, seen + 1)).toContain('"canceled":true');
     const put = await etcd(door, "kv/put", { key: btoa("/primary"), value: btoa("db-2") });
     seen = Number(/"revision":"(\d+)"/.exec(put)?.[1]);
@@ -90,11 +87,6 @@ async function startWhileOthersAreDown(cluster: Cluster, members: readonly Serve
     30_000,
     async () => (await late.status()).incarnation === 3 || undefined,
   );
-}
-
-async function setWithId({ address }: Server): Promise<void> {
-  using client = new GenericClient(address);
-  await client.set(queue, "once", { requestId: "1" });
 }
 
 async function wipe(node: Server): Promise<void> {

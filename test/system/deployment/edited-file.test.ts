@@ -15,8 +15,8 @@ test("fleet diff and the log name edited zones and stores", async () => {
   const address = `127.0.0.1:${port}`;
   const write = (zone: object, store: object): void => {
     const zones = [
-      { prefix: "/", consistency: "regional", home: "eu", ...zone },
-      { prefix: "/shared", consistency: "eventual", acks: "async", edge: "mirror" },
+      { prefix: "/", consistency: "regional", home: "eu" },
+      { prefix: "/shared", consistency: "eventual", acks: "async", edge: "mirror", ...zone },
     ];
     const stores = { app: { protocol: "etcd", port: port + 1, ...store } };
     const node = { address, certificates: "off", data: join(scratch.path, "data") };
@@ -38,7 +38,7 @@ test("fleet diff and the log name edited zones and stores", async () => {
   );
 
   write({ edge: "none" }, { quota: "1MiB" });
-  const told = /zone \/: edge is mirror, but the file specifies none.*store app: quotaBytes is 0,/s;
+  const told = /zone \/shared: edge is mirror, but .* none.*store app: quotaBytes is 0,/s;
   expect(await diff()).toMatch(told);
   first.signal("SIGKILL");
   await first.ended;

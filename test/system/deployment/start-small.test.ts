@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 
+import { patienceMs } from "../support/condition.ts";
 import { at, block, expectSteps, shell, type } from "./page-reader.ts";
 
 const page = "start-small.md";
@@ -21,6 +22,11 @@ test("three nodes serve a store through the loss of a region, and grow", async (
   writeFileSync(at("fleet.yaml"), stringify(fleet));
   await expectSteps(page, "2. Start it, and create a store", "3. Lose a region");
   await type({ command: "meridian status", output: ["global  …  3 of 3  …"] });
+  const checked = ["score 100 % with writes to global"];
+  await type({
+    command: `meridian check --for ${Math.ceil(patienceMs(3_000))}ms`,
+    output: checked,
+  });
   for (const flags of ["--path /stores", ""]) {
     await type({ command: `meridian backup create --to backups ${flags}`, output: [] });
   }

@@ -60,8 +60,10 @@ test("a group is added, given zones, backed up, lost, restored and removed", asy
   await soon("status");
 
   expect((await run("group remove jobs")).stderr).toContain("meridian zone move /kept");
+  await ok("create /kept/%!members");
   for (const zone of ["/kept", "/late"]) await ok(`zone move ${zone} --to east`);
-  await ok("group remove jobs --force");
+  const stderr = expect.stringMatching(/etcd store \/kept, .* lower revisions/);
+  expect(await run("group remove jobs --force")).toMatchObject({ code: 0, stderr });
   restored.signal("SIGKILL");
   await restored.ended;
   expect(await soon("status")).not.toContain("jobs");

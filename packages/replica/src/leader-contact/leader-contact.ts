@@ -259,15 +259,19 @@ export class LeaderContact {
     this.#echoOffsetMs = answeredAtMs > 0 ? answeredAtMs - this.#clock.nowMs() : undefined;
     this.liveness.confirmed(reportedAtMs);
     this.questions.answer(reportedAtMs, answer);
-    for (const { origin, incarnation, index, ageMs, covers, backends = [] } of answer.ages) {
-      this.freshness.note(origin, index, reportedAtMs - ageMs, reportedAtMs);
-      this.freshness.noteBackends(origin, backends, reportedAtMs);
-      this.coverage.note({ cluster: origin, incarnation, index }, covers);
-    }
+    this.#noteAges(answer, reportedAtMs);
     this.partitionState = answer.partitionState;
     this.safeIndex = answer.safeIndex;
     this.residueIndex = Math.max(this.residueIndex, answer.residueIndex ?? 0);
     this.health?.onVerdict(answer.growthRefusal ?? "", answer.hasReserve === true);
+  }
+
+  #noteAges({ ages }: LivenessAnswer, reportedAtMs: number): void {
+    for (const { origin, incarnation, index, ageMs, covers, backends = [] } of ages) {
+      this.freshness.note(origin, index, reportedAtMs - ageMs, reportedAtMs);
+      this.freshness.noteBackends(origin, backends, reportedAtMs);
+      this.coverage.note({ cluster: origin, incarnation, index }, covers);
+    }
   }
 
   /** Records a read index response: `index` covers everything that was committed at `askedAtMs`. */

@@ -145,7 +145,7 @@ export class SnapshotTaker {
     const firstIndex = storage.log.firstIndex();
     const { appliedIndex, nodeCount } = this.#tree();
     if (witness) {
-      if (this.holdsResidue) this.#purgeWitness(applied, Math.min(safeIndex, appliedIndex));
+      this.#purgeWitness(applied, Math.min(safeIndex, appliedIndex));
       if (this.#busy) return;
       const wanted = Math.max(safeIndex - keptEntries, lastIndex - witnessEntriesMax);
       const floor = Math.min(wanted, appliedIndex, lastIndex);
@@ -234,6 +234,7 @@ export class SnapshotTaker {
 
   /** Like `#purge`. A witness waits until the full members have the entries, up to `safeIndex`. */
   #purgeWitness(applied: AppliedLog, safeIndex: number): void {
+    if (!this.holdsResidue) return;
     const { storage } = this.#options;
     const [first, saved] = [storage.log.firstIndex(), storage.log.snapshot()?.index ?? 0];
     if (saved >= first) return void this.#run(() => storage.compact(saved));

@@ -72,7 +72,6 @@ export async function startServer(
   disposers.defer(() => data?.storage.close());
   const stop = disposers.checkpoint();
   await dependencies.audit.begin(identity.cluster);
-
   const meter = new OperationMeter(() => systemClock.nowMs());
   const channels = new Channels(tls);
   const closeChannels = disposers.defer(() => channels.close());

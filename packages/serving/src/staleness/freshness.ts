@@ -85,7 +85,12 @@ export class Freshness {
   }
 
   /** Records all subtrees of an origin that a backend decides, with their ages at `atMs`. */
-  noteBackends(origin: string, backends: readonly IBackendAge[], atMs: number, stampMs: number = atMs): void {
+  noteBackends(
+    origin: string,
+    backends: readonly IBackendAge[],
+    atMs: number,
+    stampMs: number = atMs,
+  ): void {
     if (backends.length === 0) return void this.#backends.delete(origin);
     const paths = backends.map(({ path }) => path);
     this.#backends.set(origin, paths);

@@ -51,8 +51,7 @@ export function* nextIncarnation(
   yield { kind: "header", founding, ...header, ...(jumps.length > 0 && { jumps }) };
   yield* quotaRecords(quotas);
   for (const record of withRoots(copy, roots)) {
-    if (isKeptBesideNodes(record, holding)) yield record;
-    if (record.kind === "request") yield requestRecord(record.request, holding);
+    yield* besideNodes(record, holding);
     if (record.kind !== "node" || record.change.stat.ephemeralOwner !== 0) continue;
     const { path } = record.change;
     const ownership = zones.ownership(path);
@@ -62,6 +61,12 @@ export function* nextIncarnation(
     else if (roots.has(path)) yield blank(path);
   }
   return undefined;
+}
+
+/** What the cluster keeps of a record that is no node. */
+function besideNodes(record: SnapshotRecord, holding: Holding): readonly SnapshotRecord[] {
+  if (record.kind === "request") return [requestRecord(record.request, holding)];
+  return isKeptBesideNodes(record, holding) ? [record] : [];
 }
 
 /** A newer zone table may have given a write's zone to a cluster that lacks the write. */

@@ -52,6 +52,8 @@ export const OpenOutcome = {
   MOVED: 4,
   /** The consumer is not allowed to follow these changes. */
   DENIED: 5,
+  /** A snapshot would not reflect `after` yet. Try again, or try another member. */
+  BEHIND: 6,
 } as const;
 /** A value of OpenOutcome. Decoded fields may contain other values from newer senders. */
 export type OpenOutcome = (typeof OpenOutcome)[keyof typeof OpenOutcome];
@@ -242,6 +244,11 @@ export interface IOpenChanges {
   readonly copiedParts: number;
   /** The zones that a consuming cluster stores. If unset, it stores all. */
   readonly selection: IZoneSelection | undefined;
+  /**
+   * Positions that a snapshot must reflect. Those of abandoned histories, and of clusters that the
+   * producer does not follow, are ignored.
+   */
+  readonly after: readonly IPosition[];
   /** Set by a region that takes STALE in place of a snapshot with part of a third region's copy. */
   readonly needsWhole: boolean;
 }
@@ -302,6 +309,12 @@ export function writeOpenChanges(m: Encodable<IOpenChanges>, w: Writer): void {
     writeZoneSelection(m.selection, w);
     w.end(start);
   }
+  if (m.after !== undefined)
+    for (const item of m.after) {
+      const start = w.begin(122);
+      writePosition(item, w);
+      w.end(start);
+    }
   if (m.needsWhole !== undefined && m.needsWhole !== false) {
     w.bool(160, m.needsWhole);
   }
@@ -322,6 +335,7 @@ export function readOpenChanges(r: Reader): IOpenChanges {
   let copyValue = "";
   let copiedPartsValue = 0;
   let selectionValue: IZoneSelection | undefined;
+  const afterValue: IPosition[] = [];
   let needsWholeValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
@@ -368,6 +382,9 @@ export function readOpenChanges(r: Reader): IOpenChanges {
       case 114:
         selectionValue = readNested(r, readZoneSelection);
         break;
+      case 122:
+        afterValue.push(readNested(r, readPosition));
+        break;
       case 160:
         needsWholeValue = r.uint32() !== 0;
         break;
@@ -390,6 +407,7 @@ export function readOpenChanges(r: Reader): IOpenChanges {
     copy: copyValue,
     copiedParts: copiedPartsValue,
     selection: selectionValue,
+    after: afterValue,
     needsWhole: needsWholeValue,
   };
 }
@@ -443,7 +461,10 @@ export interface IChangeFrame {
   readonly packed: Uint8Array;
   /** The changes up to the bookmark that belong to recorded traces. */
   readonly traces: readonly ITracedChange[];
-  /** The current inventory. Sent only on request: before the first change, and whenever it changes. */
+  /**
+   * The current inventory. Sent before the first change, and whenever it changes. Without
+   * `takes_inventory` it has only `withheld`, and is first sent when the stream omits a zone.
+   */
   readonly inventory: IInventory | undefined;
   /** A requested part of a range, as it is at the bookmark's position. */
   readonly range: IRangePart | undefined;
@@ -663,7 +684,8 @@ export interface IWithheld {
   /**
    * Why the zone is omitted. "residency": the producer's region may not hold it. "caller": the
    * caller's region may not hold it. "tier": the global tier holds only strict zones. "uncopied":
-   * the producer has not mirrored the zone's home yet.
+   * the producer has not mirrored the zone's home yet. "group": the producer does not store this
+   * zone of a group. "edge": the producer is an edge that does not mirror it.
    */
   readonly cause: string;
   /** Cluster that owns the zone; empty for an eventual zone. */
@@ -767,7 +789,7 @@ export interface IOpened {
   readonly position: IPosition | undefined;
   /**
    * For FORKED, the last position that both histories share. For MOVED, `cluster` names the cluster
-   * to follow instead.
+   * to follow instead. For BEHIND, the position that the producer has not reached.
    */
   readonly fork: IPosition | undefined;
   /**

@@ -796,6 +796,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 stat: { type: "Stat", id: 3 },
                 siblings: { rule: "repeated", type: "Sibling", id: 4 },
                 isNull: { type: "bool", id: 5, protoName: "is_null" },
+                withheld: { type: "ErrorCode", id: 6 },
               },
             },
             Sibling: {
@@ -918,6 +919,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 copy: { type: "string", id: 12 },
                 copiedParts: { type: "uint64", id: 13, protoName: "copied_parts" },
                 selection: { type: "ZoneSelection", id: 14 },
+                after: { rule: "repeated", type: "Position", id: 15 },
                 needsWhole: { type: "bool", id: 20, protoName: "needs_whole" },
               },
             },
@@ -930,6 +932,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 OPEN_OUTCOME_FORKED: 3,
                 OPEN_OUTCOME_MOVED: 4,
                 OPEN_OUTCOME_DENIED: 5,
+                OPEN_OUTCOME_BEHIND: 6,
               },
             },
             ChangeFrame: {
@@ -2211,6 +2214,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 positions: { rule: "repeated", type: "Position", id: 3 },
                 error: { type: "Error", id: 4 },
                 laterResponses: { type: "uint32", id: 5, protoName: "later_responses" },
+                omitted: { rule: "repeated", type: "string", id: 6 },
               },
             },
             EventKind: {
@@ -2230,6 +2234,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 stat: { type: "Stat", id: 4 },
                 position: { type: "Position", id: 5 },
                 place: { type: "uint32", id: 20 },
+                maybeSeen: { type: "bool", id: 21, protoName: "maybe_seen" },
               },
             },
             CallOptions: {

@@ -3,12 +3,14 @@ import { permits, zoneAt } from "../policy.ts";
 import type { Circumstances } from "./circumstances.ts";
 import type { Finding } from "./finding.ts";
 
-/** No disk outside a residency has a plot's values. */
+/** No disk outside a residency has a plot's values. A witness keeps what it once could have. */
 export function* judgeDisks(plot: Circumstances, history: History): Iterable<Finding> {
-  for (const { root, node, region, writtenIn, foundIn } of history.sightings) {
+  for (const { root, node, region, isWitness, writtenIn, foundIn } of history.sightings) {
     const [written, found] = [history.rounds[writtenIn], history.rounds[foundIn]];
     if (root !== plot.plot.root || written === undefined || found === undefined) continue;
     if (permits(zoneAt(found.after, root), region)) continue;
+    const since = { fromMs: written.fromMs + 1, toMs: found.toMs };
+    if (isWitness && plot.mayBe(since, (policy) => permits(policy, region))) continue;
     const text = `the disk of ${node} in ${region} has values of ${root} from round ${writtenIn}`;
     yield { kind: "residency", atMs: found.toMs, text };
   }

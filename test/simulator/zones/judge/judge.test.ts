@@ -227,7 +227,9 @@ const cases: readonly (readonly [Kind, string, (isWrong: boolean) => Sketch])[] 
     "a witness gets restricted values",
     (isWrong) => ({
       zone: { residency: isWrong ? ["apac"] : ["apac", "eu-west"] },
-      sightings: [{ root, node: "w", region: "eu-west", writtenIn: 0, foundIn: 0 }],
+      sightings: [
+        { root, node: "w", region: "eu-west", isWitness: true, writtenIn: 0, foundIn: 0 },
+      ],
     }),
   ],
   [
