@@ -1,4 +1,4 @@
-/** The operator is told of the edits and flags that a node with data does not apply. */
+/** The operator learns of the edits and flags that a node with data does not apply. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 

@@ -151,7 +151,7 @@ test("a revocation ends open watches and streams of the caller, and only these",
     };
     const open = { consumer: "", region: "", from: undefined, ownOnly: false, unpacks: false };
     const frame = {
-      open: { ...open, prefixes: [path] },
+      open: { ...open, prefixes: [path], after: [] },
       creditBytes: 1_000_000,
       sentAtMs: 1,
       ranges: [],

@@ -92,7 +92,7 @@ test("change streams count as watches, and their data as data that was read", as
     };
     const open = { consumer: "", region: "", from: undefined, ownOnly: false, unpacks: false };
     const frame = {
-      open: { ...open, prefixes: [root] },
+      open: { ...open, prefixes: [root], after: [] },
       creditBytes: 60_000_000,
       sentAtMs: 1,
       ranges: [],

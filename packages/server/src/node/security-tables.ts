@@ -21,7 +21,11 @@ export function followSecurityTables(
 ): SecurityTables {
   const { revoked, tls } = context;
   const holder = tier.member ?? tier;
-  if (config.role === "witness" && tls !== undefined) return new WitnessTables(config, context);
+  if (config.role === "witness") {
+    // In plain text a witness has no identity with which to read the rules, and waits for none.
+    if (tls === undefined) return { rules: () => undefined, stop: () => undefined };
+    return new WitnessTables(config, context);
+  }
   const isLoaded = (): boolean => tier.member?.holdsState ?? tier.ready;
   const rules = (): KnownRules => (isLoaded() ? holder.tree?.rules : "unknown");
   if (revoked === undefined) return { rules, stop: () => undefined };

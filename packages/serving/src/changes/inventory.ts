@@ -60,7 +60,7 @@ export class Inventory {
     const losses = this.#nextLosses();
     const reached = [positionOf(this.#member), ...tree.cursors().values()];
     const own = { origin: tree.cluster, incarnation: tree.incarnation, jumps: tree.jumps };
-    // Its own is told even without jumps, so that a restore can tell none from unknown.
+    // It sends its own even without jumps, so that a restore can tell none from unknown.
     const mirrored = tree.authorities.numberings.all.filter(({ jumps }) => jumps.length > 0);
     const numberings = [own, ...mirrored];
     const incarnations = reached.map(({ incarnation }) => incarnation);
