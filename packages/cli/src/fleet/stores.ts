@@ -74,7 +74,7 @@ export async function show(name: string, options: DataOptions): Promise<ExitCode
 
 /** `meridian store move`: moves the store's zone. */
 export async function move(name: string, options: DataOptions & MoveFlags): Promise<ExitCode> {
-  return await moveZone((await find(name, options)).root, options, options);
+  return await moveZone((await find(name, options)).root, { ...options, isStore: true }, options);
 }
 
 /** Implements `meridian store rm`. */

@@ -14,6 +14,8 @@ export interface MoveFlags {
   readonly dryRun?: boolean;
   readonly lost?: boolean;
   readonly yes?: boolean;
+  /** Whether the zone is known to be a store, which keeps its zxids. */
+  readonly isStore?: boolean;
 }
 
 const steps: Readonly<Record<MoveStep, string>> = {
@@ -46,7 +48,7 @@ export async function move(
     zones.move(prefix, to, { onStep, onCopying }),
   );
   for (const text of storesInWords(moved)) note(text);
-  if (moved.from !== to) note(effectOnZxids);
+  if (moved.from !== to && !flags.isStore) note(effectOnZxids);
   if (done.at(-1) === "switched") {
     note(`${to} has not confirmed that it accepts writes: see \`meridian status\``);
   }
@@ -88,12 +90,12 @@ async function preview(prefix: string, to: string, options: DataOptions): Promis
 async function giveUp(
   { zones }: Meridian,
   prefix: string,
-  { to, yes = false }: MoveFlags,
+  { to, yes = false, isStore = false }: MoveFlags,
   { output }: DataOptions,
 ): Promise<ExitCode> {
   const plan = await zones.planLost(prefix, to);
   const told = lossOf(plan);
-  note(effectOnZxids);
+  if (!isStore) note(effectOnZxids);
   if (!yes) throw usageError(`${told}; confirm with --yes`);
   note(told);
   const moved = await zones.moveLost(prefix, plan.to);
