@@ -41,6 +41,8 @@ export interface AuditCheck {
   readonly last: string;
   /** Sequence numbers of the records before which others may be missing. Absent without any. */
   readonly gaps?: readonly number[];
+  /** Sequence number of the first record, if earlier ones were rotated out or removed. */
+  readonly beginsAt?: number;
 }
 
 const deadlineMs = 5_000;
@@ -105,7 +107,15 @@ export function verifyRecords(
     if (!follows) brokenAt ??= record?.sequence ?? count;
     last = createHash("sha256").update(line).digest("hex");
   }
-  return { count, brokenAt, last, ...(gaps.length > 0 && { gaps }) };
+  return { count, brokenAt, last, ...(gaps.length > 0 && { gaps }), ...startOf(records, earlier) };
+}
+
+function startOf(
+  [first = ""]: readonly string[],
+  earlier: AuditCheck,
+): Pick<AuditCheck, "beginsAt"> {
+  const beginsAt = (earlier.count === 0 ? parsed(first)?.sequence : earlier.beginsAt) ?? 1;
+  return beginsAt > 1 ? { beginsAt } : {};
 }
 
 function parsed(line: string): AuditRecord | undefined {

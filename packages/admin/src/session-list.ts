@@ -34,7 +34,7 @@ export interface SessionView {
   readonly silentMs: number | undefined;
   /** Number of ephemeral nodes that the session owns. */
   readonly ephemerals: number;
-  /** Number of the session's writes that have been applied. */
+  /** Sequence number of the last applied write. A door skips numbers when its client reconnects. */
   readonly writes: number;
   /** The client's connection, or undefined if no reachable member reports one. */
   readonly connection: SessionConnection | undefined;

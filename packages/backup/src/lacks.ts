@@ -113,13 +113,14 @@ export function uncovered(
  */
 export function lackInWords({ path, cause, home, residency }: Lack, region = "its region"): string {
   const permitted = residency.join(", ");
+  const caller = residency.includes(region) ? region : residency[0];
   switch (cause) {
     case "residency":
       return `${path}, which is restricted to ${permitted}; back it up from a permitted region`;
     case "caller":
       return (
         `${path}, which is restricted to ${permitted}; use a certificate ` +
-        `from \`meridian certs issue NAME --role admin --region ${region}\``
+        `from \`meridian certs issue NAME --role admin --region ${caller}\``
       );
     case "group":
       return `${path}, which lives in group ${home}; with {region} in --to, it has its own backup`;

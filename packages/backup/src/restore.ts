@@ -1,6 +1,12 @@
 import { type CreateOptions, type Meridian, nullData } from "@meridian/client";
 import { hasCode } from "@meridian/input";
-import { identityPath, regionsPath, revocationsPath, sequenceGap } from "@meridian/tree";
+import {
+  identityPath,
+  permission,
+  regionsPath,
+  revocationsPath,
+  sequenceGap,
+} from "@meridian/tree";
 import { CreateMode } from "@meridian/wire";
 import type { NodeRecord } from "./archive/format.ts";
 import { exactOf, nextNumberOf, numberAbove, type NumberingClient, skipTo } from "./numbering.ts";
@@ -107,11 +113,20 @@ async function reset(
   if (now.stat.ephemeralOwner !== 0) {
     throw new Error("a session or a lease owns this node now: restore it when that has ended");
   }
+  // This client counts as anyone, and has just read the node.
+  if (isProtected(node)) {
+    throw new Error("anyone may read this node now, unlike its copy: delete it, and repeat");
+  }
   // A key that was put on a mere parent is later than the backup, and stays.
   const isParent = container === true && bytes.byteLength === 0;
   if (isParent && now.stat.czxid !== exactOf(node).stat?.czxid) return "unchanged";
   await meridian.set(path, bytes);
   return "changed";
+}
+
+function isProtected({ access }: NodeRecord): boolean {
+  const isOpen = access?.some((it) => it.scheme === "world" && it.permissions & permission.read);
+  return isOpen === false;
 }
 
 /** Whether a node was an etcd key with an empty value, and this client may write it. */

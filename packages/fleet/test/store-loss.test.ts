@@ -85,3 +85,12 @@ test("a store stops with a second site of its group, or with the site that holds
   const groups = { wide: { heldBy: "primary" } };
   expect(remedies({ groups })).toEqual(["", "meridian global release --cluster wide"]);
 });
+
+test("the last full voter keeps all but the last writes, also without any mirror", () => {
+  const platform = platformOf();
+  const nodes = platform.nodes
+    .filter(({ role }) => role !== "regional-voter")
+    .map((node) => ({ ...node, isDown: node.region === a }));
+  const { zones } = loseRegion({ ...platform, nodes }, c);
+  expect(zones.find(({ prefix }) => prefix === "/")?.loss).toBe("last");
+});

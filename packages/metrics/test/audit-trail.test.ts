@@ -114,6 +114,7 @@ test("files are bounded, and the chain goes on from one to the next", async () =
   expect(records.length).toBeGreaterThan(3_000);
   expect(records.length).toBeLessThan(9_000);
   expect(verifyRecords(records).brokenAt).toBeUndefined();
+  expect(verifyRecords(records).beginsAt).toBe(12_001 - records.length);
   expect(JSON.parse(records.at(-1) ?? "").sequence).toBe(12_000);
   const { records: newest = [] } = await trail.list({ after: 0, limit: 2, newest: true });
   expect(newest).toEqual(records.slice(-2));

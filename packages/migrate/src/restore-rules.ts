@@ -4,6 +4,7 @@ import {
   accessPath,
   accountsName,
   nameOf,
+  quotasPath,
   regionsPath,
   revocationsPath,
   storesPath,
@@ -44,7 +45,13 @@ export async function keptRules(
       if (error.code !== "NO_NODE") refused.push({ path, reason: error.message });
     }
   }
-  return { kept, refused };
+  return { kept: withQuotas(kept, nodes), refused };
+}
+
+/** A store that is newer than the backup would otherwise lose its quota. */
+function withQuotas(kept: readonly string[], nodes: readonly NodeRecord[]): readonly string[] {
+  const isKept = kept.includes(storesPath) && nodes.some(({ path }) => path === quotasPath);
+  return isKept ? [...kept, quotasPath] : kept;
 }
 
 /** Names the lists that no restore replaces, unless they are known to equal the backup's. */

@@ -90,3 +90,20 @@ test("a restore does not reopen an entity that is moving, and mends a lost entry
   expect(await restore(...saved)).toMatchObject({ created: 2, refused: [] });
   expect(await read("city")).toBe("Portland");
 });
+
+test("a restore puts no protected value into a node that anyone may read", async () => {
+  const { client, done, restore } = await restoring();
+  await done(client.create("/z/key", "open"));
+  const access = [{ scheme: "digest", id: "ann:hash", permissions: 31 }];
+  const { refused } = await restore({ path: "/z/key", data: btoa("secret"), access });
+  expect(refused.map(({ path }) => path)).toEqual(["/z/key"]);
+  expect((await done(client.get("/z/key"))).text).toBe("open");
+});
+
+test("a restore that keeps the stores keeps their quotas", async () => {
+  const { client, done, restore } = await restoring();
+  const paths = ["/meridian/stores", "/meridian/quotas"];
+  await done(client.create(paths[0]!, "[]"));
+  const { kept } = await restore(...paths.map((path) => ({ path, data: btoa("[ ]") })));
+  expect(kept).toEqual(paths);
+});

@@ -56,6 +56,8 @@ export class ConsistencyChecker {
     const clusters = Object.keys(all).map((cluster): ClusterCoverage => {
       const register = this.#registers.get(cluster);
       if (register !== undefined) return { cluster, ...register.coverage };
+      if (this.#isChosen(cluster) && all[cluster]?.leader === "")
+        return { cluster, state: "failing", reason: "no leader is known", strictReads: 0 };
       const kind = isGroup(all[cluster]) ? "group" : "region";
       const reason = skipped[this.#isChosen(cluster) ? kind : "unchosen"];
       return { cluster, state: "skipped", reason, strictReads: 0 };

@@ -5,7 +5,7 @@ import { groupsPath, isWithin, systemPath } from "@meridian/tree";
 /** Whether the checks write to a cluster, and read their writes back. */
 export interface ClusterCoverage {
   readonly cluster: string;
-  /** "skipped" if the checks do not try, and "failing" if they have not succeeded lately. */
+  /** "skipped" if the checks do not try, and "failing" if they cannot succeed at present. */
   readonly state: "checked" | "failing" | "skipped";
   /** Why it is not checked; otherwise "". */
   readonly reason: string;

@@ -94,7 +94,8 @@ async function check(
     });
     await print(table(["NODE", "RECORDS", "CHAIN", "LAST"], rows));
   }
-  for (const { node, gaps } of checks) {
+  for (const { node, gaps, beginsAt } of checks) {
+    if (beginsAt) note(`${node} begins at record ${beginsAt}: earlier ones were not checked`);
     if (gaps) note(`${node} may have lost records in a crash, before record ${gaps.join(", ")}`);
   }
   if (checks.some(({ brokenAt }) => brokenAt !== undefined)) return exitCodes.failure;

@@ -165,7 +165,7 @@ export function noteLeaderless({ id, isLeaderless }: Manifest): void {
 }
 
 function noteKept(kept: string): void {
-  const rules = kept === "/meridian/stores" ? "stores" : "access rules";
+  const rules = /^\/meridian\/(stores|quotas)$/.exec(kept)?.[1] ?? "access rules";
   const [what, it] = kept.endsWith("/token") ? ["fencing token", "it"] : [rules, "them"];
   note(`kept the present ${what} in ${kept}: to replace ${it}, restore with that --path`);
 }

@@ -190,13 +190,15 @@ async function createOne(
     await checkThere(meridian, choice);
     if (!to.startsWith("s3://")) makeDirectory(to);
     const region = cluster ?? meridian.region;
+    // Unless it is one cluster's part, the backup has the global tier's data too.
+    const sources = [clusters[region], clusters[cluster ?? "global"]];
     return await createBackup(meridian, store, {
       path,
       region,
       cluster,
       isPart: cluster === undefined ? undefined : true,
       // A continuous backup receives any missing changes once a leader is elected.
-      isLeaderless: !follow && clusters[region]?.leader === "" ? true : undefined,
+      isLeaderless: !follow && sources.some((it) => it?.leader === "") ? true : undefined,
       incarnations: Object.fromEntries(
         Object.values(clusters).map(({ name, incarnation }) => [name, incarnation]),
       ),

@@ -28,6 +28,7 @@ export async function changes(options: ChangesOptions): Promise<ExitCode> {
       consumer: `meridian changes, process ${process.pid}`,
       signal: limit.signal,
     });
+    limit.beginAt(events.ready);
     let noted = "";
     for await (const event of events) {
       const { omitted } = events;

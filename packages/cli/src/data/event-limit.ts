@@ -13,6 +13,7 @@ export class EventLimit implements Disposable {
   readonly #timeoutMs: number | undefined;
   readonly #cancel: () => void;
   #isLate = false;
+  #hasBegun = false;
   #told = 0;
 
   constructor({ once, count, timeout }: EventOptions & { readonly timeout?: number | undefined }) {
@@ -31,6 +32,14 @@ export class EventLimit implements Disposable {
     this.#cancel();
   }
 
+  /** Takes the promise that the stream has begun. Its iteration reports any failure. */
+  beginAt(ready: Promise<void>): void {
+    ready.then(
+      () => (this.#hasBegun = true),
+      () => undefined,
+    );
+  }
+
   /** Counts a printed event and returns whether the limit has been reached. */
   tell(): boolean {
     this.#told += 1;
@@ -39,11 +48,15 @@ export class EventLimit implements Disposable {
 
   /**
    * Checks the event count after the stream ends.
-   * @throws {CommandError} DEADLINE if the timeout expired before the requested count was reached.
+   * @throws {CommandError} DEADLINE if the timeout expired before the stream began, or before the
+   * requested count was reached.
    */
   end(): void {
-    if (!this.#isLate || this.#count === Infinity || this.#told >= this.#count) return;
-    const message = `received ${this.#told} of ${this.#count} events within ${this.#timeoutMs} ms`;
+    const isShort = this.#count !== Infinity && this.#told < this.#count;
+    if (!this.#isLate || (this.#hasBegun && !isShort)) return;
+    const message = isShort
+      ? `received ${this.#told} of ${this.#count} events within ${this.#timeoutMs} ms`
+      : `no node began to report within ${this.#timeoutMs} ms: see \`meridian status\``;
     throw new CommandError(exitCodes.unavailable, "DEADLINE", message, { retryable: false });
   }
 }

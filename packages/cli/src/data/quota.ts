@@ -6,12 +6,13 @@ import { channelOpener } from "../connection/certificates.ts";
 import { findPlatform } from "../connection/whereabouts.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { askTopology, directoryOf, knownNodes } from "../fleet/fleet.ts";
+import { askTopology, directoryOf, knownNodes, lookAtFleet } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { noteWildcard } from "../output/wildcard.ts";
 import type { DataOptions } from "./options.ts";
 import { withMeridian } from "./session.ts";
+import { noteOldTables } from "../fleet/old-tables.ts";
 
 const head = ["PATH", "NODES", "OF", "BYTES", "OF", "OWNER"];
 /** How long `quota set` waits for its quota to bind, unless `--timeout` is given. */
@@ -26,6 +27,8 @@ export async function list(path: string | undefined, options: DataOptions): Prom
     channelOpener(),
   ]);
   const found = await quotaUsages(await knownNodes(options), { openChannel, region });
+  // With an unreachable cluster, the list is marked as partial already.
+  if (found.unreachable.length === 0) await noteOldTables((await lookAtFleet(options)).nodes);
   const { unreachable } = found;
   const quotas = found.quotas.filter((quota) => path === undefined || quota.path === path);
   if (options.output === "json") await printJson({ quotas: quotas.map(jsonOf), unreachable });
@@ -50,10 +53,15 @@ export async function put(
     throw usageError("a quota requires --nodes N, --bytes N, or both");
   }
   noteWildcard(path);
-  const { putQuota } = await import("@meridian/admin");
+  const { putQuota, quotas: read } = await import("@meridian/admin");
   await withMeridian(options, async (meridian) => {
     const quota = { path, nodesMax, bytesMax };
+    const before = (await read(meridian)).find((it) => it.path === path);
     const quotas = await putQuota(meridian, quota);
+    for (const unit of ["nodes", "bytes"] as const) {
+      const lifted = bounds[unit] === undefined ? before?.[`${unit}Max`] : undefined;
+      if (lifted) note(`${path} is no longer limited to ${lifted} ${unit}: name both bounds`);
+    }
     const notEnforcedBy = await awaitBinding(quota, options);
     if (options.output === "json") await printJson({ path, quotas, notEnforcedBy });
     for (const cluster of notEnforcedBy) {

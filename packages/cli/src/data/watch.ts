@@ -19,6 +19,7 @@ export async function watch(path: string, options: WatchOptions): Promise<ExitCo
     for (let place: string | undefined = from; ;) {
       const wanted = { ...reportedBy(options), withData, consistency, signal: limit.signal };
       await using events = meridian.watch(path, { ...wanted, from: place, onOmitted });
+      limit.beginAt(events.ready);
       try {
         for await (const event of events) {
           if (event.maybeSeen && output !== "json")

@@ -17,15 +17,16 @@ import { nodeConfig, parseFleet, readFleet, warningsOf } from "@meridian/fleet/f
 import { ConfigError, counted, listOf, makeDirectory } from "@meridian/input";
 import { type NodeConfig, unappliedStores, unappliedZones } from "@meridian/server/config";
 import { version } from "@meridian/server/version";
+import { baseName } from "@meridian/server/topology";
 
 import type { Output } from "../command/options.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { failureOf } from "../failure/report.ts";
-import { askTopology } from "../fleet/fleet.ts";
 import { allStores } from "../fleet/stores.ts";
 import { note, print, printJson } from "../output/print.ts";
+import { askShownTopology } from "../fleet/old-tables.ts";
 
 /** Options for `fleet init`. */
 export interface InitChoice {
@@ -147,14 +148,21 @@ export async function diff(
   choice: PlatformChoice & { readonly output: Output },
 ): Promise<ExitCode> {
   const fleet = readFleet(file);
-  const { nodes: running, zones } = await askTopology(choice);
+  const { nodes: running, zones } = await askShownTopology(choice);
   const found = differences(fleet.nodes, running);
   const configs = fleet.nodes.map(({ name }) => nodeConfig(fleet, name));
   const ofZones = configs.flatMap((config) => {
     if (zones.length > 0 || config.zones === undefined) return unappliedZones(config, zones);
     return "zones were not compared: the node that answered has none; ask a voter";
   });
-  const unapplied = [...new Set([...ofZones, ...(await storesInWords(configs, choice))])];
+  const ofSites = fleet.nodes.flatMap(({ name, group = "" }) => {
+    const there = running.find(({ node }) => baseName(node) === name)?.group ?? "";
+    if (group === "" || there === "" || there === group) return [];
+    return `${name}: its voter group is ${there}, but the file specifies ${group}`;
+  });
+  const unapplied = [
+    ...new Set([...ofSites, ...ofZones, ...(await storesInWords(configs, choice))]),
+  ];
   const lines = [...found.map(inWords), ...unapplied.map((text) => `! ${text}`)];
   if (choice.output === "json") await printJson({ differences: found, unapplied });
   else await print(`${lines.join("\n") || "no differences"}\n`);

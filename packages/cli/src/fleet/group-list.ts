@@ -7,6 +7,7 @@ import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { askNewNode, lookAtFleet } from "./fleet.ts";
 import { planRemoval, tellAdded, tellRemoved, withZoneTable } from "./region.ts";
+import { noteOldTables } from "./old-tables.ts";
 
 /** Options for `group remove`. */
 export interface RemovalOptions extends DataOptions {
@@ -18,6 +19,7 @@ export interface RemovalOptions extends DataOptions {
 export async function list(options: DataOptions): Promise<ExitCode> {
   // Only a group's leader knows its present members, as after a forced promotion.
   const { nodes, zones = [] } = await lookAtFleet(options);
+  await noteOldTables(nodes);
   const strict = zones.filter(({ consistency }) => consistency === "strict");
   const names = new Set(nodes.filter(isGroupMember).map(({ cluster }) => cluster));
   const groups = [...names].sort().map((name) => {

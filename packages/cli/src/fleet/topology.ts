@@ -5,11 +5,11 @@ import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { askTopology } from "./fleet.ts";
+import { askShownTopology } from "./old-tables.ts";
 
 /** `meridian topology`: lists the nodes that the platform reports. */
 export async function topology(choice: PlatformChoice, output: Output): Promise<ExitCode> {
-  const { nodes, regions } = await askTopology(choice);
+  const { nodes, regions } = await askShownTopology(choice);
   const rows = nodes.map((node) => ({ ...node, tier: tierName(node.tier) }));
   if (output === "json") await printJson({ nodes: rows, regions });
   else {
@@ -24,7 +24,7 @@ export async function topology(choice: PlatformChoice, output: Output): Promise<
 
 /** `meridian zones`: prints the zone table. */
 export async function zones(choice: PlatformChoice, output: Output): Promise<ExitCode> {
-  const { zones: entries, zonesVersion } = await askTopology(choice);
+  const { zones: entries, zonesVersion } = await askShownTopology(choice);
   if (output === "json") await printJson({ zones: entries, version: zonesVersion });
   else {
     // Show the edge column only if some zone is not fully mirrored to edges.

@@ -69,7 +69,9 @@ test("a double barrier does not open on a gap in a mixed list", async () => {
 test("recipes do not take a withheld child for an empty one", async () => {
   const fleet = new FakeFleet();
   const client = await fleet.client();
-  const children = [{ path: "x", stat: {}, withheld: ErrorCode.PERMISSION_DENIED }];
+  const children = [
+    { path: "x-0000000001", stat: { czxid: 1 }, withheld: ErrorCode.PERMISSION_DENIED },
+  ];
   for (const server of fleet.servers.values()) {
     server.script = (request) => request.children && { children: { children, stat: {} } };
   }
@@ -81,4 +83,6 @@ test("recipes do not take a withheld child for an empty one", async () => {
   ];
   const codes = await fleet.runtime.until(Promise.all(reads.map(codeOf)));
   expect(codes).toEqual(reads.map(() => "PERMISSION_DENIED"));
+  const holders = await fleet.runtime.until(client.lock(path).holders());
+  expect(holders).toMatchObject([{ withheld: "PERMISSION_DENIED" }]);
 });

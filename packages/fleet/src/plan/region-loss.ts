@@ -354,10 +354,10 @@ class Survivors {
   /** Estimates a strict zone's data loss. Only the regions in `replicate` copy a group's zone. */
   strictLoss(zone: PlacedZone): Loss {
     if (this.hasAll) return noLoss;
-    if (this.#name === undefined) return this.lossOf("global", zone);
     const mirrors = [zone.replicate ?? []].flat();
-    const residency = mirrors.includes("all") ? zone.residency : mirrors;
-    const loss = this.lossOf(this.#name, { ...zone, residency });
+    const residency =
+      this.#name === undefined || mirrors.includes("all") ? zone.residency : mirrors;
+    const loss = this.lossOf(this.#name ?? "global", { ...zone, residency });
     return this.canLead ? { ...loss, loss: "last" } : loss;
   }
 

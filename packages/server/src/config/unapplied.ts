@@ -7,7 +7,7 @@ import type { ZoneConfig } from "./settings.ts";
 /** A zone, as the table or the protocol has it. */
 type RunningZone = { readonly [Key in keyof ZoneConfig]?: unknown };
 /** A store, as the table or the protocol has it. */
-type RunningStore = { readonly [Key in keyof StoreRecord | "quotaBytes"]?: unknown };
+type RunningStore = { readonly [Key in keyof StoreRecord | "quotaBytes" | "home"]?: unknown };
 
 /** What each setting of a zone means when it is absent or empty. */
 const zoneDefaults: Readonly<Record<Exclude<keyof ZoneConfig, "prefix">, string>> = {
@@ -37,7 +37,7 @@ export function unappliedZones(
   });
 }
 
-/** Describes where existing stores differ from a file's. The file names only their first home. */
+/** Describes where existing stores differ from a file's. */
 export function unappliedStores(
   { stores = {} }: Pick<NodeConfig, "stores">,
   running: readonly RunningStore[],
@@ -53,6 +53,7 @@ export function unappliedStores(
       allow: "all",
       ownTls: "false",
       quotaBytes: "0",
+      ...(store.home !== undefined && there.home !== undefined && { home: "" }),
     };
     const found = compare({ ...store, quotaBytes: bytesOf(store.quota ?? "") }, there, defaults);
     return found.map((it) => `store ${name}: ${it}; the file changes no store that exists`);

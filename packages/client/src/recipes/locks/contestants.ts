@@ -1,3 +1,4 @@
+import type { MeridianErrorCode } from "@meridian/wire";
 import type { Stat } from "../../operations/receipt.ts";
 import { withText } from "../../operations/text.ts";
 import type { OperationOptions } from "../../routing/router.ts";
@@ -22,6 +23,8 @@ export interface Contestant {
   /** The contender's data, such as a name or an address. */
   readonly data: Uint8Array;
   readonly text: string;
+  /** Why `data` is empty, if the caller may not read it. */
+  readonly withheld?: MeridianErrorCode;
   /** The fencing token that the contender has, or will have, as the holder. */
   readonly fencingToken: number;
   /** Id of the session that owns the node. */
@@ -106,13 +109,14 @@ export async function contestants(
     const { children, receipt } = await client.children(path, { ...how, ...options });
     const found = new Map(children.map((child) => [child.name, child]));
     return inOrder(children).flatMap((place) => {
-      const { stat, data } = found.get(place.name) ?? {};
+      const { stat, data, withheld } = found.get(place.name) ?? {};
       if (stat === undefined || data === undefined) return [];
       return [
         withText(`${path}/${place.name}`, {
           place,
           path: `${path}/${place.name}`,
           data,
+          ...(withheld && { withheld }),
           fencingToken: tokenOf(stat, receipt),
           session: stat.ephemeralOwner,
           sinceMs: stat.ctimeMs,
