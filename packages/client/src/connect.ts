@@ -56,7 +56,7 @@ export async function connect(options: ConnectOptions): Promise<Meridian> {
   try {
     const starting = topology.start(given, options.connectDeadlineMs ?? connectDeadlineMs);
     await endingWith(options.signal, starting);
-    checkRegion(options.region, topology.directory.regions);
+    checkRegion(options.region, topology.directory.sites.all);
   } catch (error) {
     topology.close();
     pool.close();

@@ -130,7 +130,7 @@ The floor is a bare Node program that replicates writes over HTTP/2 to a quorum 
 An interrupted run prints the figures so far.
 
 With --regions, one system at a time runs in network namespaces, between which packets are delayed.
-This takes about seven minutes, and needs Linux, root, Go and the selected systems.
+This takes about nine minutes, and needs Linux, root, Go and the selected systems.
 
 Examples:
   $ meridian bench compare --quick
