@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { until } from "../support/condition.ts";
+import { patienceMs, until } from "../support/condition.ts";
 import { cleanEnvironment, type Ended, meridian, meridianOk, program } from "../support/program.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 
@@ -12,6 +12,8 @@ interface Plan {
   readonly regions: Readonly<Record<string, { readonly voters: number }>>;
   /** The names of the nodes, by the process that runs them. */
   readonly processes: Readonly<Record<string, readonly string[]>>;
+  /** Whether each node serves its metrics, on `sparePort`. */
+  readonly hasMetrics?: boolean;
   readonly [key: string]: unknown;
 }
 
@@ -57,10 +59,13 @@ export class StorePlatform implements AsyncDisposable {
 
   /** Writes the configurations with which nodes start from now on. */
   async render(changes: object = {}): Promise<void> {
-    const { processes: _, ...settings } = { ...this.#plan, ...changes };
+    const { processes: _, hasMetrics, ...settings } = { ...this.#plan, ...changes };
     const nodes = this.#names.map((name) => [
       name,
-      { address: `${this.hostOf(name)}:${this.#port}` },
+      {
+        address: `${this.hostOf(name)}:${this.#port}`,
+        ...(hasMetrics && { metrics: `${this.hostOf(name)}:${this.sparePort}` }),
+      },
     ]);
     const doors = { ports: `${this.storePort}-${this.storePort + 199}` };
     const isSmall = Object.keys(settings.regions).length === 0;
@@ -117,7 +122,8 @@ export class StorePlatform implements AsyncDisposable {
   }
 
   command(...args: readonly string[]): Promise<Ended> {
-    return meridian(args, { environment: { MERIDIAN_ENDPOINTS: this.endpoints.join() } });
+    const environment = { MERIDIAN_ENDPOINTS: this.endpoints.join() };
+    return meridian(args, { environment, deadlineMs: Math.ceil(patienceMs(40_000)) });
   }
 
   /** Runs a command that must succeed, and returns its output. */
