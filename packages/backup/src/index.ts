@@ -16,7 +16,12 @@ export { nextNumber, numbersAtOnceMax, usingNumbers } from "./numbering.ts";
 export { isHomeOf, lackInWords, lacksAt, lacksOf, subtreeOf, uncovered } from "./lacks.ts";
 export { planPrune, prunable, type PruneRules } from "./prune.ts";
 export { type Beginning, recordBeginning, recordWriting, Restores } from "./restores.ts";
-export { restoreNodes, type RestoreResult, type RestoringClient } from "./restore.ts";
+export {
+  type RestoredNode,
+  restoreNodes,
+  type RestoreResult,
+  type RestoringClient,
+} from "./restore.ts";
 export { openStore } from "./store/open-store.ts";
 export { newKey, parseKey, parseKeys } from "./store/keys.ts";
 export { SealedError, sealedStore } from "./store/sealed-store.ts";

@@ -3,6 +3,7 @@ import { hasCode } from "@meridian/input";
 import {
   identityPath,
   permission,
+  permits,
   regionsPath,
   revocationsPath,
   sequenceGap,
@@ -13,6 +14,12 @@ import { exactOf, nextNumberOf, numberAbove, type NumberingClient, skipTo } from
 
 /** The client methods that a restore needs. */
 export type RestoringClient = NumberingClient & Pick<Meridian, "create" | "get" | "set">;
+
+/** A node to restore. */
+export interface RestoredNode extends NodeRecord {
+  /** The list that the caller sets afterwards, if the node's list has never been changed. */
+  readonly laterAccess?: NodeRecord["access"];
+}
 
 /** The result of a restore. */
 export interface RestoreResult {
@@ -39,13 +46,13 @@ const openMax = 256;
  */
 export async function restoreNodes(
   meridian: RestoringClient,
-  nodes: Iterable<NodeRecord>,
+  nodes: Iterable<RestoredNode>,
   onProgress: (done: number) => void = () => {},
   gaps: number = 0,
 ): Promise<RestoreResult> {
   const counts = { created: 0, changed: 0, unchanged: 0, skipped: 0 };
   const refused: { path: string; reason: string }[] = [];
-  const restore = async (node: NodeRecord): Promise<void> => {
+  const restore = async (node: RestoredNode): Promise<void> => {
     try {
       // The running platform keeps its own identity and regions.
       if (node.path === identityPath || node.path === regionsPath) counts.unchanged += 1;
@@ -76,7 +83,7 @@ export async function restoreNodes(
 
 async function put(
   meridian: RestoringClient,
-  node: NodeRecord,
+  node: RestoredNode,
   gaps: number,
 ): Promise<"created" | "changed" | "unchanged"> {
   const { path, data = "", null: isNull, container, ttlMs, access } = node;
@@ -101,7 +108,7 @@ async function put(
 /** Gives an existing node the data that it has in the backup. */
 async function reset(
   meridian: RestoringClient,
-  node: NodeRecord,
+  node: RestoredNode,
   bytes: Uint8Array,
 ): Promise<"changed" | "unchanged"> {
   const { path, container } = node;
@@ -113,8 +120,9 @@ async function reset(
   if (now.stat.ephemeralOwner !== 0) {
     throw new Error("a session or a lease owns this node now: restore it when that has ended");
   }
+  const missing = node.access ?? (now.stat.aversion === 0 ? undefined : node.laterAccess);
   // This client counts as anyone, and has just read the node.
-  if (isProtected(node)) {
+  if (!permits(missing, permission.read, [])) {
     throw new Error("anyone may read this node now, unlike its copy: delete it, and repeat");
   }
   // A key that was put on a mere parent is later than the backup, and stays.
@@ -124,13 +132,8 @@ async function reset(
   return "changed";
 }
 
-function isProtected({ access }: NodeRecord): boolean {
-  const isOpen = access?.some((it) => it.scheme === "world" && it.permissions & permission.read);
-  return isOpen === false;
-}
-
 /** Whether a node was an etcd key with an empty value, and this client may write it. */
-function isEmptyKey(node: NodeRecord): boolean {
+function isEmptyKey(node: RestoredNode): boolean {
   if (node.data !== "" || (node.null ?? node.container ?? node.access) !== undefined) return false;
   const { mode, stat } = exactOf(node);
   return mode === CreateMode.VALUE || (stat?.version ?? 0) > 0;
@@ -162,8 +165,8 @@ async function createCounting(
 }
 
 /** Groups nodes by depth, so that parents are created before their children. */
-function byDepth(nodes: Iterable<NodeRecord>): readonly (readonly NodeRecord[])[] {
-  const levels: NodeRecord[][] = [];
+function byDepth(nodes: Iterable<RestoredNode>): readonly (readonly RestoredNode[])[] {
+  const levels: RestoredNode[][] = [];
   for (const node of nodes) {
     // The root always exists.
     if (node.path === "/") continue;

@@ -1,4 +1,4 @@
-import type { NodeRecord, RestoreResult, RestoringClient } from "@meridian/backup";
+import type { NodeRecord, RestoredNode, RestoreResult, RestoringClient } from "@meridian/backup";
 import { type AccessEntry, draftRequest, type Meridian, MeridianError } from "@meridian/client";
 import { hasCode } from "@meridian/input";
 
@@ -82,7 +82,7 @@ function withoutParentLists(
   nodes: readonly NodeRecord[],
   roots: readonly string[],
 ): {
-  readonly nodes: readonly NodeRecord[];
+  readonly nodes: readonly RestoredNode[];
   readonly lists: ReadonlyMap<string, readonly AccessEntry[]>;
 } {
   const parents = new Set(nodes.map(({ path }) => path.slice(0, path.lastIndexOf("/")) || "/"));
@@ -93,7 +93,7 @@ function withoutParentLists(
     // Skip the root, because its list would apply to the whole platform.
     if (access === undefined || node.path === "/" || !parents.has(node.path)) return node;
     lists.set(node.path, access);
-    return others;
+    return { ...others, laterAccess: access };
   });
   return { nodes: open, lists };
 }

@@ -1,6 +1,6 @@
 /** What a restore into a running platform leaves alone, and what it brings back. */
 import type { NodeRecord } from "@meridian/backup";
-import { FencedNode, StaleTokenError } from "@meridian/client";
+import { draftRequest, FencedNode, StaleTokenError } from "@meridian/client";
 import { restoreBackup } from "@meridian/migrate/restore";
 import { Change, CreateMode } from "@meridian/wire";
 import { expect, test } from "vitest";
@@ -96,6 +96,21 @@ test("a restore puts no protected value into a node that anyone may read", async
   await done(client.create("/z/key", "open"));
   const access = [{ scheme: "digest", id: "ann:hash", permissions: 31 }];
   const { refused } = await restore({ path: "/z/key", data: btoa("secret"), access });
+  expect(refused.map(({ path }) => path)).toEqual(["/z/key"]);
+  expect((await done(client.get("/z/key"))).text).toBe("open");
+});
+
+test("a restore puts no protected value into a parent that was opened to anyone", async () => {
+  const { client, done, restore } = await restoring();
+  const { receipt } = await done(client.create("/z/key", "open"));
+  const request = draftRequest();
+  const entries = [{ scheme: "world", id: "anyone", permissions: 31 }];
+  request.setAccess = { path: "/z/key", access: { entries }, version: 0 };
+  const session = client.session(receipt.position.cluster);
+  expect(await done(new Promise((resolve) => session.submit(request, resolve)))).toBeUndefined();
+  const access = [{ scheme: "digest", id: "ann:hash", permissions: 31 }];
+  const parent = { path: "/z/key", data: btoa("secret"), access };
+  const { refused } = await restore(parent, { path: "/z/key/child", data: "" });
   expect(refused.map(({ path }) => path)).toEqual(["/z/key"]);
   expect((await done(client.get("/z/key"))).text).toBe("open");
 });
