@@ -21,7 +21,7 @@ export { decodeLoss } from "./codec/replicated-value-codec.ts";
 export { crash, invariant } from "./invariant.ts";
 export { type Log, silentLog } from "./log.ts";
 export type { ServingNode, ForkPoint, Place } from "./serving-node.ts";
-export { Freshness } from "./staleness/freshness.ts";
+export { ageMaxMs, Freshness } from "./staleness/freshness.ts";
 export { durationBoundsSeconds, OperationMeter, type OperationName } from "./operation-meter.ts";
 export { encodeRefusal, type Refusal } from "./refusal.ts";
 export { ReaderBalance } from "./sessions/reader-balance.ts";

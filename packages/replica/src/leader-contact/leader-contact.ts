@@ -1,6 +1,6 @@
 import type { Random } from "@meridian/consensus";
 import type { LivenessAnswer, LivenessReport, OriginAge, TakenPosition } from "@meridian/transport";
-import { type Clock, Freshness, SteadyClock, Timings } from "@meridian/serving";
+import { ageMaxMs, type Clock, Freshness, SteadyClock, Timings } from "@meridian/serving";
 import { ClusterTime, sameMs } from "./cluster-time.ts";
 import { LeaseClock } from "./lease-clock.ts";
 import { MirrorCoverage } from "./mirror-coverage.ts";
@@ -16,8 +16,6 @@ export const contactMsMin = 125;
 /** Maximum interval between exchanges with the leader when there are no heartbeats. */
 export const contactMsMax = 350;
 const noReports: readonly [] = [];
-/** The value that is sent for an unknown age. */
-const ageMaxMs = 2 ** 40;
 
 /** The disk and memory alarms in an exchange between the leader and a member. */
 interface HealthExchange {

@@ -23,7 +23,7 @@ interface Known {
  */
 const proofsMax = 64;
 /** The age that stands for an unknown one in a message. */
-const ageMaxMs = 2 ** 40;
+export const ageMaxMs: number = 2 ** 40;
 
 /**
  * Tracks an upper bound on the age of mirrored data, per origin, without comparing clocks across
