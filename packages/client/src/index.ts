@@ -160,6 +160,7 @@ export {
   type ChildList,
   type Done,
   type Existence,
+  type Listed,
   type MultiDone,
   type MultiPart,
   type Sibling,

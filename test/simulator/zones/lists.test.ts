@@ -84,6 +84,29 @@ test.each([inGroup, resident])("a change stream names a zone that it omits: %j",
   expect(streams[0]?.omitted).toEqual(["/y", "/z"]);
 });
 
+/** Its ancestors make the creation of this node too large for a frame between regions. */
+const deep = `/regions/${a}${`/${"n".repeat(99)}`.repeat(250)}`;
+
+test("a change stream marks a new copy during which its prefix came and went", async () => {
+  const { client, at, done, link, run } = await staged();
+  const [changes, events] = [at(c).changes({ prefix: "/z/job" }), [] as TransactionEvent[]];
+  await done(changes.ready);
+  const reading = (async () => {
+    for await (const event of changes) {
+      if (event.kind === "transaction" && events.push(event) && !event.isCopy) return;
+    }
+  })();
+  link(a, c, { cut: true });
+  await done(client.create(deep, "", { parents: true }));
+  await done(client.create("/z/job"));
+  await done(client.delete("/z/job"));
+  link(a, c, { cut: false });
+  await run(10_000);
+  await done(client.create("/z/job"));
+  await done(reading);
+  expect(events.map((it) => `${it.isCopy} ${it.changes.length}`)).toEqual(["true 0", "false 1"]);
+});
+
 test("a change stream marks the differences of a new copy", async () => {
   const { client, at, done, link, run } = await staged();
   const [changes, events] = [at(c).changes({ prefix: "/z" }), [] as TransactionEvent[]];
@@ -96,10 +119,7 @@ test("a change stream marks the differences of a new copy", async () => {
   await done(client.set("/z", "alone"));
   await run(1_000);
   link(a, c, { cut: true });
-  // The ancestors make the transaction too large for a frame between regions.
-  await done(
-    client.create(`/regions/${a}${`/${"n".repeat(99)}`.repeat(250)}`, "", { parents: true }),
-  );
+  await done(client.create(deep, "", { parents: true }));
   for (const name of ["1", "2"]) await done(client.create(`/z/${name}`));
   link(a, c, { cut: false });
   await done(reading);

@@ -6,7 +6,7 @@ import { withMeridian } from "../data/session.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
-import { print, printJson } from "../output/print.ts";
+import { note, print, printJson } from "../output/print.ts";
 
 /** Options for `homes ls`. */
 export interface ListFlags {
@@ -41,7 +41,9 @@ export async function list(
   const users = await withMeridian(options, (meridian) => {
     return meridian.homes(path).list({ home, limit, startAfter });
   });
-  if (options.output === "json") await printJson({ users: users.map(jsonOf) });
+  const { isMixed } = users;
+  if (isMixed) note("the directory changed while it was listed, so the list is no snapshot");
+  if (options.output === "json") await printJson({ users: users.map(jsonOf), isMixed });
   else await print(fittingTable(columns, users, terminalWidth()));
   return exitCodes.ok;
 }

@@ -163,7 +163,8 @@ export class TransactionEvent extends StreamEvent {
 
   /**
    * Whether the changes are the differences that a new copy of the origin has brought. They stand
-   * for any number of transactions. To get each one, follow the origin itself.
+   * for any number of transactions, and are empty if those cancel out. To get each one, follow the
+   * origin itself.
    */
   get isCopy(): boolean {
     return this.position.index === 0;

@@ -321,7 +321,7 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
       const position = { cluster: origin, incarnation, index };
       if (this.#progress.covers(position)) continue;
       if (index > 0) this.#progress.add(position);
-      if (changes.length === 0) continue;
+      if (changes.length === 0 && index > 0) continue;
       const list = changes.map((change) => new NodeChange(change));
       events.push(new TransactionEvent(position, timeMs, list, this.#progress.list));
     }

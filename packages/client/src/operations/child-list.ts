@@ -1,6 +1,6 @@
 import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
 import { joinPath } from "@meridian/zones";
-import type { Child, ChildList } from "./result.ts";
+import type { Child, ChildList, Listed } from "./result.ts";
 
 /** The usual page size. The server may return fewer entries. */
 const pageMax = 1_000;
@@ -60,6 +60,11 @@ export function readable(parent: string, { children }: ChildList): readonly Chil
     if (withheld !== undefined) throw unreadable(parent, name, withheld);
   }
   return children;
+}
+
+/** Marks entries that were derived from a mixed list. */
+export function listed<T>(from: { readonly isMixed?: boolean }, entries: readonly T[]): Listed<T> {
+  return from.isMixed === true ? Object.assign([...entries], { isMixed: true as const }) : entries;
 }
 
 /** The error of an operation that needs the data of a withheld child. */

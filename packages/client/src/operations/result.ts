@@ -118,6 +118,9 @@ export interface ChildList {
   readonly receipt: Receipt;
 }
 
+/** A recipe's list. It is a snapshot, unless it has `isMixed` as a `ChildList` may. */
+export type Listed<T> = readonly T[] & { readonly isMixed?: true };
+
 /** The result of one part of a multi. `stat` is undefined for checks and deletions. */
 export interface MultiPart {
   readonly path: string;

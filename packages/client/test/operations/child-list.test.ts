@@ -86,3 +86,22 @@ test("recipes do not take a withheld child for an empty one", async () => {
   const holders = await fleet.runtime.until(client.lock(path).holders());
   expect(holders).toMatchObject([{ withheld: "PERMISSION_DENIED" }]);
 });
+
+test.each([true, false])("the lists of recipes pass on that isMixed is %s", async (isMixed) => {
+  const fleet = new FakeFleet();
+  fleet.cluster("global").seed(path);
+  const client = await fleet.client();
+  const list = await fleet.runtime.until(client.children(path));
+  vi.spyOn(client, "children").mockResolvedValue({ ...list, isMixed });
+  const locks = [client.lock(path), client.readWriteLock(path), client.semaphore(path, 2)];
+  const reads = [
+    client.discovery(path).services(),
+    client.discovery(path).find("web"),
+    client.membership(path).members(),
+    client.homes(path).list(),
+    client.election(path).candidates(),
+    ...locks.flatMap((lock) => [lock.holders(), lock.waiters()]),
+  ];
+  const lists = await fleet.runtime.until(Promise.all(reads));
+  expect(lists.map((it) => it.isMixed === true)).toEqual(reads.map(() => isMixed));
+});

@@ -27,6 +27,7 @@ import type { ChangePacker, FrameContent } from "./change-packer.ts";
 import { type Clock, inTurn } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { Bookmarks } from "./bookmarks.ts";
+import { copyNotice } from "./copy-notice.ts";
 import { edgeOf, withinEdge } from "./edge-filter.ts";
 import { costOf, frameBytesMax, isApart } from "./frame-sizes.ts";
 import { Inventory } from "./inventory.ts";
@@ -577,9 +578,9 @@ export class Consumer implements FrameHandler<IFollowFrame> {
       }
       read = index;
       const asked = this.#filter(transaction);
-      const passed = asked && access.pass(tree, asked);
+      const passed = asked ? access.pass(tree, asked) : copyNotice(tree, transaction, this.#open);
       // The key includes the region, and residency treats all callers in a region alike.
-      isShared &&= passed === asked || access.isExempt;
+      isShared &&= passed === asked || (access.isExempt && asked !== undefined);
       if (passed === undefined) continue;
       if ("code" in passed) return passed;
       indexes.push(index);

@@ -1,5 +1,6 @@
 import { MeridianError } from "@meridian/wire";
-import { readable } from "../../operations/child-list.ts";
+import { listed, readable } from "../../operations/child-list.ts";
+import type { Listed } from "../../operations/result.ts";
 import { invalidArgument } from "../../invalid-argument.ts";
 import type { ReadOptions } from "../../options.ts";
 import { firstCreation } from "../membership/first-creation.ts";
@@ -79,9 +80,10 @@ export class Discovery extends Recipe<RenewingContext> {
   }
 
   /** Lists the names of the services that have, or once had, instances. */
-  async services(options: ReadOptions = {}): Promise<readonly string[]> {
+  async services(options: ReadOptions = {}): Promise<Listed<string>> {
     try {
-      return (await this.client.children(this.path, options)).names;
+      const list = await this.client.children(this.path, options);
+      return listed(list, list.names);
     } catch (error) {
       if (hasCode(error, "NO_NODE")) return [];
       throw error;
@@ -89,15 +91,16 @@ export class Discovery extends Recipe<RenewingContext> {
   }
 
   /** The healthy instances of a service, sorted by id. */
-  async find(service: string, options: FindOptions = {}): Promise<readonly ServiceInstance[]> {
+  async find(service: string, options: FindOptions = {}): Promise<Listed<ServiceInstance>> {
     assertName(service);
     try {
       const path = `${this.path}/${service}`;
       const list = await this.client.children(path, { ...options, withData: true });
-      return readable(path, list).flatMap(({ name, data }) => {
+      const instances = readable(path, list).flatMap(({ name, data }) => {
         const instance = decodeInstance(service, name, data);
         return instance === undefined || !fits(instance, options) ? [] : [instance];
       });
+      return listed(list, instances);
     } catch (error) {
       if (hasCode(error, "NO_NODE")) return [];
       throw error;

@@ -1,5 +1,6 @@
 import { MeridianError } from "@meridian/wire";
-import { readable } from "../../operations/child-list.ts";
+import { listed, readable } from "../../operations/child-list.ts";
+import type { Listed } from "../../operations/result.ts";
 import { deleteSubtree } from "../../operations/recursive-delete.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
@@ -103,7 +104,7 @@ export class Homes implements HomeDirectory {
    * Lists entities sorted by id, from the mirror in the caller's region.
    * @throws {MeridianError} NO_NODE when the directory does not exist.
    */
-  async list(options: ListHomesOptions = {}): Promise<readonly HomeRecord[]> {
+  async list(options: ListHomesOptions = {}): Promise<Listed<HomeRecord>> {
     const { home, ...how } = options;
     if (home !== undefined) this.#checkRegion(home);
     const paging = { ...how, withData: true, consistency: "regional" } as const;
@@ -111,7 +112,7 @@ export class Homes implements HomeDirectory {
     const records = readable(this.path, list).map(({ name, data }) => {
       return this.#recordOf(name, Buffer.from(data ?? "").toString());
     });
-    return home === undefined ? records : records.filter((record) => record.home === home);
+    return listed(list, home === undefined ? records : records.filter((it) => it.home === home));
   }
 
   /**

@@ -1,4 +1,6 @@
 import type { MeridianErrorCode } from "@meridian/wire";
+import { listed } from "../../operations/child-list.ts";
+import type { Listed } from "../../operations/result.ts";
 import type { Stat } from "../../operations/receipt.ts";
 import { withText } from "../../operations/text.ts";
 import type { OperationOptions } from "../../routing/router.ts";
@@ -103,12 +105,12 @@ export async function contestants(
   client: RecipeClient,
   path: string,
   how: OperationOptions,
-): Promise<readonly (Contestant & { readonly place: Place })[]> {
+): Promise<Listed<Contestant & { readonly place: Place }>> {
   const options = { consistency: "strict", withStats: true, withData: true } as const;
   try {
-    const { children, receipt } = await client.children(path, { ...how, ...options });
+    const { children, receipt, isMixed } = await client.children(path, { ...how, ...options });
     const found = new Map(children.map((child) => [child.name, child]));
-    return inOrder(children).flatMap((place) => {
+    const line = inOrder(children).flatMap((place) => {
       const { stat, data, withheld } = found.get(place.name) ?? {};
       if (stat === undefined || data === undefined) return [];
       return [
@@ -123,6 +125,7 @@ export async function contestants(
         }),
       ];
     });
+    return listed({ isMixed }, line);
   } catch (error) {
     if (hasCode(error, "NO_NODE")) return [];
     throw error;

@@ -1,3 +1,5 @@
+import { listed } from "../../operations/child-list.ts";
+import type { Listed } from "../../operations/result.ts";
 import { withText } from "../../operations/text.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
@@ -57,8 +59,9 @@ export class Election extends Recipe {
   }
 
   /** The candidates other than the leader, in the order in which they would take over. */
-  async candidates(options: OperationOptions = {}): Promise<readonly Contestant[]> {
-    return (await contestants(this.client, this.path, options)).slice(1);
+  async candidates(options: OperationOptions = {}): Promise<Listed<Contestant>> {
+    const line = await contestants(this.client, this.path, options);
+    return listed(line, line.slice(1));
   }
 
   /**

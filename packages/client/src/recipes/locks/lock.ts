@@ -1,3 +1,5 @@
+import { listed } from "../../operations/child-list.ts";
+import type { Listed } from "../../operations/result.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
@@ -45,13 +47,15 @@ export class Lock extends Recipe {
   }
 
   /** The holder of the lock, if there is one. */
-  async holders(options: OperationOptions = {}): Promise<readonly Contestant[]> {
-    return (await contestants(this.client, this.path, options)).slice(0, 1);
+  async holders(options: OperationOptions = {}): Promise<Listed<Contestant>> {
+    const line = await contestants(this.client, this.path, options);
+    return listed(line, line.slice(0, 1));
   }
 
   /** The clients waiting for the lock, in the order in which they will acquire it. */
-  async waiters(options: OperationOptions = {}): Promise<readonly Contestant[]> {
-    return (await contestants(this.client, this.path, options)).slice(1);
+  async waiters(options: OperationOptions = {}): Promise<Listed<Contestant>> {
+    const line = await contestants(this.client, this.path, options);
+    return listed(line, line.slice(1));
   }
 
   #contender(): Contender {

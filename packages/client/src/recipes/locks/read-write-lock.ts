@@ -1,3 +1,5 @@
+import { listed } from "../../operations/child-list.ts";
+import type { Listed } from "../../operations/result.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
@@ -66,15 +68,15 @@ export class ReadWriteLock extends Recipe {
   }
 
   /** The current holders: one writer, or any number of readers. */
-  async holders(options: OperationOptions = {}): Promise<readonly Contestant[]> {
+  async holders(options: OperationOptions = {}): Promise<Listed<Contestant>> {
     const line = await contestants(this.client, this.path, options);
-    return line.slice(0, holderCount(line.map(({ place }) => place)));
+    return listed(line, line.slice(0, holderCount(line.map(({ place }) => place))));
   }
 
   /** The clients waiting for the lock, in order of arrival. */
-  async waiters(options: OperationOptions = {}): Promise<readonly Contestant[]> {
+  async waiters(options: OperationOptions = {}): Promise<Listed<Contestant>> {
     const line = await contestants(this.client, this.path, options);
-    return line.slice(holderCount(line.map(({ place }) => place)));
+    return listed(line, line.slice(holderCount(line.map(({ place }) => place))));
   }
 
   #contender(contention: Contention): Contender {

@@ -1,4 +1,6 @@
 import { MeridianError } from "@meridian/wire";
+import { listed } from "../../operations/child-list.ts";
+import type { Listed } from "../../operations/result.ts";
 import { withText } from "../../operations/text.ts";
 import type { MultiOperation } from "../../options.ts";
 import type { OperationOptions } from "../../routing/router.ts";
@@ -129,9 +131,9 @@ export class Semaphore extends Recipe {
   }
 
   /** The permit holders, sorted by slot. */
-  async holders(options: OperationOptions = {}): Promise<readonly PermitHolder[]> {
+  async holders(options: OperationOptions = {}): Promise<Listed<PermitHolder>> {
     const taken = await this.#slots.taken(options);
-    return taken.map(({ slot, path, stat, data, fencingToken }) => {
+    const holders = taken.map(({ slot, path, stat, data, fencingToken }) => {
       return withText(path, {
         slot,
         path,
@@ -141,10 +143,11 @@ export class Semaphore extends Recipe {
         sinceMs: stat.ctimeMs,
       });
     });
+    return listed(taken, holders);
   }
 
   /** The clients waiting for a permit, in the order in which they will acquire one. */
-  async waiters(options: OperationOptions = {}): Promise<readonly Contestant[]> {
+  async waiters(options: OperationOptions = {}): Promise<Listed<Contestant>> {
     return await contestants(this.client, this.#queue, options);
   }
 

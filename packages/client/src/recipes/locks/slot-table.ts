@@ -1,3 +1,5 @@
+import { listed } from "../../operations/child-list.ts";
+import type { Listed } from "../../operations/result.ts";
 import type { Stat } from "../../operations/receipt.ts";
 import type { MultiOperation } from "../../options.ts";
 import type { OperationOptions } from "../../routing/router.ts";
@@ -43,20 +45,21 @@ export class SlotTable {
   }
 
   /** The taken slots, sorted by number. */
-  async taken(how: OperationOptions = {}): Promise<readonly TakenSlot[]> {
+  async taken(how: OperationOptions = {}): Promise<Listed<TakenSlot>> {
     const options = { consistency: "strict", withStats: true, withData: true } as const;
     try {
-      const { children, receipt } = await this.#client.children(this.path, { ...how, ...options });
-      return children
+      const list = await this.#client.children(this.path, { ...how, ...options });
+      const slots = list.children
         .flatMap(({ name, stat, data }) => {
           if (!/^\d+$/.test(name) || stat === undefined || data === undefined) return [];
           const mark = Buffer.from(data.subarray(0, markLength)).toString("latin1");
           const path = `${this.path}/${name}`;
           const rest = data.subarray(markLength);
-          const fencingToken = tokenOf(stat, receipt);
+          const fencingToken = tokenOf(stat, list.receipt);
           return [{ slot: Number(name), path, stat, mark, data: rest, fencingToken }];
         })
         .sort((a, b) => a.slot - b.slot);
+      return listed(list, slots);
     } catch (error) {
       if (hasCode(error, "NO_NODE")) return [];
       throw error;

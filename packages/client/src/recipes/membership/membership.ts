@@ -1,4 +1,5 @@
-import { readable } from "../../operations/child-list.ts";
+import { listed, readable } from "../../operations/child-list.ts";
+import type { Listed } from "../../operations/result.ts";
 import { invalidArgument } from "../../invalid-argument.ts";
 import type { Stat } from "../../operations/receipt.ts";
 import { withText } from "../../operations/text.ts";
@@ -67,13 +68,14 @@ export class Membership extends Recipe<RenewingContext> {
   }
 
   /** The members, sorted by name. */
-  async members(options: ReadOptions = {}): Promise<readonly GroupMember[]> {
+  async members(options: ReadOptions = {}): Promise<Listed<GroupMember>> {
     try {
       const wanted = { ...options, withStats: true, withData: true };
       const list = await this.client.children(this.path, wanted);
-      return readable(this.path, list).flatMap(({ name, stat, data }) => {
+      const members = readable(this.path, list).flatMap(({ name, stat, data }) => {
         return stat === undefined || data === undefined ? [] : membersOf(name, data, stat);
       });
+      return listed(list, members);
     } catch (error) {
       if (hasCode(error, "NO_NODE")) return [];
       throw error;
