@@ -10,6 +10,7 @@ export { type EntityCopy, entityCopyAt, isHomeEntry } from "./recipes/homes/home
 export {
   endingBehind,
   inOrder,
+  inTurns,
   isMisnamed,
   kazooMark,
   type Place,

@@ -208,6 +208,25 @@ test("an election reports each new leader, plain or the SDK's", async () => {
   expect((await second).fencingToken).toBe(leadership.fencingToken);
 });
 
+test("contenders named as etcd's are reported in their turn", async () => {
+  const path = "/regions/a/beside-etcd";
+  const [election, lock] = [sdk.election(path), sdk.lock(path)];
+  const enter = (name: string) =>
+    sdk.create(`${path}/${name}`, name, { mode: "ephemeral", parents: true });
+  await enter("f1");
+  const elected = election.elect({ data: "sdk" });
+  await untilQueued(path, 2);
+  await enter("a2");
+  await sdk.create(`${path}/b3`, "no contender");
+  expect(await election.leader()).toMatchObject({ text: "f1" });
+  expect(await b.call("Leader", { path })).toMatchObject({ node: `${path}/f1` });
+  expect(await lock.holders()).toMatchObject([{ text: "f1" }]);
+  expect(await lock.waiters()).toMatchObject([{ text: "sdk" }, { text: "a2" }]);
+  await sdk.delete(`${path}/f1`);
+  await using leadership = await elected;
+  expect(await election.leader()).toMatchObject({ path: leadership.path });
+});
+
 test.each(["/global", "/regions/a", "/shared", "/counted"])("%s counts", async (zone) => {
   if (zone === "/counted") await putZone(zone, { consistency: "eventual", conflict: "counter" });
   const path = `${zone}/visits/today`;

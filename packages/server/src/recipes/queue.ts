@@ -1,6 +1,7 @@
 import {
   endingBehind,
   inOrder,
+  inTurns,
   isMisnamed,
   kazooMark,
   type Place,
@@ -76,6 +77,11 @@ export class Queue {
   /** The state that the queue reflects. */
   get position(): IPosition {
     return this.#answer.position;
+  }
+
+  /** The contender whose turn it is, of any recipe. */
+  get holder(): Place | undefined {
+    return inTurns(this.#children)[0];
   }
 
   /** The places of a session. It has several only if two of its calls have raced. */

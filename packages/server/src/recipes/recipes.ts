@@ -190,7 +190,7 @@ function leader(call: RecipeCall, request: ILeaderRequest): Promise<Encodable<IL
   const { path, wait, knownFencingToken } = request;
   return call.repeat(async () => {
     const queue = await Queue.read(call, path);
-    const [first] = queue.places;
+    const first = queue.holder;
     const fencingToken = first === undefined ? 0 : queue.tokenOf(first);
     const node = first === undefined ? path : queue.pathOf(first);
     if (wait && fencingToken === knownFencingToken) {

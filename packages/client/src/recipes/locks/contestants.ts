@@ -86,6 +86,20 @@ export function unnumberedBefore(
     .sort((a, b) => a.number - b.number);
 }
 
+/** The contenders of all recipes, in the order of their turns. Unnumbered ones need stats. */
+export function inTurns(
+  children: readonly { readonly name: string; readonly stat?: Stat | undefined }[],
+): readonly Place[] {
+  const others = unnumberedBefore(children, undefined);
+  let next = 0;
+  const merged = inOrder(children).flatMap((place) => {
+    const first = next;
+    while ((others[next]?.number ?? Infinity) < arrivalOf(place.stat)) next += 1;
+    return [...others.slice(first, next), place];
+  });
+  return [...merged, ...others.slice(next)];
+}
+
 /**
  * A number that grows with the arrival of a node. One that has come with its zone is older than all
  * others, although its `czxid` is from another log: it has kept its token.
@@ -110,7 +124,7 @@ export async function contestants(
   try {
     const { children, receipt, isMixed } = await client.children(path, { ...how, ...options });
     const found = new Map(children.map((child) => [child.name, child]));
-    const line = inOrder(children).flatMap((place) => {
+    const line = inTurns(children).flatMap((place) => {
       const { stat, data, withheld } = found.get(place.name) ?? {};
       if (stat === undefined || data === undefined) return [];
       return [

@@ -8,7 +8,7 @@ import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
 import { hasCode, untilDone } from "../waiting/retry.ts";
 import { Contender, type ContendOptions, oneByOne } from "./contender.ts";
-import { type Contestant, contestants, inOrder } from "./contestants.ts";
+import { type Contestant, contestants, inTurns, isUnnumbered } from "./contestants.ts";
 import type { HeldNode } from "./held-node.ts";
 import { Held } from "./held.ts";
 
@@ -118,8 +118,11 @@ export class Election extends Recipe {
     const next = sharedDeadline(this.context.runtime, strict);
     for (;;) {
       try {
-        const { children } = await this.client.children(this.path, next());
-        const [first] = inOrder(children);
+        let list = await this.client.children(this.path, next());
+        if (list.children.some(isUnnumbered)) {
+          list = await this.client.children(this.path, { ...next(), withStats: true });
+        }
+        const [first] = inTurns(list.children);
         if (first === undefined) return undefined;
         const { path, data, stat, receipt } = await this.client.get(
           `${this.path}/${first.name}`,
