@@ -107,6 +107,19 @@ test("a change stream marks a new copy during which its prefix came and went", a
   expect(events.map((it) => `${it.isCopy} ${it.changes.length}`)).toEqual(["true 0", "false 1"]);
 });
 
+test("a watch marks the creations that a new copy reorders", async () => {
+  const { client, at, done, link } = await staged();
+  const watch = at(c).watch("/z", { recursive: true });
+  await done(watch.ready);
+  link(a, c, { cut: true });
+  await done(client.create(deep, "", { parents: true }));
+  for (const name of ["2", "1"]) await done(client.create(`/z/${name}`));
+  link(a, c, { cut: false });
+  for (const path of ["/z", "/z/1", "/z/2"]) {
+    expect((await done(watch.next())).value).toMatchObject({ path, maybeSeen: true });
+  }
+});
+
 test("a change stream marks the differences of a new copy", async () => {
   const { client, at, done, link, run } = await staged();
   const [changes, events] = [at(c).changes({ prefix: "/z" }), [] as TransactionEvent[]];

@@ -93,9 +93,12 @@ function eventOf(
   return { kind, path, position, place, stat, data };
 }
 
-/** Whether a change carries an earlier write, as when a new home takes over a zone's root. */
+/**
+ * Whether a change carries an earlier write: a new home takes over a zone's root, or a copy brings
+ * its differences in the order of the tree.
+ */
 function isRestated({ kind, stat, stamp }: Change, index: number): boolean {
-  return kind === "changed" && stamp === undefined && stat.mzxid !== index;
+  return stamp === undefined && (index === 0 || (kind === "changed" && stat.mzxid !== index));
 }
 
 /**
