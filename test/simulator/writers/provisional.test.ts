@@ -77,6 +77,25 @@ test("a region that is cut off takes writes, and they are committed when it is b
   expect([after.text, after.receipt.provisional]).toEqual(["2", false]);
 });
 
+test("a near cache does not hide the client's own provisional write", async () => {
+  const stage = await stageWith("lww");
+  const { client } = stage.client("apac");
+  const open = async (path: string) => {
+    await stage.done(client.create(path, "0"));
+    return await stage.done(client.nearCache(path, { maxStalenessMs: 600_000 }));
+  };
+  const [cache, other] = [await open("/late/a"), await open("/late/b")];
+  await stage.scene.run(5_000);
+  await cutOff(stage);
+  await stage.done(client.set("/late/a", "1"));
+  expect(() => cache.get("/late/a")).toThrow(/STALE.*provisional/);
+  expect((await stage.done(client.get("/late/a", { consistency: "eventual" }))).text).toBe("1");
+  expect(other.get("/late/b")?.text).toBe("0");
+  stage.cut("apac", false);
+  await stage.scene.run(20_000);
+  expect(cache.get("/late/a")?.text).toBe("1");
+});
+
 test("a later write elsewhere supersedes a provisional one, which the journal keeps", async () => {
   const stage = await stageWith("lww");
   const { client } = stage.client("apac");

@@ -57,6 +57,26 @@ test("a cache is served where its zones are whole, and ends if one is refused", 
   for (const cache of caches) expect(() => cache.get("/z/in/n")).toThrow(/RESIDENCY_DENIED/);
 });
 
+test.each([homeIn(b), { consistency: "eventual" }])(
+  "a cache is as old as its oldest zone: %j",
+  async (zone) => {
+    const { done, run, at, stage } = await staged();
+    await done(at(a).zones.put("/z/in", zone));
+    await done(at(a).create("/z/in/n"));
+    await run(2_000);
+    const cached = at(c).cachedSubtree("/z");
+    await done(cached.ready);
+    await run(20_000);
+    expect(cached.stalenessMs).toBeLessThan(10_000);
+    stage.cut(b, true);
+    await run(20_000);
+    expect(cached.stalenessMs).toBeGreaterThanOrEqual(20_000);
+    stage.cut(b, false);
+    await run(20_000);
+    expect(cached.stalenessMs).toBeLessThan(10_000);
+  },
+);
+
 test("a watch that resumes within a transaction marks it, also at a new home", async () => {
   const { client, done, run, at } = await staged();
   await done(client.create("/z/first"));

@@ -8,6 +8,7 @@ import type { ChildrenOptions, ReadOptions } from "../options.ts";
 import type { CachedSubtree } from "../recipes/subtree/cached-subtree.ts";
 import type { CachedNode } from "../recipes/subtree/subtree-table.ts";
 import { defaultConsistency, originsOf, ownerOf } from "../routing/route.ts";
+import { SettlingWait } from "./settling-wait.ts";
 
 /** Options for a near cache. */
 export interface NearCacheOptions {
@@ -47,6 +48,7 @@ export class NearCache implements AsyncDisposable {
   readonly #context: ClientContext;
   readonly #subtree: CachedSubtree;
   readonly #maxStalenessMs: number;
+  readonly #settling: SettlingWait;
   readonly #servedBy: ServedBy;
   readonly #onClose: (cache: NearCache) => void;
   /** Version of the client's token when the copy was last known to cover that token. */
@@ -79,6 +81,7 @@ export class NearCache implements AsyncDisposable {
     this.#subtree = subtree;
     this.#maxStalenessMs = maxStalenessMs;
     this.#servedBy = Object.freeze({ region: context.topology.region, node: "", tier: "cache" });
+    this.#settling = new SettlingWait(context, this.path);
     this.#onClose = onClose;
   }
 
@@ -199,6 +202,8 @@ export class NearCache implements AsyncDisposable {
 
   /** Why the cache cannot serve reads, or undefined if it can. */
   #whyNot(maxStalenessMs: number): string | undefined {
+    const unsettled = this.#settling.whyNot();
+    if (unsettled !== undefined) return unsettled;
     const staleMs = this.#ageMs(this.#context.runtime.nowMs());
     if (!(staleMs <= maxStalenessMs)) return `may be ${Math.ceil(staleMs)} ms old`;
     if (this.#context.token.version === this.#coveredVersion) return undefined;

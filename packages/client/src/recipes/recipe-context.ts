@@ -26,6 +26,8 @@ import type { Watch, WatchOptions } from "../watch/watch.ts";
 export interface RecipeClient {
   /** The caller's region. */
   readonly region: string;
+  /** Covers all that the client has seen. */
+  readonly token: string;
   create(
     path: string,
     data?: string | Uint8Array,

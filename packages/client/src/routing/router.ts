@@ -10,6 +10,7 @@ import { checkCaller } from "./residency.ts";
 import { defaultConsistency, localSteps, ownerOf, readSteps, type Step } from "./route.ts";
 import { isUnavailable, reasonOf } from "./route-errors.ts";
 import type { OperationOptions, Pinned, Reading, RouterContext } from "./router-context.ts";
+import { UnsettledWrites } from "./unsettled-writes.ts";
 import { WriteRouter } from "./write-router.ts";
 import type { ZonePolicy } from "./zone-table.ts";
 import { OpenWrites } from "./open-writes.ts";
@@ -21,6 +22,7 @@ export type { OperationOptions, Pinned, Reading } from "./router-context.ts";
  * until one responds.
  */
 export class Router {
+  readonly unsettled: UnsettledWrites = new UnsettledWrites();
   readonly #context: RouterContext;
   readonly #failover: Failover;
   readonly #reads: ReadRunner;
@@ -32,7 +34,7 @@ export class Router {
     this.#failover = new Failover(context);
     this.#reads = new ReadRunner(context, this, this.#failover);
     this.#open = new OpenWrites(context);
-    this.#writes = new WriteRouter(context, this, this.#failover);
+    this.#writes = new WriteRouter(context, this, this.#failover, this.unsettled);
   }
 
   /** Whether this client avoids a lost region. */
@@ -53,6 +55,12 @@ export class Router {
   /** The regions, grouped by the roles of their nodes. */
   get sites(): Sites {
     return this.#context.directory().sites;
+  }
+
+  /** The zones that begin below a path. */
+  zonesBelow(path: string): readonly ZonePolicy[] {
+    const { zones, regions } = this.#context.directory();
+    return zones.zonesBelow(path, regions);
   }
 
   /** The policy of the zone that contains a path. */

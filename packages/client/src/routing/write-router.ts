@@ -9,6 +9,7 @@ import { mayBeIn } from "./residency.ts";
 import { isUnavailable, reasonOf, unanswered, unowned } from "./route-errors.ts";
 import type { RouterContext } from "./router-context.ts";
 import { submitUntil } from "./submission.ts";
+import type { UnsettledWrites } from "./unsettled-writes.ts";
 import { type ZonedWrite, ZoneLines } from "./zone-lines.ts";
 import type { ZonePolicy } from "./zone-table.ts";
 
@@ -39,12 +40,19 @@ export const redirectsMax: number = 3;
 export class WriteRouter {
   readonly #context: RouterContext;
   readonly #router: Owners;
+  readonly #unsettled: UnsettledWrites;
   readonly #failover: Failover;
   readonly #lines: ZoneLines<Write>;
   /** Number of writes so far. */
   #writes = 0;
 
-  constructor(context: RouterContext, router: Owners, failover: Failover) {
+  constructor(
+    context: RouterContext,
+    router: Owners,
+    failover: Failover,
+    unsettled: UnsettledWrites,
+  ) {
+    this.#unsettled = unsettled;
     this.#context = context;
     this.#router = router;
     this.#failover = failover;
@@ -90,7 +98,19 @@ export class WriteRouter {
       });
     };
     const either = { ...asked, policy, writeAtOwner };
-    writeEither(this.#context, either).then(asked.resolve, asked.reject);
+    const resolve = (answer: Answer): void => {
+      const { receiptId } = answer.response;
+      if (receiptId !== "") this.#noteProvisional(asked, receiptId);
+      asked.resolve(answer);
+    };
+    writeEither(this.#context, either).then(resolve, asked.reject);
+  }
+
+  #noteProvisional({ request }: AskedWrite, id: string): void {
+    for (const part of request.multi?.operations ?? [request]) {
+      const { path } = part.create ?? part.set ?? part.delete ?? {};
+      if (path !== undefined) this.#unsettled.note({ zone: this.#zoneOf(path).prefix, path, id });
+    }
   }
 
   #newWrite(policy: ZonePolicy, asked: AskedWrite): Write {

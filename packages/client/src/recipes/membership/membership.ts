@@ -38,6 +38,11 @@ export interface MembershipChange {
   readonly kind: "present" | "joined" | "changed" | "left";
   /** The member after the change, or before it if it has left. */
   readonly member: GroupMember;
+  /**
+   * Set on the first change after the group had to be read again. The differences come in no
+   * particular order, and lack members that came and went meanwhile.
+   */
+  readonly followsGap?: true;
 }
 
 /** A group whose members are ephemeral nodes. Requires a strict or regional zone. */
@@ -88,17 +93,24 @@ export class Membership extends Recipe<RenewingContext> {
    */
   async *changes(options: CachedSubtreeOptions = {}): AsyncGenerator<MembershipChange, undefined> {
     await using cached = new CachedSubtree(this.context, this.path, options);
+    let hasGap = false;
+    const marked = (change: MembershipChange): MembershipChange => {
+      if (!hasGap) return change;
+      hasGap = false;
+      return { ...change, followsGap: true };
+    };
     for await (const { kind, path, node, previous } of cached) {
+      hasGap ||= kind === "reset";
       if (kind === "reset" || parentOf(path) !== this.path) continue;
       const [before] = memberIn(previous);
       const [after] = memberIn(node);
       if (before !== undefined && before.session !== after?.session) {
-        yield { kind: "left", member: before };
+        yield marked({ kind: "left", member: before });
       }
       if (after === undefined) continue;
-      if (kind === "initial") yield { kind: "present", member: after };
-      else if (before?.session === after.session) yield { kind: "changed", member: after };
-      else yield { kind: "joined", member: after };
+      if (kind === "initial") yield marked({ kind: "present", member: after });
+      else if (before?.session === after.session) yield marked({ kind: "changed", member: after });
+      else yield marked({ kind: "joined", member: after });
     }
     return undefined;
   }

@@ -1,6 +1,6 @@
 import { MeridianError } from "@meridian/wire";
 import { type Position, PositionMap } from "../../causality/position.ts";
-import { decodeToken } from "../../causality/token.ts";
+import { decodeToken, encodeToken } from "../../causality/token.ts";
 import type { ReadConsistency } from "../../routing/route.ts";
 import { EventQueue } from "../../watch/event-queue.ts";
 import type { Watch, WatchEvent } from "../../watch/watch.ts";
@@ -127,7 +127,11 @@ export class CachedSubtree implements AsyncIterable<SubtreeChange>, AsyncDisposa
   get token(): string {
     if (!this.isReady) return "";
     this.#flush();
-    return this.#watch?.token ?? "";
+    const [token, { implied }] = [this.#watch?.token ?? "", this.#freshness];
+    if (implied.length === 0) return token;
+    const reached = new PositionMap();
+    reached.addAll([...decodeToken(token), ...implied]);
+    return encodeToken(reached.list());
   }
 
   /**

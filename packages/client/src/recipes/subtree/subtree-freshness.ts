@@ -1,8 +1,11 @@
 import type { MeridianError } from "@meridian/wire";
 import type { Position } from "../../causality/position.ts";
+import { decodeToken } from "../../causality/token.ts";
 import { existsDraft } from "../../operations/draft.ts";
+import type { Receipt } from "../../operations/receipt.ts";
 import { receipt } from "../../operations/result.ts";
 import type { ReadConsistency } from "../../routing/route.ts";
+import type { ZonePolicy } from "../../routing/zone-table.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { mayPass } from "../waiting/retry.ts";
 
@@ -20,8 +23,10 @@ export interface FreshnessEvents {
 }
 
 interface Probe {
-  readonly position: Position;
-  /** Time on the runtime clock at which the data at this position was known to be current. */
+  readonly positions: readonly Position[];
+  /** See `SubtreeFreshness.implied`. */
+  readonly implied: readonly Position[];
+  /** Time on the runtime clock at which the data at these positions was known to be current. */
   readonly asOfMs: number;
 }
 
@@ -37,6 +42,7 @@ export class SubtreeFreshness {
   readonly #events: FreshnessEvents;
   #asOfMs = -Infinity;
   #probes: Probe[] = [];
+  #implied: readonly Position[] = [];
   #isRunning = false;
   #cancel: () => void = () => undefined;
 
@@ -60,11 +66,20 @@ export class SubtreeFreshness {
   }
 
   /**
+   * Later positions at which the data is the same. A mirror names its last transaction, but answers
+   * only once it has all that the client has seen, including log entries that change no node.
+   */
+  get implied(): readonly Position[] {
+    return this.#implied;
+  }
+
+  /**
    * Records that the subtree was read. No part of it is older than `asOfMs` on the runtime clock.
    */
   start(asOfMs: number): void {
     this.#asOfMs = asOfMs;
     this.#probes = [];
+    this.#implied = [];
     if (this.#isRunning) return;
     this.#isRunning = true;
     this.#schedule();
@@ -81,14 +96,22 @@ export class SubtreeFreshness {
   }
 
   async #probe(): Promise<void> {
-    const { router, runtime } = this.#context;
-    const asked = { path: this.#path, consistency: this.#consistency, maxStalenessMs: undefined };
+    const { runtime, client } = this.#context;
     const sentAtMs = runtime.nowMs();
+    const seen = decodeToken(client.token);
     try {
-      const answer = await router.read({ ...asked, draft: () => existsDraft(this.#path) });
-      const { position, stalenessMs } = receipt(answer);
-      if (this.#probes.length < probesMax) {
-        this.#probes.push({ position, asOfMs: sentAtMs - stalenessMs });
+      const all = await Promise.all([
+        this.#read(this.#path, this.#consistency),
+        ...this.#readBelow(),
+      ]);
+      const receipts = all.filter((it) => it !== undefined);
+      if (this.#probes.length < probesMax && receipts.length === all.length) {
+        const positions = receipts.map(({ position }) => position);
+        this.#probes.push({
+          positions,
+          implied: seen.filter((it) => positions.some((position) => isBefore(position, it))),
+          asOfMs: sentAtMs - Math.max(...receipts.map(({ stalenessMs }) => stalenessMs)),
+        });
       }
       this.#settle();
     } catch (error) {
@@ -98,12 +121,41 @@ export class SubtreeFreshness {
     this.#schedule();
   }
 
+  /**
+   * Reads one zone of each other owner below the root. A failure only lets the copy age: the watch
+   * ends if such a zone is closed to it.
+   */
+  #readBelow(): readonly Promise<Receipt | undefined>[] {
+    const { router } = this.#context;
+    const roots = new Map(router.zonesBelow(this.#path).map((it) => [writersOf(it), it.prefix]));
+    roots.delete(writersOf(router.policyOf(this.#path)));
+    // A watch over several owners is served from mirrors, even if it is strict.
+    const level = this.#consistency === "strict" ? "regional" : this.#consistency;
+    return [...roots.values()].map((root) => this.#read(root, level).catch(() => undefined));
+  }
+
+  async #read(path: string, consistency: ReadConsistency): Promise<Receipt> {
+    const asked = { path, consistency, maxStalenessMs: undefined };
+    return receipt(await this.#context.router.read({ ...asked, draft: () => existsDraft(path) }));
+  }
+
   #settle(): void {
     while (this.#probes.length > 0) {
       const [probe] = this.#probes;
-      if (probe === undefined || !this.#events.isCovered(probe.position)) return;
+      if (probe?.positions.every((it) => this.#events.isCovered(it)) !== true) return;
       this.#probes.shift();
       this.#asOfMs = Math.max(this.#asOfMs, probe.asOfMs);
+      this.#implied = probe.implied;
     }
   }
+}
+
+/** A key that is the same for zones that the same clusters write. */
+function writersOf({ consistency, home, replicate, residency }: ZonePolicy): string {
+  return consistency === "eventual" ? JSON.stringify([replicate, residency]) : home;
+}
+
+function isBefore(one: Position, other: Position): boolean {
+  const isSameLog = one.cluster === other.cluster && one.incarnation === other.incarnation;
+  return isSameLog && one.index < other.index;
 }

@@ -333,6 +333,19 @@ test.each(["COMPACTED", "FORKED"] as const)(
   },
 );
 
+test("a membership marks the first change after a gap", async () => {
+  const { fleet, client } = await scene();
+  const group = client.membership(`${root}/group`);
+  const changes = group.changes();
+  const first = changes.next();
+  await fleet.runtime.run(1_000);
+  refuseToResume(fleet, "COMPACTED");
+  await fleet.runtime.run(10_000);
+  for (const name of ["x", "y"]) await fleet.runtime.until(group.join({ name }));
+  const told = await fleet.runtime.until(Promise.all([first, changes.next()]));
+  expect(told.map(({ value }) => value?.followsGap)).toEqual([true, undefined]);
+});
+
 test("what is too large to be held ends it with an error, now or later", async () => {
   const { fleet, client } = await scene();
   const small = client.cachedSubtree(root, { nodesMax: 4 });
