@@ -117,8 +117,10 @@ test("the door reports a compaction in the client's numbers", async () => {
   expect(await read({ revision: source })).toHaveLength(1);
   const fresh = await put(a);
   await call("KV/Compact", { revision: fresh });
-  const { stream } = watch(old);
-  await expect.poll(() => stream.messages.at(-1)).toMatchObject({ compact_revision: `${fresh}` });
+  await expect(read({ revision: source })).rejects.toThrow("compacted");
+  for (const { stream } of [watch(old), watch(source)]) {
+    await expect.poll(() => stream.messages.at(-1)).toMatchObject({ compact_revision: `${fresh}` });
+  }
   const hashed = { compact_revision: `${fresh}`, hash_revision: `${fresh}` };
   expect(await call("Maintenance/HashKV", {})).toMatchObject(hashed);
   // As in etcd, the answer for a revision stays the same when a compaction reaches it.
