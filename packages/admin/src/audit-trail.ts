@@ -50,21 +50,46 @@ const deadlineMs = 5_000;
 /** Reads the audit records of one node, page by page. Rejects if a call to the node fails. */
 export class AuditReader {
   readonly #channel: AuditChannel;
-  #after = 0;
+  readonly #onGap: () => void;
+  /** The last record that was returned, as it is stored. */
+  #last: string | undefined;
 
-  /** Creates a reader. The caller keeps ownership of the channel. */
-  constructor(channel: AuditChannel) {
+  /**
+   * Creates a reader. The caller keeps ownership of the channel. `onGap` is called if the node no
+   * longer has the last record that was read: `next` then goes on with its oldest.
+   */
+  constructor(channel: AuditChannel, onGap: () => void = () => {}) {
     this.#channel = channel;
+    this.#onGap = onGap;
   }
 
   /** Returns up to `limit` of the newest records and moves the cursor past them. */
   async newest(limit: number): Promise<readonly AuditRecord[]> {
-    return this.#take(await this.#channel.audit({ limit, newest: true }, { deadlineMs }));
+    const { records } = await this.#channel.audit({ limit, newest: true }, { deadlineMs });
+    const first = sequenceOf(records[0]);
+    const older: string[] = [];
+    // A page is also limited in bytes.
+    for (let after = Math.max(0, sequenceOf(records.at(-1)) - limit); after < first - 1;) {
+      // oxlint-disable-next-line no-await-in-loop -- each page starts where the last one ended
+      const page = await this.#channel.audit({ after }, { deadlineMs });
+      older.push(...page.records.filter((line) => sequenceOf(line) < first));
+      const reached = sequenceOf(page.records.at(-1));
+      after = reached > after ? reached : first;
+    }
+    return this.#take([...older, ...records]);
   }
 
   /** Returns the next page of records. */
   async next(): Promise<readonly AuditRecord[]> {
-    return this.#take(await this.#channel.audit({ after: this.#after }, { deadlineMs }));
+    const last = this.#last;
+    // Numbers repeat in a log that has begun anew, so the page must start with the last record.
+    const after = Math.max(0, sequenceOf(last) - 1);
+    const { records } = await this.#channel.audit({ after }, { deadlineMs });
+    if (last === undefined) return this.#take(records);
+    if (records.includes(last)) return this.#take(records.slice(records.indexOf(last) + 1));
+    this.#last = undefined;
+    this.#onGap();
+    return await this.next();
   }
 
   /** Verifies the hash chain of all records that the node retains. */
@@ -75,17 +100,16 @@ export class AuditReader {
       // oxlint-disable-next-line no-await-in-loop -- each page starts where the last one ended
       const page = await this.#channel.audit({ after }, { deadlineMs });
       check = verifyRecords(page.records, check);
-      const reached = parsed(page.records.at(-1) ?? "")?.sequence ?? 0;
+      const reached = sequenceOf(page.records.at(-1));
       more = page.more && check.brokenAt === undefined && reached > after;
       after = reached;
     }
     return check;
   }
 
-  #take({ records }: IAuditResponse): readonly AuditRecord[] {
-    const found = records.flatMap((line) => parsed(line) ?? []);
-    this.#after = found.at(-1)?.sequence ?? this.#after;
-    return found;
+  #take(lines: readonly string[]): readonly AuditRecord[] {
+    this.#last = lines.findLast((line) => sequenceOf(line) > 0) ?? this.#last;
+    return lines.flatMap((line) => parsed(line) ?? []);
   }
 }
 
@@ -116,6 +140,10 @@ function startOf(
 ): Pick<AuditCheck, "beginsAt"> {
   const beginsAt = (earlier.count === 0 ? parsed(first)?.sequence : earlier.beginsAt) ?? 1;
   return beginsAt > 1 ? { beginsAt } : {};
+}
+
+function sequenceOf(line: string = ""): number {
+  return parsed(line)?.sequence ?? 0;
 }
 
 function parsed(line: string): AuditRecord | undefined {

@@ -1,7 +1,7 @@
 import { appendFile, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { verifyRecords } from "@meridian/admin";
+import { AuditReader, verifyRecords } from "@meridian/admin";
 import { AuditTrail } from "@meridian/metrics";
 import type { AuditedAct } from "@meridian/serving";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -130,4 +130,36 @@ test("refusals of a caller that goes on and on are counted, and push out no othe
   nowMs += 1_000;
   trail.record(act("/a"));
   expect(await recordsOf(trail, 51)).toHaveLength(1);
+});
+
+function readerOf(trail: () => AuditTrail, onGap?: () => void): AuditReader {
+  const audit = async (request: object) => {
+    const page = await trail().list({ after: 0, limit: 0, newest: false, ...request });
+    return { records: page.records ?? [], node: "a", more: page.more === true };
+  };
+  return new AuditReader({ audit, close() {} }, onGap);
+}
+
+test("a reader gets as many of the newest records as it asks for", async () => {
+  const trail = openTrail();
+  for (let at = 0; at < 3_000; at += 1) trail.record(act("/a".repeat(300), { isRefused: false }));
+  const records = await readerOf(() => trail).newest(2_500);
+  expect([records.length, records[0]?.sequence]).toEqual([2_500, 501]);
+});
+
+test.each([1, 2, 3])("a reader notices a log that begins anew with %i records", async (count) => {
+  let [trail, gaps] = [openTrail(), 0];
+  const reader = readerOf(
+    () => trail,
+    () => (gaps += 1),
+  );
+  for (const path of ["/a", "/b"]) {
+    trail.record(act(path));
+    expect(await reader.next()).toMatchObject([{ path }]);
+  }
+  await rm(file);
+  trail = openTrail();
+  for (let at = 0; at < count; at += 1) trail.record(act("/new"));
+  expect(await reader.next()).toHaveLength(count);
+  expect([await reader.next(), gaps]).toEqual([[], 1]);
 });

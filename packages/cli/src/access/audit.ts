@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { AuditCheck, AuditReader, AuditRecord } from "@meridian/admin";
+import type { AuditCheck, AuditRecord } from "@meridian/admin";
 import { listOf } from "@meridian/input";
 
 import { channelOpener } from "../connection/certificates.ts";
@@ -14,6 +14,7 @@ import { lookAtFleet } from "../fleet/fleet.ts";
 import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
+import type { AuditLogs } from "./audit-logs.ts";
 
 /** Options for `audit`. */
 export interface AuditOptions extends DataOptions {
@@ -26,6 +27,8 @@ export interface AuditOptions extends DataOptions {
 type Told = AuditRecord & { readonly node: string };
 
 const followPeriodMs = 1_000;
+/** How often `--follow` looks for new nodes. It reads their logs from the start. */
+const roundsPerSearch = 10;
 
 const columns: readonly Column<Told>[] = [
   { head: "TIME", cell: ({ time }) => time },
@@ -48,25 +51,20 @@ export async function audit(options: AuditOptions): Promise<ExitCode> {
     throw usageError("--follow, --verify and --writes are mutually exclusive");
   }
   if (writes !== undefined) return await choose(writes, options);
-  const [{ AuditReader: Reader }, openChannel] = await Promise.all([
-    import("@meridian/admin"),
+  const [{ AuditLogs: Logs }, openChannel] = await Promise.all([
+    import("./audit-logs.ts"),
     channelOpener(),
   ]);
-  const { nodes } = await lookAtFleet(options);
-  const channels = nodes.map(({ node, address }) => ({ node, channel: openChannel(address) }));
-  const readers = new Map(channels.map(({ node, channel }) => [node, new Reader(channel)]));
-  try {
-    if (verify === true) return await check(readers, output);
-    const first = await askAll(readers, (reader) => reader.newest(options.limit));
-    const records = merged(first.answers).slice(-options.limit);
-    if (follow === true) return await goOn(readers, records, output);
-    if (output === "json") await printJson({ records, unreachable: first.unreachable });
-    else if (records.length > 0) await print(fittingTable(columns, records, terminalWidth()));
-    else await print("no denied requests or audited writes\n");
-    return first.unreachable.length === 0 ? exitCodes.ok : exitCodes.partial;
-  } finally {
-    for (const { channel } of channels) channel.close();
-  }
+  using logs = new Logs(openChannel);
+  logs.include((await lookAtFleet(options)).nodes);
+  if (verify === true) return await check(logs, output);
+  const first = await logs.askAll((reader) => reader.newest(options.limit));
+  const records = merged(first.answers).slice(-options.limit);
+  if (follow === true) return await goOn(logs, records, options);
+  if (output === "json") await printJson({ records, unreachable: first.unreachable });
+  else if (records.length > 0) await print(fittingTable(columns, records, terminalWidth()));
+  else await print("no denied requests or audited writes\n");
+  return first.unreachable.length === 0 ? exitCodes.ok : exitCodes.partial;
 }
 
 /** Sets the paths whose writes are audited. */
@@ -79,11 +77,8 @@ async function choose(writes: string, options: AuditOptions): Promise<ExitCode> 
 }
 
 /** Verifies each node's audit records. Exits with code 1 if any record was altered. */
-async function check(
-  readers: ReadonlyMap<string, AuditReader>,
-  output: DataOptions["output"],
-): Promise<ExitCode> {
-  const { answers, unreachable } = await askAll(readers, (reader) => reader.verify());
+async function check(logs: AuditLogs, output: DataOptions["output"]): Promise<ExitCode> {
+  const { answers, unreachable } = await logs.askAll((reader) => reader.verify());
   const checks = [...answers].map(([node, found]) => ({ node, ...found }));
   if (output === "json") {
     const nodes = checks.map((found) => ({ ...found, brokenAt: found.brokenAt ?? null }));
@@ -103,55 +98,31 @@ async function check(
 }
 
 async function goOn(
-  readers: ReadonlyMap<string, AuditReader>,
+  logs: AuditLogs,
   first: readonly Told[],
-  output: DataOptions["output"],
+  options: AuditOptions,
 ): Promise<ExitCode> {
   const stopped = interruption();
   let records = first;
-  for (;;) {
+  for (let round = 1; ; round += 1) {
     for (const record of records) {
-      if (output === "json") await printJson(record);
+      if (options.output === "json") await printJson(record);
       else await print(table(rowOf(record).map(String), []));
     }
     const signal = await Promise.race([stopped, sleep(followPeriodMs)]);
     if (signal !== undefined) return exitCodes.ok;
-    records = merged((await askAll(readers, (reader) => reader.next(), true)).answers);
+    if (round % roundsPerSearch === 0) await includeNew(logs, options);
+    records = merged((await logs.askAll((reader) => reader.next())).answers);
   }
 }
 
-interface Answers<T> {
-  readonly answers: ReadonlyMap<string, T>;
-  readonly unreachable: readonly string[];
-}
-
-/**
- * Queries all nodes in parallel. An authentication or permission error is rethrown, since every
- * node would return it.
- */
-async function askAll<T>(
-  readers: ReadonlyMap<string, AuditReader>,
-  ask: (reader: AuditReader) => Promise<T>,
-  isQuiet = false,
-): Promise<Answers<T>> {
-  const names = [...readers.keys()].sort();
-  const asked = [...readers.values()].map(ask);
-  const ends = new Map([...readers.keys()].map((node, at) => [node, asked[at]]));
-  await Promise.allSettled(asked);
-  const answers = new Map<string, T>();
-  const unreachable: string[] = [];
-  for (const node of names) {
-    try {
-      // oxlint-disable-next-line no-await-in-loop -- all have ended
-      answers.set(node, (await ends.get(node)) as T);
-    } catch (error) {
-      const { code, message } = failureOf(error);
-      if (code === "PERMISSION_DENIED" || code === "UNAUTHENTICATED") throw error;
-      unreachable.push(node);
-      if (!isQuiet) note(`cannot read the audit log of ${node}: ${message}`);
-    }
+async function includeNew(logs: AuditLogs, options: AuditOptions): Promise<void> {
+  try {
+    const { nodes } = await lookAtFleet(options);
+    for (const node of logs.include(nodes)) note(`reading the audit log of ${node} too`);
+  } catch (error) {
+    note(`cannot look for new nodes: ${failureOf(error).message}`);
   }
-  return { answers, unreachable };
 }
 
 function merged(answers: ReadonlyMap<string, readonly AuditRecord[]>): readonly Told[] {
