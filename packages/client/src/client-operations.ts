@@ -55,6 +55,7 @@ import type {
 } from "./options.ts";
 import type { RecipeClient } from "./recipes/recipe-context.ts";
 import type { CachedSubtree } from "./recipes/subtree/cached-subtree.ts";
+import type { Gathered } from "./routing/ask-regions.ts";
 import { GLOBAL } from "./routing/route.ts";
 import type { OperationOptions, Pinned } from "./routing/router.ts";
 import { sharedDeadline } from "./routing/shared-deadline.ts";
@@ -218,7 +219,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
    * Lists the writes that regions accepted while they were cut off from their owner, newest first,
    * with their outcomes.
    */
-  receipts(options: ReceiptsOptions = {}): Promise<readonly WriteReceipt[]> {
+  receipts(options: ReceiptsOptions = {}): Promise<Gathered<WriteReceipt>> {
     if (this.#isClosed) return Promise.reject(closed());
     return listReceipts(this.#context, options);
   }

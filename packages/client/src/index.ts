@@ -151,7 +151,7 @@ export { RawReader } from "./operations/raw-reader.ts";
 export { RawSession } from "./operations/raw-session.ts";
 export type { Receipt, ServedBy, SettledState, Stat } from "./operations/receipt.ts";
 export type { ReceiptsOptions, WriteReceipt } from "./operations/write-receipts.ts";
-export type { GatherOptions } from "./routing/ask-regions.ts";
+export type { Gathered, GatherOptions } from "./routing/ask-regions.ts";
 export { draftRequest, type DraftRequest } from "./operations/request.ts";
 export {
   MultiError,

@@ -1,7 +1,7 @@
 import { type IListReceipts, type IReceiptList, MeridianError } from "@meridian/wire";
 import type { ClientContext } from "../client-context.ts";
 import type { OperationOptions } from "../routing/router.ts";
-import { askRegions, type GatherOptions } from "../routing/ask-regions.ts";
+import { askRegions, type Gathered, gathered, type GatherOptions } from "../routing/ask-regions.ts";
 import { sharedDeadline } from "../routing/shared-deadline.ts";
 import { pause } from "../runtime.ts";
 import { receiptsDraft } from "./draft.ts";
@@ -36,10 +36,14 @@ const pollMinMs = 200;
 const pollMaxMs = 2_000;
 
 /** Lists provisional writes, newest first. Rejects if the caller's region does not respond. */
-export async function listReceipts(
+export function listReceipts(
   context: ClientContext,
   options: ReceiptsOptions,
-): Promise<readonly WriteReceipt[]> {
+): Promise<Gathered<WriteReceipt>> {
+  return gathered(options, (noting) => listAll(context, noting));
+}
+
+async function listAll(context: ClientContext, options: ReceiptsOptions): Promise<WriteReceipt[]> {
   const { id = "", limit = Infinity } = options;
   // A write's id begins with the name of its region.
   const named = String(id).replace(/-\d+$/, "");

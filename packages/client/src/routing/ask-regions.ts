@@ -48,3 +48,25 @@ export async function askRegions<T, Options extends GatherOptions>(
   });
   return [await ask(router.region, options), ...(await Promise.all(asked)).flat()];
 }
+
+/** A list from all regions. `partial` names those that did not respond, or left entries out. */
+export type Gathered<T> = readonly T[] & { readonly partial?: readonly string[] };
+
+/** Runs `list`, and marks its result with the regions that it reports to the callbacks. */
+export async function gathered<T, Options extends GatherOptions>(
+  options: Options,
+  list: (options: Options) => Promise<T[]>,
+): Promise<Gathered<T>> {
+  const regions = new Set<string>();
+  const noting =
+    <Cause>(tell: ((region: string, cause: Cause) => void) | undefined) =>
+    (region: string, cause: Cause): void => {
+      regions.add(region);
+      tell?.(region, cause);
+    };
+  const [onUnanswered, onOmitted] = [noting(options.onUnanswered), noting(options.onOmitted)];
+  const entries = await list({ ...options, onUnanswered, onOmitted });
+  if (regions.size === 0) return entries;
+  // Not enumerable, so that the list still equals a plain array.
+  return Object.defineProperty(entries, "partial", { value: [...regions].sort() });
+}

@@ -15,6 +15,8 @@ test("a list tells why a region has left entries out", async () => {
   await fleet.runtime.until(client.journal.list(options));
   await fleet.runtime.until(client.receipts(options));
   expect(told).toEqual(["apac", "residency", "apac", "dropped"]);
+  const lists = await fleet.runtime.until(Promise.all([client.journal.list(), client.receipts()]));
+  for (const list of lists) expect(list.partial).toContain("apac");
 });
 
 test("a list that leaves a region out names it", async () => {
@@ -32,4 +34,6 @@ test("a list that leaves a region out names it", async () => {
   await fleet.runtime.until(client.journal.list({ onUnanswered }));
   await fleet.runtime.until(client.receipts({ onUnanswered }));
   expect(unanswered).toEqual(["apac", "apac"]);
+  const lists = await fleet.runtime.until(Promise.all([client.journal.list(), client.receipts()]));
+  expect(lists.map(({ partial }) => partial)).toEqual([["apac"], ["apac"]]);
 });

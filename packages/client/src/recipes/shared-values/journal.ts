@@ -1,6 +1,11 @@
 import { type IListLosses, type ILostValue, MeridianError } from "@meridian/wire";
 import { lossesDraft } from "../../operations/draft.ts";
-import { askRegions, type GatherOptions } from "../../routing/ask-regions.ts";
+import {
+  askRegions,
+  type Gathered,
+  gathered,
+  type GatherOptions,
+} from "../../routing/ask-regions.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { hasCode } from "../waiting/retry.ts";
@@ -53,7 +58,11 @@ export class DivergenceJournal {
   }
 
   /** Lists the values that lost, newest first. Rejects if the caller's region does not respond. */
-  async list(options: JournalOptions = {}): Promise<readonly LostValue[]> {
+  list(options: JournalOptions = {}): Promise<Gathered<LostValue>> {
+    return gathered(options, (noting) => this.#listAll(noting));
+  }
+
+  async #listAll(options: JournalOptions): Promise<LostValue[]> {
     const { limit = Infinity } = options;
     const found = await askRegions(this.#context.router, options, (region, some) =>
       this.#list(region, some),
