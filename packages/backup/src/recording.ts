@@ -28,6 +28,8 @@ export interface RecordingOptions extends WriterOptions {
   readonly silenceMsMax?: number | undefined;
   /** Called every second during a shorter silence, with its length. */
   readonly onSilence?: (silentMs: number) => void;
+  /** Called with the ages of the recorded data, by origin, whenever the node reports them. */
+  readonly onAges?: (ages: ReadonlyMap<string, number>) => void;
   /** Called after each periodic flush and after the final one. */
   readonly onProgress?: (manifest: Manifest) => void;
 }
@@ -214,6 +216,7 @@ export class Recording {
         return this.#add({ timeMs: event.timeMs, ...place, nodes });
       }
       case "bookmark":
+        return this.#options.onAges?.(event.ages);
     }
   }
 }

@@ -14,6 +14,7 @@ import { failureOf } from "../failure/report.ts";
 import { lookAtFleet } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { jsonOf, noteLeaderless } from "./backup.ts";
+import { OldMirrors } from "./old-mirrors.ts";
 import { Restarts } from "./restarts.ts";
 import { openLocation, regionMark } from "./source.ts";
 
@@ -166,10 +167,11 @@ async function createThroughForks(
 /** Backs up the caller's region, or one cluster's part, and reports what is missing. */
 async function createOne(
   choice: CreateChoice & SessionOptions,
-  { fleet: { clusters }, signal }: Run,
+  { fleet, signal }: Run,
   restarts: Restarts,
   cluster?: string,
 ): Promise<Made> {
+  const { clusters } = fleet;
   const { to, path, follow = false, renew: renewMs = renewMsDefault } = choice;
   const { createBackup, lackInWords, lacksOf, uncovered } = await import("@meridian/backup");
   const store = await openLocation(to, choice.key, {
@@ -192,6 +194,8 @@ async function createOne(
     const region = cluster ?? meridian.region;
     // Unless it is one cluster's part, the backup has the global tier's data too.
     const sources = [clusters[region], clusters[cluster ?? "global"]];
+    const mirrors = cluster === undefined ? new OldMirrors(region) : undefined;
+    mirrors?.begin(fleet);
     return await createBackup(meridian, store, {
       path,
       region,
@@ -214,6 +218,7 @@ async function createOne(
       },
       onRenewalFailed: ({ message }) =>
         note(`cannot take a new snapshot; continuing the current backup: ${message}`),
+      onAges: (ages) => mirrors?.take(ages),
       onGap: ({ message }) => restarts.after(message),
       silenceMsMax: follow ? undefined : choice.timeout,
       onSilence: (silentMs) => noteSilence(region, silentMs),

@@ -1,0 +1,36 @@
+import type { FleetStatus } from "@meridian/admin";
+
+import { note } from "../output/print.ts";
+
+/** A mirror is reported once it is older than a failover of its origin would make it. */
+const ageMsMax = 10_000;
+
+/** Tells when a backup is taken from mirrors that lag, once for each time that one falls behind. */
+export class OldMirrors {
+  readonly #region: string;
+  readonly #old = new Set<string>();
+
+  constructor(region: string) {
+    this.#region = region;
+  }
+
+  /** Takes the ages that the region's leader has reported before the backup. */
+  begin({ nodes, clusters }: FleetStatus): void {
+    const leader = nodes.find(({ node }) => node === clusters[this.#region]?.leader);
+    this.take(new Map(leader?.status?.mirrors.map((it) => [it.origin, it.stalenessMs])));
+  }
+
+  /** Takes the ages of a bookmark, by origin. */
+  take(ages: ReadonlyMap<string, number>): void {
+    for (const [origin, ageMs] of ages) {
+      if (ageMs <= ageMsMax) this.#old.delete(origin);
+      else if (!this.#old.has(origin)) {
+        this.#old.add(origin);
+        const cause = `its copy in ${this.#region} may be over ${ageMsMax / 1_000} s old`;
+        note(
+          `the backup may lack the latest writes of ${origin}: ${cause}; see \`meridian status\``,
+        );
+      }
+    }
+  }
+}
