@@ -1,4 +1,5 @@
 import { MeridianError } from "@meridian/wire";
+import { isWithin } from "@meridian/zones";
 import { type Position, PositionMap } from "../causality/position.ts";
 import { decodeToken } from "../causality/token.ts";
 import type { ClientContext } from "../client-context.ts";
@@ -265,11 +266,6 @@ export class NearCache implements AsyncDisposable {
     const { router, topology } = this.#context;
     return ownerOf(router.policyOf(path), topology.directory);
   }
-}
-
-function isWithin(path: string, prefix: string): boolean {
-  if (prefix === "/" || path === prefix) return true;
-  return path.startsWith(prefix) && path.charCodeAt(prefix.length) === 47;
 }
 
 function missing(path: string): MeridianError {

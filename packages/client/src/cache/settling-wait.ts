@@ -36,8 +36,7 @@ export class SettlingWait {
         if (!hasCode(error, "NO_NODE")) throw error;
       });
       // This read puts the writes into the token, which the cache must cover.
-      const limits = { maxStalenessMs: undefined, deadlineMs: undefined, signal: undefined };
-      const reading = { ...limits, path, draft: () => existsDraft(path) };
+      const reading = { path, maxStalenessMs: undefined, draft: () => existsDraft(path) };
       await untilDone(this.#context, undefined, () =>
         router.read({ ...reading, consistency: "strict" }),
       );

@@ -1,4 +1,4 @@
-import { isWithin, parentOf } from "@meridian/zones";
+import { isWithin, overlap, parentOf } from "@meridian/zones";
 
 /** A client's provisional writes to one zone. */
 export interface Unsettled {
@@ -23,7 +23,7 @@ export class UnsettledWrites {
   find(root: string): Unsettled | undefined {
     if (this.#byZone.size === 0) return undefined;
     for (const writes of this.#byZone.values()) {
-      if (isWithin(writes.path, root) || isWithin(root, writes.path)) return writes;
+      if (overlap(writes.path, root)) return writes;
     }
     return undefined;
   }
