@@ -1,4 +1,4 @@
-import { appendFile, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { appendFile, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AuditReader, verifyRecords } from "@meridian/admin";
@@ -162,4 +162,13 @@ test.each([1, 2, 3])("a reader notices a log that begins anew with %i records", 
   for (let at = 0; at < count; at += 1) trail.record(act("/new"));
   expect(await reader.next()).toHaveLength(count);
   expect([await reader.next(), gaps]).toEqual([[], 1]);
+});
+
+test("a file that cannot be read is an error, not an empty part of the trail", async () => {
+  const trail = openTrail();
+  trail.record(act("/a"));
+  await mkdir(`${file}.1`, { recursive: true });
+  await expect(recordsOf(trail)).rejects.toThrow(/an audit file is unreadable: EISDIR/);
+  await rm(`${file}.1`, { recursive: true });
+  expect(await recordsOf(trail)).toHaveLength(1);
 });

@@ -3,7 +3,12 @@ import { existsSync, readFileSync, truncateSync } from "node:fs";
 import { appendFile, mkdir, readFile, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { AuditedAct } from "@meridian/serving";
-import type { Encodable, IAuditRequest, IAuditResponse } from "@meridian/wire";
+import {
+  type Encodable,
+  type IAuditRequest,
+  type IAuditResponse,
+  MeridianError,
+} from "@meridian/wire";
 
 /** Options for `AuditTrail`. */
 export interface AuditTrailOptions {
@@ -48,6 +53,8 @@ export class AuditTrail {
   #waiting: string[] = [];
   #waitingLength = 0;
   #writing: Promise<void> | undefined;
+  /** The latest read or rotation of the files. */
+  #turn: Promise<unknown> = Promise.resolve();
   #hasFailed = false;
   #hasBegun = false;
   /** Number of actions dropped since the last record. */
@@ -121,7 +128,7 @@ export class AuditTrail {
   async list({ after, limit, newest }: IAuditRequest): Promise<Encodable<IAuditResponse>> {
     await this.settled();
     const { node, file } = this.#options;
-    const lines = file === undefined ? this.#held : await linesIn(file);
+    const lines = file === undefined ? this.#held : await this.#linesIn(file);
     // The first page starts at the first line, even if it is corrupt.
     // A reader is ahead of a trail in memory if that has restarted.
     const isNew = after === 0 || (file === undefined && after > this.#last);
@@ -188,11 +195,32 @@ export class AuditTrail {
   async #append(file: string, text: string): Promise<void> {
     if (this.#fileBytes === 0) await mkdir(dirname(file), { recursive: true });
     if (this.#fileBytes > fileBytesMax) {
-      await rename(file, olderOf(file));
+      await this.#inTurn(() => rename(file, olderOf(file)));
       this.#fileBytes = 0;
     }
     await appendFile(file, text);
     this.#fileBytes += Buffer.byteLength(text);
+  }
+
+  async #linesIn(file: string): Promise<readonly string[]> {
+    const read = (path: string) =>
+      readFile(path, "utf8").catch((cause: NodeJS.ErrnoException) => {
+        if (cause.code === "ENOENT") return "";
+        const message = `an audit file is unreadable: ${cause.message}`;
+        throw new MeridianError("CORRUPT", message, { cause });
+      });
+    const texts = await this.#inTurn(() => Promise.all([olderOf(file), file].map(read)));
+    return texts
+      .join("")
+      .split("\n")
+      .filter((line) => line !== "");
+  }
+
+  /** Serializes reads and rotations: one between the two files' reads would hide a whole file. */
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#turn.then(work);
+    this.#turn = Promise.allSettled([result]).then(() => undefined);
+    return result;
   }
 
   /** Resumes the hash chain from disk, truncating a torn last line. */
@@ -227,16 +255,6 @@ function openMarkOf(file: string): string {
 /** Makes a file durable, creating it if necessary. */
 function flush(path: string): Promise<void> {
   return appendFile(path, "", { flush: true });
-}
-
-async function linesIn(file: string): Promise<readonly string[]> {
-  const texts = await Promise.all(
-    [olderOf(file), file].map((path) => readFile(path, "utf8").catch(() => "")),
-  );
-  return texts
-    .join("")
-    .split("\n")
-    .filter((line) => line !== "");
 }
 
 /** The sequence number of a record; 0 for a corrupt line. */
