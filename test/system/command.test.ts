@@ -273,7 +273,7 @@ test("without a majority a write says what it waits for", async () => {
   const { code, stderr } = await run("put", `${own}/waits`, "1", "--timeout", "6s");
   expect([code, stderr]).toEqual([
     3,
-    expect.stringMatching(/^meridian: local: no leader, because/),
+    expect.stringMatching(/^meridian: local: no leader, 1 of 3 members responding;/),
   ]);
   for (const node of stopped) node.start();
   await cluster.untilWritable();

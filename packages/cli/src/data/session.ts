@@ -72,23 +72,30 @@ export function withAnswer<T>(
   work: (meridian: Meridian) => Promise<T>,
 ): Promise<T> {
   return withMeridian(options, async (meridian) => {
-    const noticeTimer = setTimeout(() => void tellUnanswered(options), noticeDelayMs);
+    let isWaiting = true;
+    const noticeTimer = setTimeout(() => {
+      void whyUnanswered(options).then((why) => isWaiting && note(`${why}; still trying`));
+    }, noticeDelayMs);
     try {
       return await work(meridian);
     } finally {
+      isWaiting = false;
       clearTimeout(noticeTimer);
     }
   });
 }
 
-async function tellUnanswered(options: DataOptions): Promise<void> {
+/** Names the clusters without a known leader. An election and a lost quorum look alike here. */
+async function whyUnanswered(options: DataOptions): Promise<string> {
   const { clusters } = await lookAtFleet(options).catch(() => ({ clusters: {} }));
   const leaderless = Object.values(clusters)
     .filter(({ leader }) => leader === "")
-    .map(({ name }) => name);
-  if (leaderless.length === 0) return note("no response yet; still trying");
-  const which = leaderless.join(" and ");
-  note(`${which}: no leader, because a quorum is unreachable; still trying`);
+    .map(({ name, members }) => {
+      const responding = members.filter(({ isReachable }) => isReachable).length;
+      if (responding === 0) return `${name}: no member has responded`;
+      return `${name}: no leader, ${responding} of ${members.length} members responding`;
+    });
+  return leaderless.join("; ") || "no response yet";
 }
 
 async function giveUpIfRefused(
