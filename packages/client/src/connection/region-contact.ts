@@ -4,19 +4,24 @@ import { GLOBAL } from "../routing/route.ts";
 import type { Runtime } from "../runtime.ts";
 import type { ChannelPool } from "./channel.ts";
 
-/** Timeout for a member to respond. */
+/** Timeout for a member of the caller's region to respond. */
 const answerMs = 500;
+/** Timeout for the whole check. It starts after one second, and must end before two. */
+const checkMs = 950;
 /** Maximum number of the region's members that are queried concurrently. */
 const askedMax = 3;
 /**
- * How long the global tier may take to replace a lost primary. If only the witnesses have its last
- * writes, one of them is elected first, which can take longer than a region needs to be isolated.
+ * An outage of this length is no failover. Elections count ticks, which a busy machine delays, so
+ * this is an order of magnitude above the longest election timeout.
  */
-const failoverMsMax = 10_000;
+const lastingMs = 60_000;
 /** The silence after which a region is isolated. A later answer from outside disproves a cut. */
 const isolatedMs = 5_000;
 
-/** Finds out whether the caller's region is cut off from the global tier. */
+/**
+ * Finds out whether the caller's region is cut off from the global tier. A slow failover isolates
+ * regions too, but they still hear each other and the tier's remaining members.
+ */
 export class RegionContact {
   readonly #runtime: Runtime;
   readonly #pool: ChannelPool;
@@ -41,28 +46,35 @@ export class RegionContact {
   }
 
   async #ask(): Promise<boolean> {
+    const endsAtMs = this.#runtime.nowMs() + checkMs;
     const directory = this.#directory();
     const membersOf = (cluster: string) => directory.candidates({ kind: "cluster", cluster });
-    const own = await this.#firstStatus(membersOf(directory.region).slice(0, askedMax));
+    const own = await this.#firstStatus(membersOf(directory.region).slice(0, askedMax), answerMs);
     if (own?.partitionState !== "ISOLATED") return false;
-    const near = [directory.region, directory.callerRegion];
-    const far = membersOf(GLOBAL).filter(({ region }) => !near.includes(region));
-    const heard = far.filter(({ address }) => {
-      return this.#runtime.nowMs() - this.#pool.to(address).heardAtMs < isolatedMs;
+    const isFar = (region: string) => ![directory.region, directory.callerRegion].includes(region);
+    const isRecent = own.mirrors.some((it) => it.origin === GLOBAL && it.stalenessMs < lastingMs);
+    const hearsRegion = own.mirrors.some(({ origin, connected }) => {
+      return connected && isFar(origin) && directory.regions.includes(origin);
     });
+    if (isRecent && hearsRegion) return false;
+    const far = [...directory.witnesses, ...membersOf(GLOBAL)].filter((it) => isFar(it.region));
+    const isHeard = ({ address }: Place) => {
+      return this.#runtime.nowMs() - this.#pool.to(address).heardAtMs < isolatedMs;
+    };
     // One member of each region is asked, if possible one that has a connection.
-    const sites = new Map([...far, ...heard].map((place) => [place.region, place]));
-    const status = await this.#firstStatus([...sites.values()]);
-    if (status === undefined) return heard.length === 0;
-    return status.ageMs === 0 || status.ageMs > failoverMsMax;
+    const sites = new Map([...far, ...far.filter(isHeard)].map((place) => [place.region, place]));
+    const leftMs = Math.max(Math.floor(endsAtMs - this.#runtime.nowMs()), checkMs - answerMs);
+    const status = await this.#firstStatus([...sites.values()], leftMs);
+    if (status === undefined) return !far.some(isHeard);
+    return !isRecent && status.leader === "";
   }
 
-  #firstStatus(places: readonly Place[]): Promise<IStatusResponse | undefined> {
+  #firstStatus(places: readonly Place[], deadlineMs: number): Promise<IStatusResponse | undefined> {
     return new Promise((resolve) => {
-      const cancel = this.#runtime.after(answerMs, () => resolve(undefined));
+      const cancel = this.#runtime.after(deadlineMs, () => resolve(undefined));
       for (const { address } of places) {
         const { channel } = this.#pool.to(address);
-        channel.status({ deadlineMs: answerMs }).then(
+        channel.status({ deadlineMs }).then(
           (status) => {
             cancel();
             resolve(status);

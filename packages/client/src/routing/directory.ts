@@ -37,6 +37,8 @@ export class Directory implements Vantage {
   readonly sites: Sites;
   /** The caller's own region, which may have no cluster. */
   readonly callerRegion: string;
+  /** The witnesses of the global tier. They report their status, but have no data or zones. */
+  readonly witnesses: readonly Place[];
   readonly #places = new Map<string, Place>();
   readonly #edges: readonly Place[];
   readonly #detours: TopologySnapshot["detours"];
@@ -50,6 +52,7 @@ export class Directory implements Vantage {
     this.zones = new ZoneTable(topology.zones ?? []);
     this.zonesVersion = topology.zonesVersion;
     const edges: Place[] = [];
+    const witnesses: Place[] = [];
     for (const node of shuffle(topology.nodes ?? [], order)) {
       const place = {
         node: node.node ?? "",
@@ -58,8 +61,9 @@ export class Directory implements Vantage {
         role: node.role ?? "",
         address: ownValue(node.addressFrom, callerRegion) ?? node.address ?? "",
       };
-      if (place.role === "witness" || place.address === "") continue;
-      if (node.tier === Tier.EDGE || place.role === "edge") edges.push(place);
+      if (place.address === "") continue;
+      if (place.role === "witness") witnesses.push(place);
+      else if (node.tier === Tier.EDGE || place.role === "edge") edges.push(place);
       else this.#places.set(place.node, place);
     }
     // A member that has just started lists the nodes before it knows the regions.
@@ -70,6 +74,7 @@ export class Directory implements Vantage {
     this.regions = [...regions].filter((region) => !this.groups.includes(region) && region !== "");
     this.region = this.#nearestRegion();
     this.sites = { ...sitesOf(topology, this.regions), groups: this.groups };
+    this.witnesses = witnesses.filter(({ cluster }) => cluster === GLOBAL);
     this.#detours = topology.detours;
     this.#edges = this.#nearestFirst(edges);
   }

@@ -148,7 +148,9 @@ export class TopologySource {
     try {
       const near = { kind: "cluster", cluster: this.directory.region } as const;
       const places = this.directory.candidates(near).map(({ address }) => address);
-      const known = [...pool.addresses(), ...endpoints, ...places];
+      const witnesses = new Set(this.directory.witnesses.map(({ address }) => address));
+      const used = pool.addresses().filter((address) => !witnesses.has(address));
+      const known = [...used, ...endpoints, ...places];
       await this.#ask([...new Set(first === undefined ? known : [first, ...known])]);
     } catch {
       // Keep the known topology. Operations that need a node trigger another refresh.

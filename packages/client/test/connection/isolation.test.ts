@@ -29,6 +29,7 @@ test.each(["silent", "without a leader"])(
     for (const server of fleet.select(isGlobal)) {
       if (how === "silent") server.isSilent = true;
       else server.script = () => refused("GLOBAL_UNAVAILABLE");
+      server.leaderSeen = "";
     }
     for (const server of fleet.select(({ place }) => place.cluster === "us-west")) {
       server.partitionState = "ISOLATED";
@@ -44,6 +45,7 @@ test.each(["silent", "without a leader"])(
     for (const server of fleet.select(isGlobal)) {
       server.isSilent = false;
       server.script = undefined;
+      server.leaderSeen = undefined;
     }
     await runtime.run(3_000);
     await runtime.until(client.set("/global/a", "y"));
@@ -51,29 +53,83 @@ test.each(["silent", "without a leader"])(
   },
 );
 
+/** All regions are isolated, and only the tier's members in `heard` respond, without a leader. */
+async function withoutLeader(from: string, heard: readonly string[], mirrored?: string) {
+  const fleet = new FakeFleet();
+  fleet.cluster("global").seed("/global/a");
+  // A caller in a region without a cluster counts us-west as its own.
+  Object.assign(fleet.server("witness-1").place, { region: "us-central" });
+  const client = await fleet.client({ region: from });
+  for (const server of fleet.select(({ place }) => place.cluster === "global")) {
+    server.isSilent = !heard.includes(server.place.region);
+    server.leaderSeen = "";
+    server.script = () => refused("GLOBAL_UNAVAILABLE");
+  }
+  for (const server of fleet.select(() => true)) {
+    server.partitionState = "ISOLATED";
+    server.currentAtMs = fleet.runtime.nowMs() - 5_000;
+    server.heardCluster = mirrored;
+  }
+  const read = () => codeOf(client.get("/global/a", { consistency: "strict", deadlineMs: 60_000 }));
+  return { fleet, read };
+}
+
 test.each([
-  { asked: "another region", from: "us-west", afterMs: 3_000, code: "none" },
-  { asked: "another region", from: "us-west", afterMs: 8_000, code: "GLOBAL_UNAVAILABLE" },
-  { asked: "its own region", from: "eu-central", afterMs: 3_000, code: "GLOBAL_UNAVAILABLE" },
+  { hears: "a voter elsewhere", from: "us-west", heard: ["eu-central"], code: "none" },
+  { hears: "a witness", from: "eu-central", heard: ["eu-central", "us-central"], code: "none" },
+  { hears: "another region", from: "us-west", heard: [], mirrored: "apac", code: "none" },
+  { hears: "a group", from: "us-west", heard: [], mirrored: "jobs", code: "GLOBAL_UNAVAILABLE" },
+  { hears: "its voters", from: "eu-central", heard: ["eu-central"], code: "GLOBAL_UNAVAILABLE" },
 ])(
-  "an isolated region, a member in $asked, and a leader $afterMs ms later: $code",
-  async ({ from, afterMs, code }) => {
-    const fleet = new FakeFleet();
-    fleet.cluster("global").seed("/global/a");
-    const { runtime } = fleet;
-    const client = await fleet.client({ region: from });
+  "a failover takes 30 s, and the isolated region hears only $hears: $code",
+  async ({ from, heard, mirrored, code }) => {
+    const { fleet, read } = await withoutLeader(from, heard, mirrored);
+    const outcome = read();
+    await fleet.runtime.run(30_000);
     for (const server of fleet.select(isGlobal)) {
-      server.isSilent = server.place.region !== "eu-central";
-      server.script = () => refused("GLOBAL_UNAVAILABLE");
-      server.currentAtMs = runtime.nowMs() - 5_000;
+      server.isSilent = false;
+      server.script = undefined;
+      server.leaderSeen = undefined;
     }
-    for (const server of fleet.select(() => true)) server.partitionState = "ISOLATED";
-    const read = codeOf(client.get("/global/a", { consistency: "strict", deadlineMs: 15_000 }));
-    await runtime.run(afterMs);
-    for (const server of fleet.select(isGlobal)) server.script = undefined;
-    expect(await runtime.until(read)).toBe(code);
+    expect(await fleet.runtime.until(outcome)).toBe(code);
   },
 );
+
+test.each([
+  { outage: "has no quorum", heard: ["eu-central"] },
+  { outage: "is silent", heard: [] },
+])("if the tier $outage for several regions, later operations fail fast", async ({ heard }) => {
+  const { fleet, read } = await withoutLeader("us-west", heard, "apac");
+  const first = read();
+  await fleet.runtime.run(8_000);
+  const startMs = fleet.runtime.nowMs();
+  // One of them may be the probe.
+  expect(await fleet.runtime.until(Promise.race([read(), read()]))).toBe("GLOBAL_UNAVAILABLE");
+  expect(fleet.runtime.nowMs() - startMs).toBeLessThan(100);
+  expect(await fleet.runtime.until(first)).toBe("GLOBAL_UNAVAILABLE");
+});
+
+test.each([
+  { hears: "a voter elsewhere", heard: ["eu-central"] },
+  { hears: "a witness", heard: ["us-central"] },
+  { hears: "another region", heard: [] },
+])("after a minute, a client that hears $hears expects no failover", async ({ heard }) => {
+  const { fleet, read } = await withoutLeader("us-west", heard, "apac");
+  await fleet.runtime.run(60_000);
+  const startMs = fleet.runtime.nowMs();
+  expect(await fleet.runtime.until(read())).toBe("GLOBAL_UNAVAILABLE");
+  expect(fleet.runtime.nowMs() - startMs).toBeLessThanOrEqual(2_000);
+});
+
+test("a member elsewhere that knows a leader counts, however long the isolation", async () => {
+  const { fleet, read } = await withoutLeader("us-west", ["eu-central"]);
+  await fleet.runtime.run(60_000);
+  for (const server of fleet.select(isGlobal)) server.leaderSeen = "global-eu-central-1";
+  const outcome = read();
+  await fleet.runtime.run(4_000);
+  for (const server of fleet.select(isGlobal)) server.script = undefined;
+  expect(await fleet.runtime.until(outcome)).toBe("none");
+});
 
 test("a member elsewhere that has just refused counts, even if its status is late", async () => {
   const fleet = new FakeFleet();

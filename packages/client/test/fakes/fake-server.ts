@@ -129,8 +129,10 @@ export class FakeServer {
 
   /** A regional member's view of its connection to the global tier. */
   partitionState = "CONNECTED";
-  /** When the node last knew that its cluster had a quorum; unreported if undefined. */
+  /** When the node last knew that the global tier had a quorum; unreported if undefined. */
   currentAtMs: number | undefined;
+  /** A cluster whose mirror is current. */
+  heardCluster: string | undefined;
 
   get leader(): string {
     return this.leaderSeen ?? this.fleet.cluster(this.place.cluster).leader;
@@ -141,7 +143,13 @@ export class FakeServer {
     const { leader, partitionState } = this;
     const nowMs = this.fleet.runtime.nowMs();
     const ageMs = nowMs - (this.currentAtMs ?? nowMs);
-    return { node, region, tier, role, cluster, leader, partitionState, ageMs } as IStatusResponse;
+    const origins = this.currentAtMs === undefined ? [] : ["global", "apac", "jobs"];
+    const mirrors = origins.map((origin) => {
+      const connected = origin === this.heardCluster;
+      return { origin, connected, stalenessMs: connected ? 1 : ageMs };
+    });
+    const status = { node, region, tier, role, cluster, leader, partitionState, ageMs, mirrors };
+    return status as unknown as IStatusResponse;
   }
 }
 
