@@ -168,7 +168,7 @@ test("a file that cannot be read is an error, not an empty part of the trail", a
   const trail = openTrail();
   trail.record(act("/a"));
   await mkdir(`${file}.1`, { recursive: true });
-  await expect(recordsOf(trail)).rejects.toThrow(/an audit file is unreadable: EISDIR/);
+  await expect(recordsOf(trail)).rejects.toThrow(/audit.jsonl.1 is unreadable: EISDIR/);
   await rm(`${file}.1`, { recursive: true });
   expect(await recordsOf(trail)).toHaveLength(1);
 });

@@ -572,7 +572,7 @@ export class Pipeline {
 
   #cutOff(): MeridianError {
     const { region } = this.#context;
-    const why = `the region ${region} is cut off from the global tier`;
+    const why = `the region ${region} is cut off from the global tier, or the tier has no quorum`;
     return this.#unavailable(why, undefined, probeMs);
   }
 

@@ -66,7 +66,9 @@ export class RegionContact {
     const leftMs = Math.max(Math.floor(endsAtMs - this.#runtime.nowMs()), checkMs - answerMs);
     const status = await this.#firstStatus([...sites.values()], leftMs);
     if (status === undefined) return !far.some(isHeard);
-    return !isRecent && status.leader === "";
+    // A node that has restarted does not know when the outage began, so either one's word counts.
+    const isRecentThere = status.ageMs > 0 && status.ageMs < lastingMs;
+    return !isRecent && !isRecentThere && status.leader === "";
   }
 
   #firstStatus(places: readonly Place[], deadlineMs: number): Promise<IStatusResponse | undefined> {

@@ -220,7 +220,7 @@ export class TopologySource {
       if (topology.zones.length === 0 && topology.regions.length === 0) {
         throw new MeridianError(
           "REGION_UNAVAILABLE",
-          `${address} has not loaded the zone table yet`,
+          `${address} has not loaded the zone table yet, or is a witness, which never does`,
         );
       }
       this.platform ||= topology.platform;

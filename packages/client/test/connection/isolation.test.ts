@@ -131,6 +131,17 @@ test("a member elsewhere that knows a leader counts, however long the isolation"
   expect(await fleet.runtime.until(outcome)).toBe("none");
 });
 
+test("if the region has restarted, a member elsewhere knows the outage's length", async () => {
+  const { fleet, read } = await withoutLeader("us-west", ["eu-central"]);
+  for (const server of fleet.select(({ place }) => place.cluster === "us-west")) {
+    server.currentAtMs = -(2 ** 40);
+  }
+  const outcome = read();
+  await fleet.runtime.run(4_000);
+  for (const server of fleet.select(isGlobal)) server.script = undefined;
+  expect(await fleet.runtime.until(outcome)).toBe("none");
+});
+
 test("a member elsewhere that has just refused counts, even if its status is late", async () => {
   const fleet = new FakeFleet();
   fleet.cluster("global").seed("/global/a");

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, truncateSync } from "node:fs";
 import { appendFile, mkdir, readFile, rename, rm } from "node:fs/promises";
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
 import type { AuditedAct } from "@meridian/serving";
 import {
   type Encodable,
@@ -206,7 +206,7 @@ export class AuditTrail {
     const read = (path: string) =>
       readFile(path, "utf8").catch((cause: NodeJS.ErrnoException) => {
         if (cause.code === "ENOENT") return "";
-        const message = `an audit file is unreadable: ${cause.message}`;
+        const message = `${basename(path)} is unreadable: ${cause.message}`;
         throw new MeridianError("CORRUPT", message, { cause });
       });
     const texts = await this.#inTurn(() => Promise.all([olderOf(file), file].map(read)));
