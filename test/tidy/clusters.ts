@@ -10,6 +10,7 @@ const dataPath =
 const exempt: ReadonlySet<string> = new Set([
   "client/src/changes/changes",
   "client/src/connection/pipeline",
+  "client/src/connection/region-contact",
   "client/src/routing/directory",
   "region/src/provisional/marker",
   "region/src/provisional/settler",
