@@ -53,8 +53,10 @@ export async function startConsulAgent(scratch: Scratch, server: string) {
   const place = ["-bind=127.0.0.1", "-node=agent", "-data-dir", join(scratch.path, "agent")];
   const agent = spawn(program, ["agent", joining, ...place, ...settings], { stdio: "ignore" });
   const address = `127.0.0.1:${port}`;
-  await until("the agent has joined", 60_000, async () => {
-    return (await callConsul(address, "GET", "catalog/nodes")).includes('"agent"') || undefined;
+  // The agent's first sync adds its tagged addresses, seconds after it has joined. If the agent is
+  // leaving by then, that sync registers it again, and it stays in the catalog.
+  await until("the agent has registered itself", 60_000, async () => {
+    return (await callConsul(address, "GET", "catalog/node/agent")).includes('"lan"') || undefined;
   });
   return { address, process: agent };
 }
