@@ -5,34 +5,50 @@ import { safeParse } from "zod/v4/core";
 import { ambiguousNumber } from "./text/integer.ts";
 import { nearest } from "./text/nearest.ts";
 import { dotted, placeholdersIn } from "./text/placeholders.ts";
+import { emptyValuesIn } from "./documents/empty-values.ts";
 import { numberAdvice } from "./documents/number-advice.ts";
 import { plainValue } from "./documents/plain.ts";
 import { ConfigError, type Problem } from "./documents/problem.ts";
 import { parseYaml } from "./documents/yaml-source.ts";
 import { yaml } from "./documents/yaml.ts";
 
+/** What a kind of document permits beside its schema. */
+export interface DocumentOptions {
+  /** The placeholders that the caller replaces afterwards, such as `{region}`. */
+  readonly substituted?: readonly string[];
+  /** Patterns of the dotted paths at which an empty value has a meaning, such as "none". */
+  readonly mayBeEmpty?: readonly RegExp[];
+}
+
 /**
  * Parses YAML and validates it against a schema. `file` is the name used in messages.
- * `substituted` lists the placeholders that the caller replaces afterwards, such as `{region}`.
+ * Blank text, an empty list and a key without a value are refused, except at `mayBeEmpty`.
  * @throws {ConfigError} with every problem found, each with its line and column.
  */
 export function readDocument<T>(
   file: string,
   text: string,
   schema: $ZodType<T>,
-  substituted: readonly string[] = [],
+  { substituted = [], mayBeEmpty = [] }: DocumentOptions = {},
 ): T {
   const plain = ambiguousNumber.test(text) ? undefined : plainValue(text);
   const known = plain === undefined ? undefined : safeParse(schema, plain);
-  if (known?.success === true) return known.data;
+  if (known?.success === true && emptyValues(plain, mayBeEmpty).length === 0) return known.data;
   const { document, value, place } = parseYaml(file, text);
   const result = safeParse(schema, value);
-  const problems = result.success
+  const invalid = result.success
     ? shrunkNumbers(document, schema)
     : result.error.issues.flatMap((issue) => {
         const found = problemsOf(issue, value, schema);
         return found.map((each) => withPlaceholderAdvice(each, value, substituted));
       });
+  const empty = emptyValues(value, mayBeEmpty).filter(({ path }) => {
+    // YAML reads an unquoted `{mode}` as a key without a value. The schema names that cause.
+    const isPlaceholder =
+      valueAt(value, path) === null && text.includes(`{${String(path.at(-1))}}`);
+    return !isPlaceholder && !invalid.some((finding) => covers(finding, path));
+  });
+  const problems = [...invalid, ...empty];
   if (result.success && problems.length === 0) return result.data;
   const placed = problems.map(({ path, key, message }) => ({
     ...place(offsetOf(document, path, key)),
@@ -59,6 +75,17 @@ interface Finding {
   readonly path: readonly PropertyKey[];
   readonly key?: string;
   readonly message: string;
+}
+
+function emptyValues(root: unknown, mayBeEmpty: readonly RegExp[]): readonly Finding[] {
+  return emptyValuesIn(root)
+    .filter((path) => !mayBeEmpty.some((pattern) => pattern.test(dotted(path))))
+    .map((path) => ({ path, message: "is empty: give it a value, or remove it for the default" }));
+}
+
+/** Whether a finding is about the value at `inner`, or about one that contains it. */
+function covers({ path, key }: Finding, inner: readonly PropertyKey[]): boolean {
+  return (key === undefined ? path : [...path, key]).every((step, depth) => step === inner[depth]);
 }
 
 function problemsOf(issue: $ZodIssue, root: unknown, schema: $ZodType): readonly Finding[] {

@@ -22,6 +22,7 @@ export {
 export { describeHolder, type PortHolder, portHolder, portHolders } from "./network/port-holder.ts";
 export { anyListens, listens, type Open, probe } from "./network/probe.ts";
 export { decodeBase64 } from "./text/base64.ts";
+export { isBlank } from "./text/blank.ts";
 export { counted } from "./text/counted.ts";
 export { durationForm, durationText, limitText, millisecondsOf } from "./text/duration.ts";
 export { decodedLines, decodeText, EncodingError } from "./text/encoding.ts";

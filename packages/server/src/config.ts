@@ -9,7 +9,7 @@ export {
 export { failbackSchema } from "./config/group-rules.ts";
 export { filePath, pathSchema } from "./config/path-schema.ts";
 export { literalPlaceholders } from "./config/placeholders.ts";
-export { nodeConfigSchema } from "./config/schema.ts";
+export { mayBeEmpty, nodeConfigSchema } from "./config/schema.ts";
 export type { BackendConfig, BackendPolicy, Limits } from "./config/settings.ts";
 export { singleNode, type SingleNodeOptions } from "./config/single-node.ts";
 export { backendSchema } from "./config/backend-schema.ts";

@@ -7,6 +7,9 @@ const figure = z.number().nullable();
 
 const spread = z.looseObject({ min: z.number(), max: z.number(), pairs: z.number() }).nullable();
 
+/** A report holds results and no settings, so any value may be empty. */
+const reading = { mayBeEmpty: [/./] };
+
 const row = z.looseObject({
   name: z.string(),
   title: z.string(),
@@ -65,7 +68,7 @@ const regionFigures = z.looseObject({
  */
 export function readReport(file: string, withOrigin: boolean): Report {
   const schema = withOrigin ? figuresWithOrigin : figures;
-  return readDocument<unknown>(file, readText(file), schema) as Report;
+  return readDocument<unknown>(file, readText(file), schema, reading) as Report;
 }
 
 /**
@@ -73,5 +76,5 @@ export function readReport(file: string, withOrigin: boolean): Report {
  * @throws {ConfigError} with the position of any missing field.
  */
 export function readRegionReport(file: string): RegionReport {
-  return readDocument<unknown>(file, readText(file), regionFigures) as RegionReport;
+  return readDocument<unknown>(file, readText(file), regionFigures, reading) as RegionReport;
 }

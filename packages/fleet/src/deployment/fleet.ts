@@ -8,7 +8,12 @@ import {
   readText,
 } from "@meridian/input";
 import { problemsIn, readDocument } from "@meridian/input/document";
-import { defaultZones, type NodeConfig, parseNodeConfig } from "@meridian/server/config";
+import {
+  defaultZones,
+  mayBeEmpty,
+  type NodeConfig,
+  parseNodeConfig,
+} from "@meridian/server/config";
 import { clusterOf } from "@meridian/server/topology";
 
 import { type FleetDocument, fleetSchema, hasKnownNames, namesForm } from "./fleet-schema.ts";
@@ -40,7 +45,7 @@ export function readFleet(file: string): Fleet {
 export function parseFleet(file: string, text: string): Fleet {
   const misspelt = misspeltPlaceholders(plainValue(text) ?? parseYaml(file, text).value);
   if (misspelt.length > 0) throw errorAt({ file, text }, misspelt);
-  const document = readDocument(file, text, fleetSchema, substituted);
+  const document = readDocument(file, text, fleetSchema, { substituted, mayBeEmpty });
   const nodes = seatsOf(document).map((seat) => nodeAt(document, seat));
   const fleet = { file, text, document, nodes };
   checkSets(fleet);

@@ -154,7 +154,7 @@ const schema = z.strictObject({
  * @throws {ConfigError} listing every problem with its line.
  */
 export function parseScenario(file: string, content: string): Scenario {
-  return readDocument<Scenario>(file, content, schema);
+  return readDocument<Scenario>(file, content, schema, { mayBeEmpty: [/^end$/] });
 }
 
 /** Returns the action keys that are set in a step, with their values. */

@@ -7,7 +7,7 @@ import type { TokenSettings } from "@meridian/security";
 
 import { placeholderWarnings } from "./placeholders.ts";
 import type { Role } from "./role.ts";
-import { nodeConfigSchema } from "./schema.ts";
+import { mayBeEmpty, memberLists, nodeConfigSchema } from "./schema.ts";
 import type {
   BackendConfig,
   BackendPolicy,
@@ -106,7 +106,9 @@ export function readNodeConfig(file: string): NodeConfig {
  * directory.
  */
 export function parseNodeConfig(file: string, text: string): NodeConfig {
-  const raw = readDocument(file, text, nodeConfigSchema);
+  const raw = readDocument(file, text, nodeConfigSchema, {
+    mayBeEmpty: [...mayBeEmpty, memberLists],
+  });
   const own = [...raw.cluster, ...raw.edges].find(({ node }) => node === raw.node);
   const warnings = placeholderWarnings(raw);
   return {

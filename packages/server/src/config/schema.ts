@@ -112,6 +112,15 @@ const log = z.strictObject({
 
 const members = z.array(member).default([]);
 
+/** The keys of node and fleet files whose empty value means "none". No other key may be empty. */
+export const mayBeEmpty: readonly RegExp[] = [
+  /^zones(?:\[\d+\]\.(?:home|replicate))?$/,
+  /(?:^|\.)tokens\.(?:issuers|admins)$/,
+];
+
+/** The lists of members in a node's file. A platform may lack each kind of member. */
+export const memberLists: RegExp = /^(?:cluster|global|edges|(?:regions|groups)\.[^[]+)$/;
+
 /**
  * Schema of the whole file: every key with its documentation, and the cross-key validation rules.
  */

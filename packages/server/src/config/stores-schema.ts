@@ -40,7 +40,7 @@ export const storesSchema: z.ZodType<Readonly<Record<string, StoreConfig>>> = z.
     allow: z
       .array(z.string().min(1))
       .optional()
-      .describe("Common names or identities of the certificates that may connect."),
+      .describe("Common names or identities of the certificates that may connect; all by default."),
     ownTls: z.boolean().optional().describe("Whether it uses the files in `doors.certificates`."),
   }),
 );
