@@ -38,6 +38,7 @@ import { addZoneCommands } from "./command/zones/zone.ts";
 import { takeDefaultNode } from "./connection/default-node.ts";
 import { takeContext } from "./context/chosen-context.ts";
 import { terminalWidth } from "./output/fitting-table.ts";
+import { checkEmptyArguments, refuseEmptyOptions } from "./text/empty-values.ts";
 
 /**
  * Builds the `meridian` command tree. Implementations load lazily, so a simple read does not pay
@@ -54,6 +55,7 @@ export function createProgram(output: Output): Command {
     .exitOverride()
     .hook("preAction", async (_, command) => {
       await checkPath(command);
+      checkEmptyArguments(command);
       checkOptionPaths(command);
       takeContext(command);
       await takeDefaultNode(command);
@@ -100,5 +102,6 @@ export function createProgram(output: Output): Command {
   addBenchCommands(program);
   addCompletionCommands(program);
   takeOtherNames(program);
+  refuseEmptyOptions(program);
   return program;
 }

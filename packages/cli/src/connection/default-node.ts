@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { defaultAddress, listens } from "@meridian/input";
 import type { Command } from "commander";
 
-import { localTopology } from "./whereabouts.ts";
+import { localTopology, namesPlatform } from "./whereabouts.ts";
 
 /** Probe timeout. A loopback connection normally takes less than a millisecond. */
 const probeMsMax = 300;
@@ -14,15 +14,9 @@ const probeMsMax = 300;
  */
 export async function takeDefaultNode(command: Command): Promise<void> {
   const takesEndpoints = command.options.some(({ long }) => long === "--endpoints");
-  if (!takesEndpoints || isNamed(command) || existsSync(localTopology)) return;
+  if (!takesEndpoints || namesPlatform(command.optsWithGlobals()) || existsSync(localTopology))
+    return;
   if (await listens(defaultAddress, probeMsMax)) {
     command.setOptionValue("endpoints", defaultAddress);
   }
-}
-
-function isNamed(command: Command): boolean {
-  const options = command.optsWithGlobals<Record<string, unknown>>();
-  const { MERIDIAN_ENDPOINTS: endpoints, MERIDIAN_TOPOLOGY: topology } = process.env;
-  const named = [options["endpoints"], options["topology"], endpoints, topology];
-  return named.some((value) => value !== undefined && value !== "");
 }

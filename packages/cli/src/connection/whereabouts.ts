@@ -12,6 +12,7 @@ import {
 } from "@meridian/server/topology";
 
 import { usageError } from "../failure/command-error.ts";
+import { variable } from "../text/empty-values.ts";
 import { commandCertificates, type Credentials } from "./certificates.ts";
 
 /** Options for every command that talks to a platform. */
@@ -53,11 +54,17 @@ export function findPlatform(
   choice: PlatformChoice,
   environment: NodeJS.ProcessEnv = process.env,
 ): Whereabouts {
-  const region = choice.region ?? nonEmpty(environment["MERIDIAN_REGION"]);
+  const region = choice.region ?? variable("MERIDIAN_REGION", environment);
   const fromOptions = choice.endpoints !== undefined || choice.topology !== undefined;
-  const endpoints = fromOptions ? choice.endpoints : nonEmpty(environment["MERIDIAN_ENDPOINTS"]);
+  const endpoints = fromOptions ? choice.endpoints : variable("MERIDIAN_ENDPOINTS", environment);
   if (endpoints !== undefined) return atEndpoints(endpoints, region);
   return inTopology(topologyFile(choice, environment), region);
+}
+
+/** Whether an option or an environment variable gives the platform's addresses. */
+export function namesPlatform({ endpoints, topology }: PlatformChoice): boolean {
+  const named = endpoints ?? topology ?? variable("MERIDIAN_ENDPOINTS");
+  return (named ?? variable("MERIDIAN_TOPOLOGY")) !== undefined;
 }
 
 /**
@@ -73,7 +80,7 @@ export function entryPoints(topology: Topology, region: string | undefined): rea
 }
 
 function topologyFile({ topology }: PlatformChoice, environment: NodeJS.ProcessEnv): string {
-  const file = topology ?? nonEmpty(environment["MERIDIAN_TOPOLOGY"]);
+  const file = topology ?? variable("MERIDIAN_TOPOLOGY", environment);
   if (file !== undefined) return file;
   if (existsSync(localTopology)) return resolve(localTopology);
   throw usageError(
@@ -138,7 +145,3 @@ function inTopology(file: string, asked: string | undefined): Whereabouts {
  * topology.
  */
 const tierOrder: Readonly<Record<TierName, number>> = { regional: 0, edge: 1, global: 2 };
-
-function nonEmpty(text: string | undefined): string | undefined {
-  return text === "" ? undefined : text;
-}

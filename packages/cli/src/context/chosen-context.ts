@@ -8,7 +8,8 @@ import type { Command } from "commander";
 
 import { callerRegionFlag } from "../command/options.ts";
 import { chooseCertificates, chooseToken, type CallerFiles } from "../connection/certificates.ts";
-import { localTopology } from "../connection/whereabouts.ts";
+import { localTopology, namesPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
+import { variable } from "../text/empty-values.ts";
 import { findContext, readContexts, type Context } from "./contexts.ts";
 
 /**
@@ -20,18 +21,13 @@ import { findContext, readContexts, type Context } from "./contexts.ts";
 export function takeContext(command: Command): void {
   if (!command.options.some(({ long }) => long === "--context")) return;
   const options = command.optsWithGlobals<Record<string, string | undefined>>();
-  const { MERIDIAN_CONTEXT: fromEnvironment = "", ...environment } = process.env;
-  const asked = options["context"] ?? fromEnvironment;
-  const topology = options["topology"] ?? environment["MERIDIAN_TOPOLOGY"] ?? "";
-  const isNamed = [options["endpoints"], environment["MERIDIAN_ENDPOINTS"], topology].some(
-    (value) => value !== undefined && value !== "",
-  );
+  const asked = options["context"] ?? variable("MERIDIAN_CONTEXT") ?? "";
+  const isNamed = namesPlatform(options);
   const context = contextFor(asked, isNamed);
   const tokenFile = tokenFileOf(command, context);
   chooseToken(tokenFile);
   if (context === undefined) {
-    const file = topology === "" ? localTopology : topology;
-    chooseCertificates(certificatesWithout(options["endpoints"], file, tokenFile));
+    chooseCertificates(certificatesWithout(options, tokenFile));
     return;
   }
   const fill = (key: "endpoints" | "topology" | "region", isOpen: boolean): void => {
@@ -43,7 +39,7 @@ export function takeContext(command: Command): void {
   fill("topology", isPlatformOpen);
   // In other commands `--region` names a member's or voter group's region, and must be explicit.
   const hasRegion = command.options.some(({ description }) => description === callerRegionFlag[1]);
-  const isOpen = options["region"] === undefined && (environment["MERIDIAN_REGION"] ?? "") === "";
+  const isOpen = (options["region"] ?? variable("MERIDIAN_REGION")) === undefined;
   fill("region", hasRegion && isOpen);
   chooseCertificates(
     context.tls ??
@@ -60,19 +56,19 @@ function tokenFileOf(command: Command, context?: Context): string | undefined {
   // A local platform's control port does not accept tokens.
   if (command.parent?.name() === "chaos") return undefined;
   const { tokenFile: asked } = command.opts<{ readonly tokenFile?: string }>();
-  const file = asked ?? process.env["MERIDIAN_TOKEN_FILE"] ?? "";
-  return file === "" ? context?.tokenFile : file;
+  return asked ?? variable("MERIDIAN_TOKEN_FILE") ?? context?.tokenFile;
 }
 
 /** Selects certificates when no context is named, for explicit endpoints or a local platform. */
 function certificatesWithout(
-  named: string | undefined,
-  file: string,
+  { endpoints: named, topology }: PlatformChoice,
   tokenFile: string | undefined,
 ): CallerFiles | undefined {
-  if (named === undefined && existsSync(file)) return certificatesIn(file, tokenFile);
-  const endpoints = named ?? process.env["MERIDIAN_ENDPOINTS"] ?? "";
-  return endpoints === "" ? undefined : certificatesFor(endpoints, tokenFile);
+  if (named !== undefined) return certificatesFor(named, tokenFile);
+  const file = topology ?? variable("MERIDIAN_TOPOLOGY") ?? localTopology;
+  if (existsSync(file)) return certificatesIn(file, tokenFile);
+  const endpoints = variable("MERIDIAN_ENDPOINTS");
+  return endpoints === undefined ? undefined : certificatesFor(endpoints, tokenFile);
 }
 
 /**

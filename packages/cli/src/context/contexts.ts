@@ -6,6 +6,7 @@ import { decodeText, makeDirectory, nearest, parseJson, replaceFile } from "@mer
 
 import type { CallerFiles } from "../connection/certificates.ts";
 import { usageError } from "../failure/command-error.ts";
+import { variable } from "../text/empty-values.ts";
 
 /** A platform's saved address and credentials. */
 export interface Context {
@@ -31,8 +32,9 @@ export interface Contexts {
  * directory. Undefined for a user without a home directory, as is common in containers.
  */
 function contextsFile(): string | undefined {
-  const { MERIDIAN_CONTEXTS: named = "", XDG_CONFIG_HOME: home = "" } = process.env;
-  if (named !== "") return named;
+  const named = variable("MERIDIAN_CONTEXTS");
+  if (named !== undefined) return named;
+  const { XDG_CONFIG_HOME: home = "" } = process.env;
   try {
     return join(home === "" ? join(homedir(), ".config") : home, "meridian", "contexts.json");
   } catch {

@@ -10,6 +10,7 @@ import { passes } from "../data/interruption.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes } from "../failure/exit-code.ts";
 import { note } from "../output/print.ts";
+import { variable } from "../text/empty-values.ts";
 import { askTopology, knownNodes } from "./fleet.ts";
 
 /** Options that select a Raft group and set the timeout for changing it. */
@@ -128,7 +129,7 @@ function waitedFor({ leader, changing, members }: IMembership): string {
 }
 
 function chosen(choice: GroupChoice, clusters: readonly string[]): string {
-  const named = choice.cluster ?? choice.region ?? process.env["MERIDIAN_REGION"] ?? "";
+  const named = choice.cluster ?? choice.region ?? variable("MERIDIAN_REGION") ?? "";
   const [only, ...others] = clusters;
   if (only === undefined) {
     const message = "no node reports a cluster; check that the clusters are bootstrapped";

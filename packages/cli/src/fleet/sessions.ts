@@ -9,6 +9,7 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { fittingTable, terminalWidth, type Column } from "../output/fitting-table.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
+import { variable } from "../text/empty-values.ts";
 import { lookAtFleet, withChannel } from "./fleet.ts";
 
 /** Options that select the clusters whose sessions are listed. */
@@ -117,7 +118,7 @@ async function look(
 }
 
 function chosen(choice: SessionsChoice, { nodes }: FleetStatus): readonly NodeView[] {
-  const named = choice.cluster ?? choice.region ?? process.env["MERIDIAN_REGION"] ?? "";
+  const named = choice.cluster ?? choice.region ?? variable("MERIDIAN_REGION") ?? "";
   if (named === "") return nodes;
   const found = nodes.filter(({ cluster }) => cluster === named);
   if (found.length > 0) return found;
