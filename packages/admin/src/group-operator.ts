@@ -7,6 +7,7 @@ import {
   type IMembersResponse,
   type IStandForElectionResponse,
   MeridianError,
+  refuseEmptyNames,
 } from "@meridian/wire";
 import { Election } from "./election.ts";
 
@@ -112,8 +113,9 @@ export class GroupOperator {
   }
 
   /** Pins leadership to a voter group. Rejects with the same errors as `change`. */
-  hold(group: string): Promise<IHoldLeadershipResponse> {
-    return this.#atLeader((channel, options) => channel.holdLeadership({ group }, options));
+  async hold(group: string): Promise<IHoldLeadershipResponse> {
+    refuseEmptyNames({ group });
+    return await this.#atLeader((channel, options) => channel.holdLeadership({ group }, options));
   }
 
   /**

@@ -6,7 +6,7 @@ import {
   type StoreRecord,
   storesPath,
 } from "@meridian/tree";
-import type { IDoorsResponse, IStore } from "@meridian/wire";
+import { type IDoorsResponse, type IStore, refuseEmptyNames } from "@meridian/wire";
 
 import { putQuota, quotas, removeQuota } from "./quota-table.ts";
 import { editTable, readTable } from "./table-node.ts";
@@ -46,9 +46,10 @@ export class StoreOperator {
   }
 
   /** Lists the stores by name, or only the one named. @throws {MeridianError} NO_NODE */
-  async list(name: string = ""): Promise<readonly StoreView[]> {
+  async list(name?: string): Promise<readonly StoreView[]> {
+    refuseEmptyNames({ name });
     const [records, nodes] = await Promise.all([this.#records(), this.#options.askDoors()]);
-    const chosen = name === "" ? records : [named(records, name)];
+    const chosen = name === undefined ? records : [named(records, name)];
     return await this.#views(
       chosen.toSorted((a, b) => a.name.localeCompare(b.name)),
       nodes,

@@ -174,9 +174,18 @@ const rows: Readonly<Record<string, Row>> = {
   ...rowsOf("Health", [...members, "other platform"], ["Check", "Watch"]),
 };
 
-/** Builds rows for calls that need no request and allow the same callers. */
+/** Builds rows for calls that allow the same callers, and whose requests need only names. */
 function rowsOf(service: string, may: readonly Caller[], names: readonly string[]): typeof rows {
-  return Object.fromEntries(names.map((name) => [`${service}/${name}`, { may }]));
+  const request = {
+    key: "a",
+    name: "a",
+    region: "a",
+    group: "a",
+    target: "a",
+    root: "/a",
+    prefix: "/a",
+  };
+  return Object.fromEntries(names.map((name) => [`${service}/${name}`, { may, request }]));
 }
 
 function detour(method: string, caller?: object): object {

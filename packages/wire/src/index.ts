@@ -1,5 +1,6 @@
 export { clientFramePortions } from "./client-frame-portions.ts";
 export type { Codec, Encodable, Method } from "./codec.ts";
+export { refuseEmptyNames } from "./empty-names.ts";
 export {
   copiedHint,
   MeridianError,

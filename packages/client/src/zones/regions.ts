@@ -1,4 +1,4 @@
-import { type IChangeRegion, MeridianError } from "@meridian/wire";
+import { type IChangeRegion, MeridianError, refuseEmptyNames } from "@meridian/wire";
 import { invalidArgument } from "../invalid-argument.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import type { OperationOptions } from "../routing/router.ts";
@@ -94,6 +94,7 @@ export async function changeCluster(
   const changeRegion = { ...none, ...change };
   const { region: name, dryRun } = changeRegion;
   if (typeof name !== "string") throw invalidArgument("a region must have a name", name);
+  refuseEmptyNames({ name });
   const asked = { ...options, deadlineMs: options.deadlineMs ?? changeMs };
   const { region, failure } = dryRun
     ? await askPlatform(context, { changeRegion }, asked)

@@ -3,6 +3,7 @@ import {
   type IPlatformResult,
   type IZoneMove,
   MeridianError,
+  refuseEmptyNames,
 } from "@meridian/wire";
 import { invalidArgument } from "../invalid-argument.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
@@ -68,7 +69,10 @@ export interface LostHome extends HomeMovePlan {
   readonly isTorn: boolean;
 }
 
-type Asked = Pick<IMoveZone, "prefix" | "to"> & Partial<IMoveZone>;
+type Asked = Partial<Omit<IMoveZone, "to">> & {
+  readonly prefix: string;
+  readonly to: string | undefined;
+};
 
 const steps: readonly string[] = ["sealed", "drained", "switched", "started"];
 
@@ -125,12 +129,15 @@ async function ask(
   options: OperationOptions,
   tell?: (step: string) => void,
 ): Promise<IZoneMove & { readonly isLast: boolean }> {
-  const { prefix, to } = asked;
+  const { prefix } = asked;
+  refuseEmptyNames({ prefix, to: asked.to });
+  // Only the successor of a lost home may be left to the servers.
+  const to = asked.lost === true ? (asked.to ?? "") : asked.to;
   if (typeof prefix !== "string") throw invalidArgument("a zone prefix must be a path", prefix);
   if (typeof to !== "string")
     throw invalidArgument("the new home must be the name of a region or group", to);
   const id = Buffer.from(context.runtime.randomBytes(8)).toString("hex");
-  const moveZone = { lost: false, dryRun: false, id, step: "", ...asked };
+  const moveZone = { lost: false, dryRun: false, id, step: "", ...asked, to };
   const { move: report, failure } = await send(context, moveZone, options);
   if (report !== undefined) tell?.(report.step);
   // After the switch the zone has moved, even if the new home does not confirm it.

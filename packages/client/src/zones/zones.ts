@@ -136,7 +136,7 @@ export class Zones {
    * respond may be the only ones with a write that was acknowledged under `acks`.
    */
   planLost(prefix: string, to?: string, options: OperationOptions = {}): Promise<LostHome> {
-    return moveLost(this.#context, { prefix, to: to ?? "", dryRun: true }, options);
+    return moveLost(this.#context, { prefix, to, dryRun: true }, options);
   }
 
   /**
@@ -145,7 +145,7 @@ export class Zones {
    * in `move`. Rejects with the same errors as `planLost`, and with UNKNOWN as `move` does.
    */
   moveLost(prefix: string, to?: string, options: OperationOptions = {}): Promise<LostHome> {
-    return moveLost(this.#context, { prefix, to: to ?? "" }, options);
+    return moveLost(this.#context, { prefix, to }, options);
   }
 
   async #change(

@@ -29,7 +29,7 @@ export function withStores(
     });
   const stores: StoreHandlers = {
     async list({ name }, caller) {
-      const all = await operating(caller, (operator) => operator.list(name));
+      const all = await operating(caller, (operator) => operator.list(name || undefined));
       // Doors stay open without their home, so each home is asked about one of its stores.
       const asked = [...new Map(all.map(({ home, root }) => [home, root]))].map(
         async ([home, root]) => {

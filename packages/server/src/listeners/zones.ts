@@ -90,8 +90,8 @@ async function move(
 ): Promise<Encodable<IZoneMove>> {
   if (lost) {
     const { kept, ...moved } = await (dryRun
-      ? zones.planLost(prefix, to)
-      : zones.moveLost(prefix, to));
+      ? zones.planLost(prefix, to || undefined)
+      : zones.moveLost(prefix, to || undefined));
     const step = dryRun ? "" : "started";
     return { ...moved, step, kept: { ...kept, cluster: moved.from }, keptAgeMs: kept.ageMs };
   }
