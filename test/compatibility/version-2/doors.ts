@@ -23,7 +23,7 @@ const accessLists = {
 } as const;
 
 /** Creates a node for each kind of ACL. */
-export async function writeAccessLists(platform: Platform): Promise<void> {
+export async function writeAccessLists(platform: Pick<Platform, "addressOf">): Promise<void> {
   using client = await ZookeeperFrames.open(platform.addressOf("zookeeper"));
   for (const [path, list] of Object.entries(accessLists)) {
     const code = await client.ask(
@@ -39,7 +39,7 @@ export async function writeAccessLists(platform: Platform): Promise<void> {
 }
 
 /** ZooKeeper's error codes for a read and a write of each node, without and with credentials. */
-export async function tryAccessLists(platform: Platform): Promise<object> {
+export async function tryAccessLists(platform: Pick<Platform, "addressOf">): Promise<object> {
   using client = await ZookeeperFrames.open(platform.addressOf("zookeeper"));
   const tryAll = async (): Promise<object> => {
     const codes: Record<string, object> = {};

@@ -1,6 +1,6 @@
 /** The history and the leases that etcd clients leave in the fixture and later read back. */
 import { until } from "../../system/support/condition.ts";
-import { askEtcd, base64, watch, writerAt } from "../version-2/doors.ts";
+import { askEtcd, base64, type EtcdDoor, watch, writerAt } from "../version-2/doors.ts";
 import type { Platform } from "../version-2/platform.ts";
 
 const key = base64("/history");
@@ -9,7 +9,7 @@ const leaseSeconds = 3_600;
 const checkpointSeconds = 60;
 
 /** Writes five revisions of a key, and compacts the first. Snapshots follow. */
-export async function writeHistory(platform: Platform): Promise<void> {
+export async function writeHistory(platform: EtcdDoor): Promise<void> {
   const { ask, put } = writerAt(platform);
   await put("/history-began", "");
   for (const value of ["compacted", "oldest", "deleted next"]) await put("/history", value);
@@ -49,7 +49,7 @@ export async function readHistory(platform: Platform): Promise<object> {
 }
 
 /** The revision before the first one of `/history`. */
-async function firstRevision(platform: Platform): Promise<number> {
+export async function firstRevision(platform: EtcdDoor): Promise<number> {
   const { kvs = [] } = await askEtcd(platform, "kv/range", { key: base64("/history-began") });
   return Number(kvs[0]?.create_revision);
 }

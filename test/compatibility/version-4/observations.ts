@@ -98,7 +98,7 @@ function readHomes(scene: Scene): Promise<object> {
 }
 
 /** The nodes at and below a path, from their home. Doors rewrite their nodes when they start. */
-async function readTree(client: Meridian, path: string): Promise<object> {
+export async function readTree(client: Meridian, path: string): Promise<object> {
   const { text, stat } = await client.get(path, strict);
   const tree = { [path]: { text, stat } };
   for (const name of (await client.children(path, strict)).names) {

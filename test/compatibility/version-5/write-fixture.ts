@@ -1,0 +1,95 @@
+/**
+ * Creates the fixture: `node --import tsx write-fixture.ts CHECKOUT ARCHIVE`, where CHECKOUT is a
+ * built checkout of the release. Its programs fill each platform, and then observe a copy of it.
+ */
+import { doesNotMatch, strictEqual } from "node:assert";
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { languages } from "../../system/libraries/driver.ts";
+import { Scratch } from "../../system/support/scratch.ts";
+import { archive, basePort, checkout, release } from "../version-2/recording.ts";
+import { type Sessions, wholeBackup, writeContents } from "./contents.ts";
+import { commit, type Recorded } from "./fixture.ts";
+import { runProgram } from "./libraries.ts";
+import { type Form, forms, openScene } from "./observations.ts";
+import { SmallPlatform } from "./small-platform.ts";
+
+const writer = verifyCheckout();
+const packed = new Scratch("fixture").path;
+// Each platform has its own ports, or the clients of one would resume their sessions at the next.
+let nextPort = basePort;
+
+await Promise.all(Object.entries(forms).map(([name, form]) => record(name, form)));
+await recordLibraries();
+const options = ["-C", packed, "--sort=name", "--owner=0", "--group=0"];
+execFileSync("tar", [...options, "-czf", archive, ...Object.keys(forms), "libraries"]);
+process.exit();
+
+function inCheckout(command: string, ...args: readonly string[]): string {
+  return execFileSync(command, args, { cwd: checkout, encoding: "utf8" }).trim();
+}
+
+function verifyCheckout(): Recorded["writer"] {
+  const head = inCheckout("git", "rev-parse", "HEAD");
+  strictEqual(head, commit, `${checkout} is at ${head}: check out ${commit}`);
+  const changes = inCheckout("git", "--no-optional-locks", "status", "--porcelain");
+  strictEqual(changes, "", `${checkout} has changes: use a clean checkout`);
+  const pending = inCheckout("node_modules/.bin/tsc", "-b", "packages", "--dry");
+  doesNotMatch(pending, /would build/, `the build in ${checkout} is stale: run \`npm run build\``);
+  const version = inCheckout(process.execPath, release.program, "--version");
+  return { commit: head, version, node: process.version };
+}
+
+function newPlatform(shape: SmallPlatform["shape"]): SmallPlatform {
+  const platform = new SmallPlatform(release, new Scratch("fixture").path, nextPort, shape);
+  nextPort += 2;
+  return platform;
+}
+
+async function record(name: string, form: Form): Promise<void> {
+  const original = newPlatform(form);
+  await original.startAll();
+  const sessions = await writeContents(original);
+  await original.run(`backup create --to ${wholeBackup}`);
+  // A snapshot that is due begins within 2 s.
+  await sleep(3_000);
+  await original.stopNodes();
+  for (const folder of ["data", "backups"]) {
+    cpSync(join(original.folder, folder), join(packed, name, folder), { recursive: true });
+  }
+  const copy = newPlatform({ hasRegion: form.hasRegion });
+  cpSync(join(packed, name), copy.folder, { recursive: true });
+  const scene = await openScene(copy, sessions);
+  const observed: Record<string, object> = {};
+  for (const [title, observe] of Object.entries(form.observations)) {
+    observed[title] = await observe(scene);
+  }
+  await copy.stop();
+  writeRecord(name, observed, sessions);
+}
+
+/** Archives the release's Go and Python libraries, with their programs' output on `small`. */
+async function recordLibraries(): Promise<void> {
+  const folder = join(packed, "libraries");
+  const paths = ["packages/go", "packages/python/src"];
+  const input = execFileSync("git", ["archive", commit, ...paths], { cwd: checkout });
+  mkdirSync(folder);
+  execFileSync("tar", ["-x", "-C", folder], { input });
+  const platform = newPlatform({ hasRegion: false });
+  cpSync(join(packed, "small"), platform.folder, { recursive: true });
+  await platform.startAll();
+  const observed: Record<string, object> = {};
+  for (const language of languages) {
+    observed[language] = await runProgram(platform, language, folder, `/global/${language}`);
+  }
+  await platform.stop();
+  writeRecord("libraries", observed);
+}
+
+function writeRecord(name: string, observed: Recorded["observed"], sessions: Sessions = {}): void {
+  const text = JSON.stringify({ writer, sessions, observed } satisfies Recorded, undefined, 2);
+  writeFileSync(join(packed, name, "record.json"), `${text}\n`);
+}
