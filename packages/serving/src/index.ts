@@ -1,6 +1,11 @@
 export type { AuditedAct, RecordAct } from "./access/call-audit.ts";
 export { partOf, type PartReads, Popularity } from "./changes/popularity.ts";
-export { type KnownRules, mayInspect, withOperatorRules } from "./access/operator-rules.ts";
+export {
+  type KnownRules,
+  mayInspect,
+  type OperatorAudit,
+  withOperatorRules,
+} from "./access/operator-rules.ts";
 export { aclPermits, rulesShow } from "./access/visibility.ts";
 export { ChangeFeed } from "./changes/change-feed.ts";
 export {

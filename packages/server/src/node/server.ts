@@ -25,7 +25,7 @@ import { RelayedDoors } from "../listeners/relayed-doors.ts";
 import { createDeclaredStores } from "../listeners/declared-stores.ts";
 import { withStores } from "../listeners/store-calls.ts";
 import { withZones } from "../listeners/zones.ts";
-import { refusedOperator, withAudit } from "../observability/audit.ts";
+import { operatorAudit, withAudit } from "../observability/audit.ts";
 import { logUnapplied } from "../observability/unapplied-log.ts";
 import { watchEvents, withEvents } from "../observability/events.ts";
 import { PeerNames } from "../observability/peer-names.ts";
@@ -200,9 +200,9 @@ function servicesOf(
   }
   services = withUsage(services, config, { meter, growth, member, traffic: channels.traffic });
   services = withEvents(services, journal, events.elections);
-  services = withAudit(services, audit, config);
+  services = withAudit(services, audit);
   if (services.admin === undefined) return services;
-  const admin = withOperatorRules(services.admin, tables.rules, refusedOperator(audit, config));
+  const admin = withOperatorRules(services.admin, tables.rules, operatorAudit(audit, config));
   const advertising: typeof admin.topology = async (...asked) => {
     return { ...(await admin.topology(...asked)), advertised: config.advertise };
   };

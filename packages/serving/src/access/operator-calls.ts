@@ -1,0 +1,70 @@
+import type { AdminHandlers } from "@meridian/transport";
+import type { AdminService } from "@meridian/wire";
+
+type Calls = typeof AdminService;
+type Handlers = Required<AdminHandlers>;
+
+/** How a node guards and audits one method of the Admin service. */
+export interface OperatorCall<Request> {
+  /** Where `AdminHandlers` has the handler. By default, it has the method's name. */
+  readonly at?: {
+    [Group in keyof Handlers]: readonly [Group, keyof Handlers[Group]];
+  }[keyof Handlers];
+  /**
+   * The callers that the access rules admit.
+   *
+   * - `anyone`: all, even before the node has loaded its rules and its deny list.
+   * - `tree`: all, since the call accesses the tree with the caller's permissions. It goes on under
+   *   the node's certificate, so only this node can see a revoked one.
+   * - `admins`: those with the `admin` verb on `/meridian`.
+   * - `fleet`: admins, and callers without an identity, as nodes are if certificates have no roles.
+   */
+  readonly admits: "anyone" | "tree" | "admins" | "fleet";
+  /** Whether the call changes nothing. Every other call is audited. */
+  readonly isRead?: true;
+  /** What the call acts on, for the `path` of its audit record. */
+  readonly subjectOf?: (request: Request) => string;
+}
+
+/** Every method of the Admin service. A method that is missing here does not compile. */
+export const operatorCalls: {
+  readonly [Name in keyof Calls]: OperatorCall<ReturnType<Calls[Name]["request"]["decode"]>>;
+} = {
+  status: { admits: "anyone", isRead: true },
+  topology: { admits: "anyone", isRead: true },
+  quotas: { admits: "anyone", isRead: true },
+  usage: { admits: "anyone", isRead: true },
+  doors: { admits: "admins", isRead: true },
+  audit: { admits: "admins", isRead: true },
+  transferLeadership: { admits: "fleet" },
+  standForElection: { admits: "fleet" },
+  forcePromote: { admits: "fleet" },
+  changeAuthority: { admits: "fleet", subjectOf: (it) => it.root },
+  raiseRevisions: { admits: "fleet" },
+  retireKey: { admits: "fleet", subjectOf: (it) => it.key },
+  members: { at: ["membership", "members"], admits: "anyone", isRead: true },
+  changeMembers: { at: ["membership", "changeMembers"], admits: "fleet" },
+  holdLeadership: { at: ["membership", "holdLeadership"], admits: "fleet" },
+  finalizeUpgrade: { at: ["membership", "finalizeUpgrade"], admits: "fleet" },
+  zones: { at: ["zones", "list"], admits: "tree", isRead: true },
+  planZone: { at: ["zones", "plan"], admits: "tree", isRead: true },
+  putZone: { at: ["zones", "put"], admits: "tree", subjectOf: (it) => it.zone?.prefix ?? "" },
+  removeZone: { at: ["zones", "remove"], admits: "tree", subjectOf: (it) => it.prefix },
+  moveZone: { at: ["zones", "move"], admits: "tree", subjectOf: (it) => it.prefix },
+  addGroup: { at: ["zones", "addGroup"], admits: "tree", subjectOf: (it) => it.group },
+  removeGroup: { at: ["zones", "removeGroup"], admits: "tree", subjectOf: (it) => it.group },
+  addRegion: { at: ["zones", "addRegion"], admits: "tree", subjectOf: (it) => it.region },
+  removeRegion: { at: ["zones", "removeRegion"], admits: "tree", subjectOf: (it) => it.region },
+  stores: { at: ["stores", "list"], admits: "admins", isRead: true },
+  measureStore: { at: ["stores", "measure"], admits: "fleet", isRead: true },
+  createStore: {
+    at: ["stores", "create"],
+    admits: "admins",
+    subjectOf: (it) => it.store?.name ?? "",
+  },
+  removeStore: { at: ["stores", "remove"], admits: "admins", subjectOf: (it) => it.name },
+  sessions: { at: ["roster", "list"], admits: "admins", isRead: true },
+  endSession: { at: ["roster", "end"], admits: "admins" },
+  events: { at: ["events", "list"], admits: "admins", isRead: true },
+  noteEvent: { at: ["events", "note"], admits: "admins" },
+};

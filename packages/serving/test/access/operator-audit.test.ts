@@ -1,0 +1,48 @@
+import type { AdminHandlers, Caller } from "@meridian/transport";
+import { AccessRules } from "@meridian/tree";
+import { AdminService } from "@meridian/wire";
+import { expect, test, vi } from "vitest";
+import { operatorCalls } from "../../src/access/operator-calls.ts";
+import { type OperatorAudit, withOperatorRules } from "../../src/access/operator-rules.ts";
+
+type Name = keyof typeof AdminService;
+type Handler = (request: object, caller: Caller) => unknown;
+
+const caller = { address: "127.0.0.1:1", identities: ["ann"] } as unknown as Caller;
+const reads =
+  "status topology quotas usage doors audit members " +
+  "zones planZone stores measureStore sessions events";
+
+/** Calls a method, and returns what was audited. */
+async function auditOf(name: Name, handler: Handler, rules?: AccessRules) {
+  const keys: readonly string[] = operatorCalls[name].at ?? [name];
+  const admin = keys.reduceRight<object>((inner, key) => ({ [key]: inner }), handler);
+  const audit = vi.fn<OperatorAudit>();
+  const ruled = withOperatorRules(admin as AdminHandlers, () => rules, audit);
+  const call = keys.reduce<object>(
+    (outer, key) => Reflect.get(outer, key) as object,
+    ruled,
+  ) as Handler;
+  await Promise.allSettled([Promise.resolve().then(() => call({ prefix: "/z" }, caller))]);
+  return audit.mock.calls;
+}
+
+test.each(Object.keys(AdminService) as Name[])(
+  "%s is audited unless it only reads",
+  async (action) => {
+    const expected = reads.split(" ").includes(action)
+      ? []
+      : [[{ action, isRefused: false }, caller]];
+    expect(await auditOf(action, () => ({}))).toMatchObject(expected);
+  },
+);
+
+test("a record names its subject", async () => {
+  expect(await auditOf("moveZone", () => ({}))).toMatchObject([[{ path: "/z" }, caller]]);
+});
+
+test("a call that is refused or fails is not recorded as done", async () => {
+  const refused = await auditOf("standForElection", () => ({}), new AccessRules(undefined));
+  expect(refused).toMatchObject([[{ isRefused: true }, caller]]);
+  expect(await auditOf("standForElection", () => Promise.reject(new Error("no")))).toEqual([]);
+});
