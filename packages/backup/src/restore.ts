@@ -1,13 +1,6 @@
 import { type CreateOptions, type Meridian, nullData } from "@meridian/client";
 import { hasCode } from "@meridian/input";
-import {
-  identityPath,
-  permission,
-  permits,
-  regionsPath,
-  revocationsPath,
-  sequenceGap,
-} from "@meridian/tree";
+import { permission, permits, recordAt, revocationsPath, sequenceGap } from "@meridian/tree";
 import { CreateMode } from "@meridian/wire";
 import type { NodeRecord } from "./archive/format.ts";
 import { exactOf, nextNumberOf, numberAbove, type NumberingClient, skipTo } from "./numbering.ts";
@@ -54,8 +47,9 @@ export async function restoreNodes(
   const refused: { path: string; reason: string }[] = [];
   const restore = async (node: RestoredNode): Promise<void> => {
     try {
-      // The running platform keeps its own identity and regions.
-      if (node.path === identityPath || node.path === regionsPath) counts.unchanged += 1;
+      // The running platform keeps its servers' records, such as its identity and regions.
+      const { writer = "operators" } = recordAt(node.path) ?? {};
+      if (writer !== "operators") counts.unchanged += 1;
       else counts[node.ephemeral === true ? "skipped" : await put(meridian, node, gaps)] += 1;
     } catch (error) {
       const { code = "", message } = error as Error & { readonly code?: string };

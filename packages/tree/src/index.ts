@@ -169,3 +169,5 @@ export {
   ZoneTable,
 } from "@meridian/zones";
 export { faultOfStore, type StoreRecord, storesMax, storesPath } from "./stores/store-table.ts";
+export { isOfServer, type Writer } from "./records/record-write.ts";
+export { markersOf, recordAt, systemRecords } from "./records/records.ts";

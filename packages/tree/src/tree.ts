@@ -12,15 +12,14 @@ import type { Authorities } from "./authority/authorities.ts";
 import type { Jumps } from "./authority/jumps.ts";
 import { type Rehearse, rehearse } from "./authority/rehearsal.ts";
 import type { Absence } from "./zones/absences.ts";
-import { bounds } from "./bounds.ts";
 import type { Change, Position, Transaction } from "./change.ts";
 import type { Command, Operation } from "./command.ts";
 import type { Failure, Refused } from "./failure.ts";
 import { hexOf } from "./nodes/hash.ts";
 import type { HistoryRead, LastMerge } from "./history/history.ts";
 import { type Footprint, footprintOf, isGrowth } from "./footprint.ts";
-import { foresee, refuseSizeOf } from "./nodes/node-commands.ts";
-import { refuseSizeOfData } from "./nodes/node-writer.ts";
+import { foresee, refuseSize } from "./nodes/node-commands.ts";
+import { type RecordRefusal, refuseRecordWrite, type Writer } from "./records/record-write.ts";
 import type { Loss } from "./zones/journal.ts";
 import { allNames, type ChildrenPage, type NamesPage, pageOfNames } from "./nodes/child-names.ts";
 import { provisionalNode } from "./provisional/provisional-commands.ts";
@@ -450,14 +449,15 @@ export class Tree {
 
   /** Returns a refusal if a client's write exceeds the size limits, otherwise undefined. */
   refuseSize(operation: Operation): Failure | undefined {
-    if (operation.kind === "multi") return refuseSizeOf(this.#state, operation.operations, bounds);
-    return "data" in operation ? refuseSizeOfData(operation.data, bounds) : undefined;
+    return refuseSize(this.#state, operation);
   }
 
-  /**
-   * Whether a write might exceed a quota now. There are no false negatives; after a positive
-   * result, call `foresee` for the exact answer. Has no overhead without quotas.
-   */
+  /** Returns the refusal of a write that would damage a record below `/meridian`. */
+  refuseRecordWrite(operation: Operation, writer: Writer): RecordRefusal | undefined {
+    return refuseRecordWrite(this.#state, operation, writer);
+  }
+
+  /** Whether a write might exceed a quota now, without false negatives. `foresee` is exact. */
   isTight(operation: Operation): boolean {
     const { nodes } = this.#state;
     return !nodes.quotas.isEmpty && isTight(nodes, nodes.quotas, operation);

@@ -1,5 +1,12 @@
 import { sleep } from "@meridian/serving";
-import { type Applied, compactionIn, hasValueIn, lackingFor } from "@meridian/tree";
+import {
+  type Applied,
+  compactionIn,
+  hasValueIn,
+  isWithin,
+  lackingFor,
+  tablesPath,
+} from "@meridian/tree";
 import type { Backend, BackendConnection } from "./backend.ts";
 import { KeptNodes } from "./kept-nodes.ts";
 import { OwnNodes } from "./own-nodes.ts";
@@ -205,10 +212,13 @@ export class BackendLink {
 
   #refuseRegion(): void {
     const { tree, member } = this.#context.regionLog;
-    const { root } = this.backend;
+    const { root, top } = this.backend;
     const { cluster: owner } = tree.ownership(root);
     if (lackingFor({ kind: "values", operations: [] }, member.lacking()) !== undefined) {
       throw new Error("some members of the region run an earlier release: upgrade them first");
+    }
+    if (isWithin(top, tablesPath)) {
+      throw new Error(`no backend can store ${tablesPath}: choose another root or prefix`);
     }
     if (owner !== member.cluster) {
       throw new Error(`${root} belongs to ${owner ?? "all regions"}, not to ${member.cluster}`);

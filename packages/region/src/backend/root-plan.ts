@@ -1,4 +1,4 @@
-import { isWithin } from "@meridian/tree";
+import { isWithin, tablesPath } from "@meridian/tree";
 import type { Backend } from "./backend.ts";
 
 /** Name of the region's own log in a list of stores. */
@@ -67,8 +67,39 @@ export function rootPlans(list: readonly OwnBackend[]): readonly RootPlan[] {
     });
     const names = named.map(({ system }) => (system === ownStore ? ownStore : system.name));
     const isOptional = named.some((entry) => entry.system !== ownStore && entry.isOptional);
-    return { ...group, order: [...new Set(isOptional ? [...names, ownStore] : names)] };
+    const backends = group.backends.map(withoutRecords);
+    return { ...group, backends, order: [...new Set(isOptional ? [...names, ownStore] : names)] };
   });
+}
+
+/** Takes `/meridian` out of a backend's scope: its clients' writes cannot be refused. */
+function withoutRecords(backend: Backend): Backend {
+  if (!overlap(backend.top, tablesPath)) return backend;
+  const {
+    name,
+    root,
+    top,
+    notePlace,
+    servers = 1,
+    nodesMax,
+    bytesMax,
+    dataBytesMax,
+    isTree,
+  } = backend;
+  return {
+    name,
+    root,
+    top,
+    notePlace,
+    servers,
+    nodesMax,
+    bytesMax,
+    dataBytesMax,
+    isTree,
+    holds: (path) => !isWithin(path, tablesPath) && backend.holds(path),
+    leaseMs: (timeoutMs) => backend.leaseMs(timeoutMs),
+    connect: (listener) => backend.connect(listener),
+  };
 }
 
 /** Whether one of two paths is at or below the other. */

@@ -1,4 +1,4 @@
-import { globalCluster, groupsPath, type Settlement } from "@meridian/tree";
+import { markersOf, type Settlement } from "@meridian/tree";
 import { CreateMode, type Encodable, type IMultiOperation, type INode } from "@meridian/wire";
 
 /**
@@ -15,8 +15,7 @@ export interface Marker {
 
 /** The path of a region's marker in a group. */
 export function markerPath(region: string, group: string): string {
-  const records = group === globalCluster ? "/meridian" : `${groupsPath}/${group}`;
-  return `${records}/provisional/${region}`;
+  return `${markersOf(group).path}/${region}`;
 }
 
 /** Parses a marker. Markers written by earlier releases have no list of outcomes. */

@@ -145,8 +145,7 @@ export class PlainSessions {
   /** Refuses a session whose zone this cluster does not own, or is about to hand over. */
   #refuseZone({ path }: SessionName, { principal }: SessionUse): Refusal | undefined {
     const check = { kind: "multi", operations: [{ kind: "check", path, version: -1 }] } as const;
-    const refusal =
-      refuseEventual(this.#member.tree, path) ?? this.#writes.check(check, principal.region);
+    const refusal = refuseEventual(this.#member.tree, path) ?? this.#writes.check(check, principal);
     return refusal ?? refuseLacking(this.#member, "plain-calls");
   }
 

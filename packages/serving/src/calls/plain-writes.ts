@@ -123,7 +123,7 @@ export class PlainWrites {
   async #attempt(write: PlainWrite, digests: IRecall): Promise<UnnumberedOutcome | WriteAnswer> {
     const { operation, principal, deadlineAtMs } = write;
     const { tree, place } = this.#member;
-    const refusal = this.#writes.check(operation, principal.region);
+    const refusal = this.#writes.check(operation, principal);
     if (refusal !== undefined && refusal.code !== "MOVED") return { kind: "refused", refusal };
     const repeat = this.#repeat(digests, deadlineAtMs);
     if (repeat !== undefined) return await repeat;
@@ -151,7 +151,7 @@ export class PlainWrites {
     const owner =
       session === ""
         ? undefined
-        : (this.#writes.check(operation, region) ??
+        : (this.#writes.check(operation, principal) ??
           (await this.#sessions.ownerFor(writtenPaths(operation), write)));
     if (typeof owner === "object") return { kind: "refused", refusal: owner };
     const proposed = { operation, identities, region, traceparent, owner, request };

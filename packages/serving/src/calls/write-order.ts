@@ -42,7 +42,7 @@ export class WriteOrder {
     const path = writtenPaths(operation).find((each) => {
       return validatePath(each) === undefined && member.tree.ownership(each).cluster === undefined;
     });
-    if (path === undefined || this.#pipeline.writes.check(operation, principal.region)) return;
+    if (path === undefined || this.#pipeline.writes.check(operation, principal)) return;
     if ((await this.#lack(path, write, lateMs)) === undefined) return undefined;
     const isCurrent = await new Promise<boolean>((resolve) => {
       if (member.serving) member.barrier(deadlineAtMs, resolve);

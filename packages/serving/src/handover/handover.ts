@@ -1,5 +1,11 @@
 import { utf8Bytes, utf8Text } from "@meridian/merge";
-import type { Command, Position, ZoneViolation } from "@meridian/tree";
+import {
+  type Command,
+  isOfServer,
+  type Position,
+  type Tree,
+  type ZoneViolation,
+} from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import {
   adopting,
@@ -21,15 +27,8 @@ import {
 import { type Clock, sleep } from "../clock.ts";
 import { silentMs } from "../platform/regions-asked.ts";
 import type { ServingNode } from "../serving-node.ts";
-import {
-  keepingMoves,
-  type Propose,
-  rebased,
-  storedEntries,
-  type TableWrite,
-  withoutStaleMoves,
-  withTable,
-} from "./table-write.ts";
+import { withPresentMoves } from "./move-records.ts";
+import { type Propose, rebased, storedEntries, type TableWrite, withTable } from "./table-write.ts";
 import type { Judgement, ZoneCheck } from "./zone-check.ts";
 
 /** What a handover needs of the member that drives it. */
@@ -75,20 +74,20 @@ export class Handover {
   /** If the step gives `/` to a region, which so brings its table to a new tier: its placements. */
   readonly #brought: Placements | undefined;
 
-  /** `isOwn` means that the servers have made the table, with the records of their moves. */
-  constructor(driver: Driver, table: Uint8Array, isOwn: boolean) {
+  /** @throws {MeridianError} BAD_ARGUMENTS if the table is refused whatever the zones hold. */
+  constructor(driver: Driver, { command, table, isOwn }: TableWrite) {
     this.#driver = driver;
     this.#base = this.#entries();
     const step = this.#stepTo(entriesOf(utf8Text(table)));
     const { entries, ranges, tables } = step;
-    const wished = () => keepingMoves(withoutStaleMoves(entries, ranges, tables[0]), tables);
-    this.#first = isOwn ? step : this.#stepTo(wished());
+    this.#first = isOwn ? step : this.#stepTo(withPresentMoves(entries, ranges, tables));
+    if (!isOwn) refuseMisfit(forgottenMoves(driver.member.tree, this.#first));
     const given = parseZones(utf8Text(table));
     const [wasStrict, isStrict] = step.tables.map(
       (it) => it.ownership("/").zone.consistency === "strict",
     );
     const isGrowth = wasStrict === true && isStrict === false && typeof given === "object";
-    this.#brought = isGrowth ? given.placements : undefined;
+    this.#brought = isGrowth && isOfServer(command) ? given.placements : undefined;
   }
 
   /** Like `run`, on a platform whose log cannot take placements yet. It closes no range. */
@@ -217,6 +216,17 @@ function refuseMisfit([misfit]: readonly ZoneViolation[]): void {
   if (misfit === undefined) return;
   const message = `the zone table was not changed: ${misfit.path}: ${misfit.reason}`;
   throw new MeridianError("BAD_ARGUMENTS", message);
+}
+
+/** The stores that a step leaves without the record of where their revisions begin. */
+function forgottenMoves({ stores }: Tree, { tables }: Step): readonly ZoneViolation[] {
+  return stores.records.flatMap(({ name, root }) => {
+    const [before, after] = tables.map((table) => table.ownership(root).zone);
+    if (before?.prefix !== root || before.moved?.revision === undefined) return [];
+    if (after?.prefix === root && after.moved !== undefined) return [];
+    const remedy = "keep its zone and home, or use `meridian store move`";
+    return { path: root, reason: `store ${name} needs the record of its last move: ${remedy}` };
+  });
 }
 
 /** Refuses a former owner that does not respond. If it was lost, it may not know that it is one. */

@@ -1,9 +1,7 @@
 import { utf8Bytes, utf8Text } from "@meridian/merge";
 import type { Command, NodeOperation, Operation, Refused, Tree, ZoneFit } from "@meridian/tree";
 import {
-  type ChangedRange,
   entriesOf,
-  fenceOf,
   parseZones,
   tableText,
   type ZoneEntry,
@@ -72,54 +70,6 @@ export function stamped(data: Uint8Array, { placements }: ZoneTable): Uint8Array
   const text = utf8Text(data);
   if (placements.epoch === 0 || typeof parseZones(text) === "string") return data;
   return utf8Bytes(tableText(entriesOf(text), { ...placements, epoch: placements.epoch + 1 }));
-}
-
-/**
- * Returns a caller's entries without the records of past moves, as in a saved table. Such a record
- * would pass for the end of a move, which is taken to have carried the data.
- * Only clients of earlier releases end moves themselves, and their records have no id.
- */
-export function withoutStaleMoves(
-  entries: readonly ZoneEntry[],
-  ranges: readonly ChangedRange[],
-  old: ZoneTable,
-): readonly ZoneEntry[] {
-  const stale = ranges.filter((range) => {
-    const { moved, home } = range.after.zone;
-    const isPrepared = moved?.isLost ? !hasLeft(range, old) : range.before.zone.moving?.to === home;
-    return range.isMove && (moved?.id !== undefined || !isPrepared);
-  });
-  return entries.map((entry) => {
-    if (!stale.some(({ after }) => after.zone.prefix === entry.prefix)) return entry;
-    const { moved: _, ...policy } = entry;
-    return fenceOf(entry) > 0 ? { ...policy, fence: fenceOf(entry) } : policy;
-  });
-}
-
-/** Whether a range has left its supposed new home since the arrival that its entry records. */
-function hasLeft({ path, before, after: { zone } }: ChangedRange, old: ZoneTable): boolean {
-  const { from: cluster, index = 0 } = before.zone.moved ?? {};
-  const releases = [{ cluster, index }, ...(old.placementAt(path)?.released ?? [])];
-  return releases.some((it) => it.cluster === zone.home && it.index > (zone.moved?.since ?? 0));
-}
-
-/**
- * Returns a caller's entries with the records of moves that it has left out. A tool that keeps the
- * table in a file knows the policies, and nothing of where the data has been.
- */
-export function keepingMoves(
-  entries: readonly ZoneEntry[],
-  [old, now]: readonly [ZoneTable, ZoneTable],
-): readonly ZoneEntry[] {
-  return entries.map((entry) => {
-    const [before, after] = [old.ownership(entry.prefix), now.ownership(entry.prefix)];
-    const { prefix, home, moved, moving, copiedBy, stores } = before.zone;
-    if (prefix !== entry.prefix || before.cluster !== after.cluster) return entry;
-    const isKnown = (entry.moved ?? entry.moving ?? entry.copiedBy) !== undefined;
-    if (isKnown || (moved ?? copiedBy ?? moving?.isDriven) === undefined) return entry;
-    const records = { moved, moving: moving?.isDriven && moving, copiedBy, stores };
-    return { ...entry, home, replicate: after.zone.replicate, ...records } as ZoneEntry;
-  });
 }
 
 /** Applies the step from `base` to `wished` to a later table. */

@@ -116,8 +116,8 @@ export class TableWriter implements Driver {
 
   /** Returns false if another table came in between, and nothing was proposed. */
   async #attempt(write: TableWrite): Promise<boolean> {
-    const { command, table, isOwn, propose } = write;
-    const handover = new Handover(this, table, isOwn);
+    const { command, propose } = write;
+    const handover = new Handover(this, write);
     if (this.member.lacking?.has("handovers")) return await handover.runUnplaced(write);
     try {
       return await handover.run(command, propose);

@@ -187,7 +187,7 @@ export class SessionWrites {
     const overtaking = this.#refuseOvertaking(request);
     if (overtaking !== undefined) return overtaking;
     if (operation === undefined || request.sequence === 0) return unknownWrite;
-    const refusal = this.#node.writes.check(operation, caller.region);
+    const refusal = this.#node.writes.check(operation, caller);
     if (refusal?.code === "MOVED") this.#noteMoved(operation, request.sequence);
     return refusal ?? this.#moved?.refuse(operation, request.sequence, this.#acknowledged);
   }

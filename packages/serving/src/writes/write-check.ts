@@ -3,7 +3,6 @@ import { unfitData } from "@meridian/merge";
 import {
   type Ability,
   groupOf,
-  identityPath,
   lackingFor,
   type Operation,
   type Ownership,
@@ -36,11 +35,6 @@ function mergedBytesMax(path: string): number {
   return Math.floor((defaultLimits.entryBytesMax - otherBytes) / 2);
 }
 
-const fixedIdentity: Refusal = {
-  code: "BAD_ARGUMENTS",
-  message: `${identityPath} identifies this platform and cannot be changed`,
-};
-
 /** Delay before a write is retried while its region is resyncing. */
 const returningMs = 500;
 
@@ -64,7 +58,6 @@ export function checkWrite(
     const path = paths[part] ?? "";
     const fault = validatePath(path);
     if (fault !== undefined) return { code: "BAD_PATH", message: fault, part };
-    if (path === identityPath && changes(operation, part)) return { ...fixedIdentity, part };
     const ownership = tree.ownership(path);
     const passing = refuseForNow(member, path, ownership);
     if (passing !== undefined) return { ...passing, part };
@@ -92,11 +85,6 @@ function takesProvisional(
   if (zone.degraded !== "provisional") return false;
   const [group, same] = [groupOf(zone), groupOf(tree.ownership(first).zone)];
   return group === same && tree.holding.has(path) && member.isCutOff?.(group) === true;
-}
-
-/** Whether a part of a write modifies its znode. */
-function changes(operation: Operation, part: number): boolean {
-  return operation.kind !== "multi" || operation.operations[part]?.kind !== "check";
 }
 
 /**

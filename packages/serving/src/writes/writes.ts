@@ -4,6 +4,7 @@ import {
   type Operation,
   type Refused,
   type Result,
+  type Writer,
   writtenPaths,
 } from "@meridian/tree";
 import { Consistency, type Encodable, type IResponse } from "@meridian/wire";
@@ -70,13 +71,18 @@ export class Writes {
 
   /**
    * Rejects a write early if the tree would reject it anyway, which saves a log entry. Also rejects
-   * writes that are not allowed from the caller's region.
+   * writes that are not allowed from the caller's region, or would damage a system record.
    */
-  check(operation: Operation, region: string): WriteRefusal | undefined {
-    const refusal = checkWrite(this.#member, operation, () => notAdmitted(this.#member));
+  check(
+    operation: Operation,
+    writer: Writer & { readonly region: string },
+  ): WriteRefusal | undefined {
     const { tree } = this.#member;
+    const refusal =
+      tree.refuseRecordWrite(operation, writer) ??
+      checkWrite(this.#member, operation, () => notAdmitted(this.#member));
     if (refusal !== undefined || !tree.isRestricted) return refusal;
-    return refuseOutside(tree, region, () => writtenPaths(operation));
+    return refuseOutside(tree, writer.region, () => writtenPaths(operation));
   }
 
   /** Rejects a write that adds data while the cluster is out of disk space or memory. */
@@ -172,8 +178,8 @@ export class Writes {
     deadlineAtMs: number,
     done: (outcome: UnnumberedOutcome) => void,
   ): void {
-    const { operation, region } = write;
-    const unfit = this.check(operation, region) ?? this.refuseGrowth(operation);
+    const { operation } = write;
+    const unfit = this.check(operation, write) ?? this.refuseGrowth(operation);
     if (unfit !== undefined) return done({ kind: "refused", refusal: unfit });
     // Writes without a session are unordered, so each gets its own gate.
     const gate = this.gate();

@@ -1,8 +1,14 @@
-import { type Bounds, boundsOf, firstBounds, fitsMulti } from "../bounds.ts";
+import {
+  type Bounds,
+  bounds as presentBounds,
+  boundsOf,
+  firstBounds,
+  fitsMulti,
+} from "../bounds.ts";
 import type { AccessOperation, Command, NodeOperation, Operation } from "../command.ts";
 import { type Failure, failed, type Refused } from "../failure.ts";
 import type { Draft } from "./draft.ts";
-import { addToNode, type Written, writeNode } from "./node-writer.ts";
+import { addToNode, refuseSizeOfData, type Written, writeNode } from "./node-writer.ts";
 import { countOn } from "../quotas/quota-switch.ts";
 import { isDue } from "./reap-index.ts";
 import type { Applied, PartResult, Result } from "../result.ts";
@@ -84,8 +90,14 @@ export function multi(
   return state.finishOwn(draft, { kind: "multi", parts });
 }
 
+/** See `Tree.refuseSize`. */
+export function refuseSize(state: State, operation: Operation): Failure | undefined {
+  if (operation.kind === "multi") return refuseSizeOf(state, operation.operations, presentBounds);
+  return "data" in operation ? refuseSizeOfData(operation.data, presentBounds) : undefined;
+}
+
 /** Returns a refusal if a multi exceeds the size limits, otherwise undefined. */
-export function refuseSizeOf(
+function refuseSizeOf(
   state: State,
   operations: readonly NodeOperation[],
   bounds: Bounds,

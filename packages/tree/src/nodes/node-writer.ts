@@ -1,22 +1,17 @@
-import { mergeLate, shownValue, unfitData, unfitWrite, utf8Text } from "@meridian/merge";
+import { mergeLate, shownValue, unfitData, unfitWrite } from "@meridian/merge";
 import {
   accessPath,
-  faultOfAcks,
   isUncovered,
   type Ownership,
   parentOf,
-  parseZones,
   quotasPath,
   quote,
   validatePathIn,
-  validatePrefix,
   type Zone,
-  zonesPath,
-  type ZoneTable,
 } from "@meridian/zones";
-import { faultOfLockout, refuseByRules, refuseWrite } from "../access/access-check.ts";
-import { faultOfRevocations, refuseRevoker, revocationsPath } from "../access/revocations.ts";
-import { parseAccess, verbFor } from "../access/access-table.ts";
+import { refuseByRules, refuseWrite } from "../access/access-check.ts";
+import { refuseRevoker, revocationsPath } from "../access/revocations.ts";
+import { verbFor } from "../access/access-table.ts";
 import {
   type Bounds,
   boundsOf,
@@ -30,13 +25,12 @@ import { otherShares, sumOf } from "./addition.ts";
 import type { Draft } from "./draft.ts";
 import type { Failure } from "../failure.ts";
 import { invariant } from "../invariant.ts";
-import { parseQuotas } from "../quotas/quota-table.ts";
+import { recordAt } from "../records/records.ts";
 import type { Stat } from "./stat.ts";
 import type { State } from "../state.ts";
-import { parseStores, storesPath } from "../stores/store-table.ts";
+import { storesPath } from "../stores/store-table.ts";
 import { cversionAfter, sequenceStartLimit } from "./sequence-numbers.ts";
 import { Znode } from "./znode.ts";
-import { faultOfStranded } from "../earlier/stranded-writes.ts";
 
 /**
  * Maximum total path size of the ancestors that one command may create. It grows with the square of
@@ -45,6 +39,7 @@ import { faultOfStranded } from "../earlier/stranded-writes.ts";
  */
 const ancestorBytesMax = 64 * 1024 * 1024;
 
+/** Logs of earlier releases hold writes that `refuseRecordWrite` refuses, and these failed. */
 const persistentTables: readonly string[] = [quotasPath, accessPath, revocationsPath, storesPath];
 
 /** Maximum number of prefixes listed in a message. */
@@ -423,40 +418,18 @@ export function refuseSizeOfData(
   };
 }
 
+/** Checks the data's size and, for nodes that configure the cluster, its content. */
 function refuseData(
   state: State,
   issuer: Issuer,
   path: string,
   data: Uint8Array,
 ): Failure | undefined {
-  const isTable =
-    path === zonesPath || path === quotasPath || path === accessPath || path === revocationsPath;
-  return isTable || path === storesPath || data.byteLength > firstBounds.dataBytesMax
-    ? refuseTable(state, issuer, path, data)
-    : undefined;
-}
-
-/** Checks the data's size and, for nodes that configure the cluster, its content. */
-function refuseTable(
-  state: State,
-  issuer: Issuer,
-  path: string,
-  data: Uint8Array,
-): Failure | undefined {
+  const record = recordAt(path);
+  if (record === undefined && data.byteLength <= firstBounds.dataBytesMax) return undefined;
   const tooLarge = refuseSizeOfData(data, boundsOf(issuer));
-  if (tooLarge !== undefined) return tooLarge;
-  const fault =
-    path === zonesPath
-      ? faultOfZones(state, data)
-      : path === quotasPath
-        ? faultOfQuotas(data)
-        : path === accessPath
-          ? faultOfAccess(data, issuer)
-          : path === revocationsPath
-            ? faultOfRevocations(data, issuer.identities ?? [])
-            : path === storesPath
-              ? faultOfStores(data)
-              : undefined;
+  if (tooLarge !== undefined || record?.path !== path) return tooLarge;
+  const fault = record.faultOf?.(data, issuer.identities ?? [], state);
   return fault === undefined ? undefined : { code: "BAD_ARGUMENTS", message: fault };
 }
 
@@ -540,52 +513,6 @@ function refuseValue(
   if (fault === undefined) return undefined;
   const message = `${quote(path)} is in ${prefix}, whose policy is ${conflict}: ${fault}`;
   return { code: "BAD_ARGUMENTS", message };
-}
-
-/** Checks a new zone table. The table governs every node, so only a valid one is accepted. */
-function faultOfZones(state: State, data: Uint8Array): string | undefined {
-  const table = parseZones(utf8Text(data));
-  if (typeof table === "string") return table;
-  const fault = faultOfTable(state, table);
-  if (fault !== undefined) return fault;
-  const { epoch } = state.zones.placements;
-  if (epoch === 0) return faultOfStranded(state, table);
-  if (table.placements.epoch > epoch) return undefined;
-  return "this write of the zone table has not been through a handover: use `meridian zone put`";
-}
-
-/** Checks a new quota table. Bytes that are not text must not be mistaken for an empty table. */
-function faultOfQuotas(data: Uint8Array): string | undefined {
-  const text = utf8Text(data);
-  if (text === "" && data.byteLength > 0) return "the quota table must be JSON";
-  const quotas = parseQuotas(text);
-  return typeof quotas === "string" ? quotas : undefined;
-}
-
-function faultOfStores(data: Uint8Array): string | undefined {
-  const stores = parseStores(utf8Text(data));
-  return typeof stores === "string" ? stores : undefined;
-}
-
-/** Checks new access rules. They must be valid, and must not lock their writer out. */
-function faultOfAccess(data: Uint8Array, issuer: Issuer): string | undefined {
-  const table = parseAccess(utf8Text(data));
-  return typeof table === "string" ? table : faultOfLockout(table, issuer);
-}
-
-function faultOfTable(state: State, table: ZoneTable): string | undefined {
-  if (table.isStructure(zonesPath)) {
-    return `no zone would cover ${zonesPath}, so the table could never be changed again`;
-  }
-  const owner = table.ownership(zonesPath).cluster;
-  if (owner !== state.cluster) {
-    return `the zone table is stored in ${state.cluster} and cannot be moved to ${owner}`;
-  }
-  for (const root of table.roots(state.regions)) {
-    const fault = validatePrefix(root);
-    if (fault !== undefined) return fault;
-  }
-  return faultOfAcks(table.zones, state.regions);
 }
 
 function remove(

@@ -6,6 +6,7 @@ import {
   type Tree,
   type Value,
   type ValueOperation,
+  tablesPath,
 } from "@meridian/tree";
 import { CreateMode, type Encodable, type IMultiOperation } from "@meridian/wire";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
@@ -119,9 +120,9 @@ class Planner {
 
   /** The next sequence number under `path`. `cversion` counts a deleted child twice. */
   #nextNumber(path: string, { cversion, numChildren }: Stat): number {
-    // Znodes created by the zone table are not counted.
+    // The zone table and the znodes that it creates are not counted.
     const hasMade = this.#tree.zonesInForce.some(({ prefix }) => {
-      return path === "/" || (prefix !== path && isWithin(prefix, path));
+      return path === "/" || path === tablesPath || (prefix !== path && isWithin(prefix, path));
     });
     const { names } = (hasMade && this.#tree.children(path)) || { names: [] };
     const made = names.filter((name) => this.#tree.stat(joinPath(path, name))?.czxid === 0);

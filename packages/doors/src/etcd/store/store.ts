@@ -407,7 +407,7 @@ export class Store {
       // oxlint-disable-next-line no-await-in-loop -- each attempt depends on the last
       const applied = await (home === undefined
         ? this.#propose(write)
-        : this.moved.write(home, operations));
+        : this.#forward(home, write));
       const code = applied.result.kind === "failed" ? applied.result.code : undefined;
       const isOvertaken = code === "BAD_VERSION" && !isExpecting;
       if (code !== "MOVED" && !isOvertaken) return applied;
@@ -425,6 +425,16 @@ export class Store {
       // oxlint-disable-next-line no-await-in-loop -- as above
       if (!isOvertaken) await this.conditions.within(isElsewhere, movingMs);
     }
+  }
+
+  /** The home takes a forwarded write for this node's own work, so this node validates it. */
+  #forward(
+    home: string,
+    write: Write & { readonly operation: { kind: "values" } },
+  ): Promise<Applied> {
+    const refused = this.tree.refuseRecordWrite(write.operation, write);
+    if (refused !== undefined) throw errorOfRefusal(refused);
+    return this.moved.write(home, write.operation.operations);
   }
 
   #propose(write: Write): Promise<Applied> {

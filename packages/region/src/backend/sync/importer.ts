@@ -166,7 +166,11 @@ export class Importer {
       return !isLeftOver;
     });
     const isOrdered = ({ path }: BackendNode): boolean => revision === 0 && !this.#own.at(path);
-    const change = { revision, gone, nodes: wanted };
+    const change = {
+      revision,
+      gone: gone.filter((path) => this.#own.backend.holds(path)),
+      nodes: wanted,
+    };
     const whole = this.#own.backend.isTree ? undefined : wholeOf(change);
     const portions = whole ?? portionsOf(change, { isOrdered });
     if (portions.length === 0 && sequences.length > 0) portions.push([]);

@@ -1,0 +1,157 @@
+import { utf8Text } from "@meridian/merge";
+import { isWithin, parseZones, quote, tablesPath, zonesPath } from "@meridian/zones";
+import { refuseByRules } from "../access/access-check.ts";
+import { refuseRevoker } from "../access/revocations.ts";
+import type { NodeOperation, Operation } from "../command.ts";
+import type { Failure } from "../failure.ts";
+import { keyAt } from "../keys/key-path.ts";
+import { hasKey } from "../keys/key-range.ts";
+import type { State } from "../state.ts";
+import type { ValueOperation } from "../values/operation.ts";
+import { markersOf, recordAt, recordsNear, type SystemRecord, systemRecords } from "./records.ts";
+
+/** The origin of a write. */
+export interface Writer {
+  readonly identities?: readonly string[] | undefined;
+  /** Whether a server has composed the write, to carry out a call with these identities. */
+  readonly isOwn?: boolean | undefined;
+}
+
+/** The refusal of a write, with the index of the part that caused it. */
+export type RecordRefusal = Failure & { readonly part: number };
+
+type Step = Operation | NodeOperation | ValueOperation;
+type Change = Extract<Step, { kind: "create" | "set" | "delete" | "set-acl" | "put" | "clear" }>;
+
+/**
+ * Validates what a write would do below `/meridian`. A node calls this before the write enters a
+ * log: logs of earlier releases hold writes that it refuses, and must replay to the same state.
+ */
+export function refuseRecordWrite(
+  state: State,
+  operation: Operation,
+  writer: Writer,
+): RecordRefusal | undefined {
+  const whole = operation.kind === "provisional" ? operation.operation : operation;
+  const steps: readonly Step[] =
+    whole.kind === "multi" || whole.kind === "values" ? whole.operations : [whole];
+  for (let part = 0; part < steps.length; part += 1) {
+    const step = steps[part];
+    const refusal = step && refuseStep(state, step, operation.kind, writer);
+    if (refusal !== undefined) return { ...refusal, part };
+  }
+  return undefined;
+}
+
+/** Whether a write is a server's work. Other superusers, such as ZooKeeper's, are callers. */
+export function isOfServer({ isOwn, identities }: Writer): boolean {
+  return isOwn === true || identities?.includes("super:node") === true;
+}
+
+function refuseStep(
+  state: State,
+  step: Step,
+  way: Operation["kind"],
+  writer: Writer,
+): Failure | undefined {
+  if (step.kind === "clear-keys") return refuseRange(state, step);
+  if (!("path" in step) || !step.path.startsWith(tablesPath)) return undefined;
+  if (step.kind === "check" || step.kind === "expect" || step.kind === "compare") return undefined;
+  return refuseChange(state, step, way, writer);
+}
+
+function refuseChange(
+  state: State,
+  step: Change,
+  way: Operation["kind"],
+  writer: Writer,
+): Failure | undefined {
+  // A door may write a client's keys under the identity of its node.
+  if (way !== "values" && isOfServer(writer) && recordAt(step.path)?.writer !== "founder")
+    return undefined;
+  const { identities = [] } = writer;
+  const message = faultOfChange(step) ?? faultOfData(state, step, way, identities);
+  if (message === undefined) return undefined;
+  // A restore by an earlier release creates each node, and leaves an equal one alone.
+  const exists =
+    step.kind === "create" &&
+    step.mode === "persistent" &&
+    state.nodes.get(step.path) !== undefined;
+  return (
+    (state.rules && refuseByRules(state.rules, identities, "admin", step.path)) ??
+    refuseRevoker(identities, step.kind, step.path) ?? {
+      code: exists ? "NODE_EXISTS" : "BAD_ARGUMENTS",
+      message,
+    }
+  );
+}
+
+/** Describes why a caller may not make a change, whatever its data. */
+function faultOfChange(change: Change): string | undefined {
+  const { path } = change;
+  const record = recordAt(path);
+  const fault = record && faultAtRecord(record, change);
+  if (record && fault) return `${quote(record.path)} ${fault}: ${record.remedy}`;
+  const isFleeting =
+    change.kind === "create"
+      ? change.mode !== "persistent"
+      : change.kind === "put" && (change.owner ?? 0) !== 0;
+  if (!isFleeting || !recordsNear(path).some((it) => isWithin(it.path, path))) return undefined;
+  return `${quote(path)} must be a persistent node: write it without a session, lease or TTL`;
+}
+
+function faultAtRecord(record: SystemRecord, { kind, path }: Change): string | undefined {
+  if (record.writer !== "operators") return "belongs to the servers and cannot be changed";
+  const isDeletion = kind === "delete" || kind === "clear";
+  // A child would create a missing table as its parent, without data.
+  if (path !== record.path) return isDeletion ? undefined : "cannot have children";
+  if (isDeletion) return record.isOptional ? undefined : "cannot be deleted";
+  // Only a set goes through a handover.
+  return kind === "put" && path === zonesPath ? "cannot be written as an etcd key" : undefined;
+}
+
+function faultOfData(
+  state: State,
+  change: Change,
+  way: Operation["kind"],
+  identities: readonly string[],
+): string | undefined {
+  if (!("data" in change) || change.data === undefined) return undefined;
+  const { path, data } = change;
+  // `writeNode` calls `faultOf` for the other writes, after it has checked their versions.
+  if (way === "values" || way === "provisional") {
+    const fault = recordAt(path)?.faultOf?.(data, identities, state);
+    if (fault !== undefined) return fault;
+  }
+  return path === zonesPath ? faultOfRoots(state, data) : undefined;
+}
+
+/** A new zone would create its root in a record, or give the record to another cluster. */
+function faultOfRoots({ zones }: State, data: Uint8Array): string | undefined {
+  const table = parseZones(utf8Text(data));
+  for (const { prefix } of typeof table === "string" ? [] : table.zones) {
+    // The zone table always exists, and `parseZones` checks its owner.
+    const record = prefix === zonesPath ? undefined : recordAt(prefix);
+    if (record === undefined || zones.zones.some((it) => it.prefix === prefix)) continue;
+    return `no zone can begin at or below ${quote(record.path)}: choose another prefix`;
+  }
+  return undefined;
+}
+
+/** Refuses a range that can hold a record, since that may be created before the delete applies. */
+function refuseRange(
+  state: State,
+  { root, range }: Extract<Step, { kind: "clear-keys" }>,
+): Failure | undefined {
+  if (root !== "/" && !isWithin(root, tablesPath)) return undefined;
+  const record = [...systemRecords, markersOf(state.cluster)].find(({ path, isOptional }) => {
+    if (isOptional || !state.owns(path)) return false;
+    if (isWithin(root, path)) return true;
+    const key = isWithin(path, root) ? keyAt(root, path) : undefined;
+    if (key === undefined) return false;
+    return hasKey(range, key) || hasKey(range, `${key}/`) || range.from.startsWith(`${key}/`);
+  });
+  if (record === undefined) return undefined;
+  const message = `${quote(record.path)} cannot be deleted: choose a range without it`;
+  return { code: "BAD_ARGUMENTS", message };
+}
