@@ -82,7 +82,7 @@ export class Platform {
 
   /** An error with the server's log, once the server has exited. */
   get failure(): Error | undefined {
-    if (this.#server?.exitCode === null) return undefined;
+    if (this.#server === undefined || this.#server.exitCode === null) return undefined;
     return new Error(`the server has exited:\n${this.#log}`);
   }
 

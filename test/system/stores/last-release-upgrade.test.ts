@@ -52,9 +52,11 @@ test("stores, sessions and local strict reads outlast the upgrade", async (conte
     await fleet.replace(node, current);
     await verify(`the upgrade of ${node}`);
   }
-  // The way back is open until the upgrade is finalized. The old follower has a new leader.
+  // The way back is open until the upgrade is finalized.
   await fleet.replace(tertiary, released);
   await verify("a downgrade");
+  // The command compares the members' digests: both releases must have the same state.
+  await platform.run("check --for 2s");
   const operator = await fleet.replace(tertiary, current);
   await until("the upgrade is finalized", 30_000, () => operator.run("fleet finalize"));
   await verify("finalizing");
@@ -67,8 +69,6 @@ test("stores, sessions and local strict reads outlast the upgrade", async (conte
     const { session } = await changeZnodes(store, sessions[store.name]!);
     expect(session).toMatchObject({ ephemerals: [["/owner"]], zxidGrows: true });
   });
-  // The command fails if the digests of a cluster's members differ.
-  await operator.run("check");
 });
 
 /** Starts a process for each node. `platform` has none, and runs the release's clients. */
@@ -88,7 +88,9 @@ async function startFleet(scratch: Scratch, first: Release) {
       servers.set(node, server);
       server.start([], flagsOf(node));
       await server.untilServing();
-      await until(`${node} is ready`, 30_000, () => server.run(`fleet ready --node ${node}`));
+      await until(`${node} is ready`, 30_000, () =>
+        server.run(`fleet ready fleet.yaml --node ${node}`),
+      );
       return server;
     },
     [Symbol.asyncDispose]: () => platform.stop(),
