@@ -128,6 +128,11 @@ export class Core {
   role: Role;
   /** Number of `tick` calls so far. */
   now = 0;
+  /**
+   * The latest reading of the driver's monotonic clock, or 0. It is a lower bound on the send time
+   * of subsequent heartbeats.
+   */
+  nowMs = 0;
   /** Tick at which this member last heard from the current leader. */
   heardTick = 0;
   /** Ticks since the election timer started. */
@@ -163,6 +168,8 @@ export class Core {
   recovery: Recovery | undefined;
   /** Lease for reads, or undefined if each read needs a heartbeat round. */
   readonly lease: Lease | undefined;
+  /** Tick at which the promises of earlier runs have ended. */
+  readonly owedTicks: number;
   /** Results of read requests, queued for the next `Ready`. */
   reads: ReadState[] = [];
   /** Messages that may be sent immediately. */
@@ -182,6 +189,7 @@ export class Core {
     const noted = options.recovering === true ? 0 : hardState.commitIndex;
     this.log = new ReplicatedLog(log, Math.max(noted, appliedIndex, snapshotIndex));
     this.lease = leaseOf(options.leaseMs);
+    this.owedTicks = options.owedTicks ?? 0;
     this.recovery = options.recovering === true ? beginRecovery(options.random) : undefined;
     this.delivery = new Delivery(this.log, appliedIndex, this.limits.applyBytesMax);
     this.durability = new Durability(hardState);

@@ -4,7 +4,7 @@ import type { Random } from "./random.ts";
 import type { Log } from "./ready.ts";
 import type { Trace } from "./trace.ts";
 
-/** Timing settings for one member, in ticks. */
+/** Timing settings for one member, in ticks. Members may differ in all of them. */
 export interface Timing {
   /**
    * Election timeout: ticks without contact from a leader before this member campaigns. Preferred
@@ -19,10 +19,14 @@ export interface Timing {
   /** Interval between the leader's heartbeats, and between retries of vote requests. */
   readonly heartbeatTicks: number;
   /**
-   * The shortest `electionTicks` of any group. A voter ignores other candidates for this long after
-   * hearing from its leader. A leader that has not heard from a quorum for this long steps down.
+   * A voter ignores other candidates for this long after hearing from its leader. Elections are
+   * quickest if this is at most the shortest `electionTicks` of any member.
    */
   readonly leaseTicks: number;
+  /**
+   * A leader that has not heard from a quorum for this long steps down. Defaults to `leaseTicks`.
+   */
+  readonly stepDownTicks?: number;
 }
 
 /**
@@ -89,16 +93,20 @@ export interface RaftOptions {
    */
   readonly recovering?: boolean;
   /**
-   * Duration of the leader lease, during which the leader serves reads without contacting other
-   * members. It is measured from when the leader sent heartbeats that a quorum acknowledged. The
-   * driver must pass the current time with each tick and read. If unset, a quorum confirms each
-   * read.
+   * Enables leases: how long a leader may rely on this member's response to a heartbeat, measured
+   * from when it sent the heartbeat. While the promises of a quorum last, the leader serves reads
+   * without contacting other members. The driver must pass the current time with each tick and
+   * read. If unset, this member promises nothing, and as the leader has a quorum confirm each read.
    *
-   * The value must be less than `leaseTicks - 1` ticks of the fastest member, measured by the clock
-   * of the slowest. Drivers must not catch up on missed ticks. Set this option on all members or on
-   * none, since it also keeps a restarted member from voting too soon.
+   * On the slowest clock of any member, this time must pass within `leaseTicks - 1` ticks of this
+   * member. Drivers must not catch up on missed ticks.
    */
   readonly leaseMs?: number | undefined;
+  /**
+   * Ticks for which this member neither votes nor campaigns after its start. They must cover what
+   * an earlier run with other settings may have promised. Defaults to 0.
+   */
+  readonly owedTicks?: number;
   /**
    * A configuration forced by an operator, which overrides all configurations of earlier
    * incarnations in the log. The next leader writes it to the log. Pass it at each start until

@@ -20,7 +20,7 @@ import {
 } from "./replication/following.ts";
 import { invariant } from "./invariant.ts";
 import { advanceCommit, flush } from "./replication/leading.ts";
-import { isPromised, onPromise, tellTime } from "./election/lease-promises.ts";
+import { confirmedMs, isPromised, onPromise, tellTime } from "./election/lease-promises.ts";
 import type { Message } from "./messages/message.ts";
 import type { RaftOptions } from "./options.ts";
 import { takePersist } from "./log/persisting.ts";
@@ -73,6 +73,7 @@ import {
  * - Pass `forced` at each start until `SoftState.forced` is false and this is recorded durably.
  * - With `leaseMs`, pass the time with each tick, and with each read and `read-index` message,
  *   sampled after it arrives.
+ * - Record `leaseMs` durably before a response states it, and pass `owedTicks` at the next start.
  * - Call `reportUnreachable` when messages to a peer may have been lost. `reportReachable` and
  *   `reportGone` are hints that save time.
  * - Stop the member after a failed write, since the content of the disk is then unknown, and
@@ -114,7 +115,7 @@ export class Raft {
     core.electionElapsed += 1;
     campaignInTurn(core);
     if (core.electionElapsed >= core.electionTimeout) {
-      if (core.eager) preCampaign(core);
+      if (core.eager && !isPromised(core)) preCampaign(core);
       // A failed manual campaign is not retried.
       else if (core.role.kind !== "follower") becomeFollower(core, core.term, undefined);
       else core.electionElapsed = 0;
@@ -351,6 +352,25 @@ export class Raft {
     return catchingUp(this.#core);
   }
 
+  /** Whether this member is the leader, and has heard from a quorum in the last `ticks` ticks. */
+  hearsQuorum(ticks: number): boolean {
+    const { id, role, now, quorum } = this.#core;
+    if (role.kind !== "leader") return false;
+    return quorum.reached((voter) => {
+      if (voter === id) return true;
+      const progress = role.progress.get(voter);
+      return progress !== undefined && now - progress.activeTick < ticks;
+    });
+  }
+
+  /**
+   * On the leader: the latest send time of heartbeats that a quorum has echoed. It had no successor
+   * then. Without leases, this advances only while the leader cannot serve reads.
+   */
+  get confirmedMs(): number | undefined {
+    return confirmedMs(this.#core);
+  }
+
   /** Returns a copy of this member's current state. */
   status(): Status {
     return statusOf(this.#core);
@@ -371,14 +391,9 @@ export class Raft {
 
   #tickLeader(): boolean {
     const core = this.#core;
-    const { role, timing, now } = core;
+    const { role, timing } = core;
     if (role.kind !== "leader") return false;
-    const heard = (voter: NodeId): boolean => {
-      if (voter === core.id) return true;
-      const progress = role.progress.get(voter);
-      return progress !== undefined && now - progress.activeTick < timing.leaseTicks;
-    };
-    if (!core.quorum.reached(heard)) {
+    if (!this.hearsQuorum(timing.stepDownTicks ?? timing.leaseTicks)) {
       becomeFollower(core, core.term, undefined);
       return false;
     }

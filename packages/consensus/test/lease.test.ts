@@ -25,8 +25,8 @@ function pass(solo: Solo, ticks: number): void {
   solo.flush();
 }
 
-function answer(from: string, sentMs: number): Message {
-  return { type: "heartbeat-answer", from, to: "a", term: 1, context: 0, sentMs };
+function answer(from: string, sentMs: number): Extract<Message, { type: "heartbeat-answer" }> {
+  return { type: "heartbeat-answer", from, to: "a", term: 1, context: 0, sentMs, leaseMs };
 }
 
 /** Whether a read is served without contacting other members. */
@@ -50,7 +50,7 @@ test("heartbeats carry their sending time, and answers return it", () => {
   );
   const follower = new Solo({ leaseMs });
   const beat = { type: "heartbeat", from: "b", to: "a", term: 1, commit: 0, context: 0 } as const;
-  expect(follower.step({ ...beat, sentMs: 77 })).toMatchObject([{ sentMs: 77 }]);
+  expect(follower.step({ ...beat, sentMs: 77 })).toMatchObject([{ sentMs: 77, leaseMs }]);
   expect(follower.step(beat)[0]).not.toHaveProperty("sentMs");
 });
 
@@ -61,6 +61,33 @@ test("a lease runs from when heartbeats were sent, not from their answers", () =
   expect(readsAt(solo, 1049)).toBe(true);
   expect(solo.reads).toEqual([{ context: 1, index: 1 }]);
   expect(readsAt(solo, 1050)).toBe(false);
+});
+
+test("a lease lasts as long as the voter says, and not at all if it states no duration", () => {
+  const solo = leader();
+  solo.step({ ...answer("b", 1000), leaseMs: undefined });
+  expect(readsAt(solo, 1000)).toBe(false);
+  solo.step({ ...answer("c", 1000), leaseMs: 10 });
+  expect([readsAt(solo, 1009), readsAt(solo, 1010)]).toEqual([true, false]);
+});
+
+test("a voter neither votes nor campaigns while it owes the promise of an earlier run", () => {
+  const solo = new Solo({ owedTicks: 25, term: 1 });
+  for (let tick = 0; tick < 25; tick++) {
+    expect(solo.step({ ...question, term: 2, transfer: false })).toEqual([]);
+    solo.raft.tick();
+  }
+  expect(solo.step({ ...question, term: 2, transfer: false })).toMatchObject([{ reject: false }]);
+});
+
+test("a leader without a quorum steps down after its own timeout, not after a lease", () => {
+  const timing = { electionTicks: 4, electionJitterTicks: 0, heartbeatTicks: 2, leaseTicks: 4 };
+  const solo = new Solo({ timing: { ...timing, stepDownTicks: 10 } });
+  solo.lead();
+  pass(solo, 9);
+  expect(solo.raft.status().role).toBe("leader");
+  pass(solo, 1);
+  expect(solo.raft.status().role).toBe("follower");
 });
 
 test("a lease also serves the read of a follower, at the time of its arrival", () => {

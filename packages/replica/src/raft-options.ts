@@ -1,6 +1,7 @@
 import type { Configuration, RaftOptions } from "@meridian/consensus";
 import { decodeConfiguration, encodeConfiguration } from "@meridian/transport";
-import type { ReplicaOptions, ReplicaTiming } from "./replica-options.ts";
+import { promiseOptions } from "./leadership/promise-record.ts";
+import type { ReplicaOptions } from "./replica-options.ts";
 
 /** Encodes configurations for log entries and snapshots. */
 export const configurationCodec: {
@@ -10,11 +11,6 @@ export const configurationCodec: {
   encode: encodeConfiguration,
   decode: decodeConfiguration,
 };
-
-/**
- * Fraction by which a member's clock may run slower than another's before a lease becomes unsafe.
- */
-const clockMargin = 0.25;
 
 /**
  * Maximum total size of the entries applied at a time, enough for about a thousand small entries.
@@ -43,14 +39,6 @@ export function raftOptions(options: ReplicaOptions): RaftOptions {
       configuration: forced.configuration,
       incarnation: storage.identity.incarnation,
     },
-    leaseMs: timing.reads === "lease" ? leaseMsOf(timing) : undefined,
+    ...promiseOptions(timing, storage.member.promiseMs),
   };
-}
-
-/**
- * The lease duration. A follower may count its first tick right after a heartbeat, so one tick is
- * subtracted.
- */
-function leaseMsOf({ leaseTicks, tickMs }: ReplicaTiming): number {
-  return (leaseTicks - 1) * tickMs * (1 - clockMargin);
 }

@@ -80,8 +80,9 @@ export class ReadBarriers {
     this.#isRestarted = false;
     for (const round of this.#rounds) {
       if (nowMs - round.askedAtMs < retryMs) continue;
-      if (round.barriers.length === 0) this.#end(round);
-      else this.#ask(round, nowMs, ask);
+      if (round.barriers.length > 0) this.#ask(round, nowMs, ask);
+      // A round without reads is not repeated, but on a slow link its response is still a proof.
+      else if (nowMs - round.askedAtMs >= contextsMax * retryMs) this.#end(round);
     }
     if (this.#arrived.length === 0 && !this.#probing) return;
     const round = { barriers: this.#arrived, contexts: [], askedAtMs: nowMs };

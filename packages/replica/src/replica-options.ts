@@ -6,7 +6,7 @@ import type { Clock, Log, Traces } from "@meridian/serving";
 import type { Intake } from "./forwarding/forward-inbox.ts";
 import type { Relays } from "./peers/relays.ts";
 
-/** Timing of a group. All members use the same values, except for `electionTicks`. */
+/** Timing of one member. No guarantee depends on other members having the same. */
 export interface ReplicaTiming extends Timing {
   readonly tickMs: number;
   /**

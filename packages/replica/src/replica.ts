@@ -32,6 +32,7 @@ import { WritePath } from "./forwarding/write-path.ts";
 import { departedFrom } from "./membership/member-note.ts";
 import { ExpiryProposer } from "./session-expiry/expiry-proposer.ts";
 import { contactMsMax, contactMsMin, LeaderContact } from "./leader-contact/leader-contact.ts";
+import { PromiseRecord } from "./leadership/promise-record.ts";
 import type { Capacity } from "./health/capacity.ts";
 import { DiskPace } from "./health/disk-pace.ts";
 import { checkReadable } from "./membership/abilities-note.ts";
@@ -78,6 +79,7 @@ export class Replica implements PeerHandler {
   readonly #exchange: SnapshotExchange;
   readonly #expiry: ExpiryProposer;
   readonly #recorder: SoftStateRecorder;
+  readonly #promises: PromiseRecord;
   /** Entries that belong to recorded traces; undefined if tracing is off. */
   readonly traced: TracedEntries | undefined;
   readonly #listeners = new ReplicaListeners();
@@ -150,6 +152,7 @@ export class Replica implements PeerHandler {
         for (const member of this.#others) this.#outbox.traces(member, entries);
       });
     this.#recorder = new SoftStateRecorder(options, fail);
+    this.#promises = new PromiseRecord(options, fail);
     this.#exchange = new SnapshotExchange({
       ...options,
       raft: this.#raft,
@@ -422,6 +425,7 @@ export class Replica implements PeerHandler {
     this.#stopped = true;
     this.#persister.stop();
     this.#applier.stop();
+    this.#promises.stop();
     for (const cancel of this.#timers) cancel();
     this.peers.close();
     this.#exchange.stop();
@@ -537,7 +541,7 @@ export class Replica implements PeerHandler {
   #send(message: Message): void {
     if (message.type === "heartbeat") {
       this.#outbox.message({ ...message, logTerm: this.#raft.termAt(message.commit) });
-    } else if (message.type !== "snapshot") this.#outbox.message(message);
+    } else if (message.type !== "snapshot") this.#outbox.message(this.#promises.covered(message));
     else void this.#exchange.send(message.to, message.mark, this.#soft.term);
   }
 
@@ -574,6 +578,7 @@ export class Replica implements PeerHandler {
     // in-flight writes arrive, even if this member briefly loses contact with the leader.
     if (soft.term !== before.term) this.#writes.forwards.restart(soft.term);
     if (soft.leader !== before.leader || soft.term !== before.term) this.#barriers.restart();
+    if (soft.term !== before.term && soft.role !== "follower") this.contact.onCampaign();
     this.contact.lead(soft.role === "leader");
     if (soft.leader !== before.leader) this.#keepContact(0);
     this.#recorder.changed(before, soft);
@@ -592,6 +597,8 @@ export class Replica implements PeerHandler {
   #answerReports(): void {
     for (const [from, report] of this.contact.takeReports()) {
       if (!this.isLeader || this.hasLeft(from)) continue;
+      // Members of earlier releases ignore `overdueMs`, and expect responses to end after a lease.
+      if (!this.#raft.hearsQuorum(this.#options.timing.leaseTicks)) continue;
       const exists = (session: number): boolean =>
         this.#applier.tree.session(session) !== undefined;
       const answer = this.contact.answerTo(from, report, this.#raft.status().safeIndex, exists);
@@ -608,7 +615,7 @@ export class Replica implements PeerHandler {
     this.#sweptAtMs = nowMs;
     this.#queue.expire(nowMs);
     this.#barriers.expire(nowMs);
-    this.contact.onSweep(nowMs);
+    this.contact.onSweep(nowMs, this.#raft.confirmedMs);
     this.#expiry.run();
     this.#persister.check();
     this.diskPace.check(nowMs);

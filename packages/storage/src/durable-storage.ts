@@ -292,6 +292,10 @@ export class DurableStorage implements Storage {
     return this.amend({ isStale: true });
   }
 
+  recordPromise(promiseMs: number): Promise<void> {
+    return this.amend({ promiseMs });
+  }
+
   async acquaint(node: NodeId, birth: string): Promise<Acquaintance> {
     if (this.#births.size >= acquaintancesMax && !this.#births.has(node)) {
       throw new StorageError(
@@ -314,6 +318,8 @@ export class DurableStorage implements Storage {
   /** Updates the member file, and then records its new revision in the table. */
   amend(change: Partial<Member>): Promise<void> {
     return this.#change(async () => {
+      // On a full disk, this call makes room, as it does for a vote.
+      await this.#medium.hasRoom(0);
       await this.#writeMember(change);
       await this.#commit({});
     });

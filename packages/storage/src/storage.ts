@@ -46,6 +46,8 @@ export interface MemberRecord {
    * `markStale`.
    */
   readonly isStale?: true | undefined;
+  /** The longest promise not to vote that the member may still owe. See `recordPromise`. */
+  readonly promiseMs?: number | undefined;
 }
 
 /** A member's free disk space. */
@@ -170,6 +172,8 @@ export interface Storage {
   settleForced(): Promise<void>;
   /** Records that the data is a stale copy. The member must not rejoin with this data. */
   markStale(): Promise<void>;
+  /** Records for how long the member must not vote after its next start. Works on a full disk. */
+  recordPromise(promiseMs: number): Promise<void>;
   /**
    * Records another member's birth, unless one is already recorded.
    * @throws {StorageError} FULL if the limit on recorded births is reached.

@@ -68,6 +68,7 @@ const body = fc.oneof<fc.Arbitrary<unknown>[]>(
   record("heartbeat", { commit: index, logTerm: fc.integer({ min: 1 }), context: index, sentMs }),
   record("heartbeat-answer", { context: index }),
   record("heartbeat-answer", { context: index, sentMs }),
+  record("heartbeat-answer", { context: index, sentMs, leaseMs: fc.integer({ min: 1 }) }),
   record("pre-vote", { index, logTerm: term, transfer: fc.boolean() }),
   record("vote", { index, logTerm: term, transfer: fc.boolean() }),
   record("pre-vote-answer", { reject: fc.boolean() }),
@@ -134,6 +135,7 @@ const frame: fc.Arbitrary<PeerFrame> = fc.record({
       wallMs: index,
       answeredAtMs: fc.nat(),
       hasReserve: fc.boolean(),
+      overdueMs: index,
       marks: fc.array(
         fc.record({
           name: fc.string(),

@@ -2,15 +2,33 @@ import type { Core, Leader } from "../core.ts";
 import type { MessageOf } from "../messages/message-of.ts";
 
 /** Updates the lease clock with the driver's time. The clock never goes backwards. */
-export function tellTime({ lease }: Core, nowMs: number | undefined): void {
-  if (lease === undefined || nowMs === undefined) return;
-  lease.nowMs = Math.max(lease.nowMs, nowMs);
+export function tellTime(core: Core, nowMs: number | undefined): void {
+  if (nowMs !== undefined) core.nowMs = Math.max(core.nowMs, nowMs);
+}
+
+/**
+ * The send time for heartbeats to carry, if any. Leases need it, and so does a leader that cannot
+ * have a quorum confirm it through a read.
+ */
+export function heartbeatTime(core: Core, leader: Leader): number | undefined {
+  const isNeeded = core.lease !== undefined || core.isWitness || !leader.committedInTerm;
+  return isNeeded && core.nowMs > 0 ? Math.floor(core.nowMs) : undefined;
+}
+
+/** See `Raft.confirmedMs`. */
+export function confirmedMs({ id, role, quorum, nowMs }: Core): number | undefined {
+  if (role.kind !== "leader") return undefined;
+  const sentMs = quorum.committedIndex((member) =>
+    member === id ? nowMs : (role.progress.get(member)?.confirmedMs ?? 0),
+  );
+  return sentMs > 0 ? sentMs : undefined;
 }
 
 /**
  * Whether this member is still bound by its promise to the leader not to vote for another member.
  */
-export function isPromised({ lease, now, timing }: Core): boolean {
+export function isPromised({ lease, now, timing, owedTicks }: Core): boolean {
+  if (now < owedTicks) return true;
   return lease !== undefined && now - lease.promisedTick < timing.leaseTicks;
 }
 
@@ -19,15 +37,20 @@ export function promise({ lease, now }: Core): void {
   if (lease !== undefined) lease.promisedTick = now;
 }
 
-/** Records a voter's promise, implied by its response to the heartbeat sent at the given time. */
+/**
+ * Records the promise in a voter's response to a heartbeat. A response that states no duration
+ * promises nothing: the voter does not use leases, or runs a release that states none.
+ */
 export function onPromise(
   core: Core,
   leader: Leader,
-  { from, sentMs }: MessageOf<"heartbeat-answer">,
+  { from, sentMs, leaseMs }: MessageOf<"heartbeat-answer">,
 ): void {
   const progress = leader.progress.get(from);
-  if (core.lease === undefined || progress === undefined || sentMs === undefined) return;
-  if (sentMs <= core.lease.nowMs) progress.promisedMs = Math.max(progress.promisedMs, sentMs);
+  if (progress === undefined || sentMs === undefined || sentMs > core.nowMs) return;
+  progress.confirmedMs = Math.max(progress.confirmedMs, sentMs);
+  if (leaseMs === undefined) return;
+  progress.promisedUntilMs = Math.max(progress.promisedUntilMs, sentMs + leaseMs);
 }
 
 /**
@@ -37,11 +60,10 @@ export function onPromise(
  * request may arrive late, and it overrides the voters' promises.
  */
 export function holdsLease(core: Core, leader: Leader): boolean {
-  const { lease } = core;
-  if (lease === undefined || !leader.committedInTerm) return false;
+  if (core.lease === undefined || !leader.committedInTerm) return false;
   if (leader.transfer !== undefined || leader.urged) return false;
-  const sinceMs = core.quorum.committedIndex((member) =>
-    member === core.id ? lease.nowMs : (leader.progress.get(member)?.promisedMs ?? 0),
+  const untilMs = core.quorum.committedIndex((member) =>
+    member === core.id ? Infinity : (leader.progress.get(member)?.promisedUntilMs ?? 0),
   );
-  return sinceMs > 0 && lease.nowMs - sinceMs < lease.ms;
+  return core.nowMs < untilMs;
 }

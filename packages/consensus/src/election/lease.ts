@@ -1,17 +1,12 @@
 /**
  * A leader lease, which lets the leader serve reads without a heartbeat round. After responding to
- * a heartbeat, a voter does not vote for another member for `leaseTicks`. So once a quorum has
- * responded, no other leader can commit anything for slightly less than that time, measured from
- * when the heartbeats were sent. Raft thesis, section 6.4.1.
+ * a heartbeat, a voter does not vote for another member for its own `leaseTicks`, and its response
+ * says how long the leader may rely on that. While the promises of a quorum last, measured from
+ * when the heartbeats were sent, no other leader can commit anything. Raft thesis, section 6.4.1.
  */
 export interface Lease {
-  /** Duration of the lease on the leader. */
+  /** How long a leader may rely on this member's promise. */
   readonly ms: number;
-  /**
-   * The latest reading of the driver's monotonic clock. It is a lower bound on the send time of
-   * subsequent heartbeats.
-   */
-  nowMs: number;
   /**
    * Tick at which this member last responded to a heartbeat. The promise still holds after a
    * message from a later term clears the known leader. It must also hold across restarts, so a
@@ -22,5 +17,5 @@ export interface Lease {
 
 /** Creates a lease of the given duration. Returns undefined if leases are disabled. */
 export function leaseOf(ms: number | undefined): Lease | undefined {
-  return ms === undefined ? undefined : { ms, nowMs: 0, promisedTick: 0 };
+  return ms === undefined ? undefined : { ms, promisedTick: 0 };
 }

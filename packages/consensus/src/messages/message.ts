@@ -45,7 +45,7 @@ export type Message = Envelope &
         readonly logTerm?: number | undefined;
         /** Newest read round. */
         readonly context: number;
-        /** Send time on the leader's monotonic clock. Present only if reads use leases. */
+        /** Send time on the leader's monotonic clock. See `heartbeatTime`. */
         readonly sentMs?: number | undefined;
       }
     | {
@@ -53,6 +53,8 @@ export type Message = Envelope &
         /** Copied from the heartbeat, like `sentMs`. */
         readonly context: number;
         readonly sentMs?: number | undefined;
+        /** How long after `sentMs` the leader may rely on the sender not to help a candidate. */
+        readonly leaseMs?: number | undefined;
       }
     | {
         readonly type: "pre-vote" | "vote";

@@ -38,7 +38,7 @@ export function onHeartbeat(core: Core, message: MessageOf<"heartbeat">): void {
   log.commitTo(core.recovery === undefined ? commit : Math.min(commit, log.lastIndex));
   promise(core);
   const answer = { type: "heartbeat-answer", from: id, to: from, term, context } as const;
-  core.send(sentMs === undefined ? answer : { ...answer, sentMs });
+  core.send(sentMs === undefined ? answer : { ...answer, sentMs, leaseMs: core.lease?.ms });
 }
 
 /**

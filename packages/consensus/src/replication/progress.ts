@@ -36,8 +36,10 @@ export class Progress {
   sentCommit = 0;
   /** Newest read round that the follower has confirmed. */
   readRound = 0;
-  /** Send time of the newest heartbeat that the follower answered. Used only with leases. */
-  promisedMs = 0;
+  /** The latest send time that the follower has echoed from a heartbeat, or 0. */
+  confirmedMs = 0;
+  /** End of the follower's promise, on the leader's clock. Used only with leases. */
+  promisedUntilMs = 0;
   /**
    * Present if the follower lost its log in this term: the nonce of its request, and the index it
    * must reach.

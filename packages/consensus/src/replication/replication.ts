@@ -1,4 +1,5 @@
 import type { Core, Leader } from "../core.ts";
+import { heartbeatTime } from "../election/lease-promises.ts";
 import type { Entry, NodeId } from "../log/entry.ts";
 import type { MessageOf } from "../messages/message-of.ts";
 import type { Progress } from "./progress.ts";
@@ -28,7 +29,7 @@ export function replicate(core: Core, leader: Leader): void {
 export function sendHeartbeats(core: Core, leader: Leader, votersOnly: boolean): void {
   const { id, term, voters } = core;
   const context = leader.reads.newest;
-  const sentMs = core.lease && Math.floor(core.lease.nowMs);
+  const sentMs = heartbeatTime(core, leader);
   for (const [to, progress] of leader.progress) {
     if (votersOnly && !voters.has(to)) continue;
     const commit = Math.min(progress.match, core.log.commitIndex);

@@ -6,7 +6,7 @@ import { LeaseClock } from "./lease-clock.ts";
 import { MirrorCoverage } from "./mirror-coverage.ts";
 import { SilenceQuestions } from "./silence-questions.ts";
 import type { ReplicaTiming } from "../replica-options.ts";
-import { contactMaxMs, SessionLiveness } from "../session-expiry/session-liveness.ts";
+import { contactMaxMs, mandateMaxMs, SessionLiveness } from "../session-expiry/session-liveness.ts";
 
 /**
  * Minimum interval between exchanges with the leader. They are piggybacked on heartbeats, which
@@ -93,8 +93,14 @@ export class LeaderContact {
   /** Time of this member's last exchange with the leader or the followers. */
   #keptAtMs = -Infinity;
   #leads = false;
+  /** Start of this member's latest campaign. */
+  #campaignedAtMs: number | undefined;
   /** On the leader: until when it has run without a pause in which it could have been deposed. */
   #contactAtMs: number;
+  /** How long a quorum's confirmation of this member as the leader lasts. */
+  readonly #mandateMs: number;
+  /** Until when the leader's mandate is known to last. Later contact with it renews no session. */
+  #mandateUntilMs = -Infinity;
   /** Whether this process has been the leader, or has received a response from one. */
   #hadContact = false;
   /** The leader's timestamp in its last response, minus the local time at which that arrived. */
@@ -113,7 +119,10 @@ export class LeaderContact {
     clock: Clock,
     random: Random,
   ) {
-    this.liveness = new SessionLiveness(timing.leaseTicks * timing.tickMs);
+    const { tickMs, leaseTicks, stepDownTicks = leaseTicks } = timing;
+    this.liveness = new SessionLiveness(stepDownTicks * tickMs);
+    // A successor of an earlier release waits only for one lease.
+    this.#mandateMs = Math.min(leaseTicks * tickMs, mandateMaxMs);
     this.#cluster = cluster;
     this.#incarnation = incarnation;
     this.#clock = clock;
@@ -133,15 +142,26 @@ export class LeaderContact {
   /**
    * Whether clients may treat this member's responses as proof that their sessions are alive. False
    * until its first report after startup, because the leader does not extend session timeouts to
-   * cover that period. False after a pause of the leader's process, until a quorum confirms it.
+   * cover that period. False after a pause of the leader's process, or once its mandate has run
+   * out, until a quorum confirms it.
    */
   get vouches(): boolean {
+    return this.#isInContact && this.#clock.nowMs() - this.#mandateUntilMs <= contactMaxMs;
+  }
+
+  get #isInContact(): boolean {
     return this.#hadContact && this.#clock.nowMs() - this.#contactAtMs <= contactMaxMs;
   }
 
-  /** Records that the process is running. Call this several times a second. */
-  onSweep(nowMs: number): void {
-    if (this.#leads && this.vouches) this.#contactAtMs = nowMs;
+  /**
+   * Records that the process is running. Call this several times a second. `confirmedMs` is
+   * `Raft.confirmedMs`, a time on the clock for leases.
+   */
+  onSweep(nowMs: number, confirmedMs?: number): void {
+    if (this.#leads && this.#isInContact) this.#contactAtMs = nowMs;
+    if (confirmedMs !== undefined) {
+      this.#extendMandate(nowMs - (this.lease.nowMs() - confirmedMs) + this.#mandateMs);
+    }
     this.sweepQuestions(nowMs);
   }
 
@@ -153,13 +173,19 @@ export class LeaderContact {
     return true;
   }
 
+  /** Called before this member requests votes. Even late votes confirm it only as of now. */
+  onCampaign(): void {
+    this.#campaignedAtMs = this.#clock.nowMs();
+  }
+
   /** Called when this member gains or loses leadership. */
   lead(leads: boolean): void {
     if (this.#leads === leads) return;
     const nowMs = this.#clock.nowMs();
-    if (leads || this.vouches) this.#contactAtMs = nowMs;
+    if (leads || this.#isInContact) this.#contactAtMs = nowMs;
     this.#leads = leads;
     this.#hadContact = true;
+    if (leads) this.#extendMandate((this.#campaignedAtMs ?? nowMs) + this.#mandateMs);
     if (leads) this.liveness.lead(nowMs);
     else this.liveness.follow();
   }
@@ -231,6 +257,7 @@ export class LeaderContact {
       safeIndex,
       silences,
       growthRefusal,
+      overdueMs: Math.max(0, Math.ceil(this.#clock.nowMs() - this.#mandateUntilMs)),
       hasReserve: growthRefusal !== "" && this.health?.hasReserve() === true,
     };
     return this.taken.length === 0 ? answer : { ...answer, taken: this.taken };
@@ -275,13 +302,20 @@ export class LeaderContact {
   /** Records a read index response: `index` covers everything that was committed at `askedAtMs`. */
   onProof(index: number, askedAtMs: number): void {
     this.freshness.note(this.#cluster, index, askedAtMs);
-    if (this.#leads) this.#contactAtMs = Math.max(this.#contactAtMs, askedAtMs);
+    if (!this.#leads) return;
+    this.#contactAtMs = Math.max(this.#contactAtMs, askedAtMs);
+    this.#extendMandate(askedAtMs + this.#mandateMs);
   }
 
-  #onContact(atMs: number, { ages }: LivenessAnswer): void {
+  #extendMandate(untilMs: number): void {
+    this.#mandateUntilMs = Math.max(this.#mandateUntilMs, untilMs);
+  }
+
+  #onContact(atMs: number, { ages, overdueMs = 0 }: LivenessAnswer): void {
     const committed = ages.find(({ origin }) => origin === this.#cluster)?.index ?? 0;
     if (!this.vouches) this.catchUpIndex = Math.max(this.catchUpIndex, committed);
     this.#contactAtMs = Math.max(this.#contactAtMs, atMs);
+    this.#extendMandate(atMs - overdueMs);
     this.#hadContact = true;
   }
 

@@ -9,6 +9,11 @@ const touchedMax = 50_000;
  */
 export const contactMaxMs = 1_500;
 /**
+ * The longest that contact with a leader counts after a quorum has confirmed that leader. Its
+ * successor relies on this, so no setting lengthens it.
+ */
+export const mandateMaxMs = 1_000;
+/**
  * Members report several times within this period. A member that has not reported for this long is
  * considered disconnected.
  */
@@ -33,10 +38,10 @@ interface Timed {
  * responding for up to `contactMaxMs`. The leader therefore adds the time during which each member
  * may have responded after its last report. This applies to every session, because its client may
  * just have moved to another member. Members may also be slow to learn of a new leader: a deposed
- * leader, and the members that can reach only that leader, keep responding for up to one lease.
+ * leader, and the members that can reach only that leader, keep responding for `mandateMaxMs` more.
  */
 export class SessionLiveness {
-  readonly #leaseMs: number;
+  readonly #marginMs: number;
   /** When this leader last heard from each session. */
   readonly #heard = new Map<number, number>();
   /** When each member last reported to this leader. */
@@ -49,9 +54,12 @@ export class SessionLiveness {
   readonly #expiring = new Map<number, number>();
   #leadsSinceMs: number | undefined;
 
-  /** `leaseMs` is how long a leader may remain in office without responses from a quorum. */
-  constructor(leaseMs: number) {
-    this.#leaseMs = leaseMs;
+  /**
+   * `stepDownMs` is how long this member leads without responses from a quorum. A predecessor of an
+   * earlier release, with the same settings, renews sessions for all of that time.
+   */
+  constructor(stepDownMs: number) {
+    this.#marginMs = Math.max(stepDownMs, mandateMaxMs);
   }
 
   /** Number of tracked sessions. */
@@ -184,7 +192,7 @@ export class SessionLiveness {
    * followed the previous one.
    */
   #vouchedUntilMs(nowMs: number): number {
-    let contactAtMs = (this.#leadsSinceMs ?? -Infinity) + this.#leaseMs;
+    let contactAtMs = (this.#leadsSinceMs ?? -Infinity) + this.#marginMs;
     for (const reportedAtMs of this.#reports.values()) {
       const isSilent = nowMs - reportedAtMs > reportMaxMs;
       if (isSilent) contactAtMs = Math.max(contactAtMs, reportedAtMs);

@@ -137,6 +137,7 @@ type SharedFields = Pick<IRaftMessage, "from" | "to" | "term"> &
       | "transfer"
       | "nonce"
       | "sentMs"
+      | "leaseMs"
       | "handTo"
       | "quiet"
     >
@@ -174,6 +175,7 @@ function messageToWire(
     handTo: shared.handTo,
     packedEntries,
     quiet: shared.quiet,
+    leaseMs: shared.leaseMs,
   };
 }
 
@@ -183,6 +185,8 @@ function messageFromWire(
 ): PeerMessage | undefined {
   const { from, to, term, index, logTerm, commit, context, reject, hint, transfer } = message;
   const envelope = { from, to, term };
+  const sentMs = message.sentMs || undefined;
+  const leaseMs = message.leaseMs || undefined;
   switch (message.type as RaftMessageType) {
     // Messages sent for every write or strict read are built as one object literal. Growing an
     // object field by field costs more than everything else here, and each extra shape slows down
@@ -195,8 +199,7 @@ function messageFromWire(
     }
     case RaftMessageType.APPEND_ANSWER:
       return { type: "append-answer", from, to, term, index, reject, hint, logTerm };
-    case RaftMessageType.HEARTBEAT: {
-      const sentMs = sentMsOf(message);
+    case RaftMessageType.HEARTBEAT:
       return {
         type: "heartbeat",
         from,
@@ -207,9 +210,8 @@ function messageFromWire(
         context,
         sentMs,
       };
-    }
     case RaftMessageType.HEARTBEAT_ANSWER:
-      return { type: "heartbeat-answer", from, to, term, context, sentMs: sentMsOf(message) };
+      return { type: "heartbeat-answer", from, to, term, context, sentMs, leaseMs };
     case RaftMessageType.PRE_VOTE:
       return { ...envelope, type: "pre-vote", index, logTerm, transfer };
     case RaftMessageType.PRE_VOTE_ANSWER:
@@ -236,9 +238,4 @@ function messageFromWire(
       return undefined;
   }
   return undefined;
-}
-
-/** The time at which a message was sent. Absent if the group does not use leases. */
-function sentMsOf({ sentMs }: IRaftMessage): number | undefined {
-  return sentMs === 0 ? undefined : sentMs;
 }

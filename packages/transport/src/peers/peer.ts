@@ -108,6 +108,8 @@ export interface LivenessAnswer {
   readonly growthRefusal?: string;
   /** Whether locks and elections may add data despite that. */
   readonly hasReserve?: boolean;
+  /** For how long a quorum's confirmation of the leader is overdue; 0 or absent if it is not. */
+  readonly overdueMs?: number;
 }
 
 /** How far another region has persisted this cluster's log. */

@@ -436,6 +436,11 @@ export interface IRaftMessage {
    * unless it is rejected.
    */
   readonly quiet: boolean;
+  /**
+   * For responses to heartbeats: how long after `sent_ms` the leader may rely on the sender not to
+   * help a candidate. 0 promises nothing.
+   */
+  readonly leaseMs: number;
 }
 /** Codec of RaftMessage. */
 export const RaftMessage: Codec<IRaftMessage> = codec(
@@ -503,6 +508,9 @@ export function writeRaftMessage(m: Encodable<IRaftMessage>, w: Writer): void {
   if (m.quiet !== undefined && m.quiet !== false) {
     w.bool(144, m.quiet);
   }
+  if (m.leaseMs !== undefined && m.leaseMs !== 0) {
+    w.uint32(152, m.leaseMs);
+  }
 }
 
 export function readRaftMessage(r: Reader): IRaftMessage {
@@ -524,6 +532,7 @@ export function readRaftMessage(r: Reader): IRaftMessage {
   const handToValue: string[] = [];
   let packedEntriesValue: Uint8Array = EMPTY;
   let quietValue = false;
+  let leaseMsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -581,6 +590,9 @@ export function readRaftMessage(r: Reader): IRaftMessage {
       case 144:
         quietValue = r.uint32() !== 0;
         break;
+      case 152:
+        leaseMsValue = r.uint32();
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -604,6 +616,7 @@ export function readRaftMessage(r: Reader): IRaftMessage {
     handTo: handToValue,
     packedEntries: packedEntriesValue,
     quiet: quietValue,
+    leaseMs: leaseMsValue,
   };
 }
 
@@ -928,6 +941,11 @@ export interface ILivenessAnswer {
   readonly silences: readonly ISessionSilence[];
   /** Why the cluster refuses writes that add data. Empty if it accepts them. */
   readonly growthRefusal: string;
+  /**
+   * For how many milliseconds a quorum's confirmation of the leader is overdue. The member stops
+   * renewing sessions that much sooner.
+   */
+  readonly overdueMs: number;
   /** Whether locks and elections may add data despite `growth_refusal`. */
   readonly hasReserve: boolean;
   /** The leader's monotonic clock in milliseconds if the member's clock seems off, otherwise 0. */
@@ -979,6 +997,9 @@ export function writeLivenessAnswer(m: Encodable<ILivenessAnswer>, w: Writer): v
   if (m.growthRefusal !== undefined && m.growthRefusal !== "") {
     w.string(58, m.growthRefusal);
   }
+  if (m.overdueMs !== undefined && m.overdueMs !== 0) {
+    w.uint64(64, m.overdueMs);
+  }
   if (m.hasReserve !== undefined && m.hasReserve !== false) {
     w.bool(168, m.hasReserve);
   }
@@ -1003,6 +1024,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
   const takenValue: ITakenPosition[] = [];
   const silencesValue: ISessionSilence[] = [];
   let growthRefusalValue = "";
+  let overdueMsValue = 0;
   let hasReserveValue = false;
   let answeredAtMsValue = 0;
   const marksValue: ISettleMark[] = [];
@@ -1036,6 +1058,9 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
       case 58:
         growthRefusalValue = readString(r);
         break;
+      case 64:
+        overdueMsValue = readUint64(r);
+        break;
       case 168:
         hasReserveValue = r.uint32() !== 0;
         break;
@@ -1059,6 +1084,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
     taken: takenValue,
     silences: silencesValue,
     growthRefusal: growthRefusalValue,
+    overdueMs: overdueMsValue,
     hasReserve: hasReserveValue,
     answeredAtMs: answeredAtMsValue,
     marks: marksValue,
