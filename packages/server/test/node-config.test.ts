@@ -2,6 +2,7 @@ import { ConfigError } from "@meridian/input";
 import { expect, test } from "vitest";
 
 import { parseNodeConfig, readNodeConfig } from "../src/config/node-config.ts";
+import { timingOf } from "../src/config/timing.ts";
 import { limitsOf } from "../src/node/tier-options.ts";
 
 const valid = `
@@ -28,6 +29,30 @@ function problems(text: string): readonly string[] {
   }
   return [];
 }
+
+test("timeouts that leave no time for a heartbeat are refused with a remedy", () => {
+  expect(problems(`${valid}timeouts: { heartbeatMs: 2000 }\n`)).toEqual([
+    "node.yaml:14:26: timeouts.heartbeatMs: the election timeout (1000 ms) must be longer than " +
+      "the heartbeat interval (2000 ms), both rounded to ticks of 100 ms; " +
+      "raise electionMs to about 6000, or lower heartbeatMs",
+  ]);
+  expect(problems(`${valid}timeouts: { heartbeatMs: 20, electionMs: 140 }\n`)).toEqual([
+    expect.stringMatching(/timeouts.electionMs: .* or lower tickMs$/),
+  ]);
+  expect(problems(`${valid}timeouts: { heartbeatMs: 2000, electionMs: 10000 }\n`)).toEqual([]);
+});
+
+test.each([1, 20, 100, 3_000])("all accepted timeouts suit Raft, with ticks of %i ms", (tickMs) => {
+  const values = [undefined, 1, 60, 300, 1_000, 2_000, 10_000, 86_400_000];
+  for (const [heartbeatMs, electionMs] of values.flatMap((a) => values.map((b) => [a, b]))) {
+    const text = `${valid}timeouts: ${JSON.stringify({ tickMs, heartbeatMs, electionMs })}`;
+    if (problems(text).length > 0) continue;
+    const timing = timingOf(parseNodeConfig("node.yaml", text));
+    expect(timing.heartbeatTicks).toBeLessThan(timing.leaseTicks);
+    expect(timing.leaseTicks).toBeLessThanOrEqual(timing.electionTicks);
+    expect(timing.stepDownTicks! * tickMs).toBeGreaterThanOrEqual(1_000);
+  }
+});
 
 test("a valid configuration is read with its defaults", () => {
   const config = parseNodeConfig("/etc/meridian/node.yaml", valid);

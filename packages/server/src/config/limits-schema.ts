@@ -12,7 +12,7 @@ export const timeoutsSchema: z.ZodType<Timeouts> = z.strictObject({
   tickMs: time.describe(
     "Raft tick. `heartbeatMs` and `electionMs` are rounded to it; their defaults scale with it.",
   ),
-  heartbeatMs: time.describe("Interval between the leader's heartbeats."),
+  heartbeatMs: time.describe("Interval between the leader's heartbeats. Less than `electionMs`."),
   electionMs: time.describe(
     "Time without a heartbeat before a voter campaigns. A random delay is added.",
   ),

@@ -56,8 +56,8 @@ export interface NodeConfig {
   readonly zones: readonly ZoneConfig[] | undefined;
   /**
    * How a leader ensures that a strict read is not stale: by contacting a quorum (the default), or
-   * by a lease, which assumes bounded clock drift. The setting must be the same on all members of a
-   * cluster.
+   * by a lease, which assumes bounded clock drift. A lease needs the setting on the leader and on
+   * a quorum of voters.
    */
   readonly reads?: "quorum" | "lease" | undefined;
   /**

@@ -21,6 +21,7 @@ import type {
   Timeouts,
   ZoneConfig,
 } from "./settings.ts";
+import { rulesOfTiming } from "./timing.ts";
 import { tlsSchema } from "./tls-schema.ts";
 import { tokensSchema } from "./token-schema.ts";
 import { address, name, reachable } from "./value-schema.ts";
@@ -172,7 +173,7 @@ export const nodeConfigSchema: z.ZodType<NodeDocument> = z
       .optional()
       .describe(
         "How the leader confirms strict reads. `lease` saves a round trip, but needs clocks that " +
-          "run at the same rate. Use the same value on all members of a cluster.",
+          "run at the same rate. It takes effect once the leader and a quorum of voters have it.",
       ),
     dataLoss: z
       .enum(["stop", "rejoin"])
@@ -214,7 +215,10 @@ export const nodeConfigSchema: z.ZodType<NodeDocument> = z
     log: log.default({ level: "info" }).describe("Logging."),
   })
   .superRefine((config, context) => {
-    for (const { path, message } of brokenRules(config)) {
+    // Comparing mistyped timeouts would only distract from their own error.
+    const isMistyped = context.issues.some(({ path }) => path?.[0] === "timeouts");
+    const broken = [...brokenRules(config), ...(isMistyped ? [] : rulesOfTiming(config))];
+    for (const { path, message } of broken) {
       context.addIssue({ code: "custom", path: [...path], message, params: { rule: true } });
     }
   });

@@ -1,6 +1,5 @@
 import type { Configuration, VoterGroup } from "@meridian/consensus";
-import { electionTiming, type GroupRank } from "@meridian/global";
-import { memberLimits, type ReplicaTiming } from "@meridian/replica";
+import { memberLimits } from "@meridian/replica";
 import type { TopologyNode } from "@meridian/serving";
 import { globalCluster } from "@meridian/tree";
 
@@ -48,45 +47,6 @@ export function configurationOf(members: readonly Member[]): Configuration {
     witnesses: members.filter(({ role }) => role === "witness").map(({ node }) => node),
     outgoingGroups: [],
     autoLeave: false,
-  };
-}
-
-/**
- * Members of a region are close together, so they detect a lost leader within about a second, and
- * keep only one append in flight at a time.
- */
-const regionalTiming = {
-  tickMs: 100,
-  electionTicks: 10,
-  electionJitterTicks: 6,
-  heartbeatTicks: 3,
-  leaseTicks: 10,
-  appendsMax: 1,
-};
-
-/** Election and heartbeat timing of a member, in ticks. */
-export function timingOf(config: NodeConfig): ReplicaTiming {
-  const listed = configurationOf(config.cluster).groups.map(({ name }) => name);
-  // Failback returns the lead to `primary`, wherever that is listed.
-  const names =
-    listed.includes("primary") && config.failback ? new Set(["primary", ...listed]) : listed;
-  const rank = Math.max(0, [...names].indexOf(config.group ?? ""));
-  const timing: Omit<ReplicaTiming, "reads"> =
-    tierOf(config.role) === "global"
-      ? electionTiming(Math.min(rank, 2) as GroupRank)
-      : regionalTiming;
-  const { tickMs = timing.tickMs, heartbeatMs, electionMs } = config.timeouts;
-  const ticks = (ms: number | undefined, fallback: number): number =>
-    ms === undefined ? fallback : Math.max(1, Math.round(ms / tickMs));
-  const electionTicks = ticks(electionMs, timing.electionTicks);
-  return {
-    tickMs,
-    electionTicks,
-    electionJitterTicks: timing.electionJitterTicks,
-    heartbeatTicks: ticks(heartbeatMs, timing.heartbeatTicks),
-    leaseTicks: Math.min(timing.leaseTicks, electionTicks),
-    ...(timing.appendsMax === undefined ? {} : { appendsMax: timing.appendsMax }),
-    ...(config.reads === "lease" ? { reads: config.reads } : {}),
   };
 }
 

@@ -26,6 +26,7 @@ import {
 import type { Tree } from "@meridian/tree";
 
 import type { NodeConfig } from "../config/node-config.ts";
+import { timingOf } from "../config/timing.ts";
 import { clusterOf, tierOf } from "../config/role.ts";
 import { loopDelay } from "../observability/loop-delay.ts";
 import type { PeerTraffic } from "../observability/usage.ts";
@@ -41,7 +42,6 @@ import {
   isFurtherGroup,
   limitsOf,
   regionsOf,
-  timingOf,
   topologyOf,
 } from "./tier-options.ts";
 
