@@ -4,6 +4,7 @@ import type { Scenario } from "./scenario.ts";
 export const scenarios: ReadonlyMap<string, () => Promise<Scenario>> = new Map([
   ["core", async () => (await import("./core/core.ts")).core],
   ["hierarchy", async () => (await import("./hierarchy/hierarchy.ts")).hierarchy],
+  ["settings", async () => (await import("./core/settings.ts")).settings],
   ["platform", async () => (await import("./platform/platform.ts")).platform],
   ["recipes", async () => (await import("./recipes/recipes.ts")).recipes],
   ["writers", async () => (await import("./writers/writers.ts")).writers],

@@ -3,6 +3,7 @@ import { requestOf, UsageError } from "./arguments.ts";
 import { simulate } from "./command.ts";
 import { backends } from "./backends/backends.ts";
 import { core } from "./core/core.ts";
+import { settings } from "./core/settings.ts";
 import { hierarchy } from "./hierarchy/hierarchy.ts";
 import { localReads } from "./local-reads/local-reads.ts";
 import { occurrences } from "./plant.ts";
@@ -17,6 +18,7 @@ import { EventTrace } from "./trace.ts";
 const seedsOf: readonly (readonly [Scenario, number])[] = [
   [core, 4],
   [hierarchy, 1],
+  [settings, 2],
   [recipes, 1],
   [residency, 1],
   [localReads, 2],

@@ -25,7 +25,7 @@ export type NodeState = "up" | "down" | "paused" | "gone";
 /** The group that a world simulates. */
 export interface Stage {
   readonly plan: GroupPlan;
-  readonly options: Pick<GroupOptions, "timing"> & Partial<Pick<GroupOptions, "make">>;
+  readonly options: Partial<Pick<GroupOptions, "timing" | "make">>;
   /** The path under which clients do all their work. */
   readonly root: string;
   /** Delay between two nodes. Default: 1 ms. */
