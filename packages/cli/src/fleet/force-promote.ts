@@ -103,7 +103,13 @@ async function leaderOf(
 ): Promise<string | undefined> {
   const startedMs = performance.now();
   for (;;) {
-    const { nodes } = await lookAtFleet(choice);
+    const isLast = performance.now() - startedMs > electionMsMax;
+    const { nodes } = await lookAtFleet(choice).catch((error: unknown) => {
+      // The promoted voters restart, and may be the only nodes that are left.
+      const isSilent = error instanceof CommandError && error.exitCode === exitCodes.unavailable;
+      if (isLast || !isSilent) throw error;
+      return { nodes: [] };
+    });
     const leader = nodes.find(({ status }) => {
       return (
         status?.cluster === cluster &&
@@ -112,7 +118,7 @@ async function leaderOf(
       );
     });
     if (leader !== undefined) return leader.node;
-    if (performance.now() - startedMs > electionMsMax) return undefined;
+    if (isLast) return undefined;
     await sleep(pollMs);
   }
 }
