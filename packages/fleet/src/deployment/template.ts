@@ -49,7 +49,9 @@ function regionalLines(regions: readonly string[]): readonly string[] {
     regions.length === 1
       ? ["# A single region is a complete platform. If you add a second region, also add `global`."]
       : [
-          "# Strict data survives the loss of any one of these three regions.",
+          third === second
+            ? `# Strict writes stop with ${second}, until the witnesses have a region of their own.`
+            : "# Strict data survives the loss of any one of these three regions.",
           "global:",
           `  primary: { region: ${first}, voters: 3 }`,
           `  secondary: { region: ${second}, voters: 3 }`,
