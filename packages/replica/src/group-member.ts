@@ -17,7 +17,7 @@ import {
   type IStatusResponse,
   MeetOutcome,
 } from "@meridian/wire";
-import { Admission } from "./recovery/admission.ts";
+import { Admission, type AdmissionOptions } from "./recovery/admission.ts";
 import {
   addressFor,
   ChangeFeed,
@@ -75,7 +75,7 @@ type Founding = Extract<Operation, { kind: "bootstrap" }>;
  * The dependencies of a group member. The storage belongs to the caller, which closes it after
  * `stop`.
  */
-export interface GroupMemberOptions {
+export interface GroupMemberOptions extends Pick<AdmissionOptions, "rejoins" | "onSuperseded"> {
   readonly place: Place;
   readonly incarnation: number;
   readonly role: TopologyNode["role"];
@@ -268,11 +268,20 @@ export class GroupMember implements ServingNode {
     const handOver = (unfit: readonly string[]): Promise<boolean> =>
       this.#transfer.handOver(unfit, this.health.poorDisks);
     this.health = new MemberHealth(this.replica, { ...options, handOver });
-    this.#admission = new Admission({
+    this.#admission = this.#makeAdmission();
+    this.#listen();
+    this.#admission.start();
+  }
+
+  #makeAdmission(): Admission {
+    const options = this.#options;
+    const { place, incarnation } = options;
+    return new Admission({
       ...options,
       node: place.node,
       cluster: place.cluster,
       voters: votersOf(options.storage.member.forced?.configuration ?? options.configuration),
+      mustJoin: incarnation > 1 && this.replica.lastIndex === 0,
       meet: (to, birth) => this.#introduce(to, birth),
       onAdmitted: () => this.replica.admit(),
       onFailure: (error) => {
@@ -280,8 +289,6 @@ export class GroupMember implements ServingNode {
         options.fatal(error);
       },
     });
-    this.#listen();
-    this.#admission.start();
   }
 
   #listen(): void {
@@ -604,9 +611,12 @@ export class GroupMember implements ServingNode {
   /** Refuses a removed member, even if it returns with an empty disk. */
   async #meet(from: string, birth: string): ReturnType<Admission["answer"]> {
     if (this.replica.hasLeft(from)) return { outcome: MeetOutcome.OTHER_BIRTH };
+    const leftOut = this.#membership.leftOut(from);
+    const removed = [...new Set([...this.replica.departed, ...leftOut])];
+    if (leftOut.includes(from)) return { outcome: MeetOutcome.LEFT_OUT };
     this.replica.onPeerBack(from);
     const answer = await this.#admission.answer(from, birth);
-    return { ...answer, removed: this.replica.departed };
+    return { ...answer, removed, isFounded: this.replica.status().commitIndex > 0 };
   }
 
   async #introduce(to: string, birth: string): Promise<IMeetResponse> {

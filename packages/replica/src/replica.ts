@@ -385,7 +385,8 @@ export class Replica implements PeerHandler {
   }
 
   birthOf(peer: NodeId): string | undefined {
-    return this.#options.storage.acquaintances.get(peer);
+    const { member, acquaintances } = this.#options.storage;
+    return peer === this.node ? member.birth : acquaintances.get(peer);
   }
 
   onSuperseded(peer: NodeId): void {
@@ -538,7 +539,13 @@ export class Replica implements PeerHandler {
     if (committed.length > 0) this.#applier.apply(committed);
   }
 
+  /** Whether the group has committed entries, and this member none. It must win no election. */
+  get #isEmptyJoiner(): boolean {
+    return this.#options.storage.member.isJoiner === true && this.#raft.lastIndex === 0;
+  }
+
   #send(message: Message): void {
+    if ((message.type === "pre-vote" || message.type === "vote") && this.#isEmptyJoiner) return;
     if (message.type === "heartbeat") {
       this.#outbox.message({ ...message, logTerm: this.#raft.termAt(message.commit) });
     } else if (message.type !== "snapshot") this.#outbox.message(this.#promises.covered(message));

@@ -274,8 +274,8 @@ export class DurableStorage implements Storage {
     });
   }
 
-  async admit(): Promise<void> {
-    if (!this.#member.admitted) await this.amend({ admitted: true });
+  async admit(as: Pick<MemberRecord, "isJoiner"> = {}): Promise<void> {
+    if (!this.#member.admitted) await this.amend({ ...as, admitted: true });
   }
 
   async recovered(): Promise<void> {

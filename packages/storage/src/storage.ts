@@ -48,6 +48,8 @@ export interface MemberRecord {
   readonly isStale?: true | undefined;
   /** The longest promise not to vote that the member may still owe. See `recordPromise`. */
   readonly promiseMs?: number | undefined;
+  /** Set if the cluster had committed entries when it admitted this member. */
+  readonly isJoiner?: true | undefined;
 }
 
 /** A member's free disk space. */
@@ -162,7 +164,7 @@ export interface Storage {
    * Records that the other members know this member. Like the next four methods, it resolves once
    * the change is durable.
    */
-  admit(): Promise<void>;
+  admit(as?: Pick<MemberRecord, "isJoiner">): Promise<void>;
   /**
    * Records that the member again holds everything that it may have acknowledged. Deletes the data
    * that a rebuild set aside.

@@ -70,7 +70,7 @@ export type {
   Services,
   WatchHandler,
 } from "./service.ts";
-export { saysSuperseded } from "./peers/foreign-peer.ts";
+export { saysDeparted, saysSuperseded } from "./peers/foreign-peer.ts";
 export { OpenRequests } from "./streams/open-requests.ts";
 export type {
   AcceptedStream,

@@ -35,6 +35,8 @@ export interface Surroundings {
   readonly cluster: string;
   /** The newest configuration, joint or not. */
   readonly configuration: Configuration;
+  /** The nodes that the settings name, including former members. */
+  readonly configured: readonly TopologyNode[];
   /** Every known node of the platform. */
   readonly topology: readonly TopologyNode[];
   /** Whether a member has responded within the last election timeout. */
@@ -105,12 +107,17 @@ class Draft {
     this.#configuration = configuration;
     const groups = configuration.groups.map(({ name, ...group }) => [name, group] as const);
     this.#voters = new Map(groups);
+    // A site without voters is in no configuration, so only the settings still name it.
+    for (const { group } of this.#ofGroup(surroundings.configured)) {
+      if (group !== "" && !this.#voters.has(group))
+        this.#voters.set(group, { weight: 1, voters: [] });
+    }
     this.#learners = configuration.learners;
     this.#witnesses = configuration.witnesses;
   }
 
   add(member: NewMember): void {
-    const { topology, cluster } = this.#surroundings;
+    const { topology } = this.#surroundings;
     const { node, address } = member;
     const known = topology.find((entry) => entry.node === node);
     if (this.#isMember(node)) {
@@ -136,7 +143,7 @@ class Draft {
     }
     const isWitness = member.role === "witness";
     const global = isWitness ? "witness" : "global-voter";
-    const isGroup = topology.some((it) => it.cluster === cluster && isGroupMember(it));
+    const isGroup = this.#ofGroup(topology).length > 0;
     const role = isGroup ? global : "regional-observer";
     const group = isGroup ? this.#groupFor(member, isWitness) : "";
     this.#configuration = withNote(this.#configuration, node, { ...member, role, group });
@@ -207,6 +214,11 @@ class Draft {
     return this.#removed.length === 0 ? all : withRemovals(all, this.#removed);
   }
 
+  /** The nodes that belong to this cluster, if it is a group. */
+  #ofGroup(nodes: readonly TopologyNode[]): readonly TopologyNode[] {
+    return nodes.filter((it) => it.cluster === this.#surroundings.cluster && isGroupMember(it));
+  }
+
   #isMember(node: NodeId): boolean {
     return this.#groupOf(node) !== undefined || this.#learners.includes(node);
   }
@@ -245,9 +257,9 @@ class Draft {
 
   /** Group of a new global member: the requested one, or that of the voters in its region. */
   #groupFor({ node, region, group }: NewMember, isWitness: boolean): string {
-    const { topology } = this.#surroundings;
-    const near = topology
-      .filter((entry) => entry.cluster === this.#surroundings.cluster && entry.region === region)
+    const { topology, configured } = this.#surroundings;
+    const near = this.#ofGroup([...topology, ...configured])
+      .filter((entry) => entry.region === region)
       .filter(({ role }) => (role === "witness") === isWitness);
     const wanted = group === "" ? (near[0]?.group ?? "") : group;
     if (!this.#voters.has(wanted)) throw this.#noGroup(node, wanted);

@@ -11,6 +11,7 @@ import {
   type IMembersResponse,
   MeridianError,
 } from "@meridian/wire";
+import { baseName } from "@meridian/wire/member-name";
 import { type Clock, every, type Log, type Place, type TopologyNode } from "@meridian/serving";
 import type { RecentLeader } from "../leadership/recent-leader.ts";
 import { currentTopology } from "./current-topology.ts";
@@ -75,6 +76,21 @@ export class Membership implements MembershipHandlers {
   /** This node in the current topology; undefined if it is unknown. */
   get self(): TopologyNode | undefined {
     return this.topology.find(({ node }) => node === this.#options.place.node);
+  }
+
+  /**
+   * The nodes that the settings name and a later incarnation of a group lacks, such as the lost
+   * sites after a forced promotion. It includes `caller` if that succeeds such a node, as `a.2`.
+   */
+  leftOut(caller: string): readonly string[] {
+    const { place, incarnation, configuration: initial } = this.#options;
+    if (place.tier !== "global" || incarnation === 1) return [];
+    const members = membersOf(this.#replica.status().configuration);
+    // A member that is still catching up has the configurations of the past.
+    if (this.#replica.lastIndex === 0 || !members.includes(place.node)) return [];
+    const named = membersOf(initial);
+    const all = named.includes(baseName(caller)) ? [...named, caller] : named;
+    return all.filter((node) => !members.includes(node));
   }
 
   members(): Encodable<IMembersResponse> {
@@ -249,6 +265,7 @@ export class Membership implements MembershipHandlers {
     return planChange(change, {
       cluster: place.cluster,
       configuration,
+      configured: topology,
       topology: currentTopology(topology, place.cluster, configuration),
       isHeard: (node) => node === place.node || progress.get(node)?.active === true,
     });

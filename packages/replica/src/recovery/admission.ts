@@ -1,6 +1,8 @@
 import type { NodeId } from "@meridian/consensus";
 import type { Acquaintance, Storage } from "@meridian/storage";
 import { type Encodable, type IMeetResponse, type IPeerHello, MeetOutcome } from "@meridian/wire";
+import { generationOf } from "@meridian/wire/member-name";
+import { saysDeparted, saysSuperseded } from "@meridian/transport";
 import type { Clock, Log } from "@meridian/serving";
 
 /** The dependencies of `Admission`. */
@@ -10,6 +12,12 @@ export interface AdmissionOptions {
   readonly storage: Pick<Storage, "member" | "admit" | "acquaint" | "markStale">;
   /** Configured voters of the cluster; this member may be one of them. */
   readonly voters: readonly NodeId[];
+  /** Whether the node joins under a new name after an `AdmissionError`, instead of exiting. */
+  readonly rejoins?: boolean;
+  /** Whether the cluster is known to exist, so that empty voters alone cannot admit the member. */
+  readonly mustJoin?: boolean;
+  /** Called whenever a peer refuses to admit this member because of a later incarnation. */
+  readonly onSuperseded?: () => void;
   /** Introduces this member to a peer; see `PeerTransport.meet`. */
   readonly meet: (to: NodeId, birth: string) => Promise<IMeetResponse>;
   readonly clock: Clock;
@@ -63,6 +71,9 @@ export class AdmissionError extends Error {
  * participate once a majority of the other voters has recorded its birth. Any two such majorities
  * intersect, so a second birth always reaches a voter that knows the first. The remaining voters
  * are informed later, in case more than one of them loses its data.
+ *
+ * Empty members can be that majority: if six of nine are wiped, each has five welcomes. So until a
+ * voter with committed entries welcomes it, a member also awaits every voter that it can reach.
  */
 export class Admission {
   readonly #options: AdmissionOptions;
@@ -70,6 +81,10 @@ export class Admission {
   #others: NodeId[];
   readonly #welcomes = new Set<NodeId>();
   readonly #asked = new Set<NodeId>();
+  /** The voters that could not be reached even after a majority had been. */
+  readonly #unreachable = new Set<NodeId>();
+  /** Whether a member with committed entries has welcomed this one. */
+  #isJoiner = false;
   #rounds = 0;
   #admitted: boolean;
   #settled: boolean;
@@ -200,25 +215,31 @@ export class Admission {
     this.#cancel();
   }
 
+  get #hasMajority(): boolean {
+    return this.#welcomes.size >= this.#needed;
+  }
+
   get #needed(): number {
     const { length } = this.#others;
     return length === 0 ? 0 : Math.floor(length / 2) + 1;
   }
 
-  /**
-   * Runs a round of introductions, asking only as many voters as needed. Voters that do not respond
-   * are asked last in the next round.
-   */
+  /** Runs a round of introductions. Voters that do not respond are asked last in the next round. */
   #round(): void {
     const { clock, random } = this.#options;
-    for (const other of this.#others) {
-      if (this.#welcomes.size + this.#asked.size >= this.#needed) break;
-      this.#introduce(other);
-    }
+    this.#ask();
     const pauseMs = Math.min(pauseMsMin * 2 ** this.#rounds, pauseMsMax);
     this.#rounds += 1;
     this.#tell();
     this.#cancel = clock.after(pauseMs * (0.5 + random() / 2), () => this.#round());
+  }
+
+  /** Asks a majority first and the rest afterwards, since handshakes can overload a new cluster. */
+  #ask(): void {
+    for (const other of this.#others) {
+      if (!this.#hasMajority && this.#welcomes.size + this.#asked.size >= this.#needed) break;
+      this.#introduce(other);
+    }
   }
 
   /** Introduces the member to the remaining voters, one by one. */
@@ -240,31 +261,66 @@ export class Admission {
     const { meet, storage } = this.#options;
     this.#asked.add(to);
     const met = meet(to, storage.member.birth).then((answer) => this.#onAnswer(to, answer));
-    // The peer has not started, is partitioned, or belongs to another cluster.
-    met.catch(() => this.#postpone(to)).finally(() => this.#asked.delete(to));
+    met.catch((error: Error) => this.#onError(to, error)).finally(() => this.#asked.delete(to));
   }
 
-  async #onAnswer(from: NodeId, { outcome, birth, removed }: IMeetResponse): Promise<void> {
+  /** The peer has not started, is partitioned, or belongs to another cluster or incarnation. */
+  #onError(from: NodeId, error: Error): void {
     if (this.#stopped) return;
+    this.#postpone(from);
+    if (saysSuperseded(error) || saysDeparted(error)) return this.#onSuperseded(from);
+    if (this.#hasMajority) this.#unreachable.add(from);
+    this.#consider();
+  }
+
+  #onSuperseded(by: NodeId): void {
+    this.#unreachable.delete(by);
+    if (!this.#settled) this.#options.onSuperseded?.();
+  }
+
+  async #onWelcome(from: NodeId, { birth, removed, isFounded }: IMeetResponse): Promise<void> {
+    // A peer that has lost its data cannot know which members existed before.
+    if (birth !== "" && (await this.#acquaint(from, birth)) === "other") {
+      return this.#postpone(from);
+    }
+    if (this.#stopped) return;
+    // The settings may still list members that were removed permanently.
+    if (birth !== "") this.#others = this.#others.filter((other) => !removed.includes(other));
+    this.#welcomes.add(from);
+    this.#isJoiner ||= isFounded;
+    this.#consider();
+    if (!this.#settled && this.#welcomes.size === this.#needed) this.#ask();
+  }
+
+  async #onAnswer(from: NodeId, answer: IMeetResponse): Promise<void> {
+    if (this.#stopped) return;
+    const { outcome } = answer;
     const { log } = this.#options;
-    if (outcome === MeetOutcome.WELCOME) {
-      // A peer that has lost its data cannot know which members existed before.
-      if (birth !== "" && (await this.#acquaint(from, birth)) === "other") {
-        return this.#postpone(from);
-      }
-      if (this.#stopped) return;
-      // The settings may still list members that were removed permanently.
-      if (birth !== "") this.#others = this.#others.filter((other) => !removed.includes(other));
-      this.#welcomes.add(from);
-      this.#consider();
-    } else if (outcome === MeetOutcome.OTHER_BIRTH) {
+    this.#unreachable.delete(from);
+    if (outcome === MeetOutcome.WELCOME) return await this.#onWelcome(from, answer);
+    if (outcome === MeetOutcome.OTHER_BIRTH) {
       this.#postpone(from);
       // An admitted member has a majority, so the other node must have used the name later and been
       // refused.
       if (this.#settled)
         log.warn({ by: from }, "another node tried to join under this member's name");
       else this.#disown(from);
-    }
+    } else if (outcome === MeetOutcome.LEFT_OUT && !this.#settled) this.#onLeftOut(from);
+    else if (outcome === MeetOutcome.SUPERSEDED) this.#onSuperseded(from);
+  }
+
+  /**
+   * Gives up a name that the incarnation lacks, with two exceptions. A member of an abandoned
+   * incarnation that does not rejoin waits for its operator to add it. A successor, such as `a.2`,
+   * was added before it started, so the peer is merely behind.
+   */
+  #onLeftOut(by: NodeId): void {
+    const { node, cluster, storage, rejoins = false } = this.#options;
+    this.#postpone(by);
+    const wasAbandoned = storage.member.forced !== undefined;
+    if (wasAbandoned ? !rejoins : generationOf(node) > 1) return;
+    const loss = `${by} reports that cluster ${cluster} was recovered without ${node}`;
+    this.#fail(new AdmissionError(node, loss));
   }
 
   /** Moves a peer to the end of the contact order. */
@@ -284,11 +340,14 @@ export class Admission {
   }
 
   #consider(): void {
-    if (this.#settled || this.#welcomes.size < this.#needed) return;
+    if (this.#settled || !this.#hasMajority) return;
+    const mayObject = (it: NodeId) => !this.#welcomes.has(it) && !this.#unreachable.has(it);
+    if (!this.#isJoiner && (this.#options.mustJoin === true || this.#others.some(mayObject)))
+      return;
     this.#settled = true;
     this.#cancel();
     const { storage, onAdmitted } = this.#options;
-    storage.admit().then(
+    storage.admit(this.#isJoiner ? { isJoiner: true } : {}).then(
       () => {
         if (this.#stopped) return;
         this.#admitted = true;

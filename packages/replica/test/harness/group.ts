@@ -116,8 +116,9 @@ export class Group {
     this.#scene.join(node.address);
   }
 
-  /** Starts one member from the data on its disk. */
-  boot(name: string): Promise<void> {
+  /** Starts one member from the data on its disk. An empty one may join a later `incarnation`. */
+  boot(name: string, incarnation?: number): Promise<void> {
+    if (incarnation !== undefined) this.#incarnations.set(name, incarnation);
     return this.#scene.clock.settled(this.#begin(name));
   }
 

@@ -63,6 +63,7 @@ function plan(
     {
       cluster,
       configuration,
+      configured,
       topology: currentTopology(configured, cluster, configuration),
       isHeard: (node) => !silent.includes(node),
     },
@@ -196,6 +197,17 @@ test("a global member joins the voters of its region unless another group is nam
   const named = after(global, { add: [member("x", { region: "apac", group: "secondary" })] });
   const moved = after(named, { promote: [{ node: "x", group: "primary" }] });
   expect(moved.groups[0]?.voters).toContain("x");
+});
+
+test("a site that has lost all its voters is formed again, if the settings name it", () => {
+  const alone = { ...global, groups: global.groups.slice(0, 1), witnesses: [] };
+  const add = [member("s4", { region: "eu-central" }), member("w2", { role: "witness" })];
+  const promote = add.map(({ node }) => ({ node, group: "" }));
+  expect(after(after(alone, { add }), { promote })).toMatchObject({
+    groups: [{}, { name: "secondary", voters: ["s4"] }, { name: "witness", voters: ["w2"] }],
+    witnesses: ["w2"],
+  });
+  expect(reasonOf(plan(alone, { add: [member("x", { group: "second" })] }))).toBe("unknown-group");
 });
 
 test("a witness is added, gets its vote as a witness, and leaves as one", () => {

@@ -314,6 +314,10 @@ test("leadership stays in the group that holds it until it is released", async (
   );
   expect(await hold("")).toMatchObject({ changed: true, membership: { heldBy: "" } });
   for (const node of group.names.filter((node) => node.startsWith(name))) group.crash(node);
-  await scene.until("the other group leads", () => group.leader !== undefined);
+  // A witness may win first, and then hands over.
+  await scene.until(
+    "a full voter leads",
+    () => group.leader?.place.node.startsWith("witness") === false,
+  );
   expect(group.leader?.place.node).toMatch(new RegExp(`^${other}`));
 });

@@ -1,9 +1,10 @@
 /** A member that has lost its data cannot rejoin under its old name. */
+import { majority } from "@meridian/consensus";
 import { silentLog } from "@meridian/serving";
 import { MeetOutcome } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { Admission } from "../../src/recovery/admission.ts";
-import { AdmissionError } from "../../src/index.ts";
+import { AdmissionError, GroupMember } from "../../src/index.ts";
 import { codeOf, NodeClock, Scene, SessionClient } from "../harness/index.ts";
 import {
   change,
@@ -146,6 +147,29 @@ test("a new member takes part in nothing until a majority of the others knows it
   await group.boot("us-west-3");
   await group.led();
   for (const member of group.members) expect(member.status().admission).toBe("");
+});
+
+test("members that join a running cluster elect no leader while they are empty", async () => {
+  const plan = { cluster: "us-west", voters: 3 };
+  const [founder, joiners] = ["us-west-1", ["us-west-2", "us-west-3"]];
+  const scene = new Scene(17, [plan]);
+  const group = await scene.group(plan, {
+    starts: [founder],
+    make(options) {
+      const alone = options.place.node === founder && { configuration: majority([founder]) };
+      const member = new GroupMember({ ...options, ...alone });
+      return { member, services: () => member.services(), stop: () => member.stop() };
+    },
+  });
+  await group.led();
+  // The second start is without the founder, so the joiners must remember what it has told them.
+  for (const cutOff of [[], [founder]]) {
+    scene.isolate(...cutOff);
+    for (const name of joiners) await group.boot(name);
+    await scene.run(20_000);
+    expect(group.followers.map(({ place }) => place.node)).toEqual(joiners);
+    for (const name of joiners) group.crash(name);
+  }
 });
 
 test("members that were admitted start again without the others", async () => {

@@ -98,7 +98,7 @@ class ReturningMember {
     await this.#node?.close();
     const membership = await this.#membershipWithout(reason);
     if (membership === undefined) return;
-    const name = await this.#join(membership);
+    const name = await this.#join(lost, membership);
     if (name === undefined) return;
     this.#log.warn(
       { reason: `[${reason.code}] ${reason.loss}`, name },
@@ -117,9 +117,10 @@ class ReturningMember {
    * data.
    */
   async #membershipWithout(reason: Error): Promise<IMembership | undefined> {
-    const sinceMs = performance.now();
+    let sinceMs: number | undefined;
     for (;;) {
-      const membership = await this.#withRetries((operator) => operator.membership());
+      const membership = await this.#withRetries(membershipAtLeader);
+      sinceMs ??= performance.now();
       const isServed = membership?.members.some(({ node, active }) => {
         return active && baseName(node) === this.#config.node;
       });
@@ -137,10 +138,11 @@ class ReturningMember {
   }
 
   /** Asks the cluster to add a learner under the first unused name. */
-  async #join({ members }: IMembership): Promise<string | undefined> {
-    const { advertise: address, region, role, group = "" } = this.#config;
-    for (let name = nextName(this.#config.node, members); ; name = nextName(name, [])) {
-      const add = [{ node: name, address, region, role, group }];
+  async #join(lost: NodeConfig, { members }: IMembership): Promise<string | undefined> {
+    const { node, cluster, advertise: address, region, role, group = "" } = lost;
+    const { addressFrom = {} } = cluster.find((each) => each.node === node) ?? {};
+    for (let name = nextName(node, members); ; name = nextName(name, [])) {
+      const add = [{ node: name, address, addressFrom, region, role, group }];
       try {
         const done = await this.#withRetries((operator) => operator.change({ add }));
         return done && name;
@@ -153,14 +155,16 @@ class ReturningMember {
   /** Replaces the lost member with the new one, which takes over its vote. Idempotent. */
   async #takeOver(name: string): Promise<void> {
     const { node, role, group = "" } = this.#config;
-    const membership = await this.#withRetries((operator) => operator.membership());
+    const membership = await this.#withRetries(membershipAtLeader);
     const members = membership?.members ?? [];
     const remove = members.flatMap(({ node: each }) => {
       return each !== name && baseName(each) === node ? [each] : [];
     });
     const own = members.find((each) => each.node === name);
+    // The cluster has gone on without this name while the node was away.
+    if (own === undefined) return;
     const isVoter = role !== "regional-observer";
-    if (remove.length === 0 && (own?.standing !== "learner" || !isVoter)) return;
+    if (remove.length === 0 && (own.standing !== "learner" || !isVoter)) return;
     const promote = isVoter ? [{ node: name, group }] : [];
     await this.#withRetries((operator) => operator.change({ promote, remove }));
     this.#log.warn({ name, removed: remove }, "replaced the lost member");
@@ -198,6 +202,16 @@ class ReturningMember {
       pause: (forMs) => pause(forMs),
     });
   }
+}
+
+/**
+ * Fetches the leader's view. Other nodes may be empty, or about to be recovered by force.
+ * @throws {MeridianError} NOT_LEADER if no leader responds.
+ */
+async function membershipAtLeader(operator: GroupOperator): Promise<IMembership> {
+  const membership = await operator.membership();
+  if (membership.leader === membership.toldBy) return membership;
+  throw new MeridianError("NOT_LEADER", `${membership.cluster} has no leader`);
 }
 
 /** Whether an error is transient, such as unreachable peers, no leader or a pending change. */

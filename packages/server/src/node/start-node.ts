@@ -2,7 +2,6 @@ import type { IncarnationChange } from "@meridian/global";
 import type { Storage } from "@meridian/storage";
 
 import type { NodeConfig } from "../config/node-config.ts";
-import { tierOf } from "../config/role.ts";
 import { moveData, retireData, storedIncarnation } from "../data/member-data.ts";
 import { withMachineWildcards } from "../listeners/wildcards.ts";
 import { logCrashes } from "../observability/crash-log.ts";
@@ -73,7 +72,11 @@ async function start(
   };
 
   const dependencies = await openDependencies(config, options.log, disposers);
-  const context = { ...dependencies, fail, onIncarnation };
+  let onSuperseded = (): void => {};
+  const superseded = new Promise<void>((resolve) => {
+    onSuperseded = resolve;
+  });
+  const context = { ...dependencies, fail, onIncarnation, onSuperseded };
   const joined = async () =>
     options.incarnation ?? (await incarnationOfOthers(config, options.log));
   const first = config.data === undefined ? 0 : await storedIncarnation(config, joined);
@@ -91,17 +94,17 @@ async function start(
     if (!isClosed) server = await startServer(config, incarnation, context, disposers);
   }
 
-  // Global members learn of a later incarnation from their peers.
-  if (tierOf(config.role) === "regional") {
-    const isBlank = (): boolean =>
-      !isClosed &&
-      server.storage?.member.admitted === false &&
-      server.storage.log.lastIndex() === 0;
-    const retire = (storage: Storage) => retireData(config, storage, options.log);
-    laterIncarnation(config, first, isBlank, options.log).then((later) => {
+  const isBlank = (): boolean =>
+    !isClosed &&
+    server.storage?.identity.incarnation === first &&
+    !server.storage.member.admitted &&
+    server.storage.log.lastIndex() === 0;
+  const retire = (storage: Storage) => retireData(config, storage, options.log);
+  superseded
+    .then(() => laterIncarnation(config, first, isBlank, options.log))
+    .then((later) => {
       if (later !== undefined) restarts = restarts.then(() => restart(later, retire)).catch(fail);
     }, fail);
-  }
 
   return {
     failed,

@@ -73,6 +73,8 @@ export interface TierContext extends Dependencies {
   readonly fail: (error: Error) => void;
   /** Called when the cluster enters a new incarnation. */
   readonly onIncarnation: (change: IncarnationChange) => void;
+  /** Called whenever a peer of a later incarnation refuses to admit the member. */
+  readonly onSuperseded: () => void;
 }
 
 const memoryBytes = (): number => process.memoryUsage.rss();
@@ -120,6 +122,8 @@ export function startMember(config: NodeConfig, data: MemberData, context: TierC
   const options: GroupMemberOptions = {
     operate,
     hasDetours: true,
+    onSuperseded: context.onSuperseded,
+    rejoins: config.dataLoss === "rejoin",
     place: { node, region, tier, cluster: name },
     incarnation: storage.identity.incarnation,
     role,

@@ -91,13 +91,18 @@ function isForReplaced(hello: IPeerHello, member: PeerMember, attested?: Identit
 }
 
 /**
- * Detects whether the sender knew an earlier member with this name, and if so notifies the member.
+ * Detects whether either side knew an earlier member with the other's name. The member is notified
+ * if it is the side that has lost its data.
  */
 function otherBirth(hello: IPeerHello, member: PeerMember): string | undefined {
-  const { birth, from, to } = hello;
-  if (birth === "" || member.birth === undefined || birth === member.birth) return undefined;
-  member.onOtherBirth?.(hello);
-  return `"${to}" is not the node that "${from}" knows by this name`;
+  const { birth, fromBirth, from, to } = hello;
+  const differs = (told: string, known = told): boolean => told !== "" && told !== known;
+  if (differs(birth, member.birth)) {
+    member.onOtherBirth?.(hello);
+    return `"${to}" is not the node that "${from}" knows by this name`;
+  }
+  if (!differs(fromBirth, member.handler.birthOf?.(from))) return undefined;
+  return `"${from}" is not the node that "${to}" knows by this name`;
 }
 
 /**

@@ -7,7 +7,7 @@ export interface Introduction {
    * This member's identity. It is reread for every attempt, because the incarnation may increase.
    */
   readonly identity: PeerIdentity;
-  /** The birth id of a known peer, sent to it in every hello. */
+  /** The birth id of this member or of a known peer. Every hello has both. */
   birthOf?(peer: string): string | undefined;
   /** Returns this member's platform id, if it is known. */
   platform?(): string | undefined;
@@ -24,6 +24,7 @@ export function helloTo(
   const { cluster, node: from, address = "" } = sender.identity;
   const birth = sender.birthOf?.(to) ?? "";
   const platform = sender.platform?.() ?? "";
-  const named = { cluster, incarnation, from, to, address, birth };
+  const fromBirth = sender.birthOf?.(from) ?? "";
+  const named = { cluster, incarnation, from, to, address, birth, fromBirth };
   return { ...named, handsOn: true, unpacks: true, platform };
 }

@@ -43,7 +43,8 @@ function meet(
     known.onForeignPeer?.(`incarnation ${hello?.incarnation} was abandoned`);
     return known.meetFormer(hello?.from ?? "");
   }
-  const member = memberFor(hello, members, identity);
+  // The member itself answers a second birth, so that the sender learns of its loss.
+  const member = memberFor(hello && { ...hello, fromBirth: "" }, members, identity);
   if (member.meet === undefined) {
     throw new MeridianError("UNSUPPORTED", "this member does not accept introductions");
   }

@@ -196,8 +196,8 @@ export interface PeerHandler {
    */
   onPeerDown(peer: NodeId, isGone: boolean): void;
   /**
-   * The birth id of a known peer. It is sent to that peer, so the peer can detect if its data was
-   * wiped.
+   * The birth id of this member or of a known peer. A hello has both, so the receiver can detect if
+   * the data of either was wiped.
    */
   birthOf?(peer: NodeId): string | undefined;
   /** The member's platform id; "" while it is unknown. */

@@ -77,6 +77,8 @@ export const MeetOutcome = {
   OTHER_BIRTH: 2,
   /** The requesting member belongs to an abandoned incarnation. */
   SUPERSEDED: 3,
+  /** The settings name the requesting node, but this incarnation of the group does not include it. */
+  LEFT_OUT: 4,
 } as const;
 /** A value of MeetOutcome. Decoded fields may contain other values from newer senders. */
 export type MeetOutcome = (typeof MeetOutcome)[keyof typeof MeetOutcome];
@@ -267,6 +269,8 @@ export interface IPeerHello {
   readonly unpacks: boolean;
   /** Identity of the sender's platform; empty while it is unknown. */
   readonly platform: string;
+  /** The sender's own birth ID. A receiver that has recorded another one refuses the sender. */
+  readonly fromBirth: string;
 }
 /** Codec of PeerHello. */
 export const PeerHello: Codec<IPeerHello> = codec("PeerHello", writePeerHello, readPeerHello);
@@ -299,6 +303,9 @@ export function writePeerHello(m: Encodable<IPeerHello>, w: Writer): void {
   if (m.platform !== undefined && m.platform !== "") {
     w.string(74, m.platform);
   }
+  if (m.fromBirth !== undefined && m.fromBirth !== "") {
+    w.string(82, m.fromBirth);
+  }
 }
 
 export function readPeerHello(r: Reader): IPeerHello {
@@ -311,6 +318,7 @@ export function readPeerHello(r: Reader): IPeerHello {
   let handsOnValue = false;
   let unpacksValue = false;
   let platformValue = "";
+  let fromBirthValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -341,6 +349,9 @@ export function readPeerHello(r: Reader): IPeerHello {
       case 74:
         platformValue = readString(r);
         break;
+      case 82:
+        fromBirthValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -355,6 +366,7 @@ export function readPeerHello(r: Reader): IPeerHello {
     handsOn: handsOnValue,
     unpacks: unpacksValue,
     platform: platformValue,
+    fromBirth: fromBirthValue,
   };
 }
 
@@ -1970,8 +1982,10 @@ export interface IMeetResponse {
    * record.
    */
   readonly birth: string;
-  /** For WELCOME: nodes that were removed from the group. The requester need not wait for them. */
+  /** For WELCOME: nodes that have left the group. The requester need not wait for them. */
   readonly removed: readonly string[];
+  /** For WELCOME: the group has committed entries, so a member with an empty log must not campaign. */
+  readonly isFounded: boolean;
 }
 /** Codec of MeetResponse. */
 export const MeetResponse: Codec<IMeetResponse> = codec(
@@ -1997,6 +2011,9 @@ export function writeMeetResponse(m: Encodable<IMeetResponse>, w: Writer): void 
     for (const item of m.removed) {
       w.string(42, item);
     }
+  if (m.isFounded !== undefined && m.isFounded !== false) {
+    w.bool(48, m.isFounded);
+  }
 }
 
 export function readMeetResponse(r: Reader): IMeetResponse {
@@ -2005,6 +2022,7 @@ export function readMeetResponse(r: Reader): IMeetResponse {
   let configurationValue: Uint8Array = EMPTY;
   let birthValue = "";
   const removedValue: string[] = [];
+  let isFoundedValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2023,6 +2041,9 @@ export function readMeetResponse(r: Reader): IMeetResponse {
       case 42:
         removedValue.push(readString(r));
         break;
+      case 48:
+        isFoundedValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2033,6 +2054,7 @@ export function readMeetResponse(r: Reader): IMeetResponse {
     configuration: configurationValue,
     birth: birthValue,
     removed: removedValue,
+    isFounded: isFoundedValue,
   };
 }
 

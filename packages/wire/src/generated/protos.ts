@@ -2509,6 +2509,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 handsOn: { type: "bool", id: 7, protoName: "hands_on" },
                 unpacks: { type: "bool", id: 8 },
                 platform: { type: "string", id: 9 },
+                fromBirth: { type: "string", id: 10, protoName: "from_birth" },
               },
             },
             PeerGoodbye: { fields: {} },
@@ -2697,6 +2698,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 MEET_OUTCOME_WELCOME: 1,
                 MEET_OUTCOME_OTHER_BIRTH: 2,
                 MEET_OUTCOME_SUPERSEDED: 3,
+                MEET_OUTCOME_LEFT_OUT: 4,
               },
             },
             MeetResponse: {
@@ -2706,6 +2708,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 configuration: { type: "bytes", id: 3 },
                 birth: { type: "string", id: 4 },
                 removed: { rule: "repeated", type: "string", id: 5 },
+                isFounded: { type: "bool", id: 6, protoName: "is_founded" },
               },
             },
             LogPoint: {
