@@ -47,7 +47,8 @@ describe.each(layouts)("%s", (_title, layout, regions, has: readonly Tier[]) => 
     await fleet.untilWhole("before");
     for (const cluster of fleet.clusters) await fleet.write(cluster, "after");
     await fleet.untilWhole("after");
-    await fleet.repeat("status");
+    const status: unknown = JSON.parse(await fleet.repeat("status -o json"));
+    expect(status).toMatchObject({ problems: [] });
   });
 });
 

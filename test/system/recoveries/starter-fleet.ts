@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -7,7 +8,6 @@ import { type Fleet, readFleet } from "@meridian/fleet/file";
 import { baseName, clusterOf } from "@meridian/server/topology";
 import { openChannel } from "@meridian/transport";
 import { Consistency } from "@meridian/wire";
-import { expect } from "vitest";
 import { parse, stringify } from "yaml";
 
 import { blocksOf, commandsOf } from "../page-examples.ts";
@@ -115,8 +115,8 @@ export class StarterFleet implements AsyncDisposable {
   }
 
   /** Repeats a command that is refused until the platform has noticed a loss. */
-  async repeat(words: string): Promise<void> {
-    await until(words, 30_000, () => this.run(words));
+  async repeat(words: string): Promise<string> {
+    return await until(words, 30_000, () => this.run(words));
   }
 
   /** Runs a section's first commands in "When things go wrong", with `own` for its `example`. */
@@ -153,11 +153,11 @@ export class StarterFleet implements AsyncDisposable {
         const found = members.map(
           (it) => `${baseName(it.node)} ${it.standing} ${own === "global" ? it.group : ""}`,
         );
-        expect(found.toSorted()).toEqual(wanted.toSorted());
+        assert.deepEqual(found.toSorted(), wanted.toSorted());
         for (const path of paths) {
           const request = { get: { path }, consistency: Consistency.EVENTUAL };
           const { response } = await channel.execute(request, { deadlineMs: 5_000 });
-          expect(response?.node, path).toBeDefined();
+          assert.ok(response?.node, `${path} is missing`);
         }
         return (leader !== "" && changing === false) || undefined;
       }).finally(() => channel.close());
