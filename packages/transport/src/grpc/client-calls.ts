@@ -23,6 +23,7 @@ import { provedBy } from "../identity/proved-identities.ts";
 import type { ServerLimits } from "../limits.ts";
 import { proofOf } from "./admission/proof.ts";
 import { refuseStream } from "./admission/refuse-stream.ts";
+import type { ConnectionInput } from "./input/connection-input.ts";
 import { resetCall, serverInternals, takeListeners } from "./internals.ts";
 import { LargeAnswers } from "./large-answers.ts";
 import { dropEndlessTimeout, renewWornOut } from "./long-lives.ts";
@@ -83,7 +84,12 @@ export class ClientCalls {
   /**
    * Takes over the streams of a new connection. Call this after all other listeners are attached.
    */
-  watch(session: ServerHttp2Session, flow: Flow, bounds: StreamBounds): void {
+  watch(
+    session: ServerHttp2Session,
+    flow: Flow,
+    input: ConnectionInput,
+    bounds: StreamBounds,
+  ): void {
     const streams = new OpenStreams(session, bounds, () => machineClock.nowMs());
     const pass = takeListeners(session, "stream");
     session.on("stream", (...event: StreamEvent) => {
@@ -103,7 +109,7 @@ export class ClientCalls {
         pass(event);
       };
       if (!isBrief && !isWatch) begin();
-      else if (!flow.run(requestCost, begin)) stream.on("error", ignore);
+      else if (!flow.run(requestCost, begin)) input.watchUnread(stream.on("error", ignore));
     });
   }
 

@@ -158,6 +158,16 @@ export class Connections {
   }
 }
 
+/** Calls `listener` after each arrival of bytes. Node.js has no such event for a paused stream. */
+export function onArrival(stream: Http2Stream, listener: () => void): void {
+  const push = stream.push.bind(stream);
+  stream.push = (piece: unknown) => {
+    const wantsMore = push(piece);
+    listener();
+    return wantsMore;
+  };
+}
+
 /** Ends a call immediately with an HTTP/2 error code, and drops unsent data. */
 export function resetCall(call: object, code: number): void {
   const { stream } = serverInternals(call);

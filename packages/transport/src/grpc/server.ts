@@ -24,7 +24,7 @@ import { Admission } from "./admission/admission.ts";
 import type { OnRefusal } from "./admission/refusal.ts";
 import { type RenewedTls, serverCredentials, type Tls } from "./credentials/certificates.ts";
 import { ClientCalls } from "./client-calls.ts";
-import { FAR_WINDOW_BYTES } from "./client-options.ts";
+import { WINDOW_BYTES } from "./client-options.ts";
 import { gateConnection, peerPaths } from "./connection-gate.ts";
 import { Health } from "./health.ts";
 import { Connections, addSettings, http2Servers } from "./internals.ts";
@@ -126,18 +126,18 @@ export async function serve(options: ServeOptions): Promise<Server> {
   admission.watch(server, limits);
   const input = options.input ?? new InputBudget(limits);
   const unfinished = new UnfinishedInput(input, streamKinds);
-  const connections = new Connections(server, FAR_WINDOW_BYTES, (session) => {
+  const connections = new Connections(server, WINDOW_BYTES, (session) => {
     if (session.destroyed) return;
     admission.admit(session);
     gateConnection(session);
-    const signs = new SignsOfLife(session, limits, FAR_WINDOW_BYTES).begin();
+    const signs = new SignsOfLife(session, limits, WINDOW_BYTES).begin();
     const flow = calls.flowOf(session);
-    const unread = unfinished.watch(session, flow, (bytes) => signs.arrived(bytes));
+    const unread = unfinished.watch(session, flow, signs);
     // Each additional stream from a client with large requests would hold a window in memory.
     const mayGrow = (): boolean => unread.bytes < narrowWindowBytes;
     const { streamsPerConnectionMax: streamsMax, lastingPerConnectionMax: lastingMax } = limits;
     const forwarded = options.coordination?.forwardedCount;
-    calls.watch(session, flow, { streamsMax, lastingMax, mayGrow, forwarded });
+    calls.watch(session, flow, unread, { streamsMax, lastingMax, mayGrow, forwarded });
   });
   const rules = { clientsMax: limits.connectionsMax, takesGuests: true };
   for (const each of http2Servers(server)) guardPort(each, rules);

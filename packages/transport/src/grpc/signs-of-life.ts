@@ -65,12 +65,18 @@ export class SignsOfLife {
     this.#unsignedBytes += bytes;
     if (this.#unsignedBytes < signBytes) return;
     const nowMs = performance.now();
-    if (nowMs - this.#signedAtMs < signPauseMs || this.#session.destroyed) return;
+    if (nowMs - this.#signedAtMs < signPauseMs) return;
     this.#signedAtMs = nowMs;
     this.#unsignedBytes = 0;
-    this.#windowBytes += 1;
     // The window update is sent with the response to the next bytes that arrive.
-    this.#session.setLocalWindowSize(this.#windowBytes);
+    this.widen(this.#windowBytes + 1);
+  }
+
+  /** Widens the window of the whole connection, unless it is that wide already. */
+  widen(windowBytes: number): void {
+    if (windowBytes <= this.#windowBytes || this.#session.destroyed) return;
+    this.#windowBytes = windowBytes;
+    this.#session.setLocalWindowSize(windowBytes);
   }
 
   #look(): void {

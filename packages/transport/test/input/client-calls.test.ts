@@ -1,7 +1,9 @@
 import { once, setMaxListeners } from "node:events";
 import http2 from "node:http2";
-import { ClientFrame, CoordinationService } from "@meridian/wire";
+import { ClientFrame, CoordinationService, PeerService } from "@meridian/wire";
 import { expect, onTestFinished, test } from "vitest";
+import { FAR_WINDOW_BYTES, WINDOW_BYTES } from "../../src/grpc/client-options.ts";
+import { streamsAtFirst } from "../../src/grpc/open-streams.ts";
 import {
   type AdmissionControl,
   admitAll,
@@ -104,6 +106,65 @@ test("large calls need a ticket also when their client has earned a wide window"
   const { asked, channel } = await contended({});
   for (const at of upTo(3)) await channel.execute({ set: { path: "/a", data: valueOf(at) } });
   expect(asked.tickets).toBe(3);
+});
+
+test("a client with a wide window may start large calls on all its streams", async () => {
+  const { asked, channel } = await contended({});
+  const set = { path: "/a", data: valueOf(1) };
+  await channel.execute({ set });
+  await Promise.all(upTo(streamsAtFirst).map(() => channel.execute({ set })));
+  expect(asked.tickets).toBe(1 + streamsAtFirst);
+});
+
+test("a client with a wide window may send large frames in many held sessions", async () => {
+  const begun = new Set<object>();
+  const held: (() => void)[] = [];
+  const { channel } = await contended({
+    session: (stream) => ({
+      onPart() {
+        if (begun.has(stream)) return;
+        begun.add(stream);
+        stream.hold?.(true);
+        if (held.push(() => stream.hold?.(false)) === 30) setImmediate(() => held.shift()?.());
+      },
+      onFrame() {
+        stream.send({});
+        held.shift()?.();
+      },
+      onClose: () => undefined,
+    }),
+  });
+  const set = { path: "/a", data: valueOf(1) };
+  await channel.execute({ set });
+  const send = () =>
+    new Promise((onFrame, onClose) => {
+      channel.session({ onFrame, onClose }).send({ requests: [{ set }] });
+    });
+  await Promise.all(upTo(30).map(send));
+  expect(begun.size).toBe(30);
+});
+
+test("bytes that arrive for a held call count against its connection", async () => {
+  const limits = { unfinishedConnectionBytesMax: 1_500_000 };
+  let onStart: (value: unknown) => void = () => undefined;
+  const { channel } = await contended({ execute: () => new Promise(onStart) }, limits);
+  await new Promise((resolve) => {
+    onStart = resolve;
+    channel.execute({ set: { path: "/a", data: valueOf(1) } }).catch(resolve);
+  });
+  const held = channel.execute({ set: { path: "/a", data: Buffer.alloc(2_000_000) } });
+  await expect(held).rejects.toThrow("too many incomplete messages");
+});
+
+test("only a node may have more than one wide window in flight", async () => {
+  const { address } = await contended({});
+  const session = http2.connect(`http://${address}`).on("error", () => undefined);
+  const windowBytes = () => session.state.remoteWindowSize;
+  await expect.poll(windowBytes, { timeout: 30_000 }).toBe(WINDOW_BYTES);
+  const { path } = PeerService.forward;
+  const head = { ":method": "POST", ":path": path, "content-type": "application/grpc" };
+  session.request(head).on("error", () => undefined);
+  await expect.poll(windowBytes, { timeout: 30_000 }).toBe(FAR_WINDOW_BYTES);
 });
 
 test("large calls that a client cancels leave their turn to the next", async () => {

@@ -54,6 +54,22 @@ test("a window changes only when the client has acknowledged the one before", ()
   expect(first.announced).toEqual([4_096, 64]);
 });
 
+test("a window is narrow, at once, for as long as several streams are stalled", () => {
+  const { window, session, announced } = connected(1).first;
+  const [one, other] = [{}, {}];
+  window.arrived(100_000);
+  session.pendingSettingsAck = true;
+  window.setStalled(one, true);
+  expect(announced).toEqual([4_096]);
+  window.setStalled(other, true);
+  session.pendingSettingsAck = false;
+  window.arrived(100_000);
+  expect(announced).toEqual([4_096, 64]);
+  window.setStalled(one, false);
+  window.arrived(100_000);
+  expect(announced).toEqual([4_096, 64, 4_096]);
+});
+
 test("a member keeps the widest window, and takes nothing from clients", () => {
   const { clock, senders, first } = connected(1);
   first.window.widenForGood();

@@ -1,7 +1,7 @@
 import type { Http2Session, ServerHttp2Stream } from "node:http2";
 import { type Flow, largeMessageBytes } from "../../flow.ts";
 import type { InputAccount } from "../../input-budget.ts";
-import { keepListener } from "../internals.ts";
+import { keepListener, onArrival } from "../internals.ts";
 import { prefixBytes } from "../message-stream.ts";
 import { admitBody } from "./held-input.ts";
 import { Intake, pieceBytes } from "./intake.ts";
@@ -12,7 +12,7 @@ const smallBytesMax = 1_024;
 
 /**
  * Tracks the incomplete input of one connection. Node.js keeps receiving on a paused stream until
- * its window is exhausted, so the bytes that may still arrive are counted too.
+ * its window is exhausted, so those unread bytes are counted too.
  */
 export class ConnectionInput {
   readonly window: StreamWindow;
@@ -34,15 +34,23 @@ export class ConnectionInput {
     session.once("close", () => this.window.close());
   }
 
+  /** Total bytes of the connection's incomplete messages. */
+  get bytes(): number {
+    return this.#account.bytes;
+  }
+
   /** Adds a streaming call. Its handler decides when to pause it. */
   addStream(stream: ServerHttp2Stream): void {
     const intake = new Intake(stream);
+    let isOpen = true;
     const count = (): void => {
-      if (intake.isRefused) return;
-      const { missingBytes } = intake;
-      const isDue = missingBytes > 0 && intake.isHeld;
-      const dueBytes = isDue ? Math.min(missingBytes, this.window.bytes) : 0;
-      this.#account.set(intake, intake.receivedBytes + dueBytes);
+      if (intake.isRefused || !isOpen) return;
+      const { missingBytes, receivedBytes } = intake;
+      const heldBytes = missingBytes > 0 && intake.isHeld ? intake.countHeld(this.window.bytes) : 0;
+      this.#account.set(intake, receivedBytes + Math.min(missingBytes, heldBytes));
+    };
+    const onPause = (): void => {
+      if (intake.isHeld) this.watchUnread(stream.off("pause", onPause), count);
     };
     const take = keepListener((piece: Buffer) => {
       // Concurrent messages would each fill a wide window while they wait.
@@ -51,10 +59,10 @@ export class ConnectionInput {
       count();
     });
     const end = (): void => {
-      stream.off("pause", count);
+      isOpen = false;
       this.#account.set(intake, 0);
     };
-    stream.on("data", take).on("pause", count).once("end", end).once("close", end);
+    stream.on("data", take).on("pause", onPause).once("end", end).once("close", end);
   }
 
   /** Adds a call with a single request, which gRPC buffers until the client half-closes. */
@@ -62,6 +70,11 @@ export class ConnectionInput {
     const intake = new Intake(stream);
     let isOpen = true;
     let receivedBytes = 0;
+    const count = (): void => {
+      if (intake.isRefused || !isOpen) return;
+      const heldBytes = intake.isHeld ? intake.countHeld(this.window.bytes) : 0;
+      this.#account.set(intake, Math.max(receivedBytes, heldBytes));
+    };
     const take = (piece: Buffer): void => {
       if (intake.isRefused) return;
       const isFirst = receivedBytes === 0 && piece.byteLength >= prefixBytes;
@@ -72,9 +85,9 @@ export class ConnectionInput {
       if (this.#calls === 1) this.window.arrived(piece.byteLength);
       if (announcedBytes >= largeMessageBytes) {
         admitBody(this.#flow, stream, announcedBytes, stream);
+        if (intake.isHeld) this.watchUnread(stream, count);
       }
-      const heldBytes = intake.isHeld ? Math.min(announcedBytes, this.window.bytes) : 0;
-      this.#account.set(intake, Math.max(receivedBytes, heldBytes));
+      count();
     };
     const end = (): void => {
       if (isOpen) this.#calls -= 1;
@@ -83,5 +96,17 @@ export class ConnectionInput {
     };
     this.#calls += 1;
     stream.on("data", take).once("end", end).once("close", end);
+  }
+
+  /** Follows the unread input of a stream that the node makes wait, and tells the window of it. */
+  watchUnread(stream: ServerHttp2Stream, onChange?: () => void): void {
+    const look = (): void => {
+      const isWaiting = stream.readableFlowing !== true && !stream.destroyed;
+      this.window.setStalled(stream, isWaiting && stream.readableLength >= largeMessageBytes);
+      if (isWaiting) onChange?.();
+    };
+    onArrival(stream, look);
+    stream.on("pause", look).on("resume", look).on("close", look);
+    look();
   }
 }

@@ -20,6 +20,7 @@ export class Intake implements UnfinishedMessage {
   #prefixed = 0;
   /** Number of bytes of the message that have yet to arrive. */
   missingBytes = 0;
+  #heldBytes = 0;
 
   constructor(stream: ServerHttp2Stream) {
     this.#stream = stream;
@@ -27,6 +28,15 @@ export class Intake implements UnfinishedMessage {
 
   get isHeld(): boolean {
     return isInputHeld(this.#stream);
+  }
+
+  /**
+   * Returns the bytes that have arrived while the node holds the stream, up to the window in which
+   * they were sent. What Node.js reads ahead beyond that is not charged to the client.
+   */
+  countHeld(windowBytes: number): number {
+    this.#heldBytes = Math.min(this.#stream.readableLength, Math.max(this.#heldBytes, windowBytes));
+    return this.#heldBytes;
   }
 
   /** Processes a chunk received on a streaming call. */

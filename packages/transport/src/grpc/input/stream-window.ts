@@ -22,11 +22,16 @@ type Announcer = Pick<
  * The flow-control window of one connection's streams. A paused stream still receives a whole
  * window into memory, so windows start narrow. A distant client needs a wide window to use its
  * bandwidth fully, and is given a share of the total window while it sends in bulk.
+ *
+ * Node.js can only widen all streams of a connection at once, but a share is meant for one. The
+ * window is therefore narrow while several streams are stalled. Until the client learns of that, it
+ * can send at most the window of the connection.
  */
 export class StreamWindow {
   readonly #session: Announcer;
   readonly #senders: Set<StreamWindow>;
   readonly #clock: TransportClock;
+  readonly #stalled = new Set<object>();
   #windowBytes = narrowWindowBytes;
   /** Bytes that have arrived in this period. */
   #bytes = 0;
@@ -68,6 +73,14 @@ export class StreamWindow {
     for (const sender of isHalved ? this.#senders : [this]) sender.#adapt();
   }
 
+  /** Records whether a stream is stalled: it has much input that the node is not reading. */
+  setStalled(stream: object, isStalled: boolean): void {
+    if (isStalled) this.#stalled.add(stream);
+    else this.#stalled.delete(stream);
+    // This cannot wait for an acknowledgement. Widening does, so at most two are pending.
+    if (this.#stalled.size > 1 && !this.#isFixed) this.#announce(narrowWindowBytes);
+  }
+
   /** Widens the window permanently for a member's connection, whose messages are never paused. */
   widenForGood(): void {
     this.close();
@@ -86,7 +99,7 @@ export class StreamWindow {
     // The window is a power of two, so that it changes rarely.
     const share = isSender ? 2 ** Math.floor(Math.log2(sharedBytes / this.#senders.size)) : 0;
     // Node.js ends a session that has too many unacknowledged settings.
-    if (!this.#session.pendingSettingsAck) {
+    if (!this.#session.pendingSettingsAck && this.#stalled.size <= 1) {
       this.#announce(Math.min(WINDOW_BYTES, Math.max(narrowWindowBytes, share)));
     }
     if (!isSender && this.#windowBytes === narrowWindowBytes) return;

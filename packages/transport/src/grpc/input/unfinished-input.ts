@@ -1,7 +1,9 @@
 import type { Http2Session, IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import type { Flow } from "../../flow.ts";
-import type { InputAccount, InputBudget } from "../../input-budget.ts";
+import type { InputBudget } from "../../input-budget.ts";
+import { FAR_WINDOW_BYTES } from "../client-options.ts";
 import { keepListener } from "../internals.ts";
+import type { SignsOfLife } from "../signs-of-life.ts";
 import { ConnectionInput } from "./connection-input.ts";
 import type { StreamWindow } from "./stream-window.ts";
 
@@ -24,22 +26,20 @@ export class UnfinishedInput {
     this.#kinds = kinds;
   }
 
-  /** Starts counting the bytes on a new connection. `arrived` receives the length of each part. */
-  watch(
-    session: Http2Session,
-    flow: Flow,
-    arrived: (bytes: number) => void,
-  ): Pick<InputAccount, "bytes"> {
+  /** Starts counting the bytes on a new connection. `signs` receives the length of each part. */
+  watch(session: Http2Session, flow: Flow, signs: SignsOfLife): ConnectionInput {
     const account = this.#budget.account();
     const input = new ConnectionInput(session, account, flow, this.#senders);
     session.on("stream", (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
       const path = headers[":path"] ?? "";
-      const count = keepListener((piece) => arrived(piece.byteLength));
+      const count = keepListener((piece) => signs.arrived(piece.byteLength));
       stream.on("data", count);
-      if (this.#kinds.isPeers(path)) input.window.widenForGood();
-      else if (this.#kinds.isStreaming(path)) input.addStream(stream);
+      if (this.#kinds.isPeers(path)) {
+        input.window.widenForGood();
+        signs.widen(FAR_WINDOW_BYTES);
+      } else if (this.#kinds.isStreaming(path)) input.addStream(stream);
       else input.addCall(stream);
     });
-    return account;
+    return input;
   }
 }
