@@ -1,21 +1,22 @@
-/** Checks that `counts.test.ts` detects each planted performance regression. */
+/** Checks that `frames.test.ts` or `counts.test.ts` detects each planted regression. */
 import { expect, test } from "vitest";
-import { misfit } from "../simulator/plant.ts";
-import { baselineOf, compare } from "./counts/baseline.ts";
+import { environmentOf, misfit } from "../simulator/plant.ts";
 import { measure } from "./counts/child.ts";
-import type { Counter } from "./counts/counter.ts";
+import { overBudget } from "./counts/comparison.ts";
+import { exactCounters } from "./counts/counter.ts";
 import { regressions } from "./counts/regressions.ts";
 
-/** The baseline: counts of all workloads with no regression planted. */
+/** The counts of all workloads with no regression planted. */
 const honest = measure([]);
 
 for (const { what, change, workload, grows } of regressions) {
   test.concurrent(`the guard sees ${what}`, async () => {
     expect(misfit(change)).toBeUndefined();
-    const [measured] = await measure([workload], change);
-    if (measured === undefined) throw new Error(`nothing is called ${workload}`);
-    const { grown } = compare(measured, baselineOf(await honest));
-    const seen = grown.map((line) => line.slice(workload.length + 2).split(" ")[0] as Counter);
+    const [is] = await measure([workload], environmentOf(change));
+    const was = (await honest).find(({ name }) => name === workload);
+    if (is === undefined || was === undefined) throw new Error(`nothing is called ${workload}`);
+    const inexact = exactCounters.filter((counter) => is.counts[counter] > was.counts[counter]);
+    const seen = [...inexact, ...overBudget(was, is)];
     expect(seen).toEqual(expect.arrayContaining([...grows]));
   });
 }

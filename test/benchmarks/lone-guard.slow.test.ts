@@ -1,6 +1,6 @@
 /** Checks that `lone.test.ts` detects work that only a real socket or the real store shows. */
 import { expect, test } from "vitest";
-import { misfit } from "../simulator/plant.ts";
+import { environmentOf, misfit } from "../simulator/plant.ts";
 import { count, grown } from "./lone/cost.ts";
 
 const syncOfFolder = {
@@ -13,7 +13,7 @@ const syncOfFolder = {
 test("the guard sees a folder that is opened and synced for each write", async (context) => {
   context.skip(process.platform !== "linux", "needs /proc");
   expect(misfit(syncOfFolder)).toBeUndefined();
-  const lines = grown(await count(), await count(syncOfFolder));
+  const lines = grown(await count(), await count(environmentOf(syncOfFolder)));
   expect(lines).toContainEqual(expect.stringContaining("SDK write, follower: functions"));
   expect(lines.filter((line) => line.includes("read"))).toEqual([]);
 });

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { count, grown, node, readBaseline } from "./lone/cost.ts";
+import { hasEarlierRelease } from "../system/support/earlier-release.ts";
+import { count, grown } from "./lone/cost.ts";
+import { lastRelease, releasedCounts } from "./release/released-counts.ts";
 
-test("no operation that comes alone takes more than it did", async (context) => {
-  const baseline = readBaseline();
-  context.skip(baseline.node !== node, `the counts include the functions of Node ${baseline.node}`);
-  const counted = await count();
-  expect(Object.keys(counted)).toEqual(Object.keys(baseline.costs));
-  const lines = grown(baseline.costs, counted);
-  const update = "npm run benchmark:lone -- --update";
-  expect(lines.length, `\n${lines.join("\n")}\n\nIf that is meant: ${update}\n`).toBe(0);
-});
+test("no lone operation takes over 10 % more than in the last release", async ({ skip }) => {
+  skip(process.platform !== "linux", "needs /proc");
+  skip(!hasEarlierRelease(lastRelease), `needs commit ${lastRelease} in the repository's history`);
+  const [released, counted] = [await releasedCounts("lone", count), await count()];
+  expect(Object.keys(counted)).toEqual(Object.keys(released));
+  expect(grown(released, counted)).toEqual([]);
+}, 900_000);

@@ -13,7 +13,8 @@ export interface Executed {
   readonly byFunction: ReadonlyMap<string, number>;
 }
 
-const packages = new URL("../../../packages/", import.meta.url).href;
+const checkout = process.env["MERIDIAN_SOURCES"] ?? new URL("../../../", import.meta.url).href;
+const packages = `${checkout}packages/`;
 
 /** Counts how often each function and block of product code is executed. */
 export class CallMeter {

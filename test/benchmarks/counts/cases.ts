@@ -12,6 +12,8 @@ export interface Case {
   readonly operation: string;
   /** Number of operations to measure. */
   readonly operations: number;
+  /** Whether it uses a real socket, where frames and syncs are not counted. */
+  readonly hasSocket?: boolean;
   /** Sets up the workload. The result runs a given number of operations to completion. */
   readonly start: () => Promise<Work>;
 }
@@ -99,12 +101,14 @@ export const cases: readonly Case[] = [
     name: "frames over gRPC",
     operation: "a frame with a request of 256 bytes and one with its answer, over a socket",
     operations: 200,
+    hasSocket: true,
     start: overSocket,
   },
   {
     name: "peers over gRPC",
     operation: "a frame with an entry of 256 bytes to another member, over a socket",
     operations: 200,
+    hasSocket: true,
     start: overPeerSocket,
   },
   {
@@ -114,6 +118,13 @@ export const cases: readonly Case[] = [
     start: resting,
   },
 ];
+
+/** Sets up a workload, and runs a fifth of its operations as a warm-up. */
+export async function warmedUp({ start, operations }: Case): Promise<Work> {
+  const work = await start();
+  await work.run(Math.ceil(operations / 5));
+  return work;
+}
 
 function pathOf(place: number): string {
   return paths[place % keys] ?? "";

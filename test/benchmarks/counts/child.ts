@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { environmentOf, type SourceChange } from "../../simulator/plant.ts";
+import { releasedCounts, type Sources } from "../release/released-counts.ts";
 import type { Measured } from "./worker.ts";
 
 /**
@@ -9,6 +9,7 @@ import type { Measured } from "./worker.ts";
 export const flags: readonly string[] = [
   "--single-threaded",
   "--no-opt",
+  "--no-maglev",
   "--no-sparkplug",
   "--no-lazy-feedback-allocation",
   "--hash-seed=1",
@@ -20,12 +21,14 @@ export const flags: readonly string[] = [
 
 const simulator: string = `${import.meta.dirname}/../../simulator`;
 
-/** Loaders that run the TypeScript sources and apply the planted change, if any. */
+/** Loaders that run the TypeScript sources that the environment chooses: see `Sources`. */
 export const loaders: readonly string[] = [
   "--import",
   `${simulator}/plant-loader.mjs`,
   "--import",
   "tsx",
+  "--import",
+  `${import.meta.dirname}/../release/sources.mjs`,
   "--import",
   `${import.meta.dirname}/plain-names.mjs`,
   "--conditions=@meridian/source",
@@ -34,10 +37,10 @@ export const loaders: readonly string[] = [
 /** Measures the named workloads, or all if none is named, in a child process. */
 export function measure(
   names: readonly string[],
-  change?: SourceChange,
+  sources: Sources = {},
 ): Promise<readonly Measured[]> {
   const argv = [...flags, ...loaders, `${import.meta.dirname}/worker.ts`, ...names];
-  const env = { ...process.env, ...(change === undefined ? {} : environmentOf(change)) };
+  const env = { ...process.env, ...sources };
   return new Promise((resolve, reject) => {
     const options = { env, maxBuffer: 1 << 26 };
     execFile(process.execPath, argv, options, (error, output, errors) => {
@@ -45,4 +48,9 @@ export function measure(
       else reject(new Error(`counting failed: ${errors}`, { cause: error }));
     });
   });
+}
+
+/** Like `measure`, for the last release. */
+export function measureRelease(names: readonly string[]): Promise<readonly Measured[]> {
+  return releasedCounts(JSON.stringify(names), (sources) => measure(names, sources));
 }

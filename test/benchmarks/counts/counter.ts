@@ -23,3 +23,12 @@ export type Counter = (typeof counters)[number];
 
 /** A value for each counter. */
 export type Counts = Readonly<Record<Counter, number>>;
+
+/** The counters that are the same on every Node. `frames.test.ts` holds their exact values. */
+export const exactCounters: readonly Counter[] = [
+  "requestFrames",
+  "answerFrames",
+  "peerFrames",
+  "regionFrames",
+  "diskSyncs",
+];

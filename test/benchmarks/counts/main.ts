@@ -1,18 +1,18 @@
 import { parseArgs } from "node:util";
-import { compare, readBaseline, writeBaseline } from "./baseline.ts";
-import { measure } from "./child.ts";
+import { measure, measureRelease } from "./child.ts";
+import { grown } from "./comparison.ts";
 import { counters } from "./counter.ts";
 import type { Measured } from "./worker.ts";
 
-const usage = `Counts what the operations of fixed workloads take, and compares with baseline.json.
+const usage = `Counts what fixed workloads take, and compares with the last release.
 
-  npm run benchmark:counts -- [NAME...] [--update] [--functions]
+  npm run benchmark:counts -- [NAME...] [--release] [--functions]
 
   NAME          workloads; default: all
-  --update      writes what was counted into baseline.json
-  --functions   prints calls by function: compare those of two commits to see what was added
+  --release     prints the counts of the last release instead
+  --functions   prints calls by function: compare with --release to see what was added
 
-Status: 0; 1 when a count has grown; 2 when nothing could be counted.
+Status: 0; 1 when a count is over budget; 2 when nothing could be counted.
 `;
 
 /** Runs the command. @returns the exit code. */
@@ -20,25 +20,19 @@ async function main(argv: readonly string[]): Promise<number> {
   const flag = { type: "boolean" } as const;
   const { values, positionals } = parseArgs({
     args: [...argv],
-    options: { update: flag, functions: flag, help: flag },
+    options: { release: flag, functions: flag, help: flag },
     allowPositionals: true,
   });
   if (values.help === true) {
     process.stdout.write(usage);
     return 0;
   }
-  const measured = await measure(positionals);
+  const measured = await (values.release === true ? measureRelease : measure)(positionals);
   if (values.functions === true) process.stdout.write(functionsOf(measured));
   else process.stdout.write(tableOf(measured));
-  if (values.update === true) {
-    writeBaseline(measured, positionals.length === 0);
-    return 0;
-  }
-  const compared = measured.map((one) => compare(one, readBaseline()));
-  for (const line of compared.flatMap(({ fallen }) => fallen)) process.stdout.write(`${line}\n`);
-  const grown = compared.flatMap((one) => one.grown);
-  for (const line of grown) process.stderr.write(`${line}\n`);
-  return grown.length === 0 ? 0 : 1;
+  const lines = grown(await measureRelease(positionals), measured);
+  for (const line of lines) process.stderr.write(`${line}\n`);
+  return lines.length === 0 ? 0 : 1;
 }
 
 /** Formats the results with one column per workload. */

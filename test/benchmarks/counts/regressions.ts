@@ -8,7 +8,7 @@ export interface Regression {
   readonly change: SourceChange;
   /** Name of the workload that exposes the regression. */
   readonly workload: string;
-  /** Counters that the regression must increase. Others may increase too. */
+  /** Counters whose guard must fail. That of others may fail too. */
   readonly grows: readonly Counter[];
 }
 
@@ -23,8 +23,8 @@ export const regressions: readonly Regression[] = [
         "encodeCommand(command, member.lacking); " +
         "const bytes = encodeCommand(member.tree.standInFor(",
     },
-    workload: "write, 100 outstanding",
-    grows: ["calls", "steps", "heapBytes", "bufferBytes"],
+    workload: "write by promises",
+    grows: ["bufferBytes"],
   },
   {
     what: "an fsync for each entry",
@@ -85,7 +85,7 @@ export const regressions: readonly Regression[] = [
       replace: "    if (!this.#items.some((item) => item === one)) this.#items.push(one);",
     },
     workload: "read at a follower",
-    grows: ["calls", "steps"],
+    grows: ["calls"],
   },
   {
     what: "events that are encoded for each watcher",
@@ -105,7 +105,7 @@ export const regressions: readonly Regression[] = [
       replace: "const bookmarkPeriodMs = 100;",
     },
     workload: "at rest",
-    grows: ["regionFrames", "regionBytes", "turns"],
+    grows: ["regionFrames", "regionBytes"],
   },
   {
     what: "messages that take the long way through grpc-js",

@@ -3,7 +3,7 @@
  * prints their cost per operation as JSON. `child.ts` starts it with the required flags.
  */
 import { stopTime } from "../still-time.ts";
-import { type Case, cases } from "./cases.ts";
+import { type Case, cases, warmedUp } from "./cases.ts";
 import { counters, type Counts } from "./counter.ts";
 import { Meters } from "./meters.ts";
 
@@ -17,12 +17,9 @@ export interface Measured {
   readonly calls: Readonly<Record<string, number>>;
 }
 
-/** Fraction of its operations that each workload runs as a warm-up before it is measured. */
-const warmUpShare = 0.2;
-
-async function measured({ name, operations, start }: Case): Promise<Measured> {
-  const { ground, run } = await start();
-  await run(Math.ceil(operations * warmUpShare));
+async function measured(workload: Case): Promise<Measured> {
+  const { name, operations } = workload;
+  const { ground, run } = await warmedUp(workload);
   const { counts, calls } = await new Meters(ground).measure(() => run(operations));
   const each = (count: number): number => Math.round((count / operations) * 1_000) / 1_000;
   return {

@@ -1,6 +1,7 @@
 import { execFile } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
-import { environmentOf, type SourceChange } from "../../simulator/plant.ts";
+import { loaders } from "../counts/child.ts";
+import { growthOf, isOverBudget } from "../release/budget.ts";
+import type { Sources } from "../release/released-counts.ts";
 
 /** Calls of one function: its file, its name and their number. */
 export type Calls = readonly [file: string, name: string, count: number];
@@ -23,24 +24,13 @@ export interface Cost {
 /** Costs by operation and role, each with the calls that make it up. */
 export type Counted = Record<string, Cost & { readonly each: readonly Calls[] }>;
 
-/** Recorded costs. They hold for one release of Node, whose own functions are counted too. */
-export interface Baseline {
-  readonly node: string;
-  readonly costs: Readonly<Record<string, Cost>>;
-}
-
-/** The running release of Node, in the form of `Baseline.node`. */
-export const node: string = `${process.version} ${process.platform} ${process.arch}`;
-
 /** The worker's exit status if time stopped at a moment at which the cluster could not work. */
 export const unsettledStatus = 3;
 
-const file = new URL("../lone.json", import.meta.url);
 const startsMax = 3;
 
 /** The disk may finish before or after a socket does, which moves a few calls of the event loop. */
-const tolerance = 0.02;
-const slack: Cost = { calls: 20, functions: 5, bytes: 3_000 };
+const resolution: Cost = { calls: 20, functions: 5, bytes: 3_000 };
 
 /** Divides a total. Functions that most operations do not call belong to the counting itself. */
 export function perOperation({ calls, bytes }: Total, operations: number): Counted[string] {
@@ -57,42 +47,27 @@ export function perOperation({ calls, bytes }: Total, operations: number): Count
 }
 
 /** Counts all lone operations, in a child process. */
-export function count(change?: SourceChange, starts = 1): Promise<Counted> {
+export function count(sources: Sources = {}, starts = 1): Promise<Counted> {
   const worker = `${import.meta.dirname}/worker.ts`;
-  const argv = ["--import", "tsx", "--conditions=@meridian/source", worker];
-  const env = { ...process.env, ...(change === undefined ? {} : environmentOf(change)) };
+  const argv = [...loaders, worker];
+  const env = { ...process.env, ...sources };
   return new Promise((resolve, reject) => {
     execFile(process.execPath, argv, { env, maxBuffer: 1 << 26 }, (error, output, errors) => {
       if (error === null) resolve(JSON.parse(output) as Counted);
       else if (error.code === unsettledStatus && starts < startsMax) {
-        resolve(count(change, starts + 1));
+        resolve(count(sources, starts + 1));
       } else reject(new Error(`counting failed: ${errors}`, { cause: error }));
     });
   });
 }
 
-export function readBaseline(): Baseline {
-  return JSON.parse(readFileSync(file, "utf8")) as Baseline;
-}
-
-export function writeBaseline(counted: Counted): void {
-  const text = JSON.stringify(
-    { node, costs: counted },
-    (key, value: unknown) => {
-      return key === "each" ? undefined : value;
-    },
-    2,
-  );
-  writeFileSync(file, `${text}\n`);
-}
-
-/** Returns one line for each count that is above its former value. */
-export function grown(was: Baseline["costs"], is: Baseline["costs"]): readonly string[] {
+/** Returns one line for each count that is over budget. */
+export function grown(was: Counted, is: Counted): readonly string[] {
   return Object.entries(is).flatMap(([name, cost]) =>
     (["calls", "functions", "bytes"] as const).flatMap((counter) => {
       const former = was[name]?.[counter] ?? 0;
-      const isGrown = cost[counter] > former * (1 + tolerance) + slack[counter];
-      return isGrown ? [`${name}: ${counter} ${former} → ${cost[counter]}`] : [];
+      const isGrown = isOverBudget(former, cost[counter], resolution[counter]);
+      return isGrown ? [`${name}: ${counter} ${growthOf(former, cost[counter])}`] : [];
     }),
   );
 }

@@ -1,16 +1,17 @@
 import { parseArgs } from "node:util";
-import { type Calls, count, grown, node, readBaseline, writeBaseline } from "./cost.ts";
+import { releasedCounts } from "../release/released-counts.ts";
+import { type Calls, count, grown } from "./cost.ts";
 
-const usage = `Counts what an operation that comes alone takes, and compares with lone.json.
+const usage = `Counts what a lone operation takes, and compares with the last release.
 
-  npm run benchmark:lone -- [--update] [--functions]
+  npm run benchmark:lone -- [--release] [--functions]
 
-  --update      writes what was counted into lone.json
+  --release     prints the counts of the last release instead
   --functions   prints the calls by file and function too
 `;
 
 const flag = { type: "boolean" } as const;
-const { values } = parseArgs({ options: { update: flag, functions: flag, help: flag } });
+const { values } = parseArgs({ options: { release: flag, functions: flag, help: flag } });
 
 /** One line for each file, the busiest first. */
 function linesOf(each: readonly Calls[]): readonly string[] {
@@ -25,15 +26,13 @@ function linesOf(each: readonly Calls[]): readonly string[] {
 
 if (values.help === true) process.stdout.write(usage);
 else {
-  const counted = await count();
+  const counted = await (values.release === true ? releasedCounts("lone", count) : count());
   for (const [name, { calls, functions, bytes, each }] of Object.entries(counted)) {
     const head = `${name}: ${calls} calls, ${functions} functions, ${bytes} bytes`;
     const lines = values.functions === true ? linesOf(each) : [];
     process.stdout.write(`${[head, ...lines].join("\n")}\n`);
   }
-  if (values.update === true) writeBaseline(counted);
-  const baseline = readBaseline();
-  const lines = baseline.node === node ? grown(baseline.costs, counted) : [];
+  const lines = grown(await releasedCounts("lone", count), counted);
   for (const line of lines) process.stderr.write(`${line}\n`);
   process.exitCode = lines.length === 0 ? 0 : 1;
 }

@@ -33,6 +33,7 @@ const cluster = await Cluster.start(
     environmentOf: (name) => ({
       LONE_TOTAL: totalFile(name),
       ...(process.env["MERIDIAN_PLANT"] && { MERIDIAN_PLANT: process.env["MERIDIAN_PLANT"] }),
+      ...(process.env["MERIDIAN_SOURCES"] && { MERIDIAN_SOURCES: process.env["MERIDIAN_SOURCES"] }),
     }),
   },
 );

@@ -1,0 +1,49 @@
+import { growthOf, isOverBudget } from "../release/budget.ts";
+import { type Counter, counters, exactCounters } from "./counter.ts";
+import type { Measured } from "./worker.ts";
+
+/** One in a hundred operations: a heartbeat may fall just inside a count, or just outside. */
+const resolution = 0.01;
+/** Memory is allocated in chunks, so a total can vary this much with where the last one began. */
+const pieceBytes = 2 * Buffer.poolSize;
+const memory = new Set<Counter>(["heapBytes", "bufferBytes"]);
+
+/** Returns one line for each count that is over budget. Both lists have the same workloads. */
+export function grown(was: readonly Measured[], is: readonly Measured[]): readonly string[] {
+  return is.flatMap((one) => {
+    const former = was.find(({ name }) => name === one.name);
+    if (former === undefined) throw new Error(`"${one.name}" has no counts to compare with`);
+    return overBudget(former, one).map((counter) => {
+      const growth = growthOf(former.counts[counter], one.counts[counter]);
+      const where = counter === "calls" ? whereGrown(former, one) : "";
+      return `${one.name}: ${counter} ${growth}${where}`;
+    });
+  });
+}
+
+/** Lists the counters of one workload that are over budget. Exact counters have none. */
+export function overBudget(was: Measured, is: Measured): readonly Counter[] {
+  return counters.filter((counter) => {
+    if (exactCounters.includes(counter)) return false;
+    const least = memory.has(counter) ? pieceBytes / is.operations : resolution;
+    return isOverBudget(was.counts[counter], is.counts[counter], least);
+  });
+}
+
+/** Lists the packages whose call counts have increased. */
+function whereGrown(was: Measured, is: Measured): string {
+  const former = byPackage(was);
+  return Object.entries(byPackage(is))
+    .filter(([name, calls]) => calls > (former[name] ?? 0))
+    .map(([name, calls]) => `, ${name} ${former[name] ?? 0} → ${calls}`)
+    .join("");
+}
+
+function byPackage({ calls }: Measured): Record<string, number> {
+  const sums: Record<string, number> = {};
+  for (const [key, count] of Object.entries(calls)) {
+    const name = key.slice(0, key.indexOf("/"));
+    sums[name] = Math.round(((sums[name] ?? 0) + count) * 1_000) / 1_000;
+  }
+  return sums;
+}
