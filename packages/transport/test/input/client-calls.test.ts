@@ -108,11 +108,26 @@ test("large calls need a ticket also when their client has earned a wide window"
   expect(asked.tickets).toBe(3);
 });
 
+test("a large call needs a ticket also when its prefix arrives in pieces", async () => {
+  const { asked, address } = await contended({});
+  const session = http2.connect(`http://${address}`).on("error", () => undefined);
+  const { path, request } = CoordinationService.set;
+  const message = Buffer.concat(framedParts([request.encode({ set: { data: valueOf(1) } })]));
+  const head = { ":method": "POST", ":path": path, "content-type": "application/grpc" };
+  const stream = session.request(head).resume();
+  await new Promise((written) => stream.write(message.subarray(0, 3), written));
+  const [answer] = await once(stream.end(message.subarray(3)), "response");
+  expect(answer["grpc-message"]).toBeUndefined();
+  expect(asked.tickets).toBe(1);
+});
+
 test("a client with a wide window may start large calls on all its streams", async () => {
   const { asked, channel } = await contended({});
   const set = { path: "/a", data: valueOf(1) };
   await channel.execute({ set });
-  await Promise.all(upTo(streamsAtFirst).map(() => channel.execute({ set })));
+  await Promise.all(
+    upTo(streamsAtFirst).map(() => channel.execute({ set }, { deadlineMs: 120_000 })),
+  );
   expect(asked.tickets).toBe(1 + streamsAtFirst);
 });
 

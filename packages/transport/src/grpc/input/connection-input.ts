@@ -77,8 +77,7 @@ export class ConnectionInput {
     };
     const take = (piece: Buffer): void => {
       if (intake.isRefused) return;
-      const isFirst = receivedBytes === 0 && piece.byteLength >= prefixBytes;
-      const announcedBytes = isFirst ? piece.readUInt32BE(1) : 0;
+      const announcedBytes = intake.takePrefix(piece);
       receivedBytes += piece.byteLength + pieceBytes;
       const isWhole = announcedBytes + prefixBytes === piece.byteLength;
       if (isWhole && receivedBytes <= smallBytesMax) return;

@@ -39,6 +39,16 @@ export class Intake implements UnfinishedMessage {
     return this.#heldBytes;
   }
 
+  /**
+   * Processes a chunk of a call's single request. Returns the request's length if the chunk
+   * completes its prefix, which a window or a read may have split, and otherwise 0.
+   */
+  takePrefix(piece: Buffer): number {
+    if (this.#prefixed === prefixBytes) return 0;
+    this.#prefixed += piece.copy(this.#prefix, this.#prefixed);
+    return this.#prefixed === prefixBytes ? this.#prefix.readUInt32BE(1) : 0;
+  }
+
   /** Processes a chunk received on a streaming call. */
   take(piece: Buffer): void {
     let at = 0;
