@@ -5,8 +5,6 @@
 export const expectedSkips = [
   // A measurement, which runs only on request.
   /^MERIDIAN_ZNODES says/,
-  // Counts that hold for one release of Node.
-  /^the counts include the functions of Node /,
   // Rights that a container may withhold.
   /^needs the permission to mount a tmpfs$/,
   /^needs unshare and user namespaces$/,
