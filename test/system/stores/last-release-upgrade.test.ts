@@ -44,7 +44,7 @@ test("stores, sessions and local strict reads outlast the upgrade", async (conte
   const verify = async (step: string): Promise<void> => {
     const enough = load.count + 24;
     expect(await readLocally(east, west, step)).toEqual([step]);
-    expect(await readAll(scene), step).toMatchObject(stored);
+    expect({ [step]: await readAll(scene) }).toMatchObject({ [step]: stored });
     await until(`the load goes on after ${step}`, 30_000, () => load.count > enough || undefined);
   };
 
@@ -55,7 +55,7 @@ test("stores, sessions and local strict reads outlast the upgrade", async (conte
   // The way back is open until the upgrade is finalized.
   await fleet.replace(tertiary, released);
   await verify("a downgrade");
-  // The command compares the members' digests: both releases must have the same state.
+  // The command also compares the digests of members that are at the same index.
   await platform.run("check --for 2s");
   const operator = await fleet.replace(tertiary, current);
   await until("the upgrade is finalized", 30_000, () => operator.run("fleet finalize"));
