@@ -14,6 +14,6 @@ test("the guard sees a folder that is opened and synced for each write", async (
   context.skip(process.platform !== "linux", "needs /proc");
   expect(misfit(syncOfFolder)).toBeUndefined();
   const lines = grown(await count(), await count(environmentOf(syncOfFolder)));
-  expect(lines).toContainEqual(expect.stringContaining("SDK write, follower: functions"));
+  expect(lines).toContainEqual(expect.stringContaining("SDK write, follower: bytes"));
   expect(lines.filter((line) => line.includes("read"))).toEqual([]);
 });
