@@ -15,7 +15,7 @@ const totals: Readonly<Record<string, readonly number[]>> = {
   "strict read": [10, 11, 67, 0, 0],
   watch: [20, 220, 126, 0, 60],
   regions: [6, 6, 202, 14, 90],
-  global: [4, 4, 62, 84, 28],
+  global: [4, 4, 62, 82, 28],
   "at rest": [30, 31, 1000, 110, 0],
 };
 
