@@ -11,7 +11,7 @@ import { Consistency } from "@meridian/wire";
 import { parse, stringify } from "yaml";
 
 import { blocksOf, commandsOf } from "../page-examples.ts";
-import { until } from "../support/condition.ts";
+import { patienceMs, until } from "../support/condition.ts";
 import { meridianOk } from "../support/program.ts";
 import { untilCreated } from "../support/repeated-calls.ts";
 import { RunningCommand } from "../support/running-command.ts";
@@ -111,12 +111,19 @@ export class StarterFleet implements AsyncDisposable {
       MERIDIAN_CONTEXTS: this.path("contexts.json"),
       ...(endpoints.length > 0 && { MERIDIAN_ENDPOINTS: endpoints.join() }),
     };
-    return meridianOk(words.split(" "), { environment, cwd: this.path(".") });
+    const deadlineMs = patienceMs(120_000);
+    return meridianOk(words.split(" "), { environment, deadlineMs, cwd: this.path(".") });
   }
 
   /** Repeats a command that is refused until the platform has noticed a loss. */
   async repeat(words: string): Promise<string> {
-    return await until(words, 30_000, () => this.run(words));
+    return await until(words, 30_000, () =>
+      this.run(words).catch((error: Error) => {
+        // `until` reports only the last failure, which may be a consequence of the first.
+        console.info(error.message);
+        throw error;
+      }),
+    );
   }
 
   /** Runs a section's first commands in "When things go wrong", with `own` for its `example`. */
