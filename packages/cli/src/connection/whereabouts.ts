@@ -12,7 +12,7 @@ import {
 } from "@meridian/server/topology";
 
 import { usageError } from "../failure/command-error.ts";
-import { variable } from "../text/empty-values.ts";
+import { nonEmptyVariable, variable } from "../text/empty-values.ts";
 import { commandCertificates, type Credentials } from "./certificates.ts";
 
 /** Options for every command that talks to a platform. */
@@ -56,15 +56,17 @@ export function findPlatform(
 ): Whereabouts {
   const region = choice.region ?? variable("MERIDIAN_REGION", environment);
   const fromOptions = choice.endpoints !== undefined || choice.topology !== undefined;
-  const endpoints = fromOptions ? choice.endpoints : variable("MERIDIAN_ENDPOINTS", environment);
+  const endpoints = fromOptions
+    ? choice.endpoints
+    : nonEmptyVariable("MERIDIAN_ENDPOINTS", environment);
   if (endpoints !== undefined) return atEndpoints(endpoints, region);
   return inTopology(topologyFile(choice, environment), region);
 }
 
 /** Whether an option or an environment variable gives the platform's addresses. */
 export function namesPlatform({ endpoints, topology }: PlatformChoice): boolean {
-  const named = endpoints ?? topology ?? variable("MERIDIAN_ENDPOINTS");
-  return (named ?? variable("MERIDIAN_TOPOLOGY")) !== undefined;
+  const named = endpoints ?? topology ?? nonEmptyVariable("MERIDIAN_ENDPOINTS");
+  return (named ?? nonEmptyVariable("MERIDIAN_TOPOLOGY")) !== undefined;
 }
 
 /**
@@ -80,7 +82,7 @@ export function entryPoints(topology: Topology, region: string | undefined): rea
 }
 
 function topologyFile({ topology }: PlatformChoice, environment: NodeJS.ProcessEnv): string {
-  const file = topology ?? variable("MERIDIAN_TOPOLOGY", environment);
+  const file = topology ?? nonEmptyVariable("MERIDIAN_TOPOLOGY", environment);
   if (file !== undefined) return file;
   if (existsSync(localTopology)) return resolve(localTopology);
   throw usageError(

@@ -9,7 +9,7 @@ import type { Command } from "commander";
 import { callerRegionFlag } from "../command/options.ts";
 import { chooseCertificates, chooseToken, type CallerFiles } from "../connection/certificates.ts";
 import { localTopology, namesPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
-import { variable } from "../text/empty-values.ts";
+import { nonEmptyVariable, variable } from "../text/empty-values.ts";
 import { findContext, readContexts, type Context } from "./contexts.ts";
 
 /**
@@ -21,7 +21,7 @@ import { findContext, readContexts, type Context } from "./contexts.ts";
 export function takeContext(command: Command): void {
   if (!command.options.some(({ long }) => long === "--context")) return;
   const options = command.optsWithGlobals<Record<string, string | undefined>>();
-  const asked = options["context"] ?? variable("MERIDIAN_CONTEXT") ?? "";
+  const asked = options["context"] ?? nonEmptyVariable("MERIDIAN_CONTEXT") ?? "";
   const isNamed = namesPlatform(options);
   const context = contextFor(asked, isNamed);
   const tokenFile = tokenFileOf(command, context);
@@ -65,9 +65,9 @@ function certificatesWithout(
   tokenFile: string | undefined,
 ): CallerFiles | undefined {
   if (named !== undefined) return certificatesFor(named, tokenFile);
-  const file = topology ?? variable("MERIDIAN_TOPOLOGY") ?? localTopology;
+  const file = topology ?? nonEmptyVariable("MERIDIAN_TOPOLOGY") ?? localTopology;
   if (existsSync(file)) return certificatesIn(file, tokenFile);
-  const endpoints = variable("MERIDIAN_ENDPOINTS");
+  const endpoints = nonEmptyVariable("MERIDIAN_ENDPOINTS");
   return endpoints === undefined ? undefined : certificatesFor(endpoints, tokenFile);
 }
 
@@ -111,7 +111,10 @@ function addressesIn(file: string): readonly string[] {
 
 function contextFor(asked: string, isNamed: boolean): Context | undefined {
   if (asked !== "") return findContext(readContexts(), asked);
-  if (isNamed || existsSync(localTopology)) return undefined;
+  if (isNamed) return undefined;
+  // An empty variable must not select the default platform.
+  for (const name of ["ENDPOINTS", "TOPOLOGY", "CONTEXT"]) variable(`MERIDIAN_${name}`);
+  if (existsSync(localTopology)) return undefined;
   const contexts = readContexts();
   return contexts.current === undefined ? undefined : findContext(contexts, contexts.current);
 }

@@ -67,6 +67,14 @@ export function variable(
   throw usageError(`$${name} is empty: give it a value, or unset it`);
 }
 
+/** Reads a variable whose place another one may take. Undefined if it is empty. */
+export function nonEmptyVariable(
+  name: `MERIDIAN_${string}`,
+  environment: NodeJS.ProcessEnv = process.env,
+): string | undefined {
+  return environment[name] === "" ? undefined : variable(name, environment);
+}
+
 function check(command: Command, name: string, value: string, isRequired: boolean): void {
   if (!isBlank(value)) return;
   if (mayBeEmpty.has(`* ${name}`) || mayBeEmpty.has([...wordsOf(command), name].join(" "))) return;

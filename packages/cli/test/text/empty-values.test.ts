@@ -118,10 +118,21 @@ test.each([...new Set(mentioned)].filter((name) => !notRead.test(name)))(
   async (name) => {
     const program = idleProgram();
     program.hook("postAction", (_, command) => void findPlatform(command.opts()));
+    if (/ENDPOINTS|TOPOLOGY|CONTEXT$/.test(name)) {
+      for (const other of ["ENDPOINTS", "TOPOLOGY"]) vi.stubEnv(`MERIDIAN_${other}`, undefined);
+    }
     for (const blank of blanks) {
       vi.stubEnv(name, blank);
       expect(await outcome(program, ["get", "/a"])).toContain(`$${name} is empty`);
     }
+  },
+);
+
+test.each(["ENDPOINTS", "TOPOLOGY", "CONTEXT"])(
+  "MERIDIAN_%s may be empty while another variable names the platform",
+  async (name) => {
+    vi.stubEnv(`MERIDIAN_${name}`, "");
+    expect(await outcome(idleProgram(), ["get", "/a"])).toBe("ran");
   },
 );
 
