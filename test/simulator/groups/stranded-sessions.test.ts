@@ -17,7 +17,7 @@ test("an old home knows where a session's lock went, even without its copy", asy
   expect(tree.branchesOf(stat.ephemeralOwner).clusters).toEqual(["jobs"]);
 });
 
-test("the copy of a long lease lasts as long as the lease", async () => {
+test("a lease and a session keep their timeouts at a home that grants shorter ones", async () => {
   const groups = [groupIn("jobs", ["us-west"])];
   const stage = new Stage(1, { globalVoters: 1, regionalVoters: 1, groups });
   await stage.start([]);
@@ -27,5 +27,5 @@ test("the copy of a long lease lasts as long as the lease", async () => {
   const { others } = await stage.group("global").led();
   await stage.done(others.execute("jobs", { keepSessions: { sessions, open: true } }));
   const { tree } = await stage.group("jobs").led();
-  expect([1, 2].map((id) => tree.session(id)?.timeoutMs)).toEqual([900_000, 120_000]);
+  expect([1, 2].map((id) => tree.session(id)?.timeoutMs)).toEqual([900_000, 900_000]);
 });

@@ -130,7 +130,7 @@ export class SessionOpening {
     if (!isOpened) return Promise.resolve(undefined);
     const terms =
       store === ""
-        ? { timeoutMs: this.#timeoutOf(kept, caller) }
+        ? { timeoutMs: this.#timeoutOf(kept, mayBringVisitors(caller)) }
         : { timeoutMs: kept.timeoutMs, silentMs: kept.silentMs, store, isArriving: true };
     const operation = { kind: "open-session", session, secret, ...terms } as const;
     return new Promise((resolve) => {
@@ -224,7 +224,7 @@ export class SessionOpening {
       kind: "open-session",
       session: hello.sessionId,
       secret: hello.secret,
-      timeoutMs: this.#timeoutOf(hello, stream.peer),
+      timeoutMs: this.#timeoutOf(hello, isCopy(hello) && mayBringVisitors(stream.peer)),
       store: isCopy(hello) ? "" : hello.store,
     };
     // The stream's requests wait for the outcome: the session may already exist with another
@@ -266,10 +266,12 @@ export class SessionOpening {
     return isBound && !mayBringVisitors(caller);
   }
 
-  /** A copy must not expire before its original, and a lease may be longer than any session. */
-  #timeoutOf(session: IKeptSession | IHello, caller: Partial<Caller>): number {
-    const least = isCopy(session) && mayBringVisitors(caller) ? session.timeoutMs : 0;
-    return Math.max(least, this.grant(session.timeoutMs));
+  /**
+   * A timeout that another cluster has granted is never shortened: the client relies on it,
+   * whatever this node's file says, and a lease may be longer than any session.
+   */
+  #timeoutOf({ timeoutMs }: IKeptSession | IHello, isGranted: boolean): number {
+    return Math.max(isGranted ? timeoutMs : 0, this.grant(timeoutMs));
   }
 
   #welcome(stream: SessionStream, hello: IHello): void {
