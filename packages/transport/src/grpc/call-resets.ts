@@ -1,3 +1,4 @@
+import { constants } from "node:http2";
 import { clientInternals } from "./internals.ts";
 
 /** A call that can be reset. */
@@ -20,6 +21,8 @@ const perSecond = 20;
 export class CallResets {
   readonly #waiting = new Set<Resettable>();
   #allowed = burst;
+  /** Resets that have been sent, and that no refused call has been blamed on. */
+  #unblamed = 0;
   #countedAtMs = performance.now();
   #timer: NodeJS.Timeout | undefined;
 
@@ -39,6 +42,19 @@ export class CallResets {
     this.#waiting.delete(call);
   }
 
+  /**
+   * Whether an earlier reset explains why a call has failed. A server on Node.js 26 counts a reset
+   * stream against its limit until its next turn, and refuses a call that arrives with the reset.
+   * Each reset explains one refusal, which bounds the repetitions.
+   */
+  hasDisplaced(call: Resettable): boolean {
+    if (this.#unblamed === 0) return false;
+    const code = clientInternals(call)?.http2Stream.rstCode;
+    if (code !== constants.NGHTTP2_ENHANCE_YOUR_CALM) return false;
+    this.#unblamed -= 1;
+    return true;
+  }
+
   #work(): void {
     const nowMs = performance.now();
     const earned = ((nowMs - this.#countedAtMs) * perSecond) / 1_000;
@@ -47,6 +63,7 @@ export class CallResets {
     for (const call of this.#waiting) {
       if (this.#allowed < 1) break;
       this.#allowed -= 1;
+      this.#unblamed = Math.min(burst, this.#unblamed + 1);
       this.#waiting.delete(call);
       call.cancel();
     }

@@ -115,6 +115,7 @@ export class GrpcConnector implements ChannelConnector {
   readonly #resets = new CallResets();
   #client: grpc.Client;
   #connecting = false;
+  #isOpen = true;
 
   /** `messageBytesMax` is the maximum message size accepted on a stream. */
   constructor(
@@ -156,7 +157,9 @@ export class GrpcConnector implements ChannelConnector {
     return new Promise((resolve, reject) => {
       // Reading the token may throw, so do it before starting the timer.
       const metadata = this.#withCaller(timeoutMetadata(deadlineMs));
+      let mayRepeat = !once;
       const giveUp = (error: MeridianError): void => {
+        mayRepeat = false;
         clearTimeout(timer);
         signal?.removeEventListener("abort", abort);
         reject(error);
@@ -168,6 +171,10 @@ export class GrpcConnector implements ChannelConnector {
       const done = (error: ServiceError | null, answer?: Buffer): void => {
         this.#calls.delete(call);
         this.#resets.ended(call);
+        if (error !== null && mayRepeat && this.#isOpen && this.#resets.hasDisplaced(call)) {
+          call = this.#send(path, request, metadata, done);
+          return;
+        }
         clearTimeout(timer);
         signal?.removeEventListener("abort", abort);
         if (error === null && answer !== undefined) resolve(answer);
@@ -180,15 +187,26 @@ export class GrpcConnector implements ChannelConnector {
         giveUp(new MeridianError("DEADLINE", causes.filter(Boolean).join(", and ")));
         setTimeout(() => this.#calls.has(call) && this.#resets.cancel(call), LATE_MS).unref();
       });
-      const call = this.#client.makeUnaryRequest(path, asIs, asIs, request, metadata, done);
-      this.#calls.add(call);
-      this.#life.begun(call);
+      let call = this.#send(path, request, metadata, done);
       signal?.addEventListener("abort", abort);
     });
   }
 
   close(): void {
+    this.#isOpen = false;
     this.#drop();
+  }
+
+  #send(
+    path: string,
+    request: Buffer,
+    metadata: grpc.Metadata,
+    done: grpc.requestCallback<Buffer>,
+  ): Call {
+    const call = this.#client.makeUnaryRequest(path, asIs, asIs, request, metadata, done);
+    this.#calls.add(call);
+    this.#life.begun(call);
+    return call;
   }
 
   #withCaller(metadata: grpc.Metadata): grpc.Metadata {
