@@ -1,5 +1,5 @@
 /**
- * The system tests of the short gate, by the README's claim that they guard. `.ci/run --full` runs
+ * The system tests of the daily tier, by the README's claim that they guard. `.ci/run --full` runs
  * all others too.
  */
 export const claims = {
@@ -24,5 +24,5 @@ export const claims = {
   "one command gives a team a store": ["test/system/stores/moves.test.ts"],
   "the limits on sizes hold": ["test/system/large-requests.test.ts"],
   "certificates keep strangers out": ["test/system/certificates/other-authority.test.ts"],
-  "a release upgrades without a stop": ["test/system/cluster/platform-upgrade.test.ts"],
+  "a release upgrades without a stop": ["test/system/stores/last-release-upgrade.test.ts"],
 };

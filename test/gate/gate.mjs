@@ -1,32 +1,42 @@
-import { spawn } from "node:child_process";
+/** Runs test files, and decides whether the run is green (`README.md`). */
 import {
-  createWriteStream,
   existsSync,
   mkdirSync,
+  readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { constants } from "node:os";
-import { join, relative, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { expectedSkips } from "./expected-skips.mjs";
-
-const vitest = resolve(import.meta.dirname, "../../node_modules/vitest/vitest.mjs");
+import { runJobs } from "./schedule.mjs";
+import { isFailure, runVitest } from "./vitest-run.mjs";
 
 /** If more files than this run out of time, repeating them would take too long. */
 const repeatsMax = 10;
 
 /**
- * Runs vitest with `args`, repeats what ran out of time, prints a summary, and ends the process:
- * with 0 only if nothing failed. The last line is `vitest: N passed, N failed, N skipped`.
- * @param {{ root: string, config: string, suite: string }} run `config` is relative to `root`, and
- * `suite` names the files in `.test-results`.
+ * Runs the files, repeats what ran out of time, prints a summary, and ends the process: with 0 only
+ * if nothing failed. The last line is `vitest: N passed, N failed, N skipped`.
+ * @param {object} run
+ * @param {string} run.root The folder that `config`, `results` and `files` are relative to.
+ * @param {string} run.config The configuration of vitest.
+ * @param {string[]} [run.options] Further arguments of vitest.
+ * @param {string} run.results The folder for the output and the outcomes of each job.
+ * @param {boolean} [run.resumes] Whether the outcomes in `results` stand, failures included.
+ * @param {string[]} run.files
+ * @param {(files: string[]) => object[]} run.jobsOf Divides files into jobs (`jobs.mjs`).
+ * @param {(costs: Map<string, object>) => object[]} [run.review] Takes the costs of the files that
+ * passed, and returns further outcomes.
  */
-export async function runGate(run, args) {
-  const results = join(run.root, ".test-results");
-  mkdirSync(results, { recursive: true });
-  const first = await runVitest(run, args, join(results, run.suite), process.stdout);
-  const outcomes = (await repeatLate(run, first, results)).map(refuseSkip);
+export async function runGate(run) {
+  const ended = await runFiles(run);
+  const first = ended.flatMap(({ outcomes }) => outcomes);
+  const partial = new Set(first.filter(({ kind }) => kind !== "passed").map(({ file }) => file));
+  const costs = ended.flatMap((job) => job.costs).filter(([file]) => !partial.has(file));
+  const reviewed = run.review?.(new Map(costs)) ?? [];
+  const outcomes = [...(await repeatLate(run, first)).map(refuseSkip), ...reviewed];
   const of = (...kinds) => outcomes.filter(({ kind }) => kinds.includes(kind));
   const [passed, failed, skipped] = [
     of("passed", "repeated"),
@@ -36,31 +46,78 @@ export async function runGate(run, args) {
   const summary = [
     ...of("skipped").map((outcome) => `skipped: ${nameOf(outcome)}\n  ${outcome.reason}\n`),
     ...of("repeated").map((outcome) => `repeated: ${nameOf(outcome)}\n${detailsOf(outcome)}`),
-    ...failed.map((outcome) => describeFailed(outcome, run.config)),
+    ...new Set(failed.map((outcome) => describeFailed(outcome, run.config))),
   ].join("");
-  writeFileSync(join(results, `${run.suite}.summary`), summary);
+  writeFileSync(resolve(run.root, run.results, "summary"), summary);
   const counts = [passed.length, failed.length, skipped.length];
-  writeFileSync(join(results, `${run.suite}.counts`), counts.join(" "));
+  writeFileSync(resolve(run.root, run.results, "counts"), counts.join(" "));
   const closing = `vitest: ${counts[0]} passed, ${counts[1]} failed, ${counts[2]} skipped\n`;
   // Exit now: children that outlive the run hold its pipes, and must not print after this line.
   process.stdout.write(`\n${summary}${closing}`, () => process.exit(failed.length === 0 ? 0 : 1));
 }
 
+/** Runs the files that have no outcome yet, and returns the results of all jobs. */
+async function runFiles(run) {
+  const folder = resolve(run.root, run.results);
+  if (!run.resumes) rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { recursive: true });
+  const ended = readdirSync(folder)
+    .filter((name) => name.endsWith(".json") && !name.endsWith(".again.json"))
+    .map((name) => readResult(join(folder, name)));
+  const done = new Set(ended.flatMap(({ outcomes }) => outcomes.map(({ file }) => file)));
+  const left = run.files.filter((file) => !done.has(file));
+  let count = run.files.length - left.length;
+  process.stdout.write(`test files: ${left.length} to run${count ? `, ${count} done` : ""}\n`);
+  await runJobs(run.jobsOf(left), async (job) => {
+    const [[first, ...others], startedMs] = [job.files, performance.now()];
+    const result = await runJob(run, job, nameFor(run, first));
+    ended.push(result);
+    count += job.files.length;
+    const columns = [
+      `${count}/${run.files.length}`.padStart(7),
+      result.outcomes.some(isFailure) ? "FAILED" : "ok    ",
+      `${Math.round((performance.now() - startedMs) / 1000)} s`.padStart(6),
+      others.length === 0 ? first : `${first} and ${others.length} more`,
+    ];
+    process.stdout.write(`${columns.join(" ")}\n`);
+  });
+  return ended;
+}
+
+/**
+ * Runs a job, and keeps its result as `name`.json. A job with several workers shows its progress.
+ * Other jobs run side by side, so each shows its output at its end, and only after a failure.
+ */
+async function runJob(run, job, name) {
+  const screen = job.workers > 1 ? process.stdout : undefined;
+  const result = await runVitest(run, job, name, screen);
+  writeFileSync(`${name}.part`, JSON.stringify(result));
+  renameSync(`${name}.part`, `${name}.json`);
+  if (!screen && result.outcomes.some(isFailure)) process.stdout.write(readFileSync(`${name}.log`));
+  return result;
+}
+
+const nameFor = ({ root, results }, file) => resolve(root, results, file.replaceAll("/", "_"));
+const readResult = (path) => JSON.parse(readFileSync(path, "utf8"));
+
 /**
  * Runs once more, alone, each file in which something ran out of time and nothing was wrong. The
  * second run's outcomes replace those of the first, so a wrong answer in either run fails.
  */
-async function repeatLate(run, outcomes, results) {
+async function repeatLate(run, outcomes) {
   const filesWith = (kind) =>
     new Set(outcomes.filter((outcome) => outcome.kind === kind).map(({ file }) => file));
   const wrong = filesWith("wrong");
   const files = [...filesWith("late")].filter((file) => file !== "" && !wrong.has(file));
   if (files.length > repeatsMax) return outcomes;
   const final = outcomes.filter(({ file }) => !files.includes(file));
-  for (const [index, file] of files.entries()) {
+  for (const file of files) {
     process.stdout.write(`\nout of time; once more, alone: ${file}\n`);
-    const again = await runVitest(run, [file], join(results, `${run.suite}-again-${index + 1}`));
-    const isGreen = again.every(({ kind }) => kind !== "wrong" && kind !== "late");
+    const name = `${nameFor(run, file)}.again`;
+    const { outcomes: again } = existsSync(`${name}.json`)
+      ? readResult(`${name}.json`)
+      : await runJob(run, { files: [file], workers: 1 }, name);
+    const isGreen = !again.some(isFailure);
     const late = outcomes.filter((outcome) => outcome.file === file && outcome.kind === "late");
     // A test that skips the second time has not made up for the first.
     const repeated = late.map((outcome) => {
@@ -83,55 +140,6 @@ function refuseSkip(outcome) {
   return { ...outcome, kind: "wrong", reason: `may not skip under CI=true: ${outcome.reason}` };
 }
 
-/**
- * Runs vitest to completion, and returns its outcomes (`outcomes.ts`), at least one. Output goes to
- * `name`.log, and to `screen` if given.
- */
-async function runVitest({ root, config }, words, name, screen) {
-  const [report, log] = [`${name}.json`, `${name}.log`];
-  rmSync(report, { force: true });
-  const colors = process.stdout.isTTY && screen !== undefined ? { FORCE_COLOR: "1" } : {};
-  const child = spawn(process.execPath, [vitest, "run", "--config", config, ...words], {
-    cwd: root,
-    env: { ...process.env, ...colors, MERIDIAN_TEST_REPORT: report },
-    stdio: ["ignore", "pipe", "pipe"],
-  });
-  const code = await copyOutput(child, log, screen);
-  const outcomes = existsSync(report) ? JSON.parse(readFileSync(report, "utf8")) : [];
-  const isExplained = outcomes.some(({ kind }) => kind === "wrong" || kind === "late");
-  if (outcomes.length === 0 || (code !== 0 && !isExplained)) {
-    const reason = code === 0 ? "no tests ran" : `vitest exited with ${code}`;
-    outcomes.push({ file: "", test: "", kind: "wrong", reason });
-  }
-  const logs = [relative(root, log)];
-  return outcomes.map((one) => ({ ...one, file: one.file && relative(root, one.file), logs }));
-}
-
-/** Copies a child's output until it exits, and returns its status. A signal ends both processes. */
-async function copyOutput(child, log, screen) {
-  let interrupted = "";
-  const forward = (signal) => child.kill((interrupted = signal));
-  process.on("SIGINT", forward).on("SIGTERM", forward);
-  const file = createWriteStream(log);
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.on("data", (chunk) => {
-      file.write(chunk);
-      screen?.write(chunk);
-    });
-  }
-  const code = await new Promise((done) => {
-    child.once("error", () => done(1));
-    // Do not wait for `close`: a process that a test leaked would keep the pipes open.
-    child.once("exit", (status) => setImmediate(done, status ?? 1));
-  });
-  process.off("SIGINT", forward).off("SIGTERM", forward);
-  child.stdout.destroy();
-  child.stderr.destroy();
-  await new Promise((done) => file.end(done));
-  if (interrupted !== "") process.exit(128 + constants.signals[interrupted]);
-  return code;
-}
-
 function describeFailed(outcome, config) {
   const { file, test } = outcome;
   const command = `npx vitest run --config ${config} ${file}${test && ` -t ${patternOf(test)}`}`;
@@ -139,7 +147,7 @@ function describeFailed(outcome, config) {
 }
 
 function detailsOf({ reason, logs }) {
-  return `  ${reason}\n  output: ${logs.join(", ")}\n`;
+  return `  ${reason}\n${logs === undefined ? "" : `  output: ${logs.join(", ")}\n`}`;
 }
 
 function nameOf({ file, test }) {

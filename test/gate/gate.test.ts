@@ -13,21 +13,33 @@ const hang = () => new Promise(() => {});
 const deadline = Object.assign(new Error("no answer"), { code: "DEADLINE" });
 `;
 
-function gate(files: Record<string, string>, CI = "") {
+function gate(files: Record<string, string>, CI = "", starts = 1) {
   const root = mkdtempSync(join(tmpdir(), "meridian-gate-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
   mkdirSync(join(root, "suite"));
   const pathOf = (name: string) => join(root, "suite", `${name}.test.mjs`);
   for (const [name, code] of Object.entries(files)) writeFileSync(pathOf(name), prelude + code);
   const reporters = [join(import.meta.dirname, "progress.ts")];
-  const config = { test: { globals: true, isolate: false, maxWorkers: 1, reporters } };
-  writeFileSync(join(root, "config.mjs"), `export default ${JSON.stringify(config)}`);
+  const config = { globals: true, isolate: false, reporters };
+  writeFileSync(
+    join(root, "config.mjs"),
+    `import { readFileSync } from "node:fs";
+    const include = readFileSync(process.env.MERIDIAN_TEST_FILES, "utf8").split("\\n");
+    export default { test: { ...${JSON.stringify(config)}, include } };`,
+  );
+  const paths = Object.keys(files).map((name) => `suite/${name}.test.mjs`);
+  const run = { root, config: "config.mjs", results: "results", resumes: starts > 1, files: paths };
   const program = `import { runGate } from ${JSON.stringify(join(import.meta.dirname, "gate.mjs"))};
-    await runGate(${JSON.stringify({ root, config: "config.mjs", suite: "planted" })}, []);`;
-  const { status, stdout } = spawnSync(process.execPath, ["--input-type=module", "-e", program], {
-    env: { PATH: process.env["PATH"], CI },
-    encoding: "utf8",
-  });
+    process.env.GATE = process.pid;
+    const jobOf = (files) => ({ files, workers: 1, processes: Infinity });
+    const jobsOf = (left) => (${run.resumes} ? left.map((file) => [file]) : [left]).map(jobOf);
+    await runGate({ ...${JSON.stringify(run)}, jobsOf });`;
+  const start = () =>
+    spawnSync(process.execPath, ["--input-type=module", "-e", program], {
+      env: { PATH: process.env["PATH"], CI },
+      encoding: "utf8",
+    });
+  const { status, stdout } = Array.from({ length: starts }, start).at(-1)!;
   const listed = (word: string) =>
     [...stdout.matchAll(new RegExp(`^${word}: suite/([\\w-]+)`, "gm"))]
       .map(([, name = ""]) => name)
@@ -73,6 +85,24 @@ test("a repetition fails on a second timeout, and on a wrong answer of any test"
   });
   expect([status, listed("failed")]).toEqual([1, ["always", "neighbour"]]);
   expect(runsOf("always")).toBe(2);
+});
+
+test("an interrupted run resumes with the outcomes that it had, failures included", () => {
+  const files = {
+    passed: `test("a", () => {});`,
+    wrong: `test("a", () => expect(run).toBe(2));`,
+    interrupted: `test("a", () => run === 1 && process.kill(+process.env.GATE) && hang());`,
+    waiting: `test("a", () => {});`,
+  };
+  const { status, listed, runsOf, closing } = gate(files, "", 2);
+  expect(Object.keys(files).map(runsOf)).toEqual([1, 1, 2, 1]);
+  expect([status, listed("failed")]).toEqual([1, ["wrong"]]);
+  expect(closing).toBe("vitest: 3 passed, 1 failed, 0 skipped");
+});
+
+test("a file without an outcome fails", () => {
+  const { status, listed } = gate({ crash: `test("a", () => process.kill(process.ppid, 9));` });
+  expect([status, listed("failed")]).toEqual([1, ["crash"]]);
 });
 
 test("under CI=true, only an expected skip passes", () => {

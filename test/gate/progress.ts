@@ -58,10 +58,15 @@ export default class Progress extends DefaultReporter {
     if (project.left === 0) this.log(lineOf(name, project));
   }
 
-  /** Writes the outcomes to the file where `gate.mjs` expects them. */
+  /** Writes the outcomes and costs to the file where `vitest-run.mjs` expects them. */
   override onTestRunEnd(...[modules, errors, reason]: RunEnd): void {
     const report = process.env["MERIDIAN_TEST_REPORT"];
-    if (report !== undefined) writeFileSync(report, JSON.stringify(outcomesOf(modules, errors)));
+    const outcomes = outcomesOf(modules, errors);
+    const costs = modules.flatMap((module) => {
+      const meta = module.meta();
+      return "cost" in meta ? [[module.moduleId, meta.cost]] : [];
+    });
+    if (report !== undefined) writeFileSync(report, JSON.stringify({ outcomes, costs }));
     if (modules.length > slowestMax) this.log(slowestOf(modules));
     super.onTestRunEnd(modules, errors, reason);
   }
@@ -78,7 +83,7 @@ export default class Progress extends DefaultReporter {
 }
 
 /** Returns a file's project as `--project` names it, even when all sources run as one project. */
-export function projectOf({ project, moduleId }: TestSpecification | TestModule): string {
+function projectOf({ project, moduleId }: TestSpecification | TestModule): string {
   if (project.name !== "sources") return project.name;
   const [, folder = "", below] = relative(project.config.root, moduleId).split(sep);
   return below === undefined ? "repository" : folder;

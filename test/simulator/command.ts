@@ -14,7 +14,8 @@ export function simulate(...argv: readonly string[]): Promise<Finished> {
   return new Promise((resolve) => {
     const all = [...nodeArguments, program, ...argv, "--workers", "1"];
     execFile(process.execPath, all, (error, output, errors) => {
-      resolve({ status: Number(error?.code ?? 0), output, errors });
+      // A command that a signal has ended has no code.
+      resolve({ status: error === null ? 0 : Number(error.code ?? 1), output, errors });
     });
   });
 }

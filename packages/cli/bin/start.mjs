@@ -31,12 +31,13 @@ async function start([verb, ...rest]) {
   }
   if (verb === "dev") {
     await runBundle(command, ["dev", ...rest]);
-  } else if (verb === "test") {
+  } else if (verb === "test" || verb === "search") {
+    const script = verb === "test" ? "test/run.mjs" : "test/search.mjs";
     process.chdir(root);
-    process.argv.splice(1, Infinity, join(root, "test/run.mjs"), ...rest);
-    await load("test/run.mjs");
+    process.argv.splice(1, Infinity, join(root, script), ...rest);
+    await load(script);
   } else {
-    say("usage: start.mjs dev|test [argument ...]");
+    say("usage: start.mjs dev|test|search [argument ...]");
     process.exitCode = 2;
   }
 }

@@ -16,7 +16,8 @@ import { Platform } from "../src/platform.ts";
 
 const program = fileURLToPath(new URL("fake-server.mjs", import.meta.url));
 const data = join(mkdtempSync(join(tmpdir(), "meridian-")), "data");
-const basePort = 23_400 + (process.pid % 20) * 400;
+/** Below the ports of the system tests, which may run at the same time. */
+const basePort = 16_000 + (process.pid % 5) * 400;
 const events: DevEvent[] = [];
 const listeners = new Set<() => void>();
 let platform: Platform;

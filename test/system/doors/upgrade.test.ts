@@ -67,7 +67,10 @@ function put(door: string): Promise<number> {
 test.for(["da7fc5aa", "52126d82", "756d70c5"] as const)(
   "the doors of %s work through the upgrade, and their revisions only grow",
   async (release, context) => {
-    context.skip(!hasEarlierRelease(release), `needs ${release} in the repository's history`);
+    context.skip(
+      !hasEarlierRelease(release),
+      `needs commit ${release} in the repository's history`,
+    );
     await using scratch = new Scratch("door-upgrade");
     const { servers, upgrade, endpoint, doors } = await platformOf(scratch, release);
     const [strict = ""] = doors;

@@ -29,7 +29,7 @@ const plan: Plan = {
 const order = ["a", "b", "europe-witness", "europe-secondary", "europe-primary", "global-primary"];
 
 test("groups, moved zones, locks and etcd stores outlast the upgrade", async (context) => {
-  context.skip(!hasEarlierRelease(release), `needs ${release} in the repository's history`);
+  context.skip(!hasEarlierRelease(release), `needs commit ${release} in the repository's history`);
   await using scratch = new Scratch("group-upgrade");
   await using platform = await GroupedPlatform.start(scratch, plan);
   const finalize = () => meridianOk(["fleet", "finalize", "--endpoints", platform.address("a")]);

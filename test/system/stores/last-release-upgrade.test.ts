@@ -27,7 +27,7 @@ const [primary, secondary, tertiary] = globalNodes;
 const deadlineMs = 120_000;
 
 test("stores, sessions and local strict reads outlast the upgrade", async (context) => {
-  context.skip(!hasEarlierRelease(commit), `needs ${commit} in the repository's history`);
+  context.skip(!hasEarlierRelease(commit), `needs commit ${commit} in the repository's history`);
   const built = earlierRelease(commit);
   const released: Release = {
     program: join(built, "packages/cli/bin/meridian.js"),
