@@ -81,6 +81,7 @@ export class GlobalMember {
     this.#promotion = new ForcedPromotion({
       ...options,
       replica,
+      leader: leaderHeard,
       onChange,
       regionOf: (node) => this.member.topology.find((known) => known.node === node)?.region,
     });

@@ -1,5 +1,12 @@
 import type { Configuration, NodeId, VoterGroup } from "@meridian/consensus";
-import { configurationCodec, type Fork, forkOf, type Replica, withFork } from "@meridian/replica";
+import {
+  configurationCodec,
+  type Fork,
+  forkOf,
+  type RecentLeader,
+  type Replica,
+  withFork,
+} from "@meridian/replica";
 import type { Clock, Log } from "@meridian/serving";
 import type { Storage } from "@meridian/storage";
 import { saysSuperseded } from "@meridian/transport";
@@ -20,6 +27,7 @@ export interface ForcedPromotionOptions {
   readonly incarnation: number;
   readonly storage: Storage;
   readonly replica: Replica;
+  readonly leader: RecentLeader;
   readonly regionOf: (node: NodeId) => string | undefined;
   readonly clock: Clock;
   readonly log: Log;
@@ -121,7 +129,7 @@ export class ForcedPromotion {
     configuration: Configuration,
     isRepeated: boolean,
   ): VoterGroup {
-    const { place, regionOf, replica } = this.#options;
+    const { place, regionOf } = this.#options;
     if (!acceptLoss) throw refused("the request must confirm that acknowledged writes may be lost");
     if (region !== place.region) throw refused(`${place.node} is in ${place.region}`);
     const group = configuration.groups.find(({ voters }) => voters.includes(place.node));
@@ -136,7 +144,7 @@ export class ForcedPromotion {
           "whose majority can elect a leader without a forced promotion",
       );
     }
-    const { leader } = replica.soft;
+    const leader = this.#options.leader.node;
     if (leader !== undefined)
       throw refused(`${leader} is the leader, so a forced promotion is not needed`);
     return group;
@@ -202,8 +210,8 @@ export class ForcedPromotion {
 
   /** Returns the reason this member cannot take part, or an empty string if it can. */
   #refusal(request: IRefoundRequest, offer: Omit<Offer, "node">): string {
-    const { replica, storage, place } = this.#options;
-    const { leader } = replica.soft;
+    const { storage, place } = this.#options;
+    const leader = this.#options.leader.node;
     if (leader !== undefined) return `it is following the leader ${leader}`;
     if (!storage.member.admitted || storage.member.recovering) return "it cannot vote yet";
     if (this.#begun) return "it is already starting a new incarnation";

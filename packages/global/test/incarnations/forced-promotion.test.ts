@@ -238,6 +238,21 @@ test("no group is put in force without need, by a minority, or against the word"
   expect(group.member("secondary-1").incarnation).toBe(1);
 });
 
+test("a site is promoted although the site that holds leadership is silent", async () => {
+  const { scene, group } = await started(6);
+  scene.join("operator");
+  const channel = scene.network.openChannel("operator", group.leader!.place.node);
+  await scene.clock.settled(channel.holdLeadership({ group: "primary" }));
+  await scene.run(1_000);
+  scene.isolate(...of(group, "secondary"));
+  await scene.run(10_000);
+  const promotion = await scene.clock.settled(promote(group.life("secondary-1")));
+  expect(promotion).toEqual({
+    incarnation: 2,
+    members: expect.arrayContaining([...of(group, "secondary")]),
+  });
+});
+
 test("an attempt that was broken off is completed by asking again", async () => {
   const { scene, group } = await parted(7);
   await scene.clock.settled(promote(group.life("secondary-1")));
