@@ -23,6 +23,16 @@ test("the SDK damages no record", async () => {
   }
 });
 
+test("no template takes a record, even before the record exists", async () => {
+  const { client, done } = await staged();
+  const settings = { consistency: "regional", home: "{region}" } as const;
+  for (const { path } of systemRecords) {
+    const put = client.zones.put(path.replace("meridian", "{region}"), settings);
+    await expect(done(put), `at ${path}`).rejects.toThrow("BAD_ARGUMENTS");
+  }
+  await done(client.zones.put("/{region}/other", settings));
+});
+
 test("a provisional write damages no record", async () => {
   const { tree } = (await staged()).stage.group(a).leader!;
   for (const { path } of records) {

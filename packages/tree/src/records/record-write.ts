@@ -129,11 +129,22 @@ function faultOfData(
 /** A new zone would create its root in a record, or give the record to another cluster. */
 function faultOfRoots({ zones }: State, data: Uint8Array): string | undefined {
   const table = parseZones(utf8Text(data));
-  for (const { prefix } of typeof table === "string" ? [] : table.zones) {
+  if (typeof table === "string") return undefined;
+  for (const { prefix } of table.zones) {
     // The zone table always exists, and `parseZones` checks its owner.
     const record = prefix === zonesPath ? undefined : recordAt(prefix);
     if (record === undefined || zones.zones.some((it) => it.prefix === prefix)) continue;
     return `no zone can begin at or below ${quote(record.path)}: choose another prefix`;
+  }
+  // A template such as `/{region}/stores` matches a record without naming it.
+  for (const { path } of systemRecords) {
+    const {
+      cluster,
+      zone: { prefix },
+    } = table.ownership(path);
+    const isKept = prefix === zones.ownership(path).zone.prefix;
+    if (isKept || cluster === table.ownership(zonesPath).cluster) continue;
+    return `the zone ${quote(prefix)} would cover ${quote(path)}: choose another prefix`;
   }
   return undefined;
 }
