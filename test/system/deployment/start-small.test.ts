@@ -24,7 +24,7 @@ test("three nodes serve a store through the loss of a region, and grow", async (
   await type({ command: "meridian status", output: ["global  …  3 of 3  …"] });
   const checked = ["score 100 % with writes to global"];
   await type({
-    command: `meridian check --for ${Math.ceil(patienceMs(3_000))}ms`,
+    command: `meridian check --for ${patienceMs(3_000)}ms`,
     output: checked,
   });
   for (const flags of ["--path /stores", ""]) {

@@ -123,7 +123,7 @@ export class StorePlatform implements AsyncDisposable {
 
   command(...args: readonly string[]): Promise<Ended> {
     const environment = { MERIDIAN_ENDPOINTS: this.endpoints.join() };
-    return meridian(args, { environment, deadlineMs: Math.ceil(patienceMs(40_000)) });
+    return meridian(args, { environment, deadlineMs: patienceMs(40_000) });
   }
 
   /** Runs a command that must succeed, and returns its output. */

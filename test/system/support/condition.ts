@@ -20,7 +20,7 @@ function slowness(): number {
 
 /** Scales the timeout of a call by the machine's load. It ends a hang, and is never asserted. */
 export function patienceMs(idleMs: number): number {
-  return idleMs * slowness();
+  return Math.ceil(idleMs * slowness());
 }
 
 /**
