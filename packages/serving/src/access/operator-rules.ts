@@ -1,14 +1,20 @@
 import type { AdminHandlers, Caller } from "@meridian/transport";
 import { type AccessRules, isSuper, refuseByRules, systemPath } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
+import { isFinal } from "../platform/remote-tree.ts";
 import { type OperatorCall, operatorCalls } from "./operator-calls.ts";
 
 /** A node's access rules: undefined if the platform has none, "unknown" until they are loaded. */
 export type KnownRules = AccessRules | "unknown" | undefined;
 
-/** Records an operator call that has changed something, or that the access rules have refused. */
+/** Records an operator call that may have changed something, or that access rules have refused. */
 export type OperatorAudit = (
-  act: { readonly action: string; readonly path: string; readonly isRefused: boolean },
+  act: {
+    readonly action: string;
+    readonly path: string;
+    readonly isRefused: boolean;
+    readonly reason?: string;
+  },
   caller: Caller,
 ) => void;
 
@@ -38,13 +44,25 @@ export function withOperatorRules(
 
 type NamedCall = OperatorCall<never> & { readonly action: string; readonly audit: OperatorAudit };
 
+/** Whether an error proves that a call had no effect. NOT_LEADER can follow a commit. */
+function isTurnedDown(error: unknown): boolean {
+  const code = error instanceof MeridianError ? error.code : undefined;
+  return code === "CHANGE_EARLY" || code === "CHANGE_REFUSED" || isFinal(error);
+}
+
 function audited(handler: Handler, { action, isRead, subjectOf, audit }: NamedCall): Handler {
   if (isRead) return handler;
   return async (...parameters) => {
-    const answer = await handler(...parameters);
-    const path = subjectOf?.(parameters[0] as never) ?? "";
-    audit({ action, path, isRefused: false }, parameters.at(-1) as Caller);
-    return answer;
+    const act = { action, path: subjectOf?.(parameters[0] as never) ?? "", isRefused: false };
+    const caller = parameters.at(-1) as Caller;
+    try {
+      const answer = await handler(...parameters);
+      audit(act, caller);
+      return answer;
+    } catch (error) {
+      if (!isTurnedDown(error)) audit({ ...act, reason: "outcome unknown" }, caller);
+      throw error;
+    }
   };
 }
 

@@ -1,6 +1,6 @@
 import type { AdminHandlers, Caller } from "@meridian/transport";
 import { AccessRules } from "@meridian/tree";
-import { AdminService } from "@meridian/wire";
+import { AdminService, MeridianError } from "@meridian/wire";
 import { expect, test, vi } from "vitest";
 import { operatorCalls } from "../../src/access/operator-calls.ts";
 import { type OperatorAudit, withOperatorRules } from "../../src/access/operator-rules.ts";
@@ -44,5 +44,15 @@ test("a record names its subject", async () => {
 test("a call that is refused or fails is not recorded as done", async () => {
   const refused = await auditOf("standForElection", () => ({}), new AccessRules(undefined));
   expect(refused).toMatchObject([[{ isRefused: true }, caller]]);
-  expect(await auditOf("standForElection", () => Promise.reject(new Error("no")))).toEqual([]);
+  const invalid = new MeridianError("BAD_ARGUMENTS", "no such group");
+  expect(await auditOf("standForElection", () => Promise.reject(invalid))).toEqual([]);
+});
+
+test.each([
+  new MeridianError("DEADLINE", "the caller has left"),
+  new MeridianError("NOT_LEADER", "the leader stepped down after its proposal"),
+  new Error("the disk failed"),
+])("a call that may have taken effect is recorded after %s", async (error) => {
+  const records = await auditOf("holdLeadership", () => Promise.reject(error));
+  expect(records).toMatchObject([[{ isRefused: false, reason: "outcome unknown" }, caller]]);
 });
