@@ -33,6 +33,15 @@ test("no template takes a record, even before the record exists", async () => {
   await done(client.zones.put("/{region}/other", settings));
 });
 
+test("a written table of stores has no empty list of callers", async () => {
+  const { client, done } = await staged();
+  const store = { name: "s", protocol: "etcd", root: "/z/s", port: 2379 };
+  const write = (allow: string[]) =>
+    client.create(storesPath, JSON.stringify([{ ...store, allow }]));
+  await expect(done(write([]))).rejects.toThrow("allow is empty");
+  await done(write(["web"]));
+});
+
 test("a provisional write damages no record", async () => {
   const { tree } = (await staged()).stage.group(a).leader!;
   for (const { path } of records) {
