@@ -136,7 +136,7 @@ export class Work {
     for (const [share, pauseMs, task] of tasks) {
       if (chance() < share) this.#begin(this.#repeat(process, pauseMs, task));
     }
-    if (chance() < 0.7) this.#watch(process);
+    if (chance() < 0.7 || this.watchers.length === 0) this.#watch(process);
   }
 
   async #repeat(process: ClientProcess, pauseMs: number, task: Task): Promise<void> {
