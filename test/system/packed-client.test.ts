@@ -153,7 +153,8 @@ function packedFiles(output: string): readonly PackedFile[] {
 async function run(command: string, args: readonly string[], cwd: string): Promise<Ended> {
   const child = spawn(command, args, {
     cwd,
-    env: cleanEnvironment(),
+    // A registry behind a proxy may use its own CA.
+    env: { ...cleanEnvironment(), NODE_EXTRA_CA_CERTS: process.env["NODE_EXTRA_CA_CERTS"] },
     stdio: ["ignore", "pipe", "pipe"],
   });
   const { code, stdout, stderr } = await untilEnd(child);

@@ -28,7 +28,10 @@ export interface Surroundings {
  */
 export function sandbox(folder: string, surroundings: Surroundings): readonly string[] {
   const { network, hosts, user, group, environment } = surroundings;
+  const node = realpathSync(process.execPath);
   const mounts = [
+    // Some builds of Node, such as conda-forge's, load libraries from beside their folder.
+    { source: join(node, "../../lib"), target: "/opt/lib", isWritable: false },
     { source: "/usr", target: "/usr", isWritable: false },
     { source: root, target: "/opt/meridian", isWritable: false },
     ...surroundings.mounts,
@@ -44,7 +47,7 @@ export function sandbox(folder: string, surroundings: Surroundings): readonly st
   const variables = Object.entries({ ...environment, PATH: "/opt/bin:/usr/bin" });
   const script = [
     `mount --bind -o ro '${folder}' '${folder}'`,
-    `mount --bind -o ro '${realpathSync(process.execPath)}' '${folder}/opt/bin/node'`,
+    `mount --bind -o ro '${node}' '${folder}/opt/bin/node'`,
     `mount --rbind /dev '${folder}/dev'`,
     `mount --rbind /proc '${folder}/proc'`,
     ...mounts.map(({ source, target, isWritable }) => {
