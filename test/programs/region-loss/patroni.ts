@@ -20,6 +20,18 @@ export function missingPatroni(): string | undefined {
   return process.getuid?.() === 0 ? undefined : "root, to run the database as postgres";
 }
 
+/**
+ * Installs Patroni 3.0.4 over Debian's libraries, and returns its command. Back from a partition,
+ * Debian's 3.0.2 can put its name into the leader key without a comparison, and so depose the new
+ * primary: https://github.com/patroni/patroni/pull/2689.
+ */
+export async function installPatroni(scratch: Scratch): Promise<string> {
+  const folder = join(scratch.path, "python");
+  await run("/usr/bin/python3", ["-m", "venv", "--system-site-packages", folder]);
+  await run(join(folder, "bin/pip"), ["install", "--quiet", "--no-deps", "patroni==3.0.4"]);
+  return join(folder, "bin/patroni");
+}
+
 /** A Patroni cluster member with its PostgreSQL, using its region's door. */
 export class PatroniSite implements Contender, AsyncDisposable {
   readonly region: string;
@@ -32,13 +44,18 @@ export class PatroniSite implements Contender, AsyncDisposable {
     this.#process = process;
   }
 
-  static async start(scratch: Scratch, region: string, door: string): Promise<PatroniSite> {
+  static async start(
+    scratch: Scratch,
+    region: string,
+    door: string,
+    program = "patroni",
+  ): Promise<PatroniSite> {
     const account = accountIn(scratch, region);
     const { cwd } = account;
     const port = await claimPorts("servers");
     const file = join(cwd, "patroni.json");
     writeFileSync(file, JSON.stringify(settingsOf(region, cwd, port, door)));
-    const process = new LoggedProcess(`${cwd}.log`, ["patroni", file], account);
+    const process = new LoggedProcess(`${cwd}.log`, [program, file], account);
     return new PatroniSite(region, port, process);
   }
 

@@ -14,7 +14,7 @@ import { releasePorts, Scratch } from "../../system/support/scratch.ts";
 import { ControlPlane, missingKubernetes } from "../kubernetes/control-plane.ts";
 import { type Contender, Contest } from "./contest.ts";
 import { KubernetesSite } from "./kubernetes.ts";
-import { missingPatroni, PatroniSite } from "./patroni.ts";
+import { installPatroni, missingPatroni, PatroniSite } from "./patroni.ts";
 import { Regions } from "./regions.ts";
 
 /** The primary region of the global tier, and the one farthest from the others. */
@@ -61,17 +61,20 @@ test("Patroni outlasts the loss of a region", async (context) => {
   const missing = missingPatroni();
   context.skip(missing !== undefined, `needs ${missing}`);
   await using scratch = new Scratch("patroni");
+  const patroni = await installPatroni(scratch);
   await using regions = await Regions.start(scratch);
   await using first = await PatroniSite.start(
     scratch,
     other,
     regions.doorOf(other, "regional-voter"),
+    patroni,
   );
   await untilWorking(first);
   await using second = await PatroniSite.start(
     scratch,
     primary,
     regions.doorOf(primary, "global-voter"),
+    patroni,
   );
   await expectToOutlast(regions, first, second);
 });
