@@ -17,9 +17,8 @@ export const alone = [
   "test/system/cluster/scale.test.ts",
   "test/system/large-answers.test.ts",
   "test/system/stores/flood.test.ts",
-  // The suites of etcd and ZooKeeper have deadlines of their own, which ignore the load.
+  // Tests of etcd's suite have deadlines of a second or less, which ignore the load.
   "test/programs/etcd/own-tests.test.ts",
-  "test/programs/zookeeper/client-tests.test.ts",
   // It would count a wait for the processor as a link.
   "test/system/surroundings/link-crossings.test.ts",
 ];

@@ -59,6 +59,8 @@ export interface ConnectionOptions {
   readonly onFault: (error: unknown) => void;
 }
 
+const wordPattern = /^[a-z]{4}$/;
+
 /** Handles one client connection, starting with its first byte. */
 export class ZookeeperConnection implements FlowOwner {
   readonly address: string;
@@ -76,6 +78,8 @@ export class ZookeeperConnection implements FlowOwner {
   readonly #packets: PacketReader;
   #isBegun = false;
   #isOver = false;
+  /** Whether the client has sent a four-letter word. Further input is dropped. */
+  #isAnswering = false;
   /** Set while the door finishes the requests of a client that sent a close and hung up. */
   #lingering: NodeJS.Timeout | undefined;
   #isCorked = false;
@@ -179,8 +183,12 @@ export class ZookeeperConnection implements FlowOwner {
   }
 
   #receive(chunk: Buffer): void {
-    if (this.#isOver) return;
+    if (this.#isOver || this.#isAnswering) return;
     this.#packets.push(chunk);
+    // Tools half-close right after a word, whose answer may wait for admission or another region.
+    if (!this.#isBegun && wordPattern.test(this.#packets.peek()?.toString("latin1") ?? "")) {
+      this.#socket.allowHalfOpen = true;
+    }
     this.#heardAtMs = performance.now();
     this.#ticket?.moved();
     this.#advance();
@@ -248,12 +256,16 @@ export class ZookeeperConnection implements FlowOwner {
       this.#handOver(word === "PRI ");
       return false;
     }
-    const answer = /^[a-z]{4}$/.test(word) ? this.#options.answerWord(word) : undefined;
+    const answer = wordPattern.test(word) ? this.#options.answerWord(word) : undefined;
     if (answer !== undefined) {
-      void answer.then((text) => {
-        this.#socket.write(text);
-        this.end(`served the four-letter command ${word}`);
-      });
+      this.#isAnswering = true;
+      answer.then(
+        (text) => {
+          this.#socket.write(text);
+          this.end(`served the four-letter command ${word}`);
+        },
+        (error: unknown) => this.fail(error),
+      );
       return false;
     }
     if (this.#packets.isTooLong) throw new JuteError("the first packet is too long");

@@ -29,7 +29,12 @@ export interface LiveDoors {
 export async function openZookeeperDoors(
   voters = 1,
   security?: ZookeeperDoorOptions["security"],
-  { cluster = "us-west", root = "/regions/us-west", limits = {} } = {},
+  {
+    cluster = "us-west",
+    root = "/regions/us-west",
+    limits = {},
+    beforeStatus = () => Promise.resolve(),
+  } = {},
 ): Promise<LiveDoors> {
   const plan = { cluster, voters };
   const scene = new Scene(1, [plan]);
@@ -50,8 +55,10 @@ export async function openZookeeperDoors(
         port: 0,
         root,
         security,
-        status: (withPaths = false) =>
-          Promise.resolve({ ...state, store: storeFacts(member.tree, { root, withPaths }) }),
+        status: async (withPaths = false) => {
+          await beforeStatus();
+          return { ...state, store: storeFacts(member.tree, { root, withPaths }) };
+        },
         log: { info: () => {}, error: (fields) => void faults.push(JSON.stringify(fields)) },
       });
     }),
