@@ -47,6 +47,12 @@ const inliningFlags: readonly string[] = [
   "--max-inlined-bytecode-size-cumulative=200",
 ];
 
+/**
+ * Without cached code, V8 parses the program in blocks of 32 KiB. On Node 24, glibc then keeps
+ * 13 MB of freed blocks in each process, unless it maps blocks of that size one by one.
+ */
+const parserEnvironment = { MALLOC_MMAP_THRESHOLD_: String(32 * 1024) };
+
 function launch(
   { program, configs, profile }: ProcessOptions,
   output: number,
@@ -58,7 +64,11 @@ function launch(
     process.execPath,
     [...flags, ...configs.flatMap((config) => ["--config", config])],
     {
-      env: { ...allocatorEnvironment, ...process.env },
+      env: {
+        ...allocatorEnvironment,
+        ...(profile === "full" && parserEnvironment),
+        ...process.env,
+      },
       stdio: ["ignore", output, output, "ipc"],
     },
   );
