@@ -79,7 +79,14 @@ const impureGlobals: ReadonlySet<string> = new Set([
 ]);
 
 /** Packages that run on virtual time in a simulation. */
-const injected: ReadonlySet<string> = new Set(["replica", "global", "region", "edge", "client"]);
+const injected: ReadonlySet<string> = new Set([
+  "replica",
+  "global",
+  "region",
+  "edge",
+  "client",
+  "doors",
+]);
 
 const timeAndChance: ReadonlySet<string> = new Set([
   "Date",

@@ -61,6 +61,7 @@ export class EtcdDoor {
   readonly #isOpen = new AbortController();
   /** The removed members that have already been reported to `#way`. */
   #departed: readonly string[] | undefined;
+  readonly #lingering = new Set<() => void>();
   #address = "";
   #closed: Promise<void> | undefined;
 
@@ -70,7 +71,7 @@ export class EtcdDoor {
     this.#node = { ...options, input };
     this.#settings = { root, progressMs };
     this.#regional = new RegionalRevisions(options, options.onRelayFailure);
-    this.#port = new Port((connection) => this.#adopt(connection), security);
+    this.#port = new Port(options.clock, (connection) => this.#adopt(connection), security);
   }
 
   /** Opens a door. Rejects if its address cannot be bound. */
@@ -103,6 +104,7 @@ export class EtcdDoor {
     this.#isOpen.abort();
     this.#way?.close();
     this.#switching?.close();
+    for (const finish of this.#lingering) finish();
     this.#closed ??= this.#port.close();
     return this.#closed;
   }
@@ -151,7 +153,7 @@ export class EtcdDoor {
 
   /** Only the clients of a recorded store keep their connections. */
   #switchTo(way: EtcdService | ForwardingService | Relay): void {
-    const { root, pipeline, isRecorded } = this.#options;
+    const { root, pipeline, isRecorded, clock } = this.#options;
     const [old, switching] = [this.#way, this.#switching];
     [this.#way, this.#departed] = [way, undefined];
     const isKept = isRecorded === true && !(way instanceof Relay);
@@ -162,14 +164,25 @@ export class EtcdDoor {
     };
     if (old !== undefined && !isKept) {
       if (old instanceof EtcdService && this.#options.node.tree.stores.hasLeft(root))
-        setImmediate(end);
+        clock.defer(end);
       else end();
-    } else if (old !== undefined) setTimeout(end, switching ? lingerMs : 0).unref();
+    } else if (old !== undefined) this.#linger(switching ? lingerMs : 0, end);
     if (!isKept) return void (this.#switching = undefined);
     const admission = admissionOf(pipeline.admission, root);
-    const bounds = { input: this.#node.input, admission, isFar: true };
+    const bounds = { clock, input: this.#node.input, admission, isFar: true };
     if (switching === undefined) this.#switching = new SwitchingService(way, bounds);
     else switching.switchTo(way);
+  }
+
+  /** Calls `end` after a delay, or when the door closes. */
+  #linger(delayMs: number, end: () => void): void {
+    const finish = (): void => {
+      stopTimer();
+      this.#lingering.delete(finish);
+      end();
+    };
+    const stopTimer = this.#options.clock.after(delayMs, finish);
+    this.#lingering.add(finish);
   }
 
   get #url(): string {

@@ -1,6 +1,7 @@
-import { type Clock, type ClusterView, invariant, type Pipeline } from "@meridian/serving";
+import { type ClusterView, every, invariant, type Pipeline } from "@meridian/serving";
 import type { InputBudget } from "@meridian/transport";
 import { admissionOf } from "../store-admission.ts";
+import type { Runtime } from "../runtime.ts";
 import { LeaderStreams } from "./calls/leader-streams.ts";
 import { Members } from "./cluster/members.ts";
 import { handlersOf } from "./handlers.ts";
@@ -14,13 +15,11 @@ import { Store } from "./store/store.ts";
 import { WatchHub } from "./watch/watch-hub.ts";
 
 /** The node that serves etcd's clients. */
-export interface EtcdNode {
+export interface EtcdNode extends Runtime {
   readonly node: ClusterView;
   readonly pipeline: Pipeline;
   /** The budget for incomplete requests, shared with other servers. */
   readonly input: InputBudget;
-  readonly random: () => number;
-  readonly clock: Pick<Clock, "nowMs" | "wallMs">;
 }
 
 /** The settings of one door's services. */
@@ -55,7 +54,7 @@ export class EtcdService {
   /** Made for the first connection. The calls of other doors need none. */
   #protocols: Protocols | undefined;
   readonly #left = new AbortController();
-  readonly #progress: NodeJS.Timeout;
+  readonly #stopProgress: () => void;
   /** Aborted when the service is closed. */
   readonly #isOpen = new AbortController();
   /** Number of calls on each open connection, by client address. */
@@ -107,12 +106,12 @@ export class EtcdService {
       onCall,
     });
     const pages = pagesOf(store, () => this.#connections);
-    this.#bounds = { input, admission: admissionOf(pipeline.admission, root) };
+    this.#bounds = { clock, input, admission: admissionOf(pipeline.admission, root) };
     [this.handlers, this.pages] = [handlers, pages];
     this.#store = store;
     this.#hub = hub;
     this.#members = members;
-    this.#progress = setInterval(() => hub.progress(), progressMs).unref();
+    this.#stopProgress = every(clock, progressMs, () => hub.progress());
   }
 
   /** See `Revisions.position`. */
@@ -192,7 +191,7 @@ export class EtcdService {
   }
 
   #end(error: Error): void {
-    clearInterval(this.#progress);
+    this.#stopProgress();
     this.#isOpen.abort();
     this.#store.conditions.close(error);
     this.#store.waits.close(error);

@@ -1,3 +1,4 @@
+import { type Clock, every } from "@meridian/serving";
 import { secretAbroad } from "@meridian/tree";
 import {
   type Encodable,
@@ -12,6 +13,7 @@ import type { ClusterStream, StreamEvents } from "./cluster-stream.ts";
 
 /** The parts of a session that its branches depend on. */
 export interface BranchOptions {
+  readonly clock: Clock;
   /** The session's home cluster, and the stream to that cluster. */
   readonly home: string;
   readonly stream: ClusterStream;
@@ -63,9 +65,9 @@ export class Branches {
   readonly #options: BranchOptions;
   readonly #byCluster = new Map<string, Branch>();
   readonly #seen = new Map<string, IPosition>();
-  #timer: NodeJS.Timeout | undefined;
+  #stopChecks: (() => void) | undefined;
   /** When the latest ping to the home cluster was sent, and whether it is still unanswered. */
-  #askedAtMs = performance.now();
+  #askedAtMs: number;
   #isAsking = false;
   /** Whether the client gets responses from a mirror, which say nothing of its session. */
   #isReadingElsewhere = false;
@@ -73,6 +75,7 @@ export class Branches {
 
   constructor(options: BranchOptions) {
     this.#options = options;
+    this.#askedAtMs = options.clock.nowMs();
   }
 
   /** The positions that the client has seen in other clusters. */
@@ -133,7 +136,7 @@ export class Branches {
   /** Pings the home cluster, whose response lists the branches. */
   ping(settle: Settle): void {
     // A later ping must not mask an earlier one that is still unanswered.
-    if (!this.#isAsking) this.#askedAtMs = performance.now();
+    if (!this.#isAsking) this.#askedAtMs = this.#options.clock.nowMs();
     this.#isAsking = true;
     this.#options.stream.submit({ ping: { withBranches: true } }, (answer) => {
       this.#isAsking = false;
@@ -150,7 +153,7 @@ export class Branches {
 
   /** Handles client activity, since a busy client may not send pings. */
   onActive(): void {
-    const isDue = performance.now() - this.#askedAtMs > this.#options.hello.timeoutMs / 4;
+    const isDue = this.#options.clock.nowMs() - this.#askedAtMs > this.#options.hello.timeoutMs / 4;
     if (isDue && !this.#isAsking) this.ping(() => undefined);
   }
 
@@ -171,7 +174,7 @@ export class Branches {
     const streams = [...this.#byCluster.values()].map(({ stream }) => stream);
     this.#isOver = true;
     this.#byCluster.clear();
-    clearInterval(this.#timer);
+    this.#stopChecks?.();
     return streams;
   }
 
@@ -184,7 +187,7 @@ export class Branches {
     const secret = hello.secret && secretAbroad({ secret: hello.secret });
     const opening: Opening = {
       welcome: ({ index, branches }) => {
-        branch.confirmedAtMs = performance.now();
+        branch.confirmedAtMs = this.#options.clock.nowMs();
         // An earlier connection may have written to that cluster.
         if (hello.create !== true) this.see(cluster, index);
         if (branch.note === "wanted") this.#note(cluster, branch);
@@ -203,7 +206,8 @@ export class Branches {
 
   #startChecks(): void {
     const periodMs = this.#options.hello.timeoutMs / pingsPerTimeout;
-    if (!this.#isOver) this.#timer ??= setInterval(() => this.#check(), periodMs);
+    if (!this.#isOver)
+      this.#stopChecks ??= every(this.#options.clock, periodMs, () => this.#check());
   }
 
   /** Registers a branch with the home cluster once the branch is open. */
@@ -223,7 +227,7 @@ export class Branches {
 
   #check(): void {
     const { hello, home, onLost } = this.#options;
-    const nowMs = performance.now();
+    const nowMs = this.#options.clock.nowMs();
     const oldestMs = nowMs - hello.timeoutMs / 3;
     // Responses from branches would mask an unresponsive home cluster.
     if (this.#isAsking && this.#askedAtMs < oldestMs) {
@@ -235,8 +239,8 @@ export class Branches {
       else if (isOpen && !branch.isPinged) this.#ping(branch, nowMs);
     }
     if (this.#byCluster.size > 0 || this.#isReadingElsewhere) return;
-    clearInterval(this.#timer);
-    this.#timer = undefined;
+    this.#stopChecks?.();
+    this.#stopChecks = undefined;
   }
 
   #ping(branch: Branch, nowMs: number): void {

@@ -1,3 +1,4 @@
+import type { Clock } from "@meridian/serving";
 import { isWrite, largeMessageBytes } from "@meridian/transport";
 import type { Jumps } from "@meridian/tree";
 import {
@@ -36,6 +37,9 @@ export interface StreamEvents {
 
 /** Options for opening a stream. */
 export interface StreamOptions {
+  readonly clock: Clock;
+  /** Spreads the moves of sessions to a new leader. Without it, the stream follows no leader. */
+  readonly random?: () => number;
   readonly way: Way;
   /** Timeout for a member's response, or undefined for no timeout. */
   readonly responseTimeoutMs: number | undefined;
@@ -104,9 +108,9 @@ export class ClusterStream {
   #unsent: Encodable<IRequest>[] = [];
   /** Requests that were rejected due to overload. */
   #refused: Encodable<IRequest>[] = [];
-  #retry: NodeJS.Timeout | undefined;
+  #cancelRetry: (() => void) | undefined;
   /** Timeout for the welcome, or for the confirmation that the session has ended. */
-  #responseTimer: NodeJS.Timeout | undefined;
+  #cancelWait: (() => void) | undefined;
   /** How many of the visitor's identities have been sent to the node. */
   #identities = 0;
   #lastSequence = 0;
@@ -119,11 +123,11 @@ export class ClusterStream {
   #isInParts = false;
   /** The leader that the member has named last. */
   #leader = "";
-  #follow: NodeJS.Timeout | undefined;
+  #cancelFollow: (() => void) | undefined;
   #followMs = followMs.min;
   /** The member, the pending check of its silence, and whether a frame has come since the last. */
   #node: SessionNode | undefined;
-  #listening: NodeJS.Timeout | undefined;
+  #stopListening: (() => void) | undefined;
   #isHeard = false;
   #isOver = false;
 
@@ -167,19 +171,19 @@ export class ClusterStream {
     if (this.#node?.isOutdone === undefined) return;
     this.#listen();
     // The best member may have been unfit when the session chose, as it is during an election.
-    if (this.#writes.length > 0) this.#follow ??= this.#followLater(false);
+    if (this.#writes.length > 0) this.#cancelFollow ??= this.#followLater(false);
   }
 
   /** Leaves a member that has turned silent, since a cut link does not end the stream. */
   #listen(): void {
-    if (this.#listening !== undefined) return;
+    if (this.#stopListening !== undefined) return;
     this.#isHeard = false;
-    this.#listening = setTimeout(() => {
-      this.#listening = undefined;
+    this.#stopListening = this.#options.clock.after(listenMs, () => {
+      this.#stopListening = undefined;
       if (this.#isOver || !this.#isAttached || this.#open.size === 0) return;
       if (!this.#isHeard && this.#node?.isOutdone?.() === true) this.#lose(silent.toWire());
       else this.#listen();
-    }, listenMs).unref();
+    });
   }
 
   /** Reports that the client has read everything that was sent to it. */
@@ -211,9 +215,10 @@ export class ClusterStream {
   close(): void {
     this.#isOver = true;
     this.#stay?.();
-    clearTimeout(this.#retry);
-    clearTimeout(this.#follow);
-    clearTimeout(this.#responseTimer);
+    this.#cancelRetry?.();
+    this.#stopListening?.();
+    this.#cancelFollow?.();
+    this.#cancelWait?.();
     this.#stream?.close();
   }
 
@@ -224,8 +229,8 @@ export class ClusterStream {
       .way((node, signal) => this.#greet(node, hello, signal), this.#isAlone)
       .catch((error: unknown) => {
         if (!(error instanceof MeridianError)) this.#fail(error);
-        else if (performance.now() >= untilMs) this.#end(this.#refusal);
-        else setTimeout(() => this.#attach(hello, untilMs), resumeMs).unref();
+        else if (this.#options.clock.nowMs() >= untilMs) this.#end(this.#refusal);
+        else this.#options.clock.after(resumeMs, () => this.#attach(hello, untilMs));
       });
   }
 
@@ -248,7 +253,7 @@ export class ClusterStream {
     this.#refused = [];
     this.#unsent = [...this.#open.values()].map(({ request }) => request);
     const hello = { ...this.#options.hello, create: false, takesOver: false, attachment };
-    this.#attach(hello, performance.now() + timeoutMs / 3);
+    this.#attach(hello, this.#options.clock.nowMs() + timeoutMs / 3);
   }
 
   /** Sends the hello to a member. Rejects if another member may give a better answer. */
@@ -288,9 +293,9 @@ export class ClusterStream {
 
   #wait(giveUp: () => void): void {
     const { responseTimeoutMs } = this.#options;
-    clearTimeout(this.#responseTimer);
+    this.#cancelWait?.();
     if (responseTimeoutMs !== undefined)
-      this.#responseTimer = setTimeout(giveUp, responseTimeoutMs);
+      this.#cancelWait = this.#options.clock.after(responseTimeoutMs, giveUp);
   }
 
   #submit(request: Encodable<IRequest>, settle: Settle): void {
@@ -346,7 +351,7 @@ export class ClusterStream {
   }
 
   #onWelcome(welcome: IWelcome): void {
-    clearTimeout(this.#responseTimer);
+    this.#cancelWait?.();
     this.#stay?.();
     const isResumed = this.welcome !== undefined;
     this.#isAttached = true;
@@ -365,23 +370,24 @@ export class ClusterStream {
   }
 
   #onLeader(leader: string): void {
-    clearTimeout(this.#follow);
+    this.#cancelFollow?.();
     this.#leader = leader;
     this.#followMs = followMs.min;
-    this.#follow = this.#followLater(true);
+    this.#cancelFollow = this.#followLater(true);
   }
 
   /** Schedules a move away from a follower: for a new leader, or else if there is a shorter way. */
-  #followLater(isNewLeader: boolean): NodeJS.Timeout | undefined {
-    if (this.#options.mayResume === undefined || this.#leader === this.welcome?.node) return;
+  #followLater(isNewLeader: boolean): (() => void) | undefined {
+    const { mayResume, random } = this.#options;
+    if (!mayResume || !random || this.#leader === this.welcome?.node) return;
     const follow = (): void => {
-      this.#follow = undefined;
+      this.#cancelFollow = undefined;
       if (!this.#isAttached || this.#leader === this.welcome?.node || !this.#mayResume) return;
       if (!isNewLeader && this.#node?.isRoundabout?.(this.#leader) !== true) return;
       this.#followMs = Math.min(2 * this.#followMs, followMs.max);
       this.#resume();
     };
-    return setTimeout(follow, this.#followMs * (0.5 + Math.random()));
+    return this.#options.clock.after(this.#followMs * (0.5 + random()), follow);
   }
 
   #tell(events: readonly IWatchEvents[]): void {
@@ -414,14 +420,14 @@ export class ClusterStream {
   /** Schedules a retry. Rejected requests are resent together, to preserve their order. */
   #again(request: Encodable<IRequest>, afterMs: number): void {
     this.#refused.push(request);
-    this.#retry ??= setTimeout(() => {
-      this.#retry = undefined;
+    this.#cancelRetry ??= this.#options.clock.after(afterMs || retryMs, () => {
+      this.#cancelRetry = undefined;
       this.#events.retrying?.();
       const refused = this.#refused.toSorted((a, b) => (a.id ?? 0) - (b.id ?? 0));
       this.#refused = [];
       this.#unsent = [...refused, ...this.#unsent];
       this.flush();
-    }, afterMs || retryMs);
+    });
   }
 
   #end(reason: IError | undefined): void {

@@ -1,4 +1,4 @@
-import { silentMs } from "@meridian/serving";
+import { type Clock, silentMs } from "@meridian/serving";
 import { isWrite } from "@meridian/transport";
 import {
   Consistency,
@@ -14,6 +14,7 @@ import { owns, type RequestRouter } from "./request-router.ts";
 
 /** The parts of a session that a `MirrorRouter` uses. */
 export interface MirrorOptions {
+  readonly clock: Clock;
   /** The welcome of the session's home, and the way of all requests that the mirror leaves. */
   readonly welcome: IWelcome;
   readonly home: Pick<RequestRouter, "submit" | "flush">;
@@ -156,7 +157,8 @@ export class MirrorRouter {
 
   #mirror(): ClusterStream | undefined {
     if (this.#stream !== undefined || this.#watchesAt === "home") return this.#stream;
-    if (performance.now() - this.#failedAtMs < restMs || !this.#options.isMirrored()) return;
+    if (this.#options.clock.nowMs() - this.#failedAtMs < restMs || !this.#options.isMirrored())
+      return;
     const opening = { welcome: () => this.flush(), ended: () => this.#leave() };
     return (this.#stream = this.#options.connect(opening));
   }
@@ -228,7 +230,7 @@ export class MirrorRouter {
     this.#stream?.close();
     this.#stream = undefined;
     this.#isSyncing = false;
-    this.#failedAtMs = performance.now();
+    this.#failedAtMs = this.#options.clock.nowMs();
     if (this.#watchesAt === "mirror" || this.#hasParts) return this.#options.onLost();
     this.#waiting = [...this.#atMirror, ...this.#waiting];
     this.#atMirror.clear();

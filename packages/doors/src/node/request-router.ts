@@ -1,3 +1,4 @@
+import type { Clock } from "@meridian/serving";
 import { isWrite } from "@meridian/transport";
 import {
   Consistency,
@@ -16,6 +17,7 @@ import type { Clusters } from "./clusters.ts";
 
 /** The streams and callbacks that a router uses. */
 export interface RouterOptions {
+  readonly clock: Clock;
   readonly clusters: Clusters;
   /** The session's home cluster, and the stream to that cluster. */
   readonly home: string;
@@ -68,7 +70,7 @@ export class RequestRouter {
   /** Submission order of the first write in `#returned`. */
   #returnedFrom = Infinity;
   #pauseMs = 0;
-  #pause: NodeJS.Timeout | undefined;
+  #cancelPause: (() => void) | undefined;
   /** Other clusters in which watches have been set. */
   readonly #watched = new Set<string>();
   /** The region that has replaced an unreachable one. Going back could reorder the writes. */
@@ -103,7 +105,7 @@ export class RequestRouter {
     const { stream, branches } = this.#options;
     if (this.#isOver) return;
     if (this.#sent.size === 0 && this.#returned.length > 0) this.#takeBack();
-    while (this.#returned.length === 0 && this.#pause === undefined && this.#sendNext()) {
+    while (this.#returned.length === 0 && this.#cancelPause === undefined && this.#sendNext()) {
       this.#first += 1;
     }
     if (this.#first > 0) this.#waiting = this.#waiting.slice(this.#first);
@@ -137,7 +139,7 @@ export class RequestRouter {
   /** Stops sending requests. */
   close(): void {
     this.#isOver = true;
-    clearTimeout(this.#pause);
+    this.#cancelPause?.();
   }
 
   #clusterOf({ cluster, request }: Errand): string {
@@ -244,14 +246,14 @@ export class RequestRouter {
    * Resends a request to the cluster named in the error, or after a delay if the zone is moving.
    */
   #follow(errand: Errand, { hint, retryAfterMs }: IError): void {
-    const { clusters } = this.#options;
+    const { clusters, clock } = this.#options;
     const owners = new Set(pathsOf(errand.request).map((path) => clusters.ownerOf(path)));
-    const refusal = refuseFollowing(errand, hint !== "" && owners.size > 1);
+    const refusal = refuseFollowing(errand, hint !== "" && owners.size > 1, clock.nowMs());
     if (refusal !== undefined) return this.#finish(errand, refusal);
     const isMoving = hint === "" && errand.isWrite && !owners.has(undefined);
     errand.cluster = isMoving ? this.#lane.cluster : hint || this.#anyRegion(errand);
     if (isMoving || errand.movedAtMs !== undefined) this.#pauseMs = retryAfterMs || pauseMs;
-    errand.movedAtMs ??= performance.now();
+    errand.movedAtMs ??= clock.nowMs();
     if (errand.isWrite) this.#returnedFrom = Math.min(this.#returnedFrom, errand.order);
     this.#return(errand);
   }
@@ -285,11 +287,11 @@ export class RequestRouter {
     this.#returned = [];
     this.#returnedFrom = Infinity;
     if (this.#pauseMs === 0) return;
-    this.#pause = setTimeout(() => {
-      this.#pause = undefined;
+    this.#cancelPause = this.#options.clock.after(this.#pauseMs, () => {
+      this.#cancelPause = undefined;
       this.#options.retrying();
       this.flush();
-    }, this.#pauseMs);
+    });
     this.#pauseMs = 0;
   }
 
@@ -310,13 +312,13 @@ function pointsElsewhere(error: IError, cluster: string): boolean {
 }
 
 /** The error for a request that cannot be routed. `isSplit` means its paths have several owners. */
-function refuseFollowing(errand: Errand, isSplit: boolean): IResponse | undefined {
+function refuseFollowing(errand: Errand, isSplit: boolean, nowMs: number): IResponse | undefined {
   const { movedAtMs } = errand;
   // Another cluster may mirror all paths of a read.
   if (isSplit && (errand.isWrite || movedAtMs !== undefined)) {
     return refusalOf("UNSUPPORTED", "the paths of a transaction belong to several clusters");
   }
-  const isLate = movedAtMs !== undefined && performance.now() - movedAtMs > movingMaxMs;
+  const isLate = movedAtMs !== undefined && nowMs - movedAtMs > movingMaxMs;
   return isLate ? unserved("the zone of the path is still moving") : undefined;
 }
 

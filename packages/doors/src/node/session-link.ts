@@ -8,6 +8,7 @@ import {
   type IWelcome,
   MeridianError,
 } from "@meridian/wire";
+import type { Runtime } from "../runtime.ts";
 import type { AbsentClusters } from "./absent-clusters.ts";
 import { nameOf, type Settle, type Visitor } from "./access.ts";
 import { Branches, type BranchLoss, type Opening } from "./branches.ts";
@@ -17,7 +18,7 @@ import { MirrorRouter } from "./mirror-router.ts";
 import { RequestRouter } from "./request-router.ts";
 
 /** State shared by all sessions of a door. */
-export interface SessionWays {
+export interface SessionWays extends Runtime {
   readonly clusters: Clusters;
   readonly absent: AbsentClusters;
 }
@@ -171,6 +172,8 @@ export class SessionLink {
     const isAlone = isFarHome && !clusters.isMirrored(cluster);
     const [way, nextId] = [clusters.wayTo(cluster), () => this.nextId()];
     const options = {
+      clock: this.#ways.clock,
+      random: this.#ways.random,
       way,
       responseTimeoutMs,
       visitor: this.#visitor,
@@ -189,7 +192,7 @@ export class SessionLink {
       this.#stream.leave(() => undefined);
       return this.#events.ended(undefined);
     }
-    const shared = { home: this.#home, stream: this.#stream };
+    const shared = { clock: this.#ways.clock, home: this.#home, stream: this.#stream };
     // Branches use the home's number, so a late branch of an earlier connection takes nothing over.
     const numbered = { attachment: welcome.attachment || this.#hello.attachment, takesOver: false };
     const branches = new Branches({
@@ -205,6 +208,7 @@ export class SessionLink {
     this.#open = { branches, router };
     if (this.#home !== clusters.own && welcome.sessionId !== 0) {
       this.#mirror = new MirrorRouter({
+        clock: shared.clock,
         welcome,
         home: router,
         root: clusters.root,
@@ -296,7 +300,9 @@ export class SessionLink {
   /** Whether a cluster has been unreachable for so long that the session has expired there. */
   #isGivenUp(reason: IError | undefined): boolean {
     const { sessionId = 0, timeoutMs = 0 } = this.#stream.welcome ?? this.#hello;
-    return !isFinal(reason) && this.#ways.absent.note(sessionId, timeoutMs, performance.now());
+    return (
+      !isFinal(reason) && this.#ways.absent.note(sessionId, timeoutMs, this.#ways.clock.nowMs())
+    );
   }
 
   /** Ends the session in all other clusters after it is lost in one of them. */

@@ -2,6 +2,7 @@ import http from "node:http";
 import http2 from "node:http2";
 import type { Socket } from "node:net";
 import { hostname } from "node:os";
+import type { Clock } from "@meridian/serving";
 import { type DoorFacts, isServing, modeOf, type NodeState, versionOf } from "./door-facts.ts";
 
 /** Maximum time for a caller to send its request and read the response. */
@@ -52,6 +53,7 @@ interface Page {
  */
 export class AdminPages {
   readonly #facts: DoorFacts;
+  readonly #clock: Clock;
   readonly #server: http.Server;
   readonly #http2Server: http2.Http2Server;
   readonly #sockets = new Set<Socket>();
@@ -93,7 +95,8 @@ export class AdminPages {
     },
   };
 
-  constructor(facts: DoorFacts) {
+  constructor(facts: DoorFacts, clock: Clock) {
+    this.#clock = clock;
     this.#facts = facts;
     this.#server = http.createServer((request, response) => {
       this.#answer(request.url ?? "", request.socket).then(
@@ -110,14 +113,14 @@ export class AdminPages {
   /** Serves a connection whose first bytes have not been consumed yet. */
   adopt(socket: Socket, isHttp2: boolean): void {
     this.#sockets.add(socket);
-    const timer = setTimeout(() => socket.destroy(), callMaxMs);
+    const stopTimer = this.#clock.after(callMaxMs, () => socket.destroy());
     socket.once("close", () => {
-      clearTimeout(timer);
+      stopTimer();
       this.#sockets.delete(socket);
     });
     // TLS may be in the middle of delivering records. A session started now would receive the next
     // record before the bytes buffered in the socket.
-    if (isHttp2) return void setImmediate(() => this.#adoptHttp2(socket));
+    if (isHttp2) return void this.#clock.defer(() => this.#adoptHttp2(socket));
     this.#server.emit("connection", socket);
     // An explicitly paused socket does not resume automatically.
     socket.resume();

@@ -1,4 +1,4 @@
-import { invariant } from "@meridian/serving";
+import { type Clock, invariant } from "@meridian/serving";
 import type { Ticket } from "@meridian/transport";
 import type { Packet } from "./jute/writer.ts";
 import type { Traffic } from "./traffic.ts";
@@ -26,6 +26,7 @@ export interface Place {
 export class AnswerQueue {
   readonly #write: (packet: Packet) => void;
   readonly #traffic: Traffic;
+  readonly #clock: Clock;
   #places: (Place | undefined)[] = [];
   /** Index of the first slot that has not been sent. */
   #first = 0;
@@ -35,7 +36,8 @@ export class AnswerQueue {
   #count = 0;
 
   /** `traffic` records the latency of each response. */
-  constructor(write: (packet: Packet) => void, traffic: Traffic) {
+  constructor(write: (packet: Packet) => void, traffic: Traffic, clock: Clock) {
+    this.#clock = clock;
     this.#write = write;
     this.#traffic = traffic;
   }
@@ -57,7 +59,7 @@ export class AnswerQueue {
       answer: undefined,
       after: undefined,
       order: (this.#count += 1),
-      openedMs: performance.now(),
+      openedMs: this.#clock.nowMs(),
       bytes,
       ticket,
     };
@@ -72,7 +74,7 @@ export class AnswerQueue {
   settle(place: Place, answer: readonly Packet[], isWatch: boolean): void {
     place.answer = answer;
     place.ticket?.release();
-    this.#traffic.note(performance.now() - place.openedMs);
+    this.#traffic.note(this.#clock.nowMs() - place.openedMs);
     if (isWatch && place.order > (this.#latest?.order ?? 0)) this.#latest = place;
     this.#send();
   }

@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import type { Clock } from "@meridian/serving";
 import {
   type AdmissionControl,
   type Flow,
@@ -66,7 +67,7 @@ export class ZookeeperConnection implements FlowOwner {
   readonly address: string;
   /** The identities authenticated by the client's certificate. */
   readonly identities: readonly string[];
-  readonly sinceMs: number = Date.now();
+  readonly sinceMs: number;
   /** Number of packets received and sent. */
   received = 0;
   sent = 0;
@@ -74,6 +75,7 @@ export class ZookeeperConnection implements FlowOwner {
   /** The client version, inferred from its first packet; the protocol does not report it. */
   program = "";
   readonly #socket: Socket;
+  readonly #clock: Clock;
   readonly #options: ConnectionOptions;
   readonly #packets: PacketReader;
   #isBegun = false;
@@ -81,7 +83,7 @@ export class ZookeeperConnection implements FlowOwner {
   /** Whether the client has sent a four-letter word. Further input is dropped. */
   #isAnswering = false;
   /** Set while the door finishes the requests of a client that sent a close and hung up. */
-  #lingering: NodeJS.Timeout | undefined;
+  #stopLingering: (() => void) | undefined;
   #isCorked = false;
   #writtenAtMs = 0;
   /** When the client last sent data, or when reading from it was last resumed. */
@@ -112,6 +114,8 @@ export class ZookeeperConnection implements FlowOwner {
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#socket = socket;
     this.#options = options;
+    this.#clock = options.ways.clock;
+    this.sinceMs = Math.floor(this.#clock.wallMs());
     this.#packets = new PacketReader(options.packetBytesMax);
     this.#account = options.input.account();
     this.address = `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;
@@ -162,19 +166,19 @@ export class ZookeeperConnection implements FlowOwner {
    */
   #onHangUp(reason: string): void {
     const { session } = this;
-    if (this.#isOver || this.#lingering !== undefined) return;
+    if (this.#isOver || this.#stopLingering !== undefined) return;
     if (session === undefined || !(session.isClosing || this.#packets.some(isClose))) {
       return this.#close(reason);
     }
     const timeoutMs = session.welcome?.timeoutMs || greetingMaxMs;
-    this.#lingering = setTimeout(() => this.#close(reason), timeoutMs);
+    this.#stopLingering = this.#clock.after(timeoutMs, () => this.#close(reason));
     session.drained();
   }
 
   #close(reason: string): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    clearTimeout(this.#lingering);
+    this.#stopLingering?.();
     this.#account.set(this.#unread, 0);
     this.#flow.close();
     this.#forwarded?.release();
@@ -189,7 +193,7 @@ export class ZookeeperConnection implements FlowOwner {
     if (!this.#isBegun && wordPattern.test(this.#packets.peek()?.toString("latin1") ?? "")) {
       this.#socket.allowHalfOpen = true;
     }
-    this.#heardAtMs = performance.now();
+    this.#heardAtMs = this.#clock.nowMs();
     this.#ticket?.moved();
     this.#advance();
   }
@@ -222,7 +226,7 @@ export class ZookeeperConnection implements FlowOwner {
   #hold(isHeld: boolean): void {
     if (isHeld === this.#unread.isHeld) return;
     this.#unread.isHeld = isHeld;
-    this.#heardAtMs = performance.now();
+    this.#heardAtMs = this.#clock.nowMs();
     if (isHeld) this.#socket.pause();
     else this.#socket.resume();
   }
@@ -275,7 +279,8 @@ export class ZookeeperConnection implements FlowOwner {
     this.#socket.setTimeout(0);
     const { clusters } = this.#options.ways;
     const mark = clusters.markOf(clusters.home);
-    this.#greet(readGreeting(packet.bytes, Date.now(), mark, this.#options.platformId?.()));
+    const wallMs = Math.floor(this.#clock.wallMs());
+    this.#greet(readGreeting(packet.bytes, wallMs, mark, this.#options.platformId?.()));
     return true;
   }
 
@@ -314,8 +319,8 @@ export class ZookeeperConnection implements FlowOwner {
       },
       outlet: {
         write: (packet) => this.#write(packet),
-        silenceMs: () => performance.now() - this.#writtenAtMs,
-        idleMs: () => (this.#unread.isHeld ? 0 : performance.now() - this.#heardAtMs),
+        silenceMs: () => this.#clock.nowMs() - this.#writtenAtMs,
+        idleMs: () => (this.#unread.isHeld ? 0 : this.#clock.nowMs() - this.#heardAtMs),
         end: (reason) => this.end(reason),
         fail: (error) => this.fail(error),
       },
@@ -373,7 +378,7 @@ export class ZookeeperConnection implements FlowOwner {
     this.#options.traffic.sent += 1;
     if (!this.#isCorked) {
       this.#isCorked = true;
-      this.#writtenAtMs = performance.now();
+      this.#writtenAtMs = this.#clock.nowMs();
       this.#socket.cork();
       process.nextTick(() => {
         this.#isCorked = false;

@@ -1,4 +1,5 @@
 import type { Server } from "node:net";
+import { inStep } from "@meridian/serving";
 import {
   type AdmissionControl,
   createSocketServer,
@@ -11,6 +12,7 @@ import type { NodeAccess } from "../node/access.ts";
 import { Clusters, type PlatformView } from "../node/clusters.ts";
 import type { SessionWays } from "../node/session-link.ts";
 import { admissionOf } from "../store-admission.ts";
+import { type Runtime, systemRuntime } from "../runtime.ts";
 import { AdminPages } from "./admin-pages.ts";
 import { ZookeeperConnection } from "./connection.ts";
 import { DoorFacts, type NodeState } from "./door-facts.ts";
@@ -68,6 +70,8 @@ export interface ZookeeperDoorOptions {
   /** SASL users and superusers. By default, there are none. */
   readonly accounts?: ZookeeperAccounts | undefined;
   readonly log: DoorLog;
+  /** Defaults to the machine's time and randomness. */
+  readonly runtime?: Runtime | undefined;
   /**
    * The budget for incomplete packets, shared with other servers. Defaults to a per-door budget.
    */
@@ -85,7 +89,7 @@ export class ZookeeperDoor {
   readonly #options: ZookeeperDoorOptions;
   readonly #paths: RootedPaths;
   readonly #system: SystemNodes;
-  readonly #readers = new ReadOnlySessions();
+  readonly #readers: ReadOnlySessions;
   readonly #ways: SessionWays;
   readonly #traffic = new Traffic();
   readonly #words: FourLetterWords;
@@ -95,7 +99,7 @@ export class ZookeeperDoor {
   readonly #connections = new Set<ZookeeperConnection>();
   #zones: unknown;
   #isMirrored = false;
-  readonly #zoneCheck = setInterval(() => this.#checkZones(), zoneCheckMs).unref();
+  #stopZoneChecks: (() => void) | undefined;
 
   private constructor(options: ZookeeperDoorOptions) {
     this.#options = options;
@@ -108,10 +112,12 @@ export class ZookeeperDoor {
       (path) => options.platform?.hasQuota?.(path) === true,
     );
     const clusters = new Clusters(options.node, options.root, options.platform);
-    this.#ways = { clusters, absent: new AbsentClusters() };
+    const { clock, random } = options.runtime ?? systemRuntime;
+    this.#readers = new ReadOnlySessions(clock);
+    this.#ways = { clock, random, clusters, absent: new AbsentClusters() };
     const facts = new DoorFacts(this.#connections, this.#traffic, options);
     this.#words = new FourLetterWords(facts);
-    this.#pages = new AdminPages(facts);
+    this.#pages = new AdminPages(facts, clock);
     this.#server = createSocketServer({
       ...(options.security ?? plain),
       onSocket: (socket) => this.#accept(socket),
@@ -129,6 +135,7 @@ export class ZookeeperDoor {
         resolve();
       });
     });
+    door.#stopZoneChecks = inStep(door.#ways.clock, zoneCheckMs, () => door.#checkZones());
     return door;
   }
 
@@ -144,7 +151,7 @@ export class ZookeeperDoor {
     return [...this.#connections].flatMap((connection) => {
       const { address, sinceMs, received: requests, session, program } = connection;
       const { sessionId = 0 } = session?.welcome ?? {};
-      const connectedMs = Date.now() - sinceMs;
+      const connectedMs = Math.max(0, Math.floor(this.#ways.clock.wallMs()) - sinceMs);
       const watches = session?.watches.size ?? 0;
       return [{ address, program, sessionId, connectedMs, requests, watches }];
     });
@@ -154,7 +161,7 @@ export class ZookeeperDoor {
   async close(): Promise<void> {
     const closed = new Promise((resolve) => void this.#server.close(resolve));
     for (const connection of this.#connections) connection.end("this node is stopping");
-    clearInterval(this.#zoneCheck);
+    this.#stopZoneChecks?.();
     this.#pages.close();
     await closed;
   }

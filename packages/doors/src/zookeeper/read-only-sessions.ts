@@ -1,3 +1,5 @@
+import { type Clock, every } from "@meridian/serving";
+
 /** A session that reads its node's state while its cluster has no quorum. */
 export interface ReadOnlySession {
   /** Asks the cluster for a quorum, and calls `onQuorum` if it answers within `withinMs`. */
@@ -14,17 +16,22 @@ const probeMs = 1_000;
  */
 export class ReadOnlySessions {
   readonly #sessions = new Set<ReadOnlySession>();
-  #timer: NodeJS.Timeout | undefined;
+  #stopProbes: (() => void) | undefined;
+  readonly #clock: Clock;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
 
   add(session: ReadOnlySession): void {
     this.#sessions.add(session);
-    this.#timer ??= setInterval(() => this.#probe(), probeMs).unref();
+    this.#stopProbes ??= every(this.#clock, probeMs, () => this.#probe());
   }
 
   delete(session: ReadOnlySession): void {
     if (!this.#sessions.delete(session) || this.#sessions.size > 0) return;
-    clearInterval(this.#timer);
-    this.#timer = undefined;
+    this.#stopProbes?.();
+    this.#stopProbes = undefined;
   }
 
   #probe(): void {

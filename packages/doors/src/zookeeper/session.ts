@@ -1,3 +1,4 @@
+import type { Clock } from "@meridian/serving";
 import type { Ticket } from "@meridian/transport";
 import { indexUpTo, shownAt } from "@meridian/tree";
 import {
@@ -75,6 +76,7 @@ export class ZookeeperSession implements ReadOnlySession {
   /** Whether the node has no quorum, in which case the client reads the node's local state. */
   #isReadOnly = false;
   readonly #readers: ReadOnlySessions;
+  readonly #clock: Clock;
   readonly #answers: AnswerQueue;
   readonly #clusters: SessionOptions["ways"]["clusters"];
   readonly #greeting: Greeting;
@@ -96,10 +98,11 @@ export class ZookeeperSession implements ReadOnlySession {
   constructor(options: SessionOptions) {
     const { ways, paths, system, visitor, identities, greeting, outlet, traffic } = options;
     this.#readers = options.readers;
+    this.#clock = ways.clock;
     this.#clusters = ways.clusters;
     this.#greeting = greeting;
     this.#outlet = outlet;
-    this.#answers = new AnswerQueue((packet) => outlet.write(packet), traffic);
+    this.#answers = new AnswerQueue((packet) => outlet.write(packet), traffic, ways.clock);
     this.#connect = (hello) =>
       new SessionLink(ways, visitor, hello, {
         welcome: (welcome) => this.#open(welcome),
@@ -178,7 +181,7 @@ export class ZookeeperSession implements ReadOnlySession {
    */
   keepAlive(): void {
     const { timeoutMs = 0 } = this.#welcome ?? {};
-    const nowMs = performance.now();
+    const nowMs = this.#clock.nowMs();
     if (!this.#isAccepted || nowMs - this.#pingedAtMs < timeoutMs / 6) return;
     this.#pingedAtMs = nowMs;
     this.#pingOutOfTurn(timeoutMs / 3);

@@ -1,3 +1,4 @@
+import { systemClock } from "@meridian/serving";
 import { MeridianError } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { OwnerLines, type OwnerOptions } from "../../src/etcd/forwarding/owner-lines.ts";
@@ -13,7 +14,11 @@ test.each([
     membersOf: () => [{ isFit }],
   };
   const node = { place: { cluster: "global", tier: "global" }, others };
-  const options = { node, group: () => "eu", clock: { nowMs: () => (nowMs += 2_000) } };
+  const options = {
+    node,
+    group: () => "eu",
+    clock: { ...systemClock, nowMs: () => (nowMs += 2_000) },
+  };
   const lines = new OwnerLines(options as unknown as OwnerOptions, new SharedWatches());
   const { signal } = new AbortController();
   const errand = { isRepeatable: true, isStream: true, requiresLeader: true, signal };

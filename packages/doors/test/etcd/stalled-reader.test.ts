@@ -1,3 +1,4 @@
+import { systemClock } from "@meridian/serving";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { sendAll } from "../../src/etcd/kv/range-stream.ts";
 import type { StreamCall, StreamListener } from "../../src/etcd/server/call.ts";
@@ -15,7 +16,10 @@ test("a slow reader keeps its stream, and one that stops gives its place up", as
       release();
     }
   }
-  sendAll(call as unknown as StreamCall<object, object>, endless, 1_000);
+  sendAll(call as unknown as StreamCall<object, object>, endless, {
+    clock: systemClock,
+    forMs: 1_000,
+  });
   client?.onMessage({});
   for (let count = 0; count < 3; count += 1) {
     await vi.advanceTimersByTimeAsync(900);

@@ -41,6 +41,8 @@ async function opened(region: string, refusers: readonly string[]) {
   let id = 0;
   const stream = new ClusterStream(
     {
+      clock: systemClock,
+      random: Math.random,
       way: wayTo({ others, region }, "global"),
       responseTimeoutMs: undefined,
       visitor: { address: "127.0.0.1:1", identities: [] },

@@ -1,3 +1,4 @@
+import { systemClock } from "@meridian/serving";
 import { expect, test } from "vitest";
 import { AbsentClusters } from "../../src/node/absent-clusters.ts";
 import { Clusters, type PlatformView } from "../../src/node/clusters.ts";
@@ -14,7 +15,7 @@ test.each([
   const clusters = new Clusters(node, "/app", platform as unknown as PlatformView);
   const seen: string[] = [];
   const link = new SessionLink(
-    { clusters, absent: new AbsentClusters() },
+    { clock: systemClock, random: Math.random, clusters, absent: new AbsentClusters() },
     { address: "127.0.0.1:1", identities: [] },
     { sessionId: 9, secret: Buffer.alloc(16), timeoutMs: 60_000, create: true },
     {

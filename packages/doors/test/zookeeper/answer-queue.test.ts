@@ -1,3 +1,4 @@
+import { systemClock } from "@meridian/serving";
 import { expect, test } from "vitest";
 import { AnswerQueue } from "../../src/zookeeper/answer-queue.ts";
 import { Traffic } from "../../src/zookeeper/traffic.ts";
@@ -7,6 +8,7 @@ function queue() {
   const answers = new AnswerQueue(
     (packet) => void sent.push((packet as Buffer).toString()),
     new Traffic(),
+    systemClock,
   );
   const settle = (place: ReturnType<typeof answers.open>, text: string, isWatch = false): void =>
     answers.settle(place, [Buffer.from(text)], isWatch);

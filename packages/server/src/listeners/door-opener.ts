@@ -96,6 +96,7 @@ async function openZookeeper(
       mayInspect(member.holdsState ? member.tree.rules : "unknown", identities),
     security,
     input,
+    runtime: { random: Math.random, clock: member.clock },
     admission: pipeline.admission,
     log,
   });

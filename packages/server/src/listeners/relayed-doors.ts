@@ -1,6 +1,5 @@
 import type { RelayHost } from "@meridian/doors";
 import { type GroupMember, viewOf } from "@meridian/replica";
-import { systemClock } from "@meridian/serving";
 import { type FrameHandler, type Services } from "@meridian/transport";
 import { type IRelayFrame, MeridianError } from "@meridian/wire";
 
@@ -22,8 +21,9 @@ export class RelayedDoors {
         pipeline: member.sessions.pipeline,
         input,
         random: Math.random,
-        clock: systemClock,
+        clock: member.clock,
       });
+      if (this.#isClosed) this.#host.close();
       return this.#host;
     };
   }

@@ -1,4 +1,4 @@
-import { depths, HeldOutput } from "@meridian/serving";
+import { depths, every, HeldOutput } from "@meridian/serving";
 import type { Header } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
 import type { StreamCall } from "../server/call.ts";
@@ -20,8 +20,8 @@ export function renewUntilSettled(store: Store, session: number): void {
   const wait = store.pipeline.settlement.isPending ? settledIn(store) : undefined;
   if (wait === undefined) return;
   const renew = (): void => store.tree.session(session) && store.node.touch(session);
-  const timer = setInterval(renew, renewalMs).unref();
-  void wait.then(() => (clearInterval(timer), renew()));
+  const stopTimer = every(store.clock, renewalMs, renew);
+  void wait.then(() => (stopTimer(), renew()));
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { ClusterMember } from "@meridian/serving";
+import type { Clock, ClusterMember } from "@meridian/serving";
 import type { Channel, FrameStream } from "@meridian/transport";
 import {
   type Encodable,
@@ -50,6 +50,7 @@ export class CallLine {
   isOver = false;
   readonly #frames: FrameStream<Encodable<IRelayFrame>>;
   readonly #share: LineShare;
+  readonly #clock: Clock;
   readonly #calls = new Map<number, CallSink>();
   /** The first parts of long messages, by call. */
   readonly #parts = new Map<number, Buffer[]>();
@@ -62,16 +63,20 @@ export class CallLine {
     member: Pick<ClusterMember, "node" | "heard">,
     opening: Encodable<IRelayOpening>,
     share: LineShare,
+    clock: Clock,
   ) {
     this.#share = share;
+    this.#clock = clock;
     let settle: (refusal?: Error) => void = () => undefined;
     this.accepted = new Promise((resolve, reject) => {
-      settle = (refusal) => (clearTimeout(timer), refusal ? reject(refusal) : resolve());
+      settle = (refusal) => (stopTimer(), refusal ? reject(refusal) : resolve());
     });
     const refuse = (why: string): void => {
       this.#frames.close(new MeridianError("NOT_LEADER", `${member.node} ${why}`));
     };
-    const timer = setTimeout(() => refuse("did not accept the door's calls in time"), acceptMs);
+    const stopTimer = this.#clock.after(acceptMs, () =>
+      refuse("did not accept the door's calls in time"),
+    );
     let isAccepted = false;
     this.#frames = wire.channel.relay({
       onFrame: (frame) => {
@@ -111,7 +116,7 @@ export class CallLine {
   send(request: Encodable<IRelayedRequest>): void {
     if (!this.#calls.has(request.call ?? 0)) return;
     if (this.#unsentBytes > frameBytesMax) this.#flush();
-    if (this.#unsent.push(request) === 1) setImmediate(() => this.#flush());
+    if (this.#unsent.push(request) === 1) this.#clock.defer(() => this.#flush());
     this.#unsentBytes += (request.message?.byteLength ?? 0) + (request.caller?.token?.length ?? 0);
     this.#unsentBytes += 256;
   }

@@ -1,6 +1,6 @@
 import { largeAnswerBytes, largeMessageBytes } from "@meridian/transport";
 import type { Encodable, IRelayedCaller } from "@meridian/wire";
-import type { Settlement } from "@meridian/serving";
+import type { Clock, Settlement } from "@meridian/serving";
 import { admissionOf } from "../../store-admission.ts";
 import { isRead } from "../calls/meaning.ts";
 import { serverVersion } from "../cluster/version.ts";
@@ -57,12 +57,14 @@ export class ForwardingService {
   readonly #mirror: MirrorMember | undefined;
   readonly #settlement: Settlement;
   readonly #bounds: PortBounds;
+  readonly #clock: Clock;
   #protocols: Protocols | undefined;
   readonly #watches = new SharedWatches();
   readonly #uses = new Map<string, { requests: number; readonly streams: Set<ResumedWatches> }>();
   #openBytes = 0;
 
   constructor(options: ForwardingOptions) {
+    this.#clock = options.clock;
     this.#lines = new OwnerLines(options, this.#watches);
     this.#settlement = options.pipeline.settlement;
     this.#mirror = options.mirror?.(this.#watches);
@@ -78,7 +80,7 @@ export class ForwardingService {
       return [path, path === "/version" ? own : this.#page(path, own)] as const;
     });
     const admission = admissionOf(options.pipeline.admission, options.root);
-    this.#bounds = { input: options.input, admission, isFar: true };
+    this.#bounds = { clock: options.clock, input: options.input, admission, isFar: true };
     [this.handlers, this.pages] = [{ unary, streams }, Object.fromEntries(pages)];
     void this.#lines.announce([]);
   }
@@ -186,7 +188,8 @@ export class ForwardingService {
       const { caller } = call;
       const { streams } = this.#count(caller) ?? {};
       const name = method.path.split("/").at(-1);
-      const watches = name === "Watch" ? new ResumedWatches(method, this.#watches) : undefined;
+      const watches =
+        name === "Watch" ? new ResumedWatches(method, this.#watches, this.#clock) : undefined;
       const resumption =
         watches ?? (name === "LeaseKeepAlive" ? new Renewals(method) : new Single(method));
       if (watches !== undefined) streams?.add(watches);
@@ -199,15 +202,18 @@ export class ForwardingService {
   /** A member's page, or the door's own if no member answers. */
   #page(path: string, own: Page): Page {
     return async (query) => {
-      const signal = AbortSignal.timeout(pageMs);
+      const late = new AbortController();
+      const stopTimer = this.#clock.after(pageMs, () => late.abort());
       const kind = { lane: "calls", isRepeatable: true, isLocal: true } as const;
-      const errand = { ...kind, requiresLeader: true, signal };
+      const errand = { ...kind, requiresLeader: true, signal: late.signal };
       try {
         const parts = await this.#ask(errand, { path }, Buffer.from(query.toString()));
         return JSON.parse(Buffer.concat(parts).toString()) as PageAnswer;
       } catch (error) {
         if (error instanceof EtcdError) return await own(query);
         throw error;
+      } finally {
+        stopTimer();
       }
     };
   }

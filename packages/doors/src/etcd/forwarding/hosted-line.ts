@@ -1,3 +1,4 @@
+import type { Clock } from "@meridian/serving";
 import {
   type AdmissionControl,
   type Flow,
@@ -23,6 +24,7 @@ import { LineOutbox } from "./line-outbox.ts";
 
 /** What a member needs to serve a door's calls. */
 export interface HostParts {
+  readonly clock: Clock;
   readonly service: Pick<
     EtcdService,
     "handlers" | "pages" | "revision" | "term" | "reach" | "memberIdOf"
@@ -63,13 +65,13 @@ export class HostedLine {
   /** The frames that wait for this member to catch up. */
   #behind: IRelayFrame[] | undefined;
   #awaited = 0;
-  #noticedAtMs = 0;
+  #noticedAtMs = -Infinity;
   #isLeaving = false;
 
   constructor(frames: FrameStream<Encodable<IRelayFrame>>, parts: HostParts) {
     this.#parts = parts;
     this.#frames = frames;
-    this.#outbox = new LineOutbox(frames, parts.service, () => this.#resume());
+    this.#outbox = new LineOutbox(frames, parts.service, parts.clock, () => this.#resume());
     frames.send({ takesCalls: true, revision: parts.service.revision, term: parts.service.term });
   }
 
@@ -90,8 +92,8 @@ export class HostedLine {
   }
 
   onPart(): void {
-    if (performance.now() - this.#noticedAtMs < noticeMs) return;
-    this.#noticedAtMs = performance.now();
+    if (this.#parts.clock.nowMs() - this.#noticedAtMs < noticeMs) return;
+    this.#noticedAtMs = this.#parts.clock.nowMs();
     this.#frames.send({});
   }
 

@@ -1,3 +1,4 @@
+import type { Clock } from "@meridian/serving";
 import type { FrameStream } from "@meridian/transport";
 import type { Encodable, IRelayedResponse, IRelayFrame } from "@meridian/wire";
 import { encodeParts } from "../protocol/encode.ts";
@@ -35,6 +36,7 @@ const watchesPerResponseMax = 100_000;
 
 /** The responses of one line. Long answers yield to all others, and watches share equal events. */
 export class LineOutbox {
+  readonly #clock: Clock;
   readonly #frames: FrameStream<Encodable<IRelayFrame>>;
   readonly #state: Pick<IRelayFrame, "revision" | "term">;
   readonly #onRoom: () => void;
@@ -51,10 +53,12 @@ export class LineOutbox {
   constructor(
     frames: FrameStream<Encodable<IRelayFrame>>,
     state: Pick<IRelayFrame, "revision" | "term">,
+    clock: Clock,
     onRoom: () => void,
   ) {
     this.#frames = frames;
     this.#state = state;
+    this.#clock = clock;
     this.#onRoom = onRoom;
   }
 
@@ -129,7 +133,7 @@ export class LineOutbox {
     this.#bytes += lengthOf(item.parts);
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    setImmediate(() => {
+    this.#clock.defer(() => {
       this.#isScheduled = false;
       this.flush();
     });

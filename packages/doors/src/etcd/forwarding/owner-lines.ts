@@ -1,6 +1,5 @@
 import { setMaxListeners } from "node:events";
-import { setTimeout as pause } from "node:timers/promises";
-import type { ClusterMember, ClusterView } from "@meridian/serving";
+import { type ClusterMember, type ClusterView, sleep } from "@meridian/serving";
 import { type Encodable, type IRelayOpening, MeridianError } from "@meridian/wire";
 import { EtcdError, errorOfRefusal, moved, refusal, StatusCode } from "../protocol/status.ts";
 import type { EtcdNode, EtcdSettings } from "../service.ts";
@@ -107,7 +106,7 @@ export class OwnerLines {
         this.#refuseAtHome();
         if (!this.#isAlone) void this.announce([], true);
         // oxlint-disable-next-line no-await-in-loop -- as above
-        await pause(pauseMs);
+        await sleep(clock, pauseMs);
         this.#refuseWhenLate(errand, sinceMs, reason ?? error);
       }
     }
@@ -118,7 +117,7 @@ export class OwnerLines {
    * tries until a member answers; meanwhile the door is alone, or with `isAlone` from the start.
    */
   async announce(departed: readonly string[], isAlone: boolean = false): Promise<void> {
-    const { node, group } = this.#options;
+    const { node, group, clock } = this.#options;
     const { signal } = this.#closed;
     const attempt = async (member: ClusterMember): Promise<void> => {
       const line = this.#open(member, "calls", { departed });
@@ -126,7 +125,7 @@ export class OwnerLines {
       line.close();
     };
     const bounds = { deadlineAtMs: Infinity, isRepeatable: true, signal };
-    const again = () => ((this.#isAlone = true), pause(1_000, false, { ref: false }));
+    const again = () => ((this.#isAlone = true), sleep(clock, 1_000).then(() => false));
     this.#isAlone ||= isAlone;
     // oxlint-disable-next-line no-await-in-loop -- retries until it succeeds; calls report failures
     while (
@@ -182,7 +181,13 @@ export class OwnerLines {
     if (this.#closed.signal.aborted) throw refusal("stopped");
     const { node: name, region } = node.place;
     const opening = { ...more, root, progressMs, url, node: name, region };
-    return new CallLine(lineTo(member.address, lane), member, opening, this.#share);
+    return new CallLine(
+      lineTo(member.address, lane),
+      member,
+      opening,
+      this.#share,
+      this.#options.clock,
+    );
   }
 }
 

@@ -1,3 +1,4 @@
+import { type Clock, every } from "@meridian/serving";
 import { encode } from "../protocol/encode.ts";
 import { bigintOf, bitsOf, numberOf } from "../protocol/integers.ts";
 import type {
@@ -61,16 +62,17 @@ export class ResumedWatches implements Resumption {
   #creating = new Set<Watch>();
   /** Ids of watches that a member has ended and the client has not cancelled, oldest first. */
   readonly #ended = new Set<bigint>();
-  readonly #refresh = setInterval(() => this.#askProgress("door"), refreshMs).unref();
+  readonly #stopRefresh: () => void;
   readonly #asking = { door: false, client: false };
   #ends: StreamEnds | undefined;
   #header: Header | undefined;
   #lastId = -1n;
   #isInFragment = false;
 
-  constructor(method: Method, shared: SharedWatches) {
+  constructor(method: Method, shared: SharedWatches, clock: Clock) {
     this.#method = method;
     this.#shared = shared;
+    this.#stopRefresh = every(clock, refreshMs, () => this.#askProgress("door"));
   }
 
   /** Number of open watches. */
@@ -137,7 +139,7 @@ export class ResumedWatches implements Resumption {
   }
 
   close(): void {
-    clearInterval(this.#refresh);
+    this.#stopRefresh();
     for (const watch of this.#all) this.#drop(watch);
   }
 

@@ -1,3 +1,4 @@
+import type { Clock } from "@meridian/serving";
 import { batchesOf } from "@meridian/tree";
 import { numberOf } from "../protocol/integers.ts";
 import type { KeyValue, RangeRequest, RangeResponse } from "../protocol/messages.ts";
@@ -30,12 +31,12 @@ export function streamRange(call: StreamCall<RangeRequest, Chunk>, read: ReadPag
 
 /**
  * Answers the one request of a stream with messages, made as fast as the client takes them. The
- * stream fails if the client takes none for `patienceMs`.
+ * stream fails if the client takes none for `patience.forMs`.
  */
 export function sendAll<Request, Response>(
   call: StreamCall<Request, Response>,
   messagesOf: (request: Request) => AsyncIterable<Response>,
-  patienceMs?: number,
+  patience?: { readonly clock: Clock; readonly forMs: number },
 ): void {
   let [isAsked, isClosed] = [false, false];
   let resume = (): void => undefined;
@@ -43,8 +44,8 @@ export function sendAll<Request, Response>(
     new Promise((resolve, reject) => {
       const fail = (): void =>
         reject(new EtcdError(StatusCode.DEADLINE_EXCEEDED, "the client has stopped reading"));
-      const timer = patienceMs === undefined ? undefined : setTimeout(fail, patienceMs);
-      resume = () => (clearTimeout(timer), resolve());
+      const stopTimer = patience?.clock.after(patience.forMs, fail);
+      resume = () => (stopTimer?.(), resolve());
     });
   const send = async (request: Request): Promise<void> => {
     for await (const message of messagesOf(request)) {

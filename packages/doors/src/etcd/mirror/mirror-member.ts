@@ -141,9 +141,10 @@ export class MirrorMember {
     };
     const member = { node: node.place.node, heard: () => undefined };
     const admission = admissionOf(pipeline.admission, this.#options.root);
-    const parts = { ...member, service, methods: this.#methods, admission };
+    const { clock } = this.#options;
+    const parts = { ...member, clock, service, methods: this.#methods, admission };
     const wire = ownWire((frames) => new HostedLine(frames, parts));
-    const line = new CallLine(wire, member, {}, this.#share);
+    const line = new CallLine(wire, member, {}, this.#share, clock);
     return line;
   }
 }

@@ -31,12 +31,10 @@ const confirmMs = 1_000;
 export class MirrorStore extends Store {
   override readonly revisions: MirrorRevisions;
   readonly #owner: Owner;
-  readonly #clock: StoreOptions["clock"];
 
   constructor(options: StoreOptions, owner: Owner) {
     super(options, owner.cluster);
     this.#owner = owner;
-    this.#clock = options.clock;
     this.revisions = new MirrorRevisions(this, owner.cluster);
   }
 
@@ -54,7 +52,7 @@ export class MirrorStore extends Store {
   /** Waits for the region's read index. @throws {EtcdError} if the owner must serve the read. */
   override catchUpWith(): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.node.barrier(this.#clock.nowMs() + confirmMs, (passed) => {
+      this.node.barrier(this.clock.nowMs() + confirmMs, (passed) => {
         if (passed && this.isLeased) resolve();
         else reject(refusal("leaderChanged"));
       });

@@ -1,4 +1,4 @@
-import { type ClusterView, keptAbroad } from "@meridian/serving";
+import { type Clock, type ClusterView, keptAbroad } from "@meridian/serving";
 import type { Session } from "@meridian/tree";
 import { type Encodable, type IRequest, type IResponse, MeridianError } from "@meridian/wire";
 import { ClusterStream, isFinal } from "../../node/cluster-stream.ts";
@@ -19,10 +19,12 @@ const visitor = { address: "", identities: ["super:node"] };
 /** Creates keys with a lease in another cluster, where a copy of the lease's session owns them. */
 export class LeaseWrites {
   readonly #node: ClusterView;
+  readonly #clock: Clock;
   /** Each session's latest write. A new stream closes the previous one, so writes take turns. */
   readonly #turns = new Map<number, Promise<unknown>>();
 
-  constructor(node: ClusterView) {
+  constructor(node: ClusterView, clock: Clock) {
+    this.#clock = clock;
     this.#node = node;
   }
 
@@ -50,10 +52,17 @@ export class LeaseWrites {
     const hello = { ...keptAbroad(session), create: true, knowsGroups: true };
     let lastId = 0;
     const nextId = (): number => (lastId += 1);
-    const options = { way, visitor, hello, nextId, responseTimeoutMs: undefined };
+    const options = {
+      clock: this.#clock,
+      way,
+      visitor,
+      hello,
+      nextId,
+      responseTimeoutMs: undefined,
+    };
     return new Promise((resolve, reject) => {
       const end = (error: unknown): void => {
-        clearTimeout(timer);
+        stopTimer();
         link.close();
         reject(error as Error);
       };
@@ -61,7 +70,7 @@ export class LeaseWrites {
         const code = link.welcome === undefined ? "REGION_UNAVAILABLE" : "UNKNOWN";
         end(new MeridianError(code, `${cluster} is not responding`));
       };
-      const timer = setTimeout(lose, homeMs);
+      const stopTimer = this.#clock.after(homeMs, lose);
       const link = new ClusterStream(options, {
         welcome: ({ incarnation }) => {
           link.submit(request, (response) => {

@@ -1,4 +1,4 @@
-import { type ClusterView, keptAbroad } from "@meridian/serving";
+import { type Clock, type ClusterView, keptAbroad } from "@meridian/serving";
 import {
   type Applied,
   type HistoryEntry,
@@ -24,6 +24,7 @@ import { type NodePlan, planOf } from "./node-plan.ts";
 
 /** The door's view of its local node. */
 export interface OwnCopy extends KeyPlace {
+  readonly clock: Clock;
   readonly node: ClusterView;
   readonly conditions: Conditions;
 }
@@ -57,7 +58,7 @@ export class MovedKeys {
 
   constructor(own: OwnCopy) {
     this.#own = own;
-    this.#leased = new LeaseWrites(own.node);
+    this.#leased = new LeaseWrites(own.node, own.clock);
     this.zones = new ForeignZones(own);
   }
 
@@ -213,7 +214,7 @@ export class MovedKeys {
       }
       return node.reach(cursor) >= index;
     };
-    await conditions.until(holds, AbortSignal.timeout(copyMsMax));
+    await conditions.untilOrTimeout(holds, copyMsMax);
   }
 
   /** The local log entry that mirrored a forwarded write, or undefined if it is not found. */

@@ -1,4 +1,4 @@
-import { refuseOutside } from "@meridian/serving";
+import { every, refuseOutside } from "@meridian/serving";
 import type { FrameHandler, FrameStream } from "@meridian/transport";
 import { isWithin, storesMax, validatePath } from "@meridian/tree";
 import {
@@ -36,10 +36,11 @@ export class RelayHost {
    * close.
    */
   #refused: readonly Frames[] = [];
-  readonly #check = setInterval(() => this.#endRefused(), checkMs).unref();
+  readonly #stopChecks: () => void;
 
   constructor(options: EtcdNode) {
     this.#options = options;
+    this.#stopChecks = every(options.clock, checkMs, () => this.#endRefused());
   }
 
   /** Accepts a `Relay` stream. */
@@ -71,13 +72,13 @@ export class RelayHost {
     if (this.#lines.size === 0) return;
     for (const line of this.#lines) line.leave();
     await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, leavingMs);
-      this.#onNoLines = () => (clearTimeout(timer), resolve());
+      const stopTimer = this.#options.clock.after(leavingMs, resolve);
+      this.#onNoLines = () => (stopTimer(), resolve());
     });
   }
 
   close(): void {
-    clearInterval(this.#check);
+    this.#stopChecks();
     for (const service of this.#services.values()) service.close();
     for (const frames of this.#open.keys()) frames.close();
   }
@@ -97,8 +98,10 @@ export class RelayHost {
     service.unregister(opening.departed);
     this.#open.set(frames, { opening, service });
     if (opening.hasCalls) {
-      const admission = admissionOf(this.#options.pipeline.admission, opening.root);
-      const line = new HostedLine(frames, { service, methods: this.#methods, admission, node });
+      const { pipeline, clock } = this.#options;
+      const admission = admissionOf(pipeline.admission, opening.root);
+      const parts = { service, methods: this.#methods, admission, node, clock };
+      const line = new HostedLine(frames, parts);
       this.#lines.add(line);
       return line;
     }

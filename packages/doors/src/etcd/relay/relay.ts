@@ -1,6 +1,5 @@
 import { setMaxListeners } from "node:events";
-import { setTimeout as pause } from "node:timers/promises";
-import type { Attempt } from "@meridian/serving";
+import { type Attempt, sleep } from "@meridian/serving";
 import { type Encodable, type IRelayOpening, MeridianError } from "@meridian/wire";
 import type { ForwardingOptions } from "../forwarding/forwarding-service.ts";
 import { errorOfRefusal, EtcdError, refusal, StatusCode } from "../protocol/status.ts";
@@ -38,7 +37,11 @@ export class Relay {
     this.#options = options;
     setMaxListeners(0, this.#closed.signal);
     const reason = (isPatient = false): Error => errorOf(this.#failure?.reason, isPatient);
-    this.#refusing = refusing(reason, { input, admission: pipeline.admission });
+    this.#refusing = refusing(reason, {
+      clock: options.clock,
+      input,
+      admission: pipeline.admission,
+    });
     void this.#announce([]);
   }
 
@@ -48,7 +51,7 @@ export class Relay {
       if (stream.destroyed) return void bytes?.destroy();
       if (bytes === undefined) {
         this.#refusing.adopt(connection);
-        return void setTimeout(() => stream.destroy(), refusedMs).unref();
+        return void this.#options.clock.after(refusedMs, () => stream.destroy());
       }
       stream.once("close", () => bytes.destroy());
       bytes.once("close", () => {
@@ -75,7 +78,7 @@ export class Relay {
       const bytes = await this.#open({ departed });
       if (bytes !== undefined) return void bytes.destroy();
       // oxlint-disable-next-line no-await-in-loop -- as above
-      await pause(refusedMs, undefined, { ref: false });
+      await sleep(this.#options.clock, refusedMs);
     }
   }
 
@@ -119,18 +122,18 @@ export class Relay {
       const frames = line.channel.relay({
         onFrame: (frame) => {
           if (bytes !== undefined) return bytes.receive(frame);
-          clearTimeout(timer);
+          stopTimer();
           bytes = new RelayedBytes(frames);
           resolve(bytes);
         },
         onClose: (error) => {
           line.release();
-          clearTimeout(timer);
+          stopTimer();
           if (bytes === undefined) return reject(error ?? late(address));
           bytes.lose(error);
         },
       });
-      const timer = setTimeout(() => frames.close(late(address)), acceptMs);
+      const stopTimer = this.#options.clock.after(acceptMs, () => frames.close(late(address)));
       signal.addEventListener("abort", () => frames.close(late(address)));
       frames.send({ opening });
     });

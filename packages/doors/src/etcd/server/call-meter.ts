@@ -1,5 +1,5 @@
 import type { ServerHttp2Stream } from "node:http2";
-import { Timings } from "@meridian/serving";
+import { type Clock, Timings } from "@meridian/serving";
 import type { Method } from "../protocol/protocol.ts";
 
 /** gRPC's names for its status codes, as Go prints them. */
@@ -20,21 +20,23 @@ interface Handled {
 export class CallMeter {
   isRead = false;
   readonly #methods = new Map<Method, Handled>();
+  readonly #clock: Clock;
 
   /** The methods of `KV` are reported before their first call, so that alerts have an input. */
-  constructor(methods: Iterable<Method>) {
+  constructor(methods: Iterable<Method>, clock: Clock) {
+    this.#clock = clock;
     for (const method of methods) if (method.path.includes(".KV/")) this.#of(method);
   }
 
   /** Records a call when its stream closes. */
   watch(stream: ServerHttp2Stream, method: Method): void {
-    const sinceMs = performance.now();
+    const sinceMs = this.#clock.nowMs();
     stream.once("close", () => {
       const sent = stream.sentTrailers ?? stream.sentHeaders;
       const code = Number(sent?.["grpc-status"] ?? cancelled);
       const { byCode, timings } = this.#of(method);
       byCode.set(code, (byCode.get(code) ?? 0) + 1);
-      timings.add(performance.now() - sinceMs);
+      timings.add(this.#clock.nowMs() - sinceMs);
     });
   }
 

@@ -1,4 +1,5 @@
 import type { Http2Session } from "node:http2";
+import type { Clock } from "@meridian/serving";
 import {
   type AdmissionControl,
   type Flow,
@@ -12,6 +13,7 @@ import type { Client } from "./client.ts";
 
 /** The state that all ports of a node share. */
 export interface PortBounds {
+  readonly clock: Clock;
   /** The budget for incomplete requests. */
   readonly input: InputBudget;
   readonly admission: AdmissionControl;
@@ -37,7 +39,8 @@ export class ClientConnection implements FlowOwner, Client {
   readonly flow: Flow;
   readonly streams: OpenStreams;
 
-  constructor(session: Http2Session, client: Client, { input, admission, isFar }: PortBounds) {
+  constructor(session: Http2Session, client: Client, port: PortBounds) {
+    const { input, admission, isFar, clock } = port;
     this.address = client.address;
     this.certified = client.certified;
     this.identities = client.identities;
@@ -45,7 +48,7 @@ export class ClientConnection implements FlowOwner, Client {
     this.flow = admission.flow(this);
     const mayGrow = (): boolean => this.account.bytes === 0;
     const far = { ...bounds, streamsMax: farStreamsMax, mayGrow, forwarded: () => Infinity };
-    this.streams = new OpenStreams(session, isFar ? far : bounds, () => performance.now());
+    this.streams = new OpenStreams(session, isFar ? far : bounds, () => clock.nowMs());
     session.once("close", () => this.flow.close());
   }
 }

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import type net from "node:net";
+import type { Clock } from "@meridian/serving";
 import { createSocketServer, type SocketServerOptions } from "@meridian/transport";
 import { clientOf } from "./client.ts";
 import type { Connection } from "./protocols.ts";
@@ -16,10 +17,16 @@ const preface = "PRI";
 /** A port that serves both gRPC and HTTP/1.1. A connection's first bytes identify its protocol. */
 export class Port {
   readonly #server: net.Server;
+  readonly #clock: Clock;
   /** The open connections, and the time at which each was accepted. */
   readonly #sockets = new Map<net.Socket, number>();
 
-  constructor(adopt: (connection: Connection) => void, security: PortSecurity = plain) {
+  constructor(
+    clock: Clock,
+    adopt: (connection: Connection) => void,
+    security: PortSecurity = plain,
+  ) {
+    this.#clock = clock;
     this.#server = createSocketServer({
       ...security,
       onSocket: (socket) => this.#accept(socket, adopt),
@@ -32,7 +39,7 @@ export class Port {
       const { remoteAddress = "", remotePort = 0 } = socket;
       return {
         address: `${remoteAddress}:${remotePort}`,
-        connectedMs: Math.round(performance.now() - sinceMs),
+        connectedMs: Math.round(this.#clock.nowMs() - sinceMs),
       };
     });
   }
@@ -58,7 +65,7 @@ export class Port {
   }
 
   #accept(socket: net.Socket, adopt: (connection: Connection) => void): void {
-    this.#sockets.set(socket, performance.now());
+    this.#sockets.set(socket, this.#clock.nowMs());
     socket.on("close", () => this.#sockets.delete(socket));
     socket.on("error", () => socket.destroy());
     socket.setTimeout(firstBytesMs, () => socket.destroy());

@@ -21,7 +21,7 @@ export class Protocols {
 
   constructor(handlers: Handlers, pages: Pages, bounds: PortBounds) {
     const methods = loadMethods();
-    const meter = new CallMeter(methods.values());
+    const meter = new CallMeter(methods.values(), bounds.clock);
     const gateway = new Gateway(methods, handlers, bounds, withCalls(pages, meter));
     this.#gateway = gateway;
     this.#grpc = new GrpcServer(

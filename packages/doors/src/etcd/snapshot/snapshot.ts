@@ -38,7 +38,7 @@ export class Snapshots {
   }
 
   serve(call: StreamCall<object, Blob>): void {
-    sendAll(call, () => this.#blobs(call.caller), patienceMs);
+    sendAll(call, () => this.#blobs(call.caller), { clock: this.#store.clock, forMs: patienceMs });
   }
 
   async *#blobs(caller: Caller): AsyncGenerator<Blob, void, void> {

@@ -1,3 +1,4 @@
+import type { Clock } from "@meridian/serving";
 import { refusal } from "../protocol/status.ts";
 
 interface Waiting {
@@ -10,6 +11,11 @@ interface Waiting {
 export class Conditions {
   readonly #waiting = new Set<Waiting>();
   #closedBy: Error | undefined;
+  readonly #clock: Clock;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
 
   /** Resolves when a condition holds at the end of a turn. Rejects if the caller disconnects. */
   until(holds: () => boolean, signal: AbortSignal): Promise<void> {
@@ -36,7 +42,15 @@ export class Conditions {
 
   /** Waits for a condition, with a timeout. */
   async within(holds: () => boolean, waitMs: number): Promise<void> {
-    await this.until(holds, AbortSignal.timeout(waitMs)).catch(() => undefined);
+    await this.untilOrTimeout(holds, waitMs).catch(() => undefined);
+  }
+
+  /** Like `until`, but rejects with etcd's timeout after `waitMs`. */
+  untilOrTimeout(holds: () => boolean, waitMs: number): Promise<void> {
+    if (holds()) return Promise.resolve();
+    const late = new AbortController();
+    const stopTimer = this.#clock.after(waitMs, () => late.abort());
+    return this.until(holds, late.signal).finally(stopTimer);
   }
 
   /** Re-evaluates the conditions, because the node's state may have changed. */

@@ -53,7 +53,7 @@ export interface StoreOptions {
   readonly pipeline: Pipeline;
   /** The path under which clients' keys are stored. */
   readonly root: string;
-  readonly clock: Pick<Clock, "nowMs">;
+  readonly clock: Clock;
 }
 
 /** The parts of a call that its writes need. */
@@ -82,7 +82,8 @@ export class Store {
   readonly node: ClusterView;
   readonly pipeline: Pipeline;
   /** Calls that are waiting for a change of the node's state. Each is polled in every turn. */
-  readonly conditions: Conditions = new Conditions();
+  readonly conditions: Conditions;
+  readonly clock: Clock;
   /** Calls that are waiting for a change of keys. */
   readonly waits: KeyWaits = new KeyWaits(this);
   /** Keys that other clusters own. */
@@ -96,7 +97,6 @@ export class Store {
   /** Number of leaders that this member has seen since then. */
   leaderChanges = 0;
   #ledTerm = 0;
-  readonly #options: StoreOptions;
   readonly #cluster: string;
   #clusterId: LongBits;
   /** The platform id from which `#clusterId` was derived. */
@@ -111,7 +111,8 @@ export class Store {
   /** `cluster` is the one that clients take the store to be in. */
   constructor(options: StoreOptions, cluster: string = options.node.place.cluster) {
     const { node, pipeline, root } = options;
-    this.#options = options;
+    this.clock = options.clock;
+    this.conditions = new Conditions(options.clock);
     this.node = node;
     this.pipeline = pipeline;
     this.root = root;
@@ -209,7 +210,7 @@ export class Store {
   /** Waits for a move of the store to be taken back. @throws {EtcdError} if it completes. */
   settled(waitMs: number = deadlineMs): Promise<void> {
     if (this.hasLeft) return Promise.reject(moved());
-    return this.conditions.until(() => !this.isSealed, AbortSignal.timeout(waitMs));
+    return this.conditions.untilOrTimeout(() => !this.isSealed, waitMs);
   }
 
   /** Looks up a lease of this store, and its session, in local state. */
@@ -300,7 +301,7 @@ export class Store {
         else if (passed) resolve(next?.());
         else reject(refusal(this.node.leader === undefined ? "noLeader" : "timeout"));
       };
-      this.node.barrier(this.#options.clock.nowMs() + waitMs, done, paths);
+      this.node.barrier(this.clock.nowMs() + waitMs, done, paths);
     });
   }
 
@@ -317,7 +318,7 @@ export class Store {
    * in time.
    */
   silenceMs(session: number, waitMs: number = deadlineMs): Promise<number | undefined> {
-    const deadlineAtMs = this.#options.clock.nowMs() + waitMs;
+    const deadlineAtMs = this.clock.nowMs() + waitMs;
     return new Promise((resolve) => this.node.askSilence(session, deadlineAtMs, resolve));
   }
 
@@ -333,11 +334,11 @@ export class Store {
 
   /** Waits for proof that no zone of the ranges has left, or for the table that says where to. */
   async #catchUpDuringMove(ranges: readonly KeyRange[]): Promise<void> {
-    const { clock } = this.#options;
+    const { clock } = this;
     const sinceMs = clock.nowMs();
     const roots = zoneRootsIn(this, ranges);
     const isKnown = () => !roots.some((it) => mayHaveLeft(this.node, it, clock.nowMs() - sinceMs));
-    await this.conditions.until(isKnown, AbortSignal.timeout(deadlineMs));
+    await this.conditions.untilOrTimeout(isKnown, deadlineMs);
     await this.moved.catchUp(ranges);
   }
 
@@ -420,7 +421,7 @@ export class Store {
       if (hasBranches && applied.result.kind === "failed") {
         return { ...applied, result: { ...applied.result, code: "BAD_VERSION" } };
       }
-      if (this.#options.clock.nowMs() >= untilMs) throw refusal("timeout");
+      if (this.clock.nowMs() >= untilMs) throw refusal("timeout");
       const isElsewhere = (): boolean => this.moved.homeOf(operations) !== home;
       // oxlint-disable-next-line no-await-in-loop -- as above
       if (!isOvertaken) await this.conditions.within(isElsewhere, movingMs);
@@ -449,7 +450,7 @@ export class Store {
     if (!mayWait || caller?.requiresLeader !== false) return undefined;
     this.#leaderless += 1;
     return this.conditions
-      .until(() => this.node.serving || this.#options.clock.nowMs() >= untilMs, caller.signal)
+      .until(() => this.node.serving || this.clock.nowMs() >= untilMs, caller.signal)
       .finally(() => (this.#leaderless -= 1));
   }
 
@@ -468,7 +469,7 @@ export class Store {
   }
 
   #deadline(): number {
-    return this.#options.clock.nowMs() + deadlineMs;
+    return this.clock.nowMs() + deadlineMs;
   }
 }
 

@@ -54,15 +54,19 @@ export async function openFarDoor(members: readonly GroupMember[], options: FarO
   };
   const place = { node: options.node ?? "eu-1", region: "eu" };
   const others = new OtherClusters({ ...place, ...parts, topology: () => topology, channelTo });
-  const port = new Port((it) => {
-    way.adopt(certified === undefined ? it : { ...it, client: { ...it.client, certified } });
-  }, security);
+  const port = new Port(
+    systemClock,
+    (it) => {
+      way.adopt(certified === undefined ? it : { ...it, client: { ...it.client, certified } });
+    },
+    security,
+  );
   const number = await port.listen("127.0.0.1", 0);
   const address = `127.0.0.1:${number}`;
   const time = { aheadMs: 0 };
   const way = new Way({
     ...parts,
-    clock: { nowMs: () => systemClock.nowMs() + time.aheadMs, wallMs: () => Date.now() },
+    clock: { ...systemClock, nowMs: () => systemClock.nowMs() + time.aheadMs },
     node: { place, others, ageMs: (name: string) => mirror?.ageMs(name) ?? 0 } as never,
     pipeline: nodeOf(members[0]!).pipeline,
     root,

@@ -46,7 +46,12 @@ export async function openDoors(
       ...place,
       security,
       random: Math.random,
-      clock: { nowMs: () => clock.nowMs(), wallMs: () => clock.wallMs() + aheadMs },
+      clock: {
+        after: clock.after.bind(clock),
+        defer: clock.defer.bind(clock),
+        nowMs: () => clock.nowMs(),
+        wallMs: () => clock.wallMs() + aheadMs,
+      },
     });
   };
   const doors = await Promise.all(group.members.map(open));

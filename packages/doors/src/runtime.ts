@@ -1,0 +1,11 @@
+import { type Clock, systemClock } from "@meridian/serving";
+
+/** A door's sources of time and randomness. A simulation passes its own. */
+export interface Runtime {
+  readonly clock: Clock;
+  /** Returns a number in `[0, 1)`. Secrets do not come from it. */
+  readonly random: () => number;
+}
+
+/** The machine's time and randomness. */
+export const systemRuntime: Runtime = { clock: systemClock, random: Math.random };
