@@ -3,6 +3,7 @@ import type { Scenario } from "./scenario.ts";
 /** All scenarios, loaded on demand. The first is the default. */
 export const scenarios: ReadonlyMap<string, () => Promise<Scenario>> = new Map([
   ["core", async () => (await import("./core/core.ts")).core],
+  ["plain", async () => (await import("./core/core.ts")).plain],
   ["hierarchy", async () => (await import("./hierarchy/hierarchy.ts")).hierarchy],
   ["settings", async () => (await import("./core/settings.ts")).settings],
   ["platform", async () => (await import("./platform/platform.ts")).platform],

@@ -5,6 +5,7 @@ import { simulate } from "./command.ts";
 /** The random scenarios, each with its number of seeds. */
 const counts = {
   core: 40,
+  plain: 20,
   hierarchy: 20,
   settings: 20,
   platform: 4,

@@ -371,6 +371,7 @@ export class Replica implements PeerHandler {
       this.traced?.hear(frame.traces, this.#applier.tree.appliedIndex);
     if (frame.liveness !== undefined) this.contact.hear(from, frame.liveness);
     if (frame.livenessAnswer) this.contact.take(frame.livenessAnswer, from === this.#soft.leader);
+    if (frame.livenessAnswer?.boundTerm === this.#soft.term) this.#writes.bind(this.#soft.term);
     // A turn is deferred only to batch input, and a lone entry has nothing to wait for.
     const isAlone =
       this.#raft.lastIndex - this.#applier.tree.appliedIndex <= 1 && !this.#queue.hasUnsent;
@@ -504,7 +505,7 @@ export class Replica implements PeerHandler {
       this.#handle(ready);
       if (this.#applier.tree.appliedIndex >= turnEnd) break;
     }
-    if (ready !== undefined) this.wake();
+    if (ready !== undefined || this.#queue.resendLost(this.#applier.appliedTerm)) this.wake();
     // Before a cluster is bootstrapped, a read would miss its initial nodes.
     const isReadable = !this.#applier.restoring && this.#applier.tree.cluster !== "";
     if (isReadable) this.#barriers.applied(this.#applier.tree.appliedIndex);
@@ -610,7 +611,9 @@ export class Replica implements PeerHandler {
         this.#applier.tree.session(session) !== undefined;
       const answer = this.contact.answerTo(from, report, this.#raft.status().safeIndex, exists);
       const { residueIndex } = this.#applier.tree;
-      this.#outbox.livenessAnswer(from, residueIndex === 0 ? answer : { ...answer, residueIndex });
+      // A backend may keep a write that this leader never appends.
+      const boundTerm = this.arbiter === undefined ? this.#soft.term : 0;
+      this.#outbox.livenessAnswer(from, { ...answer, residueIndex, boundTerm });
     }
   }
 
@@ -621,6 +624,7 @@ export class Replica implements PeerHandler {
     if (pauseMs > stallMs) this.contact.liveness.paused(pauseMs, nowMs);
     this.#sweptAtMs = nowMs;
     this.#queue.expire(nowMs);
+    this.#queue.giveUpOutlived(this.#soft.term, nowMs - this.contact.silenceMs);
     this.#barriers.expire(nowMs);
     this.contact.onSweep(nowMs, this.#raft.confirmedMs);
     this.#expiry.run();

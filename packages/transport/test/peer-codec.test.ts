@@ -132,6 +132,7 @@ const frame: fc.Arbitrary<PeerFrame> = fc.record({
       partitionState: fc.nat(3),
       safeIndex: index,
       residueIndex: index,
+      boundTerm: index,
       wallMs: index,
       answeredAtMs: fc.nat(),
       hasReserve: fc.boolean(),

@@ -30,6 +30,14 @@ export const core: Scenario = {
   },
 };
 
+/** The same group, with a caller whose writes have no numbers. */
+export const plain: Scenario = {
+  name: "plain",
+  description: "the core scenario, with writes that must not be sent twice",
+  run: (seed, trace) => new GroupRun(seed, { ...castOf(seed), hasPlainCaller: true }, trace).run(),
+  required: { "plain write across a leader change": 0.5, "snapshot install": 0.5 },
+};
+
 function castOf(seed: number): Cast {
   const draw = new Draw(seed);
   const cluster = "us-west";

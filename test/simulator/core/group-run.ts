@@ -5,6 +5,7 @@ import { Client, type Knowledge } from "./client.ts";
 import type { Strike } from "./faults.ts";
 import { changeMembers, release } from "./operator.ts";
 import { Onlooker } from "./onlooker.ts";
+import { PlainCaller } from "./plain-caller.ts";
 import { describe, type Setup } from "./setup.ts";
 import { Watcher, watchedPaths } from "./watcher.ts";
 import { type Stage, World } from "./world.ts";
@@ -19,12 +20,14 @@ const onlookerMs = 300;
 export interface Cast {
   readonly setup: Setup;
   readonly stage: Stage;
+  readonly hasPlainCaller?: boolean;
   readonly strikes: Readonly<Record<string, Strike>>;
 }
 
 /** Runs a group through the faults that the seed selects, then lets a majority recover. */
 export class GroupRun {
   readonly #world: World;
+  readonly #hasPlainCaller: boolean;
   readonly #strikes: Readonly<Record<string, Strike>>;
   readonly #random: () => number;
   readonly #knowledge: Knowledge = {
@@ -39,11 +42,12 @@ export class GroupRun {
   /** The nodes that clients may connect to. */
   #targets: readonly string[] = [];
 
-  constructor(seed: number, { setup, stage, strikes }: Cast, trace: Trace) {
+  constructor(seed: number, { setup, stage, strikes, hasPlainCaller = false }: Cast, trace: Trace) {
     for (const line of describe({ ...stage.plan, ...setup, ...stage.options.timing })) {
       trace.setup(line);
     }
     this.#strikes = strikes;
+    this.#hasPlainCaller = hasPlainCaller;
     this.#random = randomOf(seed ^ 0x0ddba11);
     this.#world = new World(seed, setup, stage, this.#random, trace);
   }
@@ -62,9 +66,13 @@ export class GroupRun {
     for (const client of this.#clients) this.#live(client, world.setup.thinkMs);
     for (const onlooker of this.#onlookers) this.#live(onlooker, onlookerMs);
     for (const watcher of this.#watchers) this.#live(watcher, world.setup.thinkMs);
+    const plain = this.#hasPlainCaller ? new PlainCaller(world) : undefined;
+    if (plain !== undefined) this.#live(plain, stepMs);
     await world.drive(1_500);
     await this.#misfortune();
     await this.#recovery();
+    plain?.check();
+    world.ledger.check();
     return this.#counts();
   }
 
@@ -207,7 +215,7 @@ export class GroupRun {
     this.#world.pick(this.#onlookers)?.look(index);
   }
 
-  #live(one: Client | Watcher | Onlooker, thinkMs: number): void {
+  #live(one: Client | Watcher | Onlooker | PlainCaller, thinkMs: number): void {
     const delayMs = Math.max(stepMs, Math.floor(this.#random() * thinkMs * 2));
     this.#world.scene.clock.after(delayMs, () => {
       one.step(this.#targets);

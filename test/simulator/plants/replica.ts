@@ -12,6 +12,15 @@ export const replicaPlants: readonly Plant[] = [
     seedsMax: 200,
   },
   {
+    name: "committed-write-sent-again",
+    what: "a write without a session is sent again before the log has shown that it is lost",
+    file: "packages/replica/src/forwarding/write-queue.ts",
+    find: "term < appliedTerm",
+    replace: "term <= appliedTerm",
+    scenario: "plain",
+    seedsMax: 100,
+  },
+  {
     name: "forward-out-of-order",
     what: "a leader takes forwarded writes in any order",
     file: "packages/replica/src/forwarding/forward-inbox.ts",

@@ -44,8 +44,9 @@ export class ForwardInbox {
     this.#members.set(from, known);
     if (forward.epoch > known.epoch) {
       known.epoch = forward.epoch;
-      known.next = termOfEpoch(forward.epoch) === term ? 1 : closed;
+      known.next = 1;
     }
+    if (termOfEpoch(known.epoch) !== term) known.next = closed;
     // The refusal includes the known epoch, so that a restarted member, which starts from the
     // term's first epoch, can skip past it.
     const refused = { epoch: known.epoch, number: forward.number, accepted: false };
@@ -70,6 +71,6 @@ export function firstEpochOf(term: number): number {
 }
 
 /** Term to which an epoch belongs. */
-function termOfEpoch(epoch: number): number {
+export function termOfEpoch(epoch: number): number {
   return Math.floor(epoch / epochsPerTerm);
 }

@@ -1,6 +1,6 @@
 import { invariant } from "@meridian/serving";
 import type { Forward, ForwardAnswer } from "@meridian/transport";
-import { firstEpochOf } from "./forward-inbox.ts";
+import { firstEpochOf, termOfEpoch } from "./forward-inbox.ts";
 import type { PendingWrite, WriteQueue } from "./write-queue.ts";
 
 /** Maximum number of forwards in flight, and maximum size of each. */
@@ -52,7 +52,7 @@ export class ForwardOutbox {
   next(nowMs: number): Forward | undefined {
     if (this.#window.length > 0 && nowMs - this.#heardAtMs > answerMaxMs) this.resume();
     if (nowMs < this.#pausedUntilMs || this.#isFull) return undefined;
-    const writes = this.#queue.takeUnsent(forwardBytesMax);
+    const writes = this.#queue.takeUnsent(forwardBytesMax, termOfEpoch(this.#epoch));
     if (writes.length === 0) return undefined;
     if (this.#window.length === 0) this.#heardAtMs = nowMs;
     this.#number += 1;
@@ -110,7 +110,7 @@ export class ForwardOutbox {
     const unanswered = this.#window;
     this.#beginEpoch();
     for (const sent of unanswered) {
-      if (mayBeTaken(sent)) this.#queue.giveUpUnrepeatable(sent.writes);
+      if (mayBeTaken(sent)) this.#queue.doubt(sent.writes);
     }
     this.#queue.rewind(unanswered.flatMap(({ writes }) => writes));
   }

@@ -36,7 +36,7 @@ export class LeaderWrites {
     if (term !== this.#term) this.#awaitedIndex = 0;
     this.#term = term;
     if (log.commitIndex < this.#awaitedIndex) return false;
-    const writes = this.#queue.takeUnsent(proposalBytesMax);
+    const writes = this.#queue.takeUnsent(proposalBytesMax, term);
     if (writes.length === 0) return false;
     const commands = writes.map(({ bytes }) => bytes);
     if (intake(commands, this.#queue.traceparentsOf(writes)) !== "accepted") {

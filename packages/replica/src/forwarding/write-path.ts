@@ -60,7 +60,13 @@ export class WritePath {
       }
       return;
     }
+    if (this.#member.arbiter === undefined) this.bind(term);
     if (this.#leaderWrites.propose(term, this.#parts.raft, this.#intake)) this.#member.wake();
+  }
+
+  /** Notes the promise of the leader of `term`; see `WriteQueue`. A witness reads no commands. */
+  bind(term: number): void {
+    if (!this.#options.witness) this.#parts.queue.boundTerm = term;
   }
 
   /** Handles the forwarded writes in a frame, and the answers to this member's own. */

@@ -15,8 +15,12 @@ export class PendingWrite {
   readonly traceparent: string;
   deadlineAtMs: number;
   done: (outcome: WriteOutcome) => void;
-  /** Whether the write has been sent to a leader at least once. */
+  /** Whether a leader may have received the write, and may still commit it. */
   sent = false;
+  /** The term for which the write was last sent. */
+  term = 0;
+  /** Since when the write is in doubt: it is not sent while the log has yet to show its fate. */
+  doubtedAtMs: number | undefined = undefined;
   settled = false;
   /** When the queue accepted the write. */
   takenAtMs = 0;
@@ -75,8 +79,16 @@ interface Issued {
  * leader receives them in this order. When the leader changes, all of them are resent, and the
  * sessions' sequence numbers filter out duplicates. As in ZooKeeper, each member responds to its
  * own clients when it applies the entry itself.
+ *
+ * A write without a session has no such number, so the queue learns its fate from the log. Suppose
+ * it was sent for term 7, whose leader has promised to append it in that term or never. The terms
+ * of a log never decrease. So once this member has applied an entry of term 8 without meeting the
+ * write, the write can never commit, and is sent again.
  */
 export class WriteQueue {
+  /** The latest term whose leader has made that promise. */
+  boundTerm: number = -1;
+  readonly #doubted = new Set<PendingWrite>();
   readonly #limits: Required<WriteQueueLimits>;
   readonly #nowMs: () => number;
   readonly #rate: DrainRate;
@@ -134,7 +146,8 @@ export class WriteQueue {
   /** Whether any write has not been sent to the current leader yet. */
   get hasUnsent(): boolean {
     for (let place = this.#sentUpTo; place < this.#order.length; place += 1) {
-      if (this.#order[place]?.settled === false) return true;
+      const write = this.#order[place];
+      if (write?.settled === false && write.doubtedAtMs === undefined) return true;
       this.#sentUpTo = place + 1;
     }
     return false;
@@ -178,19 +191,20 @@ export class WriteQueue {
   }
 
   /**
-   * Returns the next unsent writes and marks them as sent. Returns at most `bytesMax` bytes, but at
-   * least one write.
+   * Returns the next unsent writes and marks them as sent for `term`. Returns at most `bytesMax`
+   * bytes, but at least one write.
    */
-  takeUnsent(bytesMax: number): readonly PendingWrite[] {
+  takeUnsent(bytesMax: number, term: number): readonly PendingWrite[] {
     const taken: PendingWrite[] = [];
     let bytes = 0;
     while (this.#sentUpTo < this.#order.length) {
       const write = this.#order[this.#sentUpTo];
       if (write === undefined) break;
-      if (!write.settled) {
+      if (!write.settled && write.doubtedAtMs === undefined) {
         bytes += write.bytes.byteLength;
         if (taken.length > 0 && bytes > bytesMax) break;
         write.sent = true;
+        write.term = term;
         taken.push(write);
       }
       this.#sentUpTo += 1;
@@ -210,17 +224,50 @@ export class WriteQueue {
   /** Resends every retryable write after the leader changed or responses were lost. */
   resendAll(): void {
     this.#sentUpTo = 0;
-    this.giveUpUnrepeatable(this.#order);
+    this.doubt(this.#order);
   }
 
   /**
-   * Marks writes that a leader may have accepted. Writes that must not be retried complete with an
-   * unknown outcome.
+   * Marks writes that a leader may have accepted. Those that must not be applied twice wait for
+   * their fate, or complete with an unknown outcome if the log cannot show it.
    */
-  giveUpUnrepeatable(writes: readonly PendingWrite[]): void {
+  doubt(writes: readonly PendingWrite[]): void {
     for (const write of writes) {
-      if (write.settled || !write.sent || write.repeatable) continue;
-      this.#settle(write, { kind: "unknown" });
+      if (write.settled || !write.sent || write.repeatable || this.#doubted.has(write)) continue;
+      if (write.term === this.boundTerm) {
+        write.doubtedAtMs = this.#nowMs();
+        this.#doubted.add(write);
+      } else this.#settle(write, { kind: "unknown" });
+    }
+  }
+
+  /**
+   * Queues the doubted writes of terms before `appliedTerm` again, and returns whether there were
+   * any. `applied` must have seen every command since they were sent, with no snapshot between.
+   */
+  resendLost(appliedTerm: number): boolean {
+    if (this.#doubted.size === 0) return false;
+    const lost = new Set([...this.#doubted].filter(({ term }) => term < appliedTerm));
+    if (lost.size === 0) return false;
+    for (const write of lost) {
+      this.#doubted.delete(write);
+      [write.sent, write.doubtedAtMs] = [false, undefined];
+    }
+    // They go to the end, because a rewind relies on the order in which writes were sent.
+    const isKept = (write: PendingWrite): boolean => !lost.has(write);
+    this.#sentUpTo = this.#order.slice(0, this.#sentUpTo).filter(isKept).length;
+    this.#order = [...this.#order.filter(isKept), ...lost];
+    return true;
+  }
+
+  /**
+   * Ends the doubts that the leader of `term` has outlived, with an unknown outcome. Only a
+   * connection broke, so no later term is coming to decide them.
+   */
+  giveUpOutlived(term: number, heardAtMs: number): void {
+    for (const write of this.#doubted) {
+      const isOutlived = write.term === term && (write.doubtedAtMs ?? Infinity) < heardAtMs;
+      if (isOutlived) this.#settle(write, { kind: "unknown" });
     }
   }
 
@@ -290,6 +337,7 @@ export class WriteQueue {
   #settle(write: PendingWrite, outcome: WriteOutcome): void {
     invariant(!write.settled, "a write is answered once");
     write.settled = true;
+    if (write.doubtedAtMs !== undefined) this.#doubted.delete(write);
     this.#bytes -= write.bytes.byteLength;
     this.#settledCount += 1;
     invariant(this.size > 0 || this.#bytes === 0, "an empty write queue counts no bytes");

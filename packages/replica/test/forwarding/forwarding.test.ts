@@ -226,3 +226,10 @@ test("a member that started again is heard although the leader knows later epoch
   reborn.talk();
   expect(reborn.log).toEqual([2]);
 });
+
+test("an epoch that the leader has begun ends with its term", () => {
+  const pair = new Pair();
+  for (const number of [1, 2]) pair.write(number);
+  pair.forwards().forEach((forward, at) => pair.offer(forward, term + at));
+  expect(pair.log).toEqual([1]);
+});

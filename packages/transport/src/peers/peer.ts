@@ -110,6 +110,8 @@ export interface LivenessAnswer {
   readonly hasReserve?: boolean;
   /** For how long a quorum's confirmation of the leader is overdue; 0 or absent if it is not. */
   readonly overdueMs?: number;
+  /** The leader's term, if writes forwarded for it take effect only as its entries; otherwise 0. */
+  readonly boundTerm?: number;
 }
 
 /** How far another region has persisted this cluster's log. */

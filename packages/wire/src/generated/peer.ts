@@ -958,6 +958,11 @@ export interface ILivenessAnswer {
    * renewing sessions that much sooner.
    */
   readonly overdueMs: number;
+  /**
+   * The leader's term, if writes forwarded for that term take effect only as entries of that term.
+   * It is 0 from a leader that passes writes to a backend, and from earlier releases.
+   */
+  readonly boundTerm: number;
   /** Whether locks and elections may add data despite `growth_refusal`. */
   readonly hasReserve: boolean;
   /** The leader's monotonic clock in milliseconds if the member's clock seems off, otherwise 0. */
@@ -1012,6 +1017,9 @@ export function writeLivenessAnswer(m: Encodable<ILivenessAnswer>, w: Writer): v
   if (m.overdueMs !== undefined && m.overdueMs !== 0) {
     w.uint64(64, m.overdueMs);
   }
+  if (m.boundTerm !== undefined && m.boundTerm !== 0) {
+    w.uint64(72, m.boundTerm);
+  }
   if (m.hasReserve !== undefined && m.hasReserve !== false) {
     w.bool(168, m.hasReserve);
   }
@@ -1037,6 +1045,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
   const silencesValue: ISessionSilence[] = [];
   let growthRefusalValue = "";
   let overdueMsValue = 0;
+  let boundTermValue = 0;
   let hasReserveValue = false;
   let answeredAtMsValue = 0;
   const marksValue: ISettleMark[] = [];
@@ -1073,6 +1082,9 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
       case 64:
         overdueMsValue = readUint64(r);
         break;
+      case 72:
+        boundTermValue = readUint64(r);
+        break;
       case 168:
         hasReserveValue = r.uint32() !== 0;
         break;
@@ -1097,6 +1109,7 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
     silences: silencesValue,
     growthRefusal: growthRefusalValue,
     overdueMs: overdueMsValue,
+    boundTerm: boundTermValue,
     hasReserve: hasReserveValue,
     answeredAtMs: answeredAtMsValue,
     marks: marksValue,

@@ -2596,6 +2596,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 silences: { rule: "repeated", type: "SessionSilence", id: 6 },
                 growthRefusal: { type: "string", id: 7, protoName: "growth_refusal" },
                 overdueMs: { type: "uint64", id: 8, protoName: "overdue_ms" },
+                boundTerm: { type: "uint64", id: 9, protoName: "bound_term" },
                 hasReserve: { type: "bool", id: 21, protoName: "has_reserve" },
                 answeredAtMs: { type: "uint64", id: 20, protoName: "answered_at_ms" },
                 marks: { rule: "repeated", type: "SettleMark", id: 22 },
