@@ -241,6 +241,9 @@ export class OtherClusters {
     const { deadlineAtMs, signal, isRepeatable, tried } = options;
     const { clock } = this.#options;
     const sinceMs = clock.nowMs();
+    // A write that cannot be repeated gives its member time to find the leader and learn its fate.
+    const graceMs = isRepeatable ? 0 : silentMs;
+    let outdoneAtMs = Infinity;
     const abandoned = new AbortController();
     const isBetter = (it: Known): boolean => (member.isSuspected ? isReady(it) : it.isFit);
     const hasBetter = (): boolean =>
@@ -255,9 +258,10 @@ export class OtherClusters {
       const stop = this.#watch(() => {
         const { isLost, isUnfit } = member.health;
         if (clock.nowMs() - sinceMs >= delayedMs) this.#use(cluster, options.isDirect);
+        outdoneAtMs = isUnfit && hasBetter() ? Math.min(outdoneAtMs, clock.nowMs()) : Infinity;
         if (clock.nowMs() >= deadlineAtMs) {
           abandon(new MeridianError("DEADLINE", `${member.node} did not respond in time`));
-        } else if (this.#isClosed || isLost || (isRepeatable && isUnfit && hasBetter())) {
+        } else if (this.#isClosed || isLost || clock.nowMs() >= outdoneAtMs + graceMs) {
           abandon(unknown(member, undefined));
         }
       });
@@ -485,6 +489,6 @@ function unavailable(
 }
 
 function unknown({ node }: ClusterMember, cause: MeridianError | undefined): MeridianError {
-  const message = `${node} stopped responding, and may have applied the request`;
+  const message = `${node} stopped responding or lost its leader, and may have applied the request`;
   return new MeridianError("UNKNOWN", message, { cause });
 }

@@ -234,3 +234,23 @@ test.each([true, false])("a silent cluster is given up within 2 s (known: %s)", 
   await warm(6_000);
   expect(await call(options)).toBe("eu1");
 });
+
+test.each([
+  [1_000, "eu1"],
+  [15_000, "UNKNOWN"],
+])("a write at a member that misses the new leader for %i ms ends as %s", async (forMs, end) => {
+  const { others, time, clock, leaderless, warm } = platform();
+  await warm();
+  const asked: string[] = [];
+  const attempt = async ({ node }: { node: string }): Promise<string> => {
+    asked.push(node);
+    leaderless.add(node);
+    await sleep(clock, forMs);
+    leaderless.clear();
+    await sleep(clock, 10_000);
+    return node;
+  };
+  const outcome = others.call("global", attempt, { deadlineAtMs: Infinity, isRepeatable: false });
+  expect(await time.settled(outcome.catch(({ code }: MeridianError) => code))).toBe(end);
+  expect(asked).toEqual(["eu1"]);
+});
