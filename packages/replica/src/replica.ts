@@ -505,7 +505,7 @@ export class Replica implements PeerHandler {
       this.#handle(ready);
       if (this.#applier.tree.appliedIndex >= turnEnd) break;
     }
-    if (ready !== undefined || this.#queue.resendLost(this.#applier.appliedTerm)) this.wake();
+    if (ready !== undefined) this.wake();
     // Before a cluster is bootstrapped, a read would miss its initial nodes.
     const isReadable = !this.#applier.restoring && this.#applier.tree.cluster !== "";
     if (isReadable) this.#barriers.applied(this.#applier.tree.appliedIndex);
@@ -537,7 +537,9 @@ export class Replica implements PeerHandler {
     if (persist !== undefined) this.#persister.push(persist);
     for (const read of reads) this.#barriers.answer(read);
     this.traced?.committed(committed.at(-1)?.index ?? 0);
-    if (committed.length > 0) this.#applier.apply(committed);
+    if (committed.length === 0) return;
+    this.#applier.apply(committed);
+    if (this.#queue.resendLost(this.#applier.appliedTerm)) this.wake();
   }
 
   /** Whether the group has committed entries, and this member none. It must win no election. */

@@ -120,7 +120,7 @@ export class AdminPages {
     });
     // TLS may be in the middle of delivering records. A session started now would receive the next
     // record before the bytes buffered in the socket.
-    if (isHttp2) return void this.#clock.defer(() => this.#adoptHttp2(socket));
+    if (isHttp2) return this.#clock.defer(() => this.#adoptHttp2(socket));
     this.#server.emit("connection", socket);
     // An explicitly paused socket does not resume automatically.
     socket.resume();

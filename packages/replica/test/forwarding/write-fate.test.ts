@@ -42,7 +42,9 @@ async function stage(seed: number, options: Partial<GroupOptions> = {}) {
     await scene.run(2_000);
     const { names = [] } = group.member(followers[0]!).tree.children(root) ?? {};
     const times = (at: number) => names.filter((name) => name.startsWith(`w${at}-`)).length;
-    return [...new Set(answers.map((answer, at) => `${answer} ${times(at)}`))].toSorted();
+    return [...new Set(answers.map((answer, at) => `${answer} ${times(at)}`))].toSorted((a, b) =>
+      a < b ? -1 : 1,
+    );
   };
   const replaced = () =>
     scene.until("another member leads", () =>
