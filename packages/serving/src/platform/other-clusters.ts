@@ -241,13 +241,16 @@ export class OtherClusters {
     const { deadlineAtMs, signal, isRepeatable, tried } = options;
     const { clock } = this.#options;
     const sinceMs = clock.nowMs();
-    // A write that cannot be repeated gives its member time to find the leader and learn its fate.
-    const graceMs = isRepeatable ? 0 : silentMs;
     let outdoneAtMs = Infinity;
     const abandoned = new AbortController();
     const isBetter = (it: Known): boolean => (member.isSuspected ? isReady(it) : it.isFit);
-    const hasBetter = (): boolean =>
-      this.#ranked(cluster, options).some((it) => !tried.has(it.node) && isBetter(it));
+    // A call that cannot move on gives its member time to find the leader and learn its fate.
+    const isOutdone = (): boolean => {
+      const better = member.health.isUnfit ? this.#ranked(cluster, options).filter(isBetter) : [];
+      outdoneAtMs = better.length > 0 ? Math.min(outdoneAtMs, clock.nowMs()) : Infinity;
+      const canMove = isRepeatable && better.some(({ node }) => !tried.has(node));
+      return canMove || clock.nowMs() >= outdoneAtMs + silentMs;
+    };
     return new Promise<T>((resolve, reject) => {
       const abandon = (error: MeridianError): void => {
         end();
@@ -256,12 +259,10 @@ export class OtherClusters {
       };
       const cancel = (): void => abandon(new MeridianError("UNKNOWN", "cancelled by the caller"));
       const stop = this.#watch(() => {
-        const { isLost, isUnfit } = member.health;
         if (clock.nowMs() - sinceMs >= delayedMs) this.#use(cluster, options.isDirect);
-        outdoneAtMs = isUnfit && hasBetter() ? Math.min(outdoneAtMs, clock.nowMs()) : Infinity;
         if (clock.nowMs() >= deadlineAtMs) {
           abandon(new MeridianError("DEADLINE", `${member.node} did not respond in time`));
-        } else if (this.#isClosed || isLost || clock.nowMs() >= outdoneAtMs + graceMs) {
+        } else if (this.#isClosed || member.health.isLost || isOutdone()) {
           abandon(unknown(member, undefined));
         }
       });

@@ -254,3 +254,16 @@ test.each([
   expect(await time.settled(outcome.catch(({ code }: MeridianError) => code))).toBe(end);
   expect(asked).toEqual(["eu1"]);
 });
+
+test("a call leaves a deposed leader although the others have refused it", async () => {
+  const { others, time, leaderless, warm } = platform({ eu1: 2, us1: 80 });
+  await warm();
+  leaderless.add("us1");
+  const refusal = new MeridianError("NOT_LEADER", "an election is under way");
+  const outcome = others.call(
+    "global",
+    ({ node }) => (node === "eu1" ? Promise.reject(refusal) : new Promise(() => {})),
+    { deadlineAtMs: 30_000, isRepeatable: true },
+  );
+  await expect(time.settled(outcome)).rejects.toMatchObject({ code: "UNKNOWN" });
+});
