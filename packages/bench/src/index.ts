@@ -10,9 +10,13 @@ export {
 } from "./peers/zookeeper-programs.ts";
 export { configText } from "./peers/zookeeper-settings.ts";
 export { programs } from "./programs.ts";
+export { compareFailovers, failoverColumns } from "./failover/comparison.ts";
+export { failoverRows } from "./failover/rows.ts";
 export { compareRegions, missingForRegions } from "./regions/comparison.ts";
 export { type Column, columns as regionColumns } from "./regions/deployment.ts";
 export {
+  failoverMarkdownOf,
+  failoverMarkers,
   regionCaveatsOf,
   regionCellsOf,
   regionMarkdownOf,

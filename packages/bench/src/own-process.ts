@@ -52,6 +52,14 @@ export class OwnProcess {
     this.#child?.kill(signal);
   }
 
+  /** Sends SIGTERM, and SIGKILL after `graceMs`. Resolves when the process has exited. */
+  async stop(graceMs: number): Promise<void> {
+    const timer = setTimeout(() => this.signal("SIGKILL"), graceMs);
+    this.signal("SIGTERM");
+    await this.#exited;
+    clearTimeout(timer);
+  }
+
   /** Kills the process. Resolves when it has exited. */
   async kill(): Promise<void> {
     this.signal("SIGKILL");

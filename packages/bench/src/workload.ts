@@ -55,6 +55,16 @@ export interface LoadResult {
   readonly longestGapMs: number;
   /** When events happened, on the machine's monotonic clock, if two processes share the work. */
   readonly timesMs?: readonly number[];
+  /** Every call, in the order of their start, if the load records them. */
+  readonly calls?: readonly TimedCall[];
+}
+
+/** One call, on the machine's monotonic clock. */
+export interface TimedCall {
+  readonly beganMs: number;
+  readonly endedMs: number;
+  /** Whether it was acknowledged before its deadline. */
+  readonly isDone: boolean;
 }
 
 /** Percentiles of latencies, in microseconds. */

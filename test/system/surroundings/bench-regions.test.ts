@@ -1,9 +1,9 @@
-/** Tests `meridian bench compare --regions` on the network of packets. No figures are checked. */
+/** Tests `meridian bench compare --regions` on the network of packets. No times are checked. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
-import { regionMarkers, type RegionReport } from "@meridian/bench";
+import { failoverMarkers, regionMarkers, type RegionReport } from "@meridian/bench";
 
 import { whyNoWan } from "../../wan/wan.ts";
 import { processesNaming } from "../support/process-table.ts";
@@ -32,6 +32,25 @@ test("a row is measured at a door, can be embedded, and leaves nothing", async (
   const shown = await meridianOk([...command, "--from", result, "--embed", page]);
   expect(shown).toMatch(/^write-east +ms +[\d,.]+ +20$/m);
   expect(readFileSync(page, "utf8")).toContain("| write (ms) | east |");
+});
+
+test("a killed leader fails no write at a voter's etcd door", async ({ skip }) => {
+  const reason = whyNoWan();
+  if (reason !== undefined) skip(reason);
+  await using scratch = new Scratch("bench-failover");
+  const data = join(scratch.path, "data");
+  const choice = "--only three-killed --systems etcd-door --trials 1 --seconds 6".split(" ");
+  const text = await meridianOk([...command, "--failover", ...choice, "--data", data, "-ojson"], {
+    deadlineMs: 100_000,
+  });
+  expect(processesNaming(data)).toEqual([]);
+
+  const [result, page] = [join(scratch.path, "result.json"), join(scratch.path, "page.md")];
+  writeFileSync(result, text);
+  writeFileSync(page, `${failoverMarkers.begin}\n${failoverMarkers.end}\n`);
+  const shown = await meridianOk([...command, "--failover", "--from", result, "--embed", page]);
+  expect(shown).toMatch(/^three-killed-failed +0$/m);
+  expect(readFileSync(page, "utf8")).toContain("| three nodes, killed: median pause (ms)");
 });
 
 test("a missing peer is named with its remedy before anything starts", async () => {

@@ -10,6 +10,9 @@ const guardArgs = ["--pdeathsig", "KILL", "--"];
 /** Number of lines of a server's output to keep for diagnosing a failed start. */
 const keptLines = 20;
 
+/** The time that Kubernetes gives a process to stop. */
+const stopMs = 30_000;
+
 /** Options for `PeerServer`. */
 export interface PeerServerOptions {
   readonly name: string;
@@ -58,6 +61,12 @@ export class PeerServer implements ServerProcess {
       ? { program: guard, args: [...guardArgs, command, ...args] }
       : { program: command, args };
     this.#process.start({ ...line, hasChannel: false, cores });
+  }
+
+  /** Stops the server as an operator would, and starts it again. */
+  async restart(): Promise<void> {
+    await this.#process.stop(stopMs);
+    this.start();
   }
 
   kill(): Promise<void> {

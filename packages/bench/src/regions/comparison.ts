@@ -38,24 +38,12 @@ interface Part {
  * its cause. If the signal is aborted, the report has the cells so far.
  */
 export async function compareRegions(options: RegionOptions): Promise<RegionReport> {
-  const { columns, seconds, signal, say } = options;
-  const versions: Record<string, string> = {
-    node: process.versions.node,
-    meridian: options.version,
-  };
-  for (const [peer, found] of peersOf(columns)) if (found.installed) versions[peer] = found.version;
-  const origin = {
-    machine: machine(),
-    date: new Date().toISOString(),
-    rounds: 1,
-    seconds,
-    versions,
-  };
+  const { signal, say } = options;
+  const origin = beginReport(options);
   const rows = options.rows.map(({ name, title, from, statistic, distanceMs }) => {
     const cells: Partial<Record<Column, Cell>> = {};
     return { name, title, from, unit: statistic === "rate" ? "op/s" : "ms", distanceMs, cells };
   });
-  process.setMaxListeners(Math.max(process.getMaxListeners(), exitListenersMax));
   const parts = partsOf(options);
   const total = parts.reduce((sum, part) => sum + part.rows.length * part.columns.length, 0);
   let done = 0;
@@ -75,7 +63,17 @@ export async function compareRegions(options: RegionOptions): Promise<RegionRepo
         for (const column of part.columns) record(row, column, failureOf(error));
     });
   }
-  return { ...origin, columns, rows, ...(signal.aborted && { interrupted: true }) };
+  return { ...origin, rows, ...(signal.aborted && { interrupted: true }) };
+}
+
+/** Prepares this process for a comparison, and returns all of its report but the rows. */
+export function beginReport(options: Omit<RegionOptions, "rows">): Omit<RegionReport, "rows"> {
+  const { columns, seconds, version } = options;
+  const versions: Record<string, string> = { node: process.versions.node, meridian: version };
+  for (const [peer, found] of peersOf(columns)) if (found.installed) versions[peer] = found.version;
+  process.setMaxListeners(Math.max(process.getMaxListeners(), exitListenersMax));
+  const date = new Date().toISOString();
+  return { machine: machine(), date, rounds: 1, seconds, versions, columns };
 }
 
 /** Lists what this machine lacks to measure the columns, each with its remedy. */
@@ -88,7 +86,9 @@ export function missingForRegions(columns: readonly Column[]): readonly string[]
 }
 
 function peersOf(columns: readonly Column[]): readonly (readonly [PeerName, Installation])[] {
-  const chosen = peerNames.filter((peer) => columns.includes(peer));
+  const chosen = peerNames.filter((peer) =>
+    columns.some((it) => it === peer || it === `${peer}-short`),
+  );
   return chosen.map((peer) => [peer, peer === "etcd" ? findEtcd(etcdProgram()) : findZookeeper()]);
 }
 

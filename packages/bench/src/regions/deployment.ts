@@ -12,7 +12,7 @@ export const columns = [
 ] as const;
 
 /** A system of the table: a server, and the protocol in which it is called. */
-export type Column = (typeof columns)[number];
+export type Column = (typeof columns)[number] | "etcd-short";
 
 /** What a deployment needs to know of its surroundings. */
 export interface Ground {
@@ -36,7 +36,7 @@ interface Server {
 /** The servers of one system across the sites. Its configuration files are written. */
 export interface Deployment {
   readonly servers: readonly Server[];
-  /** The protocol and addresses of the voters. The first is meant to lead. */
+  /** The protocol and addresses of the voters. The first, or one on its host, is meant to lead. */
   readonly protocol: Protocol;
   readonly voters: readonly string[];
   /** Returns where the clients of a column connect from a site. */

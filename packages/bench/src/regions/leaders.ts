@@ -5,7 +5,7 @@ import { askEtcd } from "../peers/etcd.ts";
 import { askZookeeper, stateOf } from "../peers/four-letter-word.ts";
 import type { Protocol } from "./caller.ts";
 
-/** Asks whether the first of a cluster's voters leads. In etcd, it also moves the lead there. */
+/** Asks whether the site of a cluster's first voter leads. In etcd, it also moves the lead there. */
 export const leads: Readonly<Record<Protocol, (voters: readonly string[]) => Promise<boolean>>> = {
   async zookeeper([first = ""]) {
     return stateOf(await askZookeeper(first, "srvr"))?.mode === "leader";
@@ -19,12 +19,13 @@ export const leads: Readonly<Record<Protocol, (voters: readonly string[]) => Pro
     await Promise.all(others.map((address) => askEtcd(address, methods.moveLeader, request)));
     return false;
   },
-  async meridian([first = ""]) {
-    const channel = openChannel(first);
-    try {
-      return (await channel.status({ deadlineMs: 2_000 })).state === "leader";
-    } finally {
-      channel.close();
+  async meridian(voters) {
+    const hosts = voters.map((address) => address.split(":")[0]);
+    for (const address of voters.filter((_, at) => hosts[at] === hosts[0])) {
+      const channel = openChannel(address);
+      const { state } = await channel.status({ deadlineMs: 2_000 }).finally(() => channel.close());
+      if (state === "leader") return true;
     }
+    return false;
   },
 };

@@ -8,7 +8,7 @@ import { type Marks, servePlans } from "../load/serve.ts";
 import { Tally } from "../load/tally.ts";
 import { standardValueBytes } from "../row.ts";
 import { machineMs, until } from "../waiting.ts";
-import type { LoadResult } from "../workload.ts";
+import type { LoadResult, TimedCall } from "../workload.ts";
 import type { Caller, Protocol, Target } from "./caller.ts";
 import { openers } from "./callers.ts";
 import { leads } from "./leaders.ts";
@@ -23,6 +23,8 @@ export type Task =
   | { readonly kind: "change"; readonly count: number }
   /** Reports when each of `count` events arrived. The watch is ready at `onMeasuring`. */
   | { readonly kind: "watch"; readonly count: number }
+  /** Begins a write at fixed intervals, whatever becomes of the others, and reports each. */
+  | { readonly kind: "steady"; readonly seconds: number }
   /** Begins one write after another, and reports when the first was acknowledged. */
   | { readonly kind: "recover" };
 
@@ -35,6 +37,8 @@ const keys = 500;
 const largeBytes = 500_000;
 /** Time between two changes of a watched key, and between two attempts during an outage. */
 const periodMs = 50;
+/** The deadline of a steady write. It exceeds the seven seconds after which etcd gives up. */
+const callMs = 10_000;
 const patience = { deadlineMs: 45_000, periodMs: 250, signal: new AbortController().signal };
 
 let connected: Caller | undefined;
@@ -59,6 +63,11 @@ servePlans(async (plan: Plan, marks) => {
       return timed(await change(caller, `${parent}/watched`, plan.count));
     case "watch":
       return timed(await watch(caller, `${parent}/watched`, plan.count, marks));
+    case "steady":
+      return {
+        ...timed([]),
+        calls: await steady(operationsOf(caller, parent).write, plan.seconds),
+      };
     case "recover":
       return timed([await recover(caller, `${parent}/0`)]);
   }
@@ -134,6 +143,23 @@ async function watch(caller: Caller, path: string, count: number, marks: Marks):
   marks.onMeasuring();
   while (timesMs.length < count) await sleep(periodMs);
   return timesMs;
+}
+
+async function steady(
+  write: (n: number) => Promise<unknown>,
+  seconds: number,
+): Promise<TimedCall[]> {
+  const call = async (n: number): Promise<TimedCall> => {
+    const beganMs = machineMs();
+    const outcome = Promise.race([write(n).then(() => true), sleep(callMs, false)]);
+    return { beganMs, isDone: await outcome.catch(() => false), endedMs: machineMs() };
+  };
+  const calls: Promise<TimedCall>[] = [];
+  for (const sinceMs = machineMs(); calls.length * periodMs < 1_000 * seconds;) {
+    calls.push(call(calls.length));
+    await sleep(Math.max(0, sinceMs + calls.length * periodMs - machineMs()));
+  }
+  return await Promise.all(calls);
 }
 
 /** Attempts overlap, because etcd holds a write that went to the lost leader for seven seconds. */

@@ -86,7 +86,7 @@ export function cellOf(
 }
 
 /** Returns the cell of a measurement that threw. */
-export function failureOf(error: unknown): Cell {
+export function failureOf(error: unknown): { readonly failure: string } {
   const message = error instanceof Error ? error.message : String(error);
   return { failure: message.replace("\n", ": ").replaceAll(/\s+/g, " ").trim() };
 }
@@ -129,7 +129,7 @@ async function loseRegion(
 }
 
 /** Waits for every task even if one fails, because a loader must not get two tasks at a time. */
-async function all<T>(tasks: readonly Promise<T>[]): Promise<T[]> {
+export async function all<T>(tasks: readonly Promise<T>[]): Promise<T[]> {
   await Promise.allSettled(tasks);
   return await Promise.all(tasks);
 }

@@ -15,12 +15,15 @@ const parent = "/bench";
  * Three etcd voters. Its tuning guide asks for heartbeats about a round trip apart and an election
  * timeout of ten round trips. With 100 ms between the farthest voters, those are the defaults.
  */
-export function etcdDeployment({ directory, hostOf }: Ground): Deployment {
+export function etcdDeployment(
+  { directory, hostOf }: Ground,
+  flags: readonly string[] = [],
+): Deployment {
   const hosts = worldVoters.map((site) => hostOf(site));
   const voters = hosts.map((host, place) => `${host}:${etcdPorts(basePort, place).client}`);
   const servers = worldVoters.map((site, place) => {
     const args = etcdArguments({ basePort, place, servers: 3, hosts }, join(directory, site));
-    return { name: `etcd-${site}`, site, command: [etcdProgram(), ...args] };
+    return { name: `etcd-${site}`, site, command: [etcdProgram(), ...args, ...flags] };
   });
   // A site without a voter calls the leader, which is the shortest way for a write.
   const addressOf = (site: Site): string => voters[Math.max(0, worldVoters.indexOf(site))] ?? "";

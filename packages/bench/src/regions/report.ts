@@ -30,11 +30,18 @@ export const regionMarkers: Markers = {
   end: "<!-- bench regions: end -->",
 };
 
+/** The lines between which a Markdown file holds the table of failovers. */
+export const failoverMarkers: Markers = {
+  begin: "<!-- bench failover: begin -->",
+  end: "<!-- bench failover: end -->",
+};
+
 const titles: Readonly<Record<Column, string>> = {
   "zookeeper-door": "ZooKeeper door",
   zookeeper: "ZooKeeper",
   "etcd-door": "etcd door",
   etcd: "etcd",
+  "etcd-short": "etcd, 400 ms",
   sdk: "SDK",
   plain: "plain gRPC",
 };
@@ -77,6 +84,20 @@ export function regionMarkdownOf(report: RegionReport): string {
     row.from,
     ...regionCellsOf(row, columns),
   ]);
+  return markdownOf(report, [head, ...lines]);
+}
+
+/** Like `regionMarkdownOf`, for failovers, which have one site of callers and no distance. */
+export function failoverMarkdownOf(report: RegionReport): string {
+  const { columns, rows } = report;
+  const lines = rows.map(({ title, unit, cells }) => [
+    `${title} (${unit})`,
+    ...columns.map((column) => cellText(cells[column])),
+  ]);
+  return markdownOf(report, [["", ...columns.map((column) => titles[column])], ...lines]);
+}
+
+function markdownOf(report: RegionReport, table: readonly (readonly string[])[]): string {
   const caveats = regionCaveatsOf(report).map((line) => wrapped([line]));
-  return `${[tableOf([head, ...lines]), ...caveats, originOf(report)].join("\n\n")}\n`;
+  return `${[tableOf(table), ...caveats, originOf(report)].join("\n\n")}\n`;
 }

@@ -28,7 +28,7 @@ export class Testbed implements AsyncDisposable {
   readonly #signal: AbortSignal;
   readonly #directory: string;
   readonly #deployment: Deployment;
-  readonly #servers: PeerServer[] = [];
+  #servers: PeerServer[] = [];
   readonly #loaders = new Map<string, LoaderProcess>();
   readonly #removeData = (): void =>
     rmSync(this.#directory, { recursive: true, force: true, maxRetries: 5 });
@@ -73,6 +73,18 @@ export class Testbed implements AsyncDisposable {
       if (from === site || to === site) await this.#network.cut(from, to);
   }
 
+  /** Kills the servers of a site. Its network stays, so their connections are reset. */
+  async kill(site: Site): Promise<void> {
+    const lost = this.#serversIn(site);
+    this.#servers = this.#servers.filter((server) => !lost.includes(server));
+    await Promise.all(lost.map((server) => server.kill()));
+  }
+
+  /** Stops all servers of a site at once with SIGTERM, and starts each again when it has exited. */
+  async restart(site: Site): Promise<void> {
+    await Promise.all(this.#serversIn(site).map((server) => server.restart()));
+  }
+
   /** Runs a task at the client of a column in a site. Rejects with the cause of a failure. */
   run(column: Column, site: Site, task: Task, onMeasuring?: () => void): Promise<LoadResult> {
     const target = this.#deployment.targetOf(column, site);
@@ -84,6 +96,10 @@ export class Testbed implements AsyncDisposable {
     await Promise.all(this.#servers.map((server) => server.kill()));
     this.#removeData();
     process.off("exit", this.#removeData);
+  }
+
+  #serversIn(site: Site): readonly PeerServer[] {
+    return this.#servers.filter(({ address }) => address === this.#network.addressOf(site));
   }
 
   #launch(areLate: boolean): void {
@@ -109,7 +125,7 @@ export class Testbed implements AsyncDisposable {
     const loader = this.#loaders.get(`${owner} ${site}`) ?? new LoaderProcess({ command, args });
     this.#loaders.set(`${owner} ${site}`, loader);
     const loadSeconds = plan.kind === "load" ? plan.load.warmUpSeconds + plan.load.seconds : 0;
-    const deadlineMs = graceMs + 1_000 * loadSeconds;
+    const deadlineMs = graceMs + 1_000 * (plan.kind === "steady" ? plan.seconds : loadSeconds);
     const deadline = AbortSignal.timeout(deadlineMs);
     try {
       const signal = AbortSignal.any([this.#signal, deadline]);

@@ -51,6 +51,8 @@ export async function runComparison<Report extends AnyReport>(
   options: CompareOptions,
 ): Promise<ExitCode> {
   const { from, output, embed: page } = options;
+  if (options.trials !== undefined && !options.failover)
+    throw usageError("--trials needs --failover");
   const show = (report: Report): Promise<void> => {
     if (output === "json") return printJson(report);
     return print(output === "markdown" ? kind.markdown(report) : kind.text(report));

@@ -23,6 +23,8 @@ export interface RunOptions extends PlatformChoice {
 export interface CompareOptions {
   readonly peers: string;
   readonly regions?: true;
+  readonly failover?: true;
+  readonly trials?: number | undefined;
   readonly systems?: string | undefined;
   readonly only?: string | undefined;
   readonly seconds: number;

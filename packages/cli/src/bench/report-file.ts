@@ -1,4 +1,4 @@
-import { regionColumns, type RegionReport, type Report } from "@meridian/bench";
+import { failoverColumns, type RegionReport, type Report } from "@meridian/bench";
 import { readText } from "@meridian/input";
 import { readDocument } from "@meridian/input/document";
 import * as z from "zod";
@@ -53,7 +53,7 @@ const cell = z.union([
 
 const regionFigures = z.looseObject({
   ...origin,
-  columns: z.array(z.enum(regionColumns)),
+  columns: z.array(z.enum(failoverColumns)),
   rows: z.array(
     row
       .pick({ name: true, title: true, unit: true })

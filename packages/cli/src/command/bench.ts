@@ -84,6 +84,25 @@ Examples:
   });
 }
 
+const compareHelp = `
+Starts three servers of each system on loopback, with default durability, and tests them in turn.
+Systems that are not installed are skipped. A ratio is the median over the rounds; above 1, Meridian
+is better. In parentheses are the servers' processor time per operation, and the range of a ratio.
+The floor is a bare Node program that replicates writes over HTTP/2 to a quorum of disks.
+An interrupted run prints the figures so far.
+
+With --regions, one system at a time runs in network namespaces, between which packets are delayed.
+This takes about nine minutes, and needs Linux, root, Go and the selected systems.
+With --failover, all rows take about four hours, and --systems also accepts etcd-short.
+
+Examples:
+  $ meridian bench compare --quick
+  $ meridian bench compare -o json > result.json
+  $ meridian bench compare --from result.json -o markdown
+  $ meridian bench compare --only write,latency --peers zookeeper --seconds 10
+  $ meridian bench compare --regions --only write,lock --systems etcd-door,etcd
+  $ meridian bench compare --failover --only three-silent --trials 3`;
+
 function addCompare(bench: Command): void {
   bench
     .command("compare")
@@ -98,6 +117,19 @@ function addCompare(bench: Command): void {
       )
         .implies({ seconds: 3, warmUp: 1 })
         .conflicts(["peers", "quick", "rounds", "basePort"]),
+    )
+    .addOption(
+      new Option(
+        "--failover",
+        "measure the loss of the leader's region; implies --regions --seconds 20 --warm-up 1",
+      )
+        .implies({ regions: true, seconds: 20, warmUp: 1 })
+        .conflicts(["peers", "quick", "rounds", "basePort"]),
+    )
+    .option(
+      "--trials <n>",
+      "with --failover: trials of each fault (default: 10)",
+      wholeNumber(1, 1_000),
     )
     .option(
       "--systems <names>",
@@ -120,25 +152,7 @@ function addCompare(bench: Command): void {
         .choices(["text", "json", "markdown"])
         .default("text"),
     )
-    .addHelpText(
-      "after",
-      `
-Starts three servers of each system on loopback, with default durability, and tests them in turn.
-Systems that are not installed are skipped. A ratio is the median over the rounds; above 1, Meridian
-is better. In parentheses are the servers' processor time per operation, and the range of a ratio.
-The floor is a bare Node program that replicates writes over HTTP/2 to a quorum of disks.
-An interrupted run prints the figures so far.
-
-With --regions, one system at a time runs in network namespaces, between which packets are delayed.
-This takes about nine minutes, and needs Linux, root, Go and the selected systems.
-
-Examples:
-  $ meridian bench compare --quick
-  $ meridian bench compare -o json > result.json
-  $ meridian bench compare --from result.json -o markdown
-  $ meridian bench compare --only write,latency --peers zookeeper --seconds 10
-  $ meridian bench compare --regions --only write,lock --systems etcd-door,etcd`,
-    )
+    .addHelpText("after", compareHelp)
     .action(async (options: CompareOptions) => {
       const { compare } = await (options.regions === true
         ? import("../bench/regions.ts")
