@@ -6,6 +6,7 @@ import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -88,10 +89,15 @@ class TestRunner {
 
   /**
    * Stands where a test expects its own server, and passes each connection on. Stopping it cuts the
-   * connections. Starting it with a new data directory empties the server's tree.
+   * connections. Starting it with a new data directory empties the server's tree. Starting it with
+   * the same one renews the sessions that were cut, as a restart of the server would.
    */
   public static class Relay extends ServerCnxnFactory {
+    /** A handshake's answer: length, version, timeout, session id, and a password of 16 bytes. */
+    private static final int WELCOME_BYTES = 40;
+    private static final List<byte[]> cut = new ArrayList<>();
     private static File directory;
+    private final Map<Socket, byte[]> welcomes = new ConcurrentHashMap<>();
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private ServerSocket listener;
     private Thread acceptor;
@@ -109,6 +115,8 @@ class TestRunner {
         throws IOException, InterruptedException {
       File wanted = unused.getTxnLogFactory().getSnapDir();
       if (!wanted.equals(directory)) emptyTree();
+      else for (byte[] welcome : cut) renew(welcome);
+      cut.clear();
       directory = wanted;
       start();
     }
@@ -126,12 +134,35 @@ class TestRunner {
       });
     }
 
+    /** Returns the server's first bytes, and keeps them if they open a session. */
+    private byte[] noteWelcome(Socket server) throws IOException {
+      byte[] first = server.getInputStream().readNBytes(WELCOME_BYTES);
+      ByteBuffer fields = ByteBuffer.wrap(first);
+      boolean isWelcome = first.length == WELCOME_BYTES && fields.getInt(4) == 0;
+      if (isWelcome && fields.getLong(12) != 0) welcomes.put(server, first);
+      return first;
+    }
+
+    /** Resumes a session for a moment. A hello has the fields of its answer, after a zxid. */
+    private static void renew(byte[] welcome) throws IOException {
+      ByteBuffer hello = ByteBuffer.allocate(WELCOME_BYTES + Long.BYTES);
+      hello.putInt(hello.capacity() - Integer.BYTES).putInt(0).putLong(0);
+      hello.put(welcome, 8, WELCOME_BYTES - 8);
+      try (Socket server = new Socket("127.0.0.1", serverPort)) {
+        server.setSoTimeout(30_000);
+        server.getOutputStream().write(hello.array());
+        server.getInputStream().readNBytes(WELCOME_BYTES);
+      }
+    }
+
     private void pass(Socket from, Socket to) {
       inBackground(() -> {
         try {
           to.setTcpNoDelay(true);
+          if (from.getPort() == serverPort) to.getOutputStream().write(noteWelcome(from));
           from.getInputStream().transferTo(to.getOutputStream());
         } finally {
+          welcomes.remove(from);
           // The connection is over once both directions have ended.
           if (sockets.remove(from) && sockets.contains(to)) to.shutdownOutput();
           else try (from; to) {}
@@ -144,6 +175,7 @@ class TestRunner {
       try {
         listener.close();
         join();
+        cut.addAll(welcomes.values());
         for (Socket socket : sockets) socket.close();
       } catch (IOException | InterruptedException error) {
         throw new IllegalStateException(error);
