@@ -5,7 +5,7 @@ import { askEtcd } from "../peers/etcd.ts";
 import { askZookeeper, stateOf } from "../peers/four-letter-word.ts";
 import type { Protocol } from "./caller.ts";
 
-/** Asks whether the site of a cluster's first voter leads. In etcd, it also moves the lead there. */
+/** Asks whether the site of the first voter leads. In etcd, it also moves the lead there. */
 export const leads: Readonly<Record<Protocol, (voters: readonly string[]) => Promise<boolean>>> = {
   async zookeeper([first = ""]) {
     return stateOf(await askZookeeper(first, "srvr"))?.mode === "leader";
