@@ -28,13 +28,14 @@ export class NodeProcess extends SupervisedProcess {
 
 /**
  * V8 heap limits. A small young generation keeps the memory use of three dozen idle processes low.
- * The old generation's size is only an upper bound.
+ * The old generation's size is only an upper bound. That many processes also do without the extra
+ * compiler of Node 24, and with one helper thread each, since every thread keeps memory of its own.
  */
 const heapFlags: Readonly<Record<Exclude<Profile, "small">, readonly string[]>> = {
   backends: ["--max-semi-space-size=8", "--max-old-space-size=1024"],
   groups: ["--max-semi-space-size=8", "--max-old-space-size=1024"],
   compact: ["--max-semi-space-size=8", "--max-old-space-size=1024"],
-  full: ["--max-semi-space-size=4", "--max-old-space-size=512"],
+  full: ["--max-semi-space-size=4", "--max-old-space-size=512", "--no-maglev", "--v8-pool-size=1"],
 };
 
 /**
