@@ -2,6 +2,7 @@
  * `worker.ts NAME...`: runs the named workloads, or all if none is named, in this process and
  * prints their cost per operation as JSON. `child.ts` starts it with the required flags.
  */
+import { untilFileWorkEnds } from "../file-work.ts";
 import { stopTime } from "../still-time.ts";
 import { type Case, cases, warmedUp } from "./cases.ts";
 import { counters, type Counts } from "./counter.ts";
@@ -30,6 +31,7 @@ async function measured(workload: Case): Promise<Measured> {
   };
 }
 
+await untilFileWorkEnds();
 // Real sockets have real timers, which would fire during their own workload or a later one.
 stopTime();
 
