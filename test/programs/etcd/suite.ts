@@ -81,16 +81,26 @@ export async function runTest({ name, folder }: EtcdTest, doorHost = ""): Promis
   const flags = ["-test.v", "-test.timeout=120s", `-test.run=^${test}$`];
   const env = { ...process.env, MERIDIAN_DOOR_HOST: doorHost };
   const options = { cwd: join(directory, folder), env, maxBuffer: 2 ** 28 };
+  const ended = (output: string): Outcome => {
+    return { verdict: output.includes(`--- PASS: ${test} `) ? "passed" : "skipped", output };
+  };
   try {
-    const { stdout } = await run(join(directory, "bin", `${program}.test`), flags, options);
-    return {
-      verdict: stdout.includes(`--- PASS: ${test} `) ? "passed" : "skipped",
-      output: stdout,
-    };
+    return ended((await run(join(directory, "bin", `${program}.test`), flags, options)).stdout);
   } catch (error) {
     const { stdout, stderr } = error as { stdout: string; stderr: string };
+    if (stdout.endsWith("\nPASS\n") && leaksOnlyCleanups(stderr)) return ended(stdout);
     return { verdict: "failed", output: stdout + stderr };
   }
+}
+
+/**
+ * Whether etcd's check for leaked goroutines has found only Go's garbage collector at work. The
+ * check excuses the cleanup of TLS certificates, but by a name that current Go no longer uses.
+ */
+function leaksOnlyCleanups(stderr: string): boolean {
+  const [, leaks = ""] = stderr.split("Unexpected goroutines running after all test(s).");
+  const stacks = leaks.split(/^\d+ instances of:$/m).slice(1);
+  return stacks.length > 0 && stacks.every((stack) => stack.includes("runtime.runCleanups()"));
 }
 
 function withDetours(source: string): string {
