@@ -9,6 +9,7 @@ import { clusterNameBreaches } from "./tidy/clusters.ts";
 import { docstringBreaches } from "./tidy/docstrings.ts";
 import { allowanceBreaches, floorBreaches, floorTableBreaches } from "./tidy/floors.ts";
 import { crowdBreaches, readmeBreaches, topLevelBreaches } from "./tidy/layout.ts";
+import { livenessBreaches } from "./tidy/liveness.ts";
 import { declarationBreaches, pathBreaches } from "./tidy/names.ts";
 import { injectionBreaches, purityBreaches } from "./tidy/purity.ts";
 import { sizeBreaches } from "./tidy/sizes.ts";
@@ -271,4 +272,15 @@ test.each([
   ['place.tier === "global"', 0],
 ])("%s counts as %i tests of a cluster's name", (text, count) => {
   expect(clusterNameBreaches(source("packages/serving/src/a.ts", text))).toHaveLength(count);
+});
+
+test.each([
+  ["clock.after(50, again);", 1],
+  ["await sleep(clock, 50);", 1],
+  ["const delayMs = 50 * 2 ** failures;", 1],
+  ["channel.members();", 1],
+  ["new Liveness({ probe: () => channel.members() }); retry.later(again);", 0],
+])("a user of the view with `%s` has %i breaches", (text, count) => {
+  const path = "packages/client/src/watch/watch.ts";
+  expect(livenessBreaches(parse({ path, text }))).toHaveLength(count);
 });

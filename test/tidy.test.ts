@@ -15,6 +15,7 @@ import {
   packageOf,
 } from "./tidy/floors.ts";
 import { crowdBreaches, readmeBreaches, topLevelBreaches } from "./tidy/layout.ts";
+import { livenessBreaches, viewUsers } from "./tidy/liveness.ts";
 import { declarationBreaches, pathBreaches } from "./tidy/names.ts";
 import { injectionBreaches, purityBreaches } from "./tidy/purity.ts";
 import { type Breach, entries, files, read } from "./tidy/repository.ts";
@@ -79,6 +80,11 @@ test("the pure packages know no time, no chance and no waiting", () => {
 
 test("drivers and tiers are handed time and chance", () => {
   holds(written.flatMap(injectionBreaches));
+});
+
+test("the users of the view have no timer, probe or backoff of their own", () => {
+  expect(paths).toEqual(expect.arrayContaining([...viewUsers]));
+  holds(written.flatMap(livenessBreaches));
 });
 
 test("clusters are told apart by their properties", () => {

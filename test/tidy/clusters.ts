@@ -10,7 +10,6 @@ const dataPath =
 const exempt: ReadonlySet<string> = new Set([
   "client/src/changes/changes",
   "client/src/connection/pipeline",
-  "client/src/connection/region-contact",
   "client/src/routing/directory",
   "region/src/provisional/settler",
   "region/src/regional-member",

@@ -9,8 +9,8 @@ import { ChannelPool, type OpenChannel } from "./connection/channel.ts";
 import { parseEndpoints } from "./connection/endpoints.ts";
 import type { PipelineContext } from "./connection/pipeline-context.ts";
 import { Pipelines } from "./connection/pipelines.ts";
-import { RegionContact } from "./connection/region-contact.ts";
-import { RegionHealth } from "./connection/region-health.ts";
+import { isCutOff } from "./connection/cut-off.ts";
+import { LostRegions } from "./connection/lost-regions.ts";
 import { SharedChannels } from "./connection/shared-channels.ts";
 import { invalidArgument } from "./invalid-argument.ts";
 import {
@@ -49,7 +49,10 @@ export async function connect(options: ConnectOptions): Promise<Meridian> {
   options.signal?.throwIfAborted();
   const runtime = options.runtime ?? systemRuntime;
   const platformId = (): string => topology.platform;
-  const pool = new ChannelPool(options.openChannel ?? channelOpener(options, platformId));
+  const open = options.openChannel ?? channelOpener(options, platformId);
+  const pool = new ChannelPool(open, runtime, (cluster) => {
+    return topology.directory.ways({ kind: "cluster", cluster }, "write");
+  });
   const region = options.region ?? given?.regions?.[0];
   const topology: TopologySource = new TopologySource({ runtime, pool, endpoints, region });
   const positions = decodeToken(options.token ?? "");
@@ -62,10 +65,8 @@ export async function connect(options: ConnectOptions): Promise<Meridian> {
     pool.close();
     throw error;
   }
-  const health = new RegionHealth(runtime, pool, (cluster) => {
-    return topology.directory.candidates({ kind: "cluster", cluster }, "write");
-  });
-  const sharedChannels = new SharedChannels({ pool, topology, health });
+  const health = new LostRegions(pool.view);
+  const sharedChannels = new SharedChannels({ pool, topology });
   const suspensions = new Suspensions(runtime);
   const parts = { runtime, suspensions, pool, topology, health, sharedChannels };
   return assemble(options, parts, positions);
@@ -76,7 +77,7 @@ interface Parts {
   readonly suspensions: Suspensions;
   readonly pool: ChannelPool;
   readonly topology: TopologySource;
-  readonly health: RegionHealth;
+  readonly health: LostRegions;
   readonly sharedChannels: SharedChannels;
 }
 
@@ -158,7 +159,6 @@ function contextOf(
     );
   }
   const refreshTopology = (): Promise<void> => topology.refresh();
-  const contact = new RegionContact(runtime, pool, () => topology.directory);
   const ownMs = Math.ceil(sessionTimeoutMs);
   const limits = { ...DEFAULT_LIMITS, sessionTimeoutMs: ownMs, ...options.limits };
   const pipelineContext: PipelineContext = {
@@ -174,7 +174,7 @@ function contextOf(
       router.retryHeld();
     },
     zonesVersion: () => topology.zonesVersion,
-    isCutOff: () => contact.isCutOff(),
+    isCutOff: () => isCutOff(pool, topology.directory, runtime.nowMs()),
     onSession: (cluster, state, sessionId) => {
       for (const listener of listeners) {
         try {

@@ -37,6 +37,12 @@ interface Follower {
   readonly kind: "follower";
   readonly leader: NodeId | undefined;
   readonly reads: ForwardedReads;
+  /** The requests for pre-votes that this member has ignored since it last heard its leader. */
+  ignored?: Map<NodeId, Message> | undefined;
+  /**
+   * Whether this member has given its leader up, and has neither campaigned nor given way since.
+   */
+  awaitsTurn?: boolean;
 }
 
 /**
@@ -162,7 +168,7 @@ export class Core {
   yieldsSinceTick: number | undefined = undefined;
   /** Whether an operator started this member's campaign. */
   summoned = false;
-  /** Whether the driver is currently unable to write to disk. */
+  /** Whether the driver is unfit to lead, as it is while it cannot write to disk. */
   isStalled = false;
   /** Progress of the recovery from a lost log, or undefined if the log is intact. */
   recovery: Recovery | undefined;

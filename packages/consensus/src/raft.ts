@@ -9,6 +9,7 @@ import {
   onVoteRequest,
   preCampaign,
   repeatQuestion,
+  takeTurn,
 } from "./election/election.ts";
 import type { Configuration, NodeId } from "./log/entry.ts";
 import {
@@ -132,7 +133,11 @@ export class Raft {
   step(message: Message, nowMs?: number): void {
     const core = this.#core;
     if (message.to !== core.id || message.from === core.id) return;
-    if (ignores(core, message)) return;
+    if (ignores(core, message)) {
+      if (core.role.kind === "follower" && message.type === "pre-vote")
+        (core.role.ignored ??= new Map()).set(message.from, message);
+      return;
+    }
     traceReceived(core, message);
     if (message.term < core.term) {
       answerStale(core, message);
@@ -191,6 +196,12 @@ export class Raft {
    */
   transferLeadership(to: NodeId): TransferAnswer {
     return startTransfer(this.#core, to);
+  }
+
+  /** Makes a leader a follower, without naming a successor. */
+  stepDown(): void {
+    const core = this.#core;
+    if (core.role.kind === "leader") becomeFollower(core, core.term, undefined);
   }
 
   /** Whether `ready` has any work to return. */
@@ -286,26 +297,36 @@ export class Raft {
   }
 
   /**
-   * Reports that a peer's process appears to have exited. If the peer was the leader, the election
-   * need not wait for the full timeout. The timer keeps only the part that staggers groups and
-   * members, so preferred members still campaign first.
+   * Reports that a peer appears to be lost, and returns whether this member gave it up as its
+   * leader. The member then responds to the candidates that it has ignored. Its timer keeps only
+   * the part that staggers groups and members, and `takeTurn` can skip that too.
    *
-   * Has no effect when leases are enabled, since a promise ends only by expiring. A false report
-   * costs at most one election, and pre-votes prevent even that while other members hear from the
-   * leader.
+   * Has no effect while a lease binds this member, since a promise ends only by expiring. A false
+   * report costs at most one election, and pre-votes prevent even that while other members hear
+   * from the leader.
    */
-  reportGone(peer: NodeId): void {
+  reportGone(peer: NodeId): boolean {
     const core = this.#core;
-    if (core.leader !== peer || core.role.kind !== "follower" || core.lease !== undefined) return;
+    const { role, electionElapsed, timing } = core;
+    if (core.leader !== peer || role.kind !== "follower" || isPromised(core)) return false;
     // A non-voter ignores the report. If it has lost its data, it finds out from members that still
     // look for their leader at its old address.
-    if (!core.hasVote) return;
-    const { electionElapsed, timing } = core;
+    if (!core.hasVote) return false;
     becomeFollower(core, core.term, undefined);
     core.electionElapsed = Math.max(electionElapsed, timing.leaseTicks);
+    if (core.role.kind === "follower") core.role.awaitsTurn = true;
+    for (const request of role.ignored?.values() ?? []) this.step(request);
+    return true;
   }
 
-  /** Reports whether the disk has stopped accepting writes. A stalled member does not campaign. */
+  /** Campaigns after `reportGone`, unless a leader or a better candidate has appeared since. */
+  takeTurn(): void {
+    takeTurn(this.#core);
+  }
+
+  /**
+   * Reports whether its disk or its links keep this member from leading. If so, it never campaigns.
+   */
   reportStalled(isStalled: boolean): void {
     this.#core.isStalled = isStalled;
   }
@@ -452,6 +473,7 @@ export class Raft {
         return;
       case "pre-vote":
       case "vote":
+        takeTurn(core, message);
         onVoteRequest(core, message);
         return;
       case "pre-vote-answer":

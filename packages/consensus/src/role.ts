@@ -57,6 +57,7 @@ export function follow(core: Core, leader: NodeId): void {
   if (role.kind === "follower" && role.leader === leader) {
     core.electionElapsed = 0;
     core.heardTick = core.now;
+    if (role.ignored !== undefined) role.ignored = undefined;
   } else {
     becomeFollower(core, core.term, leader);
   }

@@ -1,4 +1,5 @@
 import { type Clock, systemClock } from "@meridian/serving";
+import { retries, Retry } from "@meridian/transport";
 
 /** A door's sources of time and randomness. A simulation passes its own. */
 export interface Runtime {
@@ -9,3 +10,8 @@ export interface Runtime {
 
 /** The machine's time and randomness. */
 export const systemRuntime: Runtime = { clock: systemClock, random: Math.random };
+
+/** Returns a schedule for attempts. */
+export function retryOf({ clock, random }: Runtime, why: keyof typeof retries = "failure"): Retry {
+  return new Retry({ after: (ms, task) => clock.after(ms, task), random }, retries[why]);
+}

@@ -1,5 +1,4 @@
 import {
-  addressFor,
   ChangeFeed,
   ChangeFollower,
   type Clock,
@@ -14,7 +13,9 @@ import {
   type RecordAct,
   loopFields,
   type ServingNode,
+  mayPass,
   mirrorsOf,
+  OtherClusters,
   ownAgeMs,
   type OpenFollow,
   type Place,
@@ -27,7 +28,7 @@ import {
   type Traces,
   type Pipeline,
 } from "@meridian/serving";
-import type { Services } from "@meridian/transport";
+import type { Channel, Services } from "@meridian/transport";
 import { type Position, Tree } from "@meridian/tree";
 import {
   type Encodable,
@@ -40,7 +41,6 @@ import {
   Tier,
 } from "@meridian/wire";
 import { type ChosenParts, hasPath, PartChoice } from "./parts/part-choice.ts";
-import { RegionProbe } from "./upstream/region-probe.ts";
 
 /** Options for `EdgeObserver`. */
 export interface EdgeObserverOptions {
@@ -49,6 +49,10 @@ export interface EdgeObserverOptions {
   /** Regional clusters to follow, nearest first. */
   readonly upstreams: readonly string[];
   readonly topology: readonly TopologyNode[];
+  /** Returns the shared connection to an address. */
+  readonly operate: (address: string) => Channel;
+  /** Whether the channels of `operate` can take detours. */
+  readonly hasDetours?: boolean;
   readonly follow: (address: string) => OpenFollow;
   readonly clock: Clock;
   readonly random: () => number;
@@ -102,6 +106,7 @@ interface Mirror {
  */
 export class EdgeObserver implements ServingNode {
   readonly sessions: SessionService;
+  readonly others: OtherClusters;
   readonly #options: EdgeObserverOptions;
   readonly #startedAtMs: number;
   readonly #feed: ChangeFeed;
@@ -123,7 +128,6 @@ export class EdgeObserver implements ServingNode {
   #upstreamHeardAtMs: number;
   /** When the edge last switched to another region. */
   #movedAtMs = 0;
-  #wayBack: RegionProbe | undefined;
   /** Selects the subtrees to mirror: in on-demand zones, or everywhere if memory is limited. */
   readonly #choice: PartChoice;
 
@@ -142,6 +146,12 @@ export class EdgeObserver implements ServingNode {
       freshness: new Freshness(clock),
       parts: this.#choice.chosen,
     };
+    this.others = new OtherClusters({
+      ...options,
+      topology: () => this.topology,
+      channelTo: options.operate,
+      mayPass: (to, via) => options.hasDetours === true && mayPass(this.tree, to, via),
+    });
     this.sessions = new SessionService(this, clock, random, limits, options);
     this.#feed = new ChangeFeed(this, clock, this.sessions.pipeline);
     this.#follower = this.#follow();
@@ -280,21 +290,21 @@ export class EdgeObserver implements ServingNode {
   /** Stops the edge. */
   stop(): void {
     this.#cancel();
-    this.#wayBack?.stop();
     this.#follower.stop();
+    this.others.close();
     this.sessions.stop();
     this.#feed.stop();
   }
 
   #follow(): ChangeFollower {
-    const { node, region, clock, random, log } = this.#options;
-    const producers = this.#producersOf(this.#followed);
+    const { node, region, clock, follow, log } = this.#options;
     return new ChangeFollower({
       consumer: node,
       region,
-      producers,
+      producers: this.others.waysOf(this.#followed),
+      follow,
+      view: this.others.view,
       clock,
-      random,
       log,
       ownOnly: false,
       parts: this.#followedParts(),
@@ -332,13 +342,6 @@ export class EdgeObserver implements ServingNode {
     this.#next = undefined;
     this.#seeded = false;
     this.#follower.restart("the set of mirrored zones changed");
-  }
-
-  #producersOf(wanted: string): readonly OpenFollow[] {
-    const { region, follow } = this.#options;
-    return this.topology
-      .filter(({ role, cluster }) => cluster === wanted && role !== "edge")
-      .map((upstream) => follow(addressFor(upstream, region)));
   }
 
   onZones(): void {
@@ -462,18 +465,9 @@ export class EdgeObserver implements ServingNode {
   }
 
   #lookBack(nearest: string): void {
-    const { node, region } = this.#options;
-    if (this.#wayBack?.cluster !== nearest) {
-      this.#wayBack?.stop();
-      this.#wayBack = new RegionProbe({
-        consumer: `${node} back`,
-        region,
-        cluster: nearest,
-        producers: this.#producersOf(nearest),
-        onFound: () => this.#move(nearest),
-      });
-    }
-    this.#wayBack.look();
+    const { view } = this.others;
+    view.doubt(nearest, undefined, true);
+    if (view.waysTo(nearest).some((it) => it.isFit && !it.isDetour)) this.#move(nearest);
   }
 
   /**
@@ -483,7 +477,6 @@ export class EdgeObserver implements ServingNode {
   #move(to: string): void {
     const { clock, log } = this.#options;
     const from = this.#followed;
-    this.#wayBack?.stop();
     this.#followed = to;
     this.#movedAtMs = clock.nowMs();
     this.#upstreamHeardAtMs = this.#movedAtMs;

@@ -12,6 +12,7 @@ import { restoreTree } from "./snapshots/restore-tree.ts";
 import { type AppliedLog, SnapshotTaker } from "./snapshots/snapshot-taker.ts";
 import type { TracedEntries } from "./traced-entries.ts";
 import type { WriteQueue } from "./forwarding/write-queue.ts";
+import { TicketBook } from "./forwarding/ticket-book.ts";
 
 /** The parts of a replica that an `Applier` depends on. */
 interface ApplierParts {
@@ -39,6 +40,7 @@ export class Applier {
   readonly #parts: ApplierParts;
   readonly #applied: AppliedLog;
   readonly snapshots: SnapshotTaker;
+  readonly tickets: TicketBook;
   tree: Tree;
   /** Size of the entries applied since startup. */
   appliedBytes = 0;
@@ -53,6 +55,7 @@ export class Applier {
     this.#parts = parts;
     const { raft, exchange, onFailure } = parts;
     this.tree = options.tree;
+    this.tickets = new TicketBook(options, this.tree.appliedIndex);
     this.snapshots = new SnapshotTaker(options, () => this.tree, onFailure);
     this.#applied = {
       configurationAt: (index) => raft.configurationAt(index),
@@ -85,11 +88,13 @@ export class Applier {
         this.tree.apply(index, entry.term, command);
       for (const session of applied.endedSessions) contact.liveness.forget(session);
       listeners.applied(index, applied);
+      this.tickets.applied(command, applied, entry.data.byteLength);
       queue.applied(command, applied);
     }
     invariant(index <= raft.commitIndex, "only committed entries are applied");
     raft.applied(index);
     this.appliedBytes += bytes;
+    this.tickets.reached(this.appliedTerm);
     expiry.applied(index);
     this.snapshots.consider(this.#applied, contact.safeIndex, bytes);
   }
@@ -101,6 +106,7 @@ export class Applier {
     const mark = storage.log.snapshot();
     if (mark === undefined) return;
     this.restoring = true;
+    this.tickets.skipped(mark.index);
     try {
       if (witness) this.tree.skip(mark.index);
       else this.tree = await restoreTree(storage, this.#options.clock, this.tree);
@@ -125,6 +131,7 @@ export class Applier {
 
   /** Takes a snapshot if one is due. `isStalled` means that the disk takes no writes. */
   sweep(isStalled: boolean): void {
+    this.tickets.sweep();
     this.snapshots.leaderResidueIndex = this.#parts.contact.residueIndex;
     if (!this.restoring)
       this.snapshots.sweep(this.#applied, this.#parts.contact.safeIndex, isStalled);

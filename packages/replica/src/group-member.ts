@@ -52,6 +52,7 @@ import {
 } from "@meridian/serving";
 import type { MemoryBudget } from "./health/capacity.ts";
 import { MemberHealth } from "./health/member-health.ts";
+import { SitePace } from "./health/site-pace.ts";
 import { forkOf } from "./membership/fork-note.ts";
 import { RecentLeader } from "./leadership/recent-leader.ts";
 import { LeadershipTransfer } from "./leadership/leadership-transfer.ts";
@@ -64,7 +65,7 @@ import { FirstCatchUp } from "./recovery/first-catch-up.ts";
 import { Replica } from "./replica.ts";
 import { raiseRevisions } from "./revision-raise.ts";
 import type { ReplicaTiming } from "./replica-options.ts";
-import { memberStatus } from "./member-status.ts";
+import { memberReport, memberStatus } from "./member-status.ts";
 import type { MemberTier } from "./member-tier.ts";
 import { joinSettlement } from "./mirrors/settling.ts";
 
@@ -251,7 +252,7 @@ export class GroupMember implements ServingNode {
     this.leaderHeard = new RecentLeader(this.replica, options);
     const topology = (): readonly TopologyNode[] => this.topology;
     const passes = (to: string, via: string) => !!options.hasDetours && mayPass(this.tree, to, via);
-    const ways = { clock, topology, channelTo: operate, mayPass: passes };
+    const ways = { clock, random, topology, channelTo: operate, mayPass: passes };
     this.others = new OtherClusters({ ...place, ...ways });
     const parts = { ...options, member: this, topology, others: this.others };
     this.tableWriter = new TableWriter({ ...parts, writes: this.sessions.pipeline.writes });
@@ -262,12 +263,13 @@ export class GroupMember implements ServingNode {
     this.#membership = new Membership(this.replica, {
       ...options,
       leader: this.leaderHeard,
+      report: () => memberReport(this, this.leaderHeard.node !== undefined),
       finalization: (configuration) => this.#abilities.plan(configuration),
     });
     this.#transfer = new LeadershipTransfer(this.replica, this.#membership, options);
     const handOver = (unfit: readonly string[]): Promise<boolean> =>
-      this.#transfer.handOver(unfit, this.health.poorDisks);
-    this.health = new MemberHealth(this.replica, { ...options, handOver });
+      this.#transfer.handOver(unfit, this.health.poorLeaders);
+    this.health = new MemberHealth(this.replica, { ...options, handOver }, new SitePace(this));
     this.#admission = this.#makeAdmission();
     this.#listen();
     this.#admission.start();
@@ -333,6 +335,10 @@ export class GroupMember implements ServingNode {
 
   get tree(): Tree {
     return this.replica.tree;
+  }
+
+  get tickets(): Replica["tickets"] {
+    return this.replica.tickets;
   }
 
   get leader(): string | undefined {
@@ -564,7 +570,7 @@ export class GroupMember implements ServingNode {
 
   /** Transfers leadership before `stop`, if this member is the leader; see `LeadershipTransfer`. */
   async handOver(leaving: readonly string[] = []): Promise<void> {
-    await this.#transfer.handOver(leaving, this.health.poorDisks);
+    await this.#transfer.handOver(leaving, this.health.poorLeaders);
   }
 
   /** Stops the member. Its storage may be closed afterwards. */

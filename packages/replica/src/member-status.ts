@@ -1,5 +1,6 @@
 import { type Configuration, membersOf, type Status } from "@meridian/consensus";
 import {
+  ageMaxMs,
   type Alarm,
   alarmOf,
   mirrorsOf,
@@ -9,6 +10,8 @@ import {
   tiers,
   type TopologyNode,
 } from "@meridian/serving";
+import type { Report } from "@meridian/transport";
+import { globalCluster } from "@meridian/tree";
 import type { Encodable, IStatusResponse } from "@meridian/wire";
 import type { MemberHealth } from "./health/member-health.ts";
 import { forkOf } from "./membership/fork-note.ts";
@@ -104,6 +107,23 @@ export function memberStatus(
     failoverReady: role === "leader" && failoverReady(member),
     heldBy: raft.configuration.heldBy ?? "",
     digest: facts.role === "witness" || !tree.isSettled ? "" : tree.digest(),
+  };
+}
+
+/** What a member knows about an outage, so that its callers need not guess. */
+export function memberReport(member: ReportingMember, isLed: boolean): Report {
+  const { replica, tree, health, tier } = member;
+  const mirrors = tier.partitionState?.() === "ISOLATED" ? mirrorsOf(member, tree) : undefined;
+  const heard = mirrors?.flatMap(({ origin = "", connected }) => (connected ? origin : [])) ?? [];
+  const { quorumMs } = health.site;
+  return {
+    leaderlessMs:
+      isLed || member.quorumAgeMs === undefined ? 0 : Math.ceil(replica.contact.silenceMs),
+    isolatedMs: mirrors ? Math.min(Math.ceil(member.ageMs(globalCluster)), ageMaxMs) : 0,
+    heardRegions: heard.filter((origin) => !tree.isGroup(origin)),
+    // A region's answer may have to wait for other regions or a backend, which no ticket records.
+    ticket: member.place.tier === "global" ? replica.ticket : undefined,
+    quorumMs: quorumMs < Infinity ? Math.max(1, Math.round(quorumMs)) : 0,
   };
 }
 

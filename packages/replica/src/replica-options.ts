@@ -9,6 +9,8 @@ import type { Relays } from "./peers/relays.ts";
 /** Timing of one member. No guarantee depends on other members having the same. */
 export interface ReplicaTiming extends Timing {
   readonly tickMs: number;
+  /** Whether a `LeaderWatch` may give a leader up before the election timeout. */
+  readonly followsLink?: boolean;
   /**
    * With "lease", the leader serves strict reads without a round trip to a quorum, which is safe
    * only while the clocks of all members run at nearly the same speed. By default a quorum confirms

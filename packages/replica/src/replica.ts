@@ -32,6 +32,7 @@ import { WritePath } from "./forwarding/write-path.ts";
 import { departedFrom } from "./membership/member-note.ts";
 import { ExpiryProposer } from "./session-expiry/expiry-proposer.ts";
 import { contactMsMax, contactMsMin, LeaderContact } from "./leader-contact/leader-contact.ts";
+import { LeaderWatch } from "./leadership/leader-watch.ts";
 import { PromiseRecord } from "./leadership/promise-record.ts";
 import type { Capacity } from "./health/capacity.ts";
 import { DiskPace } from "./health/disk-pace.ts";
@@ -47,7 +48,7 @@ import type { Arbiter, ReplicaListener, ReplicaOptions } from "./replica-options
 import { type SnapshotAnswer, SnapshotExchange } from "./snapshots/snapshot-exchange.ts";
 import { SoftStateRecorder, softStateOf } from "./soft-state-recorder.ts";
 import { TracedEntries } from "./traced-entries.ts";
-import { PendingWrite, WriteQueue } from "./forwarding/write-queue.ts";
+import { WriteQueue } from "./forwarding/write-queue.ts";
 
 /** Interval between checks of deadlines and sessions. */
 const periodMs = 250;
@@ -80,6 +81,7 @@ export class Replica implements PeerHandler {
   readonly #expiry: ExpiryProposer;
   readonly #recorder: SoftStateRecorder;
   readonly #promises: PromiseRecord;
+  readonly #watch: LeaderWatch | undefined;
   /** Entries that belong to recorded traces; undefined if tracing is off. */
   readonly traced: TracedEntries | undefined;
   readonly #listeners = new ReplicaListeners();
@@ -101,6 +103,8 @@ export class Replica implements PeerHandler {
   configuration: Configuration;
   /** The members that were removed from the group, according to `configuration`. */
   departed: readonly NodeId[];
+  /** Whether this member leaves the campaigns to others. */
+  abstains = false;
   #soft: SoftState;
   #sweptAtMs: number;
   #scheduled = false;
@@ -124,17 +128,12 @@ export class Replica implements PeerHandler {
     this.#soft = softStateOf(status, storage.member.forced !== undefined);
     this.#sweptAtMs = clock.nowMs();
     this.contact = new LeaderContact(options, clock, options.random);
-    this.#expiry = new ExpiryProposer({
-      clock,
-      tree: () => this.#applier.tree,
-      liveness: this.contact.liveness,
-      lacking: () => this.lacking(),
-      term: () =>
-        this.isLeader && !this.#applier.restoring && !this.#idle() ? this.#soft.term : undefined,
-      propose: (command) => this.#expire(command),
-    });
+    this.#expiry = this.#newExpiry();
     this.#queue = new WriteQueue(options.limits, () => clock.nowMs());
     this.#outbox = new PeerOutbox(options.relays);
+    if (options.timing.followsLink)
+      this.#watch = new LeaderWatch(options, this, this.#raft, this.#outbox);
+    this.contact.onRoundTrip = (ms) => this.#watch?.suspicion.measured(ms);
     this.#barriers = new ReadBarriers(Math.floor(options.random() * 2 ** 40), (index, askedAtMs) =>
       this.contact.onProof(index, askedAtMs),
     );
@@ -179,6 +178,18 @@ export class Replica implements PeerHandler {
     this.wake();
   }
 
+  #newExpiry(): ExpiryProposer {
+    return new ExpiryProposer({
+      clock: this.#options.clock,
+      tree: () => this.#applier.tree,
+      liveness: this.contact.liveness,
+      lacking: () => this.lacking(),
+      term: () =>
+        this.isLeader && !this.#applier.restoring && !this.#idle() ? this.#soft.term : undefined,
+      propose: (command) => this.#expire(command),
+    });
+  }
+
   #newApplier(): Applier {
     return new Applier(this.#options, {
       replica: this,
@@ -210,6 +221,15 @@ export class Replica implements PeerHandler {
   /** See `Applier.appliedBytes`. */
   get appliedBytes(): number {
     return this.#applier.appliedBytes;
+  }
+
+  get tickets(): Applier["tickets"] {
+    return this.#applier.tickets;
+  }
+
+  /** See `WritePath.ticket`. */
+  get ticket(): WritePath["ticket"] {
+    return this.#writes.ticket;
   }
 
   get soft(): SoftState {
@@ -291,7 +311,7 @@ export class Replica implements PeerHandler {
   /** Submits a write. Returns false if too many are pending. */
   submit(write: OfferedWrite): boolean {
     this.wake(false);
-    return this.#queue.add(new PendingWrite(write));
+    return this.#writes.submit(write);
   }
 
   /** Suggested delay before resubmitting a refused write. */
@@ -336,6 +356,7 @@ export class Replica implements PeerHandler {
 
   /** Calls `done` with true once a read is linearizable, or with false at the deadline. */
   barrier(deadlineAtMs: number, done: (passed: boolean) => void): void {
+    this.#watch?.onRead();
     this.#barriers.add(deadlineAtMs, done);
     this.wake(false);
   }
@@ -361,22 +382,33 @@ export class Replica implements PeerHandler {
     return this.#raft.transferLeadership(to);
   }
 
+  /** Gives up the lead, if this member has it. */
+  stepDown(): void {
+    this.#raft.stepDown();
+    this.wake();
+  }
+
   onFrame(from: NodeId, frame: PeerFrame): void {
     if (this.#idle()) return;
     this.#outbox.receive(from, frame.messages, (message) => this.#step(message));
     if (this.#idle()) return;
+    this.#watch?.onFrame(from, frame);
     if (frame.messages.some(({ type }) => type === "heartbeat")) this.#keepContact(contactMsMin);
     if (frame.forwards.length + frame.forwardAnswers.length > 0) this.#writes.onFrame(from, frame);
     if (frame.traces !== undefined)
       this.traced?.hear(frame.traces, this.#applier.tree.appliedIndex);
-    if (frame.liveness !== undefined) this.contact.hear(from, frame.liveness);
-    if (frame.livenessAnswer) this.contact.take(frame.livenessAnswer, from === this.#soft.leader);
-    if (frame.livenessAnswer?.boundTerm === this.#soft.term) this.#writes.bind(this.#soft.term);
+    if (!isRoutine(frame)) this.#onContact(from, frame);
     // A turn is deferred only to batch input, and a lone entry has nothing to wait for.
     const isAlone =
       this.#raft.lastIndex - this.#applier.tree.appliedIndex <= 1 && !this.#queue.hasUnsent;
     if (isRoutine(frame)) this.#goOn(isAlone);
     else this.wake();
+  }
+
+  #onContact(from: NodeId, { liveness, livenessAnswer: answer }: PeerFrame): void {
+    if (liveness !== undefined) this.contact.hear(from, liveness);
+    if (answer !== undefined) this.contact.take(answer, from === this.#soft.leader);
+    if (answer?.boundTerm === this.#soft.term) this.#writes.bind(this.#soft.term);
   }
 
   /** Handles a peer's report that this member was removed while it was offline. */
@@ -396,7 +428,8 @@ export class Replica implements PeerHandler {
 
   onPeerDown(peer: NodeId, isGone: boolean): void {
     if (this.#idle()) return;
-    if (isGone) this.#raft.reportGone(peer);
+    if (isGone && this.#watch) this.#watch.onGone(peer);
+    else if (isGone) this.#raft.reportGone(peer);
     for (const lost of this.#outbox.lose(peer)) this.#raft.reportUnreachable(lost);
     this.#writes.onPeerDown(peer, this.isLeader && !isGone && !this.hasLeft(peer));
     this.wake();
@@ -405,6 +438,7 @@ export class Replica implements PeerHandler {
   /** Resumes messages to a peer immediately when it reconnects. */
   onPeerBack(peer: NodeId): void {
     this.peers.retry(peer);
+    if (!this.#idle()) this.#watch?.connect(peer);
     this.#raft.reportReachable(peer);
     this.wake();
   }
@@ -428,6 +462,7 @@ export class Replica implements PeerHandler {
     this.#persister.stop();
     this.#applier.stop();
     this.#promises.stop();
+    this.#watch?.stop();
     for (const cancel of this.#timers) cancel();
     this.peers.close();
     this.#exchange.stop();
@@ -444,6 +479,7 @@ export class Replica implements PeerHandler {
   /** Steps the core. A heartbeat that commits an entry which the log lacks reveals stale data. */
   #step(message: Message): void {
     if (this.#dormant) return;
+    if (message.type === "read-index") this.#watch?.onRead();
     if (message.type === "read-index") return this.#raft.step(message, this.contact.lease.nowMs());
     if (message.type === "append") this.contact.firstCommit ??= message.commit;
     const isAhead = message.type === "heartbeat" && this.#lacks(message.commit, message.logTerm);
@@ -467,6 +503,7 @@ export class Replica implements PeerHandler {
     this.#outbox.tick();
     const beats = this.#raft.tick(this.contact.lease.nowMs());
     if (beats) this.#keepContact(contactMsMin);
+    this.#watch?.tick(beats);
     this.#turn(beats);
   }
 
@@ -591,6 +628,7 @@ export class Replica implements PeerHandler {
     if (soft.term !== before.term && soft.role !== "follower") this.contact.onCampaign();
     this.contact.lead(soft.role === "leader");
     if (soft.leader !== before.leader) this.#keepContact(0);
+    if (soft.leader !== before.leader) this.#watch?.onLeader();
     this.#recorder.changed(before, soft);
     for (const listener of this.#listeners.all) listener.onSoftState?.(soft);
   }
@@ -632,7 +670,7 @@ export class Replica implements PeerHandler {
     this.#expiry.run();
     this.#persister.check();
     this.diskPace.check(nowMs);
-    this.#raft.reportStalled(this.#persister.isFailing);
+    this.#raft.reportStalled(this.#persister.isFailing || this.abstains);
     for (const listener of this.#listeners.all) listener.onSweep?.();
     this.#applier.sweep(this.#persister.stalled);
     this.#keepContact(contactMsMax);

@@ -13,6 +13,7 @@ export const alarmKinds = [
   "files-damaged",
   "dns-failing",
   "reader-slow",
+  "site-slow",
 ] as const;
 
 /** The name of an alarm condition. */
@@ -24,7 +25,7 @@ export interface Alarm {
   readonly text: string;
 }
 
-/** Describes an alarm of a node. `names` are the hosts or regions that cause it. */
+/** Describes an alarm of a node. `names` are the hosts, regions or figures behind it. */
 export function alarmOf(kind: AlarmKind, node: string, names: string = "its peers"): Alarm {
   const disk = "delete data or enlarge the disk";
   const memory = "delete data or add memory";
@@ -42,6 +43,9 @@ export function alarmOf(kind: AlarmKind, node: string, names: string = "its peer
     "connections-full": `${node} has no room for connections and refuses clients: ${connections}`,
     "files-damaged": `${node} is rewriting damaged files: do not restart it, and check its disk`,
     "dns-failing": `${node} cannot resolve ${names}: check its DNS servers and their records`,
+    "site-slow":
+      `${node} avoids the lead, because it reaches a quorum in ${names}: ` +
+      "check the links of its site for loss and delay",
     "reader-slow":
       `${node} delays writes by 2 s for the local strict reads of ${names}: ` +
       "restore that region, or take it out of the zones' `replicate`",

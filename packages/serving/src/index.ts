@@ -14,9 +14,8 @@ export {
   type FollowOptions,
   type LinkTraffic,
   type OpenFollow,
-  type ProducerChoice,
 } from "./changes/change-follower.ts";
-export { silentMs } from "./platform/member-health.ts";
+export { silentMs } from "@meridian/transport";
 export { SteadyClock } from "./steady-clock.ts";
 export { type Clock, every, inStep, inTurn, sleep, systemClock } from "./clock.ts";
 export { encodeResult, outcomeOf } from "./codec/answer-codec.ts";
@@ -87,3 +86,4 @@ export { HeldOutput } from "./settlement/held-output.ts";
 export { type LeaseHolder, ReadLeases } from "./settlement/read-leases.ts";
 export { type Settlement, settleMs } from "./settlement/settlement.ts";
 export { depths } from "./settlement/unsettled-writes.ts";
+export { type Fate, ticketBase } from "./platform/write-tickets.ts";

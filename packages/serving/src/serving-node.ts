@@ -1,11 +1,12 @@
-import type { Lacking, Position, Tree } from "@meridian/tree";
-import type { Encodable, IBackendAge, IRequest, IResponse } from "@meridian/wire";
+import type { Applied, Lacking, Position, Tree } from "@meridian/tree";
+import type { Encodable, IBackendAge, IRequest, IResponse, IWriteTicket } from "@meridian/wire";
 import type { OtherClusters } from "./platform/other-clusters.ts";
 import type { TracedChange } from "./traces/traces.ts";
 import type { TableWriting } from "./handover/table-write.ts";
 import type { OfferedWrite } from "./writes/offered-write.ts";
 import type { TopologyNode } from "./topology.ts";
 import type { ReadLeases } from "./settlement/read-leases.ts";
+import type { Fate } from "./platform/write-tickets.ts";
 
 /** Identifies a node, its region and its cluster. */
 export interface Place {
@@ -153,6 +154,11 @@ export interface ServingNode {
   touch(session: number): void;
   /** See `ClusterView.askSilence`. Absent on an edge. */
   askSilence?(session: number, deadlineAtMs: number, done: (ms: number | undefined) => void): void;
+  /** What became of the writes with a ticket. Absent if the node has no log. */
+  readonly tickets?: {
+    fateOf(ticket: IWriteTicket): Promise<Fate>;
+    resultOf(ticket: IWriteTicket): Applied | undefined;
+  };
   /** The way to other clusters. Absent if the node calls none. */
   readonly others?: Pick<OtherClusters, "call">;
 }

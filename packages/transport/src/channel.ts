@@ -35,6 +35,7 @@ import type {
   IStandForElectionResponse,
   IInspectResponse,
   IKillRequest,
+  IMembersRequest,
   IMembersResponse,
   IQuotasResponse,
   IPartitionRequest,
@@ -99,7 +100,7 @@ export interface Channel {
     request: Encodable<ITransferLeadershipRequest>,
     options?: CallOptions,
   ): Promise<ITransferLeadershipResponse>;
-  members(options?: CallOptions): Promise<IMembersResponse>;
+  members(options?: CallOptions, known?: IMembersRequest): Promise<IMembersResponse>;
   changeMembers(
     request: Encodable<IChangeMembersRequest>,
     options?: CallOptions,

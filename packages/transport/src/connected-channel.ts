@@ -87,7 +87,8 @@ export class ConnectedChannel implements Channel {
   transferLeadership: Channel["transferLeadership"] = (request, options) =>
     this.#call(AdminService.transferLeadership, request, options, true);
 
-  members: Channel["members"] = (options) => this.#call(AdminService.members, {}, options);
+  members: Channel["members"] = (options, known) =>
+    this.#call(AdminService.members, known ?? {}, options);
 
   changeMembers: Channel["changeMembers"] = (request, options) =>
     this.#call(AdminService.changeMembers, request, options, true);

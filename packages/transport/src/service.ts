@@ -35,6 +35,7 @@ import type {
   IInspectResponse,
   IKillRequest,
   IMeetResponse,
+  IMembersRequest,
   IMembersResponse,
   IMoveZoneRequest,
   INoteEventRequest,
@@ -293,7 +294,7 @@ export interface RosterHandlers {
 
 /** Handlers for the Admin service's membership methods, on members of a group. */
 export interface MembershipHandlers {
-  members(caller: Caller): Eventually<Encodable<IMembersResponse>>;
+  members(caller: Caller, known?: IMembersRequest): Eventually<Encodable<IMembersResponse>>;
   changeMembers(
     request: IChangeMembersRequest,
     caller: Caller,

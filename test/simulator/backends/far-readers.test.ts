@@ -25,7 +25,14 @@ const plans = [
 function startEdge(scene: Scene, region: string): string {
   const [node, { topology, random }] = [`edge ${region}`, scene];
   scene.join(node);
-  const place = { node, region, upstreams: [region], topology, follow: scene.follow(node) };
+  const place = {
+    node,
+    region,
+    upstreams: [region],
+    topology,
+    follow: scene.follow(node),
+    operate: scene.operate(node),
+  };
   const rest = { version: "0.0.0", log: silentLog, limits: memberLimits, memoryBytes: () => 0 };
   const clock = new NodeClock(scene.clock, 777_777);
   scene.network.serve(node, new EdgeObserver({ ...place, ...rest, clock, random }).services());

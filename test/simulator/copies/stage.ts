@@ -205,6 +205,7 @@ export class Stage {
       upstreams: ["far"],
       topology: scene.topology,
       follow: scene.follow("edge"),
+      operate: scene.operate("edge"),
       clock: new NodeClock(scene.clock, 777_777),
       random: scene.random,
       memoryBytes: () => 0,

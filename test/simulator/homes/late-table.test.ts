@@ -104,7 +104,13 @@ async function edgeOf({ scene }: Stage): Promise<EdgeObserver> {
   const { topology, random } = scene;
   const clock = new NodeClock(scene.clock, 0);
   scene.join("edge");
-  const place = { node: "edge", region: late, upstreams: [late], follow: scene.follow("edge") };
+  const place = {
+    node: "edge",
+    region: late,
+    upstreams: [late],
+    follow: scene.follow("edge"),
+    operate: scene.operate("edge"),
+  };
   const process = { version: "0.0.0", log: silentLog, limits: memberLimits, memoryBytes: () => 0 };
   const edge = new EdgeObserver({ ...place, ...process, topology, clock, random });
   await scene.until("the edge serves", () => edge.ready);

@@ -120,7 +120,7 @@ test.each(["/", "/regions"])("a strict watch of %s reports the zones below it", 
   expect(told).toEqual(paths.filter((zone) => zone.startsWith(path)));
 });
 
-test("a watch at the global tier ends when a region gets a zone below it", async () => {
+test("a watch at the global tier goes on in a region when a zone appears below it", async () => {
   const stage = await stageWith(7);
   const { client } = stage.client("apac");
   const watch = client.watch("/global", { recursive: true, consistency: "strict" });
@@ -129,7 +129,9 @@ test("a watch at the global tier ends when a region gets a zone below it", async
   const { zones } = stage.client("eu-west").client;
   await stage.done(zones.put("/global/own", { consistency: "regional", home: "eu-west" }));
   await stage.scene.run(15_000);
-  expect(told.at(-1)).toBe("COMPACTED");
+  await stage.done(client.create("/global/own/n", "below"));
+  await stage.scene.run(3_000);
+  expect(told).toEqual(["", "below"]);
 });
 
 test("a strict watch goes to a region that may hold every zone below it", async () => {

@@ -199,6 +199,7 @@ test("an edge holds back a write until it is settled, and no longer", async () =
     upstreams: ["eu-west"],
     topology: scene.topology,
     follow: scene.follow("edge"),
+    operate: scene.operate("edge"),
     clock: new NodeClock(scene.clock, 0),
     random: scene.random,
     memoryBytes: () => 0,

@@ -24,6 +24,7 @@ const regionalTiming = {
   electionJitterTicks: 6,
   heartbeatTicks: 2,
   leaseTicks: 10,
+  followsLink: true,
   appendsMax: 1,
 };
 
@@ -160,6 +161,7 @@ export class Tiers {
       limits: memberLimits,
       upstreams: [region, ...regions.filter((other) => other !== region)].slice(0, 2),
       topology: scene.topology,
+      operate: scene.operate(node),
       follow: scene.follow(node),
       clock,
       random: scene.random,

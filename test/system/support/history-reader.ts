@@ -1,4 +1,10 @@
-import { ChangeFollower, decodeTransaction, silentLog, systemClock } from "@meridian/serving";
+import {
+  ChangeFollower,
+  OtherClusters,
+  decodeTransaction,
+  silentLog,
+  systemClock,
+} from "@meridian/serving";
 import { openChannel } from "@meridian/transport";
 
 import { CommittedHistory } from "../../watch-model/committed-history.ts";
@@ -35,7 +41,22 @@ export class HistoryReader implements Disposable {
       consumer: "history",
       region: from.cluster,
       ownOnly: true,
-      producers: this.#channels.map((channel) => (handler) => channel.follow(handler)),
+      producers: addresses.map((address) => ({
+        ...from,
+        node: address,
+        address,
+        region: "",
+        role: "",
+      })),
+      follow: (address) => (handler) => this.#channels[addresses.indexOf(address)]!.follow(handler),
+      view: new OtherClusters({
+        clock: systemClock,
+        random: Math.random,
+        node: "reader",
+        region: "",
+        topology: () => [],
+        channelTo: undefined,
+      }).view,
       from: () => this.#position,
       onSeed: () => (this.#failure = "the change stream began anew: the history has a gap"),
       onTransactions: (transactions, costBytes, to) => {
@@ -52,7 +73,6 @@ export class HistoryReader implements Disposable {
       },
       onBookmark: ({ position }) => this.#reach(position?.index ?? 0),
       clock: systemClock,
-      random: Math.random,
       log: silentLog,
     });
   }

@@ -1,4 +1,4 @@
-import { checkInvariant, type FrameStream } from "@meridian/transport";
+import { checkInvariant, type FrameStream, Vigil } from "@meridian/transport";
 import {
   type Encodable,
   type IBookmark,
@@ -14,7 +14,7 @@ import {
 import type { Position } from "../causality/position.ts";
 import { encodeToken } from "../causality/token.ts";
 import type { ChannelPool, PooledChannel } from "../connection/channel.ts";
-import { NodePicker } from "../connection/node-picker.ts";
+import { Attempts } from "../connection/attempts.ts";
 import { isBarring } from "../connection/request-error.ts";
 import type { Place } from "../routing/directory.ts";
 import type { Runtime } from "../runtime.ts";
@@ -82,6 +82,7 @@ interface Connection {
   readonly pooled: PooledChannel;
   readonly from: Position;
   readonly openedAtMs: number;
+  readonly vigil: Vigil;
   heardAtMs: number;
   stream: FrameStream<Encodable<IFollowFrame>> | undefined;
 }
@@ -93,8 +94,6 @@ const silenceMaxMs = 4_000;
 const outdatedMs = 5_000;
 /** How long the members may be too far behind the client for a snapshot. */
 const behindMaxMs = 10_000;
-const backoffMinMs = 50;
-const backoffMaxMs = 2_000;
 
 /**
  * Maintains a change stream of one cluster. It connects to the best member, switches when that
@@ -105,25 +104,24 @@ export class Follower {
   /** See `Changes.omitted`. */
   omitted: readonly string[] = [];
   readonly #options: FollowerOptions;
-  readonly #picker = new NodePicker();
+  readonly #attempts: Attempts;
   #connection: Connection | undefined;
   /** Bytes that were delivered and not yet processed, on all connections. */
   #heldBytes = 0;
   /** The number of periods that have begun since a member last served the stream. */
   #quietPeriods = 0;
-  #failures = 0;
   #behindSinceMs: number | undefined;
   #isOver = false;
-  #cancelRetry: () => void = () => undefined;
   #cancelAsk: () => void = () => undefined;
 
   constructor(options: FollowerOptions) {
     this.#options = options;
+    this.#attempts = new Attempts(options.runtime, options.pool.view);
   }
 
   /** Connects to a member. Must be called only once. */
   start(): void {
-    this.#askLater();
+    this.#cancelAsk = this.#options.pool.view.every(askPeriodMs, () => this.#ask());
     this.#connect();
   }
 
@@ -146,7 +144,7 @@ export class Follower {
   /** Closes the follower. */
   close(): void {
     this.#isOver = true;
-    this.#cancelRetry();
+    this.#attempts.retry.cancel();
     this.#cancelAsk();
     this.#drop();
   }
@@ -155,7 +153,7 @@ export class Follower {
     checkInvariant(this.#connection === undefined, "a follower has one change stream at a time");
     const { runtime, pool, cluster } = this.#options;
     const nowMs = runtime.nowMs();
-    const place = this.#picker.next(this.#options.candidates(), nowMs);
+    const place = this.#attempts.next(this.#options.candidates());
     if (place === undefined) {
       this.#options.refreshTopology();
       this.#retryLater(0);
@@ -166,7 +164,15 @@ export class Follower {
     const wanted = events.from();
     const from = wanted ?? { cluster, incarnation: 0, index: 0 };
     const times = { openedAtMs: nowMs, heardAtMs: nowMs };
-    const connection: Connection = { place, pooled, from, ...times, stream: undefined };
+    const vigil = new Vigil(pool.view, pool.view.contactOf(place), {
+      paceMs: askPeriodMs,
+      limitMs: () => silenceMaxMs,
+      unhinderedMs: () =>
+        runtime.nowMs() - pooled.transfers.heldUpUntilMs(connection.heardAtMs, pooled.heardAtMs),
+      onSilent: () => this.#onSilent(connection),
+    });
+    vigil.expect();
+    const connection: Connection = { vigil, place, pooled, from, ...times, stream: undefined };
     this.#connection = connection;
     const stream = pooled.channel.follow({
       onFrame: (frame) => {
@@ -174,6 +180,7 @@ export class Follower {
       },
       onPart: () => {
         connection.heardAtMs = runtime.nowMs();
+        vigil.heard();
         this.#quietPeriods = 0;
         // A large change delays the other streams on this connection.
         pooled.transfers.moved(connection.heardAtMs);
@@ -197,6 +204,7 @@ export class Follower {
   #onFrame(connection: Connection, frame: IChangeFrame): void {
     const nowMs = this.#options.runtime.nowMs();
     connection.heardAtMs = nowMs;
+    connection.vigil.heard();
     connection.pooled.heardAtMs = nowMs;
     if (frame.opened !== undefined) this.#onOpened(connection, frame.opened);
     if (this.#connection !== connection) return;
@@ -227,8 +235,8 @@ export class Follower {
         if (at.cluster !== cluster) return this.#fail(connection, elsewhere(at.cluster));
         const opening = events.onOpened(outcome === OpenOutcome.COMPACTED, at);
         if (opening === "elsewhere") return this.#fail(connection, undefined);
-        this.#picker.succeeded(connection.place);
-        [this.#failures, this.#behindSinceMs, this.omitted] = [0, undefined, []];
+        this.#attempts.succeeded(connection.place);
+        [this.#behindSinceMs, this.omitted] = [undefined, []];
         if (opening === "restart") this.restart();
         return;
       }
@@ -283,28 +291,14 @@ export class Follower {
     this.#fail(connection, new MeridianError("STALE", "the member is out of date"));
   }
 
-  #askLater(): void {
-    const { runtime } = this.#options;
-    this.#cancelAsk = runtime.after(askPeriodMs, () => {
-      // After a process pause, read pending input before treating the member as unresponsive.
-      runtime.defer(() => runtime.defer(() => this.#ask()));
-    });
-  }
-
   #ask(): void {
-    if (this.#isOver) return;
-    this.#askLater();
     if (this.#quietPeriods > 0) this.#options.events.onSilence?.(this.#quietPeriods * askPeriodMs);
     this.#quietPeriods += 1;
-    const connection = this.#connection;
-    const nowMs = this.#options.runtime.nowMs();
-    if (connection === undefined) return;
+    this.#connection?.stream?.send({ sentAtMs: stamp(this.#options.runtime.nowMs()) });
+  }
+
+  #onSilent(connection: Connection): void {
     const { pooled, heardAtMs } = connection;
-    const heldUpUntilMs = pooled.transfers.heldUpUntilMs(heardAtMs, pooled.heardAtMs);
-    if (nowMs - Math.max(heardAtMs, heldUpUntilMs) <= silenceMaxMs) {
-      connection.stream?.send({ sentAtMs: stamp(nowMs) });
-      return;
-    }
     this.#drop();
     // Nothing else arrived on the channel either, so a new stream would hang on it as well.
     if (pooled.heardAtMs <= heardAtMs) this.#options.pool.discard(pooled);
@@ -315,25 +309,18 @@ export class Follower {
     if (this.#isOver) return;
     const { runtime } = this.#options;
     if (this.#connection === connection) this.#drop();
-    this.#picker.failed(connection.place, runtime.nowMs(), error);
-    const { refusals } = this.#picker;
+    this.#attempts.failed(connection.place, this.#options.candidates(), error);
+    const { refusals } = this.#attempts;
     const refusal = refusals.verdict(this.#options.candidates(), runtime.nowMs());
     if (refusal !== undefined) return this.#refuse(refusal);
-    // After a refusal, each other member is asked once without backing off.
-    if (refusals.untried(this.#options.candidates()).length > 0) this.#failures = 0;
-    else this.#failures += 1;
-    if (this.#failures > 1) this.#options.refreshTopology();
+    if (this.#attempts.retry.attempts > 0) this.#options.refreshTopology();
     this.#retryLater(error?.retryAfterMs ?? 0);
   }
 
   #retryLater(atLeastMs: number): void {
-    const { runtime } = this.#options;
-    const ceilingMs = Math.min(backoffMaxMs, backoffMinMs * 2 ** Math.min(this.#failures, 10));
-    const delayMs = Math.max(atLeastMs, ceilingMs * (0.5 + runtime.random() / 2));
-    this.#cancelRetry();
-    this.#cancelRetry = runtime.after(delayMs, () => {
+    this.#attempts.retry.later(() => {
       if (!this.#isOver && this.#connection === undefined) this.#connect();
-    });
+    }, atLeastMs);
   }
 
   #refuse(error: MeridianError): void {
@@ -344,6 +331,7 @@ export class Follower {
   #drop(): void {
     const connection = this.#connection;
     this.#connection = undefined;
+    connection?.vigil.stop();
     connection?.stream?.close(new MeridianError("DEADLINE", "the reader switched to another node"));
   }
 }

@@ -1,13 +1,16 @@
-import type { FrameHandler, FrameStream } from "@meridian/transport";
+import { type FrameHandler, type FrameStream, Liveness, type Way } from "@meridian/transport";
 import type {
   Encodable,
   IChangeFrame,
   IClientFrame,
   IFollowFrame,
+  IMembersRequest,
+  IMembersResponse,
   IServerFrame,
   IStatusResponse,
   ITopologyResponse,
 } from "@meridian/wire";
+import type { Runtime } from "../runtime.ts";
 import { Transfers } from "./transfers.ts";
 
 /** Options for one call. */
@@ -28,6 +31,8 @@ export interface ClientChannel {
   topology(options?: ChannelCallOptions): Promise<ITopologyResponse>;
   /** Returns the status of the node. Rejects with a MeridianError. */
   status(options?: ChannelCallOptions): Promise<IStatusResponse>;
+  /** Returns the node's leader, once that differs from `known`. Without it, `status` is polled. */
+  members?(options?: ChannelCallOptions, known?: IMembersRequest): Promise<IMembersResponse>;
   /** Ends all streams and calls. */
   close(): unknown;
 }
@@ -50,11 +55,43 @@ export interface PooledChannel {
 
 /** Channels by address, shared by all streams to a node. There is at most one per known node. */
 export class ChannelPool {
+  /** The process's view of who is alive, and who leads. */
+  readonly view: Liveness;
+  readonly #runtime: Runtime;
   readonly #open: OpenChannel;
   readonly #channels = new Map<string, PooledChannel>();
 
-  constructor(open: OpenChannel) {
+  /** `waysTo` returns the members of a cluster, and the detours to it. */
+  constructor(open: OpenChannel, runtime: Runtime, waysTo: (cluster: string) => readonly Way[]) {
     this.#open = open;
+    this.#runtime = runtime;
+    this.view = new Liveness({
+      clock: runtime,
+      random: () => runtime.random(),
+      tickMs: 100,
+      membersOf: (cluster) => waysTo(cluster).filter(({ role }) => role !== "detour"),
+      detoursTo: (cluster) => waysTo(cluster).filter(({ role }) => role === "detour"),
+      probe: ({ address }, known, deadlineMs) =>
+        this.call(address, async (channel) => {
+          if (channel.members) return (await channel.members({ deadlineMs }, known)).membership;
+          const { incarnation, term, leader } = await channel.status({ deadlineMs });
+          return { incarnation, term, leader };
+        }),
+    });
+  }
+
+  /** Makes a call on the channel to an address, and records that the node has answered. */
+  async call<T>(address: string, ask: (channel: ClientChannel) => Promise<T>): Promise<T> {
+    const pooled = this.to(address);
+    try {
+      const answer = await ask(pooled.channel);
+      pooled.heardAtMs = this.#runtime.nowMs();
+      return answer;
+    } catch (error) {
+      // Discard the channel only if it is unused: open streams detect a dead connection themselves.
+      if (pooled.heardAtMs === -Infinity) this.discard(pooled);
+      throw error;
+    }
   }
 
   /** Returns the channel to an address, and opens it if necessary. */
@@ -87,6 +124,7 @@ export class ChannelPool {
 
   /** Closes all channels. */
   close(): void {
+    this.view.close();
     const all = [...this.#channels.values()];
     this.#channels.clear();
     for (const { channel } of all) channel.close();

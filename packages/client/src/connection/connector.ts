@@ -1,3 +1,4 @@
+import { type Contact, retries, Retry } from "@meridian/transport";
 import {
   type IHello,
   type IResponse,
@@ -9,8 +10,8 @@ import {
 import type { Place } from "../routing/directory.ts";
 import type { Runtime } from "../runtime.ts";
 import type { ChannelPool } from "./channel.ts";
-import type { CircuitBreaker } from "./circuit-breaker.ts";
-import { NodePicker } from "./node-picker.ts";
+import { type CircuitBreaker, forgetMs } from "./circuit-breaker.ts";
+import { Attempts } from "./attempts.ts";
 import { NodeStream } from "./node-stream.ts";
 
 /** Callbacks to the owner of a connector. */
@@ -60,14 +61,8 @@ export interface ConnectorOptions {
   readonly events: ConnectorEvents;
 }
 
-const backoffMinMs = 25;
-const backoffMaxMs = 1_000;
 /** Maximum wait for a stream to a non-leader to become idle before it is replaced. */
 const moveMaxMs = 500;
-/** Mean time after which a client at a non-leader considers moving to the leader. */
-const reconsiderMs = 3_000;
-/** Idle time after which earlier failures are forgotten. */
-const forgetMs = 10_000;
 /** A channel that has received data within this time counts as connected. */
 const freshMs = 2_000;
 
@@ -79,7 +74,11 @@ export class Connector {
   /** Why the last attempt to connect failed; undefined after a success. */
   failure: MeridianError | undefined;
   readonly #options: ConnectorOptions;
-  readonly #picker = new NodePicker();
+  readonly #attempts: Attempts;
+  /** Its random delay keeps the clients of a node from reaching a new leader all at once. */
+  readonly #reconsider: Retry;
+  /** The node to try first, until it fails. */
+  #preferred: string | undefined;
   #stream: NodeStream | undefined;
   #failures = 0;
   #failedAtMs = -Infinity;
@@ -91,12 +90,13 @@ export class Connector {
    * leader only if it writes.
    */
   #assigned: string | undefined;
-  #cancelRetry: (() => void) | undefined;
   #cancelMove: (() => void) | undefined;
-  #cancelReconsider: (() => void) | undefined;
+  #unlisten: (() => void) | undefined;
 
   constructor(options: ConnectorOptions) {
     this.#options = options;
+    this.#attempts = new Attempts(options.runtime, options.pool.view);
+    this.#reconsider = new Retry(options.runtime, retries.move);
   }
 
   /**
@@ -132,20 +132,28 @@ export class Connector {
     if (this.#stream?.welcome !== undefined || this.#failures === 0) return false;
     if (this.#options.runtime.nowMs() - this.#failedAtMs > forgetMs) return false;
     const candidates = this.#options.candidates();
-    if (this.#picker.refusals.untried(candidates).length > 0) return false;
+    if (this.#attempts.refusals.untried(candidates).length > 0) return false;
     const regions = new Set(candidates.map(({ region }) => region)).size;
     return this.#failures > regions || (this.#hasStalled && this.#failures >= regions);
+  }
+
+  /** Whether there is a stream, and the view does not know its node to lack a leader. */
+  get mayBeLed(): boolean {
+    const [{ view }, place] = [this.#options.pool, this.stream?.place];
+    if (place === undefined || place.role === "edge") return place !== undefined;
+    view.doubt(place.cluster, view.contactOf(place));
+    return !view.contactOf(place).isUnfit;
   }
 
   /** The refusal of the client's credentials, if that is why there is no stream. */
   get refusal(): MeridianError | undefined {
     const { runtime } = this.#options;
-    return this.#picker.refusals.repeated(this.#options.candidates(), runtime.nowMs());
+    return this.#attempts.refusals.repeated(this.#options.candidates(), runtime.nowMs());
   }
 
   /** Connects, unless a stream exists or an attempt is in progress. */
   attach(): void {
-    if (this.#isClosed || this.#stream !== undefined || this.#cancelRetry !== undefined) return;
+    if (this.#isClosed || this.#stream !== undefined || this.#attempts.retry.isPending) return;
     this.#connect();
   }
 
@@ -163,7 +171,7 @@ export class Connector {
   restart(): void {
     const stream = this.#stream;
     if (stream === undefined) return;
-    this.#picker.prefer(stream.place.node);
+    this.#preferred = stream.place.node;
     this.#drop();
     stream.close();
     this.#options.events.onLost(stream, undefined);
@@ -192,13 +200,17 @@ export class Connector {
   /** Closes the connector permanently, without notifying the owner. */
   close(): void {
     this.#isClosed = true;
-    this.#cancelRetry?.();
+    this.#attempts.retry.cancel();
     this.detach();
   }
 
   #connect(): void {
     const { runtime, pool, events } = this.#options;
-    const place = this.#picker.next(this.#options.candidates(), runtime.nowMs());
+    const candidates = this.#options.candidates();
+    const leader = this.#contactOf(pool.view.leaderOf(candidates[0]?.cluster ?? ""));
+    const isSought = this.#options.followsLeader && leader?.isAnswering && events.restMs() === 0;
+    const node = this.#preferred ?? (isSought ? leader.way.node : undefined);
+    const place = this.#attempts.next(candidates, node);
     if (place === undefined) {
       void this.#options.refreshTopology();
       this.#onFailure(new MeridianError("REGION_UNAVAILABLE", "no nodes are known"));
@@ -206,6 +218,7 @@ export class Connector {
     }
     const stream = new NodeStream({
       runtime,
+      view: pool.view,
       pooled: pool.to(place.address),
       place,
       hello: { ...events.hello(), cluster: place.role === "edge" ? "" : place.cluster },
@@ -229,7 +242,7 @@ export class Connector {
   }
 
   #onWelcome(stream: NodeStream, welcome: IWelcome): void {
-    this.#picker.succeeded(stream.place);
+    this.#attempts.succeeded(stream.place);
     this.#failures = 0;
     this.failure = undefined;
     this.#hasStalled = false;
@@ -246,39 +259,34 @@ export class Connector {
     if (!followsLeader || leader === place.node) return;
     // An idle client gains nothing at the leader, and each move costs a stream and a log entry.
     const stays = events.restMs() > 0 || (place.node === this.#assigned && !events.hasWritten());
-    const isDoubted = this.#picker.hasFailed(leader) || place.role === "detour";
-    if (!stays && isDoubted) this.#probeLeader(stream);
-    if (stays || isDoubted || !this.#moveTo(leader)) this.#considerLeaderLater(stream);
+    const contact = stays ? undefined : this.#contactOf(leader);
+    const hasFailed = contact && (this.#attempts.picker.hasFailed(contact) || contact.isSuspected);
+    if (contact && (hasFailed || place.role === "detour")) this.#moveOnceHeard(contact);
+    else if (contact && this.#moveTo(leader)) return;
+    this.#considerLeaderLater(stream);
   }
 
   /** Leaves a working stream only for a leader that answers. Its link may still be cut. */
-  #probeLeader(stream: NodeStream): void {
-    const { pool, runtime } = this.#options;
-    const place = this.#options.candidates().find(({ node }) => node === stream.leader);
-    if (place === undefined || this.#picker.isCooling(place.node, runtime.nowMs())) return;
-    pool
-      .to(place.address)
-      .channel.topology({ deadlineMs: freshMs })
-      .then(
-        () =>
-          this.#stream === stream && !this.#isMoving && !this.#isClosed && this.#moveTo(place.node),
-        // The leader is asked again later.
-        () => undefined,
-      );
+  #moveOnceHeard(leader: Contact): void {
+    const { view } = this.#options.pool;
+    view.doubt(leader.way.cluster, leader);
+    this.#unlisten = view.listen(() => {
+      if (leader.isFit && !this.#isMoving && !this.#isClosed) this.#moveTo(leader.way.node);
+    });
   }
 
-  /** The random delay keeps the clients of a node from reaching a new leader all at once. */
   #considerLeaderLater(stream: NodeStream): void {
-    const { runtime } = this.#options;
-    this.#cancelReconsider ??= runtime.after(reconsiderMs * (0.75 + runtime.random() / 2), () => {
-      this.#cancelReconsider = undefined;
+    if (this.#reconsider.isPending) return;
+    this.#reconsider.reset();
+    this.#reconsider.later(() => {
+      this.#unlisten?.();
       if (!this.#isMoving && !this.#isClosed) this.#considerLeader(stream);
     });
   }
 
   async #moveAsAsked(stream: NodeStream, node: string): Promise<void> {
     // The member may have joined after the client last fetched the topology.
-    if (!this.#knows(node)) await this.#options.refreshTopology();
+    if (this.#contactOf(node) === undefined) await this.#options.refreshTopology();
     if (this.#stream !== stream || this.#isMoving || this.#isClosed) return;
     this.#options.events.hasWritten();
     this.#assigned = node;
@@ -290,16 +298,18 @@ export class Connector {
    */
   #moveTo(node: string): boolean {
     const { runtime, events } = this.#options;
-    if (!this.#knows(node) || this.#picker.isCooling(node, runtime.nowMs())) return false;
-    this.#picker.prefer(node);
+    const contact = this.#contactOf(node);
+    if (contact === undefined || this.#attempts.picker.isShunned(contact)) return false;
+    this.#preferred = node;
     this.#isMoving = true;
     if (events.isIdle()) this.#exchange();
     else this.#cancelMove = runtime.after(moveMaxMs, () => this.#exchange());
     return true;
   }
 
-  #knows(wanted: string): boolean {
-    return this.#options.candidates().some(({ node }) => node === wanted);
+  #contactOf(wanted: string | undefined): Contact | undefined {
+    const place = wanted && this.#options.candidates().find(({ node }) => node === wanted);
+    return place ? this.#options.pool.view.contactOf(place) : undefined;
   }
 
   #exchange(): void {
@@ -314,12 +324,13 @@ export class Connector {
 
   #onDown(stream: NodeStream, error: MeridianError): void {
     if (this.#stream !== stream) return;
-    const { runtime, pool, events } = this.#options;
+    const { pool, events } = this.#options;
     const wasWelcome = stream.welcome !== undefined;
     this.#drop();
-    if (stream.hasStalled) [this.#hasStalled, this.#picker.stalledAtMs] = [true, runtime.nowMs()];
-    this.#picker.failed(stream.place, runtime.nowMs(), error);
-    if (error.code !== "MOVED" && error.hint !== "") this.#picker.prefer(error.hint);
+    this.#hasStalled ||= stream.hasStalled && !stream.isOutdone;
+    this.#attempts.failed(stream.place, this.#options.candidates(), error);
+    this.#preferred = undefined;
+    if (error.code !== "MOVED" && error.hint !== "") this.#preferred = error.hint;
     // A leaderless node ignores sessions but serves other streams, so its connection is healthy. In
     // other cases, earlier responses do not show that the next stream will work.
     const isConnectionFine = stream.wasDismissed || stream.pooled.heardAtMs > stream.heardAtMs;
@@ -339,30 +350,22 @@ export class Connector {
     this.#failedAtMs = runtime.nowMs();
     if (error.code !== "UNAUTHENTICATED") breaker.failed(runtime.nowMs());
     const candidates = this.#options.candidates();
-    const { refusals } = this.#picker;
+    const { refusals } = this.#attempts;
     const refusal = refusals.verdict(candidates, runtime.nowMs());
     if (this.isUnreachable) void this.#options.refreshTopology();
     if (refusal !== undefined) events.onBarred(refusal);
     else if (this.isUnreachable) events.onUnreachable(error);
-    if (this.#cancelRetry !== undefined || this.#stream !== undefined) return;
-    // After a refusal, each other node is asked once without backing off.
-    const doublings =
-      refusals.untried(candidates).length > 0 ? 0 : Math.min(this.#failures - 1, 10);
-    const ceilingMs = Math.min(backoffMaxMs, backoffMinMs * 2 ** doublings);
-    const delayMs = Math.max(error.retryAfterMs, ceilingMs * (0.5 + runtime.random() / 2));
-    this.#cancelRetry = runtime.after(delayMs, () => {
-      this.#cancelRetry = undefined;
-      if (events.isWanted()) this.attach();
-    });
+    if (this.#attempts.retry.isPending || this.#stream !== undefined) return;
+    this.#attempts.retry.later(() => events.isWanted() && this.attach(), error.retryAfterMs);
   }
 
   #drop(): void {
     this.#stream = undefined;
     this.#isMoving = false;
     this.#cancelMove?.();
-    this.#cancelReconsider?.();
+    this.#reconsider.cancel();
+    this.#unlisten?.();
     this.#cancelMove = undefined;
-    this.#cancelReconsider = undefined;
   }
 }
 

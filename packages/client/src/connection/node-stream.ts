@@ -1,4 +1,4 @@
-import type { FrameStream } from "@meridian/transport";
+import { type FrameStream, type Liveness, Vigil } from "@meridian/transport";
 import {
   type Encodable,
   type IClientFrame,
@@ -17,6 +17,7 @@ import { type DraftRequest, pingRequest, requestBytes } from "../operations/requ
 import type { Place } from "../routing/directory.ts";
 import type { Runtime } from "../runtime.ts";
 import type { PooledChannel } from "./channel.ts";
+import { Heartbeats } from "./heartbeats.ts";
 
 /** Callbacks to the owner of a stream. `onDown` is called exactly once, as the last callback. */
 export interface NodeStreamEvents {
@@ -39,6 +40,7 @@ export interface NodeStreamEvents {
 /** Options for a stream. */
 export interface NodeStreamOptions {
   readonly runtime: Runtime;
+  readonly view: Liveness;
   readonly pooled: PooledChannel;
   readonly place: Place;
   readonly hello: IHello;
@@ -78,8 +80,7 @@ const eagerReads = 256;
 
 /**
  * A stream to one node. It sends the hello, batches the requests of an event loop turn into one
- * frame, delivers responses, and detects an unresponsive node. It does not handle sessions or
- * retries.
+ * frame, and delivers responses. It does not handle sessions or retries.
  */
 export class NodeStream {
   readonly place: Place;
@@ -105,6 +106,8 @@ export class NodeStream {
   wasDismissed = false;
   /** Whether the node failed to respond in time. */
   hasStalled = false;
+  /** Whether it was left early, because another member does better. */
+  isOutdone = false;
   /** Everything sent up to this time has reached the server. -Infinity if nothing is confirmed. */
   confirmedAtMs: number = -Infinity;
 
@@ -123,23 +126,19 @@ export class NodeStream {
   #isSending = false;
   /** Time of the latest renewal on the node's clock. */
   #renewalAtMs = 0;
-  #pingIntervalMs: number;
+  /** See `NodeStreamOptions`. It changes if the server grants a different session timeout. */
+  pingIntervalMs: number;
   #hello: IHello | undefined;
-  readonly #hasSession: boolean;
+  readonly #heartbeats: Heartbeats;
+  readonly #vigil: Vigil;
   #requests: DraftRequest[] = [];
   #lastId = 0;
   #flushing = false;
-  /**
-   * Time of the first ping sent since data last arrived. Initially, the time at which the hello was
-   * sent.
-   */
+  /** When the first frame was sent since data last arrived. */
   #askedAtMs: number;
+  /** How long the stream had been quiet when the node came to owe an answer. */
+  #quietMs = 0;
   #down = false;
-  /** Whether the ticks are suspended until the next heartbeat or request. */
-  #isResting = false;
-  /** Number of ticks since data last arrived or a rest ended. */
-  #silentTicks = 0;
-  #cancelTick: () => void = () => undefined;
 
   constructor(options: NodeStreamOptions) {
     this.place = options.place;
@@ -147,12 +146,20 @@ export class NodeStream {
     this.#runtime = options.runtime;
     this.#events = options.events;
     this.#hello = options.hello;
-    this.#hasSession = options.hello.sessionId !== 0;
     this.#attachTimeoutMs = options.attachTimeoutMs;
-    this.#pingIntervalMs = options.pingIntervalMs;
+    this.pingIntervalMs = options.pingIntervalMs;
     this.openedAtMs = this.#runtime.nowMs();
     this.heardAtMs = this.openedAtMs;
     this.#askedAtMs = this.openedAtMs;
+    const { runtime, view, place, pooled, hello, events } = options;
+    this.#heartbeats = new Heartbeats(runtime, this, hello.sessionId !== 0, () => events.restMs());
+    this.#vigil = new Vigil(view, view.contactOf(place), {
+      limitMs: () => this.#limitMs(),
+      isIdle: () => events.restMs() > this.pingIntervalMs,
+      unhinderedMs: () =>
+        runtime.nowMs() - pooled.transfers.heldUpUntilMs(this.#askedAtMs, pooled.heardAtMs),
+      onSilent: (isOutdone) => this.#giveUp(isOutdone),
+    });
   }
 
   /**
@@ -160,7 +167,7 @@ export class NodeStream {
    * that turn. Must be called only once.
    */
   open(): void {
-    this.#cancelTick = this.#scheduleTick();
+    this.#heartbeats.start();
     const call = this.pooled.channel.session({
       onFrame: (frame) => this.#onFrame(frame),
       onPart: () => this.#onPart(),
@@ -187,7 +194,7 @@ export class NodeStream {
    * modify it afterwards.
    */
   send(request: DraftRequest): void {
-    if (this.#isResting) this.#wake();
+    if (this.#heartbeats.isResting) this.#heartbeats.start();
     this.#requests.push(request);
     if (!this.#flushing) this.#flushLater();
     else if (this.#requests.length >= eagerReads && this.welcome !== undefined && isRead(request)) {
@@ -197,15 +204,9 @@ export class NodeStream {
 
   /** Sends a request that the node answers as soon as it arrives. */
   ping(): void {
-    if (this.#askedAtMs < this.heardAtMs) this.#askedAtMs = this.#runtime.nowMs();
     const ping = pingRequest();
     ping.id = this.nextId();
     this.send(ping);
-  }
-
-  /** Sets the ping interval after the server has granted a different session timeout. */
-  set pingIntervalMs(intervalMs: number) {
-    this.#pingIntervalMs = intervalMs;
   }
 
   /**
@@ -258,7 +259,10 @@ export class NodeStream {
     this.#hello = undefined;
     const lastId = requests.at(-1)?.id ?? 0;
     const endBytes = this.#sentBytes;
-    this.#frames.push({ lastId, sentAtMs: this.#runtime.nowMs(), endBytes });
+    const sentAtMs = this.#runtime.nowMs();
+    this.#frames.push({ lastId, sentAtMs, endBytes });
+    if (this.#askedAtMs < this.heardAtMs) this.#askedAtMs = sentAtMs;
+    if (this.#vigil.expect()) this.#quietMs = sentAtMs - this.heardAtMs;
     if (!this.#isSending && endBytes - this.#arrivedBytes >= transferBytesMin) {
       this.#isSending = true;
       this.pooled.transfers.begin(this);
@@ -287,20 +291,25 @@ export class NodeStream {
   #onPart(): void {
     if (this.#down) return;
     this.heardAtMs = this.#runtime.nowMs();
-    this.#silentTicks = 0;
+    this.#quietMs = 0;
+    this.#vigil.heard();
     this.pooled.transfers.moved(this.heardAtMs);
   }
 
   #onFrame(frame: IServerFrame): void {
     if (this.#down) return;
     this.heardAtMs = this.#runtime.nowMs();
-    this.#silentTicks = 0;
+    this.#quietMs = 0;
+    const { confirmedAtMs } = this;
     this.pooled.heardAtMs = this.heardAtMs;
     if (frame.welcome !== undefined) this.#onWelcome(frame.welcome);
     if (frame.zonesVersion > 0) this.#onZones(frame.zonesVersion);
     if (frame.renewal !== undefined) this.#onRenewal(frame.renewal);
     if (frame.leader) this.#onLeader(frame.leader);
     this.#onContent(frame);
+    this.#vigil.heard(this.#frames.length > 1 || this.confirmedAtMs < this.sentAtMs);
+    if (this.confirmedAtMs > confirmedAtMs)
+      this.#vigil.contact.suspicion.measured(this.heardAtMs - this.confirmedAtMs);
     if (frame.moveTo && !this.#down) this.#events.onMoveAsked(this, frame.moveTo);
     if (frame.farewell === undefined || this.#down) return;
     this.wasDismissed = true;
@@ -331,6 +340,7 @@ export class NodeStream {
 
   #onLeader(leader: string): void {
     this.leader = leader;
+    this.#vigil.contact.named(leader);
     if (!this.#down) this.#events.onLeader(this);
   }
 
@@ -342,6 +352,7 @@ export class NodeStream {
   #onWelcome(welcome: IWelcome): void {
     this.welcome = welcome;
     this.leader = welcome.leader;
+    this.#vigil.contact.named(welcome.leader);
     this.servedBy = servedByOf(welcome);
     this.#confirm(0);
     if (welcome.zonesVersion > 0) this.#onZones(welcome.zonesVersion);
@@ -393,96 +404,32 @@ export class NodeStream {
 
   #end(): void {
     this.#down = true;
-    this.#isResting = false;
-    this.#cancelTick();
+    this.#heartbeats.stop();
+    this.#vigil.stop();
     this.pooled.transfers.end(this, this.heardAtMs);
   }
 
-  #scheduleTick(): () => void {
-    return this.#runtime.after(this.#pingIntervalMs / 2, () => {
-      // After a process pause, timers run before input that arrived in the meantime. That input
-      // must be read before the node is treated as unresponsive.
-      this.#runtime.defer(() =>
-        this.#runtime.defer(() => {
-          if (!this.#down) this.#tick();
-        }),
-      );
-    });
-  }
-
-  #tick(): void {
-    const nowMs = this.#runtime.nowMs();
-    this.#silentTicks += 1;
-    this.pooled.transfers.passed(this.confirmedAtMs);
-    const restMs = this.#events.restMs();
-    if (restMs <= this.#pingIntervalMs) this.#checkActive(nowMs);
-    else if (this.confirmedAtMs >= this.#sentAtMs) return this.#rest(nowMs, restMs);
-    else this.#checkIdle(nowMs, restMs);
-    if (!this.#down) this.#cancelTick = this.#scheduleTick();
-  }
-
-  #checkActive(nowMs: number): void {
-    if (this.welcome === undefined) {
-      // A node flooded with new clients acknowledges their hellos and queues them.
-      if (this.#waitedMs(nowMs) >= this.#attachTimeoutMs) this.#giveUp("is not responding");
-      return;
-    }
-    const isAsked = this.#askedAtMs >= this.heardAtMs;
-    const pauseMs = this.#pingIntervalMs * 0.9;
-    if (isAsked && this.#waitedMs(nowMs) > 2 * this.#pingIntervalMs) {
-      this.#giveUp("stopped responding");
-    } else if (!isAsked && nowMs - this.heardAtMs >= pauseMs) this.ping();
-    // A session's lease is renewed by what the node receives, not by what it sends.
-    else if (this.#hasSession && nowMs - this.#sentAtMs >= pauseMs) this.ping();
-  }
-
-  /**
-   * Waits for the response to an idle client's hello or heartbeat. No caller is waiting, and
-   * leaving a node that is only busy adds to the work of its cluster. A node that has sent anything
-   * on the connection in the meantime is such a node, and gets twice the time.
-   */
-  #checkIdle(nowMs: number, restMs: number): void {
-    // The last frame may have held a request that the caller has abandoned.
-    if (this.welcome !== undefined && this.#askedAtMs < this.heardAtMs) return this.ping();
-    const patienceMs = this.pooled.heardAtMs > this.#askedAtMs ? restMs : restMs / 2;
-    if (this.#waitedMs(nowMs) >= Math.max(patienceMs, this.#attachTimeoutMs)) {
-      this.#giveUp("is not responding");
-    }
-  }
-
-  /** Sleeps until the next heartbeat. The idle streams of a connection share one packet for it. */
-  #rest(nowMs: number, restMs: number): void {
-    const { pooled } = this;
-    const dueAtMs = this.#sentAtMs + restMs;
-    if (pooled.beatAtMs <= nowMs || pooled.beatAtMs > dueAtMs) pooled.beatAtMs = dueAtMs;
-    this.#isResting = true;
-    this.#cancelTick = this.#runtime.after(Math.max(0, pooled.beatAtMs - nowMs), () => this.ping());
-  }
-
-  #wake(): void {
-    this.#isResting = false;
-    this.#silentTicks = 0;
-    this.#cancelTick();
-    this.#cancelTick = this.#scheduleTick();
-  }
-
   /** When the last frame was sent. */
-  get #sentAtMs(): number {
+  get sentAtMs(): number {
     return this.#frames.at(-1)?.sentAtMs ?? this.openedAtMs;
   }
 
-  /** Time without a response from the node, counting only periods in which one could arrive. */
-  #waitedMs(nowMs: number): number {
-    const { transfers, heardAtMs } = this.pooled;
-    const heldUpUntilMs = transfers.heldUpUntilMs(this.#askedAtMs, heardAtMs);
-    // A late tick counts as one: a process that reopens thousands of streams can stand still for
-    // seconds, before its hellos have even left.
-    const listenedMs = (this.#silentTicks * this.#pingIntervalMs) / 2;
-    return Math.min(listenedMs, nowMs - Math.max(this.heardAtMs, heldUpUntilMs));
+  /**
+   * The silence that the client's timeouts permit. For an idle client, no caller is waiting, and
+   * leaving a node that is only busy adds to the work of its cluster. A node that has sent anything
+   * on the connection in the meantime is such a node, and gets twice the time.
+   */
+  #limitMs(): number {
+    const [{ pingIntervalMs, pooled }, restMs] = [this, this.#events.restMs()];
+    const idleMs = pooled.heardAtMs > this.#askedAtMs ? restMs : restMs / 2;
+    if (restMs > pingIntervalMs) return Math.max(idleMs, this.#attachTimeoutMs);
+    if (this.welcome === undefined) return this.#attachTimeoutMs;
+    return 2.25 * pingIntervalMs - Math.min(pingIntervalMs, this.#quietMs);
   }
 
-  #giveUp(why: string): void {
-    this.hasStalled = true;
+  #giveUp(isOutdone: boolean): void {
+    const why = this.welcome === undefined ? "is not responding" : "stopped responding";
+    [this.hasStalled, this.isOutdone] = [true, isOutdone];
     this.fail(new MeridianError("REGION_UNAVAILABLE", `${describe(this.place)} ${why}`));
   }
 }

@@ -72,6 +72,6 @@ export interface PipelineContext {
   /** The client's current zone table version. */
   zonesVersion(): number;
   /** Whether the caller's region is known to be cut off from the global tier. */
-  isCutOff(): Promise<boolean>;
+  isCutOff(): boolean;
   onSession(cluster: string, state: SessionState, session: number): void;
 }

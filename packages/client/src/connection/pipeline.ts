@@ -29,16 +29,16 @@ import { holdMinMs, Throttle } from "./throttle.ts";
 const pingMs = 2_000;
 /** How long a pipeline counts as in use after its last request. */
 const wantedForMs = 10_000;
-const probeMs = 1_000;
+/** The delay to suggest to a caller whose operation fails at once. */
+const outageRetryMs = 1_000;
 /** Largest deadline that can be encoded in a request. */
 const wireMax = 2 ** 32 - 1;
 /** Maximum request size. Servers refuse a frame of 4 MiB and end its stream. */
 const requestBytesMax = 3 << 20;
-const failuresMin = 3;
 /** Timeout for the servers to end a session when the client is closed. */
 const closeMs = 1_000;
 /** Time without a response after which the client asks its region whether it is cut off. */
-const doubtMs = 1_000;
+const doubtMs = 500;
 /**
  * With a default deadline, a node gets enough extra time to forward a request at 0.4 Mbit/s. If the
  * node timed out earlier, the whole request would have to be resent.
@@ -85,12 +85,7 @@ export class Pipeline {
     this.#context = context;
     this.#outbox = new Outbox(() => runtime.nowMs());
     this.#options = options;
-    this.#breaker = new CircuitBreaker({
-      failuresMin,
-      openAfterMs: limits.breakerOpenMs,
-      forgetAfterMs: wantedForMs,
-      probeMs,
-    });
+    this.#breaker = new CircuitBreaker(limits.breakerOpenMs, () => this.#connector.mayBeLed);
     this.#throttle = new Throttle(runtime, this.#outbox, (error) => {
       if (error.code === "NOT_LEADER") this.#connector.leave(error);
       this.#pump();
@@ -320,10 +315,9 @@ export class Pipeline {
       return this.#cutOff();
     }
     if (this.#breaker.failures === 0) return undefined;
-    const isAttached = this.#connector.stream !== undefined;
-    if (this.#breaker.isOpen(nowMs) && !(isAttached && this.#breaker.admits(nowMs))) {
+    if (this.#breaker.isOpen(nowMs)) {
       this.#connector.attach();
-      return this.#unavailable("no request has succeeded recently", undefined, probeMs);
+      return this.#unavailable("no request has succeeded recently", undefined, outageRetryMs);
     }
     if (!pending.isFinal && this.#connector.isUnreachable) {
       this.#connector.attach();
@@ -542,28 +536,20 @@ export class Pipeline {
     this.#pump();
   }
 
-  /**
-   * Schedules a check for when the global tier has not responded for a while. The check asks the
-   * caller's region whether it is cut off.
-   */
+  /** Asks the view whether the caller's region is cut off, while the global tier does not work. */
   #doubtLater(): void {
-    const { runtime } = this.#context;
-    const isGlobal = this.name === GLOBAL;
-    if (!isGlobal || this.#cancelDoubt !== undefined) return;
-    this.#cancelDoubt = runtime.after(doubtMs, () => {
-      void this.#doubt().finally(() => {
-        this.#cancelDoubt = undefined;
-        if (this.#outbox.count > 0 && !this.#isClosed) this.#doubtLater();
-      });
-    });
+    if (this.name === GLOBAL)
+      this.#cancelDoubt ??= this.#context.pool.view.listen(() => this.#doubt());
   }
 
-  async #doubt(): Promise<void> {
+  #doubt(): void {
     const { runtime } = this.#context;
-    const isWorking = (): boolean => runtime.nowMs() - this.#workedAtMs < doubtMs;
-    if (this.#outbox.count === 0 || isWorking()) return;
-    if (!(await this.#context.isCutOff()) || isWorking() || this.#isClosed) return;
-    this.#cutOffUntilMs = runtime.nowMs() + probeMs;
+    if (this.#outbox.count === 0) {
+      this.#cancelDoubt?.();
+      this.#cancelDoubt = undefined;
+    }
+    if (this.waitedMs < doubtMs || this.#isClosed || !this.#context.isCutOff()) return;
+    this.#cutOffUntilMs = runtime.nowMs() + outageRetryMs;
     for (const pending of this.#outbox.all()) {
       // A write that was already sent may still be answered, so it keeps its deadline.
       if (!pending.isSettled && !pending.maybeApplied) this.#giveUp(pending, this.#cutOff());
@@ -573,7 +559,7 @@ export class Pipeline {
   #cutOff(): MeridianError {
     const { region } = this.#context;
     const why = `the region ${region} is cut off from the global tier, or the tier has no quorum`;
-    return this.#unavailable(why, undefined, probeMs);
+    return this.#unavailable(why, undefined, outageRetryMs);
   }
 
   #onUnreachable(error: MeridianError): void {

@@ -1,22 +1,15 @@
 import type { TopologySource } from "../routing/topology-source.ts";
 import type { ChannelPool } from "./channel.ts";
-import type { RegionHealth } from "./region-health.ts";
 
 /** The channels and topology shared by the clients in one process. */
 export class SharedChannels {
   readonly #pool: ChannelPool;
   readonly #topology: TopologySource;
-  readonly #health: RegionHealth;
   #users = 0;
 
-  constructor(parts: {
-    readonly pool: ChannelPool;
-    readonly topology: TopologySource;
-    readonly health: RegionHealth;
-  }) {
+  constructor(parts: { readonly pool: ChannelPool; readonly topology: TopologySource }) {
     this.#pool = parts.pool;
     this.#topology = parts.topology;
-    this.#health = parts.health;
   }
 
   /** Registers one more client. */
@@ -32,7 +25,6 @@ export class SharedChannels {
     this.#users -= 1;
     const isLast = this.#users === 0;
     if (isLast) this.#topology.close();
-    if (isLast) this.#health.close();
     await goodbyes;
     if (isLast) this.#pool.close();
   }

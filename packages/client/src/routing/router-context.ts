@@ -1,7 +1,7 @@
 import type { PositionMap } from "../causality/position.ts";
 import type { ConnectionLimits } from "../connection/pipeline-context.ts";
 import type { Pipelines } from "../connection/pipelines.ts";
-import type { RegionHealth } from "../connection/region-health.ts";
+import type { LostRegions } from "../connection/lost-regions.ts";
 import type { DraftRequest } from "../operations/request.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Directory } from "./directory.ts";
@@ -48,7 +48,7 @@ export interface Reading extends OperationOptions, Pinned {
 export interface RouterContext {
   readonly runtime: Runtime;
   readonly pipelines: Pipelines;
-  readonly health: RegionHealth;
+  readonly health: LostRegions;
   /** Positions that the client has seen. */
   readonly token: PositionMap;
   readonly limits: ConnectionLimits;

@@ -1,6 +1,7 @@
+import { firstAnswer, retries, Retry } from "@meridian/transport";
 import { type ITopologyResponse, MeridianError } from "@meridian/wire";
 import type { ChannelPool } from "../connection/channel.ts";
-import { pause, type Runtime } from "../runtime.ts";
+import type { Runtime } from "../runtime.ts";
 import { isAboutClient } from "../connection/refusals.ts";
 import { isBarring } from "../connection/request-error.ts";
 import { Directory, type TopologySnapshot } from "./directory.ts";
@@ -15,10 +16,6 @@ export interface TopologyOptions {
   readonly region: string | undefined;
 }
 
-/** Time without a response after which the next node is queried as well. */
-const hedgeMs = 250;
-const callMs = 3_000;
-const refreshMs = 30_000;
 /** Minimum interval between refreshes. */
 const refreshMinMs = 1_000;
 /** Maximum number of attempts to fetch a zone table version that another node has announced. */
@@ -42,11 +39,12 @@ export class TopologySource {
   #reaching: Promise<void> | undefined;
   #isClosed = false;
   readonly #listeners = new Set<() => void>();
-  #cancelTimer: () => void = () => undefined;
+  readonly #revisit: Retry;
 
   constructor(options: TopologyOptions) {
     this.#options = options;
     this.#region = options.region;
+    this.#revisit = new Retry(options.runtime, retries.revisit);
   }
 
   /** The directory as last reported. `start` must have succeeded. */
@@ -70,6 +68,7 @@ export class TopologySource {
     if (given !== undefined) this.#adopt(given);
     const { runtime, endpoints } = this.#options;
     const deadlineAtMs = runtime.nowMs() + deadlineMs;
+    const retry = new Retry(runtime);
     let last: unknown;
     while (this.#directory === undefined) {
       const refusals: MeridianError[] = [];
@@ -85,7 +84,8 @@ export class TopologySource {
           throw unreachable(endpoints, last);
         if (error instanceof MeridianError && isBarring(error.code)) throw error;
         if (runtime.nowMs() >= deadlineAtMs || this.#isClosed) throw unreachable(endpoints, last);
-        await pause(runtime, hedgeMs);
+        if (runtime.nowMs() + retry.ceilingMs > deadlineAtMs) retry.reset();
+        await retry.wait();
       }
       if (this.#isClosed) throw unreachable(endpoints, last);
     }
@@ -131,13 +131,13 @@ export class TopologySource {
   /** Stops refreshing. */
   close(): void {
     this.#isClosed = true;
-    this.#cancelTimer();
+    this.#revisit.cancel();
   }
 
   async #refresh(): Promise<void> {
     const { runtime } = this.#options;
     const waitMs = this.#refreshedAtMs + refreshMinMs - runtime.nowMs();
-    if (waitMs > 0) await pause(runtime, waitMs);
+    if (waitMs > 0) await new Retry(runtime).wait(waitMs);
     this.#refreshedAtMs = runtime.nowMs();
     if (!this.#isClosed) await this.#refreshFrom(undefined);
   }
@@ -158,89 +158,37 @@ export class TopologySource {
   }
 
   #schedule(): void {
-    const { runtime } = this.#options;
-    this.#cancelTimer = runtime.after(refreshMs * (0.75 + runtime.random() / 2), () => {
+    this.#revisit.later(() => {
       void this.refresh();
       if (!this.#isClosed) this.#schedule();
     });
   }
 
-  /**
-   * Queries the nodes in turn, without waiting for slow ones. The first response wins. Refusals of
-   * the client's credentials are added to `refusals`.
-   */
-  #ask(addresses: readonly string[], refusals: MeridianError[] = []): Promise<void> {
-    const asked = addresses.slice(0, askedMax);
-    return new Promise((resolve, reject) => {
-      let open = asked.length;
-      let place = 0;
-      let isDone = false;
-      let cancelHedge = (): void => undefined;
-      const askNext = (): void => {
-        cancelHedge();
-        const address = asked[place];
-        place += 1;
-        if (address === undefined || isDone) return;
-        cancelHedge = this.#options.runtime.after(hedgeMs, askNext);
-        this.#askOne(address).then(
-          (topology) => {
-            if (isDone) return;
-            isDone = true;
-            cancelHedge();
-            this.#adopt(topology);
-            resolve();
-          },
-          (error: unknown) => {
-            open -= 1;
-            if (error instanceof MeridianError && error.code === "UNAUTHENTICATED") {
-              refusals.push(error);
-            }
-            if (isDone) return;
-            if (open === 0) {
-              cancelHedge();
-              reject(error as Error);
-            } else askNext();
-          },
-        );
-      };
-      if (asked.length === 0)
-        reject(new MeridianError("BAD_ARGUMENTS", "no endpoints are configured"));
-      else askNext();
-    });
-  }
-
-  async #askOne(address: string): Promise<ITopologyResponse> {
-    const pooled = this.#options.pool.to(address);
-    const { channel } = pooled;
-    try {
-      const topology = await this.#within(channel.topology({ deadlineMs: callMs }));
-      pooled.heardAtMs = this.#options.runtime.nowMs();
-      // A node that has just started does not know the zones yet. Without them every path would
-      // seem to belong to the global tier.
-      if (topology.zones.length === 0 && topology.regions.length === 0) {
-        throw new MeridianError(
-          "REGION_UNAVAILABLE",
-          `${address} has not loaded the zone table yet, or is a witness, which never does`,
-        );
-      }
-      this.platform ||= topology.platform;
-      this.#region ??= (await this.#within(channel.status({ deadlineMs: callMs }))).region;
-      return topology;
-    } catch (error) {
-      // Discard the channel only if it is unused: open streams detect a dead connection themselves.
-      if (pooled.heardAtMs === -Infinity) this.#options.pool.discard(pooled);
+  /** Adopts the first response. Refusals of the client's credentials are added to `refusals`. */
+  async #ask(addresses: readonly string[], refusals: MeridianError[] = []): Promise<void> {
+    if (addresses.length === 0)
+      throw new MeridianError("BAD_ARGUMENTS", "no endpoints are configured");
+    const note = (error: unknown): never => {
+      if (error instanceof MeridianError && error.code === "UNAUTHENTICATED") refusals.push(error);
       throw error;
-    }
+    };
+    const ask = (address: string, ms: number) => this.#askOne(address, ms).catch(note);
+    this.#adopt(await firstAnswer(this.#options.runtime, addresses.slice(0, askedMax), ask));
   }
 
-  /** Enforces the deadline of a call, for channels that do not enforce it themselves. */
-  #within<T>(call: Promise<T>): Promise<T> {
-    return new Promise((resolve, reject) => {
-      const cancel = this.#options.runtime.after(callMs, () => {
-        reject(new MeridianError("DEADLINE", "the topology request timed out"));
-      });
-      call.finally(cancel).then(resolve, reject);
-    });
+  async #askOne(address: string, deadlineMs: number): Promise<ITopologyResponse> {
+    const { pool } = this.#options;
+    const { channel } = pool.to(address);
+    const topology = await pool.call(address, () => channel.topology({ deadlineMs }));
+    // A node that has just started does not know the zones yet. Without them every path would seem
+    // to belong to the global tier.
+    if (topology.zones.length === 0 && topology.regions.length === 0) {
+      const why = "has not loaded the zone table yet, or is a witness, which never does";
+      throw new MeridianError("REGION_UNAVAILABLE", `${address} ${why}`);
+    }
+    this.platform ||= topology.platform;
+    this.#region ??= (await channel.status({ deadlineMs })).region;
+    return topology;
   }
 
   #adopt(topology: TopologySnapshot): void {

@@ -1,3 +1,4 @@
+import { retries, Retry } from "@meridian/transport";
 import {
   copiedHint,
   EventKind,
@@ -165,9 +166,6 @@ const transient = new Set<MeridianErrorCode>([
   "SESSION_EXPIRED",
 ]);
 const bufferMax = 16_384;
-const retryMinMs = 50;
-const retryMaxMs = 2_000;
-const returnMs = 60_000;
 
 /**
  * An async iterator over the changes at a path. After a disconnect the watch resumes from its
@@ -221,14 +219,12 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   #directory: Directory;
   #step = -1;
   #pipeline: Pipeline | undefined;
-  #failures = 0;
-  /** Whether a fallback has lacked history since the watch last ran at its first destination. */
-  #hasTurnedBack = false;
-  /** The destinations whose copies have been too new for the watch, since it last ran. */
-  #tooNew: readonly (string | undefined)[] = [];
-  #cancelReturn: () => void = () => undefined;
+  /** The destinations that have lacked the watch's history or zones since it last progressed. */
+  #ruledOut: readonly (string | undefined)[] = [];
+  /** The next attempt after a refusal, and the return from a fallback. */
+  #retry: Retry | undefined;
+  #return: Retry | undefined;
   #isOver = false;
-  #cancelRetry: () => void = () => undefined;
 
   constructor(context: WatchContext, path: string, from: readonly Position[], o: WatchOptions) {
     this.#context = context;
@@ -260,7 +256,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
       draft: (stream) => this.#draft(stream),
       onStarted: (stream, response) => this.#onStarted(stream, response),
       onEvents: (_, events) => {
-        this.#noteCopy(events);
+        this.#noteProgress(events);
         for (const zone of events.omitted) this.#noteOmitted(zone);
         this.#onEvents(events);
       },
@@ -366,7 +362,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   #subscribe(): void {
     if (!this.#renewSteps()) return;
     const steps = this.#steps;
-    this.#cancelReturn();
+    this.#return?.cancel();
     this.#step = (this.#step + 1) % steps.length;
     const step = steps[this.#step];
     if (step === undefined) {
@@ -391,8 +387,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   }
 
   #onStarted(stream: NodeStream, response: IResponse): void {
-    this.#failures = 0;
-    this.#tooNew = [];
+    this.#retry?.reset();
     // A resumed watch still expects the events between its position and that of the response.
     if (this.#reached.size === 0 && stream.welcome !== undefined) {
       this.#reached.add(stream.welcome.cluster, stream.welcome.incarnation, response.index);
@@ -400,11 +395,10 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     }
     this.#isRunning = true;
     this.#settleReady();
-    this.#cancelReturn();
-    this.#hasTurnedBack &&= this.#step !== 0;
+    this.#return?.cancel();
     if (this.#step === 0) return;
     // The watch is not at its preferred destination, so retry that destination periodically.
-    this.#cancelReturn = this.#context.runtime.after(returnMs, () => {
+    (this.#return ??= new Retry(this.#context.runtime, retries.revisit)).later(() => {
       this.#pipeline?.unsubscribe(this.#subscription);
       this.#step = -1;
       this.#subscribe();
@@ -510,85 +504,50 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   #onRefused(error: MeridianError): void {
     if (this.#isOver) return;
     this.#pipeline = undefined;
-    this.#cancelReturn();
-    const here = nameOf(this.#steps[this.#step]?.destination);
-    if (error.hint === copiedHint && !this.#tooNew.includes(here)) {
-      this.#noteTooNew(here);
-      return void this.#context.learnZones().then(() => this.#tryOthers());
-    }
-    const isTransient = transient.has(errorAt(this.#steps[this.#step], error).code);
-    if (!isTransient && !this.#seeksHistory(error)) {
-      if (this.#mayBeMisled(error))
-        void this.#context.learnZones().then(() => this.#leaveOr(error));
-      else this.#end(error);
-      return;
-    }
-    this.#failures += 1;
-    const ceilingMs = Math.min(retryMaxMs, retryMinMs * 2 ** Math.min(this.#failures, 10));
-    const { runtime } = this.#context;
-    const delayMs = Math.max(error.retryAfterMs, ceilingMs * (0.5 + runtime.random() / 2));
-    this.#cancelRetry = runtime.after(delayMs, () => this.#subscribe());
+    this.#return?.cancel();
+    const step = this.#steps[this.#step];
+    const here = nameOf(step?.destination);
+    const isLacking = this.#isAboutDestination(error);
+    if (isLacking && !this.#ruledOut.includes(here)) {
+      this.#ruledOut = [...this.#ruledOut, here];
+      void this.#context.learnZones().then(() => this.#resumeElsewhere(error));
+    } else if (transient.has(errorAt(step, error).code) || (isLacking && here === "edges")) {
+      this.#retry ??= new Retry(this.#context.runtime);
+      this.#retry.later(() => this.#subscribe(), error.retryAfterMs);
+    } else this.#end(error);
   }
 
-  /** Rules the present destination out. The nearest other region cannot speak for the rest. */
-  #noteTooNew(here: string | undefined): void {
-    if (here !== "elsewhere") this.#tooNew = [...this.#tooNew, here];
-    const { regions, region: own } = this.#directory;
-    this.#steps = this.#steps.flatMap((step) => {
-      if (step.destination.kind !== "elsewhere") return step;
-      const others = regions.filter((it) => it !== own);
-      return others.map((cluster) => ({ ...step, destination: { kind: "cluster", cluster } }));
-    });
-  }
-
-  /** Turns to a destination that may have the history, or ends. An edge copies its region. */
-  #tryOthers(): void {
-    if (this.#isOver || !this.#renewSteps()) return;
-    const next = this.#steps.findIndex(({ destination }) => {
-      return destination.kind !== "edges" && !this.#tooNew.includes(nameOf(destination));
-    });
-    this.#step = next - 1;
-    if (next !== -1) return this.#subscribe();
-    const why = `every region has copied a zone of ${this.path} since the watch's position`;
-    this.#end(
-      new MeridianError("COMPACTED", `${why}: read the data again, then start a new watch`),
-    );
-  }
-
-  /** Whether a zone below the path may have left this group, or may be whole in another region. */
-  #mayBeMisled({ code }: MeridianError): boolean {
+  /** Whether a refusal says what one destination lacks, which another may have. */
+  #isAboutDestination({ code, hint }: MeridianError): boolean {
     if (code === "RESIDENCY_DENIED") return this.#hidden === HiddenNodes.REFUSE && !this.#isRunning;
-    const { destination } = this.#steps[this.#step] ?? {};
-    const isAtGroup =
-      destination?.kind === "cluster" && !this.#directory.regions.includes(destination.cluster);
-    return code === "COMPACTED" && this.isRecursive && this.#isRunning && isAtGroup;
-  }
-
-  /** Resumes elsewhere if the present zones rule the destination out, and otherwise ends. */
-  #leaveOr(error: MeridianError): void {
-    if (this.#isOver || !this.#renewSteps()) return;
-    if (this.#step === -1) this.#subscribe();
-    else this.#end(error);
-  }
-
-  #noteCopy({ events, positions }: IWatchEvents): void {
-    if (events.length > 0) this.#isInCopy ||= positions.length === 0;
-    else if (positions.length > 0) this.#isInCopy = false;
+    return code === "COMPACTED" || hint === copiedHint;
   }
 
   /**
-   * Turns to a destination that may have the history which this one lacks: from an edge to the
-   * next, and once from a fallback to the preferred cluster. Returns false if there is none.
+   * The rule for resuming: go to the first cluster that the present zones name, unless that is
+   * ruled out, and then end. Only a copy that is too new leads on to the further clusters, because
+   * it says nothing about their history.
    */
-  #seeksHistory({ code }: MeridianError): boolean {
-    if (code !== "COMPACTED" || this.#isInCopy) return false;
-    const [here, next] = this.#steps.slice(Math.max(0, this.#step));
-    if (here?.destination.kind === "edges" && next !== undefined) return true;
-    const isFallback = this.#step > 0 && this.#steps[0]?.destination.kind === "cluster";
-    if (!isFallback || !this.#isRunning || this.#hasTurnedBack) return false;
-    this.#hasTurnedBack = true;
-    this.#step = -1;
-    return true;
+  #resumeElsewhere(error: MeridianError): void {
+    // Part of a copy, which no other destination can complete, is as final as the best one's word.
+    const isFinal = this.#isInCopy || this.#steps.findIndex(isCluster) === this.#step;
+    if (this.#isOver || !this.#renewSteps()) return;
+    const isTooNew = error.hint === copiedHint;
+    if (!isTooNew && isFinal && this.#step !== -1) return this.#end(error);
+    if (isTooNew) this.#steps = this.#steps.flatMap((step) => byRegion(step, this.#directory));
+    const next = this.#steps
+      .filter(isCluster)
+      .slice(0, isTooNew ? Infinity : 1)
+      .find(({ destination }) => !this.#ruledOut.includes(nameOf(destination)));
+    if (next === undefined) return this.#end(isTooNew ? allCopied(this.path) : error);
+    this.#step = this.#steps.indexOf(next) - 1;
+    this.#subscribe();
+  }
+
+  #noteProgress({ events, positions, error }: IWatchEvents): void {
+    if (events.length > 0) this.#isInCopy ||= positions.length === 0;
+    else if (positions.length > 0) this.#isInCopy = false;
+    if (this.#ruledOut.length > 0 && positions.length > 0 && !error) this.#ruledOut = [];
   }
 
   /** Tries the next destination. After the last one, it starts over after a pause. */
@@ -603,8 +562,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     if (this.#isOver) return;
     this.#isOver = true;
     this.#context.open.delete(this);
-    this.#cancelRetry();
-    this.#cancelReturn();
+    this.#retry?.cancel();
+    this.#return?.cancel();
     this.#signal?.removeEventListener("abort", this.#onAbort);
     this.#pipeline?.unsubscribe(this.#subscription);
     this.#queue.end(error);
@@ -612,6 +571,22 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
       this.#settleReady(error ?? new MeridianError("DEADLINE", "the watch was closed"));
     }
   }
+}
+
+/** Names each of the other regions, since the nearest cannot speak for the rest. */
+function byRegion(step: Step, { regions, region }: Directory): readonly Step[] {
+  if (step.destination.kind !== "elsewhere") return [step];
+  const others = regions.filter((it) => it !== region);
+  return others.map((cluster) => ({ ...step, destination: { kind: "cluster", cluster } }));
+}
+
+function isCluster({ destination }: Step): boolean {
+  return destination.kind !== "edges";
+}
+
+function allCopied(path: string): MeridianError {
+  const why = `every region has copied a zone of ${path} since the watch's position`;
+  return new MeridianError("COMPACTED", `${why}: read the data again, then start a new watch`);
 }
 
 function nameOf(destination: Destination | undefined): string | undefined {

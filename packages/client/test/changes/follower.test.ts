@@ -18,7 +18,11 @@ function scene() {
     },
     close: () => undefined,
   } as unknown as ClientChannel;
-  const pool = new ChannelPool(() => channel);
+  const pool = new ChannelPool(
+    () => channel,
+    runtime,
+    () => [],
+  );
   const silences: number[] = [];
   const ignore = (): void => undefined;
   const follower = new Follower({

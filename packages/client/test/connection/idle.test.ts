@@ -74,14 +74,14 @@ test.each(phasesMs)("an idle session outlives a node that falls silent at %i ms"
   expect(states).toEqual(["detached", "attached"]);
 });
 
-test.each(phasesMs)("a write at %i ms of a rest leaves a silent node in 5 s", async (atMs) => {
+test.each(phasesMs)("a write at %i ms of a rest leaves a silent node in 2 s", async (atMs) => {
   const { runtime, client, leader, states } = await idle(1, 120_000);
   await runtime.run(atMs);
   leader.isSilent = true;
   const write = client.set(root, "a");
-  await runtime.run(2_000);
+  await runtime.run(1_000);
   expect(states).toEqual([]);
-  await runtime.run(3_000);
+  await runtime.run(1_000);
   expect(states[0]).toBe("detached");
   await runtime.until(write);
 });

@@ -1,7 +1,7 @@
 import type { FrameHandler } from "@meridian/transport";
 import type { IServerFrame } from "@meridian/wire";
 import { expect, test } from "vitest";
-import type { PooledChannel } from "../../src/connection/channel.ts";
+import { ChannelPool, type PooledChannel } from "../../src/connection/channel.ts";
 import { NodeStream } from "../../src/connection/node-stream.ts";
 import { Transfers } from "../../src/connection/transfers.ts";
 import { draftRequest } from "../../src/operations/request.ts";
@@ -31,10 +31,15 @@ function scene(
   } as unknown as PooledChannel["channel"];
   const stream = new NodeStream({
     runtime,
+    view: new ChannelPool(
+      () => channel,
+      runtime,
+      () => [],
+    ).view,
     pooled: Object.assign(connection, { channel, beatAtMs: 0 }),
     place,
     hello,
-    attachTimeoutMs: 1_000,
+    attachTimeoutMs: Math.max(1_000, pingIntervalMs),
     pingIntervalMs,
     events: {
       onWelcome: () => undefined,
@@ -176,7 +181,7 @@ test("a stream that waits behind the upload of another one is not given up", asy
   await upload(20_000);
   expect(down).toEqual([]);
   await runtime.run(3_500);
-  expect(down).toEqual(["first", "second"]);
+  expect(down.toSorted()).toEqual(["first", "second"]);
 });
 
 test("a node that answers later requests of others ignores a silent stream", async () => {

@@ -1,15 +1,13 @@
 import { Tier } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { CircuitBreaker } from "../../src/connection/circuit-breaker.ts";
-import { NodePicker } from "../../src/connection/node-picker.ts";
 import { createBody, dataBytes, multiBody } from "../../src/operations/draft.ts";
 import { Directory } from "../../src/routing/directory.ts";
 import { EventQueue } from "../../src/watch/event-queue.ts";
 
-const options = { failuresMin: 3, openAfterMs: 5_000, forgetAfterMs: 10_000, probeMs: 1_000 };
-
-test("a breaker opens when nothing has worked for long, lets one try at a time, and closes", () => {
-  const breaker = new CircuitBreaker(options);
+test("a breaker opens when nothing has worked for long, and closes with a leader", () => {
+  let isLed = false;
+  const breaker = new CircuitBreaker(5_000, () => isLed);
   breaker.failed(0);
   breaker.failed(100);
   expect(breaker.isOpen(60_000)).toBe(false); // Too few failures.
@@ -17,58 +15,12 @@ test("a breaker opens when nothing has worked for long, lets one try at a time, 
   expect(breaker.isOpen(4_900)).toBe(false); // Too soon after the first failure.
   breaker.failed(5_000);
   expect(breaker.isOpen(5_001)).toBe(true);
-  expect([5_001, 5_002, 5_900, 6_001].map((ms) => breaker.admits(ms))).toEqual([
-    true,
-    false,
-    false,
-    true,
-  ]);
+  isLed = true;
+  expect(breaker.isOpen(5_001)).toBe(false);
+  isLed = false;
   expect(breaker.isOpen(15_001)).toBe(false); // There has been no call for a long time.
   breaker.succeeded();
   expect(breaker.isOpen(5_001)).toBe(false);
-});
-
-const place = (node: string, region: string) => ({
-  node,
-  region,
-  cluster: "global",
-  role: "global-voter",
-  address: `${node}:1`,
-});
-const places = [place("a1", "a"), place("a2", "a"), place("b1", "b"), place("b2", "b")];
-
-test("after a failure another region is tried before the neighbours", () => {
-  const itinerary = new NodePicker();
-  const order: string[] = [];
-  for (let nowMs = 0; nowMs < 4; nowMs += 1) {
-    const next = itinerary.next(places, nowMs);
-    if (next === undefined) break;
-    order.push(next.node);
-    itinerary.failed(next, nowMs);
-  }
-  expect(order).toEqual(["a1", "b1", "a2", "b2"]);
-  expect(itinerary.next(places, 10)?.node).toBe("a1"); // a1 failed least recently.
-  expect(itinerary.next([], 10)).toBeUndefined();
-});
-
-test("nodes that refuse lead to a detour, but not during an election", () => {
-  const picker = new NodePicker();
-  const all = [...places, { ...place("c1", "c"), role: "detour" }];
-  const nextAfterFailures = (nowMs: number) => {
-    for (const failed of places) picker.failed(failed, nowMs);
-    return picker.next(all, nowMs)?.node;
-  };
-  expect([0, 3_000, 5_000].map(nextAfterFailures)).toEqual(["a1", "a1", "c1"]);
-});
-
-test("the leader is tried first, unless it has just failed", () => {
-  const itinerary = new NodePicker();
-  itinerary.prefer("b2");
-  expect(itinerary.next(places, 0)?.node).toBe("b2");
-  itinerary.failed(place("b2", "b"), 0);
-  itinerary.prefer("b2"); // Another node still reports b2 as the leader.
-  expect(itinerary.next(places, 1)?.node).toBe("a1");
-  expect(itinerary.next(places, 6_000)?.node).toBe("b2");
 });
 
 const topology = {

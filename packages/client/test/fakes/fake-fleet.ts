@@ -6,6 +6,7 @@ import {
   type Encodable,
   FollowFrame,
   type IChangeFrame,
+  type IMembersResponse,
   type IServerFrame,
   type ITopologyResponse,
   type IZone,
@@ -167,6 +168,21 @@ class FakeChannel implements ClientChannel {
 
   status(): ReturnType<ClientChannel["status"]> {
     return this.#call(() => this.#server.status());
+  }
+
+  members(): Promise<IMembersResponse> {
+    return this.#call(() => this.#server.status()).then((status) => {
+      const { leader, ageMs, partitionState, mirrors } = status;
+      const isIsolated = partitionState === "ISOLATED";
+      const heard = mirrors.filter((it) => it.connected && regions.includes(it.origin));
+      const membership = {
+        leader,
+        leaderlessMs: leader === "" ? ageMs : 0,
+        isolatedMs: isIsolated ? (mirrors[0]?.stalenessMs ?? 2 ** 40) : 0,
+        heardRegions: heard.map(({ origin }) => origin),
+      };
+      return { membership } as unknown as IMembersResponse;
+    });
   }
 
   session(handler: FrameHandler<IServerFrame>): ReturnType<ClientChannel["session"]> {

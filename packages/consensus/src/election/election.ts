@@ -5,7 +5,7 @@ import { isPromised } from "./lease-promises.ts";
 import { lead } from "../replication/leading.ts";
 import type { Message } from "../messages/message.ts";
 import type { MessageOf } from "../messages/message-of.ts";
-import { giveWay, isTurnOfOther, yieldsToFullVoter } from "./precedence.ts";
+import { comesFirst, giveWay, isTurnOfOther, yieldsToFullVoter } from "./precedence.ts";
 import {
   becomeCandidate,
   becomeFollower,
@@ -22,6 +22,18 @@ export function preCampaign(core: Core): void {
   const votes = becomePreCandidate(core);
   if (votes.result(core.quorum) === "won") campaign(core, false);
   else askForVotes(core);
+}
+
+/**
+ * Ends the wait of a member that has given its leader up. It campaigns, unless the wait ends with
+ * the request of a `rival` that has precedence. Its own requests then go out ahead of its response,
+ * so the rival gives way before it has won.
+ */
+export function takeTurn(core: Core, rival?: MessageOf<"vote" | "pre-vote">): void {
+  const { role } = core;
+  if (role.kind !== "follower" || role.awaitsTurn !== true) return;
+  role.awaitsTurn = false;
+  if (core.eager && (rival === undefined || !comesFirst(core, rival))) preCampaign(core);
 }
 
 /**

@@ -79,10 +79,12 @@ function askBack(core: Core, to: NodeId): void {
  * eligibility to remain leader, the order of groups in the configuration, and the name. Members
  * with the same configuration all reach the same result.
  */
-function comesFirst(core: Core, { from, index, logTerm }: MessageOf<"vote" | "pre-vote">): boolean {
+export function comesFirst(
+  core: Core,
+  { from, index, logTerm }: MessageOf<"vote" | "pre-vote">,
+): boolean {
   const { log } = core;
-  // This member granted the pre-vote, so if the logs differ, the sender's is longer.
-  if (index !== log.lastIndex || logTerm !== log.lastTerm) return true;
+  if (index !== log.lastIndex || logTerm !== log.lastTerm) return log.isUpToDate(index, logTerm);
   const [theirs, own] = [placeOf(core, from), placeOf(core, core.id)];
   return theirs === own ? from < core.id : theirs < own;
 }

@@ -1,5 +1,4 @@
-import type { Clock } from "@meridian/serving";
-import { isWrite, largeMessageBytes } from "@meridian/transport";
+import { isWrite, largeMessageBytes, type Retry, type Vigil } from "@meridian/transport";
 import type { Jumps } from "@meridian/tree";
 import {
   type Encodable,
@@ -13,6 +12,7 @@ import {
   type IWelcome,
   MeridianError,
 } from "@meridian/wire";
+import { retryOf, type Runtime } from "../runtime.ts";
 import { nameOf, type NodeStream, type Settle, type Visitor } from "./access.ts";
 import type { SessionNode, Way } from "./clusters.ts";
 import { OlderNode } from "./older-node.ts";
@@ -36,12 +36,9 @@ export interface StreamEvents {
 }
 
 /** Options for opening a stream. */
-export interface StreamOptions {
-  readonly clock: Clock;
-  /** Spreads the moves of sessions to a new leader. Without it, the stream follows no leader. */
-  readonly random?: () => number;
+export interface StreamOptions extends Runtime {
   readonly way: Way;
-  /** Timeout for a member's response, or undefined for no timeout. */
+  /** Timeout for a welcome or the end of the session, or undefined for no timeout. */
   readonly responseTimeoutMs: number | undefined;
   readonly visitor: Visitor;
   readonly hello: Encodable<IHello>;
@@ -69,13 +66,6 @@ interface Open {
  * retries.
  */
 const sequenceGap = 2 ** 20;
-const retryMs = 50;
-/** Time between two rounds over the members, while a session waits for a new leader. */
-const resumeMs = 100;
-/** Mean delay before a session follows a leader. It doubles, as each move costs a log entry. */
-const followMs = { min: 3_000, max: 300_000 };
-/** Interval at which a stream with open requests checks that its member is still heard. */
-const listenMs = 500;
 const silent = new MeridianError("NOT_LEADER", "no member of the cluster is responding");
 
 /**
@@ -108,9 +98,10 @@ export class ClusterStream {
   #unsent: Encodable<IRequest>[] = [];
   /** Requests that were rejected due to overload. */
   #refused: Encodable<IRequest>[] = [];
-  #cancelRetry: (() => void) | undefined;
-  /** Timeout for the welcome, or for the confirmation that the session has ended. */
-  #cancelWait: (() => void) | undefined;
+  /** The next attempts: to send those requests, to find a member, and to follow the leader. */
+  readonly #next: Readonly<Record<"send" | "attach" | "follow", Retry>>;
+  /** Whether only the confirmation that the session has ended is awaited. */
+  #isLeaving = false;
   /** How many of the visitor's identities have been sent to the node. */
   #identities = 0;
   #lastSequence = 0;
@@ -123,18 +114,18 @@ export class ClusterStream {
   #isInParts = false;
   /** The leader that the member has named last. */
   #leader = "";
-  #cancelFollow: (() => void) | undefined;
-  #followMs = followMs.min;
-  /** The member, the pending check of its silence, and whether a frame has come since the last. */
+  /** The moves towards that leader so far. */
+  #moves = 0;
   #node: SessionNode | undefined;
-  #stopListening: (() => void) | undefined;
-  #isHeard = false;
+  #vigil: Vigil | undefined;
   #isOver = false;
 
   constructor(options: StreamOptions, events: StreamEvents) {
     this.#options = options;
     this.#events = events;
     this.#isAlone = options.isAlone ?? false;
+    const follow = retryOf(options, "move");
+    this.#next = { send: retryOf(options), attach: retryOf(options), follow };
     this.#attach(options.hello, 0);
   }
 
@@ -168,22 +159,10 @@ export class ClusterStream {
 
   /** Schedules the checks of the way to a remote member. */
   #checkWay(): void {
-    if (this.#node?.isOutdone === undefined) return;
-    this.#listen();
+    if (this.#node?.isRoundabout === undefined) return;
+    if (this.#open.size > 0) this.#vigil?.expect();
     // The best member may have been unfit when the session chose, as it is during an election.
-    if (this.#writes.length > 0) this.#cancelFollow ??= this.#followLater(false);
-  }
-
-  /** Leaves a member that has turned silent, since a cut link does not end the stream. */
-  #listen(): void {
-    if (this.#stopListening !== undefined) return;
-    this.#isHeard = false;
-    this.#stopListening = this.#options.clock.after(listenMs, () => {
-      this.#stopListening = undefined;
-      if (this.#isOver || !this.#isAttached || this.#open.size === 0) return;
-      if (!this.#isHeard && this.#node?.isOutdone?.() === true) this.#lose(silent.toWire());
-      else this.#listen();
-    });
+    if (this.#writes.length > 0 && !this.#next.follow.isPending) this.#followLater(false);
   }
 
   /** Reports that the client has read everything that was sent to it. */
@@ -207,7 +186,8 @@ export class ClusterStream {
     const nothing = (): void => undefined;
     this.#open.clear();
     this.#events = { welcome: nothing, events: nothing, failed: done, ended: done };
-    this.#wait(() => this.#end(undefined));
+    this.#isLeaving = true;
+    this.#vigil?.expect();
     this.goodbye();
   }
 
@@ -215,10 +195,8 @@ export class ClusterStream {
   close(): void {
     this.#isOver = true;
     this.#stay?.();
-    this.#cancelRetry?.();
-    this.#stopListening?.();
-    this.#cancelFollow?.();
-    this.#cancelWait?.();
+    for (const retry of Object.values(this.#next)) retry.cancel();
+    this.#vigil?.stop();
     this.#stream?.close();
   }
 
@@ -230,7 +208,7 @@ export class ClusterStream {
       .catch((error: unknown) => {
         if (!(error instanceof MeridianError)) this.#fail(error);
         else if (this.#options.clock.nowMs() >= untilMs) this.#end(this.#refusal);
-        else this.#options.clock.after(resumeMs, () => this.#attach(hello, untilMs));
+        else this.#next.attach.later(() => this.#attach(hello, untilMs));
       });
   }
 
@@ -275,27 +253,29 @@ export class ClusterStream {
       };
       this.#detach = () => {
         isPassed = true;
+        this.#vigil?.stop();
         this.#stream?.close();
       };
       [this.#stay, this.#lose, this.#node] = [stay, lose, node];
       signal?.addEventListener("abort", () => lose(silent.toWire()));
       const handler = {
         onFrame: (frame: IServerFrame) => void (isCurrent() && this.#take(frame)),
-        onPart: () => void (this.#isHeard = true),
+        onPart: () => this.#vigil?.heard(),
         onClose: (error: Error | undefined) => lose(reasonOf(error)),
       };
+      this.#attend(node, () => lose(silent.toWire()));
       this.#stream = node.session(handler, visitor);
       this.#identities = visitor.identities?.length ?? 0;
       this.#stream.send({ hello });
-      this.#wait(() => lose(silent.toWire()));
     });
   }
 
-  #wait(giveUp: () => void): void {
-    const { responseTimeoutMs } = this.#options;
-    this.#cancelWait?.();
-    if (responseTimeoutMs !== undefined)
-      this.#cancelWait = this.#options.clock.after(responseTimeoutMs, giveUp);
+  #attend(node: SessionNode, onSilent: () => void): void {
+    const { responseTimeoutMs = Infinity } = this.#options;
+    if (node.isRoundabout === undefined && responseTimeoutMs === Infinity) return;
+    const limitMs = () => (this.#isAttached && !this.#isLeaving ? Infinity : responseTimeoutMs);
+    this.#vigil = node.attend?.({ limitMs, onSilent });
+    this.#vigil?.expect();
   }
 
   #submit(request: Encodable<IRequest>, settle: Settle): void {
@@ -313,9 +293,10 @@ export class ClusterStream {
   }
 
   #take(frame: IServerFrame): void {
-    this.#isHeard = true;
     try {
       this.#onFrame(frame);
+      const isFar = this.#node?.isRoundabout !== undefined;
+      if (this.#isAttached && !this.#isLeaving) this.#vigil?.heard(isFar && this.#open.size > 0);
       if (this.#stream?.drained === undefined) this.#options.visitor.onForwarded?.();
     } catch (error) {
       this.#fail(error);
@@ -351,7 +332,7 @@ export class ClusterStream {
   }
 
   #onWelcome(welcome: IWelcome): void {
-    this.#cancelWait?.();
+    this.#next.attach.reset();
     this.#stay?.();
     const isResumed = this.welcome !== undefined;
     this.#isAttached = true;
@@ -370,24 +351,22 @@ export class ClusterStream {
   }
 
   #onLeader(leader: string): void {
-    this.#cancelFollow?.();
     this.#leader = leader;
-    this.#followMs = followMs.min;
-    this.#cancelFollow = this.#followLater(true);
+    this.#moves = 0;
+    this.#followLater(true);
   }
 
   /** Schedules a move away from a follower: for a new leader, or else if there is a shorter way. */
-  #followLater(isNewLeader: boolean): (() => void) | undefined {
-    const { mayResume, random } = this.#options;
-    if (!mayResume || !random || this.#leader === this.welcome?.node) return;
-    const follow = (): void => {
-      this.#cancelFollow = undefined;
+  #followLater(isNewLeader: boolean): void {
+    if (!this.#options.mayResume || this.#leader === this.welcome?.node) return;
+    // Only a move lengthens the delay, and a look that finds no reason for one does not.
+    this.#next.follow.attempts = this.#moves;
+    this.#next.follow.later(() => {
       if (!this.#isAttached || this.#leader === this.welcome?.node || !this.#mayResume) return;
       if (!isNewLeader && this.#node?.isRoundabout?.(this.#leader) !== true) return;
-      this.#followMs = Math.min(2 * this.#followMs, followMs.max);
+      this.#moves += 1;
       this.#resume();
-    };
-    return this.#options.clock.after(this.#followMs * (0.5 + random()), follow);
+    });
   }
 
   #tell(events: readonly IWatchEvents[]): void {
@@ -420,14 +399,16 @@ export class ClusterStream {
   /** Schedules a retry. Rejected requests are resent together, to preserve their order. */
   #again(request: Encodable<IRequest>, afterMs: number): void {
     this.#refused.push(request);
-    this.#cancelRetry ??= this.#options.clock.after(afterMs || retryMs, () => {
-      this.#cancelRetry = undefined;
+    const { send } = this.#next;
+    if (send.isPending) return;
+    send.reset();
+    send.later(() => {
       this.#events.retrying?.();
       const refused = this.#refused.toSorted((a, b) => (a.id ?? 0) - (b.id ?? 0));
       this.#refused = [];
       this.#unsent = [...refused, ...this.#unsent];
       this.flush();
-    });
+    }, afterMs);
   }
 
   #end(reason: IError | undefined): void {

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { type Attempt, crash, type OtherClusters } from "@meridian/serving";
+import { type Attempt, type ClusterMember, crash, type OtherClusters } from "@meridian/serving";
 import type { Channel } from "@meridian/transport";
 import { guestMarks, type Numbering } from "@meridian/tree";
 import { type IWelcome, MeridianError } from "@meridian/wire";
@@ -36,6 +36,8 @@ export interface PlatformView {
   /** See `Numberings`. */
   numberingOf(cluster: string, incarnation: number): Numbering | undefined;
   readonly others: Pick<OtherClusters, "call" | "membersOf">;
+  /** Watches a stream to the door's own node. */
+  readonly attend?: ClusterMember["attend"];
   /** Takes room for a stream on a connection. In the lane "alone", it shares that with no other. */
   lineTo(
     address: string,
@@ -45,8 +47,8 @@ export interface PlatformView {
 
 /** A node that hosts sessions. */
 export interface SessionNode extends Pick<NodeAccess, "session"> {
-  /** Whether the node fails its probes while another way to its cluster works. */
-  readonly isOutdone?: () => boolean;
+  /** Watches a stream to the node. */
+  readonly attend?: ClusterMember["attend"] | undefined;
   /** Whether writes would reach `leader` by a shorter way if the session were opened now. */
   readonly isRoundabout?: (leader: string) => boolean;
 }
@@ -95,7 +97,7 @@ export class Clusters {
   /** Without `platform`, all requests go to the door's own node. */
   constructor(own: SessionNode, root: string, platform: PlatformView = alone) {
     this.root = root;
-    this.#own = own;
+    this.#own = { session: (...opening) => own.session(...opening), attend: platform.attend };
     this.#platform = platform;
   }
 
@@ -194,20 +196,17 @@ export function wayTo(
   // A hello can be repeated, and each stream bounds its own wait.
   const options = { deadlineAtMs: Infinity, isRepeatable: true };
   return (open, isAlone) => {
-    const attempt: Attempt<void> = ({ address, channel, region }, { signal }) => {
+    const attempt: Attempt<void> = (member, { signal }) => {
+      const { address, channel, region } = member;
       const shared = { channel, release: () => undefined };
       const line = () => from.lineTo?.(address, isAlone ? "alone" : "sessions") ?? shared;
-      const isOutdone = (): boolean => {
-        const members = from.others.membersOf(cluster);
-        const isHeard = members.some((it) => it.address === address && !it.isSuspected);
-        return !isHeard && members.some(({ isFit }) => isFit);
-      };
+      const attend: ClusterMember["attend"] = (vigil) => member.attend(vigil);
       const isRoundabout = (leader: string): boolean => {
         const [best] = from.others.membersOf(cluster);
         if (best?.isFit !== true) return false;
         return best.node === leader || (best.region === from.region && region !== from.region);
       };
-      return open({ ...visited(line, from.region, cluster), isOutdone, isRoundabout }, signal);
+      return open({ ...visited(line, from.region, cluster), attend, isRoundabout }, signal);
     };
     return from.others.call(cluster, attempt, options);
   };

@@ -1,5 +1,4 @@
-import type { Clock } from "@meridian/serving";
-import { isWrite } from "@meridian/transport";
+import { isWrite, type Retry } from "@meridian/transport";
 import {
   Consistency,
   copiedHint,
@@ -10,14 +9,14 @@ import {
   type IRequest,
   type IResponse,
 } from "@meridian/wire";
+import { retryOf, type Runtime } from "../runtime.ts";
 import { nameOf, refusalOf, type Settle } from "./access.ts";
 import type { Branches } from "./branches.ts";
 import type { ClusterStream } from "./cluster-stream.ts";
 import type { Clusters } from "./clusters.ts";
 
 /** The streams and callbacks that a router uses. */
-export interface RouterOptions {
-  readonly clock: Clock;
+export interface RouterOptions extends Runtime {
   readonly clusters: Clusters;
   /** The session's home cluster, and the stream to that cluster. */
   readonly home: string;
@@ -41,7 +40,6 @@ interface Errand {
   movedAtMs: number | undefined;
 }
 
-const pauseMs = 50;
 /** How long a request is retried while its zone is moving. */
 const movingMaxMs = 30_000;
 /**
@@ -69,8 +67,9 @@ export class RequestRouter {
   #returned: Errand[] = [];
   /** Submission order of the first write in `#returned`. */
   #returnedFrom = Infinity;
-  #pauseMs = 0;
-  #cancelPause: (() => void) | undefined;
+  /** The least pause before they are resent; undefined if they need none. */
+  #pauseMs: number | undefined;
+  readonly #retry: Retry;
   /** Other clusters in which watches have been set. */
   readonly #watched = new Set<string>();
   /** The region that has replaced an unreachable one. Going back could reorder the writes. */
@@ -85,6 +84,7 @@ export class RequestRouter {
 
   constructor(options: RouterOptions) {
     this.#options = options;
+    this.#retry = retryOf(options);
   }
 
   /** Queues a request; `flush` sends it. */
@@ -105,7 +105,7 @@ export class RequestRouter {
     const { stream, branches } = this.#options;
     if (this.#isOver) return;
     if (this.#sent.size === 0 && this.#returned.length > 0) this.#takeBack();
-    while (this.#returned.length === 0 && this.#cancelPause === undefined && this.#sendNext()) {
+    while (this.#returned.length === 0 && !this.#retry.isPending && this.#sendNext()) {
       this.#first += 1;
     }
     if (this.#first > 0) this.#waiting = this.#waiting.slice(this.#first);
@@ -139,7 +139,7 @@ export class RequestRouter {
   /** Stops sending requests. */
   close(): void {
     this.#isOver = true;
-    this.#cancelPause?.();
+    this.#retry.cancel();
   }
 
   #clusterOf({ cluster, request }: Errand): string {
@@ -252,7 +252,7 @@ export class RequestRouter {
     if (refusal !== undefined) return this.#finish(errand, refusal);
     const isMoving = hint === "" && errand.isWrite && !owners.has(undefined);
     errand.cluster = isMoving ? this.#lane.cluster : hint || this.#anyRegion(errand);
-    if (isMoving || errand.movedAtMs !== undefined) this.#pauseMs = retryAfterMs || pauseMs;
+    if (isMoving || errand.movedAtMs !== undefined) this.#pauseMs = retryAfterMs;
     errand.movedAtMs ??= clock.nowMs();
     if (errand.isWrite) this.#returnedFrom = Math.min(this.#returnedFrom, errand.order);
     this.#return(errand);
@@ -286,17 +286,19 @@ export class RequestRouter {
     this.#waiting = [...this.#returned.toSorted((a, b) => a.order - b.order), ...this.#waiting];
     this.#returned = [];
     this.#returnedFrom = Infinity;
-    if (this.#pauseMs === 0) return;
-    this.#cancelPause = this.#options.clock.after(this.#pauseMs, () => {
-      this.#cancelPause = undefined;
+    if (this.#pauseMs === undefined) return;
+    // A server that names a delay knows better than a growing one.
+    if (this.#pauseMs > 0) this.#retry.reset();
+    this.#retry.later(() => {
       this.#options.retrying();
       this.flush();
-    });
-    this.#pauseMs = 0;
+    }, this.#pauseMs);
+    this.#pauseMs = undefined;
   }
 
   #finish(errand: Errand, response: IResponse): void {
     this.#sent.delete(errand);
+    this.#retry.reset();
     errand.settle(response);
     if (this.#sent.size === 0 && this.#waiting.length + this.#returned.length > 0) this.flush();
   }

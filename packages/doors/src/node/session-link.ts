@@ -204,7 +204,8 @@ export class SessionLink {
     });
     const { clusters } = this.#ways;
     const retrying = (): void => this.#events.retrying?.();
-    const router = new RequestRouter({ ...shared, clusters, branches, retrying });
+    const { random } = this.#ways;
+    const router = new RequestRouter({ ...shared, random, clusters, branches, retrying });
     this.#open = { branches, router };
     if (this.#home !== clusters.own && welcome.sessionId !== 0) {
       this.#mirror = new MirrorRouter({

@@ -3,6 +3,7 @@ import { MeridianError } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { OwnerLines, type OwnerOptions } from "../../src/etcd/forwarding/owner-lines.ts";
 import { SharedWatches } from "../../src/etcd/forwarding/resumed-watches.ts";
+import { retryOf, systemRuntime } from "../../src/runtime.ts";
 
 test.each([
   [true, "try again"],
@@ -11,6 +12,7 @@ test.each([
   let nowMs = 0;
   const others = {
     call: () => Promise.reject(new MeridianError("REGION_UNAVAILABLE", "not yet")),
+    view: { retry: () => retryOf(systemRuntime) },
     membersOf: () => [{ isFit }],
   };
   const node = { place: { cluster: "global", tier: "global" }, others };

@@ -37,7 +37,7 @@ async function opened(region: string, refusers: readonly string[]) {
     return { ...place, role: "global-voter" as const, address: node, addressFrom: {} };
   });
   const own = { clock: systemClock, node: "door", region };
-  const others = new OtherClusters({ ...own, topology: () => nodes, channelTo });
+  const others = new OtherClusters({ random: () => 0.5, ...own, topology: () => nodes, channelTo });
   let id = 0;
   const stream = new ClusterStream(
     {

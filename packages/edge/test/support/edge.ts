@@ -20,6 +20,7 @@ export function joinEdge(
     limits: memberLimits,
     upstreams: ["us-west"],
     topology: scene.topology,
+    operate: scene.operate(node),
     follow: scene.follow(node),
     clock: new NodeClock(scene.clock, 777_777),
     random: scene.random,

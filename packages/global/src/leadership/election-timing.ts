@@ -1,4 +1,4 @@
-import type { Timing } from "@meridian/consensus";
+import type { ReplicaTiming } from "@meridian/replica";
 
 /** Rank of a voter group. Voters with a lower rank campaign sooner. */
 export type GroupRank = 0 | 1 | 2;
@@ -11,16 +11,16 @@ const electionTicks = [12, 25, 40] as const;
 const jitterTicks = [8, 12, 12] as const;
 
 /**
- * Election timeouts that favour the primary group: its voters campaign first, then those of the
- * secondary group, then witnesses. All voters use the shortest timeout as the leader lease;
- * otherwise failover from a crashed primary node would wait for the slowest group. The gaps between
- * the ranks exceed the longest round trip between regions.
+ * Timing for the voters of a site. A failover does not wait for these timeouts; see `LeaderWatch`.
+ * They apply where no link has been measured, as at a start, and after a failed election. The gaps
+ * between the ranks exceed the longest round trip between regions, so the primary comes first.
  */
-export function electionTiming(rank: GroupRank): Timing & { readonly tickMs: number } {
+export function electionTiming(rank: GroupRank): ReplicaTiming {
   return {
     tickMs: globalTickMs,
     electionTicks: electionTicks[rank],
     electionJitterTicks: jitterTicks[rank],
+    followsLink: true,
     heartbeatTicks: 3,
     leaseTicks: electionTicks[0],
   };

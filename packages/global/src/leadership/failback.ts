@@ -10,7 +10,7 @@ const penaltyMax = 16;
 /**
  * Returns the lead to the primary voter group once a majority of it has been current, without a
  * break, for the dwell time. Each time that the primary loses the lead again, the dwell doubles.
- * A voter with a slow or full disk does not count as current, since it would hand the lead back.
+ * A voter with a poor disk or slow links does not count, since it would hand the lead back.
  */
 export class Failback {
   readonly stop: () => void;
@@ -64,11 +64,13 @@ export class Failback {
   #current(voters: readonly string[]): readonly string[] {
     const { progress, commitIndex } = this.#replica.status();
     this.#commits = [...this.#commits.slice(-lagLooks), commitIndex];
-    const { poorDisks } = this.#health;
+    const { poorLeaders, site } = this.#health;
     return voters.filter((voter) => {
-      if (poorDisks.includes(voter)) return false;
+      if (poorLeaders.includes(voter)) return false;
       const known = progress.get(voter);
-      return known?.active === true && known.match >= (this.#commits[0] ?? 0);
+      return (
+        known?.active === true && site.isSound(voter) && known.match >= (this.#commits[0] ?? 0)
+      );
     });
   }
 }

@@ -100,6 +100,7 @@ export class ForwardOutbox {
     this.#pausedUntilMs = -Infinity;
     this.#beginEpoch();
     this.#queue.resendAll();
+    this.#queue.endTickets(term);
   }
 
   /**

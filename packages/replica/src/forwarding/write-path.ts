@@ -1,6 +1,8 @@
 import type { NodeId, Raft, SoftState } from "@meridian/consensus";
 import type { PeerFrame } from "@meridian/transport";
 import type { Lacking, Tree } from "@meridian/tree";
+import type { IWriteTicket } from "@meridian/wire";
+import type { OfferedWrite } from "@meridian/serving";
 import { ForwardInbox, type Intake } from "./forward-inbox.ts";
 import { ForwardOutbox } from "./forward-outbox.ts";
 import { LeaderWrites } from "./leader-writes.ts";
@@ -9,10 +11,11 @@ import type { PeerOutbox } from "../peers/peer-outbox.ts";
 import type { Persister } from "../persister.ts";
 import type { Arbiter, ReplicaOptions } from "../replica-options.ts";
 import type { TracedEntries } from "../traced-entries.ts";
-import type { WriteQueue } from "./write-queue.ts";
+import { PendingWrite, type WriteQueue } from "./write-queue.ts";
 
 /** See `Replica`. */
 interface Member {
+  readonly soft: SoftState;
   readonly isLeader: boolean;
   readonly arbiter: Arbiter | undefined;
   readonly traced: TracedEntries | undefined;
@@ -47,6 +50,25 @@ export class WritePath {
     this.#parts = parts;
     this.#leaderWrites = new LeaderWrites(parts.queue, options.timing.appendsMax === 1);
     this.forwards = new ForwardOutbox(parts.queue);
+  }
+
+  /**
+   * A ticket without a number, if the leader has promised to append writes in its term or never.
+   */
+  get ticket(): IWriteTicket | undefined {
+    const [{ queue, applier }, { term }] = [this.#parts, this.#member.soft];
+    if (queue.boundTerm !== term) return undefined;
+    const [{ incarnation }, index] = [this.#options, applier.tree.appliedIndex];
+    return { number: 0, incarnation, term, index, isApplied: false };
+  }
+
+  /** Queues a write, unless its ticket has lapsed. Returns false if too many are pending. */
+  submit(write: OfferedWrite): boolean {
+    const [{ ticket }, { incarnation }] = [write, this.#options];
+    const isValid =
+      !ticket || (ticket.term === this.ticket?.term && ticket.incarnation === incarnation);
+    if (!isValid) write.done({ kind: "unavailable" });
+    return !isValid || this.#parts.queue.add(new PendingWrite(write));
   }
 
   /** Sends queued writes to the leader. */

@@ -19,6 +19,8 @@ export class PendingWrite {
   sent = false;
   /** The term for which the write was last sent. */
   term = 0;
+  /** See `OfferedWrite`. */
+  readonly ticket: OfferedWrite["ticket"];
   /** Since when the write is in doubt: it is not sent while the log has yet to show its fate. */
   doubtedAtMs: number | undefined = undefined;
   settled = false;
@@ -35,6 +37,7 @@ export class PendingWrite {
     this.traceparent = write.traceparent ?? "";
     this.deadlineAtMs = write.deadlineAtMs;
     this.done = write.done;
+    this.ticket = write.ticket;
   }
 }
 
@@ -203,6 +206,7 @@ export class WriteQueue {
       if (!write.settled && write.doubtedAtMs === undefined) {
         bytes += write.bytes.byteLength;
         if (taken.length > 0 && bytes > bytesMax) break;
+        if (write.ticket) invariant(write.ticket.term === term, "a ticket holds for one term");
         write.sent = true;
         write.term = term;
         taken.push(write);
@@ -219,6 +223,14 @@ export class WriteQueue {
     if (first !== undefined) this.#sentUpTo = this.#order.indexOf(first);
     invariant(this.#sentUpTo >= 0, "a write stays in the queue until it is answered");
     invariant(this.#sentUpTo <= sentUpTo, "a rewind skips no unsent write");
+  }
+
+  /** Ends the unsent writes whose tickets have lapsed with the start of `term`. */
+  endTickets(term: number): void {
+    for (const write of this.#order) {
+      const hasLapsed = write.ticket !== undefined && write.ticket.term < term;
+      if (hasLapsed && !write.sent && !write.settled) this.#settle(write, { kind: "unavailable" });
+    }
   }
 
   /** Resends every retryable write after the leader changed or responses were lost. */
@@ -257,6 +269,7 @@ export class WriteQueue {
     const isKept = (write: PendingWrite): boolean => !lost.has(write);
     this.#sentUpTo = this.#order.slice(0, this.#sentUpTo).filter(isKept).length;
     this.#order = [...this.#order.filter(isKept), ...lost];
+    this.endTickets(appliedTerm);
     return true;
   }
 

@@ -1,5 +1,12 @@
 import type { NodeId } from "@meridian/consensus";
-import { type Alarm, type AlarmKind, alarmOf, type Clock, type Log } from "@meridian/serving";
+import {
+  type Alarm,
+  type AlarmKind,
+  alarmOf,
+  type Clock,
+  type Log,
+  silentMs,
+} from "@meridian/serving";
 import type { Storage } from "@meridian/storage";
 import type { IGrowthBound } from "@meridian/wire";
 import type { Replica } from "../replica.ts";
@@ -11,6 +18,7 @@ import {
   type MemoryBudget,
 } from "./capacity.ts";
 import { ClusterAlarms, fullDisk, healthy, type Verdict } from "./cluster-alarms.ts";
+import type { SitePace } from "./site-pace.ts";
 
 /**
  * The capacity is measured on every sweep, and also after this many bytes of entries have been
@@ -18,8 +26,8 @@ import { ClusterAlarms, fullDisk, healthy, type Verdict } from "./cluster-alarms
  */
 const measuredBytes = 256 * 1024;
 /** Alarms that make a member a poor choice as the leader. */
-const poorDisk: readonly string[] = [...fullDisk, "disk-slow"];
-/** Bounds of the pause between a member's handovers for a slow disk. */
+const poorLeader: readonly string[] = [...fullDisk, "disk-slow", "site-slow"];
+/** Bounds of the pause between a member's handovers for slowness. */
 const restMs = { min: 60_000, max: 3_600_000 };
 const unlimited: MemoryBudget = { heapBytes: Infinity, totalBytes: Infinity };
 
@@ -38,7 +46,7 @@ export interface HealthOptions {
  * Monitors a member's disk and memory. Alarms are sent to the leader in the member's reports, and
  * the responses carry the leader's verdict. A leader that is, or soon will be, unable to write to
  * disk transfers leadership if the other voters can continue without it. So does a leader whose
- * disk stays slow.
+ * disk or site stays slow.
  */
 export class MemberHealth {
   /** The member's own alarms. */
@@ -46,16 +54,18 @@ export class MemberHealth {
   capacity: Capacity = ampleCapacity;
   /** The cluster's write restrictions, as far as this member knows. */
   verdict: Verdict = healthy;
+  readonly site: SitePace;
   readonly #replica: Replica;
   readonly #options: HealthOptions;
   readonly #members: ClusterAlarms;
   #kinds: readonly AlarmKind[] = [];
   #measuredAtBytes = 0;
   #isHandingOver = false;
-  /** The pause after the last handover for a slow disk. */
+  /** The pause after the last handover for slowness. */
   #rest = { forMs: 0, untilMs: -Infinity };
 
-  constructor(replica: Replica, options: HealthOptions) {
+  constructor(replica: Replica, options: HealthOptions, site: SitePace) {
+    this.site = site;
     this.#replica = replica;
     this.#options = options;
     this.#members = new ClusterAlarms(options.place.cluster);
@@ -72,7 +82,11 @@ export class MemberHealth {
       },
     };
     replica.listen({
-      onSweep: () => this.#look(),
+      onSweep: () => {
+        site.check();
+        this.#look();
+        this.#heedSite();
+      },
       onTurnEnd: () => {
         if (replica.appliedBytes - this.#measuredAtBytes >= measuredBytes) this.#look();
       },
@@ -85,9 +99,13 @@ export class MemberHealth {
     return this.#kinds.includes("disk-stalled");
   }
 
-  /** On the leader: the members whose disks are slow, stalled or full. */
-  get poorDisks(): readonly NodeId[] {
-    return this.#members.having(poorDisk, this.#replica.configuration, this.#options.clock.nowMs());
+  /** On the leader: the members whose disks are slow, stalled or full, or whose sites are slow. */
+  get poorLeaders(): readonly NodeId[] {
+    return this.#members.having(
+      poorLeader,
+      this.#replica.configuration,
+      this.#options.clock.nowMs(),
+    );
   }
 
   /** The bounds at which this member refuses growth. */
@@ -108,38 +126,52 @@ export class MemberHealth {
     if (replica.diskPace.state !== "sound") kinds.push("disk-slow");
     if (disk !== "ample") kinds.push(`disk-${disk}`);
     if (memory !== "ample") kinds.push(`memory-${memory}`);
+    if (this.site.finding !== undefined) kinds.push("site-slow");
     if (storage.damage !== undefined) kinds.push("files-damaged");
     const hadAlarms = this.#kinds.length > 0;
     if (hadAlarms || kinds.length > 0) this.#raise(kinds);
     if (replica.isLeader) this.#decide();
     else if (hadAlarms || kinds.length > 0) replica.report();
-    if (replica.diskPace.state === "lasting" && replica.isLeader) void this.#leaveSlowDisk();
+    if (replica.diskPace.state === "lasting" && replica.isLeader) this.#leaveSlowDisk();
   }
 
-  /**
-   * Hands over if a quorum has sound disks; otherwise writes would be as slow under any leader. The
-   * pause doubles, because the load of leading may be what slows each leader's disk in turn.
-   */
-  async #leaveSlowDisk(): Promise<void> {
+  /** Hands over if a quorum has sound disks; otherwise writes would be as slow under any leader. */
+  #leaveSlowDisk(): void {
+    const [{ configuration }, nowMs] = [this.#replica, this.#options.clock.nowMs()];
+    if (this.#members.hasQuorumWithout(poorLeader, configuration, nowMs)) void this.#leave("disk");
+  }
+
+  /** Keeps the lead away from a slow site, unless it is held there or no other site takes it. */
+  #heedSite(): void {
+    const { configuration, contact, isLeader } = this.#replica;
+    const isUnfit = this.site.finding !== undefined && configuration.heldBy === undefined;
+    this.#replica.abstains = isUnfit && contact.silenceMs < silentMs;
+    if (isUnfit && isLeader) void this.#leave("site");
+  }
+
+  /** The pause between handovers doubles, as the load of leading may slow each leader in turn. */
+  async #leave(slow: "disk" | "site"): Promise<void> {
     const { clock, log, handOver } = this.#options;
     const nowMs = clock.nowMs();
     if (this.#isHandingOver || nowMs < this.#rest.untilMs) return;
-    if (!this.#members.hasQuorumWithout(poorDisk, this.#replica.configuration, nowMs)) return;
     this.#isHandingOver = true;
-    const hasTried = await handOver(this.poorDisks);
+    const neighbours = slow === "site" ? this.site.neighbours : [];
+    const hasTried = await handOver([...this.poorLeaders, ...neighbours]);
     this.#isHandingOver = false;
     if (!hasTried) return;
+    // The links may be too poor for a transfer. The other sites then elect among themselves.
+    if (slow === "site") this.#replica.stepDown();
     const isRepeated = nowMs - this.#rest.untilMs < restMs.max;
     const forMs = isRepeated ? Math.min(2 * this.#rest.forMs, restMs.max) : restMs.min;
     this.#rest = { forMs, untilMs: nowMs + forMs };
     const { leader } = this.#replica.soft;
-    log.info({ leader, pauseMs: forMs }, "offered leadership to a voter with a faster disk");
+    log.info({ leader, pauseMs: forMs }, `offered leadership to a voter with a faster ${slow}`);
   }
 
   #raise(kinds: readonly AlarmKind[]): void {
     const { place, log } = this.#options;
     const ended = this.#kinds.filter((kind) => !kinds.includes(kind));
-    this.alarms = kinds.map((kind) => alarmOf(kind, place.node));
+    this.alarms = kinds.map((kind) => alarmOf(kind, place.node, this.site.finding));
     for (const { kind, text } of this.alarms) {
       if (!this.#kinds.includes(kind)) log.warn({ alarm: kind }, text);
     }

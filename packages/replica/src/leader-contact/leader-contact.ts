@@ -40,6 +40,10 @@ interface HealthExchange {
 export class LeaderContact {
   /** Durations from a report to the leader's answer. */
   readonly roundTrips: Timings = new Timings();
+  /** Called with each of them. */
+  onRoundTrip: (ms: number) => void = () => {};
+  /** The latest of them or, on the leader, the latest time that a quorum took to confirm it. */
+  roundMs = 0;
   readonly liveness: SessionLiveness;
   readonly questions: SilenceQuestions = new SilenceQuestions();
   /** Ages of the cluster's own state and of its mirrors, as far as this member knows. */
@@ -277,7 +281,9 @@ export class LeaderContact {
     }
     const reportedAtMs = answer.sentAtMs - this.#lifeMs;
     if (reportedAtMs < this.#startedAtMs || reportedAtMs > this.#clock.nowMs()) return;
-    if (this.roundTrips.isRead) this.roundTrips.add(this.#clock.nowMs() - reportedAtMs);
+    this.roundMs = this.#clock.nowMs() - reportedAtMs;
+    if (this.roundTrips.isRead) this.roundTrips.add(this.roundMs);
+    this.onRoundTrip(this.roundMs);
     this.#onContact(reportedAtMs, answer);
     const { wallMs = 0, answeredAtMs = 0 } = answer;
     if (wallMs > 0) this.#time?.follow(wallMs, reportedAtMs);
@@ -303,6 +309,7 @@ export class LeaderContact {
   onProof(index: number, askedAtMs: number): void {
     this.freshness.note(this.#cluster, index, askedAtMs);
     if (!this.#leads) return;
+    this.roundMs = this.#clock.nowMs() - askedAtMs;
     this.#contactAtMs = Math.max(this.#contactAtMs, askedAtMs);
     this.#extendMandate(askedAtMs + this.#mandateMs);
   }

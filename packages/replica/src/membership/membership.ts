@@ -1,5 +1,5 @@
 import { type Configuration, isJoint, membersOf, type Status } from "@meridian/consensus";
-import type { Caller, MembershipHandlers } from "@meridian/transport";
+import type { Caller, MembershipHandlers, Report } from "@meridian/transport";
 import {
   type Encodable,
   type IChangeMembersRequest,
@@ -8,11 +8,13 @@ import {
   type IFinalizeUpgradeResponse,
   type IHoldLeadershipRequest,
   type IHoldLeadershipResponse,
+  type IMembersRequest,
   type IMembersResponse,
   MeridianError,
 } from "@meridian/wire";
 import { baseName } from "@meridian/wire/member-name";
 import { type Clock, every, type Log, type Place, type TopologyNode } from "@meridian/serving";
+import { LeaderNews } from "../leadership/leader-news.ts";
 import type { RecentLeader } from "../leadership/recent-leader.ts";
 import { currentTopology } from "./current-topology.ts";
 import { withAbilities } from "./abilities-note.ts";
@@ -37,6 +39,8 @@ export interface MembershipOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly leader: RecentLeader;
+  /** Returns what the member tells probes, besides its term and leader. */
+  readonly report: () => Report;
 }
 
 /** Maximum time to wait for a change, regardless of the caller's deadline. */
@@ -58,12 +62,14 @@ export class Membership implements MembershipHandlers {
   readonly #options: MembershipOptions;
   /** Whether the log or the snapshot contains the group's configuration. */
   #isWrittenDown = false;
+  readonly #news: LeaderNews;
   #waiters = 0;
   #stopped = false;
 
   constructor(replica: Replica, options: MembershipOptions) {
     this.#replica = replica;
     this.#options = options;
+    this.#news = new LeaderNews(replica, options.leader, options.clock);
     replica.listen({ onStanding: () => this.#writeDown() });
   }
 
@@ -93,8 +99,9 @@ export class Membership implements MembershipHandlers {
     return all.filter((node) => !members.includes(node));
   }
 
-  members(): Encodable<IMembersResponse> {
-    return { membership: this.#membership() };
+  async members(_?: Caller, known?: IMembersRequest): Promise<Encodable<IMembersResponse>> {
+    const heldMs = await this.#news.hold(known ?? {});
+    return { membership: { ...this.#membership(), ...this.#options.report(), heldMs } };
   }
 
   /**
@@ -137,6 +144,7 @@ export class Membership implements MembershipHandlers {
   /** Rejects all pending calls. */
   stop(): void {
     this.#stopped = true;
+    this.#news.release();
   }
 
   /**

@@ -4,8 +4,7 @@ import {
   invariant,
   type LinkTraffic,
   type Log,
-  type OpenFollow,
-  type ProducerChoice,
+  type FollowOptions,
   type Settlement,
   type TracedChange,
 } from "@meridian/serving";
@@ -41,8 +40,7 @@ export interface PullerOptions {
   readonly origin: string;
   /** The region of the member that pulls the changes. */
   readonly region: string;
-  readonly producers: readonly OpenFollow[];
-  readonly better?: ProducerChoice;
+  readonly source: Pick<FollowOptions, "producers" | "follow" | "view">;
   /**
    * Whether to begin with a copy that replaces this region's eventual zones after a long partition.
    */
@@ -56,7 +54,6 @@ export interface PullerOptions {
   /** See `PullingOptions.copyHeldBytesMax`. */
   readonly heldBytesMax?: number | undefined;
   readonly clock: Clock;
-  readonly random: () => number;
   readonly log: Log;
   /** Called when the origin reports how far it has replicated other clusters. */
   readonly onSeen?: () => void;
@@ -169,7 +166,7 @@ export class Puller {
   /** The replica must be the leader and must have applied all entries from earlier terms. */
   constructor(options: PullerOptions) {
     this.#options = options;
-    const { origin, region, producers, clock, random, log } = options;
+    const { origin, region, clock, log } = options;
     invariant(options.replica.isSettled, "a puller starts on a settled leader");
     this.#term = options.replica.soft.term;
     this.#proposed = this.#cursor();
@@ -181,8 +178,7 @@ export class Puller {
       region,
       ownOnly: true,
       selection: () => (this.#selection = options.replica.tree.holding.selection()),
-      producers,
-      better: options.better,
+      ...options.source,
       settlement: options.settlement,
       from: () => this.#begin(),
       copied: () => (this.#part === 0 ? undefined : this.#copy),
@@ -227,7 +223,6 @@ export class Puller {
       },
       mayTake: () => this.#arrivals.length === 0,
       clock,
-      random,
       log,
     });
   }

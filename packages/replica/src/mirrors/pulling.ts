@@ -1,14 +1,9 @@
-import {
-  addressFor,
-  type OpenFollow,
-  type ProducerChoice,
-  type TopologyNode,
-} from "@meridian/serving";
+import type { OpenFollow, TopologyNode } from "@meridian/serving";
 import type { GroupMember } from "../group-member.ts";
 import { Puller, type PullerOptions } from "./puller.ts";
 
 /** What a member needs to pull from other clusters. */
-export interface PullingOptions extends Pick<PullerOptions, "random" | "log"> {
+export interface PullingOptions extends Pick<PullerOptions, "log"> {
   /** Opens a change stream to an address. */
   readonly follow: (address: string) => OpenFollow;
   /**
@@ -21,55 +16,23 @@ export interface PullingOptions extends Pick<PullerOptions, "random" | "log"> {
 /** Starts pulling from the members of a cluster that store its tree, those in this region first. */
 export function startPuller(
   member: GroupMember,
-  { follow, random, log, copyHeldBytesMax: heldBytesMax }: PullingOptions,
+  { follow, log, copyHeldBytesMax: heldBytesMax }: PullingOptions,
   pulled: Pick<PullerOptions, "origin" | "replaces" | "onSeen">,
 ): Puller {
-  const { replica, clock, topology } = member;
+  const { replica, clock, others } = member;
   const { region } = member.place;
   const { settlement } = member.sessions;
-  const nodes = topology.filter((it) => it.cluster === pulled.origin && keepsTree(it));
+  const nodes = others.waysOf(pulled.origin);
   const near = nodes.filter((node) => node.region === region).reverse();
   // A copy that an earlier leader began can be resumed only at the member that keeps it.
   const { id = "" } = replica.tree.copies.all.get(pulled.origin) ?? {};
-  const keeps = ({ node }: TopologyNode): number => Number(id.startsWith(`${node} `));
-  const { producerAt, better } = producersOf(member, pulled.origin, follow);
-  const producers = [...new Set([...near, ...nodes])]
-    .sort((one, other) => keeps(other) - keeps(one))
-    .map((node) => producerAt(addressFor(node, region), node.region));
-  const own = { replica, clock, random, log, region, heldBytesMax, settlement };
+  const keeps = (node: string): number => Number(id.startsWith(`${node} `));
+  const producers = [...new Set([...near, ...nodes])].sort((a, b) => keeps(b.node) - keeps(a.node));
+  const source = { producers, follow, view: others.view };
+  const own = { replica, clock, log, region, heldBytesMax, settlement };
   const lacking = () => member.lacking;
   const isExhausted = () => member.health.verdict.isExhausted;
-  return new Puller({ ...pulled, ...own, producers, better, lacking, isExhausted });
-}
-
-/**
- * Chooses among a cluster's members as calls do. A producer in this region or the leader's has the
- * changes as early as any, so while it serves, no member is probed.
- */
-function producersOf(member: GroupMember, origin: string, follow: PullingOptions["follow"]) {
-  const byAddress = new Map<string, OpenFollow>();
-  /** The region of each member that the topology lists. Detours have none. */
-  const regions = new Map<OpenFollow, string | undefined>();
-  const producerAt = (address: string, region?: string): OpenFollow => {
-    const producer = byAddress.get(address) ?? follow(address);
-    byAddress.set(address, producer);
-    if (region !== undefined) regions.set(producer, region);
-    return producer;
-  };
-  const better: ProducerChoice = (present, leader) => {
-    const region = regions.get(present);
-    if (leader !== undefined && region !== undefined) {
-      const led = member.topology.find(({ node }) => node === leader)?.region ?? region;
-      if (region === member.place.region || region === led) return undefined;
-    }
-    const members = member.others.membersOf(origin);
-    const [best] = members;
-    if (best?.isFit !== true || producerAt(best.address) === present) return undefined;
-    const isAsGood = members.some((it) => it.isFit && byAddress.get(it.address) === present);
-    const isNearer = best.node === leader || best.region === member.place.region;
-    return isAsGood && !isNearer ? undefined : producerAt(best.address);
-  };
-  return { producerAt, better };
+  return new Puller({ ...pulled, ...own, source, lacking, isExhausted });
 }
 
 /** The other clusters that a member can pull from. */

@@ -24,6 +24,7 @@ interface Draft {
   liveness: LivenessReport | undefined;
   livenessAnswer: LivenessAnswer | undefined;
   traces: readonly TracedEntry[];
+  paceMs: number | undefined;
   isFar: boolean;
 }
 
@@ -65,6 +66,11 @@ export class PeerOutbox {
 
   forwardAnswer(to: NodeId, answer: ForwardAnswer): void {
     this.#draft(to).forwardAnswers.push(answer);
+  }
+
+  /** Sends a frame even if there is nothing else to say. See `PeerFrame.paceMs`. */
+  pace(to: NodeId, paceMs: number): void {
+    this.#draft(to).paceMs ||= paceMs;
   }
 
   liveness(to: NodeId, report: LivenessReport): void {
@@ -161,6 +167,7 @@ export class PeerOutbox {
       liveness: undefined,
       livenessAnswer: undefined,
       traces: noTraces,
+      paceMs: undefined,
       isFar: false,
     };
     this.#drafts.set(to, draft);
@@ -171,6 +178,6 @@ export class PeerOutbox {
 /** Whether all messages for a peer are relayed through another peer. */
 function isEmpty(draft: Draft): boolean {
   const items = draft.messages.length + draft.forwards.length + draft.forwardAnswers.length;
-  if (draft.traces.length > 0) return false;
+  if (draft.traces.length > 0 || draft.paceMs !== undefined) return false;
   return items === 0 && draft.liveness === undefined && draft.livenessAnswer === undefined;
 }

@@ -1,5 +1,5 @@
 import type { OpenFollow, TopologyNode } from "@meridian/serving";
-import { type LinkState, MemoryNetwork } from "@meridian/transport";
+import { type Channel, type LinkState, MemoryNetwork } from "@meridian/transport";
 import { globalCluster } from "@meridian/tree";
 import { Group, type GroupOptions } from "./group.ts";
 import { type GroupPlan, topologyOf } from "./plan.ts";
@@ -57,6 +57,16 @@ export class Scene implements Stage {
     return (address) => {
       const channel = this.network.openChannel(from, address);
       return (handler) => channel.follow(handler);
+    };
+  }
+
+  /** Returns the shared connections of a node at `from`. */
+  operate(from: string): (address: string) => Channel {
+    const channels = new Map<string, Channel>();
+    return (address) => {
+      const channel = channels.get(address) ?? this.network.openChannel(from, address);
+      channels.set(address, channel);
+      return channel;
     };
   }
 

@@ -14,10 +14,7 @@ interface TimingKeys {
   readonly timeouts: Timeouts;
 }
 
-/**
- * Members of a region are close together, so they detect a lost leader within about a second, and
- * keep only one append in flight at a time.
- */
+/** Members of a region are close together, so they keep only one append in flight at a time. */
 const regionalTiming = {
   tickMs: 100,
   electionTicks: 10,
@@ -44,6 +41,7 @@ export function timingOf(config: TimingKeys): ReplicaTiming {
     electionTicks,
     heartbeatTicks,
     leaseTicks,
+    followsLink: (config.timeouts.tickMs ?? heartbeatMs ?? electionMs) === undefined,
     // Short timeouts make a member suspect its leader sooner, but not give up its own lead sooner.
     stepDownTicks: Math.max(leaseTicks, Math.ceil((usual.leaseTicks * usual.tickMs) / tickMs)),
     ...(config.reads === "lease" ? { reads: config.reads } : {}),

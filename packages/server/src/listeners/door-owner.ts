@@ -1,6 +1,7 @@
 import type { PlatformView } from "@meridian/doors";
 import type { GroupMember } from "@meridian/replica";
 import type { OtherClusters } from "@meridian/serving";
+import { Vigil } from "@meridian/transport";
 import { globalCluster, mayHold } from "@meridian/tree";
 
 import type { Log } from "../observability/log.ts";
@@ -17,6 +18,8 @@ export function platformOf(
     // Until the zone table is known, the node serves requests from its own cluster.
     return member.tree.cluster === "" ? own : member.tree.ownership(path).cluster;
   };
+  const { view } = member.others;
+  const self = view.contactOf({ ...member.place, role: "", address: "" });
   let isTold = false;
   const call: OtherClusters["call"] = (cluster, attempt, options) => {
     const told: typeof attempt = (to, bounds) => {
@@ -51,6 +54,7 @@ export function platformOf(
     arrivalOf: (path) => member.tree.handovers.arrivalOf(path),
     numberingOf: (origin, incarnation) =>
       member.tree.authorities.numberings.of(origin, incarnation),
+    attend: (options) => new Vigil(view, self, { ...options, isIdle: () => true }),
     others: { call, membersOf: (cluster) => member.others.membersOf(cluster) },
   };
 }

@@ -3,9 +3,8 @@ import type { MemberData } from "@meridian/replica";
 import {
   addressFor,
   inStep,
-  mayPass,
+  crash,
   OperationMeter,
-  OtherClusters,
   systemClock,
   withOperatorRules,
 } from "@meridian/serving";
@@ -173,10 +172,8 @@ function servicesOf(
   disposers.defer(() => tables.stop());
   const { member } = tier;
   const topology = () => (member ?? tier).topology ?? [];
-  const { node, region } = config;
-  const edge = { clock: systemClock, node, region, topology, channelTo: channels.to };
-  const passes = (to: string, via: string) => !!tier.tree && mayPass(tier.tree, to, via);
-  const others = member?.others ?? new OtherClusters({ ...edge, mayPass: passes });
+  const { region } = config;
+  const others = (member ?? tier).others ?? crash("a node is a member or an edge");
   disposers.defer(() => others.close());
   const ways = { others, topology, lineTo: channels.lineTo, clock: systemClock };
   let services = withRouting(tier.services(), (member ?? tier).sessions, ways);

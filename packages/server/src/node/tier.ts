@@ -54,6 +54,8 @@ export interface Tier {
   readonly pipeline: Pipeline;
   /** The client service of an edge. A member's is `member.sessions`. */
   readonly sessions?: SessionService;
+  /** An edge's way to the clusters. A member's is `member.others`. */
+  readonly others?: EdgeObserver["others"];
   /** The tree of an edge. A member's tree is `member.tree`. */
   readonly tree?: Tree;
   /** The nodes that an edge knows. Those of a member are `member.topology`. */
@@ -95,6 +97,8 @@ export function startEdge(config: NodeConfig, context: TierContext): Tier {
     version: version(),
     upstreams: Object.keys(regions),
     topology: topologyOf(config),
+    operate: channels.to,
+    hasDetours: true,
     follow: channels.follow,
     clock: systemClock,
     random: Math.random,

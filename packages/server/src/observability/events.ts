@@ -125,7 +125,7 @@ export function withEvents(
         ? {}
         : {
             membership: {
-              members: (caller) => membership.members(caller),
+              members: (caller, known) => membership.members(caller, known),
               changeMembers: (request, caller) => membership.changeMembers(request, caller),
               async finalizeUpgrade(caller) {
                 const answer = await membership.finalizeUpgrade(caller);

@@ -1,4 +1,5 @@
 import {
+  type Attempt,
   type Clock,
   type ClusterMember,
   type OtherClusters,
@@ -30,7 +31,7 @@ interface Line {
 
 /** The means by which a node's router reaches other clusters. */
 export interface RouterWays {
-  readonly others: Pick<OtherClusters, "call" | "membersOf">;
+  readonly others: Pick<OtherClusters, "call" | "membersOf" | "view">;
   readonly topology: () => readonly TopologyNode[];
   /**
    * Clients' calls get connections of their own, so that they cannot crowd out the node's. Calls of
@@ -90,20 +91,18 @@ export class Forwarder {
   async #forward(cluster: string, operation: UnaryOperation, sending: Sending): Promise<Reply> {
     const { request, principal, options, traceparent, deadlineAtMs } = operation;
     const call = { ...forwardedCall(principal, { ...request, traceparent }), options };
-    const { isRead, isRepeatable } = sending;
+    const { isRead } = sending;
     const isSilent = (): boolean => this.#isSilent(cluster);
-    const { REGIONAL, EVENTUAL } = Consistency;
-    const isLocal =
-      isRead && (request.consistency === REGIONAL || request.consistency === EVENTUAL);
-    const kind = { isRead, isRepeatable, isLocal };
+    const kind = kindOf(request, sending);
     const bounds = { deadlineAtMs, signal: sending.signal(), ...kind, isSilent };
     let isOlder = false;
-    const attempt = async (member: ClusterMember, limits: { readonly deadlineMs: number }) => {
+    const attempt: Attempt<Reply> = async (member, { ticket, ...limits }) => {
       const line = this.#ways.lineTo(member.address, request.sessionCall && "renewals");
       this.openCount += 1;
       try {
-        const { response = {}, servedBy = {} } = await line.channel.forward(call, limits);
-        const reply = { response, servedBy, isAudited: !isRead };
+        const { response, servedBy = {} } = await line.channel.forward({ ...call, ticket }, limits);
+        if (ticket?.isApplied && response?.error) throw MeridianError.fromWire(response.error);
+        const reply = { response: response ?? {}, servedBy, isAudited: !isRead };
         return this.#checked(reply, member, cluster, isRead);
       } catch (error) {
         isOlder ||= isUnimplemented(error);
@@ -151,6 +150,13 @@ export class Forwarder {
     if (isPassing) throw MeridianError.fromWire(reply.response.error ?? {});
     return reply;
   }
+}
+
+function kindOf(request: IRequest, { isRead, isRepeatable }: Sending) {
+  const { consistency, create, set, delete: deletion, multi, addition } = request;
+  const isWeak = consistency === Consistency.REGIONAL || consistency === Consistency.EVENTUAL;
+  const isWrite = (create ?? set ?? deletion ?? multi ?? addition) !== undefined;
+  return { isRead, isRepeatable, isLocal: isRead && isWeak, takesTicket: isWrite && !isRepeatable };
 }
 
 /** A client's request as another node receives it. It has the client's rights, never the node's. */

@@ -13,10 +13,9 @@ import {
   type Refusal,
   refuseOutside,
   type Route,
-  sleep,
   type UnaryOperation,
 } from "@meridian/serving";
-import type { Caller } from "@meridian/transport";
+import type { Caller, Liveness, Retry } from "@meridian/transport";
 import { validatePath } from "@meridian/tree";
 import {
   ChildrenResult,
@@ -26,7 +25,7 @@ import {
   MeridianError,
   Response,
 } from "@meridian/wire";
-import { codeOf, type Forwarder, isUnavailable, type Reply } from "./forwarder.ts";
+import { codeOf, type Forwarder, isUnavailable, type Reply, type RouterWays } from "./forwarder.ts";
 import type { NodeView } from "./node-view.ts";
 import { type Subject, subjectOf } from "./operation.ts";
 import { cover, type Pass, readOnce } from "./routed-read.ts";
@@ -38,8 +37,6 @@ const patienceMs = 10_000;
 const disagreementMs = 3_000;
 /** Time kept back from the caller's deadline, so that a refusal still reaches it. */
 const marginMsMax = 250;
-const pauseMinMs = 25;
-const pauseMaxMs = 500;
 
 /**
  * Routes a node's unary calls by the SDK's rule. The node that receives a call asks each cluster
@@ -49,8 +46,10 @@ export class Router {
   readonly #view: NodeView;
   readonly #forwarder: Forwarder;
   readonly #clock: Clock;
+  readonly #liveness: Liveness;
 
-  constructor(view: NodeView, forwarder: Forwarder, clock: Clock) {
+  constructor(view: NodeView, forwarder: Forwarder, { clock, others }: RouterWays) {
+    this.#liveness = others.view;
     this.#view = view;
     this.#forwarder = forwarder;
     this.#clock = clock;
@@ -140,7 +139,8 @@ export class Router {
     const sinceMs = clock.nowMs();
     let doubt: Reply | undefined;
     let disagreedAtMs: number | undefined;
-    for (let pauseMs = pauseMinMs; ; pauseMs = Math.min(2 * pauseMs, pauseMaxMs)) {
+    let retry: Retry | undefined;
+    for (;;) {
       const pass = { ...given, policy: view.directory.zones.policyOf(path) };
       // oxlint-disable-next-line no-await-in-loop -- each pass follows the failure of the last
       const reply = await this.#once(subject, pass);
@@ -152,10 +152,11 @@ export class Router {
         sinceMs + patienceMs,
         (disagreedAtMs ?? Infinity) + disagreementMs,
       );
-      const isOver = clock.nowMs() + pauseMs >= Math.min(operation.deadlineAtMs, patientMs);
+      retry ??= this.#liveness.retry();
+      const isOver = clock.nowMs() + retry.ceilingMs >= Math.min(operation.deadlineAtMs, patientMs);
       if (isOver || signal().aborted) return doubt ?? this.#givenUp(reply, pass);
       // oxlint-disable-next-line no-await-in-loop -- as above
-      await sleep(clock, pauseMs);
+      await retry.wait();
     }
   }
 

@@ -15,7 +15,7 @@ export function withRouting(
   const { calls } = sessions;
   const view = new NodeView(sessions.member, ways.topology);
   const forwarder = new Forwarder(calls, view, ways);
-  const { route } = new Router(view, forwarder, ways.clock);
+  const { route } = new Router(view, forwarder, ways);
   const coordination: CoordinationHandlers = {
     ...services.coordination,
     execute(request, caller, options) {

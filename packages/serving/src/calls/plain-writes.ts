@@ -16,6 +16,7 @@ import {
   type IRecall,
   type IRequest,
   type IResponse,
+  type IWriteTicket,
   MeridianError,
 } from "@meridian/wire";
 import type { Clock } from "../clock.ts";
@@ -34,6 +35,7 @@ export interface PlainWrite extends SessionUse {
   readonly operation: Operation;
   readonly requestId: string;
   readonly traceparent: string;
+  readonly ticket?: IWriteTicket | undefined;
 }
 
 /** The answer to a write. `servedBy` is set if a former home of the zone has given it. */
@@ -146,7 +148,7 @@ export class PlainWrites {
   }
 
   async #propose(write: PlainWrite, request: RequestId | undefined): Promise<UnnumberedOutcome> {
-    const { operation, principal, traceparent, session, deadlineAtMs } = write;
+    const { operation, principal, traceparent, session, deadlineAtMs, ticket } = write;
     const { identities, region } = principal;
     const owner =
       session === ""
@@ -154,7 +156,7 @@ export class PlainWrites {
         : (this.#writes.check(operation, principal) ??
           (await this.#sessions.ownerFor(writtenPaths(operation), write)));
     if (typeof owner === "object") return { kind: "refused", refusal: owner };
-    const proposed = { operation, identities, region, traceparent, owner, request };
+    const proposed = { operation, identities, region, traceparent, owner, request, ticket };
     return await new Promise((done) => this.#writes.propose(proposed, deadlineAtMs, done));
   }
 

@@ -6,6 +6,7 @@ import {
   type IForwardedCall,
   type IRequest,
   type IResponse,
+  type IWriteTicket,
   MeridianError,
 } from "@meridian/wire";
 import { identitiesOf, mayBringVisitors } from "../access/identities.ts";
@@ -36,6 +37,7 @@ export interface UnaryOperation {
   readonly traceparent: string;
   readonly deadlineAtMs: number;
   readonly memory?: Caller["memory"];
+  readonly ticket?: IWriteTicket | undefined;
 }
 
 /** The result of a routed operation. */
@@ -112,8 +114,9 @@ export class UnaryCalls {
 
   /** Carries out a call that another node received, with the rights of that node's client. */
   async answerForwarded(call: IForwardedCall, sender: Caller): Promise<Executed> {
-    const { request, options } = call;
+    const { request, options, ticket } = call;
     const principal = this.principalOf(call, sender);
+    if (request === undefined && ticket !== undefined) return await this.#fateOf(ticket);
     if (request === undefined) throw new MeridianError("BAD_ARGUMENTS", "no operation was given");
     const { traceparent } = request;
     const deadlineAtMs = this.#deadlineOf(sender);
@@ -124,6 +127,7 @@ export class UnaryCalls {
       traceparent,
       deadlineAtMs,
       memory: sender.memory,
+      ticket,
     };
     const outdated = this.#pipeline.refuseOutdated(principal);
     const { response, servedBy } =
@@ -145,7 +149,7 @@ export class UnaryCalls {
   /** Carries an operation out in this node's cluster, or refuses it. Never rejects. */
   async carryOut(given: UnaryOperation): Promise<Routed> {
     if (!this.#member.takesPart) return this.refused(notAdmitted(this.#member));
-    const { request, principal, traceparent, deadlineAtMs } = given;
+    const { request, principal, traceparent, deadlineAtMs, ticket } = given;
     const { reads, writes, settlement } = this.#pipeline;
     const { addition } = request;
     const operation = addition ? additionOf(addition, this.#member.tree) : operationOf(request);
@@ -158,7 +162,7 @@ export class UnaryCalls {
       if (operation === undefined)
         return reads.execute(request, principal, deadlineAtMs, resolve, given);
       const { identities, region } = principal;
-      writes.execute({ operation, identities, region, traceparent }, deadlineAtMs, resolve);
+      writes.execute({ operation, identities, region, traceparent, ticket }, deadlineAtMs, resolve);
     });
     const isAudited = operation !== undefined;
     if (isAudited) this.#audit(given, response);
@@ -184,6 +188,12 @@ export class UnaryCalls {
     const { settlement } = this.#pipeline;
     if (settlement.isPending) await waitForResponse(settlement, given.request, response);
     return { response, servedBy, isAudited: true };
+  }
+
+  async #fateOf(ticket: IWriteTicket): Promise<Executed> {
+    const fate = (await this.#member.tickets?.fateOf(ticket)) ?? "unknown";
+    const response = fate === "unknown" ? {} : { count: { count: Number(fate === "applied") } };
+    return { response, servedBy: identityOf(this.#member) };
   }
 
   async #keep({ keepSessions }: IRequest, caller: Caller): Promise<Routed> {

@@ -2,7 +2,7 @@ import { type Operation, validatePath, writtenPaths } from "@meridian/tree";
 import type { IPosition } from "@meridian/wire";
 import type { Clock } from "../clock.ts";
 import type { Pipeline } from "../pipeline/pipeline.ts";
-import { silentMs } from "../platform/member-health.ts";
+import { silentMs } from "@meridian/transport";
 import { noLeader } from "../redirect.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";

@@ -1,4 +1,15 @@
-import { type FrameHandler, type FrameStream, unpack } from "@meridian/transport";
+import {
+  type Contact,
+  type FrameHandler,
+  type FrameStream,
+  type Liveness,
+  Picker,
+  type Retry,
+  silentMs,
+  unpack,
+  Vigil,
+  type Way,
+} from "@meridian/transport";
 import type { Numbering, Position, ZoneSelection } from "@meridian/tree";
 import {
   ChangeFrame,
@@ -16,10 +27,9 @@ import {
   OpenOutcome,
   WireError,
 } from "@meridian/wire";
-import { type Clock, every, inTurn } from "../clock.ts";
+import { type Clock, inTurn } from "../clock.ts";
 import { invariant } from "../invariant.ts";
 import type { Log } from "../log.ts";
-import { silentMs } from "../platform/member-health.ts";
 import type { PartReads } from "./popularity.ts";
 import type { TracedChange } from "../traces/traces.ts";
 import type { Settlement } from "../settlement/settlement.ts";
@@ -52,15 +62,6 @@ interface CopiedParts {
   readonly parts: number;
 }
 
-/**
- * Returns a better producer than the present one, if it knows of one. `leader` is the leader that
- * the present one names, "" if that is in its region, or undefined while it serves no current data.
- */
-export type ProducerChoice = (
-  present: OpenFollow,
-  leader: string | undefined,
-) => OpenFollow | undefined;
-
 /** What to follow, and the callbacks that receive the data. */
 export interface FollowOptions {
   /** The consumer's name, as shown on the producer's status page. */
@@ -78,10 +79,10 @@ export interface FollowOptions {
   readonly selection?: () => ZoneSelection | undefined;
   /** See `OpenChanges.needs_whole`; queried on every connect. Defaults to false. */
   readonly needsWhole?: () => boolean;
-  /** Producers of the same cluster, nearest first. */
-  readonly producers: readonly OpenFollow[];
-  /** Asked every few seconds and after a loss. Without it, the producers are tried in turn. */
-  readonly better?: ProducerChoice | undefined;
+  /** Members of one cluster. The first is tried first, and after that the view decides. */
+  readonly producers: readonly Way[];
+  readonly follow: (address: string) => OpenFollow;
+  readonly view: Liveness;
   /** Returns the position to resume from; index 0 requests a snapshot. Called on every connect. */
   readonly from: () => Position;
   /** Returns how much of a snapshot the owner has, if it has a part. Called after `from`. */
@@ -119,7 +120,6 @@ export interface FollowOptions {
   /** Returns false while the owner is busy with earlier changes. Call `resume` once it is ready. */
   readonly mayTake?: () => boolean;
   readonly clock: Clock;
-  readonly random: () => number;
   readonly log: Log;
 }
 
@@ -135,8 +135,8 @@ const creditBytesMin = windowBytes / 16;
  */
 const handedBytesMax = 16 * 1024;
 const askPeriodMs = 2_000;
-/** Silence after which `better` may name another producer. */
-const quietMs = 1_000;
+/** A producer sends a bookmark at least this often. */
+const paceMs = 250;
 /** How long a producer may be silent before another is tried. It spans several missed bookmarks. */
 const silenceMaxMs = 4_000;
 /**
@@ -150,10 +150,6 @@ const producerAgeMaxMs = 3_000;
 const laggingAgeMaxMs = 10_000;
 /** How long the producer that keeps an unfinished snapshot is retried before another one. */
 const loyalMs = 20_000;
-/** How long `better` is not followed to a producer whose stream has failed. */
-const shunnedMs = 10_000;
-const backoffMinMs = 100;
-const backoffMaxMs = 2_000;
 /** Maximum size of a decompressed frame, the same as for an uncompressed one. */
 const unpackedBytesMax = 4 * 1024 * 1024;
 
@@ -164,16 +160,14 @@ const unpackedBytesMax = 4 * 1024 * 1024;
 export class ChangeFollower {
   readonly #options: FollowOptions;
   readonly #cancel: () => void;
-  #cancelRetry: () => void = () => {};
+  readonly #picker: Picker;
+  readonly #retry: Retry;
+  readonly #openers = new Map<Contact, OpenFollow>();
   #stream: FrameStream<Encodable<IFollowFrame>> | undefined;
-  #attempt = 0;
-  #producer: OpenFollow | undefined;
-  /** The latest result of `#better`. */
-  #chosen: OpenFollow | undefined;
-  readonly #failedAtMs = new WeakMap<OpenFollow, number>();
-  /** See `ProducerChoice`. */
+  /** Watches the present or the last producer. */
+  #vigil: Vigil | undefined;
+  /** The producer's leader: "" if that is in its region, undefined while its data is outdated. */
   #leader: string | undefined;
-  #failures = 0;
   #openedAtMs = 0;
   #heardAtMs = 0;
   #contactAtMs = -Infinity;
@@ -187,7 +181,6 @@ export class ChangeFollower {
   #copy = "";
   /** When the producer of `#copy` last sent a part of it, or a change after it. */
   #copiedAtMs = -Infinity;
-  #roundTripMs = 0;
   #receivedBytes = 0;
   /** Received frames that are waiting to be delivered, still compressed. */
   #frames: IChangeFrame[] = [];
@@ -197,10 +190,11 @@ export class ChangeFollower {
 
   constructor(options: FollowOptions) {
     this.#options = options;
-    const { clock } = options;
-    // If this process was paused, read pending input before declaring a producer silent.
-    this.#cancel = every(clock, askPeriodMs, () => clock.defer(() => this.#ask()));
-    this.#connect(options.producers[0]);
+    const { clock, view, producers } = options;
+    this.#picker = new Picker(clock);
+    this.#retry = view.retry();
+    this.#cancel = view.every(askPeriodMs, () => this.#ask());
+    this.#connect(producers[0] && view.contactOf(producers[0]));
   }
 
   /** Whether the stream has been opened successfully. */
@@ -219,7 +213,8 @@ export class ChangeFollower {
 
   /** The round-trip time to the producer in milliseconds, and the bytes received from it. */
   get traffic(): LinkTraffic {
-    return { roundTripMs: Math.ceil(this.#roundTripMs), receivedBytes: this.#receivedBytes };
+    const roundTripMs = Math.ceil(this.#vigil?.contact.suspicion.roundTripMs ?? 0);
+    return { roundTripMs, receivedBytes: this.#receivedBytes };
   }
 
   /** Returns credit for processed bytes. Small amounts are accumulated first. */
@@ -253,29 +248,38 @@ export class ChangeFollower {
 
   /** Reconnects to the same producer at once, because the consumer wants other zones. */
   reopen(): void {
-    this.#switchTo(this.#producer, "the zones have changed");
+    this.#switchTo(this.#vigil?.contact, "the zones have changed");
   }
 
-  #switchTo(producer: OpenFollow | undefined, reason: string): void {
-    const attempt = this.#attempt;
-    if (this.#stream === undefined) return;
-    this.restart(reason);
-    this.#cancelRetry();
-    this.#attempt = attempt;
+  #switchTo(producer: Contact | undefined, reason: string): void {
+    const stream = this.#stream;
+    if (stream === undefined) return;
+    this.#copiedAtMs = -Infinity;
+    this.#detach(reason);
+    stream.close(new Error(reason));
     this.#connect(producer);
   }
 
-  #better(): OpenFollow | undefined {
-    const { better, clock } = this.#options;
-    const isQuiet = clock.nowMs() - this.#heardAtMs > quietMs;
-    const mayBeElecting =
-      this.#leader === undefined && clock.nowMs() - this.#contactAtMs < silentMs;
-    // Asking starts probes. During an election, those of all regions would hold its voters up.
-    if (!isQuiet && mayBeElecting) return undefined;
-    const found = this.#producer && better?.(this.#producer, isQuiet ? undefined : this.#leader);
-    const failedAtMs = (found && this.#failedAtMs.get(found)) ?? -Infinity;
-    this.#chosen = clock.nowMs() - failedAtMs < shunnedMs ? undefined : found;
-    return this.#chosen;
+  #best({ way: { cluster } }: Contact): Contact | undefined {
+    const { view, producers, region } = this.#options;
+    const ways = new Set([...producers.map((it) => view.contactOf(it)), ...view.waysTo(cluster)]);
+    const leader = [...ways].find(({ way }) => way.node === view.leaderOf(cluster))?.way;
+    // In this region, a follower serves as well as the leader, and spares it.
+    const node = leader?.region === region ? undefined : leader?.node;
+    return this.#picker.ranked([...ways], { region, node })[0];
+  }
+
+  /** A producer in this region or the leader's has the changes as early as any, and is kept. */
+  #nearer(present: Contact): Contact | undefined {
+    const { view, clock, region } = this.#options;
+    const isDirect = !present.isDetour && (this.#leader === "" || present.way.region === region);
+    const mayBeElecting = clock.nowMs() - this.#contactAtMs < silentMs;
+    if (this.#leader === undefined ? mayBeElecting : isDirect) return undefined;
+    view.use(present.way.cluster);
+    const best = this.#best(present);
+    if (best?.isFit !== true || best === present) return undefined;
+    const isNearer = best.way.node === this.#leader || best.way.region === region;
+    return isNearer || !present.isFit ? best : undefined;
   }
 
   #drop(reason: string): void {
@@ -293,16 +297,19 @@ export class ChangeFollower {
     this.#frames = [];
     this.#opened = false;
     this.#cancel();
-    this.#cancelRetry();
+    this.#retry.cancel();
+    this.#vigil?.stop();
     stream?.close(new Error("stopped"));
   }
 
-  #connect(producer: OpenFollow | undefined): void {
+  #connect(producer: Contact | undefined): void {
     if (this.#stopped) return;
     invariant(this.#stream === undefined, "a follower has one change stream at a time");
     const { clock, consumer, region, ownOnly, parts, onDemand, from } = this.#options;
     if (producer === undefined) return;
-    this.#producer = producer;
+    const open = this.#openers.get(producer) ?? this.#options.follow(producer.way.address);
+    this.#openers.set(producer, open);
+    this.#attend(producer);
     this.#heardAtMs = clock.nowMs();
     const handler: FrameHandler<IChangeFrame> = {
       onFrame: (frame, byteLength = 0) => {
@@ -313,12 +320,13 @@ export class ChangeFollower {
         if (this.#stream !== stream) return;
         this.#contactAtMs = clock.nowMs();
         this.#heardAtMs = this.#contactAtMs;
+        this.#vigil?.heard();
       },
       onClose: (error) => {
         if (this.#stream === stream) this.#lost(error);
       },
     };
-    const stream = producer(handler);
+    const stream = open(handler);
     this.#stream = stream;
     const position = from();
     const copied = this.#options.copied?.();
@@ -350,7 +358,19 @@ export class ChangeFollower {
     });
   }
 
+  #attend(producer: Contact): void {
+    this.#vigil = new Vigil(this.#options.view, producer, {
+      paceMs,
+      limitMs: () => silenceMaxMs,
+      // Another producer would have to begin the copy again.
+      isIdle: () => this.#opened && this.#copy !== "",
+      onSilent: () => this.#drop("the producer stopped responding"),
+    });
+    this.#vigil.expect();
+  }
+
   #onFrame(frame: IChangeFrame): void {
+    this.#vigil?.heard();
     const { clock, onHeard } = this.#options;
     this.#heardAtMs = clock.nowMs();
     if (frame.opened !== undefined) this.#onOpened(frame.opened);
@@ -432,16 +452,11 @@ export class ChangeFollower {
     this.#stream?.send({ releasesCopy: true });
   }
 
-  /**
-   * Updates the round-trip time. A shorter sample takes effect immediately, but a longer one only
-   * gradually, because this node may have been busy.
-   */
   #measure(bookmark: IBookmark | undefined): void {
     const { echoMs = 0, heldMs = 0 } = bookmark ?? {};
     if (echoMs === 0) return;
     const ms = Math.max(0, this.#heardAtMs - echoMs - heldMs);
-    const isFirst = this.#roundTripMs === 0;
-    this.#roundTripMs = isFirst ? ms : Math.min(ms, this.#roundTripMs * 0.9 + ms * 0.1);
+    this.#vigil?.contact.suspicion.measured(ms);
   }
 
   /**
@@ -466,7 +481,8 @@ export class ChangeFollower {
     this.#opened = outcome === OpenOutcome.CONTINUE || outcome === OpenOutcome.COMPACTED;
     this.#forked = outcome === OpenOutcome.FORKED;
     this.#openedAtMs = clock.nowMs();
-    if (this.#opened) this.#failures = 0;
+    if (this.#opened) this.#retry.reset();
+    if (this.#opened && this.#vigil) this.#picker.served(this.#vigil.contact);
     log.info({ consumer, outcome, position }, "change stream opened");
     if (this.#opened) this.#options.parts?.onPopular(popular);
   }
@@ -488,12 +504,10 @@ export class ChangeFollower {
 
   #ask(): void {
     const nowMs = this.#options.clock.nowMs();
-    if (this.#stream === undefined) return;
-    if (nowMs - this.#heardAtMs > silenceMaxMs)
-      return this.#drop("the producer stopped responding");
+    if (this.#stream === undefined || this.#vigil === undefined) return;
     // A copy or a backlog is not begun again for the sake of a shorter way.
     const isBusy = this.#opened && (this.#copy !== "" || this.#frames.length > 0);
-    const better = isBusy ? undefined : this.#better();
+    const better = isBusy ? undefined : this.#nearer(this.#vigil.contact);
     if (better !== undefined) return this.#switchTo(better, "another producer is nearer");
     const sentAtMs = Math.max(1, Math.floor(nowMs));
     const reads = this.#options.parts?.report() ?? [];
@@ -507,25 +521,23 @@ export class ChangeFollower {
     return bytes;
   }
 
-  #lost(error: Error | undefined): void {
-    invariant(this.#stream !== undefined, "a lost change stream starts one reconnect");
-    this.#stream = undefined;
+  #detach(reason: string | undefined): void {
+    const { log, consumer } = this.#options;
+    if (this.#opened) log.info({ consumer, reason }, "change stream lost");
+    this.#vigil?.stop();
+    this.#stream = this.#leader = undefined;
     this.#frames = [];
-    if (this.#stopped) return;
-    const { clock, random, log, consumer, producers } = this.#options;
-    if (this.#opened) log.info({ consumer, reason: error?.message }, "change stream lost");
-    // A producer that was tried in turn, and did not answer, may only have been starting.
-    if (this.#producer !== undefined && (this.#opened || this.#producer === this.#chosen))
-      this.#failedAtMs.set(this.#producer, clock.nowMs());
     this.#opened = false;
-    this.#leader = undefined;
+  }
+
+  #lost(error: Error | undefined): void {
+    const present = this.#vigil?.contact;
+    invariant(!!this.#stream && !!present, "a lost change stream starts one reconnect");
+    const { clock, view } = this.#options;
+    if (!this.#opened) view.doubt(present.way.cluster);
+    this.#detach(error?.message);
+    this.#picker.failed(present);
     const isLoyal = this.#copy !== "" && clock.nowMs() - this.#copiedAtMs <= loyalMs;
-    if (!isLoyal) this.#attempt += 1;
-    this.#failures += 1;
-    const ceilingMs = Math.min(backoffMinMs * 2 ** Math.min(this.#failures, 10), backoffMaxMs);
-    this.#cancelRetry = clock.after(ceilingMs * (0.5 + random() / 2), () => {
-      const next = producers[this.#attempt % producers.length];
-      this.#connect(isLoyal ? this.#producer : (this.#better() ?? next));
-    });
+    this.#retry.later(() => this.#connect(isLoyal ? present : this.#best(present)));
   }
 }

@@ -1,21 +1,36 @@
-import { type Channel, detourAddress, saysNeverSent } from "@meridian/transport";
+import {
+  type Channel,
+  type Contact,
+  detourAddress,
+  isOutdone,
+  isSilence,
+  Liveness,
+  Picker,
+  saysNeverSent,
+  silentMs,
+  Vigil,
+  type VigilOptions,
+  type Way,
+} from "@meridian/transport";
 import { globalCluster, secretAbroad, type Session } from "@meridian/tree";
 import {
   type Encodable,
   type IExecuteResponse,
   type IKeptSession,
   type IRequest,
+  type IWriteTicket,
   MeridianError,
 } from "@meridian/wire";
-import { type Clock, inStep } from "../clock.ts";
+import type { Clock } from "../clock.ts";
 import { crash } from "../invariant.ts";
 import { addressFor, isGroupMember, type TopologyNode } from "../topology.ts";
-import { healthTickMs, isSilence, MemberHealth, silentMs } from "./member-health.ts";
 import { viasTo } from "./passage.ts";
+import { ticketFor, wasApplied } from "./write-tickets.ts";
 
 /** The dependencies of `OtherClusters`. */
 export interface OtherClustersOptions {
   readonly clock: Clock;
+  readonly random: () => number;
   /** Returns the current nodes of the platform. */
   readonly topology: () => readonly TopologyNode[];
   /** The name and the region of this node. */
@@ -41,12 +56,19 @@ export interface ClusterMember {
   readonly roundTripMs: number | undefined;
   /** Records that data has arrived from the member. */
   heard(): void;
+  /** Watches a stream to the member. */
+  attend(options: VigilOptions): Vigil;
 }
 
 /** Sends a request to one member. `signal` aborts when the attempt is abandoned. */
 export type Attempt<T> = (
   member: ClusterMember,
-  options: { readonly deadlineMs: number; readonly signal: AbortSignal },
+  options: {
+    readonly deadlineMs: number;
+    readonly signal: AbortSignal;
+    /** To be sent with the request; see `takesTicket`. */
+    readonly ticket?: IWriteTicket | undefined;
+  },
 ) => Promise<T>;
 
 /** The bounds of a call, and what may be done with its request. */
@@ -56,6 +78,11 @@ export interface ClusterCallOptions {
   readonly signal?: AbortSignal | undefined;
   /** Whether the request may be sent again although a member may have applied it. */
   readonly isRepeatable: boolean;
+  /**
+   * Whether the request is one write that is not repeatable, and its attempts pass their ticket on.
+   * If its member is lost, another then tells what became of it.
+   */
+  readonly takesTicket?: boolean;
   /** Whether the caller need not know if the request was applied, so that UNKNOWN never results. */
   readonly isRead?: boolean;
   /**
@@ -74,13 +101,12 @@ export interface ClusterCallOptions {
   readonly isLocal?: boolean;
 }
 
-/** How long the members of a cluster are probed after its last use. */
-const warmMs = 30_000;
+type Ticketed = ClusterCallOptions & { readonly ticket: IWriteTicket | undefined };
+
+const tickMs = 250;
 /** Duration after which the node's own work starts the probes. */
 const delayedMs = 1_000;
 const ownWorkMs = 5_000;
-
-type Known = ClusterMember & { readonly health: MemberHealth; readonly isDetour: boolean };
 
 /**
  * A node's way to other clusters. It prefers a healthy member in its own region, then the leader,
@@ -88,35 +114,43 @@ type Known = ClusterMember & { readonly health: MemberHealth; readonly isDetour:
  * the members of a cluster only while the cluster is in use.
  */
 export class OtherClusters {
+  /** The node's view of who is alive, and who leads. */
+  readonly view: Liveness;
+  readonly random: () => number;
   readonly #options: OtherClustersOptions;
-  /** By cluster and address. */
-  readonly #health = new Map<string, MemberHealth>();
-  /** The clusters in use, each with the time at which its probes stop. */
-  readonly #warm = new Map<string, number>();
-  /** Like `#warm`, without the calls that this node only passes on: those need no detours. */
-  readonly #wanted = new Map<string, number>();
-  /** The clusters whose detours are being probed. */
-  readonly #cut = new Set<string>();
-  /** Since when no member of a cluster has been fit. */
-  readonly #unfitAtMs = new Map<string, number>();
-  /** The calls that wait for a change of health, or for time to pass. */
-  readonly #waiting = new Set<() => void>();
-  /** The members of each cluster, as of the latest tick. */
-  readonly #members = new Map<
-    string,
-    { members: readonly Known[]; detours: readonly Known[] | undefined }
-  >();
-  #stopTicks: (() => void) | undefined;
-  #isClosed = false;
+  readonly #picker: Picker;
 
   constructor(options: OtherClustersOptions) {
+    const { clock, random, channelTo } = options;
     this.#options = options;
+    this.random = random;
+    this.#picker = new Picker(clock);
+    this.view = new Liveness({
+      clock,
+      random,
+      tickMs,
+      membersOf: (cluster) => (channelTo ? this.waysOf(cluster) : []),
+      detoursTo: (cluster) => this.#detoursTo(cluster),
+      probe:
+        channelTo &&
+        (async ({ address }, known, deadlineMs) => {
+          return (await channelTo(address).members({ deadlineMs }, known)).membership;
+        }),
+    });
+  }
+
+  /** The members that hold a cluster's tree, in the topology's order. */
+  waysOf(cluster: string): readonly Way[] {
+    const { topology, region } = this.#options;
+    return topology()
+      .filter((it) => it.cluster === cluster && it.role !== "witness" && it.role !== "edge")
+      .map((it) => ({ ...it, address: addressFor(it, region) }));
   }
 
   /** The members of a cluster other than this node, best first. Suspected members come last. */
   membersOf(cluster: string): readonly ClusterMember[] {
-    this.#use(cluster);
-    return this.#ranked(cluster).filter(({ node }) => node !== this.#options.node);
+    this.view.use(cluster);
+    return this.#ranked(cluster, new Set([this.#options.node])).map((it) => this.#memberAt(it));
   }
 
   /** A way to clusters that the topology does not list yet. The caller closes it. */
@@ -152,30 +186,63 @@ export class OtherClusters {
     const tried = new Set(isOwnWork === true ? [] : [this.#options.node]);
     let last: MeridianError | undefined;
     let doubt: MeridianError | undefined;
-    if (isOwnWork !== true || !isRepeatable) this.#use(cluster, options.isDirect);
+    if (isOwnWork !== true || !isRepeatable) this.view.use(cluster, options.isDirect);
     for (;;) {
       // oxlint-disable-next-line no-await-in-loop -- members are tried one at a time
       const member = await this.#next(cluster, tried, options);
       if (member === undefined) throw doubt ?? unavailable(cluster, this.#options.topology(), last);
-      tried.add(member.node);
+      tried.add(member.way.node);
+      const ticket = this.#ticketFor(member, options);
       try {
         // oxlint-disable-next-line no-await-in-loop -- members are tried one at a time
-        return await this.#try(cluster, member, attempt, { ...options, tried });
+        return await this.#try(cluster, member, attempt, { ...options, tried, ticket });
       } catch (error) {
         last = this.#failureOf(cluster, member, error, options);
         if (isUndone(last) || options.isRead === true) continue;
-        doubt = last.code === "REGION_UNAVAILABLE" ? unknown(member, last) : last;
-        if (!isRepeatable) throw doubt;
+        const open = last.code === "REGION_UNAVAILABLE" ? unknown(member, last) : last;
+        if (isRepeatable) doubt = open;
+        // oxlint-disable-next-line no-await-in-loop -- as above
+        const found = doubt
+          ? undefined
+          : await this.#recover(cluster, attempt, { ...options, ticket }, open);
+        if (found !== undefined) return found.answer;
       }
+    }
+  }
+
+  #ticketFor(member: Contact, { takesTicket }: ClusterCallOptions): IWriteTicket | undefined {
+    return takesTicket === true ? ticketFor(member, this.#options.region, this.random) : undefined;
+  }
+
+  /**
+   * Fetches the answer to a write in doubt from another member. Undefined if the write is lost.
+   * @throws {MeridianError} `doubt`, if no member can tell.
+   */
+  async #recover<T>(
+    cluster: string,
+    attempt: Attempt<T>,
+    { ticket, deadlineAtMs, signal }: Ticketed,
+    doubt: MeridianError,
+  ): Promise<{ readonly answer: T } | undefined> {
+    if (ticket === undefined) throw doubt;
+    const ask: Attempt<{ answer: T } | undefined> = async (member, limits) => {
+      if (!(await wasApplied(member.channel, ticket, limits))) return undefined;
+      return {
+        answer: await attempt(member, { ...limits, ticket: { ...ticket, isApplied: true } }),
+      };
+    };
+    const untilMs = Math.min(deadlineAtMs, this.#options.clock.nowMs() + silentMs);
+    try {
+      return await this.call(cluster, ask, { deadlineAtMs: untilMs, signal, isRepeatable: true });
+    } catch (cause) {
+      // No refusal of these questions may pass for a refusal of the write.
+      throw new MeridianError(doubt.code, doubt.description, { cause });
     }
   }
 
   /** Stops the probes and ends the calls. */
   close(): void {
-    this.#isClosed = true;
-    this.#warm.clear();
-    this.#stopTicks?.();
-    this.#wake();
+    this.view.close();
   }
 
   /**
@@ -184,7 +251,7 @@ export class OtherClusters {
    */
   #failureOf(
     cluster: string,
-    { health }: Known,
+    member: Contact,
     error: unknown,
     { signal, isOwnWork, isDirect }: ClusterCallOptions,
   ): MeridianError {
@@ -192,9 +259,9 @@ export class OtherClusters {
     const isLeaderless = ["NOT_LEADER", "GLOBAL_UNAVAILABLE"].includes(error.code);
     const slow = isOwnWork === true ? ["DEADLINE", "STALE", "OVERLOADED"] : [];
     const isFailing = ["REGION_UNAVAILABLE", "UNKNOWN", ...slow].includes(error.code);
-    if (isLeaderless) health.demote();
-    if (isFailing) health.shun();
-    if (isLeaderless || isFailing) this.#use(cluster, isDirect);
+    if (isLeaderless) member.hasRefused = true;
+    if (isFailing) this.#picker.failed(member);
+    if (isLeaderless || isFailing) this.view.use(cluster, isDirect);
     if (!isLeaderless && !isSilence(error)) throw error;
     return error;
   }
@@ -204,29 +271,28 @@ export class OtherClusters {
     cluster: string,
     tried: ReadonlySet<string>,
     options: ClusterCallOptions,
-  ): Promise<Known | undefined> {
+  ): Promise<Contact | undefined> {
     const { deadlineAtMs, signal, isSilent, isDirect } = options;
-    const { clock } = this.#options;
+    const [{ view }, { clock }] = [this, this.#options];
     const sinceMs = clock.nowMs();
+    const isAwaited = (it: Contact): boolean => {
+      const isOverdue = it.isSuspected && clock.nowMs() - sinceMs >= delayedMs;
+      if (isOverdue && isSilent?.() === true) return false;
+      return it.probe !== undefined && !it.isAnswering && !it.isSilent("lost");
+    };
     for (let isFirst = true; ; isFirst = false) {
-      if (this.#isClosed || signal?.aborted === true || clock.nowMs() >= deadlineAtMs) return;
-      const untried = () => this.#ranked(cluster, options).filter(({ node }) => !tried.has(node));
-      const best = bestOf(untried(), options);
+      if (view.isClosed || signal?.aborted === true || clock.nowMs() >= deadlineAtMs) return;
+      const best = bestOf(this.#ranked(cluster, tried, options), view.leaderOf(cluster), options);
       if (best !== undefined) return best;
+      if (isFirst) view.use(cluster, isDirect);
+      const left = this.#ranked(cluster, tried, options);
       // A member that has just come back gets its chance before the call is refused.
-      if (isFirst) this.#use(cluster, isDirect);
-      const left = untried();
-      const isDue = (it: Known): boolean =>
-        it.health.isNew || (isFirst && isDirect !== true && !isDeadEnd(it));
-      for (const member of left.filter(isDue)) this.#probe(member);
-      const isAwaited = ({ health }: Known): boolean => {
-        const isOverdue = health.isSuspected && clock.nowMs() - sinceMs >= delayedMs;
-        return health.isAwaited && !(isOverdue && isSilent?.() === true);
-      };
+      const rechecked = left.filter((it) => isFirst && isDirect !== true && !it.isDetour);
+      for (const member of rechecked) view.recheck(member);
       if (!left.some(isAwaited)) return undefined;
-      // oxlint-disable-next-line no-await-in-loop -- each change of health is examined in turn
+      // oxlint-disable-next-line no-await-in-loop -- each change of the view is examined in turn
       await new Promise<void>((resolve) => {
-        const stop = this.#watch(() => (stop(), resolve()));
+        const stop = view.listen(() => (stop(), resolve()));
       });
     }
   }
@@ -234,22 +300,21 @@ export class OtherClusters {
   /** Runs an attempt, and abandons it if its member turns silent or loses its leader. */
   #try<T>(
     cluster: string,
-    member: Known,
+    member: Contact,
     attempt: Attempt<T>,
-    options: ClusterCallOptions & { readonly tried: ReadonlySet<string> },
+    options: Ticketed & { readonly tried: ReadonlySet<string> },
   ): Promise<T> {
-    const { deadlineAtMs, signal, isRepeatable, tried } = options;
-    const { clock } = this.#options;
+    const { deadlineAtMs, signal, isRepeatable, tried, ticket } = options;
+    const [{ view }, { clock }] = [this, this.#options];
     const sinceMs = clock.nowMs();
-    let outdoneAtMs = Infinity;
     const abandoned = new AbortController();
-    const isBetter = (it: Known): boolean => (member.isSuspected ? isReady(it) : it.isFit);
     // A call that cannot move on gives its member time to find the leader and learn its fate.
-    const isOutdone = (): boolean => {
-      const better = member.health.isUnfit ? this.#ranked(cluster, options).filter(isBetter) : [];
-      outdoneAtMs = better.length > 0 ? Math.min(outdoneAtMs, clock.nowMs()) : Infinity;
-      const canMove = isRepeatable && better.some(({ node }) => !tried.has(node));
-      return canMove || clock.nowMs() >= outdoneAtMs + silentMs;
+    const isHopeless = (): boolean => {
+      if (view.isClosed || member.isSilent("lost") || member.outdoneMs >= silentMs) return true;
+      if (ticket !== undefined)
+        return member.isBehind && isOutdone(member, clock.nowMs() - sinceMs);
+      const mayMove = isRepeatable && (member.isSuspected || isOutdone(member, Infinity));
+      return mayMove && this.#ranked(cluster, tried, options).some(isReady);
     };
     return new Promise<T>((resolve, reject) => {
       const abandon = (error: MeridianError): void => {
@@ -258,210 +323,84 @@ export class OtherClusters {
         abandoned.abort(error);
       };
       const cancel = (): void => abandon(new MeridianError("UNKNOWN", "cancelled by the caller"));
-      const stop = this.#watch(() => {
-        if (clock.nowMs() - sinceMs >= delayedMs) this.#use(cluster, options.isDirect);
+      const stop = view.listen(() => {
+        if (clock.nowMs() - sinceMs >= delayedMs) view.use(cluster, options.isDirect);
         if (clock.nowMs() >= deadlineAtMs) {
-          abandon(new MeridianError("DEADLINE", `${member.node} did not respond in time`));
-        } else if (this.#isClosed || member.health.isLost || isOutdone()) {
-          abandon(unknown(member, undefined));
-        }
+          abandon(new MeridianError("DEADLINE", `${member.way.node} did not respond in time`));
+        } else if (isHopeless()) abandon(unknown(member, undefined));
       });
       const end = (): void => {
         stop();
         signal?.removeEventListener("abort", cancel);
       };
       signal?.addEventListener("abort", cancel);
-      const bounds = { deadlineMs: Math.ceil(deadlineAtMs - sinceMs), signal: abandoned.signal };
-      const run = async (): Promise<T> => await attempt(member, bounds);
-      run().finally(end).then(resolve, reject);
+      const bounds = {
+        deadlineMs: Math.ceil(deadlineAtMs - sinceMs),
+        signal: abandoned.signal,
+        ticket,
+      };
+      const run = async (): Promise<T> => await attempt(this.#memberAt(member), bounds);
+      const served = (result: T): void => (this.#picker.served(member), resolve(result));
+      run().finally(end).then(served, reject);
     });
   }
 
-  #ranked(cluster: string, wish: Partial<ClusterCallOptions> = {}): readonly Known[] {
-    const all = this.#known(cluster);
-    const members = wish.isDirect === true ? all.filter(({ isDetour }) => !isDetour) : all;
-    const leader = wish.isLocal === true ? undefined : leaderOf(members);
-    const placeOf = ({ node, region, isDetour }: Known): number => {
-      if (isDetour) return 4;
-      return (region === this.#options.region ? 0 : 2) + Number(node !== leader);
-    };
-    const distanceMs = ({ roundTripMs }: Known): number => roundTripMs ?? Number.MAX_SAFE_INTEGER;
-    return members.toSorted((a, b) => {
-      const byHealth = a.health.rank - b.health.rank;
-      return byHealth || placeOf(a) - placeOf(b) || distanceMs(a) - distanceMs(b);
+  #ranked(
+    cluster: string,
+    tried: ReadonlySet<string>,
+    { isDirect, isLocal }: Partial<ClusterCallOptions> = {},
+  ): readonly Contact[] {
+    const node = isLocal === true ? undefined : this.view.leaderOf(cluster);
+    return this.#picker
+      .ranked(this.view.waysTo(cluster), { region: this.#options.region, node })
+      .filter(({ way, isDetour }) => !tried.has(way.node) && !(isDetour && isDirect === true));
+  }
+
+  #detoursTo(cluster: string): readonly Way[] {
+    const { topology, region, mayPass } = this.#options;
+    return viasTo(cluster, region, topology(), (via) => !!mayPass?.(cluster, via)).map((via) => {
+      const node = `${cluster} by way of ${via.node}`;
+      const address = detourAddress(via.address, cluster);
+      return { node, region: via.region, cluster, role: "detour", address };
     });
   }
 
-  /** The members of a cluster and, while they are cut off, the detours. */
-  #known(cluster: string): readonly Known[] {
-    const { topology, channelTo, region, mayPass } = this.#options;
-    if (channelTo === undefined) return [];
-    const known = this.#members.get(cluster) ?? {
-      members: this.#list(cluster),
-      detours: undefined,
-    };
-    if (this.#warm.has(cluster) && known.members.length > 0) this.#members.set(cluster, known);
-    const { members } = known;
-    const isCut = this.#isCut(cluster, members);
-    if (!isCut) this.#cut.delete(cluster);
-    if (!isCut || mayPass === undefined) return members;
-    known.detours ??= viasTo(cluster, region, topology(), (via) => mayPass(cluster, via)).map(
-      (via) => {
-        const node = `${cluster} by way of ${via.node}`;
-        const address = detourAddress(via.address, cluster);
-        return this.#member(cluster, { node, region: via.region, address, isDetour: true });
-      },
-    );
-    // The detours were last probed during an earlier cut, and this cut may include them.
-    if (!this.#cut.has(cluster)) for (const { health } of known.detours) health.forget();
-    this.#cut.add(cluster);
-    return [...members, ...known.detours];
-  }
-
-  /**
-   * Whether all members are silent, or those that answer have had no leader for longer than an
-   * election takes. During an election, the probes of all regions' detours would hold it up.
-   */
-  #isCut(cluster: string, members: readonly Known[]): boolean {
-    if (members.length === 0 || !members.every(({ health }) => health.isUnfit)) {
-      this.#unfitAtMs.delete(cluster);
-      return false;
-    }
-    const nowMs = this.#options.clock.nowMs();
-    const sinceMs = this.#unfitAtMs.get(cluster) ?? nowMs;
-    this.#unfitAtMs.set(cluster, sinceMs);
-    if (nowMs >= (this.#wanted.get(cluster) ?? -Infinity)) return false;
-    return nowMs - sinceMs >= silentMs || members.every(({ health }) => health.isSuspected);
-  }
-
-  #list(cluster: string): readonly Known[] {
-    const { topology, region: from } = this.#options;
-    return topology()
-      .filter((it) => it.cluster === cluster && it.role !== "witness" && it.role !== "edge")
-      .map((it) => {
-        const { node, region } = it;
-        return this.#member(cluster, {
-          node,
-          region,
-          address: addressFor(it, from),
-          isDetour: false,
-        });
-      });
-  }
-
-  #member(cluster: string, place: Pick<Known, "node" | "region" | "address" | "isDetour">): Known {
-    const { clock, channelTo } = this.#options;
-    const key = `${cluster} ${place.address}`;
-    const health = this.#health.get(key) ?? new MemberHealth(clock);
-    this.#health.set(key, health);
+  #memberAt(contact: Contact): ClusterMember {
+    const { way, isSuspected, isFit, suspicion } = contact;
+    const { node, region, address } = way;
     return {
-      ...place,
-      health,
-      heard: () => health.heard(),
-      get channel() {
-        return channelTo?.(place.address) ?? crash("only a node with channels knows members");
-      },
-      get isSuspected() {
-        return health.isSuspected;
-      },
-      get isFit() {
-        return health.isAnswering && !health.isUnfit;
-      },
-      get roundTripMs() {
-        return health.roundTripMs;
-      },
+      node,
+      region,
+      address,
+      isSuspected,
+      isFit,
+      roundTripMs: suspicion.roundTripMs,
+      channel: this.#options.channelTo?.(address) ?? crash("a node without channels knows none"),
+      heard: () => contact.heard(),
+      attend: (options) => new Vigil(this.view, contact, options),
     };
-  }
-
-  #use(cluster: string, isDirect = false): void {
-    if (this.#isClosed) return;
-    const wasWarm = this.#warm.has(cluster);
-    const untilMs = this.#options.clock.nowMs() + warmMs;
-    this.#warm.set(cluster, untilMs);
-    if (!isDirect) this.#wanted.set(cluster, untilMs);
-    if (wasWarm) return;
-    this.#startTicks();
-    for (const [key, health] of this.#health) if (key.startsWith(`${cluster} `)) health.forget();
-    for (const member of this.#known(cluster)) this.#probe(member);
-  }
-
-  #probe(member: Known): void {
-    const wasAnswering = member.health.isAnswering;
-    member.health.probe(member.channel, () => {
-      if (!wasAnswering || !member.health.isAnswering) this.#wake();
-    });
-  }
-
-  /** Calls `look` on every tick and every change of health, until the result is called. */
-  #watch(look: () => void): () => void {
-    this.#waiting.add(look);
-    this.#startTicks();
-    return () => void this.#waiting.delete(look);
-  }
-
-  #wake(): void {
-    for (const look of this.#waiting) look();
-  }
-
-  #startTicks(): void {
-    this.#stopTicks ??= inStep(this.#options.clock, healthTickMs, () => this.#tick());
-  }
-
-  #tick(): void {
-    this.#members.clear();
-    for (const [cluster, untilMs] of this.#warm) {
-      if (this.#options.clock.nowMs() >= untilMs) {
-        this.#warm.delete(cluster);
-        continue;
-      }
-      let oldest: Known | undefined;
-      for (const member of this.#known(cluster)) {
-        member.health.tick();
-        if (!isDeadEnd(member)) this.#probe(member);
-        else if (member.health.idleSinceMs < (oldest?.health.idleSinceMs ?? Infinity))
-          oldest = member;
-      }
-      if (oldest !== undefined) this.#probe(oldest);
-    }
-    this.#wake();
-    if (this.#warm.size > 0 || this.#waiting.size > 0) return;
-    this.#stopTicks?.();
-    this.#stopTicks = undefined;
   }
 }
 
 /** Whether a member can take a request. A detour that ends at no leader only adds a hop. */
-function isReady({ isDetour, isFit, health }: Known): boolean {
-  return isDetour ? isFit : health.isAnswering;
-}
-
-/**
- * Whether a detour has led to no leader. Such detours take turns, one probe a tick. When a region
- * is lost, every other region has dead ends through all the rest, and each probe busies two nodes.
- */
-function isDeadEnd({ isDetour, health }: Known): boolean {
-  return isDetour && health.isUnfit;
-}
-
-/** The member that says it leads or, until that one has answered, the one that another names. */
-function leaderOf(members: readonly Known[]): string | undefined {
-  const naming = members.filter(({ isFit }) => isFit);
-  return (naming.find(({ node, health }) => health.leader === node) ?? naming[0])?.health.leader;
+function isReady({ isDetour, isFit, isAnswering }: Contact): boolean {
+  return isDetour ? isFit : isAnswering;
 }
 
 /** The member to ask now; undefined if a probe must end first. */
 function bestOf(
-  ranked: readonly Known[],
+  ranked: readonly Contact[],
+  leader: string | undefined,
   { isRepeatable, isOwnWork = false, isSilent }: ClusterCallOptions,
-): Known | undefined {
+): Contact | undefined {
   const [first] = ranked;
   // The nearest member answers first, but its answer names a leader that is about to.
-  const isLeaderDue = first?.health.isNew === true && first.node === leaderOf(ranked);
-  if (isLeaderDue && first.health.isAwaited && !first.isSuspected) return undefined;
+  const isLeaderDue = first?.isNew === true && first.way.node === leader;
+  if (isLeaderDue && first.probe !== undefined && !first.isSuspected) return undefined;
   return ranked.find((member) => {
     if (isReady(member)) return true;
     // Until the distances are known, the first answer to a probe shows the nearest member.
-    const isPlaced = !member.isDetour && (isOwnWork || member.roundTripMs !== undefined);
+    const isPlaced = !member.isDetour && (isOwnWork || member.usualMs < Infinity);
     return isRepeatable && isPlaced && !member.isSuspected && isSilent?.() !== true;
   });
 }
@@ -489,7 +428,7 @@ function unavailable(
   return new MeridianError(code, `no member of ${cluster} can serve the request: ${why}`, options);
 }
 
-function unknown({ node }: ClusterMember, cause: MeridianError | undefined): MeridianError {
+function unknown({ way: { node } }: Contact, cause: MeridianError | undefined): MeridianError {
   const message = `${node} stopped responding or lost its leader, and may have applied the request`;
   return new MeridianError("UNKNOWN", message, { cause });
 }

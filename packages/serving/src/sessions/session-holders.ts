@@ -21,7 +21,7 @@ export interface Holding {
 /** The dependencies of `SessionHolders`. */
 export interface HolderOptions {
   /** Generates a random number that identifies a log entry. */
-  readonly drawTicket: () => number;
+  readonly drawNumber: () => number;
   /** Submits a command to the log. */
   readonly submit: (operation: Operation, done: (outcome: WriteOutcome) => void) => void;
   /** Returns the refusal to send when the log is not accepting commands. */
@@ -75,7 +75,7 @@ export class SessionHolders<Stream extends Holding> {
       stream.farewell(movedFrom(stream, newest));
       return false;
     }
-    const ticket = this.#options.drawTicket();
+    const ticket = this.#options.drawNumber();
     this.#holders.set(session, { stream, ticket });
     older?.farewell(movedFrom(older, attachment));
     if (isFirst) onKnown?.();

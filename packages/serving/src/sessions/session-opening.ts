@@ -57,7 +57,7 @@ export class SessionOpening {
     this.#writes = writes;
     this.#limits = limits;
     this.#holders = new SessionHolders({
-      drawTicket: () => writes.drawTicket(),
+      drawNumber: () => writes.drawNumber(),
       submit: (operation, done) => writes.submit(operation, done),
       noLeader: () => noLeader(member),
     });

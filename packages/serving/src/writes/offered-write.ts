@@ -1,4 +1,5 @@
 import type { Applied } from "@meridian/tree";
+import type { IWriteTicket } from "@meridian/wire";
 
 /** The outcome of a write. */
 export type WriteOutcome =
@@ -32,6 +33,8 @@ export interface OfferedWrite {
   readonly repeatable: boolean;
   /** The trace context of the write. Defaults to "", which means that it is not traced. */
   readonly traceparent?: string;
+  /** The only term in which the write may take effect. It is `unavailable` after that. */
+  readonly ticket?: Pick<IWriteTicket, "incarnation" | "term"> | undefined;
   /** Called exactly once, with the outcome. */
   readonly done: (outcome: WriteOutcome) => void;
 }

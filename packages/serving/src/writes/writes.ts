@@ -7,7 +7,7 @@ import {
   type Writer,
   writtenPaths,
 } from "@meridian/tree";
-import { Consistency, type Encodable, type IResponse } from "@meridian/wire";
+import { Consistency, type Encodable, type IResponse, type IWriteTicket } from "@meridian/wire";
 import type { Clock } from "../clock.ts";
 import { appliedResponse, encodeResult } from "../codec/answer-codec.ts";
 import { encodeCommand } from "../codec/command-codec.ts";
@@ -18,6 +18,7 @@ import { refuseOutside } from "../residency.ts";
 import type { WriteOutcome } from "./offered-write.ts";
 import { WriteGate } from "./write-gate.ts";
 import { checkWrite, encodeWriteRefusal, type WriteRefusal } from "./write-check.ts";
+import { ticketBase } from "../platform/write-tickets.ts";
 
 /** The deadline for operations that do not specify one. */
 export const defaultDeadlineMs = 30_000;
@@ -33,6 +34,8 @@ export interface UnnumberedWrite extends Pick<
   readonly region: string;
   /** See `GatedWrite.isOwn`. */
   readonly isOwn?: boolean;
+  /** The ticket of a write that a node outside this cluster has forwarded. */
+  readonly ticket?: IWriteTicket | undefined;
   /** The trace context of the write. Defaults to "", which means that it is not traced. */
   readonly traceparent?: string | undefined;
 }
@@ -65,8 +68,8 @@ export class Writes {
    * Generates a random number that identifies a command without a session, to match it to its
    * result.
    */
-  drawTicket(): number {
-    return 1 + Math.floor(this.#random() * 2 ** 52);
+  drawNumber(): number {
+    return 1 + Math.floor(this.#random() * ticketBase);
   }
 
   /**
@@ -178,7 +181,11 @@ export class Writes {
     deadlineAtMs: number,
     done: (outcome: UnnumberedOutcome) => void,
   ): void {
-    const { operation } = write;
+    const { operation, ticket } = write;
+    if (ticket?.isApplied === true) {
+      const applied = this.#member.tickets?.resultOf(ticket);
+      return done(applied === undefined ? { kind: "unknown" } : { kind: "applied", applied });
+    }
     const unfit = this.check(operation, write) ?? this.refuseGrowth(operation);
     if (unfit !== undefined) return done({ kind: "refused", refusal: unfit });
     // Writes without a session are unordered, so each gets its own gate.
@@ -228,13 +235,22 @@ export class Writes {
     deadlineAtMs: number,
     done: (outcome: WriteOutcome) => void,
   ): Refusal | undefined {
-    const sequence = this.drawTicket();
-    const { operation, traceparent = "" } = given;
+    const { operation, traceparent = "", ticket } = given;
+    const sequence = ticket?.number ?? this.drawNumber();
     const bytes = encodeCommand(this.#commandOf(given, sequence), this.#member.lacking);
     const refused = refuseSize(bytes);
     if (refused !== undefined) return refused;
-    const repeatable = operation.kind.endsWith("-session");
-    const write = { session: 0, sequence, repeatable, bytes, traceparent, deadlineAtMs, done };
+    const repeatable = ticket === undefined && operation.kind.endsWith("-session");
+    const write = {
+      session: 0,
+      sequence,
+      repeatable,
+      bytes,
+      traceparent,
+      deadlineAtMs,
+      done,
+      ticket,
+    };
     return this.#member.submit(write) ? undefined : queueFull(this.#member);
   }
 }

@@ -1,5 +1,5 @@
 import { deflateSync } from "node:zlib";
-import { ChangeFollower, type FollowOptions, type OpenFollow, silentLog } from "@meridian/serving";
+import { ChangeFollower, type FollowOptions, OtherClusters, silentLog } from "@meridian/serving";
 import type { FrameHandler } from "@meridian/transport";
 import type { Position } from "@meridian/tree";
 import {
@@ -37,10 +37,21 @@ class Consumer {
   /** Called when transactions are delivered. */
   onTransactions: FollowOptions["onTransactions"] = () => {};
 
-  /** With `prefersFirst`, the first producer always counts as the best. */
+  /** With `prefersFirst`, the first producer is in the consumer's region, and all answer probes. */
   constructor(count: number, prefersFirst = false) {
-    const producers = Array.from({ length: count }, (_, at): OpenFollow => {
-      return (handler) => this.#open(at, handler);
+    const producers = Array.from({ length: count }, (_, at) => {
+      const place = { node: `${at}`, region: prefersFirst && at === 0 ? "us-west" : "far" };
+      const member = { cluster: "global", role: "global-voter" as const, group: "" };
+      return { ...place, ...member, address: `${at}`, addressFrom: {} };
+    });
+    const members = () => Promise.resolve({ membership: { leader: "0" } });
+    const { view } = new OtherClusters({
+      clock: this.clock,
+      random: randomOf(1),
+      node: "test",
+      region: "us-west",
+      topology: () => producers,
+      channelTo: prefersFirst ? () => ({ members }) as never : undefined,
     });
     this.follower = new ChangeFollower({
       consumer: "test",
@@ -48,7 +59,8 @@ class Consumer {
       ownOnly: true,
       log: silentLog,
       producers,
-      better: (present) => (prefersFirst && present !== producers[0] ? producers[0] : undefined),
+      follow: (address) => (handler) => this.#open(Number(address), handler),
+      view,
       from: () => this.from,
       onSeed: () => {},
       onTransactions: (...handed) => this.onTransactions(...handed),
@@ -60,7 +72,6 @@ class Consumer {
       onHeard: ({ position }) => this.heard.push(position?.index ?? 0),
       mayTake: () => this.takes,
       clock: this.clock,
-      random: randomOf(1),
     });
   }
 
@@ -84,7 +95,7 @@ class Consumer {
     const position = { cluster: "global", incarnation: 1, index };
     const ages = [{ origin: "global", incarnation: 1, index, ageMs }];
     const echoMs = this.stream.sent.findLast(({ sentAtMs }) => sentAtMs > 0)?.sentAtMs ?? 0;
-    this.hear({ bookmark: { position, echoMs, heldMs: 0, ages } });
+    this.hear({ bookmark: { position, echoMs, heldMs: 0, ages, leader: "0" } });
   }
 
   #open(producer: number, handler: FrameHandler<IChangeFrame>) {
@@ -125,20 +136,19 @@ test("the round trip and the bytes of a stream are measured", async () => {
   expect(receivedBytes).toBe(ChangeFrame.encode(frame).byteLength);
 });
 
-test("the best producer is tried soon if it was down, and late if it has failed", async () => {
+test("a nearer producer that has failed is tried again, but not at once", async () => {
   const consumer = new Consumer(3, true);
-  const failAndWait = async (ms: number): Promise<number> => {
-    consumer.stream.handler.onClose(undefined);
-    await consumer.time.run(500);
-    consumer.opened();
-    for (let left = ms; left > 0 && consumer.stream.producer !== 0; left -= 500) {
+  consumer.stream.handler.onClose(undefined);
+  await consumer.time.run(500);
+  consumer.opened();
+  const producerAfter = async (ms: number): Promise<number> => {
+    for (let left = ms; left > 0; left -= 250) {
       consumer.bookmark(8, 0);
-      await consumer.time.run(500);
+      await consumer.time.run(250);
     }
     return consumer.stream.producer;
   };
-  expect(await failAndWait(3_000)).toBe(0);
-  expect(await failAndWait(8_000)).toBe(2);
+  expect([await producerAfter(4_000), await producerAfter(3_000)]).toEqual([1, 0]);
 });
 
 test("a producer that falls silent is left", async () => {
@@ -212,7 +222,7 @@ test("the bookmark of a frame that could not be dealt with proves nothing", () =
   const ages = [{ origin: "global", incarnation: 1, index: 8, ageMs: 0 }];
   consumer.hear({
     transactions: [{ index: 8, origin: "global", incarnation: 1 }],
-    bookmark: { position, echoMs: 5_000, heldMs: 0, ages },
+    bookmark: { position, echoMs: 5_000, heldMs: 0, ages, leader: "0" },
   });
   expect(consumer.bookmarks).toEqual([]);
 });
@@ -294,9 +304,10 @@ test("beginning again many times leaves one attempt, and stopping leaves none", 
   for (let count = 0; count < 100; count += 1) consumer.follower.restart("again");
   expect(consumer.time.pending).toBe(pending + 1);
   consumer.follower.stop();
-  expect(consumer.time.pending).toBe(0);
+  // Only the view's last tick is left.
+  expect(consumer.time.pending).toBe(1);
   await consumer.time.run(10_000);
-  expect(consumer.streams).toHaveLength(1);
+  expect([consumer.streams.length, consumer.time.pending]).toEqual([1, 0]);
 });
 
 test("late frames of an old stream are ignored", async () => {

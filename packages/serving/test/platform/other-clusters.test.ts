@@ -23,12 +23,13 @@ function platform(
     if (isFrozen) throw new MeridianError("DEADLINE", "no response");
   };
   const channelTo = (node: string) => {
-    const members = async (options: CallOptions) => {
+    const members = async (options: CallOptions, { waitMs: heldMs }: { waitMs: number }) => {
       seen.probes += 1;
       if (node.includes(">")) seen.detourProbes += 1;
       if (dead.has(node)) throw new MeridianError("REGION_UNAVAILABLE", "connection refused");
+      await sleep(far, heldMs);
       await reach(node, options);
-      return { membership: { leader: leaderless.has(node) ? "" : leader } };
+      return { membership: { heldMs, leader: leaderless.has(node) ? "" : leader } };
     };
     return { members } as unknown as Channel;
   };
@@ -45,7 +46,7 @@ function platform(
       cluster: region,
     });
   const own = { clock, node: "door", region: "eu", mayPass: () => mayPass };
-  const others = new OtherClusters({ ...own, topology: () => nodes, channelTo });
+  const others = new OtherClusters({ random: () => 0.5, ...own, topology: () => nodes, channelTo });
   const call = (options: Partial<ClusterCallOptions> = {}): Promise<string> => {
     const bounds = { deadlineAtMs: clock.nowMs() + 20_000, isRepeatable: false, ...options };
     const outcome = others.call(

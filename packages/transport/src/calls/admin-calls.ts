@@ -66,7 +66,7 @@ export function adminCalls(handlers: AdminHandlers): readonly UnaryCall[] {
 function membershipCalls(handlers: MembershipHandlers): readonly UnaryCall[] {
   const { members, changeMembers, holdLeadership } = AdminService;
   return [
-    operatorCall(members, (_, caller) => handlers.members(caller)),
+    operatorCall(members, (known, caller) => handlers.members(caller, known)),
     operatorCall(changeMembers, (request, caller) => handlers.changeMembers(request, caller)),
     operatorCall(AdminService.finalizeUpgrade, (_, caller) => handlers.finalizeUpgrade(caller)),
     operatorCall(holdLeadership, (request, caller) => handlers.holdLeadership(request, caller)),

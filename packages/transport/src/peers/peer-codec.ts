@@ -32,6 +32,7 @@ export function peerFrameToWire(frame: PeerFrame, packer?: EntryPacker): Encodab
     liveness: frame.liveness,
     livenessAnswer: frame.livenessAnswer,
     traces: frame.traces,
+    paceMs: frame.paceMs,
   };
 }
 
@@ -55,7 +56,8 @@ export function peerFrameFromWire(frame: IPeerFrame): PeerFrame {
     if (known !== undefined) messages.push(known);
   }
   const { forwards, forwardAnswers, liveness, livenessAnswer, traces } = frame;
-  return { messages, forwards, forwardAnswers, liveness, livenessAnswer, traces };
+  const paceMs = frame.paceMs || undefined;
+  return { messages, forwards, forwardAnswers, liveness, livenessAnswer, traces, paceMs };
 }
 
 /** Encodes entries before compression. */

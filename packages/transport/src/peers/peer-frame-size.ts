@@ -42,8 +42,8 @@ export function splitPeerFrame(frame: PeerFrame, bytesMax: number): readonly Pee
     forwards.push(forward);
   }
   flush();
-  const { forwardAnswers, liveness, livenessAnswer, traces = [] } = frame;
-  parts.push({ ...NOTHING, forwardAnswers, liveness, livenessAnswer, traces });
+  const { forwardAnswers, liveness, livenessAnswer, traces = [], paceMs } = frame;
+  parts.push({ ...NOTHING, forwardAnswers, liveness, livenessAnswer, traces, paceMs });
   return parts;
 }
 

@@ -20,6 +20,8 @@ export interface PeerFrame {
   readonly livenessAnswer: LivenessAnswer | undefined;
   /** In-flight entries that belong to recorded traces. By default, there are none. */
   readonly traces?: readonly TracedEntry[];
+  /** The time within which the leader will send its next frame. 0 promises nothing. */
+  readonly paceMs?: number | undefined;
   /**
    * Whether the receiver is in another region. If so, entries are compressed when that is
    * worthwhile.

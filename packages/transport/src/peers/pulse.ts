@@ -62,14 +62,15 @@ export class Pulse {
   relieve(frame: PeerFrame, bufferedBytes: number): PeerFrame | undefined {
     if (!this.#isSlow(bufferedBytes) || this.#isRefused) return frame;
     const urgent = frame.messages.filter(mayOvertake);
-    const { liveness, livenessAnswer } = frame;
-    if (urgent.length === 0 && liveness === undefined && livenessAnswer === undefined) return frame;
+    const { liveness, livenessAnswer, paceMs } = frame;
+    if (urgent.length === 0 && (liveness ?? livenessAnswer ?? paceMs) === undefined) return frame;
     this.#link.send({
       messages: urgent,
       forwards: [],
       forwardAnswers: [],
       liveness,
       livenessAnswer,
+      paceMs,
     });
     // Duplicate messages are harmless, but lost messages are not.
     if (!this.#link.isOpen) return frame;
@@ -77,7 +78,7 @@ export class Pulse {
     const isEmpty = messages.length + frame.forwards.length + frame.forwardAnswers.length === 0;
     return isEmpty
       ? undefined
-      : { ...frame, messages, liveness: undefined, livenessAnswer: undefined };
+      : { ...frame, messages, liveness: undefined, livenessAnswer: undefined, paceMs: undefined };
   }
 
   /** Records that the main stream is sending a large frame. */

@@ -11,14 +11,17 @@ import {
   ZoneMove,
   readGroupVoter,
   readRegionMember,
+  readWriteTicket,
   readZoneMisfit,
   type IGroupVoter,
   type IRegionChange,
   type IRegionMember,
+  type IWriteTicket,
   type IZoneMisfit,
   type IZoneMove,
   writeGroupVoter,
   writeRegionMember,
+  writeWriteTicket,
   writeZoneMisfit,
 } from "./common.ts";
 
@@ -614,8 +617,8 @@ export function readStatusResponse(r: Reader): IStatusResponse {
 export interface IAlarm {
   /**
    * Kind of alarm: disk-low, disk-full, disk-exhausted, disk-stalled, disk-slow, memory-low,
-   * memory-full, memory-exhausted, connections-low, connections-full, files-damaged, dns-failing or
-   * reader-slow.
+   * memory-full, memory-exhausted, connections-low, connections-full, files-damaged, dns-failing,
+   * reader-slow or site-slow.
    */
   readonly kind: string;
   /** One sentence that names the node, the cause and the remedy. */
@@ -2671,7 +2674,17 @@ export function readTransferLeadershipResponse(r: Reader): ITransferLeadershipRe
 }
 
 /** Requests the members of a cluster. */
-export type IMembersRequest = Readonly<Record<never, never>>;
+export interface IMembersRequest {
+  /**
+   * How long the member may hold the request while the two fields below still hold. It answers
+   * as soon as its leader changes, and within a second in any case. 0 is answered at once.
+   */
+  readonly waitMs: number;
+  /** The term in the member's last response. */
+  readonly term: number;
+  /** Whether that response named a leader. */
+  readonly hasLeader: boolean;
+}
 /** Codec of MembersRequest. */
 export const MembersRequest: Codec<IMembersRequest> = codec(
   "MembersRequest",
@@ -2679,17 +2692,39 @@ export const MembersRequest: Codec<IMembersRequest> = codec(
   readMembersRequest,
 );
 
-export function writeMembersRequest(_m: Encodable<IMembersRequest>, _w: Writer): void {}
+export function writeMembersRequest(m: Encodable<IMembersRequest>, w: Writer): void {
+  if (m.waitMs !== undefined && m.waitMs !== 0) {
+    w.uint32(8, m.waitMs);
+  }
+  if (m.term !== undefined && m.term !== 0) {
+    w.uint64(16, m.term);
+  }
+  if (m.hasLeader !== undefined && m.hasLeader !== false) {
+    w.bool(24, m.hasLeader);
+  }
+}
 
 export function readMembersRequest(r: Reader): IMembersRequest {
+  let waitMsValue = 0;
+  let termValue = 0;
+  let hasLeaderValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
+      case 8:
+        waitMsValue = r.uint32();
+        break;
+      case 16:
+        termValue = readUint64(r);
+        break;
+      case 24:
+        hasLeaderValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return {};
+  return { waitMs: waitMsValue, term: termValue, hasLeader: hasLeaderValue };
 }
 
 /** Members of a cluster. */
@@ -2745,6 +2780,18 @@ export interface IMembership {
   readonly changing: boolean;
   /** The members: voters first, ordered by group, and then learners. */
   readonly members: readonly IGroupMembership[];
+  /** How long the member held the request; see `wait_ms`. */
+  readonly heldMs: number;
+  /** Without a leader: the time since the member last had one, or 0 if not since its start. */
+  readonly leaderlessMs: number;
+  /** In an isolated region: the age of its mirror of the global tier. Otherwise 0. */
+  readonly isolatedMs: number;
+  /** In an isolated region: the other regions whose changes still arrive. */
+  readonly heardRegions: readonly string[];
+  /** The voter's time to a quorum, while it has reason to measure that. Otherwise 0. */
+  readonly quorumMs: number;
+  /** For nodes that forward writes: a ticket without its number, if the member takes such tickets. */
+  readonly ticket: IWriteTicket | undefined;
 }
 /** Codec of Membership. */
 export const Membership: Codec<IMembership> = codec("Membership", writeMembership, readMembership);
@@ -2777,6 +2824,27 @@ export function writeMembership(m: Encodable<IMembership>, w: Writer): void {
       writeGroupMembership(item, w);
       w.end(start);
     }
+  if (m.heldMs !== undefined && m.heldMs !== 0) {
+    w.uint32(72, m.heldMs);
+  }
+  if (m.leaderlessMs !== undefined && m.leaderlessMs !== 0) {
+    w.uint64(80, m.leaderlessMs);
+  }
+  if (m.isolatedMs !== undefined && m.isolatedMs !== 0) {
+    w.uint64(88, m.isolatedMs);
+  }
+  if (m.heardRegions !== undefined)
+    for (const item of m.heardRegions) {
+      w.string(98, item);
+    }
+  if (m.quorumMs !== undefined && m.quorumMs !== 0) {
+    w.uint32(104, m.quorumMs);
+  }
+  if (m.ticket !== undefined) {
+    const start = w.begin(114);
+    writeWriteTicket(m.ticket, w);
+    w.end(start);
+  }
 }
 
 export function readMembership(r: Reader): IMembership {
@@ -2788,6 +2856,12 @@ export function readMembership(r: Reader): IMembership {
   let heldByValue = "";
   let changingValue = false;
   const membersValue: IGroupMembership[] = [];
+  let heldMsValue = 0;
+  let leaderlessMsValue = 0;
+  let isolatedMsValue = 0;
+  const heardRegionsValue: string[] = [];
+  let quorumMsValue = 0;
+  let ticketValue: IWriteTicket | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2815,6 +2889,24 @@ export function readMembership(r: Reader): IMembership {
       case 66:
         membersValue.push(readNested(r, readGroupMembership));
         break;
+      case 72:
+        heldMsValue = r.uint32();
+        break;
+      case 80:
+        leaderlessMsValue = readUint64(r);
+        break;
+      case 88:
+        isolatedMsValue = readUint64(r);
+        break;
+      case 98:
+        heardRegionsValue.push(readString(r));
+        break;
+      case 104:
+        quorumMsValue = r.uint32();
+        break;
+      case 114:
+        ticketValue = readNested(r, readWriteTicket);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2828,6 +2920,12 @@ export function readMembership(r: Reader): IMembership {
     heldBy: heldByValue,
     changing: changingValue,
     members: membersValue,
+    heldMs: heldMsValue,
+    leaderlessMs: leaderlessMsValue,
+    isolatedMs: isolatedMsValue,
+    heardRegions: heardRegionsValue,
+    quorumMs: quorumMsValue,
+    ticket: ticketValue,
   };
 }
 

@@ -1354,3 +1354,81 @@ export function readSettleMark(r: Reader): ISettleMark {
   }
   return { name: nameValue, owner: ownerValue, incarnation: incarnationValue, index: indexValue };
 }
+
+/**
+ * Lets a node outside a group learn what became of a write whose member is lost. The write takes
+ * effect in `term` or never.
+ */
+export interface IWriteTicket {
+  /** Identifies the write in the log. A random number above 2^52, which the sending node draws. */
+  readonly number: number;
+  /** Incarnation of the group. */
+  readonly incarnation: number;
+  /** The term for which the write is sent. */
+  readonly term: number;
+  /** An index that was applied before the write was sent. */
+  readonly index: number;
+  /** Whether the write is known to be applied, so that the call only fetches its response. */
+  readonly isApplied: boolean;
+}
+/** Codec of WriteTicket. */
+export const WriteTicket: Codec<IWriteTicket> = codec(
+  "WriteTicket",
+  writeWriteTicket,
+  readWriteTicket,
+);
+
+export function writeWriteTicket(m: Encodable<IWriteTicket>, w: Writer): void {
+  if (m.number !== undefined && m.number !== 0) {
+    w.uint64(8, m.number);
+  }
+  if (m.incarnation !== undefined && m.incarnation !== 0) {
+    w.uint64(16, m.incarnation);
+  }
+  if (m.term !== undefined && m.term !== 0) {
+    w.uint64(24, m.term);
+  }
+  if (m.index !== undefined && m.index !== 0) {
+    w.uint64(32, m.index);
+  }
+  if (m.isApplied !== undefined && m.isApplied !== false) {
+    w.bool(40, m.isApplied);
+  }
+}
+
+export function readWriteTicket(r: Reader): IWriteTicket {
+  let numberValue = 0;
+  let incarnationValue = 0;
+  let termValue = 0;
+  let indexValue = 0;
+  let isAppliedValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        numberValue = readUint64(r);
+        break;
+      case 16:
+        incarnationValue = readUint64(r);
+        break;
+      case 24:
+        termValue = readUint64(r);
+        break;
+      case 32:
+        indexValue = readUint64(r);
+        break;
+      case 40:
+        isAppliedValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    number: numberValue,
+    incarnation: incarnationValue,
+    term: termValue,
+    index: indexValue,
+    isApplied: isAppliedValue,
+  };
+}

@@ -87,6 +87,7 @@ import type {
   IFormerZxids,
   IAccessEntry,
   IUsedRoot,
+  IWriteTicket,
   ICheck,
   IBase,
 } from "./index.ts";
@@ -801,6 +802,7 @@ function fillRelayedCaller(m: Encodable<IRelayedCaller>): IRelayedCaller {
     requiresLeader: m.requiresLeader ?? false,
     traceparent: m.traceparent ?? "",
     isJson: m.isJson ?? false,
+    ticket: m.ticket && fillWriteTicket(m.ticket),
   };
 }
 
@@ -878,6 +880,16 @@ function fillUsedRoot(m: Encodable<IUsedRoot>): IUsedRoot {
     stat: m.stat && fillStat(m.stat),
     isGuarded: m.isGuarded ?? false,
     nextSequence: m.nextSequence === undefined ? 0 : integerWithin(m.nextSequence, 0, Infinity),
+  };
+}
+
+function fillWriteTicket(m: Encodable<IWriteTicket>): IWriteTicket {
+  return {
+    number: m.number === undefined ? 0 : integerWithin(m.number, 0, Infinity),
+    incarnation: m.incarnation === undefined ? 0 : integerWithin(m.incarnation, 0, Infinity),
+    term: m.term === undefined ? 0 : integerWithin(m.term, 0, Infinity),
+    index: m.index === undefined ? 0 : integerWithin(m.index, 0, Infinity),
+    isApplied: m.isApplied ?? false,
   };
 }
 

@@ -258,6 +258,8 @@ export {
   type IGroupVoter,
   SettleMark,
   type ISettleMark,
+  WriteTicket,
+  type IWriteTicket,
 } from "./common.ts";
 export {
   SessionStep,

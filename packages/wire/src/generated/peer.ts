@@ -8,7 +8,14 @@ import type { Codec, Encodable, Method } from "../codec.ts";
 import { readPackedUint64, readUint64 } from "../integers.ts";
 import { readLogEntry, type ILogEntry, writeLogEntry } from "./log.ts";
 import { readOriginAge, type IOriginAge, writeOriginAge } from "./changes.ts";
-import { readSettleMark, type ISettleMark, writeSettleMark } from "./common.ts";
+import {
+  readSettleMark,
+  readWriteTicket,
+  type ISettleMark,
+  type IWriteTicket,
+  writeSettleMark,
+  writeWriteTicket,
+} from "./common.ts";
 import {
   ExecuteResponse,
   WatchResponse,
@@ -99,6 +106,11 @@ export interface IPeerFrame {
   readonly livenessAnswer: ILivenessAnswer | undefined;
   /** Entries that belong to recorded traces. Sent by the leader. */
   readonly traces: readonly ITracedEntry[];
+  /**
+   * From the leader to a voter: the time within which it will send its next frame, in milliseconds.
+   * 0 promises nothing.
+   */
+  readonly paceMs: number;
 }
 /** Codec of PeerFrame. */
 export const PeerFrame: Codec<IPeerFrame> = codec("PeerFrame", writePeerFrame, readPeerFrame);
@@ -143,6 +155,9 @@ export function writePeerFrame(m: Encodable<IPeerFrame>, w: Writer): void {
       writeTracedEntry(item, w);
       w.end(start);
     }
+  if (m.paceMs !== undefined && m.paceMs !== 0) {
+    w.uint32(64, m.paceMs);
+  }
 }
 
 export function readPeerFrame(r: Reader): IPeerFrame {
@@ -153,6 +168,7 @@ export function readPeerFrame(r: Reader): IPeerFrame {
   let livenessValue: ILivenessReport | undefined;
   let livenessAnswerValue: ILivenessAnswer | undefined;
   const tracesValue: ITracedEntry[] = [];
+  let paceMsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -177,6 +193,9 @@ export function readPeerFrame(r: Reader): IPeerFrame {
       case 58:
         tracesValue.push(readNested(r, readTracedEntry));
         break;
+      case 64:
+        paceMsValue = r.uint32();
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -189,6 +208,7 @@ export function readPeerFrame(r: Reader): IPeerFrame {
     liveness: livenessValue,
     livenessAnswer: livenessAnswerValue,
     traces: tracesValue,
+    paceMs: paceMsValue,
   };
 }
 
@@ -1401,6 +1421,8 @@ export interface IRelayedCaller {
   readonly traceparent: string;
   /** Whether the call came through the JSON gateway. */
   readonly isJson: boolean;
+  /** The ticket of the call's write, if it has one. */
+  readonly ticket: IWriteTicket | undefined;
 }
 /** Codec of RelayedCaller. */
 export const RelayedCaller: Codec<IRelayedCaller> = codec(
@@ -1435,6 +1457,11 @@ export function writeRelayedCaller(m: Encodable<IRelayedCaller>, w: Writer): voi
   if (m.isJson !== undefined && m.isJson !== false) {
     w.bool(64, m.isJson);
   }
+  if (m.ticket !== undefined) {
+    const start = w.begin(74);
+    writeWriteTicket(m.ticket, w);
+    w.end(start);
+  }
 }
 
 export function readRelayedCaller(r: Reader): IRelayedCaller {
@@ -1446,6 +1473,7 @@ export function readRelayedCaller(r: Reader): IRelayedCaller {
   let requiresLeaderValue = false;
   let traceparentValue = "";
   let isJsonValue = false;
+  let ticketValue: IWriteTicket | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1473,6 +1501,9 @@ export function readRelayedCaller(r: Reader): IRelayedCaller {
       case 64:
         isJsonValue = r.uint32() !== 0;
         break;
+      case 74:
+        ticketValue = readNested(r, readWriteTicket);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1486,6 +1517,7 @@ export function readRelayedCaller(r: Reader): IRelayedCaller {
     requiresLeader: requiresLeaderValue,
     traceparent: traceparentValue,
     isJson: isJsonValue,
+    ticket: ticketValue,
   };
 }
 
@@ -2369,6 +2401,11 @@ export interface IForwardedCall {
   readonly identities: readonly string[];
   /** The client's host:port. */
   readonly address: string;
+  /**
+   * The ticket of the write, if it has one. Without `request`, the call asks for that write's fate:
+   * the response has a count of 1 if it was applied, of 0 if it is lost, and otherwise none.
+   */
+  readonly ticket: IWriteTicket | undefined;
 }
 /** Codec of ForwardedCall. */
 export const ForwardedCall: Codec<IForwardedCall> = codec(
@@ -2395,6 +2432,11 @@ export function writeForwardedCall(m: Encodable<IForwardedCall>, w: Writer): voi
   if (m.address !== undefined && m.address !== "") {
     w.string(34, m.address);
   }
+  if (m.ticket !== undefined) {
+    const start = w.begin(42);
+    writeWriteTicket(m.ticket, w);
+    w.end(start);
+  }
 }
 
 export function readForwardedCall(r: Reader): IForwardedCall {
@@ -2402,6 +2444,7 @@ export function readForwardedCall(r: Reader): IForwardedCall {
   let optionsValue: ICallOptions | undefined;
   const identitiesValue: string[] = [];
   let addressValue = "";
+  let ticketValue: IWriteTicket | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2417,6 +2460,9 @@ export function readForwardedCall(r: Reader): IForwardedCall {
       case 34:
         addressValue = readString(r);
         break;
+      case 42:
+        ticketValue = readNested(r, readWriteTicket);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2426,6 +2472,7 @@ export function readForwardedCall(r: Reader): IForwardedCall {
     options: optionsValue,
     identities: identitiesValue,
     address: addressValue,
+    ticket: ticketValue,
   };
 }
 

@@ -349,7 +349,13 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 pauseMs: { type: "uint32", id: 3, protoName: "pause_ms" },
               },
             },
-            MembersRequest: { fields: {} },
+            MembersRequest: {
+              fields: {
+                waitMs: { type: "uint32", id: 1, protoName: "wait_ms" },
+                term: { type: "uint64", id: 2 },
+                hasLeader: { type: "bool", id: 3, protoName: "has_leader" },
+              },
+            },
             MembersResponse: { fields: { membership: { type: "Membership", id: 1 } } },
             Membership: {
               fields: {
@@ -361,6 +367,17 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 heldBy: { type: "string", id: 6, protoName: "held_by" },
                 changing: { type: "bool", id: 7 },
                 members: { rule: "repeated", type: "GroupMembership", id: 8 },
+                heldMs: { type: "uint32", id: 9, protoName: "held_ms" },
+                leaderlessMs: { type: "uint64", id: 10, protoName: "leaderless_ms" },
+                isolatedMs: { type: "uint64", id: 11, protoName: "isolated_ms" },
+                heardRegions: {
+                  rule: "repeated",
+                  type: "string",
+                  id: 12,
+                  protoName: "heard_regions",
+                },
+                quorumMs: { type: "uint32", id: 13, protoName: "quorum_ms" },
+                ticket: { type: "WriteTicket", id: 14 },
               },
             },
             GroupMembership: {
@@ -877,6 +894,15 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 owner: { type: "string", id: 2 },
                 incarnation: { type: "uint64", id: 3 },
                 index: { type: "uint64", id: 4 },
+              },
+            },
+            WriteTicket: {
+              fields: {
+                number: { type: "uint64", id: 1 },
+                incarnation: { type: "uint64", id: 2 },
+                term: { type: "uint64", id: 3 },
+                index: { type: "uint64", id: 4 },
+                isApplied: { type: "bool", id: 5, protoName: "is_applied" },
               },
             },
             Changes: {
@@ -2489,6 +2515,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 liveness: { type: "LivenessReport", id: 5 },
                 livenessAnswer: { type: "LivenessAnswer", id: 6, protoName: "liveness_answer" },
                 traces: { rule: "repeated", type: "TracedEntry", id: 7 },
+                paceMs: { type: "uint32", id: 8, protoName: "pace_ms" },
               },
             },
             TracedEntry: {
@@ -2639,6 +2666,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 requiresLeader: { type: "bool", id: 6, protoName: "requires_leader" },
                 traceparent: { type: "string", id: 7 },
                 isJson: { type: "bool", id: 8, protoName: "is_json" },
+                ticket: { type: "WriteTicket", id: 9 },
               },
             },
             RelayedResponse: {
@@ -2749,6 +2777,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 options: { type: "CallOptions", id: 2 },
                 identities: { rule: "repeated", type: "string", id: 3 },
                 address: { type: "string", id: 4 },
+                ticket: { type: "WriteTicket", id: 5 },
               },
             },
             Recipes: {

@@ -67,9 +67,9 @@ export class EtcdCalls {
     try {
       if (this.turnedBack !== undefined) throw this.turnedBack;
       if (call.refusal !== undefined) throw errorOfRefusal(call.refusal);
-      const isLed = this.#node.leader !== undefined && this.#node.serving;
-      // As in etcd, an open stream accepts new watches during an election.
-      if (!isLed && caller.requiresLeader && name !== "Watch/Create") throw refusal("noLeader");
+      // A call waits out a change of leader. As in etcd, an open stream always accepts watches.
+      const isRefused = !this.#node.serving && caller.requiresLeader && name !== "Watch/Create";
+      if (isRefused) throw refusal("noLeader");
       // Keys, users and access rules all come from the tree.
       if (!this.#node.isReadable && name !== "Maintenance/Status") throw unreadable(this.#node);
       if (login.isChecked !== true) this.#guard.check(name, message, login);

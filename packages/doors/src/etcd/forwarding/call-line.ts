@@ -60,7 +60,7 @@ export class CallLine {
 
   constructor(
     wire: Wire,
-    member: Pick<ClusterMember, "node" | "heard">,
+    member: Pick<ClusterMember, "node"> & Partial<Pick<ClusterMember, "attend">>,
     opening: Encodable<IRelayOpening>,
     share: LineShare,
     clock: Clock,
@@ -69,25 +69,25 @@ export class CallLine {
     this.#clock = clock;
     let settle: (refusal?: Error) => void = () => undefined;
     this.accepted = new Promise((resolve, reject) => {
-      settle = (refusal) => (stopTimer(), refusal ? reject(refusal) : resolve());
+      settle = (refusal) => (vigil?.stop(), refusal ? reject(refusal) : resolve());
     });
     const refuse = (why: string): void => {
       this.#frames.close(new MeridianError("NOT_LEADER", `${member.node} ${why}`));
     };
-    const stopTimer = this.#clock.after(acceptMs, () =>
-      refuse("did not accept the door's calls in time"),
-    );
+    const onSilent = (): void => refuse("did not accept the door's calls in time");
+    const vigil = member.attend?.({ limitMs: () => acceptMs, onSilent });
+    vigil?.expect();
     let isAccepted = false;
     this.#frames = wire.channel.relay({
       onFrame: (frame) => {
-        member.heard();
+        vigil?.heard();
         if (!isAccepted && !frame.takesCalls)
           return refuse("runs an earlier release: finish the upgrade");
         if (!isAccepted) settle();
         isAccepted = true;
         this.#take(frame);
       },
-      onPart: () => member.heard(),
+      onPart: () => vigil?.heard(),
       onClose: (error) => {
         const lost = new MeridianError("UNKNOWN", `the stream to ${member.node} has ended`);
         this.isOver = true;

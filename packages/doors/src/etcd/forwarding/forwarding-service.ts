@@ -29,6 +29,7 @@ import { ForwardedStream } from "./forwarded-stream.ts";
 import { type Errand, OwnerLines, type OwnerOptions } from "./owner-lines.ts";
 import { Renewals, Single } from "./resumption.ts";
 import { ResumedWatches, SharedWatches } from "./resumed-watches.ts";
+import { zoneRoots } from "../moved/foreign-zones.ts";
 
 /** Options for a door whose store belongs to a group. */
 export type ForwardingOptions = OwnerOptions &
@@ -43,6 +44,8 @@ const openBytesMax = 128 * 1024 * 1024;
 const ofMember = /\.(?:Maintenance\/Status|Cluster\/MemberList|Health\/Check)$/;
 /** Other methods that may be repeated. A contender finds its own key again. */
 const repeatable = /\/(?:LeaseTimeToLive|LeaseLeases|Lock|Campaign|Authenticate|AuthStatus)$/;
+/** Methods whose whole effect is one entry in the log. */
+const ticketed = /\/(?:Put|DeleteRange|Txn|LeaseGrant|LeaseRevoke)$/;
 const pageMs = 3_000;
 const statusPath = "/etcdserverpb.Maintenance/Status";
 
@@ -61,10 +64,13 @@ export class ForwardingService {
   #protocols: Protocols | undefined;
   readonly #watches = new SharedWatches();
   readonly #uses = new Map<string, { requests: number; readonly streams: Set<ResumedWatches> }>();
+  /** Whether all keys of the store have one home, and so one log. */
+  readonly #isOneZone: () => boolean;
   #openBytes = 0;
 
   constructor(options: ForwardingOptions) {
     this.#clock = options.clock;
+    this.#isOneZone = oneZoneTest(options);
     this.#lines = new OwnerLines(options, this.#watches);
     this.#settlement = options.pipeline.settlement;
     this.#mirror = options.mirror?.(this.#watches);
@@ -137,7 +143,16 @@ export class ForwardingService {
     const mirror = isForMirror(path, message)
       ? (isAlone: boolean) => this.#mirror?.lineOf("calls", isAlone && !requiresLeader)
       : this.#leased(path, message);
-    const errand = { lane, isRepeatable, isLocal, requiresLeader, signal, mirror } as const;
+    const takesTicket = !isRepeatable && ticketed.test(path) && this.#isOneZone();
+    const errand = {
+      lane,
+      isRepeatable,
+      isLocal,
+      takesTicket,
+      requiresLeader,
+      signal,
+      mirror,
+    } as const;
     this.#openBytes += cost;
     try {
       return kept(caller, await this.#ask(errand, callerOf(path, caller), bytes), isRepeatable);
@@ -170,14 +185,14 @@ export class ForwardingService {
     caller: Encodable<IRelayedCaller>,
     request: Uint8Array,
   ): Promise<readonly Buffer[]> {
-    return this.#lines.run(errand, (line, signal) => {
+    return this.#lines.run(errand, (line, signal, ticket) => {
       return new Promise((resolve, reject) => {
         const cancel = (): void => (line.cancel(call), reject(signal.reason as Error));
         const onEnd = (error?: Error): void => {
           signal.removeEventListener("abort", cancel);
           if (error !== undefined) reject(error);
         };
-        const call = line.begin(caller, { onMessage: resolve, onEnd }, request);
+        const call = line.begin({ ...caller, ticket }, { onMessage: resolve, onEnd }, request);
         signal.addEventListener("abort", cancel);
       });
     });
@@ -233,6 +248,16 @@ function kept(caller: Caller, parts: readonly Buffer[], isRepeatable: boolean): 
   const bytes = lengthOf(parts);
   if (bytes < largeAnswerBytes || memoryOf(caller).ask(bytes)) return new Encoded(parts);
   throw refusal(isRepeatable ? "tooManyRequests" : "timeout");
+}
+
+function oneZoneTest({ node, root }: ForwardingOptions): () => boolean {
+  let known: { readonly zones: unknown; readonly isOne: boolean } | undefined;
+  return () => {
+    const { tree } = node;
+    if (known?.zones !== tree.zonesInForce)
+      known = { zones: tree.zonesInForce, isOne: zoneRoots({ tree, root }).length === 1 };
+    return known.isOne;
+  };
 }
 
 function callerOf(path: string, caller: Caller): Encodable<IRelayedCaller> {

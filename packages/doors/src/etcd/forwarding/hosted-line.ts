@@ -248,12 +248,14 @@ class HostedCaller implements Caller {
   readonly token: string;
   readonly requiresLeader: boolean;
   readonly traceparent: string;
+  readonly ticket: Caller["ticket"];
   readonly cut: () => void;
   #gone: AbortController | undefined;
   #isGone = false;
 
   constructor(given: IRelayedCaller, flow: Flow, cut: () => void) {
     this.cut = cut;
+    this.ticket = given.ticket;
     this.way = given.isJson ? "etcd-json" : "etcd-grpc";
     this.flow = flow;
     this.address = given.address;

@@ -1,6 +1,12 @@
 import { setMaxListeners } from "node:events";
-import { type ClusterMember, type ClusterView, sleep } from "@meridian/serving";
-import { type Encodable, type IRelayOpening, MeridianError } from "@meridian/wire";
+import type { Attempt, ClusterMember, ClusterView } from "@meridian/serving";
+import type { Retry } from "@meridian/transport";
+import {
+  type Encodable,
+  type IRelayOpening,
+  type IWriteTicket,
+  MeridianError,
+} from "@meridian/wire";
 import { EtcdError, errorOfRefusal, moved, refusal, StatusCode } from "../protocol/status.ts";
 import type { EtcdNode, EtcdSettings } from "../service.ts";
 import { CallLine, type LineShare, type Wire } from "./call-line.ts";
@@ -10,7 +16,7 @@ export type Lane = "renewals" | "calls" | "values" | "watches";
 
 /** How a door reaches the group that owns its store. */
 export interface OwnerOptions extends Pick<EtcdNode, "clock">, EtcdSettings {
-  readonly node: Pick<ClusterView, "place" | "others" | "ageMs">;
+  readonly node: Pick<ClusterView, "place" | "others" | "ageMs" | "tree">;
   /** The address at which clients reach the door. */
   readonly url: string;
   /** Returns the group that serves the store. */
@@ -27,6 +33,8 @@ export interface Errand {
   readonly isRepeatable: boolean;
   /** Whether the nearest member serves it as well as the leader. */
   readonly isLocal?: boolean;
+  /** See `ClusterCallOptions`. */
+  readonly takesTicket?: boolean;
   readonly isStream?: boolean;
   /** Returns a line to the region's mirror, which is tried first. See `MirrorMember.lineOf`. */
   readonly mirror?: ((isAlone: boolean) => CallLine | undefined) | undefined;
@@ -41,7 +49,6 @@ export const leaderlessMs = 3_000;
 const patienceMs = 7_000;
 /** A stream that a member keeps for this long was served, and not turned away. */
 const servedMs = 1_000;
-const pauseMs = 100;
 
 /** A door's lines to the members of its store's group. The node chooses the member. */
 export class OwnerLines {
@@ -67,28 +74,29 @@ export class OwnerLines {
    */
   async run<T>(
     errand: Errand,
-    use: (line: CallLine, signal: AbortSignal) => Promise<T>,
+    use: (line: CallLine, signal: AbortSignal, ticket?: IWriteTicket) => Promise<T>,
   ): Promise<T> {
     const { node, group, clock } = this.#options;
-    const { lane, isRepeatable, isLocal = false, signal } = errand;
-    const bounds = { deadlineAtMs: Infinity, isRepeatable, isLocal, signal };
+    const { lane, isRepeatable, signal } = errand;
+    const bounds = { ...errand, deadlineAtMs: Infinity };
     let reason: Error | undefined;
+    let retry: Retry | undefined;
     let sinceMs = clock.nowMs();
-    const serve = async (line: CallLine, until: AbortSignal): Promise<T> => {
+    const serve = async (...given: Parameters<typeof use>): Promise<T> => {
       const beganAtMs = clock.nowMs();
       try {
-        return await use(line, until);
+        return await use(...given);
       } finally {
         // A stream that was served for a while begins its wait anew.
         if (clock.nowMs() - beganAtMs > (errand.isStream ? servedMs : patienceMs))
-          sinceMs = clock.nowMs();
+          [sinceMs, retry] = [clock.nowMs(), undefined];
       }
     };
-    const attempt = async (member: ClusterMember, limits: { readonly signal: AbortSignal }) => {
+    const attempt: Attempt<T> = async (member, limits) => {
       const line = this.#lineTo(member, lane);
       await line.accepted.catch((error: Error) => Promise.reject(passedBy((reason = error))));
       if (line.isOver || limits.signal.aborted) throw passedBy(new Error("the line has ended"));
-      return await serve(line, limits.signal);
+      return await serve(line, limits.signal, limits.ticket);
     };
     for (;;) {
       this.#refuseAtHome();
@@ -106,7 +114,7 @@ export class OwnerLines {
         this.#refuseAtHome();
         if (!this.#isAlone) void this.announce([], true);
         // oxlint-disable-next-line no-await-in-loop -- as above
-        await sleep(clock, pauseMs);
+        await (retry ??= node.others.view.retry()).wait();
         this.#refuseWhenLate(errand, sinceMs, reason ?? error);
       }
     }
@@ -117,7 +125,8 @@ export class OwnerLines {
    * tries until a member answers; meanwhile the door is alone, or with `isAlone` from the start.
    */
   async announce(departed: readonly string[], isAlone: boolean = false): Promise<void> {
-    const { node, group, clock } = this.#options;
+    const { node, group } = this.#options;
+    const retry = node.others.view.retry();
     const { signal } = this.#closed;
     const attempt = async (member: ClusterMember): Promise<void> => {
       const line = this.#open(member, "calls", { departed });
@@ -125,7 +134,7 @@ export class OwnerLines {
       line.close();
     };
     const bounds = { deadlineAtMs: Infinity, isRepeatable: true, signal };
-    const again = () => ((this.#isAlone = true), sleep(clock, 1_000).then(() => false));
+    const again = () => ((this.#isAlone = true), retry.wait().then(() => false));
     this.#isAlone ||= isAlone;
     // oxlint-disable-next-line no-await-in-loop -- retries until it succeeds; calls report failures
     while (

@@ -99,6 +99,8 @@ export class KeyValueService {
 
   async txn(request: TxnRequest, call: WriteCall): Promise<TxnResponse> {
     checkTxn(request);
+    const result = this.#store.resultOf(call);
+    if (result !== undefined) return await this.#answer(request, await result, undefined, call);
     const leases = leasesOf(request);
     if (leases.length > 0) await this.#leases.check(leases, call.request.caller);
     const deletes = returningDeletes(request);
@@ -108,6 +110,7 @@ export class KeyValueService {
   }
 
   async #txn(request: TxnRequest, call: WriteCall): Promise<TxnResponse> {
+    if (call.request.caller.ticket?.isApplied === true) throw refusal("timeout");
     // Local state may be stale. Writes are validated when applied; reads must catch up first.
     let isCurrent = isSerializable(request);
     const { caller } = call.request;
@@ -172,8 +175,20 @@ export class KeyValueService {
     const applied = await store.write(logged ?? draft.operations, call);
     if (isOvertaken(applied)) return "overtaken";
     refuse(applied);
+    return await this.#answer(request, applied, draft, call);
+  }
+
+  /** Answers a transaction that was applied. Only the log or its `draft` knows the branch. */
+  async #answer(
+    request: TxnRequest,
+    applied: Applied,
+    draft: TxnDraft | undefined,
+    { request: { caller } }: WriteCall,
+  ): Promise<TxnResponse> {
+    const store = this.#store;
     const passed = applied.result.kind === "done" ? applied.result.passed : undefined;
-    const branch = passed ? branchOf(request, passed.values()) : draft.branch;
+    const branch = passed ? branchOf(request, passed.values()) : draft?.branch;
+    if (branch === undefined) throw refusal("timeout");
     const outcome = outcomeOf(store, applied, passed ? undefined : draft);
     try {
       return await inTurns(caller, new TxnAnswer(store, outcome).build(branch));

@@ -1,5 +1,6 @@
 import { checkpointIntervalMs, type Session } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
+import { ticketBase } from "@meridian/serving";
 import type { Guard } from "../auth/guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
 import type { Caller, StreamCall } from "../server/call.ts";
@@ -59,10 +60,12 @@ export class LeaseService {
     if (!pipeline.writes.hasRoomForLocks(root)) throw refusal("noSpace");
     const ttlSeconds = Math.min(Math.max(wanted, ttlSecondsMin), sessionSecondsMax);
     const chosen = bigintOf(request.ID);
-    const id = chosen || BigInt(1 + Math.floor(this.#random() * 2 ** 52));
+    // A member that answers for a lost one must arrive at the same id.
+    const { ticket } = call.request.caller;
+    const id = chosen || this.#newId(ticket?.number);
     const isApart = chosen !== 0n && !node.lacking.has("stores");
     if (isApart) await this.#store.catchUp();
-    if (isApart && this.#store.lease(id) !== undefined) throw refusal("leaseExists");
+    if (isApart && !ticket?.isApplied && this.#store.lease(id)) throw refusal("leaseExists");
     const session = isApart ? chosenSessionOf(root, id) : sessionOf(id);
     const terms = { secret: secretOf({ id, ttlSeconds }), timeoutMs: ttlSeconds * 1_000 };
     const opening = { kind: "open-session", session, store: root, ...terms } as const;
@@ -73,10 +76,16 @@ export class LeaseService {
     return { header: this.#store.header(index), ID: bitsOf(id), TTL: ttlSeconds };
   }
 
+  #newId(ticket: number | undefined): bigint {
+    return BigInt(ticket ? ticket - ticketBase : 1 + Math.floor(this.#random() * 2 ** 52));
+  }
+
   /** Revokes a lease if the caller may delete all of its keys. */
   async revoke(request: LeaseRequest, call: EtcdCall): Promise<object> {
     const { caller } = call.request;
     const { isEnforcing } = this.#guard;
+    const result = await this.#store.resultOf(call);
+    if (result?.endedSessions.length) return { header: this.#store.header(result.index) };
     // A follower may have the lease but not yet its latest keys.
     await this.#store.catchUp();
     const id = bigintOf(request.ID);

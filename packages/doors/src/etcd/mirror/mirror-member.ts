@@ -139,7 +139,7 @@ export class MirrorMember {
         line.close();
       },
     };
-    const member = { node: node.place.node, heard: () => undefined };
+    const member = { node: node.place.node };
     const admission = admissionOf(pipeline.admission, this.#options.root);
     const { clock } = this.#options;
     const parts = { ...member, clock, service, methods: this.#methods, admission };

@@ -54,6 +54,7 @@ export class LeaseWrites {
     const nextId = (): number => (lastId += 1);
     const options = {
       clock: this.#clock,
+      random: this.#node.others.random,
       way,
       visitor,
       hello,

@@ -1,4 +1,5 @@
 import { type AnswerMemory, type Flow, requestCost } from "@meridian/transport";
+import type { IWriteTicket } from "@meridian/wire";
 import type { Client } from "./client.ts";
 
 /** The metadata that a client sends with its request. */
@@ -10,6 +11,8 @@ export interface Caller extends Client {
   readonly token: string;
   /** Whether a member without a leader should return an error to the client instead of waiting. */
   readonly requiresLeader: boolean;
+  /** The ticket of the call's write, if a door outside this cluster has drawn one. */
+  readonly ticket?: IWriteTicket | undefined;
   /** The `traceparent` header, or "" if there is none. */
   readonly traceparent: string;
   /** Aborted when the client disconnects or stops waiting. */

@@ -362,6 +362,11 @@ export class Store {
     return this.#audited(this.#write(write), operations, call);
   }
 
+  /** The result of a call's write, if a lost member has made it; see `WriteTicket`. */
+  resultOf(call: WriteCall): Promise<Applied> | undefined {
+    return call.request.caller.ticket?.isApplied === true ? this.write([], call) : undefined;
+  }
+
   /** Opens or closes the session of a lease. The result may be a refusal. */
   async submit(operation: Operation, call?: EtcdCall): Promise<Applied> {
     const identities = call?.caller.identities ?? ownIdentities;
@@ -433,6 +438,8 @@ export class Store {
     home: string,
     write: Write & { readonly operation: { kind: "values" } },
   ): Promise<Applied> {
+    // This log could not show the write's fate. The door sends it again, and soon without a ticket.
+    if (write.call?.request.caller.ticket !== undefined) throw refusal("noLeader");
     const refused = this.tree.refuseRecordWrite(write.operation, write);
     if (refused !== undefined) throw errorOfRefusal(refused);
     return this.moved.write(home, write.operation.operations);
@@ -456,7 +463,8 @@ export class Store {
 
   #enter({ operation, identities, call }: Write, untilMs: number): Promise<Applied> {
     const { region } = this.node.place;
-    const write = { operation, identities, region, traceparent: call?.traceparent };
+    const ticket = call?.request.caller.ticket;
+    const write = { operation, identities, region, traceparent: call?.traceparent, ticket };
     return new Promise((resolve, reject) => {
       this.pipeline.writes.propose(write, untilMs, (outcome) => {
         const applied = appliedOf(outcome, this.revision);

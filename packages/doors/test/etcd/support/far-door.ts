@@ -24,7 +24,7 @@ interface FarOptions extends Pick<EtcdDoorOptions, "root" | "security"> {
 /** Opens a door in another region than all but the first of the members that serve its calls. */
 export async function openFarDoor(members: readonly GroupMember[], options: FarOptions) {
   const { root, progressMs = 600_000, Way = ForwardingService, certified, security } = options;
-  const { mirror } = options;
+  const [{ mirror }, { tree }] = [options, members[0]!];
   const parts = { input: new InputBudget(), clock: systemClock };
   // A member judges its host's deadlines, so both need the same clock.
   const hosts = members.map((member) => {
@@ -53,7 +53,8 @@ export async function openFarDoor(members: readonly GroupMember[], options: FarO
     return { channel: { relay }, release: () => undefined };
   };
   const place = { node: options.node ?? "eu-1", region: "eu" };
-  const others = new OtherClusters({ ...place, ...parts, topology: () => topology, channelTo });
+  const ways = { topology: () => topology, channelTo, random: Math.random };
+  const others = new OtherClusters({ ...place, ...parts, ...ways });
   const port = new Port(
     systemClock,
     (it) => {
@@ -67,7 +68,7 @@ export async function openFarDoor(members: readonly GroupMember[], options: FarO
   const way = new Way({
     ...parts,
     clock: { ...systemClock, nowMs: () => systemClock.nowMs() + time.aheadMs },
-    node: { place, others, ageMs: (name: string) => mirror?.ageMs(name) ?? 0 } as never,
+    node: { place, others, tree, ageMs: (name: string) => mirror?.ageMs(name) ?? 0 } as never,
     pipeline: nodeOf(members[0]!).pipeline,
     root,
     group: () => "global",

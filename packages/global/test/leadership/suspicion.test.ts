@@ -1,0 +1,51 @@
+import { expect, test } from "vitest";
+import { sites } from "./sites.ts";
+
+const seeds = [1, 2, 3, 4, 5, 6, 7, 8];
+
+test.each(["three", "witness", "several"] as const)(
+  "a silent primary pauses writes for at most 1.5 s of virtual time: %s",
+  async (layout) => {
+    const all = [];
+    for (const seed of seeds) {
+      const { scene, of, load } = await sites(layout, seed);
+      scene.isolate(...of("primary"));
+      all.push(await load(2_000));
+    }
+    expect(Math.max(...all)).toBeLessThanOrEqual(1_500);
+  },
+);
+
+test.each(["crashes", "falls silent"])("if its leader %s, the primary leads on", async (how) => {
+  for (const seed of seeds) {
+    const { scene, group, load, site, term } = await sites("several", seed);
+    const [leader, before] = [group.leader!.place.node, term()];
+    if (how === "crashes") group.crash(leader);
+    else scene.isolate(leader);
+    expect(await load(1_500)).toBeLessThan(800);
+    expect([site(), term()]).toEqual(["primary", before + 1]);
+  }
+});
+
+test("repeated stalls of 700 ms cost one election, and then none", async () => {
+  const { scene, group, load, term } = await sites("three", 1);
+  const before = term();
+  for (let stall = 0; stall < 8; stall += 1) {
+    const { clock } = group.life(group.leader!.place.node);
+    clock.pause();
+    await load(700);
+    clock.resume();
+    await scene.run(30_000);
+    await load(500);
+    expect(term()).toBe(before + 1);
+  }
+});
+
+test("a cluster that has long been idle keeps its leader, and replaces it within 2 s", async () => {
+  const { scene, of, load, term } = await sites("witness", 1);
+  const before = term();
+  await scene.run(40_000);
+  expect(term()).toBe(before);
+  scene.isolate(...of("primary"));
+  expect(await load(3_000)).toBeLessThan(2_000);
+});

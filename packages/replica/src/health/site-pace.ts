@@ -1,0 +1,153 @@
+import { type NodeId, Quorum } from "@meridian/consensus";
+import { addressFor, type Clock, type TopologyNode } from "@meridian/serving";
+import type { Contact, Liveness } from "@meridian/transport";
+import type { Replica } from "../replica.ts";
+
+/** A delay counts once this many of a link's last probes have had it, which is half of them. */
+const samplesMin = 4;
+/** A smaller excess is not worth a change of leader. */
+const excessMsMin = 150;
+/** How long a site or a link must have been well before it counts as that. */
+const recoveryMs = 10_000;
+/** The age of a quorum's last confirmation that heartbeats do not explain. */
+const unconfirmedMs = 1_000;
+/** The interval between attempts to measure a voter that has never answered. */
+const unmeasuredMs = 30_000;
+
+/** See `GroupMember`. */
+interface Member {
+  readonly place: { readonly node: NodeId; readonly region: string; readonly cluster: string };
+  readonly replica: Replica;
+  readonly topology: readonly TopologyNode[];
+  readonly others: { readonly view: Liveness };
+  readonly quorumAgeMs: number | undefined;
+  readonly clock: Clock;
+}
+
+/**
+ * Judges whether this voter's site is too poorly connected to lead: its time to a quorum is far
+ * above both its usual one, and the one that a voter of another site reports.
+ *
+ * Suppose east leads, and its links gain 700 ms. All voters notice slow exchanges with the leader,
+ * and begin to probe the other sites. East finds 720 ms instead of 20, and hears that europe has
+ * 105. Had all links slowed down, europe would report as much, and east would go on leading.
+ */
+export class SitePace {
+  /** This voter's time to a quorum, or Infinity unless that is being measured. */
+  quorumMs: number = Infinity;
+  /** The figures that show the site to be slow; undefined if it is not. */
+  finding: string | undefined;
+  readonly #member: Member;
+  #links: { readonly of?: object; readonly byNode: Map<NodeId, Contact> } = { byNode: new Map() };
+  /** When each link, or for this voter's own name its quorum, was last slow. */
+  readonly #slowAtMs = new Map<NodeId, number>();
+  #measuredAtMs = -Infinity;
+  #troubledAtMs = -Infinity;
+
+  constructor(member: Member) {
+    this.#member = member;
+  }
+
+  /** The voters of this member's site. */
+  get neighbours(): readonly NodeId[] {
+    const { replica, place } = this.#member;
+    return replica.configuration.groups.find((it) => it.voters.includes(place.node))?.voters ?? [];
+  }
+
+  /** Whether the link to a voter is as quick as usual. Asking starts the probes that show it. */
+  isSound(voter: NodeId): boolean {
+    const link = this.#links.byNode.get(voter);
+    if (link === undefined || !this.#member.others.view.canProbe) return true;
+    this.#probe(link);
+    return delayOf(link) < Infinity && this.#hasRecovered(voter, isSlow(link));
+  }
+
+  /** Updates the verdict. Call this several times a second. */
+  check(): void {
+    const { replica, clock } = this.#member;
+    const links = this.#currentLinks();
+    if (links.length === 0) return void (this.finding = undefined);
+    const nowMs = clock.nowMs();
+    if (replica.soft.leader !== undefined && nowMs - this.#measuredAtMs >= unmeasuredMs) {
+      this.#measuredAtMs = nowMs;
+      for (const link of links) if (link.usualMs === Infinity) this.#probe(link);
+    }
+    if (this.finding !== undefined || this.#isTroubled(links)) this.#troubledAtMs = nowMs;
+    this.quorumMs = Infinity;
+    if (nowMs - this.#troubledAtMs > recoveryMs / 2) return;
+    for (const link of links) this.#probe(link);
+    this.#judge(links);
+  }
+
+  #isTroubled(links: readonly Contact[]): boolean {
+    const { replica, quorumAgeMs = 0 } = this.#member;
+    const usualMs = Math.max(0, ...links.map((it) => it.usualMs).filter(Number.isFinite));
+    if (replica.soft.leader === undefined) return false;
+    return (
+      isFarAbove(replica.contact.roundMs, usualMs) || quorumAgeMs > unconfirmedMs + 2 * usualMs
+    );
+  }
+
+  #judge(links: readonly Contact[]): void {
+    const { replica, place } = this.#member;
+    const [ownMs, usualMs] = [this.#toQuorum(delayOf), this.#toQuorum((it) => it.usualMs)];
+    this.quorumMs = ownMs;
+    const better = links.find(({ way, report: { quorumMs = 0 } }) => {
+      const mayLead = !replica.configuration.witnesses.includes(way.node);
+      return mayLead && quorumMs > 0 && isFarAbove(ownMs, quorumMs);
+    });
+    const isAboveUsual = isFarAbove(ownMs, usualMs);
+    if (this.#hasRecovered(place.node, isAboveUsual)) this.finding = undefined;
+    if (!isAboveUsual || ownMs === Infinity || !better?.isAnswering) return;
+    const other = `${better.way.node} ${better.report.quorumMs} ms`;
+    this.finding = `${Math.round(ownMs)} ms (usually ${Math.round(usualMs)} ms; ${other})`;
+  }
+
+  #hasRecovered(node: NodeId, isSlowNow: boolean): boolean {
+    const nowMs = this.#member.clock.nowMs();
+    if (isSlowNow) this.#slowAtMs.set(node, nowMs);
+    return nowMs - (this.#slowAtMs.get(node) ?? -Infinity) >= recoveryMs;
+  }
+
+  /** The time in which a quorum answers, if each link takes `msOf`, and the own site no time. */
+  #toQuorum(msOf: (link: Contact) => number): number {
+    const quorum = new Quorum(this.#member.replica.configuration);
+    const times = new Map([...this.#links.byNode].map(([node, link]) => [node, msOf(link)]));
+    const suffices = (ms: number) => quorum.reached((node) => (times.get(node) ?? 0) <= ms);
+    return Math.min(...[0, ...times.values()].filter(suffices));
+  }
+
+  #probe(link: Contact): void {
+    this.#member.others.view.doubt(link.way.cluster, link, true);
+  }
+
+  /** The links to the voters of other sites, if this member may lead. */
+  #currentLinks(): readonly Contact[] {
+    const { replica, place, others } = this.#member;
+    const { configuration: of } = replica;
+    if (this.#links.of !== of) {
+      const mayLead = this.neighbours.length > 0 && !of.witnesses.includes(place.node);
+      const far = of.groups.flatMap(({ voters }) => (voters.includes(place.node) ? [] : voters));
+      const nodes = mayLead ? this.#member.topology.filter(({ node }) => far.includes(node)) : [];
+      const links = nodes.map((it) => {
+        return others.view.contactOf({ ...it, address: addressFor(it, place.region) });
+      });
+      this.#links = { of, byNode: new Map(links.map((link) => [link.way.node, link])) };
+    }
+    return [...this.#links.byNode.values()];
+  }
+}
+
+/** The delay that half of a link's probes have; Infinity until that is known. */
+function delayOf(link: Contact): number {
+  if (link.isSilent("lost")) return Infinity;
+  return link.samplesMs.toSorted((a, b) => b - a)[samplesMin - 1] ?? Infinity;
+}
+
+function isSlow(link: Contact): boolean {
+  return isFarAbove(delayOf(link), link.usualMs);
+}
+
+function isFarAbove(ms: number, otherMs: number): boolean {
+  return ms > otherMs + Math.max(excessMsMin, otherMs / 2);
+}

@@ -1,0 +1,257 @@
+import { type IMembersRequest, MeridianError } from "@meridian/wire";
+import type { TransportClock } from "../clock.ts";
+import { Contact, isSilence, type Report, type Way } from "./contact.ts";
+import { Inquiry, type Standing, standingOf } from "./inquiry.ts";
+import { ListeningClock } from "./listening-clock.ts";
+import { Retry } from "./retry.ts";
+
+/** The world of a `Liveness`. */
+export interface LivenessOptions {
+  readonly clock: TransportClock & { defer(callback: () => void): void };
+  readonly random: () => number;
+  /** The interval at which silence is examined. News never waits for it. */
+  readonly tickMs: number;
+  /** Returns the members that serve a cluster. */
+  readonly membersOf: (cluster: string) => readonly Way[];
+  readonly detoursTo: (cluster: string) => readonly Way[];
+  /** Asks a member about its cluster. Without it, the view knows only what its users tell it. */
+  readonly probe:
+    | ((way: Way, known: IMembersRequest, deadlineMs: number) => Promise<Report | undefined>)
+    | undefined;
+}
+
+/** How long a member holds a probe if it has no news, which is also the interval between probes. */
+const probePeriodMs = 500;
+const probeDeadlineMs = 5_000;
+/** How long a cluster is probed after a doubt, and after its use. */
+const interestMs = { doubt: 2_500, use: 30_000 };
+
+/**
+ * A process's view of which nodes are alive, and which lead. The SDK and each server have one, and
+ * all their calls and streams consult it. It only routes: a wrong view costs time, never a result.
+ *
+ * It probes a cluster only while that is used or doubted. A member holds each probe until its term
+ * or its leader changes, so a new leader is pushed, and wakes every call that waits.
+ */
+export class Liveness {
+  /** The time in which silence is measured. It advances only while something listens or asks. */
+  readonly time: ListeningClock;
+  readonly #options: LivenessOptions;
+  /** By cluster and address. */
+  readonly #contacts = new Map<string, Contact>();
+  readonly #inquiries = new Map<string, Inquiry>();
+  readonly #listeners = new Set<() => void>();
+  readonly #retries = new Set<() => void>();
+  #cancelTick: (() => void) | undefined;
+  #isClosed = false;
+
+  constructor(options: LivenessOptions) {
+    this.#options = options;
+    this.time = new ListeningClock(options.clock, options.tickMs);
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  get canProbe(): boolean {
+    return !this.#isClosed && this.#options.probe !== undefined;
+  }
+
+  /** What is known about a way. */
+  contactOf(way: Way): Contact {
+    const key = `${way.cluster} ${way.address}`;
+    const contact = this.#contacts.get(key) ?? new Contact(way, this.#options.clock, this.time);
+    this.#contacts.set(key, contact);
+    contact.way = way;
+    return contact;
+  }
+
+  /** The members of a cluster and, while they are cut off, the detours. See `Picker`. */
+  waysTo(cluster: string): readonly Contact[] {
+    const ways = this.#inquiries.get(cluster)?.ways ?? [];
+    return ways.length > 0 ? ways : this.#membersOf(cluster);
+  }
+
+  /** The leader of the highest term that the probes have found. */
+  leaderOf(cluster: string): string | undefined {
+    return this.#inquiries.get(cluster)?.latest?.leader;
+  }
+
+  standingOf(cluster: string): Standing {
+    return standingOf(this.#inquiries.get(cluster)?.ways ?? []);
+  }
+
+  /** Whether all members are silent, or have had no leader for longer than an election takes. */
+  isOutOfReach(cluster: string): boolean {
+    return ["silent", "no-quorum"].includes(
+      standingOf(this.#inquiries.get(cluster)?.members ?? []),
+    );
+  }
+
+  isProbed(cluster: string): boolean {
+    return this.#inquiries.has(cluster);
+  }
+
+  /** Probes all members of a cluster for a while. With `isDirect`, the caller needs no detours. */
+  use(cluster: string, isDirect: boolean = false): void {
+    const { all = 0, detours = 0 } = this.#inquiries.get(cluster)?.untilMs ?? {};
+    const inquiry = this.#inquire(cluster, interestMs.use, isDirect);
+    if (inquiry === undefined) return;
+    inquiry.untilMs.all = inquiry.untilMs.some;
+    if (Math.min(all, isDirect ? all : detours) <= this.time.nowMs())
+      this.#advance(cluster, inquiry);
+  }
+
+  /** Finds out, with few probes, how a cluster stands. `subject` is probed in any case. */
+  doubt(cluster: string, subject?: Contact, isDirect: boolean = false): void {
+    const known = this.#inquiries.get(cluster);
+    const inquiry = this.#inquire(cluster, interestMs.doubt, isDirect);
+    const isFirst = known === undefined || (subject !== undefined && !known.subjects.has(subject));
+    if (subject) inquiry?.subjects.set(subject, this.time.nowMs() + interestMs.doubt);
+    if (inquiry !== undefined && isFirst) this.#advance(cluster, inquiry);
+  }
+
+  /** Probes a member of a cluster in use now, unless a probe is under way. */
+  recheck(contact: Contact): void {
+    if (!contact.isAnswering) contact.restsUntilMs = -Infinity;
+    this.#probe(contact);
+  }
+
+  /** Calls `look` on every tick and with all news, until the returned function is called. */
+  listen(look: () => void): () => void {
+    this.#listeners.add(look);
+    this.#startTicks();
+    return () => void this.#listeners.delete(look);
+  }
+
+  /** Like `listen`, but once in `periodMs`, and never before waiting input has been read. */
+  every(periodMs: number, task: () => void): () => void {
+    const { clock, tickMs } = this.#options;
+    let ranAtMs = clock.nowMs();
+    return this.listen(() => {
+      if (clock.nowMs() - ranAtMs < periodMs - tickMs / 2) return;
+      ranAtMs = clock.nowMs();
+      task();
+    });
+  }
+
+  /** Returns a schedule for attempts, whose delays end with the news of a leader. */
+  retry(): Retry {
+    const { clock, random } = this.#options;
+    const onLeader = (wake: () => void): (() => void) => {
+      this.#retries.add(wake);
+      return () => void this.#retries.delete(wake);
+    };
+    return new Retry({ after: (ms, task) => clock.after(ms, task), random, onLeader });
+  }
+
+  /** Stops the probes, and calls the listeners a last time. */
+  close(): void {
+    this.#isClosed = true;
+    this.#inquiries.clear();
+    this.#cancelTick?.();
+    this.#wake(this.#listeners);
+  }
+
+  #membersOf(cluster: string): readonly Contact[] {
+    return this.#options.membersOf(cluster).map((way) => this.contactOf(way));
+  }
+
+  #inquire(cluster: string, forMs: number, isDirect: boolean): Inquiry | undefined {
+    if (!this.canProbe) return undefined;
+    this.#startTicks();
+    const inquiry = this.#inquiries.get(cluster) ?? new Inquiry();
+    if (inquiry.members.length === 0) inquiry.members = this.#membersOf(cluster);
+    this.#inquiries.set(cluster, inquiry);
+    const [{ untilMs }, endMs] = [inquiry, this.time.nowMs() + forMs];
+    untilMs.some = Math.max(untilMs.some, endMs);
+    if (!isDirect) untilMs.detours = Math.max(untilMs.detours, endMs);
+    return inquiry;
+  }
+
+  /** Sends the probes that are due. During an election, those of all detours would hold it up. */
+  #advance(cluster: string, inquiry: Inquiry): void {
+    const nowMs = this.time.nowMs();
+    const isCut = this.isOutOfReach(cluster);
+    const ways = isCut && nowMs < inquiry.untilMs.detours ? this.#options.detoursTo(cluster) : [];
+    const before = inquiry.detours;
+    inquiry.detours = ways.map((way) => this.contactOf(way));
+    for (const detour of before) if (!inquiry.detours.includes(detour)) detour.forget();
+    for (const contact of inquiry.wanted(nowMs)) this.#probe(contact);
+  }
+
+  #probe(contact: Contact): void {
+    const { way, report } = contact;
+    if (contact.probe !== undefined || this.time.nowMs() < contact.restsUntilMs) return;
+    if (!this.#inquiries.has(way.cluster)) return;
+    const waitMs = contact.isAnswering ? probePeriodMs : 0;
+    contact.asked(waitMs);
+    const { probe } = contact;
+    const end = (answer: Report | undefined): void => {
+      if (contact.probe === probe) this.#end(contact, answer);
+    };
+    const known = { term: report.term ?? 0, hasLeader: Boolean(report.leader), waitMs };
+    this.#options.probe?.(way, known, probeDeadlineMs).then(end, (error: unknown) => {
+      if (!(error instanceof MeridianError) || isSilence(error)) return end(undefined);
+      // A refusal is a sign of life, and the request that follows gets to report its reason.
+      end(contact.isDetour ? { leader: "" } : {});
+    });
+  }
+
+  #end(contact: Contact, report: Report | undefined): void {
+    const { way, probe, isAnswering, report: before } = contact;
+    const inquiry = this.#inquiries.get(way.cluster);
+    const isSame = isAnswering && report?.leader === before.leader && report?.term === before.term;
+    contact.answered(report);
+    // An earlier release answers at once, and so does a closed port.
+    const restMs = report === undefined ? probePeriodMs / 2 : Number(isSame) * probePeriodMs;
+    contact.restsUntilMs = (probe?.sinceMs ?? 0) + restMs;
+    if (inquiry === undefined) return;
+    const hasNewLeader = inquiry.review(this.time.nowMs(), contact);
+    this.#advance(way.cluster, inquiry);
+    if (!isSame) this.#wake(this.#listeners);
+    if (hasNewLeader) this.#wake(this.#retries);
+  }
+
+  #wake(callbacks: ReadonlySet<() => void>): void {
+    // A callback may add others, which must wait for the next occasion.
+    for (const callback of Array.from(callbacks)) if (callbacks.has(callback)) callback();
+  }
+
+  #startTicks(): void {
+    if (this.#cancelTick !== undefined || this.#isClosed) return;
+    const { clock, tickMs } = this.#options;
+    this.time.tick();
+    // After a process pause, timers run before the input that arrived in the meantime.
+    this.#cancelTick = clock.after(tickMs, () => clock.defer(() => this.#tick()));
+  }
+
+  #tick(): void {
+    this.#cancelTick = undefined;
+    if (this.#isClosed || this.#inquiries.size + this.#listeners.size === 0) return;
+    this.#startTicks();
+    for (const [cluster, inquiry] of this.#inquiries) this.#sweep(cluster, inquiry);
+    this.#wake(this.#listeners);
+  }
+
+  #sweep(cluster: string, inquiry: Inquiry): void {
+    const [nowMs, { subjects }] = [this.time.nowMs(), inquiry];
+    const before = [...inquiry.ways, ...subjects.keys()];
+    if (nowMs >= inquiry.untilMs.some) {
+      this.#inquiries.delete(cluster);
+      return before.forEach((contact) => contact.forget());
+    }
+    inquiry.members = this.#membersOf(cluster);
+    for (const [subject, untilMs] of subjects) if (nowMs >= untilMs) subjects.delete(subject);
+    for (const contact of before) {
+      if (!subjects.has(contact) && !inquiry.ways.includes(contact)) contact.forget();
+      // A caller's own channel need not enforce deadlines.
+      if (nowMs > (contact.probe?.sinceMs ?? nowMs) + probeDeadlineMs)
+        this.#end(contact, undefined);
+    }
+    inquiry.review(nowMs);
+    this.#advance(cluster, inquiry);
+    if (inquiry.deadEnd !== undefined) this.#probe(inquiry.deadEnd);
+  }
+}

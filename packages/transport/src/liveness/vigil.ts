@@ -1,0 +1,88 @@
+import { isOutdone } from "./picker.ts";
+import type { Contact } from "./contact.ts";
+import type { Liveness } from "./liveness.ts";
+
+/** How a stream is watched. */
+export interface VigilOptions {
+  /** Returns the silence after which the stream is given up, whatever the probes say. */
+  readonly limitMs?: () => number;
+  /** The interval at which the member sends unasked, which counts as no silence. */
+  readonly paceMs?: number;
+  /** Whether no caller waits, so that the silence is worth neither probes nor a move. */
+  readonly isIdle?: () => boolean;
+  /** Returns how long ago other data last held the stream up on its connection. */
+  readonly unhinderedMs?: () => number;
+  /** Called once. `isOutdone` means that another member will do better. */
+  readonly onSilent: (isOutdone: boolean) => void;
+}
+
+/** The part of a link's patience after which probes begin, so that their answers come in time. */
+const doubtShare = 0.6;
+
+/**
+ * Watches a stream while its member owes an answer, since a cut link does not end a stream. Silence
+ * raises a doubt, and the stream is left as soon as the view knows a better member. A stream that
+ * gets its answers causes no probe.
+ */
+export class Vigil {
+  readonly contact: Contact;
+  readonly #view: Liveness;
+  readonly #options: VigilOptions;
+  #sinceMs = Infinity;
+  #unlisten: (() => void) | undefined;
+  #isOver = false;
+
+  constructor(view: Liveness, contact: Contact, options: VigilOptions) {
+    this.#view = view;
+    this.contact = contact;
+    this.#options = options;
+  }
+
+  /** Records that the member owes an answer. Returns false if it did already. */
+  expect(): boolean {
+    if (this.#sinceMs !== Infinity || this.#isOver) return false;
+    this.#unlisten ??= this.#view.listen(() => this.#look());
+    this.#sinceMs = this.#view.time.nowMs();
+    return true;
+  }
+
+  /** Records that data has arrived, and whether the member owes more. */
+  heard(owesMore: boolean = true): void {
+    this.contact.heard();
+    this.#sinceMs = Infinity;
+    if (owesMore) this.expect();
+  }
+
+  stop(): void {
+    this.#isOver = true;
+    this.#unlisten?.();
+  }
+
+  #look(): void {
+    if (this.#sinceMs === Infinity) {
+      this.#unlisten?.();
+      this.#unlisten = undefined;
+      return;
+    }
+    const { limitMs, paceMs = 0, isIdle, unhinderedMs, onSilent } = this.#options;
+    const silentMs = Math.min(
+      this.#view.time.nowMs() - this.#sinceMs,
+      unhinderedMs?.() ?? Infinity,
+    );
+    const isLeft = isIdle?.() !== true && this.#doubt(silentMs - paceMs);
+    if (!isLeft && silentMs < (limitMs?.() ?? Infinity)) return;
+    this.stop();
+    onSilent(isLeft);
+  }
+
+  /** Returns whether the member is outdone. An edge is no member, and has no leader to tell of. */
+  #doubt(silentMs: number): boolean {
+    const { contact } = this;
+    // A link of unknown length gets time for its handshakes.
+    const degree = contact.suspicion.roundTripMs === undefined ? "suspected" : "overdue";
+    if (contact.way.role === "edge") return false;
+    if (contact.isSilent(degree, silentMs / doubtShare))
+      this.#view.doubt(contact.way.cluster, contact);
+    return isOutdone(contact, silentMs);
+  }
+}

@@ -1,0 +1,117 @@
+import { Liveness, Picker, type Report, Suspicion, Vigil } from "@meridian/transport";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { afterDelay } from "../../src/clock.ts";
+
+const wayTo = (node: string, role = "global-voter") => {
+  return { node, region: node[0]!, cluster: "global", role, address: node };
+};
+const run = (ms: number) => vi.advanceTimersByTimeAsync(ms);
+
+/** A view of a group that a1 leads. Its members hold probes, as real ones do. */
+function scene() {
+  vi.useFakeTimers();
+  const clock = { nowMs: () => Date.now(), after: afterDelay, defer: queueMicrotask };
+  const [silent, probed, held] = [new Set<string>(), new Set<string>(), new Set<() => void>()];
+  let report: Report = { term: 1, leader: "a1" };
+  const view = new Liveness({
+    clock,
+    random: () => 1,
+    tickMs: 100,
+    membersOf: () => ["a1", "a2", "b1", "b2"].map((node) => wayTo(node)),
+    detoursTo: () => [wayTo("c1", "detour")],
+    probe: ({ node }, { waitMs }) =>
+      new Promise((resolve) => {
+        const sinceMs = clock.nowMs();
+        const answer = () =>
+          silent.has(node) || resolve({ ...report, heldMs: Date.now() - sinceMs });
+        probed.add(node);
+        held.add(answer);
+        setTimeout(answer, waitMs);
+      }),
+  });
+  onTestFinished(() => (view.close(), void vi.useRealTimers()));
+  const tell = async (news: Report): Promise<void> => {
+    report = news;
+    for (const answer of held) answer();
+    await run(0);
+  };
+  const contact = view.contactOf(wayTo("a1"));
+  contact.named("a1");
+  contact.suspicion.measured(1);
+  const onSilent = vi.fn<() => void>();
+  const vigil = new Vigil(view, contact, { onSilent });
+  return { view, picker: new Picker(clock), silent, probed, tell, vigil, onSilent };
+}
+
+test("a stream that gets its answers causes no probe, and leaves no timer", async () => {
+  const { vigil, probed } = scene();
+  for (let call = 0; call < 20; call += 1) {
+    vigil.expect();
+    await run(150);
+    vigil.heard(false);
+  }
+  await run(200);
+  expect([probed.size, vi.getTimerCount()]).toEqual([0, 0]);
+});
+
+test("a slow answer has only its own member probed, and is waited for", async () => {
+  const { vigil, probed, onSilent } = scene();
+  vigil.expect();
+  await run(20_000);
+  expect([[...probed], onSilent.mock.calls]).toEqual([["a1"], []]);
+});
+
+test("the news of a leader ends a silent stream and a delay at once", async () => {
+  const { view, vigil, silent, probed, tell, onSilent } = scene();
+  const retried = vi.fn<() => void>();
+  silent.add("a1").add("a2");
+  vigil.expect();
+  await run(650);
+  view.retry().later(retried, 10_000);
+  expect([[...probed], onSilent.mock.calls]).toEqual([["a1", "a2", "b1"], []]);
+  await tell({ term: 2, leader: "b1" });
+  expect([onSilent.mock.calls, retried.mock.calls]).toEqual([[[true]], [[]]]);
+});
+
+test("members without a leader lead to a detour, but not during an election", async () => {
+  const { view, probed, tell } = scene();
+  await tell({ term: 1, leader: "" });
+  view.use("global");
+  await run(3_000);
+  expect([view.standingOf("global"), probed.has("c1")]).toEqual(["electing", false]);
+  await run(2_500);
+  expect([view.standingOf("global"), probed.has("c1")]).toEqual(["no-quorum", true]);
+});
+
+test("after a failure another region is tried before the neighbours", async () => {
+  const { view, picker } = scene();
+  const order: string[] = [];
+  for (let attempt = 0; attempt < 5; attempt += 1) {
+    const [next] = picker.ranked(view.waysTo("global"));
+    order.push(next!.way.node);
+    picker.failed(next!);
+    await run(1);
+  }
+  expect(order).toEqual(["a1", "b1", "a2", "b2", "a1"]);
+});
+
+test("the leader is tried first, unless it has just failed", async () => {
+  const { view, picker } = scene();
+  const next = () => picker.ranked(view.waysTo("global"), { node: "b2" })[0]!;
+  expect(next().way.node).toBe("b2");
+  picker.failed(next());
+  expect(next().way.node).toBe("a1");
+  picker.served(next());
+  await run(6_000);
+  expect(next().way.node).toBe("b2");
+});
+
+test("patience follows the round trip and the delays, but not an outage", () => {
+  const suspicion = new Suspicion();
+  expect(suspicion.patienceMs(0)).toBe(400);
+  suspicion.measured(150);
+  suspicion.delayed(30_000, 0);
+  expect(suspicion.patienceMs(0)).toBe(600);
+  suspicion.delayed(700, 0);
+  expect([0, 600_000, 1_200_000].map((ms) => suspicion.patienceMs(ms))).toEqual([2_800, 700, 600]);
+});
