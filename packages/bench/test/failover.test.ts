@@ -20,6 +20,12 @@ test("quick errors do not shorten a pause, even one that begins long after the f
   expect(outageOf(refused, 2_000)).toEqual({ pauseMs: 1_100, failures: 10, laterMs: 10 });
 });
 
+test("a pause that begins late and never ends counts", () => {
+  const lastMs = calls((atMs) => atMs).at(-1)!.beganMs;
+  const ended = calls((atMs) => (atMs <= lastMs - 500 ? atMs : undefined));
+  expect(outageOf(ended, 2_000).pauseMs).toBe(500);
+});
+
 test("a stall before the fault is no pause", () => {
   const stalled = calls((atMs) => (atMs === 0 ? 0 : Math.max(1_500, atMs)));
   expect(outageOf(stalled, 2_000).pauseMs).toBe(100);

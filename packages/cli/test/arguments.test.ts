@@ -281,7 +281,7 @@ test("plan lose refuses a fleet file that breaks a goal", async () => {
         region: "eu-west",
         zones: [
           { prefix: "/", lossMs: 0 },
-          { downtimeMs: 7_400 },
+          { downtimeMs: 2_800 },
           { downtimeMs: 0 },
           { downtimeMs: null },
         ],

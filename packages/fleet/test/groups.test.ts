@@ -92,7 +92,7 @@ test("the loss of a region is judged by each zone's own group", () => {
   expect(loseRegion(platform, "eu-central")).toMatchObject({
     leader: "us-east",
     leaders: { europe: "us-west", jobs: "us-west" },
-    zones: [{ downtimeMs: 7_400, loss: "none" }, { downtimeMs: 0 }],
+    zones: [{ downtimeMs: 2_800, loss: "none" }, { downtimeMs: 0 }],
     critical: ["us-east", "us-west"],
   });
   const held = { ...platform, groups: { europe: { heldBy: "primary" } } };

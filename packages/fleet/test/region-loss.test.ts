@@ -40,7 +40,7 @@ function outcome(changed: Partial<PlacedPlatform>, region: string): Record<strin
 
 test("a lost region takes its own writes with it, as far as no other region has them", () => {
   expect(outcome({}, "a")).toEqual({
-    "/": [7_400, 0],
+    "/": [2_800, 0],
     "/regions/a": [Infinity, 20],
     "/orders": [Infinity, 0],
     "/private": [Infinity, Infinity],
@@ -207,7 +207,7 @@ test("strict writes cost what the present leader and the voters in service make 
 test.each([
   ["jobs", "c", Infinity],
   ["c", "c", Infinity],
-  ["global", "a", 7_400],
+  ["global", "a", 2_800],
   ["jobs", "a", 0],
   ["c", "a", 0],
 ])("an etcd store that stayed in %s stops without %s for %d ms", (cluster, lost, downtimeMs) => {

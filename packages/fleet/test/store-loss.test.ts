@@ -48,9 +48,9 @@ function platformOf(): PlacedPlatform {
 }
 
 test.each([
-  ["/stores/plain", a, 7_400, "none", /^$/],
+  ["/stores/plain", a, 2_800, "none", /^$/],
   ["/stores/plain", c, 0, "none", /^$/],
-  ["/stores/wide", b, 7_400, "none", /^$/],
+  ["/stores/wide", b, 2_800, "none", /^$/],
   ["/stores/narrow", b, Infinity, "all", /restore a backup/],
   ["/stores/near", a, Infinity, "last", /zone move \/stores\/near --lost/],
   ["/safe/store", a, Infinity, "none", /--lost.*lower its --acks/],
@@ -70,7 +70,7 @@ test("a zone with local strict reads waits for a lost reader, and for no other r
   const without = (region: string) => loseRegion(platformOf(), region, ["/flags"]);
   expect(without(c).zones[0]?.advice).toContain(`--replicate leaves out ${c}`);
   expect(brokenGoals(without(c), { maxDowntime: 2_000 })).toHaveLength(1);
-  expect(without(a).zones[0]).toMatchObject({ downtimeMs: 7_400, advice: "" });
+  expect(without(a).zones[0]).toMatchObject({ downtimeMs: 2_800, advice: "" });
 });
 
 test("a store stops with a second site of its group, or with the site that holds it", () => {

@@ -26,6 +26,8 @@ export function outageOf(calls: readonly TimedCall[], faultAtMs: number): Outage
   const laterMs = median(late.map(({ beganMs, endedMs }) => endedMs - beganMs));
   if (laterMs === null) throw new Error("no write of the trial's last quarter was acknowledged");
   const timesMs = done.map(({ endedMs }) => endedMs).toSorted((a, b) => a - b);
+  // A pause that never ends has lasted at least until the last call began.
+  timesMs.push(calls.at(-1)?.beganMs ?? 0);
   const pauseMs = timesMs.reduce((longestMs, atMs, index) => {
     return atMs > faultAtMs ? Math.max(longestMs, atMs - (timesMs[index - 1] ?? atMs)) : longestMs;
   }, 0);

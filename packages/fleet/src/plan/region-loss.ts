@@ -1,7 +1,8 @@
 import type { Verdict } from "@meridian/admin";
 import { settlingMsMax } from "@meridian/client/rules";
 import { Quorum, type VoterGroup } from "@meridian/consensus";
-import { electionTiming, type GroupRank } from "@meridian/global";
+import { electionTiming } from "@meridian/global";
+import { Suspicion } from "@meridian/transport";
 
 /** A node in the region loss model. */
 export interface PlacedNode {
@@ -323,13 +324,13 @@ class Survivors {
   }
 
   /** Predicts the leader's region. Voter groups campaign in rank order. */
-  leader(): { readonly region: string; readonly rank: number } | undefined {
+  leader(): { readonly region: string } | undefined {
     if (!this.hasQuorum) return undefined;
     const { leader, heldBy } = groupIn(this.#platform, this.#name);
-    const candidates = this.#groups.flatMap(({ name, voters }, rank) => {
+    const candidates = this.#groups.flatMap(({ name, voters }) => {
       if (heldBy !== undefined && heldBy !== name) return [];
       const able = this.nodes.filter(({ node, role }) => voters.includes(node) && !isWitness(role));
-      return able.map(({ region }) => ({ region, rank }));
+      return able.map(({ region }) => ({ region }));
     });
     return candidates.find(({ region }) => region === leader) ?? candidates[0];
   }
@@ -348,7 +349,7 @@ class Survivors {
       return stopped(remedy, remedy === "" ? advice : "");
     }
     if (elected.region === before.leader()?.region) return noPause;
-    return { ...noPause, downtimeMs: electionMsMax(elected.rank) };
+    return { ...noPause, downtimeMs: failoverMs() };
   }
 
   /** Estimates a strict zone's data loss. Only the regions in `replicate` copy a group's zone. */
@@ -427,8 +428,12 @@ function isWitness(role: string): boolean {
   return role === "witness";
 }
 
-/** Estimates the longest election, allowing for one split vote. */
-function electionMsMax(rank: number): number {
-  const timing = electionTiming(Math.min(rank, 2) as GroupRank);
-  return 2 * (timing.electionTicks + timing.electionJitterTicks) * timing.tickMs;
+/**
+ * Estimates a slow failover. An idle cluster suspects its leader, a witness is elected and passes
+ * its log on, and then a voter is elected and commits. That takes eight round trips.
+ */
+function failoverMs(): number {
+  const { heartbeatTicks, tickMs } = electionTiming(0);
+  const roundTripMs = 200;
+  return new Suspicion().patienceMs(0, heartbeatTicks * tickMs) + 8 * roundTripMs;
 }

@@ -14,7 +14,8 @@ export const timeoutsSchema: z.ZodType<Timeouts> = z.strictObject({
   ),
   heartbeatMs: time.describe("Interval between the leader's heartbeats. Less than `electionMs`."),
   electionMs: time.describe(
-    "Time without a heartbeat before a voter campaigns. A random delay is added.",
+    "Time without a heartbeat before a voter campaigns. A random delay is added. Unless this, " +
+      "`tickMs` or `heartbeatMs` is set, a voter suspects its leader sooner, as its link permits.",
   ),
   sessionMinMs: time.describe("Shortest session timeout that a client is granted."),
   sessionMaxMs: time.describe(
