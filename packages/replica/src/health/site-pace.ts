@@ -38,9 +38,14 @@ export class SitePace {
   /** The figures that show the site to be slow; undefined if it is not. */
   finding: string | undefined;
   readonly #member: Member;
-  #links: { readonly of?: object; readonly byNode: Map<NodeId, Contact> } = { byNode: new Map() };
+  #configuration: object | undefined;
   /** When each link, or for this voter's own name its quorum, was last slow. */
   readonly #slowAtMs = new Map<NodeId, number>();
+  /**
+   * The links of that configuration, by site. The first of each is probed, and stands for the
+   * others.
+   */
+  #sites: Contact[][] = [];
   #measuredAtMs = -Infinity;
   #troubledAtMs = -Infinity;
 
@@ -54,12 +59,16 @@ export class SitePace {
     return replica.configuration.groups.find((it) => it.voters.includes(place.node))?.voters ?? [];
   }
 
-  /** Whether the link to a voter is as quick as usual. Asking starts the probes that show it. */
+  /**
+   * Whether the link to a voter's site is as quick as usual. Asking starts the probes that show it.
+   */
   isSound(voter: NodeId): boolean {
-    const link = this.#links.byNode.get(voter);
+    const site = this.#sites.find((links) => links.some(({ way }) => way.node === voter)) ?? [];
+    const [link] = site;
     if (link === undefined || !this.#member.others.view.canProbe) return true;
     this.#probe(link);
-    return delayOf(link) < Infinity && this.#hasRecovered(voter, isSlow(link));
+    const isSlow = isFarAbove(delayOf(link), Math.min(...site.map(({ usualMs }) => usualMs)));
+    return delayOf(link) < Infinity && this.#hasRecovered(voter, isSlow);
   }
 
   /** Updates the verdict. Call this several times a second. */
@@ -82,7 +91,8 @@ export class SitePace {
   #isTroubled(links: readonly Contact[]): boolean {
     const { replica, quorumAgeMs = 0 } = this.#member;
     const usualMs = Math.max(0, ...links.map((it) => it.usualMs).filter(Number.isFinite));
-    if (replica.soft.leader === undefined) return false;
+    // A process that lacks processor time is slow by itself, and probes would add to its work.
+    if (replica.soft.leader === undefined || this.#member.others.view.isStrained) return false;
     return (
       isFarAbove(replica.contact.roundMs, usualMs) || quorumAgeMs > unconfirmedMs + 2 * usualMs
     );
@@ -109,10 +119,14 @@ export class SitePace {
     return nowMs - (this.#slowAtMs.get(node) ?? -Infinity) >= recoveryMs;
   }
 
-  /** The time in which a quorum answers, if each link takes `msOf`, and the own site no time. */
+  /** The time in which a quorum answers, if each other site takes `msOf` its best link. */
   #toQuorum(msOf: (link: Contact) => number): number {
     const quorum = new Quorum(this.#member.replica.configuration);
-    const times = new Map([...this.#links.byNode].map(([node, link]) => [node, msOf(link)]));
+    const times = new Map<NodeId, number>();
+    for (const links of this.#sites) {
+      const siteMs = Math.min(...links.map(msOf));
+      for (const { way } of links) times.set(way.node, siteMs);
+    }
     const suffices = (ms: number) => quorum.reached((node) => (times.get(node) ?? 0) <= ms);
     return Math.min(...[0, ...times.values()].filter(suffices));
   }
@@ -121,20 +135,25 @@ export class SitePace {
     this.#member.others.view.doubt(link.way.cluster, link, true);
   }
 
-  /** The links to the voters of other sites, if this member may lead. */
+  /** A link to each other site, if this member may lead. */
   #currentLinks(): readonly Contact[] {
     const { replica, place, others } = this.#member;
     const { configuration: of } = replica;
-    if (this.#links.of !== of) {
+    if (this.#configuration !== of) {
       const mayLead = this.neighbours.length > 0 && !of.witnesses.includes(place.node);
       const far = of.groups.flatMap(({ voters }) => (voters.includes(place.node) ? [] : voters));
       const nodes = mayLead ? this.#member.topology.filter(({ node }) => far.includes(node)) : [];
       const links = nodes.map((it) => {
         return others.view.contactOf({ ...it, address: addressFor(it, place.region) });
       });
-      this.#links = { of, byNode: new Map(links.map((link) => [link.way.node, link])) };
+      this.#configuration = of;
+      this.#sites = of.groups
+        .map(({ voters }) => links.filter(({ way }) => voters.includes(way.node)))
+        .filter((site) => site.length > 0);
     }
-    return [...this.#links.byNode.values()];
+    // A voter that is down says nothing about its site, so the next one takes its place.
+    for (const site of this.#sites) if (site[0]?.isSilent("lost")) site.push(...site.splice(0, 1));
+    return this.#sites.flatMap((site) => site.slice(0, 1));
   }
 }
 
@@ -142,10 +161,6 @@ export class SitePace {
 function delayOf(link: Contact): number {
   if (link.isSilent("lost")) return Infinity;
   return link.samplesMs.toSorted((a, b) => b - a)[samplesMin - 1] ?? Infinity;
-}
-
-function isSlow(link: Contact): boolean {
-  return isFarAbove(delayOf(link), link.usualMs);
 }
 
 function isFarAbove(ms: number, otherMs: number): boolean {

@@ -4,7 +4,7 @@ import type { Replica } from "../replica.ts";
 import type { RecentLeader } from "./recent-leader.ts";
 
 /** Beyond these bounds a probe is answered at once, and its sender polls. */
-const held = { countMax: 4_096, msMax: 1_000 };
+const held = { countMax: 4_096, msMax: 5_000 };
 
 /** Pushes a change of leader to other processes: it holds their probes until there is one. */
 export class LeaderNews {

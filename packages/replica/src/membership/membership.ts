@@ -101,7 +101,9 @@ export class Membership implements MembershipHandlers {
 
   async members(_?: Caller, known?: IMembersRequest): Promise<Encodable<IMembersResponse>> {
     const heldMs = await this.#news.hold(known ?? {});
-    return { membership: { ...this.#membership(), ...this.#options.report(), heldMs } };
+    // Probes come often, and listing the members is most of the work.
+    const own = known?.waitMs ? this.#leadership() : this.#membership();
+    return { membership: { ...own, ...this.#options.report(), heldMs } };
   }
 
   /**
@@ -321,17 +323,18 @@ export class Membership implements MembershipHandlers {
     return new MeridianError("NOT_LEADER", `${node} is not the leader; ${others}`, { hint });
   }
 
-  #membership(): NonNullable<Encodable<IMembersResponse>["membership"]> {
+  #leadership(): Report {
     const { place, incarnation, leader } = this.#options;
+    const own = { cluster: place.cluster, incarnation, toldBy: place.node };
+    return { ...own, leader: leader.node ?? "", term: this.#replica.soft.term };
+  }
+
+  #membership(): NonNullable<Encodable<IMembersResponse>["membership"]> {
     const status = this.#replica.status();
-    const { configuration, term } = status;
+    const { configuration } = status;
     const known = new Map(this.topology.map((entry) => [entry.node, entry]));
     return {
-      cluster: place.cluster,
-      incarnation,
-      toldBy: place.node,
-      leader: leader.node ?? "",
-      term,
+      ...this.#leadership(),
       heldBy: configuration.heldBy ?? "",
       changing: this.#isChanging(configuration),
       members: membersOf(configuration).map((node) => memberOf(node, status, known.get(node))),

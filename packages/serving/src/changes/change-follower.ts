@@ -263,7 +263,8 @@ export class ChangeFollower {
   #best({ way: { cluster } }: Contact): Contact | undefined {
     const { view, producers, region } = this.#options;
     const ways = new Set([...producers.map((it) => view.contactOf(it)), ...view.waysTo(cluster)]);
-    const leader = [...ways].find(({ way }) => way.node === view.leaderOf(cluster))?.way;
+    const named = this.#leader || view.leaderOf(cluster);
+    const leader = [...ways].find(({ way }) => way.node === named)?.way;
     // In this region, a follower serves as well as the leader, and spares it.
     const node = leader?.region === region ? undefined : leader?.node;
     return this.#picker.ranked([...ways], { region, node })[0];
@@ -275,11 +276,11 @@ export class ChangeFollower {
     const isDirect = !present.isDetour && (this.#leader === "" || present.way.region === region);
     const mayBeElecting = clock.nowMs() - this.#contactAtMs < silentMs;
     if (this.#leader === undefined ? mayBeElecting : isDirect) return undefined;
-    view.use(present.way.cluster);
     const best = this.#best(present);
+    view.doubt(present.way.cluster, best);
     if (best?.isFit !== true || best === present) return undefined;
     const isNearer = best.way.node === this.#leader || best.way.region === region;
-    return isNearer || !present.isFit ? best : undefined;
+    return isNearer || present.isDetour || this.#leader === undefined ? best : undefined;
   }
 
   #drop(reason: string): void {

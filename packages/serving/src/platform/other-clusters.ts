@@ -259,7 +259,7 @@ export class OtherClusters {
     const isLeaderless = ["NOT_LEADER", "GLOBAL_UNAVAILABLE"].includes(error.code);
     const slow = isOwnWork === true ? ["DEADLINE", "STALE", "OVERLOADED"] : [];
     const isFailing = ["REGION_UNAVAILABLE", "UNKNOWN", ...slow].includes(error.code);
-    if (isLeaderless) member.hasRefused = true;
+    if (isLeaderless) member.refused();
     if (isFailing) this.#picker.failed(member);
     if (isLeaderless || isFailing) this.view.use(cluster, isDirect);
     if (!isLeaderless && !isSilence(error)) throw error;
@@ -282,12 +282,14 @@ export class OtherClusters {
     };
     for (let isFirst = true; ; isFirst = false) {
       if (view.isClosed || signal?.aborted === true || clock.nowMs() >= deadlineAtMs) return;
-      const best = bestOf(this.#ranked(cluster, tried, options), view.leaderOf(cluster), options);
+      const best = this.#bestOf(this.#ranked(cluster, tried, options), options);
       if (best !== undefined) return best;
       if (isFirst) view.use(cluster, isDirect);
       const left = this.#ranked(cluster, tried, options);
-      // A member that has just come back gets its chance before the call is refused.
-      const rechecked = left.filter((it) => isFirst && isDirect !== true && !it.isDetour);
+      // A member that has just come back, or was never asked, gets its chance before the call is
+      // refused.
+      const isDue = (it: Contact) => (it.isNew ? !left.some(isAwaited) : isFirst && !isDirect);
+      const rechecked = left.filter((it) => !it.isDetour && isDue(it));
       for (const member of rechecked) view.recheck(member);
       if (!left.some(isAwaited)) return undefined;
       // oxlint-disable-next-line no-await-in-loop -- each change of the view is examined in turn
@@ -295,6 +297,19 @@ export class OtherClusters {
         const stop = view.listen(() => (stop(), resolve()));
       });
     }
+  }
+
+  /** The member to ask now; undefined if a probe must end first. */
+  #bestOf(ranked: readonly Contact[], options: ClusterCallOptions): Contact | undefined {
+    const [first] = ranked;
+    if (first?.isNew === true && !first.isSuspected) {
+      // The answer of the leader, or of a member in this region, is worth waiting for.
+      const { node, region, cluster } = first.way;
+      const isWorth = node === this.view.leaderOf(cluster) || region === this.#options.region;
+      if (isWorth) this.view.recheck(first);
+      if (isWorth && first.probe !== undefined) return undefined;
+    }
+    return ranked.find((member) => isReady(member) || mayTry(member, options));
   }
 
   /** Runs an attempt, and abandons it if its member turns silent or loses its leader. */
@@ -324,7 +339,7 @@ export class OtherClusters {
       };
       const cancel = (): void => abandon(new MeridianError("UNKNOWN", "cancelled by the caller"));
       const stop = view.listen(() => {
-        if (clock.nowMs() - sinceMs >= delayedMs) view.use(cluster, options.isDirect);
+        if (clock.nowMs() - sinceMs >= delayedMs) view.doubt(cluster, member, options.isDirect);
         if (clock.nowMs() >= deadlineAtMs) {
           abandon(new MeridianError("DEADLINE", `${member.way.node} did not respond in time`));
         } else if (isHopeless()) abandon(unknown(member, undefined));
@@ -387,22 +402,14 @@ function isReady({ isDetour, isFit, isAnswering }: Contact): boolean {
   return isDetour ? isFit : isAnswering;
 }
 
-/** The member to ask now; undefined if a probe must end first. */
-function bestOf(
-  ranked: readonly Contact[],
-  leader: string | undefined,
-  { isRepeatable, isOwnWork = false, isSilent }: ClusterCallOptions,
-): Contact | undefined {
-  const [first] = ranked;
-  // The nearest member answers first, but its answer names a leader that is about to.
-  const isLeaderDue = first?.isNew === true && first.way.node === leader;
-  if (isLeaderDue && first.probe !== undefined && !first.isSuspected) return undefined;
-  return ranked.find((member) => {
-    if (isReady(member)) return true;
-    // Until the distances are known, the first answer to a probe shows the nearest member.
-    const isPlaced = !member.isDetour && (isOwnWork || member.usualMs < Infinity);
-    return isRepeatable && isPlaced && !member.isSuspected && isSilent?.() !== true;
-  });
+/** Whether a request may go to a member that has not answered a probe yet. */
+function mayTry(
+  member: Contact,
+  { isRepeatable, isOwnWork, isSilent }: ClusterCallOptions,
+): boolean {
+  if (!isRepeatable || member.isDetour || member.isSuspected || isSilent?.() === true) return false;
+  // Until the distances are known, the first answer to a probe shows the nearest member.
+  return isOwnWork === true || (member.probe !== undefined && member.usualMs < Infinity);
 }
 
 /** Names the copy of a session in another cluster. */

@@ -21,6 +21,8 @@ export type Report = Partial<Omit<IMembership, "members">>;
 const silences = { overdue: 0, suspected: 600, lost: 2_600 };
 /** The number of probes whose durations are kept. */
 const samplesMax = 8;
+/** A process that is this late has stalled. Timers and short turns delay it by less. */
+export const stallMs = 100;
 
 /** What a process knows about one way. It has no timer, and sends nothing. */
 export class Contact {
@@ -32,8 +34,6 @@ export class Contact {
   probe: { readonly sinceMs: number; readonly dueAtMs: number } | undefined;
   /** The time before which no further probe is sent. */
   restsUntilMs: number = -Infinity;
-  /** Whether the member has refused a request for lack of a leader. Its next probe decides. */
-  hasRefused = false;
   /** Whether another member has named a later leader than this one has. */
   isBehind = false;
   /** A fit member that has answered while this one was unfit, and when it first did. */
@@ -44,6 +44,9 @@ export class Contact {
   readonly #clock: Pick<TransportClock, "nowMs">;
   readonly #time: Pick<TransportClock, "nowMs">;
   #state: "unknown" | "answering" | "failed" = "unknown";
+  /** When the last probe began, on the clock that never stands still. */
+  #askedAtMs = 0;
+  #refusedAtMs = -Infinity;
   #owedSinceMs = Infinity;
   #leaderlessSinceMs = Infinity;
 
@@ -52,6 +55,15 @@ export class Contact {
     this.way = way;
     this.#clock = clock;
     this.#time = time;
+  }
+
+  /** Whether the member has refused a request for lack of a leader. A later probe decides. */
+  get hasRefused(): boolean {
+    return this.#refusedAtMs > -Infinity;
+  }
+
+  refused(): void {
+    this.#refusedAtMs = this.#clock.nowMs();
   }
 
   get isDetour(): boolean {
@@ -123,6 +135,7 @@ export class Contact {
   /** Records a probe that the member may hold for `waitMs`. */
   asked(waitMs: number): void {
     const sinceMs = this.#time.nowMs();
+    this.#askedAtMs = this.#clock.nowMs();
     this.probe = { sinceMs, dueAtMs: sinceMs + waitMs };
     this.#owedSinceMs = Math.min(this.#owedSinceMs, sinceMs + waitMs);
   }
@@ -130,24 +143,28 @@ export class Contact {
   /** Ends the probe with the member's report, or without one if the member was silent. */
   answered(report: Report | undefined): void {
     const nowMs = this.#time.nowMs();
-    const tookMs = nowMs - (this.probe?.sinceMs ?? nowMs) - (report?.heldMs ?? 0);
+    const tookMs = this.#clock.nowMs() - this.#askedAtMs;
+    const stalledMs = tookMs - (nowMs - (this.probe?.sinceMs ?? nowMs));
     this.probe = undefined;
-    // If this process stood still while the member held the probe, the duration means nothing.
-    if (report !== undefined && tookMs >= 0) this.#measure(tookMs);
+    // If this process stood still meanwhile, the duration says nothing about the link.
+    if (report !== undefined && stalledMs < stallMs)
+      this.#measure(Math.max(0, tookMs - (report.heldMs ?? 0)));
     this.#state = report === undefined ? "failed" : "answering";
     if (report === undefined) return;
     const sinceMs = Math.min(this.#leaderlessSinceMs, nowMs - (report.leaderlessMs ?? 0));
     this.#leaderlessSinceMs = report.leader === "" ? sinceMs : Infinity;
-    [this.report, this.hasRefused, this.#owedSinceMs] = [report, false, Infinity];
+    const isNews = report.leader !== this.report.leader || this.#askedAtMs >= this.#refusedAtMs;
+    if (isNews) this.#refusedAtMs = -Infinity;
+    [this.report, this.#owedSinceMs] = [report, Infinity];
   }
 
   /** Forgets what only further probes could keep true. */
   forget(): void {
     this.#state = "unknown";
     this.probe = this.rival = undefined;
-    this.hasRefused = this.isBehind = false;
+    this.isBehind = false;
     this.#owedSinceMs = this.#leaderlessSinceMs = Infinity;
-    this.restsUntilMs = -Infinity;
+    this.restsUntilMs = this.#refusedAtMs = -Infinity;
     this.samplesMs = [];
   }
 

@@ -10,8 +10,12 @@ export type Standing = "unknown" | "led" | "electing" | "no-quorum" | "silent";
 
 /** What a process knows about one cluster while it asks, and whom it asks. It sends nothing. */
 export class Inquiry {
-  /** Until when some members are probed, all members are, and detours may be. */
-  readonly untilMs: Record<"some" | "all" | "detours", number> = { some: 0, all: 0, detours: 0 };
+  /** Until when the cluster is probed, each site and the leader are, and detours may be. */
+  readonly untilMs: Record<"some" | "sites" | "detours", number> = {
+    some: 0,
+    sites: 0,
+    detours: 0,
+  };
   /** The ways that callers wait for, each with the time at which their interest ends. */
   readonly subjects: Map<Contact, number> = new Map();
   members: readonly Contact[] = [];
@@ -42,25 +46,27 @@ export class Inquiry {
   }
 
   /**
-   * The ways to probe. A mere doubt asks as few as can settle it, because thousands of clients have
-   * it at once: the subjects, then one member of each site, and the others only if that one fails.
+   * The ways to probe, which are as few as can settle the question, because thousands of clients
+   * have it at once: the subjects, then one member of each site, and the others only if that one
+   * fails.
    */
   wanted(nowMs: number): readonly Contact[] {
     const subjects = [...this.subjects.keys()];
     const detours = this.detours.filter(({ isUnfit }) => !isUnfit);
-    if (nowMs < this.untilMs.all) return [...subjects, ...this.members, ...detours];
+    const isUsed = nowMs < this.untilMs.sites;
+    const leader = this.members.filter(({ way }) => isUsed && way.node === this.latest?.leader);
     const isSettled = subjects.length > 0 && subjects.every((it) => isPrompt(it) && !it.isUnfit);
     // A member that has been asked is asked on, or its last answer would grow old.
     const asked = this.members.filter((it) => !it.isNew || it.probe || subjects.includes(it));
     const added: Contact[] = [];
-    for (const member of isSettled ? [] : this.members) {
+    for (const member of isSettled && !isUsed ? [] : this.members) {
       const site = asked.filter(({ way }) => way.region === member.way.region);
       const isFirst = !added.some(({ way }) => way.region === member.way.region);
       // After two failures, the rest of the site is asked together.
       if (!site.includes(member) && !site.some(isPrompt) && (isFirst || site.length > 1))
         added.push(member);
     }
-    return [...subjects, ...asked, ...added, ...detours];
+    return [...subjects, ...asked, ...added, ...leader, ...detours];
   }
 
   /**

@@ -1,9 +1,10 @@
 import { type IMembersRequest, MeridianError } from "@meridian/wire";
 import type { TransportClock } from "../clock.ts";
-import { Contact, isSilence, type Report, type Way } from "./contact.ts";
+import { Contact, isSilence, type Report, stallMs, type Way } from "./contact.ts";
 import { Inquiry, type Standing, standingOf } from "./inquiry.ts";
 import { ListeningClock } from "./listening-clock.ts";
 import { Retry } from "./retry.ts";
+import { Suspicion } from "./suspicion.ts";
 
 /** The world of a `Liveness`. */
 export interface LivenessOptions {
@@ -42,6 +43,8 @@ export class Liveness {
   readonly #inquiries = new Map<string, Inquiry>();
   readonly #listeners = new Set<() => void>();
   readonly #retries = new Set<() => void>();
+  /** Knows only the stalls of this process. */
+  readonly #own = new Suspicion();
   #cancelTick: (() => void) | undefined;
   #isClosed = false;
 
@@ -52,6 +55,17 @@ export class Liveness {
 
   get isClosed(): boolean {
     return this.#isClosed;
+  }
+
+  /** Whether this process has recently lacked processor time. */
+  get isStrained(): boolean {
+    return this.#periodMs > probePeriodMs;
+  }
+
+  /** A strained process probes less often. Otherwise its probes would keep an overload alive. */
+  get #periodMs(): number {
+    const ownMs = Math.ceil(this.#own.patienceMs(this.#options.clock.nowMs()));
+    return Math.min(probeDeadlineMs, Math.max(probePeriodMs, ownMs));
   }
 
   get canProbe(): boolean {
@@ -93,13 +107,16 @@ export class Liveness {
     return this.#inquiries.has(cluster);
   }
 
-  /** Probes all members of a cluster for a while. With `isDirect`, the caller needs no detours. */
+  /**
+   * Probes the leader and each site of a cluster for a while. With `isDirect`, the caller needs no
+   * detours.
+   */
   use(cluster: string, isDirect: boolean = false): void {
-    const { all = 0, detours = 0 } = this.#inquiries.get(cluster)?.untilMs ?? {};
+    const { sites = 0, detours = 0 } = this.#inquiries.get(cluster)?.untilMs ?? {};
     const inquiry = this.#inquire(cluster, interestMs.use, isDirect);
     if (inquiry === undefined) return;
-    inquiry.untilMs.all = inquiry.untilMs.some;
-    if (Math.min(all, isDirect ? all : detours) <= this.time.nowMs())
+    inquiry.untilMs.sites = inquiry.untilMs.some;
+    if (Math.min(sites, isDirect ? sites : detours) <= this.time.nowMs())
       this.#advance(cluster, inquiry);
   }
 
@@ -185,14 +202,14 @@ export class Liveness {
     const { way, report } = contact;
     if (contact.probe !== undefined || this.time.nowMs() < contact.restsUntilMs) return;
     if (!this.#inquiries.has(way.cluster)) return;
-    const waitMs = contact.isAnswering ? probePeriodMs : 0;
+    const waitMs = contact.isAnswering ? this.#periodMs : 0;
     contact.asked(waitMs);
     const { probe } = contact;
     const end = (answer: Report | undefined): void => {
       if (contact.probe === probe) this.#end(contact, answer);
     };
     const known = { term: report.term ?? 0, hasLeader: Boolean(report.leader), waitMs };
-    this.#options.probe?.(way, known, probeDeadlineMs).then(end, (error: unknown) => {
+    this.#options.probe?.(way, known, waitMs + probeDeadlineMs).then(end, (error: unknown) => {
       if (!(error instanceof MeridianError) || isSilence(error)) return end(undefined);
       // A refusal is a sign of life, and the request that follows gets to report its reason.
       end(contact.isDetour ? { leader: "" } : {});
@@ -204,14 +221,19 @@ export class Liveness {
     const inquiry = this.#inquiries.get(way.cluster);
     const isSame = isAnswering && report?.leader === before.leader && report?.term === before.term;
     contact.answered(report);
-    // An earlier release answers at once, and so does a closed port.
-    const restMs = report === undefined ? probePeriodMs / 2 : Number(isSame) * probePeriodMs;
+    const restMs = this.#restMs(report, isSame);
     contact.restsUntilMs = (probe?.sinceMs ?? 0) + restMs;
     if (inquiry === undefined) return;
     const hasNewLeader = inquiry.review(this.time.nowMs(), contact);
     this.#advance(way.cluster, inquiry);
     if (!isSame) this.#wake(this.#listeners);
     if (hasNewLeader) this.#wake(this.#retries);
+  }
+
+  /** Spaces the probes that are not held: those of an earlier release, and of a closed port. */
+  #restMs(report: Report | undefined, isSame: boolean): number {
+    if (report === undefined) return this.#periodMs / 2;
+    return isSame && (report.heldMs ?? 0) < probePeriodMs / 2 ? this.#periodMs : 0;
   }
 
   #wake(callbacks: ReadonlySet<() => void>): void {
@@ -230,9 +252,17 @@ export class Liveness {
   #tick(): void {
     this.#cancelTick = undefined;
     if (this.#isClosed || this.#inquiries.size + this.#listeners.size === 0) return;
+    this.#noteStall(this.time.tick());
     this.#startTicks();
     for (const [cluster, inquiry] of this.#inquiries) this.#sweep(cluster, inquiry);
     this.#wake(this.#listeners);
+  }
+
+  #noteStall(lateMs: number): void {
+    if (lateMs < stallMs) return;
+    const nowMs = this.#options.clock.nowMs();
+    this.#own.stalled(lateMs, nowMs);
+    for (const { suspicion } of this.#contacts.values()) suspicion.stalled(lateMs, nowMs);
   }
 
   #sweep(cluster: string, inquiry: Inquiry): void {
@@ -247,7 +277,7 @@ export class Liveness {
     for (const contact of before) {
       if (!subjects.has(contact) && !inquiry.ways.includes(contact)) contact.forget();
       // A caller's own channel need not enforce deadlines.
-      if (nowMs > (contact.probe?.sinceMs ?? nowMs) + probeDeadlineMs)
+      if (nowMs > (contact.probe?.dueAtMs ?? nowMs) + probeDeadlineMs)
         this.#end(contact, undefined);
     }
     inquiry.review(nowMs);

@@ -79,6 +79,7 @@ test("members without a leader lead to a detour, but not during an election", as
   view.use("global");
   await run(3_000);
   expect([view.standingOf("global"), probed.has("c1")]).toEqual(["electing", false]);
+  await tell({ term: 1, leader: "", leaderlessMs: 3_000 });
   await run(2_500);
   expect([view.standingOf("global"), probed.has("c1")]).toEqual(["no-quorum", true]);
 });
@@ -114,4 +115,18 @@ test("patience follows the round trip and the delays, but not an outage", () => 
   expect(suspicion.patienceMs(0)).toBe(600);
   suspicion.delayed(700, 0);
   expect([0, 600_000, 1_200_000].map((ms) => suspicion.patienceMs(ms))).toEqual([2_800, 700, 600]);
+});
+
+test("a process that stalls probes less often, and takes its stalls for no distance", async () => {
+  const { view } = scene();
+  const [contact] = view.waysTo("global");
+  view.use("global");
+  await run(1_200);
+  const { samplesMs } = contact!;
+  vi.setSystemTime(Date.now() + 800);
+  await run(400);
+  expect([view.isStrained, contact!.samplesMs]).toEqual([true, samplesMs]);
+  expect(contact!.probe!.dueAtMs - contact!.probe!.sinceMs).toBeGreaterThan(2_000);
+  await run(10_000);
+  expect(view.isStrained).toBe(false);
 });

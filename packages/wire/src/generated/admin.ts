@@ -2677,7 +2677,8 @@ export function readTransferLeadershipResponse(r: Reader): ITransferLeadershipRe
 export interface IMembersRequest {
   /**
    * How long the member may hold the request while the two fields below still hold. It answers
-   * as soon as its leader changes, and within a second in any case. 0 is answered at once.
+   * as soon as its leader changes, and within 5 s in any case. Unless this is 0, the response lists
+   * no members.
    */
   readonly waitMs: number;
   /** The term in the member's last response. */
