@@ -2,6 +2,7 @@ import { MeridianError } from "@meridian/wire";
 import type { Channel } from "../channel.ts";
 import type { TransportClock } from "../clock.ts";
 import { ConnectedChannel } from "../connected-channel.ts";
+import { DetourConnector, parseDetour } from "../detours/detour-connector.ts";
 import { SERVER_LIMITS } from "../limits.ts";
 import type { PeerTransport } from "../peers/peer.ts";
 import type { PeerLimits, PeerLinkOptions } from "../peers/peer-link.ts";
@@ -89,11 +90,13 @@ export class MemoryNetwork {
     };
   }
 
-  /** Opens a channel from one address to another. The server may start later. */
+  /** Opens a channel from one address to another, or to a detour. The server may start later. */
   openChannel(from: string, to: string): Channel {
-    const dial: Dial = (opening) => this.#connect(from, to, opening);
+    const { via, cluster } = parseDetour(to);
+    const dial: Dial = (opening) => this.#connect(from, via, opening);
     const connector = new MemoryChannelConnector(dial, this.#clock);
-    return new ConnectedChannel(to, connector, SERVER_LIMITS.messageBytesMax);
+    const way = cluster === undefined ? connector : new DetourConnector(connector, cluster);
+    return new ConnectedChannel(to, way, SERVER_LIMITS.messageBytesMax);
   }
 
   createPeerTransport(options: MemoryPeerOptions): PeerTransport {

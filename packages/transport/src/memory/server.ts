@@ -1,6 +1,7 @@
 import {
   ChangesService,
   CoordinationService,
+  DetourService,
   MeridianError,
   PeerService,
   type Encodable,
@@ -8,7 +9,8 @@ import {
 } from "@meridian/wire";
 import { adminCalls, platformCalls } from "../calls/admin-calls.ts";
 import type { TransportClock } from "../clock.ts";
-import { coordinationCalls } from "../calls/coordination-calls.ts";
+import { coordinationCalls, forwardedCalls } from "../calls/coordination-calls.ts";
+import { type ByteAcceptor, DetourServer } from "../detours/detour-server.ts";
 import { FramedStream } from "../streams/framed-stream.ts";
 import { SERVER_LIMITS } from "../limits.ts";
 import { peerCalls } from "../peers/peer-calls.ts";
@@ -29,7 +31,8 @@ const { messageBytesMax } = SERVER_LIMITS;
 export class MemoryServer {
   readonly #services: Services;
   readonly #clock: TransportClock;
-  readonly #calls: ReadonlyMap<string, UnaryCall>;
+  readonly #calls: Map<string, UnaryCall>;
+  readonly #streams = new Map<string, ByteAcceptor>();
   readonly #inboxes: PeerInboxes;
   readonly #pulses: PeerInboxes;
   readonly #snapshots: SnapshotReceiver;
@@ -44,11 +47,16 @@ export class MemoryServer {
       ...(admin === undefined ? [] : adminCalls(admin)),
       ...(platform === undefined ? [] : platformCalls(platform)),
       ...peerCalls(peers),
+      ...forwardedCalls(coordination?.forwarded),
     ];
     this.#calls = new Map(calls.map((call) => [call.path, call]));
     this.#inboxes = new PeerInboxes(peers);
     this.#pulses = new PeerInboxes(peers);
     this.#snapshots = new SnapshotReceiver(peers, clock);
+    this.#serve(CoordinationService.session, coordination?.session);
+    this.#serve(ChangesService.follow, services.changes?.follow);
+    this.#serve(PeerService.relay, services.relay);
+    if (services.detours) this.#serveDetours(new DetourServer(services.detours, messageBytesMax));
   }
 
   /** Accepts a connection from the address `from`. */
@@ -70,19 +78,33 @@ export class MemoryServer {
     this.#ends.clear();
   }
 
+  #serve<In, Out>(
+    { path, request: incoming, response: outgoing }: Method<In, Out>,
+    accept: Acceptor<In, Encodable<Out>> | undefined,
+  ): void {
+    if (accept === undefined) return;
+    const shape = { incoming, outgoing, messageBytesMax, side: "server" } as const;
+    this.#streams.set(path, (bytes, caller) => {
+      const framed = new FramedStream(bytes, shape);
+      framed.receive(accept(framed, caller));
+    });
+  }
+
+  #serveDetours(detours: DetourServer): void {
+    for (const [path, call] of this.#calls) detours.calls.set(path, call);
+    for (const [path, accept] of this.#streams) detours.streams.set(path, accept);
+    this.#calls.set(DetourService.call.path, detours.call);
+    this.#streams.set(DetourService.open.path, detours.open);
+  }
+
   #open(end: ConnectionEnd, opening: Opening, from: string): boolean {
-    const { coordination, changes, peers, relay } = this.#services;
+    const { peers } = this.#services;
     const { path, deadlineMs, consumed } = opening;
-    const call = this.#calls.get(path);
+    const [call, stream] = [this.#calls.get(path), this.#streams.get(path)];
     const caller = new MemoryCaller(from, end, this.#clock, deadlineMs);
     if (call !== undefined) answer(end, call, caller);
-    else if (path === CoordinationService.session.path && coordination !== undefined) {
-      stream(end, CoordinationService.session, coordination.session, caller);
-    } else if (path === ChangesService.follow.path && changes !== undefined) {
-      stream(end, ChangesService.follow, changes.follow, caller);
-    } else if (path === PeerService.relay.path && relay !== undefined) {
-      stream(end, PeerService.relay, relay, caller);
-    } else if (path === PeerService.pulse.path && peers !== undefined) {
+    else if (stream !== undefined) stream(end, caller);
+    else if (path === PeerService.pulse.path && peers !== undefined) {
       this.#hear(end, this.#pulses);
     } else if (path === PeerService.connect.path && peers !== undefined) {
       this.#hear(end, this.#inboxes);
@@ -111,17 +133,6 @@ export class MemoryServer {
       },
     });
   }
-}
-
-function stream<In, Out>(
-  end: ConnectionEnd,
-  { request: incoming, response: outgoing }: Method<In, Out>,
-  accept: Acceptor<In, Encodable<Out>>,
-  caller: MemoryCaller,
-): void {
-  const shape = { incoming, outgoing, messageBytesMax, side: "server" } as const;
-  const framed = new FramedStream(end, shape);
-  framed.receive(accept(framed, caller));
 }
 
 function answer(end: ConnectionEnd, call: UnaryCall, caller: MemoryCaller): void {
