@@ -1,5 +1,6 @@
 import { codeOf, SessionClient, textOf } from "@meridian/replica/harness";
-import { Consistency } from "@meridian/wire";
+import { ticketBase } from "@meridian/serving";
+import { Consistency, ForwardedCall } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { clientOf, destroyHome, startFleet } from "./support/ack-fleet.ts";
 
@@ -133,4 +134,24 @@ test("regions of an earlier release acknowledge writes, but none after a takeove
   const lost = client.write({ create: { path: "/regions/eu-west/lost" }, deadlineMs: 3_000 });
   await scene.answered(lost);
   expect(codeOf(lost)).toBe("UNKNOWN");
+});
+
+test("a member that answers for a write with a ticket waits for the acks too", async () => {
+  const { scene, home, others } = await startFleet(1, { acks: 1 });
+  const leader = await home.led();
+  const ticket = { ...leader.replica.ticket!, number: ticketBase + 1 };
+  const send = async ({ sessions }: typeof leader, isApplied: boolean) => {
+    const request = { create: { path: "/regions/eu-west/a" } };
+    const call = ForwardedCall.decode(
+      ForwardedCall.encode({ request, ticket: { ...ticket, isApplied } }),
+    );
+    const sender = { address: "apac-1", signal: new AbortController().signal, deadlineMs: 500 };
+    return (await scene.clock.settled(sessions.calls.answerForwarded(call, sender))).response;
+  };
+  for (const { names } of others) scene.link(home.names, names, { cut: true });
+  await send(leader, false);
+  expect((await send(home.followers[0]!, true)).error?.message).toMatch(/kept by 0 of the 1/);
+  scene.heal();
+  await scene.run(3_000);
+  expect((await send(home.followers[0]!, true)).acks).toBeGreaterThan(0);
 });

@@ -1,4 +1,4 @@
-import type { Applied, Lacking, Position, Tree } from "@meridian/tree";
+import type { Lacking, Position, Tree } from "@meridian/tree";
 import type { Encodable, IBackendAge, IRequest, IResponse, IWriteTicket } from "@meridian/wire";
 import type { OtherClusters } from "./platform/other-clusters.ts";
 import type { TracedChange } from "./traces/traces.ts";
@@ -157,7 +157,6 @@ export interface ServingNode {
   /** What became of the writes with a ticket. Absent if the node has no log. */
   readonly tickets?: {
     fateOf(ticket: IWriteTicket): Promise<Fate>;
-    resultOf(ticket: IWriteTicket): Applied | undefined;
   };
   /** The way to other clusters. Absent if the node calls none. */
   readonly others?: Pick<OtherClusters, "call">;

@@ -11,6 +11,7 @@ import type { PeerOutbox } from "../peers/peer-outbox.ts";
 import type { Persister } from "../persister.ts";
 import type { Arbiter, ReplicaOptions } from "../replica-options.ts";
 import type { TracedEntries } from "../traced-entries.ts";
+import type { TicketBook } from "./ticket-book.ts";
 import { PendingWrite, type WriteQueue } from "./write-queue.ts";
 
 /** See `Replica`. */
@@ -30,7 +31,7 @@ interface WriteParts {
   readonly queue: WriteQueue;
   readonly outbox: PeerOutbox;
   readonly persister: Persister;
-  readonly applier: { readonly tree: Tree };
+  readonly applier: { readonly tree: Tree; readonly tickets: TicketBook };
 }
 
 /** Takes writes to the log: a follower forwards them, and the leader appends them. */
@@ -65,6 +66,11 @@ export class WritePath {
   /** Queues a write, unless its ticket has lapsed. Returns false if too many are pending. */
   submit(write: OfferedWrite): boolean {
     const [{ ticket }, { incarnation }] = [write, this.#options];
+    if (ticket?.isApplied === true) {
+      const applied = this.#parts.applier.tickets.resultOf(ticket);
+      write.done(applied === undefined ? { kind: "unknown" } : { kind: "applied", applied });
+      return true;
+    }
     const isValid =
       !ticket || (ticket.term === this.ticket?.term && ticket.incarnation === incarnation);
     if (!isValid) write.done({ kind: "unavailable" });

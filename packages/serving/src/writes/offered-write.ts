@@ -33,8 +33,11 @@ export interface OfferedWrite {
   readonly repeatable: boolean;
   /** The trace context of the write. Defaults to "", which means that it is not traced. */
   readonly traceparent?: string;
-  /** The only term in which the write may take effect. It is `unavailable` after that. */
-  readonly ticket?: Pick<IWriteTicket, "incarnation" | "term"> | undefined;
+  /**
+   * Names the only term in which the write may take effect; it is `unavailable` after that. With
+   * `isApplied`, the write only gets the result that it already has.
+   */
+  readonly ticket?: IWriteTicket | undefined;
   /** Called exactly once, with the outcome. */
   readonly done: (outcome: WriteOutcome) => void;
 }

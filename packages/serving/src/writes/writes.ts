@@ -182,10 +182,7 @@ export class Writes {
     done: (outcome: UnnumberedOutcome) => void,
   ): void {
     const { operation, ticket } = write;
-    if (ticket?.isApplied === true) {
-      const applied = this.#member.tickets?.resultOf(ticket);
-      return done(applied === undefined ? { kind: "unknown" } : { kind: "applied", applied });
-    }
+    if (ticket?.isApplied === true) return this.enter(write, deadlineAtMs, done);
     const unfit = this.check(operation, write) ?? this.refuseGrowth(operation);
     if (unfit !== undefined) return done({ kind: "refused", refusal: unfit });
     // Writes without a session are unordered, so each gets its own gate.
