@@ -95,7 +95,7 @@ export interface ClusterCallOptions {
    * and the call ends once all others are suspected.
    */
   readonly isSilent?: () => boolean;
-  /** Whether the call must not take a detour, because it is part of one. */
+  /** Whether the call must not take a detour, as when it is part of one. */
   readonly isDirect?: boolean;
   /** Whether a follower serves the request by itself, so that the nearest member is the best. */
   readonly isLocal?: boolean;
@@ -232,8 +232,10 @@ export class OtherClusters {
       };
     };
     const untilMs = Math.min(deadlineAtMs, this.#options.clock.nowMs() + silentMs);
+    // A detour may take the second call to a member of an earlier release, which would apply it.
+    const bounds = { deadlineAtMs: untilMs, signal, isRepeatable: true, isDirect: true };
     try {
-      return await this.call(cluster, ask, { deadlineAtMs: untilMs, signal, isRepeatable: true });
+      return await this.call(cluster, ask, bounds);
     } catch (cause) {
       // No refusal of these questions may pass for a refusal of the write.
       throw new MeridianError(doubt.code, doubt.description, { cause });

@@ -29,9 +29,11 @@ function platform(
       if (dead.has(node)) throw new MeridianError("REGION_UNAVAILABLE", "connection refused");
       await sleep(far, heldMs);
       await reach(node, options);
-      return { membership: { heldMs, leader: leaderless.has(node) ? "" : leader } };
+      return { membership: { heldMs, ticket: {}, leader: leaderless.has(node) ? "" : leader } };
     };
-    return { members } as unknown as Channel;
+    const forward = (_: unknown, options: CallOptions) =>
+      reach(node, options).then(() => ({ response: { count: { count: 1 } } }));
+    return { members, forward } as unknown as Channel;
   };
   const nodes = Object.keys(roundTripsMs).map((node) => {
     const place = { node, region: node.slice(0, 2), cluster: "global", group: "" };
@@ -267,4 +269,12 @@ test("a call leaves a deposed leader although the others have refused it", async
     { deadlineAtMs: 30_000, isRepeatable: true },
   );
   await expect(time.settled(outcome)).rejects.toMatchObject({ code: "UNKNOWN" });
+});
+
+test("a write's response is not fetched by a detour, whose end may ignore tickets", async () => {
+  const options = { leader: "us1", mayPass: true };
+  const { call, warm, frozen, seen } = platform({ us1: 80 }, options);
+  await warm();
+  frozen.add("us1");
+  expect([await call({ takesTicket: true }), seen.requests]).toEqual(["UNKNOWN", ["us1"]]);
 });
