@@ -25,10 +25,14 @@ export class TicketBook {
   #forgottenIndex: number;
   #appliedTerm = 0;
 
-  constructor(options: { readonly clock: Clock; readonly incarnation: number }, index: number) {
+  constructor(
+    options: { readonly clock: Clock; readonly incarnation: number; readonly witness: boolean },
+    index: number,
+  ) {
     this.#clock = options.clock;
     this.#incarnation = options.incarnation;
-    this.#forgottenIndex = index;
+    // A witness reads no commands.
+    this.#forgottenIndex = options.witness ? Infinity : index;
   }
 
   /** Records an applied command. One that has failed had no effect, and so may be sent again. */
