@@ -17,6 +17,7 @@ export const scenarios: ReadonlyMap<string, () => Promise<Scenario>> = new Map([
   ["zones", async () => (await import("./zones/zones.ts")).zones],
   ["zones-control", async () => (await import("./zones/zones.ts")).zonesControl],
   ["backends", async () => (await import("./backends/backends.ts")).backends],
+  ["doors", async () => (await import("./doors/doors.ts")).doors],
   ["scripts", async () => (await import("./scripts.ts")).scripts],
 ]);
 

@@ -16,6 +16,7 @@ const counts = {
   groups: 4,
   copies: 4,
   backends: 4,
+  doors: 10,
   zones: 4,
   "local-reads": 8,
 };

@@ -2,6 +2,7 @@ import type { Plant } from "../plant.ts";
 import { backendPlants } from "./backends.ts";
 import { consensusPlants } from "./consensus.ts";
 import { copyPlants } from "./copies.ts";
+import { doorPlants } from "./doors.ts";
 import { groupPlants } from "./groups.ts";
 import { handoverPlants } from "./handover.ts";
 import { homePlants } from "./homes.ts";
@@ -32,6 +33,7 @@ export const plants: readonly Plant[] = [
   ...groupPlants,
   ...localReadPlants,
   ...backendPlants,
+  ...doorPlants,
 ];
 
 /** Returns the bug with the given name. @throws {Error} if there is none. */

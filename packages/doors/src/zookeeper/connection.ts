@@ -41,6 +41,8 @@ export interface ConnectionOptions {
   readonly ways: SessionWays;
   /** Returns the platform id, or "" if there is none. */
   readonly platformId?: (() => string) | undefined;
+  /** See `ZookeeperDoorOptions`. */
+  readonly secretBytes?: ((count: number) => Uint8Array) | undefined;
   readonly paths: RootedPaths;
   readonly system: SystemNodes;
   readonly readers: ReadOnlySessions;
@@ -280,7 +282,8 @@ export class ZookeeperConnection implements FlowOwner {
     const { clusters } = this.#options.ways;
     const mark = clusters.markOf(clusters.home);
     const wallMs = Math.floor(this.#clock.wallMs());
-    this.#greet(readGreeting(packet.bytes, wallMs, mark, this.#options.platformId?.()));
+    const { platformId, secretBytes } = this.#options;
+    this.#greet(readGreeting(packet.bytes, wallMs, mark, platformId?.(), secretBytes));
     return true;
   }
 

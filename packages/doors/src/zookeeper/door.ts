@@ -1,4 +1,4 @@
-import type { Server } from "node:net";
+import type { Server, Socket } from "node:net";
 import { inStep } from "@meridian/serving";
 import {
   type AdmissionControl,
@@ -72,6 +72,8 @@ export interface ZookeeperDoorOptions {
   readonly log: DoorLog;
   /** Defaults to the machine's time and randomness. */
   readonly runtime?: Runtime | undefined;
+  /** Draws the passwords of sessions. Defaults to the machine's secure generator. */
+  readonly secretBytes?: ((count: number) => Uint8Array) | undefined;
   /**
    * The budget for incomplete packets, shared with other servers. Defaults to a per-door budget.
    */
@@ -120,7 +122,7 @@ export class ZookeeperDoor {
     this.#pages = new AdminPages(facts, clock);
     this.#server = createSocketServer({
       ...(options.security ?? plain),
-      onSocket: (socket) => this.#accept(socket),
+      onSocket: (socket) => this.adopt(socket),
     });
   }
 
@@ -135,8 +137,17 @@ export class ZookeeperDoor {
         resolve();
       });
     });
-    door.#stopZoneChecks = inStep(door.#ways.clock, zoneCheckMs, () => door.#checkZones());
-    return door;
+    return door.#start();
+  }
+
+  /** Opens a door without a port. It serves the connections that it adopts. */
+  static unbound(options: Omit<ZookeeperDoorOptions, "host" | "port">): ZookeeperDoor {
+    return new ZookeeperDoor({ ...options, host: "", port: 0 }).#start();
+  }
+
+  #start(): this {
+    this.#stopZoneChecks = inStep(this.#ways.clock, zoneCheckMs, () => this.#checkZones());
+    return this;
   }
 
   /** The host:port that clients connect to. */
@@ -179,11 +190,13 @@ export class ZookeeperDoor {
     for (const { session } of this.#connections) session?.onZonesChanged();
   }
 
-  #accept(socket: ConstructorParameters<typeof ZookeeperConnection>[0]): void {
+  /** Serves a client's connection. */
+  adopt(socket: Socket): void {
     const { log } = this.#options;
     const connection = new ZookeeperConnection(socket, {
       ways: this.#ways,
       platformId: this.#options.platformId,
+      secretBytes: this.#options.secretBytes,
       paths: this.#paths,
       system: this.#system,
       readers: this.#readers,

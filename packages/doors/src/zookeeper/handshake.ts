@@ -34,6 +34,7 @@ export function readGreeting(
   nowMs: number,
   mark: Uint8Array,
   platform: string = "",
+  secretBytes: (count: number) => Uint8Array = randomBytes,
 ): Greeting {
   const from = new JuteReader(packet);
   const { lastZxidSeen, timeoutMs, sessionId, password } = connectRequest.read(from);
@@ -41,7 +42,7 @@ export function readGreeting(
   const takesReadOnly = knowsReadOnly && from.bool();
   const isNew = sessionId === 0;
   const isKnown = sessionId > 0 && sessionId <= 2 ** sessionBits;
-  const secret = isNew ? newSecret(mark) : Buffer.from(password);
+  const secret = isNew ? newSecret(mark, secretBytes) : Buffer.from(password);
   const hello = {
     sessionId: isNew ? sessionIdOf(secret, platform) : sessionId,
     secret,
@@ -85,6 +86,6 @@ function response(
   return to.packet();
 }
 
-function newSecret(mark: Uint8Array): Buffer {
-  return Buffer.concat([mark, randomBytes(passwordBytes - mark.byteLength)]);
+function newSecret(mark: Uint8Array, secretBytes: (count: number) => Uint8Array): Buffer {
+  return Buffer.concat([mark, secretBytes(passwordBytes - mark.byteLength)]);
 }

@@ -1,0 +1,117 @@
+import {
+  mirrorTest,
+  OwnNode,
+  RelayHost,
+  ZookeeperDoor,
+  type ZookeeperDoorOptions,
+} from "@meridian/doors";
+import {
+  EtcdService,
+  ForwardingService,
+  type Handlers,
+  MirrorMember,
+  nodeOf,
+} from "@meridian/doors/simulation";
+import { electionTiming, GlobalMember, type GroupRank } from "@meridian/global";
+import { RegionalMember } from "@meridian/region";
+import type { GroupMember, GroupMemberOptions } from "@meridian/replica";
+import type { Part, Scene } from "@meridian/replica/harness";
+import { platformOf, withDetours, withRouting } from "@meridian/server/harness";
+import { type OpenFollow, silentLog } from "@meridian/serving";
+import { type Channel, InputBudget, type Services } from "@meridian/transport";
+
+/** The sites of the global tier, by rank. */
+export const sites = ["primary", "secondary", "third"];
+/** The roots of the two doors. */
+export const roots = { etcd: "/global/etcd", zookeeper: "/global" };
+
+/** A member with a router and doors, wired as in a server, but without ports. */
+export class DoorNode implements Part {
+  readonly member: GroupMember;
+  readonly #scene: Scene;
+  readonly #tier: Part;
+  readonly #services: Services;
+  readonly #channels = new Map<string, Channel>();
+  readonly #input = new InputBudget();
+  readonly #onLine: (address: string) => void;
+
+  /** `onLine` is called with each address to which the node forwards for a client. */
+  constructor(scene: Scene, given: GroupMemberOptions, onLine: (address: string) => void) {
+    this.#scene = scene;
+    this.#onLine = onLine;
+    const operate = (address: string) => this.#channel(given.place.node, address);
+    const follow =
+      (address: string): OpenFollow =>
+      (handler) =>
+        operate(address).follow(handler);
+    const options = { ...given, operate, follow, hasDetours: true };
+    const rank = sites.indexOf(given.group) as GroupRank;
+    this.#tier =
+      given.place.tier === "global"
+        ? new GlobalMember({ ...options, timing: electionTiming(rank) })
+        : new RegionalMember(options);
+    this.member = this.#tier.member;
+    const { others, sessions, clock } = this.member;
+    const ways = { others, clock, topology: () => this.member.topology, lineTo: this.#lineTo };
+    const routed = withRouting(this.#tier.services(), sessions, ways);
+    const host = given.role === "global-voter" ? new RelayHost(this.#etcdNode) : undefined;
+    this.#services = {
+      ...withDetours(routed, sessions.member, ways),
+      ...(host && { relay: (stream) => host.accept(stream) }),
+    };
+  }
+
+  services(): Services {
+    return this.#services;
+  }
+
+  stop(): void {
+    for (const channel of this.#channels.values()) channel.close();
+    this.#tier.stop();
+  }
+
+  openEtcd(): Handlers {
+    const parts = { ...this.#etcdNode, root: roots.etcd, progressMs: 600_000 };
+    const { tier, node } = this.member.place;
+    if (tier === "global") return new EtcdService(parts, parts).handlers;
+    return new ForwardingService({
+      ...parts,
+      url: `http://${node}`,
+      group: () => "global",
+      lineTo: this.#lineTo,
+      mirror: (share) => new MirrorMember(parts, "global", share),
+    }).handlers;
+  }
+
+  openZookeeper(log: ZookeeperDoorOptions["log"]): ZookeeperDoor {
+    const [{ member }, { random }, root] = [this, this.#scene, roots.zookeeper];
+    const ways = { lineTo: this.#lineTo, isMirrored: mirrorTest(member, root) };
+    return ZookeeperDoor.unbound({
+      root,
+      node: new OwnNode(this.#services.coordination!, member.place.region),
+      platform: platformOf(root, member, silentLog as never, ways),
+      status: () => Promise.reject(new Error("no client sends a four-letter command")),
+      runtime: { clock: member.clock, random },
+      secretBytes: (length) => Uint8Array.from({ length }, () => random() * 256),
+      input: this.#input,
+      admission: member.sessions.pipeline.admission,
+      log,
+    });
+  }
+
+  get #etcdNode() {
+    const [{ member }, { random }] = [this, this.#scene];
+    return { ...nodeOf(member), input: this.#input, clock: member.clock, random };
+  }
+
+  readonly #lineTo = (address: string) => {
+    this.#onLine(address);
+    return { channel: this.#channel(this.member.place.node, address), release: () => undefined };
+  };
+
+  #channel(from: string, to: string): Channel {
+    const channel = this.#channels.get(to) ?? this.#scene.network.openChannel(from, to);
+    this.#channels.set(to, channel);
+    return channel;
+  }
+}

@@ -1,0 +1,74 @@
+import { loadMethods, type Method } from "@meridian/doors/etcd-protocol";
+import { callerAt, Encoded, type Handlers, type StreamListener } from "@meridian/doors/simulation";
+
+/** A key in a response. 64-bit integers are decimal strings. */
+export interface Pair {
+  readonly value: Buffer;
+  readonly version: string;
+}
+
+/** The fields of etcd's responses that the checks read. */
+export interface Answer {
+  readonly kvs: readonly Pair[];
+  readonly prev_kv: Pair | null;
+  readonly prev_kvs: readonly Pair[];
+  readonly deleted: string;
+  readonly succeeded: boolean;
+  readonly responses: readonly { readonly response_range: Answer }[];
+  readonly events: readonly { readonly kv: Pair }[];
+  readonly ID: string;
+  readonly TTL: string;
+}
+
+/** Calls a door's handlers. Every message passes through etcd's encoding. */
+export class EtcdClient {
+  readonly #handlers: Handlers;
+  readonly #requiresLeader: boolean;
+
+  constructor(handlers: Handlers, requiresLeader: boolean) {
+    this.#handlers = handlers;
+    this.#requiresLeader = requiresLeader;
+  }
+
+  async call(name: string, request: object): Promise<Answer> {
+    const [method, caller] = [methodOf(name), this.#caller()];
+    const handler = this.#handlers.unary.get(method.path)!;
+    return answerOf(method, await handler(requestOf(method, request), caller));
+  }
+
+  /** Opens a stream, and returns the function that sends a request on it. */
+  stream(name: string, onAnswer: (answer: Answer) => void, onEnd: (error?: Error) => void) {
+    const [method, caller] = [methodOf(name), this.#caller()];
+    let listener: StreamListener<never> | undefined;
+    this.#handlers.streams.get(method.path)!({
+      caller,
+      listen: (given) => void (listener = given),
+      send: (message) => (caller.signal.aborted || onAnswer(answerOf(method, message)), true),
+      end(error) {
+        if (caller.signal.aborted) return;
+        caller.cut();
+        queueMicrotask(() => listener?.onClose());
+        onEnd(error);
+      },
+    });
+    return (request: object): void => listener?.onMessage(requestOf(method, request));
+  }
+
+  #caller() {
+    return { ...callerAt("client:1"), requiresLeader: this.#requiresLeader };
+  }
+}
+
+function methodOf(name: string): Method {
+  return loadMethods().get(`/etcdserverpb.${name}`)!;
+}
+
+function requestOf({ request: type }: Method, request: object): never {
+  return type.decode(type.encode(request).finish()) as never;
+}
+
+function answerOf({ response: type }: Method, given: unknown): Answer {
+  const bytes =
+    given instanceof Encoded ? Buffer.concat(given.parts) : type.encode(given as object).finish();
+  return type.toObject(type.decode(bytes), { longs: String, defaults: true }) as Answer;
+}

@@ -1,0 +1,14 @@
+import type { Plant } from "../plant.ts";
+
+/** Bugs in how a write outlives its leader. */
+export const doorPlants: readonly Plant[] = [
+  {
+    name: "committed-write-resent",
+    what: "a member reports an applied write as lost, so a door or router sends it again",
+    file: "packages/replica/src/forwarding/ticket-book.ts",
+    find: 'if (this.#results.has(number)) return "applied";',
+    replace: 'if (this.#results.has(number)) return "lost";',
+    scenario: "doors",
+    seedsMax: 20,
+  },
+];
