@@ -232,3 +232,19 @@ test("the renewals of a stream are answered in their order", async () => {
   await scene.until("the stream ends", () => heard.length === 6, 10_000);
   expect(heard).toEqual([600, 0, 5, 600, 0, "end"]);
 });
+
+test("a renewal waits for a leader that is about to be back", async () => {
+  const scene = new Scene(12, [plan]);
+  const group = await scene.group(plan);
+  await group.led();
+  const near = group.followers[0]!;
+  const { ID } = await scene.clock.settled(leasesAt(group, near).grant({ TTL: 9 }, callAs([])));
+  await scene.run(1_000);
+  scene.isolate(near.place.node);
+  await scene.until("the contact is too old", () => !near.vouches);
+  const renewals = new Renewals(group, near, ID);
+  renewals.send();
+  scene.heal();
+  await scene.run(1_500);
+  expect(renewals).toMatchObject({ error: undefined, answers: [{ TTL: 9 }] });
+});

@@ -30,8 +30,8 @@ const ttlSecondsMax = 9_000_000_000;
 const sessionSecondsMax = Math.floor((2 ** 32 - 1) / 1_000);
 const ttlSecondsMin = 2;
 /**
- * How long a renewal may wait for this node to learn of the lease. Clients fail over when their
- * stream breaks, and a TTL of a few seconds leaves no time for a longer wait.
+ * How long a renewal may wait for this node to learn of the lease or a leader. Clients fail over
+ * when their stream breaks, and a TTL of a few seconds leaves no time for a longer wait.
  */
 const renewalMs = 1_000;
 /** Maximum time to delay a renewal's response until the leader has received the renewal. */
@@ -177,9 +177,11 @@ export class LeaseService {
   async #renew(id: bigint, caller: Caller): Promise<object> {
     const { node } = this.#store;
     if (this.#store.isSealed) await this.#store.settled();
-    // A leader whose process was paused finds out whether it still leads.
+    // A leader whose process was paused finds out whether it still leads. Others await a leader.
     if (!node.vouches && node.leader === node.place.node) {
       await this.#store.catchUp(renewalMs).catch(() => undefined);
+    } else if (!node.vouches) {
+      await this.#store.conditions.within(() => node.vouches || !node.serving, renewalMs);
     }
     // A node that cannot reach its leader must not confirm a renewal.
     if (!node.vouches) throw refusal("leaderFailed");
