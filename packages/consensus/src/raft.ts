@@ -324,6 +324,13 @@ export class Raft {
     takeTurn(this.#core);
   }
 
+  /** Campaigns if this member has neither met a leader nor voted in its term. */
+  fillVacancy(): void {
+    const { role, leader, vote, eager } = this.#core;
+    if (role.kind === "follower" && (leader ?? vote) === undefined && eager)
+      preCampaign(this.#core);
+  }
+
   /**
    * Reports whether its disk or its links keep this member from leading. If so, it never campaigns.
    */

@@ -628,7 +628,7 @@ export class Replica implements PeerHandler {
     if (soft.term !== before.term && soft.role !== "follower") this.contact.onCampaign();
     this.contact.lead(soft.role === "leader");
     if (soft.leader !== before.leader) this.#keepContact(0);
-    if (soft.leader !== before.leader) this.#watch?.onLeader();
+    if (soft.leader !== before.leader) this.#watch?.onLeader(before.leader);
     this.#recorder.changed(before, soft);
     for (const listener of this.#listeners.all) listener.onSoftState?.(soft);
   }

@@ -97,6 +97,8 @@ function inLease(core: Core): boolean {
 export function ignores(core: Core, message: Message): boolean {
   if (message.type !== "vote" && message.type !== "pre-vote") return false;
   if (message.type === "vote" && message.transfer) return false;
+  // A leader that campaigns has lost its lead.
+  if (message.from === core.leader) return isPromised(core);
   return isPromised(core) || (message.term > core.term && inLease(core));
 }
 

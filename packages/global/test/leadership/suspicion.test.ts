@@ -1,3 +1,4 @@
+import { beginCall } from "@meridian/replica/harness";
 import { expect, test } from "vitest";
 import { sites } from "./sites.ts";
 
@@ -48,4 +49,14 @@ test("a cluster that has long been idle keeps its leader, and replaces it within
   expect(term()).toBe(before);
   scene.isolate(...of("primary"));
   expect(await load(3_000)).toBeLessThan(2_000);
+});
+
+test("a leader that returns amid a vote, and spoils it, is replaced within a second", async () => {
+  const { scene, group, of, load } = await sites("witness", 1);
+  const [old, rival] = [group.leader!, group.member(of("secondary")[0]!)];
+  scene.isolate(...of("primary"));
+  beginCall({ create: { path: "/global/b" } }, { at: old });
+  await scene.until("the vote begins", () => rival.replica.soft.role === "candidate");
+  scene.heal();
+  expect(await load(2_000)).toBeLessThan(1_000);
 });

@@ -67,8 +67,9 @@ export class LeaderWatch {
   }
 
   /** Call this when the leader changes. */
-  onLeader(): void {
+  onLeader(before: NodeId | undefined): void {
     this.#watched = undefined;
+    if (before === this.#options.node) this.#awaitSuccessor();
     if (this.#member.soft.leader === undefined) return;
     for (const voter of votersOf(this.#member.configuration)) this.connect(voter);
   }
@@ -139,6 +140,17 @@ export class LeaderWatch {
     this.#member.wake();
     this.#after(siteMs + Math.max(0, own.indexOf(node)) * neighbourMs, () => {
       this.#raft.takeTurn();
+      this.#member.wake();
+    });
+  }
+
+  /**
+   * Suppose east stalls, and returns while europe asks for votes. Europe's term deposes east, but
+   * the third voter follows east again, and so ignores europe. Only east knows of the vacancy.
+   */
+  #awaitSuccessor(): void {
+    this.#after(patienceMsMin, () => {
+      this.#raft.fillVacancy();
       this.#member.wake();
     });
   }
