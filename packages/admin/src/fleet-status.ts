@@ -56,9 +56,11 @@ export async function fleetStatus(
 ): Promise<FleetStatus> {
   const places = (topology.nodes ?? []).map((node) => placeOf(node, options.region));
   const first = await Promise.all(places.map((place) => look(place, options)));
+  // A new connection takes up to four round trips, so a slow link would miss the same deadline.
+  const patient = { ...options, deadlineMs: 2 * (options.deadlineMs ?? deadlineMs) };
   const seen = await Promise.all(
     first.map(async (it) =>
-      options.isPatient && isBusy(it, first) ? await look(it, options) : it,
+      options.isPatient && isBusy(it, first) ? await look(it, patient) : it,
     ),
   );
   const views = underPresentNames(seen.map((view) => unlessMisled(view, places)));

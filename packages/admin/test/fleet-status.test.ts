@@ -206,3 +206,22 @@ test.for([
   const { unreachable } = await fleetStatus(topology, { openChannel, isPatient: it.isPatient });
   expect(unreachable).toEqual(it.silent);
 });
+
+test("the second chance is long enough to connect over a slow link", async () => {
+  const channels = saying({
+    g1: { state: "leader", members: [{ node: "g2", active: true }] },
+    g2: {},
+  });
+  const openChannel = (address: string): StatusChannel => {
+    const channel = channels.openChannel(address);
+    const status: StatusChannel["status"] = (options) => {
+      // TCP, TLS, HTTP/2 and the call take a round trip each.
+      if (address !== "g2:1" || (options?.deadlineMs ?? 0) > 4 * 900)
+        return channel.status(options);
+      return Promise.reject(new MeridianError("DEADLINE", "no response"));
+    };
+    return { ...channel, status };
+  };
+  const { unreachable } = await fleetStatus(topology, { openChannel, isPatient: true });
+  expect(unreachable).not.toContain("g2");
+});
