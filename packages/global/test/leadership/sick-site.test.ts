@@ -83,3 +83,14 @@ test("a site that returns from a cut does not count as slow", async () => {
     expect(alarmsOf(all)).toEqual([]);
   }
 });
+
+test("the times of a slow start do not remain the usual ones", async () => {
+  const all = await sites("three", 1, undefined, 500);
+  await all.load(10_000);
+  all.slow(0);
+  await all.load(3_000);
+  await sicken(all);
+  expect(all.site()).toBe("primary");
+  await all.load(9_000);
+  expect(["secondary", "third"]).toContain(all.site());
+});

@@ -14,7 +14,12 @@ export const layouts = {
  * A global tier whose primary leads, at round trips of 90 ms to the secondary and 20 to the third
  * site. A client at the secondary writes every 50 ms while `load` runs.
  */
-export async function sites(layout: keyof typeof layouts, seed: number, failbackMs?: number) {
+export async function sites(
+  layout: keyof typeof layouts,
+  seed: number,
+  failbackMs?: number,
+  addedAtFirstMs = 0,
+) {
   const { voters, witness } = layouts[layout];
   const groups = names.map((name, rank) => {
     return { name, region: name, voters: voters[rank]!, witness: witness && rank === 2 };
@@ -26,7 +31,7 @@ export async function sites(layout: keyof typeof layouts, seed: number, failback
     scene.link(of("primary"), of("secondary"), { delayMs: 45 + addedMs / 2 });
     scene.link(of("primary"), of("third"), { delayMs: 10 + addedMs / 2 });
   };
-  slow(0);
+  slow(addedAtFirstMs);
   scene.link(of("secondary"), of("third"), { delayMs: 52 });
   const group = await scene.group(plan, {
     make: (options) => {

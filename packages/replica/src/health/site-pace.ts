@@ -81,11 +81,27 @@ export class SitePace {
       this.#measuredAtMs = nowMs;
       for (const link of links) if (link.usualMs === Infinity) this.#probe(link);
     }
+    if (this.#isQuickerThanUsual()) for (const link of links) this.#probe(link);
     if (this.finding !== undefined || this.#isTroubled(links)) this.#troubledAtMs = nowMs;
     this.quorumMs = Infinity;
     if (nowMs - this.#troubledAtMs > recoveryMs / 2) return;
     for (const link of links) this.#probe(link);
     this.#judge(links);
+  }
+
+  /**
+   * Whether the exchanges of consensus prove the usual times wrong. A busy start leaves them too
+   * long or unknown, and slow links would then pass for usual.
+   */
+  #isQuickerThanUsual(): boolean {
+    const { soft, isLeader, contact } = this.#member.replica;
+    if (isLeader)
+      return isFarAbove(
+        this.#toQuorum((it) => it.usualMs),
+        contact.roundMs,
+      );
+    const site = this.#sites.find((links) => links.some(({ way }) => way.node === soft.leader));
+    return site?.every(({ usualMs }) => isFarAbove(usualMs, contact.roundMs)) ?? false;
   }
 
   #isTroubled(links: readonly Contact[]): boolean {
