@@ -94,3 +94,19 @@ test("the times of a slow start do not remain the usual ones", async () => {
   await all.load(9_000);
   expect(["secondary", "third"]).toContain(all.site());
 });
+
+test("a site whose links still delay a part of the exchanges has not recovered", async () => {
+  const all = await sites("three", 1, 1_000);
+  await sicken(all);
+  await all.load(9_000);
+  const away = all.term();
+  all.slow(0);
+  // This is how lost packets look above TCP.
+  for (let gap = 0; gap < 15; gap += 1) {
+    all.scene.isolate(...all.of("primary"));
+    await all.load(750);
+    all.scene.heal();
+    await all.load(1_250);
+    expect([all.term(), alarmsOf(all).length]).toEqual([away, 1]);
+  }
+});

@@ -67,7 +67,7 @@ export class SitePace {
     const [link] = site;
     if (link === undefined || !this.#member.others.view.canProbe) return true;
     this.#probe(link);
-    const isSlow = isFarAbove(delayOf(link), Math.min(...site.map(({ usualMs }) => usualMs)));
+    const isSlow = isFarAbove(relapseOf(link), Math.min(...site.map(({ usualMs }) => usualMs)));
     return delayOf(link) < Infinity && this.#hasRecovered(voter, isSlow);
   }
 
@@ -123,7 +123,8 @@ export class SitePace {
       return mayLead && quorumMs > 0 && isFarAbove(ownMs, quorumMs);
     });
     const isAboveUsual = isFarAbove(ownMs, usualMs);
-    if (this.#hasRecovered(place.node, isAboveUsual)) this.finding = undefined;
+    const isUnwell = isFarAbove(this.#toQuorum(relapseOf), usualMs);
+    if (this.#hasRecovered(place.node, isUnwell)) this.finding = undefined;
     if (!isAboveUsual || ownMs === Infinity || !better?.isAnswering) return;
     const other = `${better.way.node} ${better.report.quorumMs} ms`;
     this.finding = `${Math.round(ownMs)} ms (usually ${Math.round(usualMs)} ms; ${other})`;
@@ -177,6 +178,14 @@ export class SitePace {
 function delayOf(link: Contact): number {
   if (link.isSilent("lost")) return Infinity;
   return link.samplesMs.toSorted((a, b) => b - a)[samplesMin - 1] ?? Infinity;
+}
+
+/**
+ * The longest delay that is not a single one. Recovery goes by this, because a link that loses
+ * packets delays only some probes, and at times fewer than half.
+ */
+function relapseOf(link: Contact): number {
+  return Math.max(delayOf(link), link.samplesMs.toSorted((a, b) => b - a)[1] ?? Infinity);
 }
 
 function isFarAbove(ms: number, otherMs: number): boolean {
