@@ -11,14 +11,23 @@ const lineStreamsMax = 500;
 /** Number of connections to one node beyond which the streams of the lane "alone" share them. */
 const loneLinesMax = 64;
 
+/** A connection for the streams of clients, and `suspicionsOf` its address when it was opened. */
+interface Line {
+  readonly channel: Channel;
+  readonly suspicions: number;
+  streams: number;
+}
+
 /** A node's connections to other nodes: one for each address, shared by all streams and calls. */
 export class Channels {
   readonly #channels = new Map<string, Channel>();
-  readonly #lines = new Map<string, { readonly channel: Channel; streams: number }[]>();
+  readonly #lines = new Map<string, Set<Line>>();
   /** The transport for messages to members of the node's own cluster. */
   readonly traffic: PeerTraffic = new PeerTraffic();
   /** Returns the node's platform id, or "". Nodes of another platform reject these channels. */
   platformId: () => string = () => "";
+  /** See `Liveness.suspicionsOf`. */
+  suspicionsOf: (address: string) => number = () => 0;
   readonly #tls: RenewedTls | undefined;
 
   constructor(tls: RenewedTls | undefined) {
@@ -38,25 +47,41 @@ export class Channels {
   /**
    * Takes room for one stream on a connection that carries only the traffic of clients. Streams of
    * different lanes never share a connection, and those of the lane "alone" only if many.
+   *
+   * A connection takes no new stream once its node has been suspected. After a cut, TCP may wait
+   * for many seconds, or the node may have dropped it, and a write on it would have no known fate.
    */
   readonly lineTo = (
     address: string,
     lane = "",
-  ): { readonly channel: Channel; release(): void } => {
-    const lines = this.#lines.get(`${lane} ${address}`) ?? [];
-    this.#lines.set(`${lane} ${address}`, lines);
+  ): { readonly channel: Channel; release(): void; isStale?(): boolean } => {
+    const all = this.#lines.get(`${lane} ${address}`) ?? new Set();
+    this.#lines.set(`${lane} ${address}`, all);
+    const isStale = (it: Line): boolean => it.suspicions !== this.suspicionsOf(address);
+    const retire = (it: Line): void => {
+      if (it.streams === 0 && isStale(it) && all.delete(it)) it.channel.close();
+    };
+    all.forEach(retire);
+    const lines = [...all].filter((it) => !isStale(it));
     const fewest = Math.min(...lines.map(({ streams }) => streams), lineStreamsMax - 1);
     const shared = lines.length < loneLinesMax ? 1 : fewest + 1;
-    let line = lines.find(({ streams }) => streams < (lane === "alone" ? shared : lineStreamsMax));
-    if (line === undefined) lines.push((line = { channel: this.#open(address), streams: 0 }));
-    const taken = line;
-    taken.streams += 1;
-    return { channel: taken.channel, release: () => void (taken.streams -= 1) };
+    const free = lines.find(
+      ({ streams }) => streams < (lane === "alone" ? shared : lineStreamsMax),
+    );
+    const suspicions = this.suspicionsOf(address);
+    const line = free ?? { channel: this.#open(address), streams: 0, suspicions };
+    all.add(line);
+    line.streams += 1;
+    const release = (): void => {
+      line.streams -= 1;
+      retire(line);
+    };
+    return { channel: line.channel, release, isStale: () => isStale(line) };
   };
 
   close(): void {
     for (const channel of this.#channels.values()) channel.close();
-    for (const { channel } of [...this.#lines.values()].flat()) channel.close();
+    for (const lines of this.#lines.values()) for (const { channel } of lines) channel.close();
   }
 
   #open(address: string): Channel {

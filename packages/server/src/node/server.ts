@@ -175,6 +175,7 @@ function servicesOf(
   const { region } = config;
   const others = (member ?? tier).others ?? crash("a node is a member or an edge");
   disposers.defer(() => others.close());
+  channels.suspicionsOf = (address) => others.view.suspicionsOf(address);
   const ways = { others, topology, lineTo: channels.lineTo, clock: systemClock };
   let services = withRouting(tier.services(), (member ?? tier).sessions, ways);
   const means = { node: (member ?? tier).sessions?.member, clock: systemClock, randomBytes };

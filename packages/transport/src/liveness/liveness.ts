@@ -40,6 +40,7 @@ export class Liveness {
   readonly #options: LivenessOptions;
   /** By cluster and address. */
   readonly #contacts = new Map<string, Contact>();
+  readonly #suspicions = new Map<string, number>();
   readonly #inquiries = new Map<string, Inquiry>();
   readonly #listeners = new Set<() => void>();
   readonly #retries = new Set<() => void>();
@@ -101,6 +102,11 @@ export class Liveness {
     return ["silent", "no-quorum"].includes(
       standingOf(this.#inquiries.get(cluster)?.members ?? []),
     );
+  }
+
+  /** A number that grows while the member at an address is suspected. */
+  suspicionsOf(address: string): number {
+    return this.#suspicions.get(address) ?? 0;
   }
 
   isProbed(cluster: string): boolean {
@@ -275,6 +281,8 @@ export class Liveness {
     inquiry.members = this.#membersOf(cluster);
     for (const [subject, untilMs] of subjects) if (nowMs >= untilMs) subjects.delete(subject);
     for (const contact of before) {
+      const { address } = contact.way;
+      if (contact.isSuspected) this.#suspicions.set(address, this.suspicionsOf(address) + 1);
       if (!subjects.has(contact) && !inquiry.ways.includes(contact)) contact.forget();
       // A caller's own channel need not enforce deadlines.
       if (nowMs > (contact.probe?.dueAtMs ?? nowMs) + probeDeadlineMs)

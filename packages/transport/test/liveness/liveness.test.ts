@@ -54,6 +54,18 @@ test("a stream that gets its answers causes no probe, and leaves no timer", asyn
   expect([probed.size, vi.getTimerCount()]).toEqual([0, 0]);
 });
 
+test("a suspicion is remembered after its member has returned", async () => {
+  const { view, silent, tell } = scene();
+  view.use("global");
+  silent.add("a1");
+  await run(3_000);
+  silent.clear();
+  await tell({ term: 1, leader: "a1" });
+  const count = view.suspicionsOf("a1");
+  await run(3_000);
+  expect([count > 0, view.suspicionsOf("a1"), view.suspicionsOf("b1")]).toEqual([true, count, 0]);
+});
+
 test("a slow answer has only its own member probed, and is waited for", async () => {
   const { vigil, probed, onSilent } = scene();
   vigil.expect();

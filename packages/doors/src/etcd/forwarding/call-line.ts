@@ -16,6 +16,8 @@ import { idsOfRuns } from "./id-runs.ts";
 export interface Wire {
   readonly channel: Pick<Channel, "relay">;
   release(): void;
+  /** Whether the connection may have been cut, so that new calls need another. */
+  isStale?(): boolean;
 }
 
 /** Receives the responses to one forwarded call. */
@@ -49,6 +51,7 @@ export class CallLine {
   /** Whether the line takes no further calls. */
   isOver = false;
   readonly #frames: FrameStream<Encodable<IRelayFrame>>;
+  readonly #wire: Wire;
   readonly #share: LineShare;
   readonly #clock: Clock;
   readonly #calls = new Map<number, CallSink>();
@@ -65,6 +68,7 @@ export class CallLine {
     share: LineShare,
     clock: Clock,
   ) {
+    this.#wire = wire;
     this.#share = share;
     this.#clock = clock;
     let settle: (refusal?: Error) => void = () => undefined;
@@ -127,6 +131,11 @@ export class CallLine {
     this.#forget(call);
   }
 
+  /** Takes no further calls if the connection is stale. Those under way go on. */
+  retireIfStale(): void {
+    if (!this.isOver && this.#wire.isStale?.() === true) this.#retire();
+  }
+
   close(): void {
     this.isOver = true;
     this.#flush();
@@ -143,7 +152,10 @@ export class CallLine {
     this.#share.term = Math.max(this.#share.term, term);
     this.#share.revision = Math.max(this.#share.revision, revision);
     for (const response of responses) this.#deliver(response);
-    if (!isLeaving) return;
+    if (isLeaving) this.#retire();
+  }
+
+  #retire(): void {
     this.isOver = true;
     if (this.#calls.size === 0) this.close();
   }

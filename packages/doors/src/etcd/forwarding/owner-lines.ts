@@ -179,6 +179,7 @@ export class OwnerLines {
   #lineTo(member: ClusterMember, lane: Lane): CallLine {
     const key = `${lane} ${member.address}`;
     const known = this.#lines.get(key);
+    known?.retireIfStale();
     if (known?.isOver === false) return known;
     const line = this.#open(member, lane, {});
     this.#lines.set(key, line);

@@ -1,0 +1,16 @@
+import { expect, onTestFinished, test, vi } from "vitest";
+import { Channels } from "../src/node/channels.ts";
+
+test("a connection to a node that was suspected serves its streams, and takes no more", () => {
+  const [channels, address] = [new Channels(undefined), "127.0.0.1:1"];
+  onTestFinished(() => channels.close());
+  const old = channels.lineTo(address);
+  const close = vi.spyOn(old.channel, "close");
+  channels.suspicionsOf = () => 1;
+  const fresh = channels.lineTo(address);
+  expect(fresh.channel).not.toBe(old.channel);
+  expect(channels.lineTo(address).channel).toBe(fresh.channel);
+  expect([old.isStale?.(), fresh.isStale?.(), close.mock.calls.length]).toEqual([true, false, 0]);
+  old.release();
+  expect(close).toHaveBeenCalledOnce();
+});
