@@ -19,6 +19,11 @@ export const alone = [
   "test/system/stores/flood.test.ts",
   // Tests of etcd's suite have deadlines of a second or less, which ignore the load.
   "test/programs/etcd/own-tests.test.ts",
+  // On a starved machine, an election is not needless, and a failover outlasts a door's patience.
+  "test/programs/region-loss/failover.test.ts",
+  "test/system/failover/losses.test.ts",
+  "test/system/failover/sick-site.test.ts",
+  "test/system/failover/strains.test.ts",
   // It would count a wait for the processor as a link.
   "test/system/surroundings/link-crossings.test.ts",
 ];

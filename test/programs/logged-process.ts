@@ -32,6 +32,11 @@ export class LoggedProcess implements AsyncDisposable {
     return this.#child.exitCode === null && this.#child.signalCode === null;
   }
 
+  /** The signal or the exit code with which the program has ended; null while it runs. */
+  get end(): string | number | null {
+    return this.#child.signalCode ?? this.#child.exitCode;
+  }
+
   /** Returns the lines logged so far. */
   lines(): readonly string[] {
     return readFileSync(this.#log, "utf8").split("\n").slice(0, -1);

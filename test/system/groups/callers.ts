@@ -23,8 +23,13 @@ export interface Caller extends Store {
   close?(): void;
 }
 
+/** What callers need of a platform. */
+export type Entrances = Pick<GroupedPlatform, "address" | "client" | "scratch"> & {
+  readonly sessionTimeoutMs?: number;
+};
+
 /** Connects a caller at a node. A door's root must be the zone. */
-export type Protocol = (platform: GroupedPlatform, node: string, zone: string) => Promise<Caller>;
+export type Protocol = (platform: Entrances, node: string, zone: string) => Promise<Caller>;
 
 let programs: Promise<Programs> | undefined;
 const pauseMs = 200;
@@ -85,10 +90,10 @@ export const plain: Protocol = (platform, node, zone) => {
     },
     create: (path) => call("Create", { create: { path: zone + path } }),
     async lock(path) {
-      const opening = { path: zone, timeoutMs: sessionTimeoutMs };
+      const opening = { path: zone, timeoutMs: platform.sessionTimeoutMs ?? sessionTimeoutMs };
       const { session } = await recipes.call("OpenSession", opening);
       const renew = () => void recipes.once("KeepAlive", { session }).catch(() => {});
-      timers.push(setInterval(renew, sessionTimeoutMs / 10));
+      timers.push(setInterval(renew, opening.timeoutMs / 10));
       const { fencingToken } = await recipes.call("Lock", { path: zone + path, session });
       return () => recipes.call("Unlock", { path: zone + path, session, fencingToken });
     },
@@ -116,7 +121,7 @@ export const plain: Protocol = (platform, node, zone) => {
 
 /** kazoo at the ZooKeeper door. Its one-time watches may skip values. */
 export const zookeeper: Protocol = async (platform, node) => {
-  const driver = await driverOf("kazoo", platform.address(node, "zookeeper"));
+  const driver = await driverOf(platform, "kazoo", platform.address(node, "zookeeper"));
   const client = new ZooKeeperClient(driver);
   let isOpen = true;
   return {
@@ -145,7 +150,7 @@ export const zookeeper: Protocol = async (platform, node) => {
 
 /** Go's clientv3 at the etcd door. */
 export const etcd: Protocol = async (platform, node) => {
-  const driver = await driverOf("clientv3", platform.address(node, "etcd"));
+  const driver = await driverOf(platform, "clientv3", platform.address(node, "etcd"));
   const client = new EtcdClient(driver);
   return {
     ...ofKeys(client),
@@ -163,9 +168,14 @@ export const etcd: Protocol = async (platform, node) => {
   };
 };
 
-async function driverOf(library: keyof Programs, door: string): Promise<Driver> {
+async function driverOf(
+  platform: Entrances,
+  library: keyof Programs,
+  door: string,
+): Promise<Driver> {
   programs ??= buildPrograms();
-  return new Driver(library, (await programs)[library], door, sessionTimeoutMs);
+  const timeoutMs = platform.sessionTimeoutMs ?? sessionTimeoutMs;
+  return new Driver(library, (await programs)[library], door, timeoutMs);
 }
 
 async function lockOf(driver: Driver, path: string): ReturnType<Caller["lock"]> {

@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { type Meridian, MeridianError } from "@meridian/client";
@@ -9,8 +9,7 @@ import { RegisterClient, type Registers } from "../../faults/register-client.ts"
 import { judge } from "../../linearizability/judge.ts";
 import { Random } from "../../linearizability/support/random.ts";
 import { until } from "../support/condition.ts";
-import { type Caller, type Protocol, sdk } from "./callers.ts";
-import type { GroupedPlatform } from "./grouped-platform.ts";
+import { type Caller, type Entrances, type Protocol, sdk } from "./callers.ts";
 
 const register = "/register";
 /** A node that changes only at the end, so that its watches stay idle until then. */
@@ -33,7 +32,7 @@ export class ZoneLoad implements Disposable {
   /** Every error of an operation, except a failed comparison. */
   readonly failures: string[] = [];
   readonly zone: string;
-  readonly #platform: GroupedPlatform;
+  readonly #platform: Entrances;
   readonly #observer: Meridian;
   readonly #recorder: Recorder;
   readonly #workers: Worker[] = [];
@@ -42,15 +41,15 @@ export class ZoneLoad implements Disposable {
   #versions: () => readonly string[] = () => [];
   #isStopped = false;
 
-  private constructor(platform: GroupedPlatform, observer: Meridian, zone: string) {
+  private constructor(platform: Entrances, observer: Meridian, zone: string) {
     this.zone = zone;
     this.#platform = platform;
     this.#observer = observer;
-    this.#recorder = new Recorder(join(platform.scratch.path, `${zone}.jsonl`));
+    this.#recorder = new Recorder(join(platform.scratch.path, `${basename(zone)}.jsonl`));
   }
 
   /** Prepares a zone. A client at `node` will judge it. */
-  static async prepare(platform: GroupedPlatform, node: string, zone: string): Promise<ZoneLoad> {
+  static async prepare(platform: Entrances, node: string, zone: string): Promise<ZoneLoad> {
     const observer = await platform.client(node);
     for (const path of [register, quiet]) await observer.create(zone + path, "null");
     for (const name of ["created", "locks"]) await observer.create(`${zone}/${name}`);
