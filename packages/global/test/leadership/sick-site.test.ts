@@ -110,3 +110,13 @@ test("a site whose links still delay a part of the exchanges has not recovered",
     expect([all.term(), alarmsOf(all).length]).toEqual([away, 1]);
   }
 });
+
+test("a slow site that has lost the lead in an election also says why it stays away", async () => {
+  const all = await sites("three", 1, 1_000);
+  all.scene.isolate(...all.of("primary"));
+  await all.load(10_000);
+  all.slow(700);
+  all.scene.heal();
+  await all.load(15_000);
+  expect(alarmsOf(all).map(({ kind }) => kind)).toEqual(["site-slow"]);
+});

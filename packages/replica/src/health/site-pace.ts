@@ -83,7 +83,8 @@ export class SitePace {
     }
     if (this.#isQuickerThanUsual()) for (const link of links) this.#probe(link);
     if (this.finding !== undefined || this.#isTroubled(links)) this.#troubledAtMs = nowMs;
-    this.quorumMs = Infinity;
+    // A leader knows its time without probes, and a slow follower needs it for comparison.
+    this.quorumMs = (replica.isLeader && replica.contact.roundMs) || Infinity;
     if (nowMs - this.#troubledAtMs > recoveryMs / 2) return;
     for (const link of links) this.#probe(link);
     this.#judge(links);
