@@ -341,3 +341,17 @@ class SettleMark(_message.Message):
     incarnation: int
     index: int
     def __init__(self, name: _Optional[str] = ..., owner: _Optional[str] = ..., incarnation: _Optional[int] = ..., index: _Optional[int] = ...) -> None: ...
+
+class WriteTicket(_message.Message):
+    __slots__ = ("number", "incarnation", "term", "index", "is_applied")
+    NUMBER_FIELD_NUMBER: _ClassVar[int]
+    INCARNATION_FIELD_NUMBER: _ClassVar[int]
+    TERM_FIELD_NUMBER: _ClassVar[int]
+    INDEX_FIELD_NUMBER: _ClassVar[int]
+    IS_APPLIED_FIELD_NUMBER: _ClassVar[int]
+    number: int
+    incarnation: int
+    term: int
+    index: int
+    is_applied: bool
+    def __init__(self, number: _Optional[int] = ..., incarnation: _Optional[int] = ..., term: _Optional[int] = ..., index: _Optional[int] = ..., is_applied: _Optional[bool] = ...) -> None: ...
