@@ -327,8 +327,8 @@ export class Raft {
   /** Campaigns if this member has neither met a leader nor voted in its term. */
   fillVacancy(): void {
     const { role, leader, vote, eager } = this.#core;
-    if (role.kind === "follower" && (leader ?? vote) === undefined && eager)
-      preCampaign(this.#core);
+    const isVacant = role.kind === "follower" && (leader ?? vote) === undefined;
+    if (isVacant && eager && !isPromised(this.#core)) preCampaign(this.#core);
   }
 
   /**

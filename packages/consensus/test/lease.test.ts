@@ -253,3 +253,12 @@ test("a transfer by the leader overrides the promise, since the leader gave up i
   target.step({ type: "timeout-now", from: "c", to: "a", term: 1 });
   expect(target.raft.status()).toMatchObject({ role: "candidate", term: 2 });
 });
+
+test("a voter fills a vacancy only after its promise has ended", () => {
+  const solo = new Solo({ leaseMs, term: 1 });
+  solo.raft.fillVacancy();
+  expect(solo.flush()).toEqual([]);
+  const free = new Solo({ term: 1 });
+  free.raft.fillVacancy();
+  expect(free.flush()).not.toEqual([]);
+});
