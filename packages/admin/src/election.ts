@@ -78,9 +78,9 @@ export class Election {
     this.#holder = isLed ? "" : (told.find(({ heldBy }) => heldBy !== "")?.heldBy ?? "");
     if (this.#holder === "") return "";
     for (const node of standIns(told)) {
-      const leftMs = untilMs - nowMs();
-      if (leftMs <= 0) break;
-      const leader = await this.#ask(node, Math.min(standMs, leftMs));
+      if (nowMs() >= untilMs) break;
+      // A campaign is awaited beyond the deadline. It could otherwise win after a reported failure.
+      const leader = await this.#ask(node);
       if (leader === "") continue;
       this.#missedAtMs = undefined;
       this.#holder = "";
@@ -92,16 +92,14 @@ export class Election {
   }
 
   /** Asks `node` to campaign. Returns the new leader, or "" on failure. */
-  async #ask(node: string, deadlineMs: number): Promise<string> {
+  async #ask(node: string): Promise<string> {
     try {
-      return (await this.#options.stand(node, deadlineMs)).leader;
+      return (await this.#options.stand(node, standMs)).leader;
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
-      const { code, description } = error;
-      // If the overall deadline cut this attempt short, the previous error is more useful.
-      const isCut = code === "DEADLINE" && deadlineMs < standMs && this.#refusals.has(node);
+      const { description } = error;
       const text = description.startsWith(node) ? description : `${node}: ${description}`;
-      if (!isCut) this.#refusals.set(node, text);
+      this.#refusals.set(node, text);
       return "";
     }
   }
