@@ -88,6 +88,11 @@ export class Branches {
     return [...this.#byCluster.values()].every(({ isVital, stream }) => !isVital || stream.welcome);
   }
 
+  /** Whether the session may own ephemeral nodes in a cluster. */
+  isVital(cluster: string): boolean {
+    return this.#byCluster.get(cluster)?.isVital === true;
+  }
+
   /** The open streams. If `isVital` is set, yields only those that may own ephemeral nodes. */
   *streams(isVital: boolean = false): Generator<ClusterStream, undefined> {
     for (const branch of this.#byCluster.values()) {

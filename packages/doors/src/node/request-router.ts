@@ -87,6 +87,16 @@ export class RequestRouter {
     this.#retry = retryOf(options);
   }
 
+  /** Whether the client has set watches in a cluster other than its home. */
+  hasWatchesIn(cluster: string): boolean {
+    return this.#watched.has(cluster);
+  }
+
+  /** Whether a cluster owes a response. */
+  awaits(cluster: string): boolean {
+    return this.#lane.cluster === cluster && this.#sent.size > 0;
+  }
+
   /** Queues a request; `flush` sends it. */
   submit(request: Encodable<IRequest>, settle: Settle): void {
     this.#waiting.push({

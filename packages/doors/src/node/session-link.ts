@@ -167,7 +167,8 @@ export class SessionLink {
     const responseTimeoutMs =
       isOwn && (cluster === this.#home || !hello.sessionId) ? undefined : shareMs;
     const isFarHome = !isOwn && cluster === this.#home;
-    const mayResume = isFarHome ? () => this.#mirror?.watchesAtHome === false : undefined;
+    const isFarBranch = !isOwn && !!hello.sessionId;
+    const mayResume = isFarHome || isFarBranch ? () => this.#mayResume(cluster) : undefined;
     // Without a mirror, the values that the client reads come from afar too.
     const isAlone = isFarHome && !clusters.isMirrored(cluster);
     const [way, nextId] = [clusters.wayTo(cluster), () => this.nextId()];
@@ -183,6 +184,14 @@ export class SessionLink {
       isAlone,
     };
     return new ClusterStream(options, { ...this.#events, ...opening });
+  }
+
+  /** An idle branch without ephemeral nodes just ends, so that the next write can go elsewhere. */
+  #mayResume(cluster: string): boolean {
+    if (cluster === this.#home) return this.#mirror?.watchesAtHome === false;
+    if (this.#open === undefined) return false;
+    const { router, branches } = this.#open;
+    return !router.hasWatchesIn(cluster) && (router.awaits(cluster) || branches.isVital(cluster));
   }
 
   #onWelcome(welcome: IWelcome): void {

@@ -347,3 +347,18 @@ test("`listquota` is refused for a path with a quota, and finds none elsewhere",
   const { unimplemented, noNode } = errorCode;
   expect(await Promise.all(reads)).toEqual([unimplemented, unimplemented, noNode]);
 });
+
+test("writes and a lock in another cluster outlast the loss of its leader", async () => {
+  const platform = await livePlatform(3);
+  await platform.setZones({ prefix: far.prefix, consistency: "strict" });
+  const client = await PlainClient.at(await platform.door("us", "/regions/us"), 20_000);
+  await Promise.all([client.create("/far/lock", ephemeral), client.create("/far/a")]);
+  for (const name of platform.group("global").names) {
+    platform.scene.isolate(name);
+    expect([await client.set("/far/a", name), client.isConnected]).toEqual([0, true]);
+    platform.scene.heal();
+    await pause(1_000);
+  }
+  expect(platform.tree("global").stat(`${far.prefix}/a`)?.version).toBe(3);
+  expect(platform.tree("global").stat(lock)).toBeDefined();
+});
