@@ -12,6 +12,8 @@ export class LostRegions {
   readonly #lost = new Map<string, readonly unknown[]>();
   /** The regions in doubt, each with those that could replace it. */
   readonly #spares = new Map<string, readonly string[]>();
+  /** The regions whose latest doubt has not yet spread to their spares. It spreads only once. */
+  readonly #fresh = new Set<string>();
   readonly #listeners = new Set<() => void>();
 
   constructor(view: Liveness) {
@@ -53,6 +55,7 @@ export class LostRegions {
     this.#view.doubt(region);
     const known = this.#spares.get(region);
     this.#spares.set(region, spares);
+    this.#fresh.add(region);
     if (known !== undefined) return;
     const stop = this.#view.listen(() => {
       if (this.#view.isProbed(region)) return this.#judge(region);
@@ -68,7 +71,7 @@ export class LostRegions {
     if (ways.some(({ isFit, report }) => isFit && !before?.includes(report)))
       return void this.#lost.delete(region);
     if (before !== undefined || !ways.some((it) => it.isUnfit || it.isSilent("overdue"))) return;
-    for (const spare of spares) view.doubt(spare);
+    if (this.#fresh.delete(region)) for (const spare of spares) view.doubt(spare);
     const hasSpare = spares.some((spare) => view.standingOf(spare) === "led");
     if (hasSpare && view.isOutOfReach(region)) this.lose(region);
   }
