@@ -40,10 +40,10 @@ stores:
   lonely: { protocol: etcd, port: 7460 }
 `;
 
-function platformOf(): PlacedPlatform {
+function platformOf(more = ""): PlacedPlatform {
   const folder = mkdtempSync(join(tmpdir(), "store-loss-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, "fleet.yaml"), text);
+  writeFileSync(join(folder, "fleet.yaml"), text + more);
   return platformOfFile(join(folder, "fleet.yaml"), "real").platform;
 }
 
@@ -93,4 +93,13 @@ test("the last full voter keeps all but the last writes, also without any mirror
     .map((node) => ({ ...node, isDown: node.region === a }));
   const { zones } = loseRegion({ ...platform, nodes }, c);
   expect(zones.find(({ prefix }) => prefix === "/")?.loss).toBe("last");
+});
+
+test.each([
+  ["electionMs: 20000", 42_400],
+  ["tickMs: 100", 7_400],
+  ["tickMs: 20, heartbeatMs: 60, electionMs: 400", 2_240],
+])("the pause follows the timeouts of the file: %s", (timeouts, downtimeMs) => {
+  const { zones } = loseRegion(platformOf(`timeouts: { ${timeouts} }`), a);
+  expect(zones[0]).toMatchObject({ prefix: "/", downtimeMs });
 });

@@ -25,3 +25,4 @@ export type { Puller } from "./mirrors/puller.ts";
 export { agesOf, originsOf, type PullingOptions, startPuller } from "./mirrors/pulling.ts";
 export { SessionKeeper } from "./mirrors/session-keeper.ts";
 export type { MemberTier } from "./member-tier.ts";
+export { type FailoverTimeouts, failoverTimeouts } from "./leadership/failover-timeouts.ts";

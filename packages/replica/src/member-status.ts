@@ -63,6 +63,7 @@ export function memberStatus(
   const state = replica.isRemoved ? "removed" : isOutside(place.node, raft) ? "waiting" : role;
   return {
     ...facts,
+    ...replica.timeouts,
     node: place.node,
     region: place.region,
     cluster: place.cluster,

@@ -49,6 +49,7 @@ import { type SnapshotAnswer, SnapshotExchange } from "./snapshots/snapshot-exch
 import { SoftStateRecorder, softStateOf } from "./soft-state-recorder.ts";
 import { TracedEntries } from "./traced-entries.ts";
 import { WriteQueue } from "./forwarding/write-queue.ts";
+import { type FailoverTimeouts, failoverTimeouts } from "./leadership/failover-timeouts.ts";
 
 /** Interval between checks of deadlines and sessions. */
 const periodMs = 250;
@@ -230,6 +231,10 @@ export class Replica implements PeerHandler {
   /** See `WritePath.ticket`. */
   get ticket(): WritePath["ticket"] {
     return this.#writes.ticket;
+  }
+
+  get timeouts(): FailoverTimeouts {
+    return this.#watch?.timeouts ?? failoverTimeouts(this.#options.timing);
   }
 
   get soft(): SoftState {

@@ -16,3 +16,4 @@ export { backendSchema } from "./config/backend-schema.ts";
 export { defaultZones } from "./config/default-zones.ts";
 export { storeTlsFiles } from "./config/store-tls-files.ts";
 export { unappliedStores, unappliedZones } from "./config/unapplied.ts";
+export { timingOf } from "./config/timing.ts";

@@ -5,6 +5,8 @@ import {
   isInService,
   type NodeView,
 } from "@meridian/admin";
+import { failoverTimeouts } from "@meridian/global";
+import { timingOf } from "@meridian/server/config";
 import { clusterOf, defaultZones, zonesOwnedBy } from "@meridian/server/topology";
 import type { IZone } from "@meridian/wire";
 
@@ -45,7 +47,10 @@ export function platformOfFile(file: string, wan: string): FoundPlatform {
     return voters.length > 0 ? voters.map(({ region }) => region) : [cluster];
   };
   const platform: PlacedPlatform = {
-    nodes: nodes.map((node) => ({ ...node, node: node.name })),
+    nodes: nodes.map((node) => {
+      const timeouts = failoverTimeouts(timingOf(nodeConfig(fleet, node.name)));
+      return { ...node, node: node.name, timeouts };
+    }),
     zones: zones.map(({ acks = "async", ...zone }) => ({ ...zone, acks: acksOf(acks) })),
     copyAgeMs(cluster, region) {
       const ways = sources(cluster).map((from) => roundTripMs(times, from, region) ?? Infinity);
@@ -94,7 +99,8 @@ function platformOfFleet(
     const judged = health.nodes[at];
     if (role === "removed" || role === "waiting" || judged === undefined) return [];
     const isDown = !isInService(judged, fleet.clusters[cluster]);
-    const place = { node, region, group, memberOf: groupOf({ role, cluster }) };
+    const timeouts = status && { electionMs: status.electionMs, patienceMs: status.patienceMs };
+    const place = { node, region, group, timeouts, memberOf: groupOf({ role, cluster }) };
     return [{ ...place, isDown, role: status?.state === "learner" ? "learner" : role }];
   });
   // The plan's own table tells of the zones.

@@ -1,8 +1,9 @@
 import type { Verdict } from "@meridian/admin";
 import { settlingMsMax } from "@meridian/client/rules";
 import { Quorum, type VoterGroup } from "@meridian/consensus";
-import { electionTiming } from "@meridian/global";
-import { Suspicion } from "@meridian/transport";
+import type { FailoverTimeouts } from "@meridian/global";
+
+import { failoverMs } from "./failover-time.ts";
 
 /** A node in the region loss model. */
 export interface PlacedNode {
@@ -14,6 +15,8 @@ export interface PlacedNode {
   readonly memberOf?: string | undefined;
   /** Whether the node is already out of service, in which case it also counts as lost. */
   readonly isDown?: boolean;
+  /** Undefined for the defaults. */
+  readonly timeouts?: FailoverTimeouts | undefined;
 }
 
 /** A zone in the region loss model. */
@@ -349,7 +352,10 @@ class Survivors {
       return stopped(remedy, remedy === "" ? advice : "");
     }
     if (elected.region === before.leader()?.region) return noPause;
-    return { ...noPause, downtimeMs: failoverMs() };
+    const sites = this.#groups.map(({ voters }) => {
+      return before.nodes.filter(({ node }) => voters.includes(node));
+    });
+    return { ...noPause, downtimeMs: failoverMs(sites, elected.region) };
   }
 
   /** Estimates a strict zone's data loss. Only the regions in `replicate` copy a group's zone. */
@@ -426,14 +432,4 @@ function groupsOf(voters: readonly PlacedNode[]): readonly VoterGroup[] {
 
 function isWitness(role: string): boolean {
   return role === "witness";
-}
-
-/**
- * Estimates a slow failover. An idle cluster suspects its leader, a witness is elected and passes
- * its log on, and then a voter is elected and commits. That takes eight round trips.
- */
-function failoverMs(): number {
-  const { heartbeatTicks, tickMs } = electionTiming(0);
-  const roundTripMs = 200;
-  return new Suspicion().patienceMs(0, heartbeatTicks * tickMs) + 8 * roundTripMs;
 }

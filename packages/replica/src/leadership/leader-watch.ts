@@ -2,6 +2,7 @@ import { type Configuration, type NodeId, type Raft, votersOf } from "@meridian/
 import { ListeningClock, patienceMsMin, type PeerFrame, Suspicion } from "@meridian/transport";
 import type { PeerOutbox } from "../peers/peer-outbox.ts";
 import type { ReplicaOptions } from "../replica-options.ts";
+import { type FailoverTimeouts, failoverTimeouts } from "./failover-timeouts.ts";
 
 /** How long after its last write or strict read a cluster counts as in use. */
 const inUseMs = 15_000;
@@ -41,6 +42,10 @@ export class LeaderWatch {
     this.#raft = raft;
     this.#outbox = outbox;
     this.#time = new ListeningClock(options.clock, options.timing.tickMs);
+  }
+
+  get timeouts(): FailoverTimeouts {
+    return failoverTimeouts(this.#options.timing, this.suspicion, this.#time.nowMs());
   }
 
   /** Call this after each tick of the core, with whether that has sent heartbeats. */

@@ -132,6 +132,13 @@ export interface IStatusResponse {
   readonly unmirrored: readonly string[];
   /** How far the machine's clock is ahead of the time that the member trusts; negative if behind. */
   readonly clockAheadMs: number;
+  /** The member's longest election timeout; 0 if its release does not report it. */
+  readonly electionMs: number;
+  /**
+   * How long an idle leader may be silent before the member suspects it; 0 if the member waits for
+   * its election timeout.
+   */
+  readonly patienceMs: number;
   /** Features that stay disabled until the cluster's upgrade is finalized. */
   readonly lacking: readonly string[];
   /** Leader only: members that do not support the features in `lacking` yet. */
@@ -288,6 +295,12 @@ export function writeStatusResponse(m: Encodable<IStatusResponse>, w: Writer): v
   if (m.clockAheadMs !== undefined && m.clockAheadMs !== 0) {
     w.double(273, m.clockAheadMs);
   }
+  if (m.electionMs !== undefined && m.electionMs !== 0) {
+    w.uint64(280, m.electionMs);
+  }
+  if (m.patienceMs !== undefined && m.patienceMs !== 0) {
+    w.uint64(288, m.patienceMs);
+  }
   if (m.lacking !== undefined)
     for (const item of m.lacking) {
       w.string(482, item);
@@ -386,6 +399,8 @@ export function readStatusResponse(r: Reader): IStatusResponse {
   let ageMsValue = 0;
   const unmirroredValue: string[] = [];
   let clockAheadMsValue = 0;
+  let electionMsValue = 0;
+  let patienceMsValue = 0;
   const lackingValue: string[] = [];
   const laggingMembersValue: string[] = [];
   const awayValue: string[] = [];
@@ -507,6 +522,12 @@ export function readStatusResponse(r: Reader): IStatusResponse {
       case 273:
         clockAheadMsValue = r.double();
         break;
+      case 280:
+        electionMsValue = readUint64(r);
+        break;
+      case 288:
+        patienceMsValue = readUint64(r);
+        break;
       case 482:
         lackingValue.push(readString(r));
         break;
@@ -594,6 +615,8 @@ export function readStatusResponse(r: Reader): IStatusResponse {
     ageMs: ageMsValue,
     unmirrored: unmirroredValue,
     clockAheadMs: clockAheadMsValue,
+    electionMs: electionMsValue,
+    patienceMs: patienceMsValue,
     lacking: lackingValue,
     laggingMembers: laggingMembersValue,
     away: awayValue,

@@ -114,6 +114,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 ageMs: { type: "uint64", id: 32, protoName: "age_ms" },
                 unmirrored: { rule: "repeated", type: "string", id: 33 },
                 clockAheadMs: { type: "double", id: 34, protoName: "clock_ahead_ms" },
+                electionMs: { type: "uint64", id: 35, protoName: "election_ms" },
+                patienceMs: { type: "uint64", id: 36, protoName: "patience_ms" },
                 lacking: { rule: "repeated", type: "string", id: 60 },
                 laggingMembers: {
                   rule: "repeated",
