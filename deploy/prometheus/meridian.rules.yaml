@@ -51,6 +51,13 @@ groups:
         annotations:
           summary: "{{ $labels.node }} has a slow disk"
           description: Stop other work on the disk, or move to a faster one.
+      - alert: MeridianSiteSlow
+        expr: meridian_alarm{kind="site-slow"} == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} has slow links, and avoids the lead"
+          description: Check the links of its site for lost or delayed packets.
       - alert: MeridianSyncsSlow
         expr: histogram_quantile(0.99, rate(meridian_disk_sync_duration_seconds_bucket[5m])) > 0.5
         for: 5m

@@ -27,6 +27,8 @@ tests:
         values: 1x24
       - series: meridian_alarm{kind="disk-slow",node="apac-3"}
         values: 1x24
+      - series: meridian_alarm{kind="site-slow",node="apac-3"}
+        values: 1x24
       - series: meridian_alarm{kind="dns-failing",node="apac-3"}
         values: 1x24
       - series: meridian_alarm{kind="disk-low",node="apac-3"}
@@ -47,6 +49,13 @@ tests:
             exp_annotations:
               summary: apac-3 has a slow disk
               description: Stop other work on the disk, or move to a faster one.
+      - eval_time: 6m
+        alertname: MeridianSiteSlow
+        exp_alerts:
+          - exp_labels: { kind: site-slow, node: apac-3, severity: warning }
+            exp_annotations:
+              summary: apac-3 has slow links, and avoids the lead
+              description: Check the links of its site for lost or delayed packets.
       - eval_time: 6m
         alertname: MeridianSyncsSlow
         exp_alerts:
