@@ -18,6 +18,7 @@ export const viewUsers: readonly string[] = [
   "doors/src/node/request-router",
   "region/src/partition-monitor",
   "replica/src/health/site-pace",
+  "server/src/router/forwarded-watch",
   "server/src/router/router",
   "serving/src/changes/change-follower",
   "serving/src/platform/other-clusters",

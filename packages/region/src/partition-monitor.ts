@@ -1,3 +1,5 @@
+import { ListeningClock, patienceMsMin, Suspicion } from "@meridian/transport";
+
 /** How well a region is connected to the rest of the platform. */
 export type PartitionState = "CONNECTED" | "SUSPECT" | "ISOLATED" | "HEALING";
 
@@ -23,11 +25,6 @@ const eventsMax = 1_000;
 
 /** Interval between checks of the streams. */
 export const observePeriodMs = 250;
-/**
- * Decay factor applied to the longest recent delay on each check, giving a half-life of eight
- * seconds.
- */
-const delayKept = 0.98;
 
 /** The states, ordered by their protobuf enum values. */
 export const partitionStates: readonly PartitionState[] = [
@@ -60,14 +57,15 @@ export class PartitionMonitor {
    */
   #provenAtMs = -Infinity;
   #lateMs = 0;
-  /** The longest recent delay of a check. */
-  #delayMs = 0;
+  readonly #time: ListeningClock;
+  readonly #suspicion = new Suspicion();
 
   constructor(thresholds: PartitionThresholds, nowMs: number) {
     this.#thresholds = thresholds;
     this.#sinceMs = nowMs;
     this.#startedAtMs = nowMs;
     this.#lookedAtMs = nowMs;
+    this.#time = new ListeningClock({ nowMs: () => this.#lookedAtMs }, observePeriodMs);
   }
 
   get state(): PartitionState {
@@ -104,18 +102,26 @@ export class PartitionMonitor {
 
   /** Returns how much of the silence since `provenAtMs` may be caused by this node's own delays. */
   #excusedMs(provenAtMs: number, nowMs: number): number {
-    const lateMs = Math.max(0, nowMs - this.#lookedAtMs - observePeriodMs);
-    this.#lookedAtMs = nowMs;
+    const lateMs = this.#tick(nowMs);
     if (provenAtMs > this.#provenAtMs) this.#lateMs = 0;
     this.#provenAtMs = Math.max(this.#provenAtMs, provenAtMs);
     this.#lateMs += Math.min(lateMs, nowMs - provenAtMs);
-    this.#delayMs = Math.max(lateMs, this.#delayMs * delayKept);
-    return this.#lateMs + Math.min(this.#delayMs, this.#thresholds.isolatedMs);
+    const { suspectMs, isolatedMs } = this.#thresholds;
+    this.#suspicion.stalled(Math.min(lateMs, suspectMs), this.#time.nowMs());
+    const addedMs = this.#suspicion.patienceMs(this.#time.nowMs()) - patienceMsMin;
+    // With more, a stall could pass for the end of an isolation.
+    return this.#lateMs + Math.min(addedMs, isolatedMs - suspectMs);
+  }
+
+  /** Returns how late a check is. */
+  #tick(nowMs: number): number {
+    this.#lookedAtMs = nowMs;
+    return this.#time.tick();
   }
 
   /** Adopts the leader's state. Followers do not compute their own. */
   adopt(state: PartitionState, nowMs: number): void {
-    this.#lookedAtMs = nowMs;
+    this.#tick(nowMs);
     if (state === this.#state) return;
     this.#state = state;
     this.#sinceMs = nowMs;

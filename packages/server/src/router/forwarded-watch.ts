@@ -2,7 +2,6 @@ import { ownerOf } from "@meridian/client/rules";
 import {
   type ClusterMember,
   encodeRefusal,
-  inStep,
   type LoneWatch,
   type Principal,
   type Refusal,
@@ -11,6 +10,7 @@ import {
 import {
   type AnswerMemory,
   type Flow,
+  isSilence,
   largeAnswerBytes,
   type WatchStream,
 } from "@meridian/transport";
@@ -39,12 +39,6 @@ export interface WatchRoute {
 const openingMs = 10_000;
 /** Maximum bytes of events that the caller may leave unread. */
 const bufferedBytesMax = 8 * 1024 * 1024;
-/** Interval at which the serving member's health is looked up. */
-const lookMs = 1_000;
-/** Number of looks in a row at a silent, suspected member after which the watch ends. */
-const silentLooksMax = 3;
-/** The same for a member that answers, but has no leader. An election takes less. */
-const unfitLooksMax = 10;
 
 const unread: Refusal = {
   code: "OVERLOADED",
@@ -52,9 +46,8 @@ const unread: Refusal = {
 };
 
 /**
- * A watch that a member of another cluster serves. If that member loses its leader and another has
- * one, the watch goes on there. If it is lost, the watch ends as it does when its own node is lost:
- * the caller resumes from its last token.
+ * A watch that a member of another cluster serves. If that member is lost, or loses its leader, the
+ * watch goes on at another. If there is none, it ends, and the caller resumes from its last token.
  */
 export class ForwardedWatch implements LoneWatch {
   readonly #route: WatchRoute;
@@ -63,8 +56,6 @@ export class ForwardedWatch implements LoneWatch {
   readonly #over = new AbortController();
   /** Counts the events that the caller has not read. Undefined while they have been few. */
   #memory: AnswerMemory | undefined;
-  #silentLooks = 0;
-  #unfitLooks = 0;
   /** The last cluster with a member whose release takes no forwarded calls. */
   #older: string | undefined;
 
@@ -162,14 +153,13 @@ export class ForwardedWatch implements LoneWatch {
       const frames = line.channel.forwardWatch({
         onFrame: (frame) => {
           if (abandoned.aborted) return;
-          stopLooks ??= inStep(this.#ways.clock, lookMs, () => this.#look(member));
+          stopLooks ??= member.whenUnfit((hasSpare) => {
+            this.#finish(hasSpare ? left(member) : lost(member));
+          });
           resolve();
           this.#deliver(frame);
         },
-        onPart: () => {
-          this.#silentLooks = 0;
-          member.heard();
-        },
+        onPart: () => member.heard(),
         onClose: (error) => {
           line.release();
           this.#over.signal.removeEventListener("abort", cancel);
@@ -178,7 +168,9 @@ export class ForwardedWatch implements LoneWatch {
             return reject(isUnimplemented(error) ? olderMember(member) : (error ?? lost(member)));
           }
           stopLooks();
-          this.#finish(error);
+          const isGone =
+            error instanceof MeridianError && (isSilence(error) || isUnavailable(error.code));
+          this.#finish(isGone ? left(member) : error);
         },
       });
       abandoned.addEventListener("abort", cancel);
@@ -189,7 +181,6 @@ export class ForwardedWatch implements LoneWatch {
 
   #deliver(frame: IWatchResponse): void {
     const { stream, flow } = this.#route;
-    this.#silentLooks = 0;
     if (this.#over.signal.aborted) return;
     const refusal = this.#refuseEvents(frame);
     if (refusal !== undefined) return this.close(refusal);
@@ -200,18 +191,6 @@ export class ForwardedWatch implements LoneWatch {
     if (bufferedBytes > bufferedBytesMax || !this.#memory.ask(bufferedBytes)) this.close(unread);
   }
 
-  #look(member: Serving): void {
-    const members = this.#ways.others.membersOf(member.cluster);
-    const now = members.find((it) => it.node === member.node);
-    this.#unfitLooks = now?.isFit === true ? 0 : this.#unfitLooks + 1;
-    this.#silentLooks = now?.isSuspected === false ? 0 : this.#silentLooks + 1;
-    if (this.#unfitLooks > 1 && members.some(({ isFit }) => isFit)) {
-      return this.#finish(new MeridianError("MOVED", `${member.node} cannot serve the watch`));
-    }
-    if (this.#unfitLooks >= unfitLooksMax) return this.#finish(lost(member));
-    if (this.#silentLooks >= silentLooksMax) this.#finish(lost(member));
-  }
-
   #finish(error: Error | undefined): void {
     if (this.#over.signal.aborted) return;
     this.onClose();
@@ -220,6 +199,11 @@ export class ForwardedWatch implements LoneWatch {
 }
 
 type Serving = ClusterMember & { readonly cluster: string };
+
+/** The end after which the router opens the watch again. */
+function left({ node }: ClusterMember): MeridianError {
+  return new MeridianError("MOVED", `${node} cannot serve the watch`);
+}
 
 function lost({ node }: ClusterMember): MeridianError {
   const message = `${node} stopped serving the watch: resume it from the last token`;

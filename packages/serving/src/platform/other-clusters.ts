@@ -58,6 +58,11 @@ export interface ClusterMember {
   heard(): void;
   /** Watches a stream to the member. */
   attend(options: VigilOptions): Vigil;
+  /**
+   * Probes the member until the returned function is called. Calls `leave` when another way is
+   * better, or when no election explains that this one is unfit.
+   */
+  whenUnfit(leave: (hasSpare: boolean) => void): () => void;
 }
 
 /** Sends a request to one member. `signal` aborts when the attempt is abandoned. */
@@ -395,7 +400,18 @@ export class OtherClusters {
       channel: this.#options.channelTo?.(address) ?? crash("a node without channels knows none"),
       heard: () => contact.heard(),
       attend: (options) => new Vigil(this.view, contact, options),
+      whenUnfit: (leave) => this.view.listen(() => this.#examine(contact, leave)),
     };
+  }
+
+  #examine(contact: Contact, leave: (hasSpare: boolean) => void): void {
+    const [{ view }, { cluster }] = [this, contact.way];
+    view.use(cluster);
+    view.doubt(cluster, contact);
+    const isNeedless =
+      !view.waysTo(cluster).includes(contact) && view.standingOf(cluster) === "led";
+    if (isNeedless || contact.isSilent("overdue", contact.outdoneMs)) leave(true);
+    else if (contact.silentMs >= silentMs || contact.leaderlessMs >= 2 * silentMs) leave(false);
   }
 }
 

@@ -48,17 +48,23 @@ export class Retry {
     return Math.min(this.#bounds.maxMs, this.#bounds.minMs * 1.5 ** this.attempts);
   }
 
-  /** Runs `task` after the next delay, in place of a pending one. `askedMs` is a server's wish. */
+  /** Draws the next delay. `askedMs` is a server's wish. */
+  nextMs(askedMs: number = 0): number {
+    const delayMs = Math.max(askedMs, this.ceilingMs * (0.5 + this.#world.random() / 2));
+    this.attempts += 1;
+    return delayMs;
+  }
+
+  /** Runs `task` after the next delay, in place of a pending one. */
   later(task: () => void, askedMs: number = 0): void {
     this.cancel();
-    const delayMs = Math.max(askedMs, this.ceilingMs * (0.5 + this.#world.random() / 2));
+    const delayMs = this.nextMs(askedMs);
     const run = (): void => {
       this.cancel();
       task();
     };
     const stops = [this.#world.after(delayMs, run), this.#world.onLeader?.(run)];
     this.#cancel = () => stops.forEach((stop) => stop?.());
-    this.attempts += 1;
   }
 
   /** Resolves after the next delay. */

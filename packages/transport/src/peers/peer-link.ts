@@ -7,6 +7,7 @@ import type { PeerConnection, PeerConnector } from "./peer-connector.ts";
 import { peerFrameBytes, splitPeerFrame } from "./peer-frame-size.ts";
 import type { PeerFrame } from "./peer.ts";
 import { saysDeparted, saysSuperseded } from "./foreign-peer.ts";
+import { Retry } from "../liveness/retry.ts";
 
 /** Frames of at least this size may keep a slow link busy; see `Pulse`. */
 const largeFrameBytes = 128 * 1024;
@@ -53,12 +54,11 @@ export class PeerLink {
   readonly #to: string;
   readonly #options: PeerLinkOptions;
   readonly #packer: EntryPacker;
+  readonly #retry: Retry;
   #connection: PeerConnection | undefined;
   #open = false;
-  #cancelPause: (() => void) | undefined;
   #waiting: PeerFrame[] = [];
   #waitingBytes = 0;
-  #attempts = 0;
   /** Whether frames were lost that `onPeerDown` has not reported yet. */
   #lost = false;
   /**
@@ -74,6 +74,9 @@ export class PeerLink {
     this.#to = to;
     this.#options = options;
     this.#packer = packer;
+    const { clock, random, limits } = options;
+    const bounds = { minMs: limits.backoffMsMin, maxMs: limits.backoffMsMax };
+    this.#retry = new Retry({ after: (ms, task) => clock.after(ms, task), random }, bounds);
   }
 
   /** Whether frames are sent without waiting for a connection. */
@@ -88,7 +91,7 @@ export class PeerLink {
 
   send(frame: PeerFrame): void {
     if (this.#closed) return;
-    if (this.#cancelPause !== undefined) {
+    if (this.#retry.isPending) {
       this.#lost = true;
       return;
     }
@@ -99,19 +102,19 @@ export class PeerLink {
 
   /** Connects in advance, so that the first frame need not wait. */
   open(): void {
-    if (!this.#closed && this.#cancelPause === undefined) this.#connection ??= this.#connect();
+    if (!this.#closed && !this.#retry.isPending) this.#connection ??= this.#connect();
   }
 
   /** Skips the current backoff, because the peer is known to be up. */
   retry(): void {
-    if (this.#cancelPause === undefined) return;
-    this.#cancelPause();
+    if (!this.#retry.isPending) return;
+    this.#retry.cancel();
     this.#resume();
   }
 
   close(): void {
     this.#closed = true;
-    this.#cancelPause?.();
+    this.#retry.cancel();
     this.#drop();
   }
 
@@ -157,7 +160,7 @@ export class PeerLink {
     this.#broke = false;
     // A connection counts as accepted by the peer only once it has stayed open for a while.
     clock.after(limits.backoffMsMax, () => {
-      if (this.#connection === connection) this.#attempts = 0;
+      if (this.#connection === connection) this.#retry.reset();
     });
     const waiting = this.#takeWaiting();
     this.#reportLoss();
@@ -166,13 +169,12 @@ export class PeerLink {
 
   #failed(connection: PeerConnection, error: Error, isRefused = false): void {
     if (this.#connection !== connection) return;
-    checkInvariant(this.#cancelPause === undefined, "a link has no connection during its backoff");
+    checkInvariant(!this.#retry.isPending, "a link has no connection during its backoff");
     const isGone = isRefused && this.#broke;
     this.#broke = this.#open;
     if (this.#open || this.#takeWaiting().length > 0) this.#lost = true;
     this.#drop();
-    const { clock } = this.#options;
-    this.#cancelPause = clock.after(this.#backoffMs(), () => this.#resume());
+    this.#retry.later(() => this.#resume());
     this.#options.onFailure?.(this.#to, error);
     if (saysDeparted(error)) this.#options.onDismissed?.(this.#to);
     if (saysSuperseded(error)) this.#options.onSuperseded?.(this.#to);
@@ -180,18 +182,10 @@ export class PeerLink {
   }
 
   #resume(): void {
-    this.#cancelPause = undefined;
     // If frames were lost, the sender will resend them, and the connection should be ready by then.
     // If the connection broke, this attempt shows whether the peer is gone, which other components
     // need to know.
     if (this.#lost || this.#broke) this.#connection ??= this.#connect();
-  }
-
-  #backoffMs(): number {
-    const { limits, random } = this.#options;
-    const ms = Math.min(limits.backoffMsMin * 2 ** this.#attempts, limits.backoffMsMax);
-    this.#attempts += 1;
-    return ms * (0.5 + random() / 2);
   }
 
   #drop(): void {
