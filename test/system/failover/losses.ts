@@ -20,16 +20,19 @@ export async function losses(layout: Layout, count: number): Promise<void> {
   const observer = await sites.client("europe");
   await observer.create(zone + counter);
   // The plain callers of `ZoneLoad` resume their watches. These must not need that.
-  const watches = entrances.map((it) => new GenericClient(sites.address(it)).watch(zone + counter));
+  const watches = entrances.flatMap((region) => {
+    const client = new GenericClient(sites.address(region));
+    return [{}, { consistency: "CONSISTENCY_STRICT" }].map((it) =>
+      client.watch(zone + counter, it),
+    );
+  });
   await until("the watches have begun", 30_000, () => watches.every((it) => it.token) || undefined);
   using load = await ZoneLoad.prepare(sites, "europe", zone);
   const writers = new Writers();
   const protocols = [sdk, plain, zookeeper, etcd].map((protocol) => counting(protocol, writers));
   await Promise.all(entrances.map((region) => load.add(region, protocols, ["lock", "watch"])));
   const assertNoError = (when: string): void => {
-    const ends = watches.flatMap(({ code }, at) =>
-      code ? `watch at ${entrances[at]}: ${code}` : [],
-    );
+    const ends = watches.flatMap(({ code }, at) => (code ? `watch ${at}: ${code}` : []));
     const errors = [...load.failures, ...writers.failures, ...ends];
     assert.deepEqual({ [when]: errors }, { [when]: [] });
   };

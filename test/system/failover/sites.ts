@@ -34,6 +34,9 @@ const ports: Readonly<Record<string, number>> = { node: 7_400, zookeeper: 2_181,
 /** The variants of the fleet. */
 export interface Layout {
   readonly hasWitness?: boolean;
+  /** The command with which the nodes first start, if it is not the one of this build. */
+  readonly program?: string;
+  readonly sessionTimeoutMs?: number;
   readonly failback?: { readonly dwellMs: number };
 }
 
@@ -49,7 +52,7 @@ export interface Ailment {
  */
 export class Sites implements Entrances, AsyncDisposable {
   readonly scratch = new Scratch("failover");
-  readonly sessionTimeoutMs = 12_000;
+  readonly sessionTimeoutMs: number;
   readonly #wan: Wan<string>;
   readonly #layout: Layout;
   readonly #file = join(this.scratch.path, "fleet.yaml");
@@ -58,6 +61,7 @@ export class Sites implements Entrances, AsyncDisposable {
   private constructor(wan: Wan<string>, layout: Layout) {
     this.#wan = wan;
     this.#layout = layout;
+    this.sessionTimeoutMs = layout.sessionTimeoutMs ?? 12_000;
   }
 
   /** Resolves when east leads. */
@@ -67,7 +71,7 @@ export class Sites implements Entrances, AsyncDisposable {
     const sites = new Sites(wan, layout);
     await sites.shape({});
     writeFileSync(sites.#file, JSON.stringify(sites.#fleet()));
-    for (const region of regions) sites.launch(region);
+    for (const region of regions) sites.launch(region, layout.program);
     for (const region of regions) await sites.lead(region);
     await sites.leadFromEast();
     await using client = await sites.client("asia");
@@ -79,10 +83,10 @@ export class Sites implements Entrances, AsyncDisposable {
     return `${this.#wan.addressOf(region)}:${ports[listener]}`;
   }
 
-  client(region: string): Promise<Meridian> {
+  client(region: string, sdk = { connect }): Promise<Meridian> {
     const deadlines = { deadlineMs, strictDeadlineMs: deadlineMs, connectDeadlineMs: deadlineMs };
     const { sessionTimeoutMs } = this;
-    return connect({ endpoints: [this.address(region)], sessionTimeoutMs, ...deadlines });
+    return sdk.connect({ endpoints: [this.address(region)], sessionTimeoutMs, ...deadlines });
   }
 
   status(region: string): Promise<IStatusResponse> {
@@ -122,8 +126,8 @@ export class Sites implements Entrances, AsyncDisposable {
   }
 
   /** Starts a node, with the data that it had. */
-  launch(region: string): void {
-    const server = [program, "server", "--fleet", this.#file, "--node", this.#nodeOf(region)];
+  launch(region: string, release = program): void {
+    const server = [release, "server", "--fleet", this.#file, "--node", this.#nodeOf(region)];
     const command = [...this.#wan.launcher(region), process.execPath, ...server];
     const log = join(this.scratch.path, `${region}.log`);
     this.#processes.set(region, new LoggedProcess(log, command));

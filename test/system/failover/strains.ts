@@ -29,6 +29,8 @@ export async function flood(forMs: number): Promise<void> {
     await sleep(forMs);
     await writers.stop();
     printFigure("flood", `${writers.acknowledged} writes, ${writers.failures.length} failed`);
+    const refusals = new Set(writers.failures.map((it) => it.replaceAll(/\d+/g, "N")));
+    printFigure("refusals", [...refusals].join("; "));
     assert.notEqual(writers.acknowledged, 0);
   });
   assert.equal(elections, 0);
