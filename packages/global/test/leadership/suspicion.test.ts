@@ -60,3 +60,13 @@ test("a leader that returns amid a vote, and spoils it, is replaced within a sec
   scene.heal();
   expect(await load(2_000)).toBeLessThan(1_000);
 });
+
+test("a leader offers tickets with the news of its election", async () => {
+  const { scene, group, of, load } = await sites("witness", 1);
+  const { replica } = group.member(of("secondary")[0]!);
+  const terms: (number | undefined)[] = [];
+  replica.listen({ onSoftState: () => replica.isLeader && terms.push(replica.ticket?.term) });
+  scene.isolate(...of("primary"));
+  await load(2_000);
+  expect(terms).toEqual([replica.soft.term]);
+});

@@ -58,7 +58,9 @@ export class WritePath {
    */
   get ticket(): IWriteTicket | undefined {
     const [{ queue, applier }, { term }] = [this.#parts, this.#member.soft];
-    if (queue.boundTerm !== term) return undefined;
+    // The news of an election goes out before the leader's first turn.
+    const isOwn = this.#member.isLeader && !this.#member.arbiter && !this.#options.witness;
+    if (queue.boundTerm !== term && !isOwn) return undefined;
     const [{ incarnation }, index] = [this.#options, applier.tree.appliedIndex];
     return { number: 0, incarnation, term, index, isApplied: false };
   }
