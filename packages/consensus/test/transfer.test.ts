@@ -117,3 +117,11 @@ test("a witness without a target steps down", () => {
   pass(solo, 12, ["b", "c"]);
   expect(solo.raft.status()).toMatchObject({ role: "follower", leader: undefined });
 });
+
+test("a witness does not wait out its long election timeout for a target that it has asked", () => {
+  const timing = { electionTicks: 40, electionJitterTicks: 0, heartbeatTicks: 2, leaseTicks: 10 };
+  const solo = established({ configuration: witnessed, timing });
+  solo.accept("b", 1);
+  solo.accept("c", 1);
+  expect(urged(pass(solo, 15, ["c"]))).toEqual(["b", "c"]);
+});

@@ -38,7 +38,9 @@ export function tickTransfer(core: Core, leader: Leader): void {
   const { transfer, handOver } = leader;
   if (transfer !== undefined) {
     transfer.elapsed += 1;
-    if (transfer.elapsed < core.timing.electionTicks) return;
+    const { electionTicks, leaseTicks } = core.timing;
+    // A witness has the longest election timeout, and all writes wait while it leads.
+    if (transfer.elapsed < (core.isWitness && transfer.sent ? leaseTicks : electionTicks)) return;
     leader.transfer = undefined;
     handOver.tried.add(transfer.to);
   }
