@@ -70,3 +70,14 @@ test("a leader offers tickets with the news of its election", async () => {
   await load(2_000);
   expect(terms).toEqual([replica.soft.term]);
 });
+
+test("an earlier long stall leaves a failover well within the time that callers wait", async () => {
+  const { scene, group, of, load } = await sites("three", 1, 1_000);
+  scene.isolate(...of("primary"));
+  await load(1_700);
+  scene.heal();
+  await load(30_000);
+  expect(group.leader?.place.region).toBe("primary");
+  scene.isolate(...of("primary"));
+  expect(await load(4_000)).toBeLessThan(2_200);
+});

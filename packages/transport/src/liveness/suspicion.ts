@@ -4,6 +4,8 @@ export const patienceMsMin = 400;
 const missesMax = 4;
 /** A longer delay was an outage, and says nothing about the link or the process. */
 const delayMsMax = 2_000;
+/** A failover takes about this long, so it does not pay to expect longer delays for minutes. */
+const lastingMsMax = 1_000;
 
 /**
  * Decides how long a peer may be silent. The patience follows the link: it starts at four round
@@ -27,7 +29,7 @@ export class Suspicion {
   /** Records that a sign of life has arrived `lateMs` after it was due. */
   delayed(lateMs: number, nowMs: number): void {
     this.#recent.add(lateMs, nowMs);
-    this.#lasting.add(lateMs, nowMs);
+    if (lateMs <= delayMsMax) this.#lasting.add(Math.min(lateMs, lastingMsMax), nowMs);
   }
 
   /** Records that this process stood still. Its peers often share the cause. */
@@ -37,7 +39,9 @@ export class Suspicion {
 
   /** The silence after which to suspect a peer that gives a sign of life every `paceMs`. */
   patienceMs(nowMs: number, paceMs: number = 0): number {
-    const lateMs = Math.max(missesMax * this.#recent.at(nowMs), 2 * this.#lasting.at(nowMs));
+    const lastingMs = this.#lasting.at(nowMs);
+    const marginMs = Math.min(lastingMs, patienceMsMin);
+    const lateMs = Math.max(missesMax * this.#recent.at(nowMs), lastingMs + marginMs);
     const usualMs = missesMax * Math.max(paceMs, this.roundTripMs ?? 0);
     return Math.max(patienceMsMin, usualMs, paceMs + lateMs);
   }
