@@ -568,9 +568,15 @@ export class GroupMember implements ServingNode {
     return memberStatus(this, facts);
   }
 
-  /** Transfers leadership before `stop`, if this member is the leader; see `LeadershipTransfer`. */
+  /** Transfers leadership, if this member is the leader; see `LeadershipTransfer`. */
   async handOver(leaving: readonly string[] = []): Promise<void> {
     await this.#transfer.handOver(leaving, this.health.poorLeaders);
+  }
+
+  /** Passes the lead and the callers to other members, before `stop`. */
+  async retire(leaving: readonly string[] = []): Promise<void> {
+    await this.handOver(leaving);
+    await this.#transfer.drain();
   }
 
   /** Stops the member. Its storage may be closed afterwards. */

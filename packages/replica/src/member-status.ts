@@ -122,8 +122,8 @@ export function memberReport(member: ReportingMember, isLed: boolean): Report {
       isLed || member.quorumAgeMs === undefined ? 0 : Math.ceil(replica.contact.silenceMs),
     isolatedMs: mirrors ? Math.min(Math.ceil(member.ageMs(globalCluster)), ageMaxMs) : 0,
     heardRegions: heard.filter((origin) => !tree.isGroup(origin)),
-    // A region's answer may have to wait for other regions or a backend, which no ticket records.
-    ticket: member.place.tier === "global" ? replica.ticket : undefined,
+    // A backend may keep a write that the log lacks.
+    ticket: tier.barrier === undefined ? replica.ticket : undefined,
     quorumMs: quorumMs < Infinity ? Math.max(1, Math.round(quorumMs)) : 0,
   };
 }

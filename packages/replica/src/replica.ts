@@ -237,6 +237,10 @@ export class Replica implements PeerHandler {
     return this.#watch?.timeouts ?? failoverTimeouts(this.#options.timing);
   }
 
+  get unrepeatable(): WriteQueue["unrepeatable"] {
+    return this.#queue.unrepeatable;
+  }
+
   get soft(): SoftState {
     return this.#soft;
   }

@@ -10,7 +10,7 @@ import { etcdWork } from "./etcd-work.ts";
 import { Ledger } from "./ledger.ts";
 import { execute, plainWork, znode, zookeeperWork } from "./znode-work.ts";
 
-const faults = ["killed", "silent", "paused", "transfer", "cut link", "detour"] as const;
+const faults = ["killed", "silent", "paused", "transfer", "cut link", "detour", "stopped"] as const;
 const siteRegions = ["east", "europe", "central"];
 /** The last region has no voter. */
 const regions = [...siteRegions, "apac"];
@@ -164,7 +164,7 @@ class Run implements Setting {
     for (const client of this.#clients.keys()) {
       const isHit = [...nodes, ...this.#within(peer)].includes(client.name);
       client.mayFail = isHit && fault !== "transfer";
-      if (isHit && fault === "killed") this.#clients.delete(client);
+      if (isHit && ["killed", "stopped"].includes(fault)) this.#clients.delete(client);
     }
     switch (fault) {
       case "transfer":
@@ -185,8 +185,17 @@ class Run implements Setting {
         for (const clock of clocks) clock.pause();
         return () => clocks.forEach((clock) => clock.resume());
       }
+      case "stopped":
       case "killed":
-        for (const node of nodes) this.#groupOf(node).crash(node);
+        for (const node of nodes) {
+          const group = this.#groupOf(node);
+          if (fault === "killed") group.crash(node);
+          else {
+            // Its callers hear that it has given their writes up, before their connections end.
+            group.member(node).stop();
+            scene.clock.after(150, () => group.crash(node));
+          }
+        }
         return async () => {
           for (const node of nodes) await this.#groupOf(node).boot(node);
         };

@@ -123,6 +123,11 @@ export class WriteQueue {
     return this.#hasRecorded ? writes.map(({ traceparent }) => traceparent) : undefined;
   }
 
+  /** The pending writes that their callers could not send again. */
+  get unrepeatable(): readonly PendingWrite[] {
+    return this.#order.filter(({ settled, repeatable }) => !settled && !repeatable);
+  }
+
   get size(): number {
     return this.#order.length - this.#settledCount;
   }

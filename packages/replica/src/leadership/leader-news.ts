@@ -45,6 +45,11 @@ export class LeaderNews {
     });
   }
 
+  /** Whether any process probes this member now. */
+  get isHolding(): boolean {
+    return this.#held.size > 0;
+  }
+
   /** Answers all probes. */
   release(): void {
     for (const release of this.#held) release();

@@ -4,14 +4,18 @@ import type {
   ITransferLeadershipRequest,
   ITransferLeadershipResponse,
 } from "@meridian/wire";
-import { type Clock, every } from "@meridian/serving";
+import { type Clock, every, sleep } from "@meridian/serving";
 import type { Membership } from "../membership/membership.ts";
 import type { Replica } from "../replica.ts";
 
 /** Time after which a transfer is aborted, and the group continues as before. */
 const transferMaxMs = 10_000;
-/** Maximum time that a stopping member waits for its successor. */
+/** Maximum time that a stopping member waits for its successor, and then for its writes. */
 const handOverMaxMs = 2_000;
+/**
+ * Time for the callers in its region to learn that a member stops, and for their calls to arrive.
+ */
+const noticeMs = 100;
 const pollMs = 20;
 
 /** Performs planned leadership transfers at an operator's request. */
@@ -93,6 +97,16 @@ export class LeadershipTransfer {
     });
     if (isStarted) await this.#nextLeader(this.#clock.nowMs(), handOverMaxMs);
     return isStarted;
+  }
+
+  /** Sends the callers of a member that is about to stop away, and finishes their writes. */
+  async drain(): Promise<void> {
+    if (!this.#membership.retire() && this.#replica.unrepeatable.length === 0) return;
+    await sleep(this.#clock, noticeMs);
+    const [writes, untilMs] = [this.#replica.unrepeatable, this.#clock.nowMs() + handOverMaxMs];
+    // oxlint-disable-next-line no-await-in-loop -- this polls
+    do await sleep(this.#clock, pollMs);
+    while (writes.some(({ settled }) => !settled) && this.#clock.nowMs() < untilMs);
   }
 
   /** Rejects the calls that are waiting for a transfer. */

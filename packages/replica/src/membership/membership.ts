@@ -13,7 +13,14 @@ import {
   MeridianError,
 } from "@meridian/wire";
 import { baseName } from "@meridian/wire/member-name";
-import { type Clock, every, type Log, type Place, type TopologyNode } from "@meridian/serving";
+import {
+  type Clock,
+  every,
+  type Log,
+  type Place,
+  silentMs,
+  type TopologyNode,
+} from "@meridian/serving";
 import { LeaderNews } from "../leadership/leader-news.ts";
 import type { RecentLeader } from "../leadership/recent-leader.ts";
 import { currentTopology } from "./current-topology.ts";
@@ -64,6 +71,7 @@ export class Membership implements MembershipHandlers {
   #isWrittenDown = false;
   readonly #news: LeaderNews;
   #waiters = 0;
+  #isRetired = false;
   #stopped = false;
 
   constructor(replica: Replica, options: MembershipOptions) {
@@ -100,10 +108,19 @@ export class Membership implements MembershipHandlers {
   }
 
   async members(_?: Caller, known?: IMembersRequest): Promise<Encodable<IMembersResponse>> {
-    const heldMs = await this.#news.hold(known ?? {});
+    const heldMs = await this.#news.hold(this.#isRetired ? {} : (known ?? {}));
     // Probes come often, and listing the members is most of the work.
     const own = known?.waitMs ? this.#leadership() : this.#membership();
-    return { membership: { ...own, ...this.#options.report(), heldMs } };
+    const retired = this.#isRetired && { leader: "", leaderlessMs: silentMs };
+    return { membership: { ...own, ...this.#options.report(), ...retired, heldMs } };
+  }
+
+  /** Has other processes avoid this member, as one without a leader. Returns whether any listen. */
+  retire(): boolean {
+    const { isHolding } = this.#news;
+    this.#isRetired = true;
+    this.#news.release();
+    return isHolding;
   }
 
   /**

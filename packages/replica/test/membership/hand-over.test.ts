@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Scene } from "../harness/index.ts";
+import { beginCall, Scene } from "../harness/index.ts";
 
 const plan = { cluster: "us-west", voters: 3 };
 
@@ -26,4 +26,33 @@ test("a leader does not hand over to members that stop with it, nor to silent on
   expect(group.leader?.place.node).toBe(second);
   await scene.clock.settled(leader.handOver());
   expect(group.leader?.place.node).toBe(second);
+});
+
+test("a follower that stops sends its callers away, and first finishes their writes", async () => {
+  const scene = new Scene(7, [plan]);
+  const group = await scene.group(plan);
+  const [leader, follower] = [await group.led(), group.followers[0]!];
+  scene.link([leader.place.node], [follower.place.node], { delayMs: 150 });
+  await scene.run(2_000);
+  scene.join("caller");
+  const channel = scene.network.openChannel("caller", follower.place.node);
+  const known = { term: leader.replica.soft.term, hasLeader: true, waitMs: 5_000 };
+  const probe = channel.members({ deadlineMs: 1_000 }, known);
+  await scene.run(50);
+  const { appliedIndex } = follower.tree;
+  beginCall({ create: { path: "/regions/us-west/a" } }, { at: follower });
+  await scene.clock.settled(follower.retire());
+  expect(follower.tree.appliedIndex).toBe(appliedIndex + 1);
+  expect((await scene.clock.settled(probe)).membership).toMatchObject({ leader: "" });
+});
+
+test("a member of a region offers tickets", async () => {
+  const scene = new Scene(8, [plan]);
+  const leader = await (await scene.group(plan)).led();
+  scene.join("caller");
+  const probe = scene.network
+    .openChannel("caller", leader.place.node)
+    .members({ deadlineMs: 1_000 });
+  const { membership } = await scene.clock.settled(probe);
+  expect(membership?.ticket?.term).toBe(leader.replica.soft.term);
 });

@@ -125,7 +125,7 @@ export async function startServer(
     async retire(leaving) {
       isRetired = true;
       grpc.setServing(false);
-      await member?.handOver(leaving);
+      await member?.retire(leaving);
     },
   };
 }

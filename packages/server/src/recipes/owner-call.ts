@@ -54,7 +54,7 @@ export class OwnerCalls {
   ): Promise<Out | undefined> {
     const { others, lineTo, clock } = this.#ways;
     const deadlineAtMs = clock.nowMs() + Math.min(answerMs, caller.deadlineMs ?? answerMs);
-    const bounds = { deadlineAtMs, signal: caller.signal, isRepeatable: false };
+    const bounds = { deadlineAtMs, signal: caller.signal, isRepeatable: false, hasFallback: true };
     try {
       const answer = await others.call(
         cluster,

@@ -103,6 +103,9 @@ export class Forwarder {
         const { response, servedBy = {} } = await line.channel.forward({ ...call, ticket }, limits);
         if (ticket?.isApplied && response?.error) throw MeridianError.fromWire(response.error);
         const reply = { response: response ?? {}, servedBy, isAudited: !isRead };
+        // A member that stops or loses its leader does not know the fate, but another may.
+        if (ticket && codeOf(reply) === "UNKNOWN")
+          throw MeridianError.fromWire(response?.error ?? {});
         return this.#checked(reply, member, cluster, isRead);
       } catch (error) {
         isOlder ||= isUnimplemented(error);

@@ -88,6 +88,8 @@ export interface ClusterCallOptions {
    * If its member is lost, another then tells what became of it.
    */
   readonly takesTicket?: boolean;
+  /** Whether the caller can go on after UNKNOWN, so that it need not wait for a deposed leader. */
+  readonly hasFallback?: boolean;
   /** Whether the caller need not know if the request was applied, so that UNKNOWN never results. */
   readonly isRead?: boolean;
   /**
@@ -333,7 +335,7 @@ export class OtherClusters {
     // A call that cannot move on gives its member time to find the leader and learn its fate.
     const isHopeless = (): boolean => {
       if (view.isClosed || member.isSilent("lost") || member.outdoneMs >= silentMs) return true;
-      if (ticket !== undefined)
+      if (ticket !== undefined || options.hasFallback === true)
         return member.isBehind && isOutdone(member, clock.nowMs() - sinceMs);
       const mayMove = isRepeatable && (member.isSuspected || isOutdone(member, Infinity));
       return mayMove && this.#ranked(cluster, tried, options).some(isReady);

@@ -12,11 +12,11 @@ export const ticketBase: number = 2 ** 52;
  * gets none: it outlives the leader, and learns the write's fate by itself.
  */
 export function ticketFor(
-  { way, report, isDetour, isFit }: Contact,
+  { way, report, isDetour }: Contact,
   region: string,
   random: () => number,
 ): IWriteTicket | undefined {
-  if (report.ticket === undefined || isDetour || !isFit) return undefined;
+  if (report.ticket === undefined || isDetour) return undefined;
   if (way.region === region && report.leader !== way.node) return undefined;
   return { ...report.ticket, number: ticketBase + 1 + Math.floor(random() * (ticketBase - 2)) };
 }

@@ -15,7 +15,7 @@ function platform(
   const dead = new Set<string>();
   const leaderless = new Set<string>();
   const refusals = new Map<string, MeridianErrorCode>();
-  const seen = { probes: 0, detourProbes: 0, requests: [] as string[] };
+  const seen = { probes: 0, detourProbes: 0, tickets: 0, requests: [] as string[] };
   const reach = async (node: string, { deadlineMs = 0 }: CallOptions): Promise<void> => {
     const isFrozen = frozen.has(node);
     await sleep(far, isFrozen ? deadlineMs : (roundTripsMs[node] ?? 0));
@@ -55,6 +55,7 @@ function platform(
       "global",
       async ({ address: node }, given) => {
         seen.requests.push(node);
+        if (given.ticket) seen.tickets += 1;
         await reach(node, given);
         const refusal = refusals.get(node);
         if (refusal !== undefined) throw new MeridianError(refusal, "refused");
@@ -277,4 +278,12 @@ test("a write's response is not fetched by a detour, whose end may ignore ticket
   await warm();
   frozen.add("us1");
   expect([await call({ takesTicket: true }), seen.requests]).toEqual(["UNKNOWN", ["us1"]]);
+});
+
+test("a write to a far member takes a ticket even while that has no leader", async () => {
+  const { call, warm, leaderless, seen } = platform({ us1: 80 }, { leader: "us1" });
+  leaderless.add("us1");
+  await warm();
+  await call({ takesTicket: true });
+  expect(seen.tickets).toBe(1);
 });

@@ -1,5 +1,5 @@
-import { largeAnswerBytes, largeMessageBytes } from "@meridian/transport";
-import type { Encodable, IRelayedCaller } from "@meridian/wire";
+import { largeAnswerBytes, largeMessageBytes, silentMs } from "@meridian/transport";
+import { type Encodable, type IRelayedCaller, MeridianError } from "@meridian/wire";
 import type { Clock, Settlement } from "@meridian/serving";
 import { admissionOf } from "../../store-admission.ts";
 import { isRead } from "../calls/meaning.ts";
@@ -185,12 +185,17 @@ export class ForwardingService {
     caller: Encodable<IRelayedCaller>,
     request: Uint8Array,
   ): Promise<readonly Buffer[]> {
+    const earlyUntilMs = this.#clock.nowMs() + silentMs;
     return this.#lines.run(errand, (line, signal, ticket) => {
       return new Promise((resolve, reject) => {
         const cancel = (): void => (line.cancel(call), reject(signal.reason as Error));
         const onEnd = (error?: Error): void => {
           signal.removeEventListener("abort", cancel);
-          if (error !== undefined) reject(error);
+          if (error === undefined) return;
+          // A member that stops gives its calls up early, and another can complete them.
+          const mayMove = (ticket ?? errand.isRepeatable) && this.#clock.nowMs() < earlyUntilMs;
+          const isGivenUp = mayMove && error.message === refusal("timeout").message;
+          reject(isGivenUp ? new MeridianError("UNKNOWN", error.message) : error);
         };
         const call = line.begin({ ...caller, ticket }, { onMessage: resolve, onEnd }, request);
         signal.addEventListener("abort", cancel);
