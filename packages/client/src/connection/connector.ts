@@ -21,6 +21,7 @@ interface ConnectorEvents {
   pingIntervalMs(): number;
   /** See `NodeStreamEvents.restMs`. */
   restMs(): number;
+  waitedMs(): number;
   acknowledged(): number;
   /** Whether a stream is needed now or soon. */
   isWanted(): boolean;
@@ -84,6 +85,7 @@ export class Connector {
   #failedAtMs = -Infinity;
   #hasStalled = false;
   #isClosed = false;
+  #isLeaving = false;
   #isMoving = false;
   /**
    * The member that a busy node redirected this client to. The client leaves that member for the
@@ -179,14 +181,15 @@ export class Connector {
   }
 
   /**
-   * Asks the server to end the session. Returns false if there is no stream to send the request on.
+   * Asks the server to end the session, on this stream and on each later one. Returns false if
+   * there is no stream, and no node is reachable.
    */
   sayGoodbye(): boolean {
-    this.#isClosed = true;
-    const stream = this.#stream;
-    if (stream === undefined) return false;
+    if (this.#stream === undefined && this.isUnreachable) return false;
+    this.#isLeaving = true;
     // Even if the node has not answered the hello yet, it processes the hello before the goodbye.
-    stream.sayGoodbye();
+    this.#stream?.sayGoodbye();
+    this.attach();
     return true;
   }
 
@@ -232,12 +235,14 @@ export class Connector {
         onMoveAsked: (from, node) => void this.#moveAsAsked(from, node),
         onZones: (version) => events.onZones(version, place.address),
         onLeader: (from) => this.#considerLeaderLater(from),
+        waitedMs: () => events.waitedMs(),
         restMs: () => events.restMs(),
         acknowledged: () => events.acknowledged(),
       },
     });
     this.#stream = stream;
     stream.open();
+    if (this.#isLeaving) stream.sayGoodbye();
     if (this.#stream === stream) events.onReady();
   }
 
@@ -298,7 +303,7 @@ export class Connector {
    */
   #moveTo(node: string): boolean {
     const { runtime, events } = this.#options;
-    const contact = this.#contactOf(node);
+    const contact = this.#isLeaving ? undefined : this.#contactOf(node);
     if (contact === undefined || this.#attempts.picker.isShunned(contact)) return false;
     this.#preferred = node;
     this.#isMoving = true;

@@ -33,6 +33,8 @@ export interface NodeStreamEvents {
   onLeader(stream: NodeStream): void;
   /** Returns the interval between heartbeats if the client is idle, and otherwise 0. */
   restMs(): number;
+  /** See `VigilOptions.waitedMs`. */
+  waitedMs(): number;
   /** Returns the highest session sequence number up to which every response has arrived. */
   acknowledged(): number;
 }
@@ -155,6 +157,7 @@ export class NodeStream {
     this.#heartbeats = new Heartbeats(runtime, this, hello.sessionId !== 0, () => events.restMs());
     this.#vigil = new Vigil(view, view.contactOf(place), {
       limitMs: () => this.#limitMs(),
+      waitedMs: () => events.waitedMs(),
       isIdle: () => events.restMs() > this.pingIntervalMs,
       unhinderedMs: () =>
         runtime.nowMs() - pooled.transfers.heldUpUntilMs(this.#askedAtMs, pooled.heardAtMs),
@@ -217,6 +220,7 @@ export class NodeStream {
     if (this.#down) return;
     this.#flush();
     const acknowledged = this.#events.acknowledged();
+    this.#vigil.expect();
     this.#call?.send({ hello: undefined, requests: [], acknowledged, goodbye: true });
   }
 

@@ -24,6 +24,7 @@ import {
 } from "./request-error.ts";
 import { GLOBAL, settlingMsMax } from "../routing/route.ts";
 import { holdMinMs, Throttle } from "./throttle.ts";
+import { Goodbye } from "./goodbye.ts";
 
 /** Ping interval without a session. */
 const pingMs = 2_000;
@@ -35,8 +36,6 @@ const outageRetryMs = 1_000;
 const wireMax = 2 ** 32 - 1;
 /** Maximum request size. Servers refuse a frame of 4 MiB and end its stream. */
 const requestBytesMax = 3 << 20;
-/** Timeout for the servers to end a session when the client is closed. */
-const closeMs = 1_000;
 /** Time without a response after which the client asks its region whether it is cut off. */
 const doubtMs = 500;
 /**
@@ -71,7 +70,7 @@ export class Pipeline {
   #wantedUntilMs = -Infinity;
   /** A running score that is positive while more than a tenth of recent requests are writes. */
   #writeLead = 0;
-  #onGoodbye: () => void = () => undefined;
+  #goodbye: Goodbye | undefined;
   /** When a request last succeeded. */
   #workedAtMs = -Infinity;
   #busySinceMs = -Infinity;
@@ -104,9 +103,10 @@ export class Pipeline {
       events: {
         hello: () => this.#session?.hello() ?? sessionlessHello(context.region),
         pingIntervalMs: () => this.#session?.pingIntervalMs ?? pingMs,
+        waitedMs: () => this.waitedMs,
         restMs: () => (this.#isInUse || options.isWatching() ? 0 : this.#timeoutMs / 3),
         acknowledged: () => this.#outbox.acknowledged(this.#session?.current.acknowledged ?? 0),
-        isWanted: () => this.#isWanted(),
+        isWanted: () => this.#isWanted() || this.#goodbye !== undefined,
         isIdle: () => this.#outbox.isIdle,
         hasWritten: () => {
           const hasWritten = this.#writeLead > 0;
@@ -273,21 +273,18 @@ export class Pipeline {
   }
 
   /**
-   * Ends all open requests, and ends the session if a stream is available. With `isLeft`, the
+   * Ends all open requests, and ends the session if its cluster is reachable. With `isLeft`, the
    * session is not ended explicitly, and the servers detect its end on their own.
    */
   async close({ isLeft = false }: { readonly isLeft?: boolean } = {}): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    if (!isLeft && this.#session?.current.isOpen === true && this.#connector.sayGoodbye()) {
-      await new Promise<void>((resolve) => {
-        const waitMs = this.#options.hasLocalReads?.() === true ? settlingMsMax : closeMs;
-        const cancel = this.#context.runtime.after(waitMs, resolve);
-        this.#onGoodbye = () => {
-          cancel();
-          resolve();
-        };
-      });
+    if (!isLeft && this.#session?.current.isOpen === true && !this.#session.isExpired) {
+      const { runtime, pool } = this.#context;
+      const leastMs = this.#options.hasLocalReads?.() === true ? settlingMsMax : undefined;
+      this.#goodbye = new Goodbye(runtime, pool.view, this.name, leastMs);
+      if (!this.#connector.sayGoodbye()) this.#goodbye.end();
+      await this.#goodbye.ended;
     }
     this.#connector.close();
     this.#deadlines.clear();
@@ -333,6 +330,7 @@ export class Pipeline {
   }
 
   get #isInUse(): boolean {
+    if (this.#goodbye !== undefined) return true;
     return this.#outbox.count > 0 || this.#context.runtime.nowMs() < this.#wantedUntilMs;
   }
 
@@ -492,9 +490,10 @@ export class Pipeline {
     }
     this.#outbox.rewind();
     this.#throttle.rewind();
-    this.#onGoodbye();
-    if (this.#isClosed || error === undefined) return;
+    if (error === undefined) return;
     const end = endOfSession(error);
+    if (end !== undefined || isBarring(error.code)) this.#goodbye?.end();
+    if (this.#isClosed) return;
     if (end !== undefined && this.#session !== undefined) this.#expire(end);
     if (!isBarring(error.code)) return;
     this.#endAll(error);
@@ -563,6 +562,7 @@ export class Pipeline {
   }
 
   #onUnreachable(error: MeridianError): void {
+    this.#goodbye?.end();
     const why = this.#unavailable("no node is responding", error);
     for (const pending of this.#outbox.all()) {
       if (!pending.isFinal && !pending.isSettled) this.#giveUp(pending, why);

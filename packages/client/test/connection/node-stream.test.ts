@@ -47,6 +47,7 @@ function scene(
       onWatchEvents: () => undefined,
       onDown: () => undefined,
       onZones: () => undefined,
+      waitedMs: () => -1,
       restMs: () => 0,
       acknowledged: () => 0,
       ...events,

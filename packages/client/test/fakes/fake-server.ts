@@ -173,6 +173,7 @@ export class FakeStream {
     for (const request of frame.requests) this.#onRequest(request);
     if (!frame.goodbye) return;
     this.#server.fleet.cluster(this.#server.place.cluster).expire(this.#hello?.sessionId ?? 0);
+    this.sink.send({ farewell: refused("SESSION_EXPIRED").error });
     this.sink.close();
   }
 

@@ -175,6 +175,8 @@ test("a timeout that is none is refused, and nothing is sent", async () => {
 test("a client that is closed does nothing more, whatever is asked of it", async () => {
   const { fleet, client } = await attached();
   await fleet.runtime.until(client.close());
+  // The end of its stream is still on the way to the server.
+  await fleet.runtime.run(1_000);
   const path = "/regions/us-west/after";
   const codes = await Promise.all(
     [
@@ -221,4 +223,15 @@ test("a read after a write of the same session is ordered after it, answered or 
   const read = client.get("/global/a");
   const [, { text }] = await fleet.runtime.until(Promise.all([write, read]));
   expect(text).toBe("fresh");
+});
+
+test.each(["killed", "silent"])("closing ends the session although its node is %s", async (how) => {
+  const { fleet, client } = await attached();
+  await fleet.runtime.until(client.create("/global/e", "", { ephemeral: true }));
+  await fleet.runtime.run(20_000);
+  if (how === "killed") fleet.server("global-us-east-1").kill();
+  else fleet.server("global-us-east-1").isSilent = true;
+  fleet.cluster("global").leader = "global-eu-central-1";
+  await fleet.runtime.until(client.close());
+  expect(fleet.cluster("global").nodes.has("/global/e")).toBe(false);
 });

@@ -108,8 +108,8 @@ export class ClusterStream {
   /** Whether a member has the stream now. */
   #isAttached = false;
   #isAlone: boolean;
-  /** Whether the session is being ended. */
-  #isBound = false;
+  /** Once the session is being ended, until when another member may be asked to do that. */
+  #endsByMs: number | undefined;
   /** Whether a long response has arrived in part. */
   #isInParts = false;
   /** The leader that the member has named last. */
@@ -172,7 +172,8 @@ export class ClusterStream {
 
   /** Ends the session, not just the stream. `ended` is called afterwards. */
   goodbye(): void {
-    this.#isBound = true;
+    this.#endsByMs ??= this.#options.clock.nowMs() + (this.welcome?.timeoutMs ?? 0) / 3;
+    if (this.#node?.isRoundabout !== undefined) this.#vigil?.expect();
     this.flush();
     if (this.#isAttached) this.#stream?.send({ goodbye: true });
   }
@@ -214,10 +215,12 @@ export class ClusterStream {
 
   /** A read that is sent again must not see a later write of the session. */
   get #mayResume(): boolean {
-    if (this.#isBound || this.#isInParts || this.#older !== undefined) return false;
+    const { mayResume, clock } = this.#options;
+    if (mayResume === undefined || this.#isInParts || this.#older !== undefined) return false;
+    if (this.#endsByMs !== undefined) return clock.nowMs() < this.#endsByMs;
     const read = [...this.#open.values()].find(({ request }) => !request.sequence && !request.ping);
     const isOvertaken = read !== undefined && read.writesBefore < this.#lastSequence;
-    return !isOvertaken && this.#options.mayResume?.() === true;
+    return !isOvertaken && mayResume();
   }
 
   /**
@@ -274,7 +277,13 @@ export class ClusterStream {
     const { responseTimeoutMs = Infinity } = this.#options;
     if (node.isRoundabout === undefined && responseTimeoutMs === Infinity) return;
     const limitMs = () => (this.#isAttached && !this.#isLeaving ? Infinity : responseTimeoutMs);
-    this.#vigil = node.attend?.({ limitMs, onSilent });
+    let oldest: { readonly open: Open; readonly seenAtMs: number } | undefined;
+    const waitedMs = (): number => {
+      const [[open], nowMs] = [this.#open.values(), this.#options.clock.nowMs()];
+      if (open !== oldest?.open) oldest = open && { open, seenAtMs: nowMs };
+      return oldest === undefined ? -1 : nowMs - oldest.seenAtMs;
+    };
+    this.#vigil = node.attend?.({ limitMs, waitedMs, onSilent });
     this.#vigil?.expect();
   }
 
@@ -296,7 +305,8 @@ export class ClusterStream {
     try {
       this.#onFrame(frame);
       const isFar = this.#node?.isRoundabout !== undefined;
-      if (this.#isAttached && !this.#isLeaving) this.#vigil?.heard(isFar && this.#open.size > 0);
+      const owes = this.#open.size > 0 || this.#endsByMs !== undefined;
+      if (this.#isAttached && !this.#isLeaving) this.#vigil?.heard(isFar && owes);
       if (this.#stream?.drained === undefined) this.#options.visitor.onForwarded?.();
     } catch (error) {
       this.#fail(error);
@@ -339,7 +349,7 @@ export class ClusterStream {
     this.welcome = welcome;
     this.#leader = welcome.leader;
     this.jumps = welcome.jumps;
-    if (isResumed) return this.#isBound ? this.goodbye() : this.flush();
+    if (isResumed) return this.#endsByMs === undefined ? this.flush() : this.goodbye();
     this.#lastSequence = welcome.appliedSequence + sequenceGap;
     if (!welcome.hasWholeReads) {
       this.#older = new OlderNode((request, settle) => {

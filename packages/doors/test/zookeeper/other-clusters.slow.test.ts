@@ -362,3 +362,15 @@ test("writes and a lock in another cluster outlast the loss of its leader", asyn
   expect(platform.tree("global").stat(`${far.prefix}/a`)?.version).toBe(3);
   expect(platform.tree("global").stat(lock)).toBeDefined();
 });
+
+test("a session is closed although its member is lost meanwhile", async () => {
+  const platform = await livePlatform(3);
+  const door = await platform.door("us", "/global");
+  for (const name of platform.group("global").names) {
+    const client = await PlainClient.at(door, 20_000);
+    expect(await client.create("/lock", ephemeral)).toBe(0);
+    platform.scene.isolate(name);
+    await client.ask(opcode.closeSession);
+    platform.scene.heal();
+  }
+});

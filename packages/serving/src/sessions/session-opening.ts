@@ -214,7 +214,9 @@ export class SessionOpening {
     const unsettled = this.refuseUnsettled(known?.store || hello.store);
     if (unsettled !== undefined) return stream.farewell(unsettled);
     const isForeign = known?.store !== "" && hello.store !== "" && known?.store !== hello.store;
-    if (known === undefined || isForeign) return stream.farewell(expired(hello));
+    // A door that resumes a session to close it must show its clients a state without it.
+    if (known === undefined || isForeign)
+      return stream.farewell(expired(hello), this.#member.tree.appliedIndex);
     if (isSameSecret(known.secret, hello.secret)) return this.#welcome(stream, hello);
     stream.farewell(wrongSecret(hello));
   }

@@ -342,7 +342,7 @@ export class SessionStream
     if (this.#input.isOpen) this.#announce?.jumps();
   }
 
-  /** Ends the stream with a reason. `endIndex` is that of the entry that ended the session. */
+  /** Ends the stream with a reason. `endIndex` is an index by which the session had ended. */
   farewell(refusal: Refusal, endIndex: number = 0): void {
     if (this.#closed) return;
     const held = this.#holding;

@@ -10,6 +10,11 @@ export interface VigilOptions {
   readonly paceMs?: number;
   /** Whether no caller waits, so that the silence is worth neither probes nor a move. */
   readonly isIdle?: () => boolean;
+  /**
+   * Returns how long callers have waited without a result, or a negative number if none waits. A
+   * deposed leader still answers heartbeats.
+   */
+  readonly waitedMs?: () => number;
   /** Returns how long ago other data last held the stream up on its connection. */
   readonly unhinderedMs?: () => number;
   /** Called once. `isOutdone` means that another member will do better. */
@@ -28,6 +33,7 @@ export class Vigil {
   readonly contact: Contact;
   readonly #view: Liveness;
   readonly #options: VigilOptions;
+  readonly #startedAtMs: number;
   #sinceMs = Infinity;
   #unlisten: (() => void) | undefined;
   #isOver = false;
@@ -36,6 +42,7 @@ export class Vigil {
     this.#view = view;
     this.contact = contact;
     this.#options = options;
+    this.#startedAtMs = view.time.nowMs();
   }
 
   /** Records that the member owes an answer. Returns false if it did already. */
@@ -59,17 +66,18 @@ export class Vigil {
   }
 
   #look(): void {
-    if (this.#sinceMs === Infinity) {
+    const nowMs = this.#view.time.nowMs();
+    const waitedMs = Math.min(this.#options.waitedMs?.() ?? -1, nowMs - this.#startedAtMs);
+    if (this.#sinceMs === Infinity && waitedMs < 0) {
       this.#unlisten?.();
       this.#unlisten = undefined;
       return;
     }
     const { limitMs, paceMs = 0, isIdle, unhinderedMs, onSilent } = this.#options;
-    const silentMs = Math.min(
-      this.#view.time.nowMs() - this.#sinceMs,
-      unhinderedMs?.() ?? Infinity,
-    );
-    const isLeft = isIdle?.() !== true && this.#doubt(silentMs - paceMs);
+    const freeMs = unhinderedMs?.() ?? Infinity;
+    const silentMs = Math.min(nowMs - this.#sinceMs, freeMs);
+    const unservedMs = Math.max(silentMs - paceMs, Math.min(waitedMs, freeMs));
+    const isLeft = isIdle?.() !== true && this.#doubt(unservedMs);
     if (!isLeft && silentMs < (limitMs?.() ?? Infinity)) return;
     this.stop();
     onSilent(isLeft);

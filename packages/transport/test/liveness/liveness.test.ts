@@ -142,3 +142,16 @@ test("a process that stalls probes less often, and takes its stalls for no dista
   await run(10_000);
   expect(view.isStrained).toBe(false);
 });
+
+test("a stream leaves a deposed leader that answers only its heartbeats", async () => {
+  const { view, silent, tell, onSilent } = scene();
+  const [contact, sinceMs] = [view.contactOf(wayTo("a1")), Date.now()];
+  const vigil = new Vigil(view, contact, { onSilent, waitedMs: () => Date.now() - sinceMs });
+  vigil.expect();
+  vigil.heard(false);
+  await run(400);
+  silent.add("a1");
+  await tell({ term: 2, leader: "b1" });
+  await run(1_000);
+  expect(onSilent.mock.calls).toEqual([[true]]);
+});

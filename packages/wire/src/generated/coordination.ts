@@ -2508,7 +2508,7 @@ export interface IServerFrame {
    * depends on the new jumps. If empty, the jumps are unchanged.
    */
   readonly jumps: readonly IJump[];
-  /** With `farewell`: the log index of the entry that has just ended the session, or 0. */
+  /** With `farewell`: a log index by which the session had ended, or 0. */
   readonly endIndex: number;
   /**
    * The cluster's new leader. Sent before the stream's first response after a change. If empty, the
