@@ -490,7 +490,10 @@ export class Pipeline {
     }
     this.#outbox.rewind();
     this.#throttle.rewind();
-    if (error === undefined) return;
+    if (error !== undefined) this.#onStreamError(error);
+  }
+
+  #onStreamError(error: MeridianError): void {
     const end = endOfSession(error);
     if (end !== undefined || isBarring(error.code)) this.#goodbye?.end();
     if (this.#isClosed) return;

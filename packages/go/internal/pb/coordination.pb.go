@@ -5012,8 +5012,8 @@ type CallOptions struct {
 	// Writes only: a unique ID of at most 128 bytes that the caller chooses, such as a UUID. A write
 	// that is sent again unchanged, to any node, is applied once and gets the first result.
 	RequestId string `protobuf:"bytes,6,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
-	// Writes only: a session from `Recipes.OpenSession`, which owns the ephemeral nodes that the write
-	// creates. The write fails if the session has ended.
+	// Writes only: a session from `Recipes.OpenSession`, which owns the ephemeral nodes that the
+	// write creates. The write fails if the session has ended.
 	Session       string `protobuf:"bytes,7,opt,name=session,proto3" json:"session,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

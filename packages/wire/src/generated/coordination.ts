@@ -4501,8 +4501,8 @@ export interface ICallOptions {
    */
   readonly requestId: string;
   /**
-   * Writes only: a session from `Recipes.OpenSession`, which owns the ephemeral nodes that the write
-   * creates. The write fails if the session has ended.
+   * Writes only: a session from `Recipes.OpenSession`, which owns the ephemeral nodes that the
+   * write creates. The write fails if the session has ended.
    */
   readonly session: string;
 }
