@@ -86,8 +86,7 @@ async function electionsDuring(strain: (sites: Sites) => Promise<void>): Promise
 }
 
 async function stall(sites: Sites, region: string, forMs: number): Promise<void> {
-  const { pid } = sites.process(region);
-  process.kill(pid, "SIGSTOP");
+  process.kill(sites.process(region).pid, "SIGSTOP");
   await sleep(forMs);
-  process.kill(pid, "SIGCONT");
+  process.kill(sites.process(region).pid, "SIGCONT");
 }
