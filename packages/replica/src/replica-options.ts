@@ -54,7 +54,11 @@ export interface ReplicaOptions {
   /** Number of entries between snapshots, and number of entries retained behind a snapshot. */
   readonly snapshotEntries: number;
   readonly keptEntries: number;
-  readonly limits: { readonly writesMax: number; readonly writeBytesMax: number };
+  readonly limits: {
+    readonly writesMax: number;
+    readonly writeBytesMax: number;
+    readonly leaderlessMaxMs?: number;
+  };
 }
 
 /** Intercepts writes between the leader and its log, and may hold some back. */

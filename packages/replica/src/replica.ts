@@ -673,6 +673,9 @@ export class Replica implements PeerHandler {
     if (pauseMs > stallMs) this.contact.liveness.paused(pauseMs, nowMs);
     this.#sweptAtMs = nowMs;
     this.#queue.expire(nowMs);
+    // The lines of other nodes are about to end, and would leave these writes in doubt.
+    if (this.contact.silenceMs >= (this.#options.limits.leaderlessMaxMs ?? Infinity))
+      this.#queue.endTickets(Infinity);
     this.#queue.giveUpOutlived(this.#soft.term, nowMs - this.contact.silenceMs);
     this.#barriers.expire(nowMs);
     this.contact.onSweep(nowMs, this.#raft.confirmedMs);
