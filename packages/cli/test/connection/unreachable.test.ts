@@ -1,11 +1,15 @@
 import { MeridianError } from "@meridian/wire";
-import { expect, test, vi } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 
+import * as certificates from "../../src/connection/certificates.ts";
 import { askFirst } from "../../src/fleet/fleet.ts";
 
-vi.mock("../../src/connection/certificates.ts", () => ({
-  channelOpener: () => Promise.resolve(() => ({ close: () => {} })),
-}));
+// A mocked module would stay in the imports that this file shares with others.
+beforeEach(() => {
+  const open = () => ({ close: () => {} }) as never;
+  const opener = vi.spyOn(certificates, "channelOpener").mockResolvedValue(open);
+  return () => opener.mockRestore();
+});
 
 /** Sends a request to one endpoint per reason. Each endpoint fails with its reason. */
 function failing(...reasons: string[]): Promise<never> {
