@@ -97,7 +97,9 @@ export class Election {
       return (await this.#options.stand(node, standMs)).leader;
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
-      const { description } = error;
+      const { code, description } = error;
+      // An earlier refusal says more than a timeout.
+      if (code === "DEADLINE" && this.#refusals.has(node)) return "";
       const text = description.startsWith(node) ? description : `${node}: ${description}`;
       this.#refusals.set(node, text);
       return "";

@@ -288,7 +288,7 @@ test("when no voter is elected the release says who holds leadership and who ref
   Object.defineProperty(stands, "c", {
     get: () => {
       asked += 1;
-      // An attempt cut short by the deadline must not hide the earlier error.
+      // An attempt that times out must not hide the earlier error.
       if (asked > 1) return new MeridianError("DEADLINE", "no answer within 3 ms");
       return new MeridianError("CHANGE_EARLY", "c was not elected");
     },
