@@ -6,14 +6,18 @@ import { doors } from "./doors.ts";
 const run = (seed: number) => outcomeOf(doors, seed, () => new EventTrace());
 
 test("no call fails when the leader's site falls silent, and the seed repeats", async () => {
-  const outcome = await run(7);
+  const outcome = await run(8);
   expect(outcome.failure).toBeUndefined();
   expect(outcome.counts).toMatchObject({ "fault: silent": 1 });
-  expect(await run(7)).toEqual(outcome);
+  expect(await run(8)).toEqual(outcome);
 });
 
-test("no call fails when the leader's site is killed", async () => {
-  const { failure, counts } = await run(6);
+test.each([
+  ["killed", 7],
+  ["stopped", 27],
+  ["stopped", 34],
+])("no call fails when the leader's site is %s (seed %d)", async (fault, seed) => {
+  const { failure, counts } = await run(seed);
   expect(failure).toBeUndefined();
-  expect(counts).toMatchObject({ "fault: killed": 1 });
+  expect(counts).toMatchObject({ [`fault: ${fault}`]: 1 });
 });
