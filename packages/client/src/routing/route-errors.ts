@@ -57,10 +57,11 @@ export function unheld(path: string): MeridianError {
 
 /** The error that the caller receives instead of MOVED. */
 export function unowned(directory: Directory, path: string, cause: MeridianError): MeridianError {
-  const owner = ownerOf(directory.zones.policyOf(path), directory);
-  const code = directory.outageOf(owner);
+  const policy = directory.zones.policyOf(path);
+  const code = directory.outageOf(ownerOf(policy, directory));
+  const move = policy.movingTo === undefined ? "" : `: ${policy.prefix} is moving`;
   const isMoving = cause.retryAfterMs > 0;
-  const disagreed = `timed out waiting for the clusters to agree on the owner of ${path}`;
+  const disagreed = `timed out waiting for the clusters to agree on the owner of ${path}${move}`;
   const message = isMoving
     ? `${cause.description}; the write timed out waiting for the move to finish`
     : disagreed;
