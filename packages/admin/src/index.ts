@@ -106,4 +106,10 @@ export {
 } from "./session-list.ts";
 export { reinstateCertificate, revocations, revokeCertificate } from "./revocations.ts";
 export type { TableCallOptions, TableClient } from "./table-node.ts";
-export { type NodeDoors, StoreOperator, storeRecords } from "./store-operator.ts";
+export { storeRecords } from "./store-records.ts";
+export {
+  type ContentNode,
+  sendContent,
+  type SendingOptions,
+  type StoreContent,
+} from "./store-content.ts";

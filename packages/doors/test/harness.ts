@@ -1,5 +1,5 @@
 /** Test servers for other packages, exported as `@meridian/doors/harness`. */
-export { identifierOf } from "../src/etcd/store/identifier.ts";
+export { identifierOf } from "@meridian/serving";
 export { nodeOf } from "./etcd/support/door-node.ts";
 export { isInstalled, startEtcd } from "./etcd/support/real-etcd.ts";
 export { openZookeeperDoors } from "./support/live-zookeeper.ts";

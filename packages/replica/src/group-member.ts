@@ -533,6 +533,7 @@ export class GroupMember implements ServingNode {
       admin: {
         ...admin,
         roster,
+        ...(this.work && { stores: this.work.stores }),
         quotas: (caller) => quotasResponse(this.tree, caller),
         raiseRevisions: ({ above }) => raiseRevisions(this, this.sessions.pipeline, above),
       },

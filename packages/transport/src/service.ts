@@ -15,6 +15,11 @@ import type {
   ICreateStoreRequest,
   IDoorsResponse,
   IRemoveStoreRequest,
+  IRestoreStoreRequest,
+  IRestoreStoreResponse,
+  ISetStoreRequest,
+  IStoreWorkRequest,
+  IStoreWorkResponse,
   IStore,
   IStoreFacts,
   IStoreFactsRequest,
@@ -284,6 +289,12 @@ export interface StoreHandlers {
   measure(request: IStoreFactsRequest, caller: Caller): Eventually<Encodable<IStoreFacts>>;
   create(request: ICreateStoreRequest, caller: Caller): Eventually<Encodable<IStore>>;
   remove(request: IRemoveStoreRequest, caller: Caller): Eventually<Encodable<IStore>>;
+  work(request: IStoreWorkRequest, caller: Caller): Eventually<Encodable<IStoreWorkResponse>>;
+  set(request: ISetStoreRequest, caller: Caller): Eventually<Encodable<IStore>>;
+  restore(
+    request: IRestoreStoreRequest,
+    caller: Caller,
+  ): Eventually<Encodable<IRestoreStoreResponse>>;
 }
 
 /** Handlers for the Admin service's session methods, on members with a tree. */

@@ -41,6 +41,7 @@ export const abilities = [
   "revocations",
   "sequence-start",
   "sizes",
+  "store-states",
   "stores",
   "transactions",
   "values",
@@ -77,6 +78,7 @@ const needs: Readonly<Record<Operation["kind"], Ability | undefined>> = {
   govern: "authorities",
   "raise-revisions": "authorities",
   numbering: "handovers",
+  store: "store-states",
   reap: undefined,
   bootstrap: undefined,
   "apply-remote": undefined,
@@ -109,8 +111,12 @@ export function readableBy(command: Command, lacking: Lacking): Command {
 }
 
 function withoutUnreadFields(operation: Command["operation"], lacking: Lacking) {
-  if (operation.kind === "open-session" && lacking.has("stores"))
-    return { ...operation, store: "" };
+  if (operation.kind === "open-session") {
+    const bound = lacking.has("stores") ? { ...operation, store: "" } : operation;
+    return bound.isRecorded && lacking.has("store-states")
+      ? { ...bound, isRecorded: false }
+      : bound;
+  }
   return lacking.has("null-data") ? withoutNull(operation, !lacking.has("access")) : operation;
 }
 

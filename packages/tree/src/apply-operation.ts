@@ -14,6 +14,7 @@ import {
   openSession,
 } from "./sessions/session-commands.ts";
 import { type State, unchanged } from "./state.ts";
+import { stepStore } from "./stores/store-commands.ts";
 import { writeValues } from "./values/write.ts";
 
 const clientWrites: ReadonlySet<Operation["kind"]> = new Set([
@@ -56,7 +57,9 @@ export function applyOperation(
     case "values":
       return writeValues(state, index, command, operation);
     case "open-session":
-      return openSession(state, index, operation);
+      return openSession(state, index, timeMs, operation);
+    case "store":
+      return stepStore(state, index, timeMs, operation);
     case "attach-session":
       return attachSession(state, index, operation);
     case "provisional":

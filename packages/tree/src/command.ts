@@ -4,6 +4,7 @@ import type { Settlement } from "./provisional/provisional-writes.ts";
 import type { AccessList } from "./nodes/access-list.ts";
 import type { CreateMode } from "./nodes/stat.ts";
 import type { TreeErrorCode } from "./result.ts";
+import type { ContentPart } from "./stores/incoming.ts";
 import type { Loss } from "./zones/journal.ts";
 import type { ValueOperation } from "./values/operation.ts";
 import type { Numbering } from "./authority/numbering.ts";
@@ -163,7 +164,16 @@ export type Operation =
       /** Whether the session comes with its store from another home, and its checkpoint there. */
       readonly isArriving?: boolean | undefined;
       readonly silentMs?: number | undefined;
+      /** Whether the session is a lease that its store records; see `recordGrant`. */
+      readonly isRecorded?: boolean | undefined;
     }
+  /** Adds a part to a store's next content or, as part 0, advances the store. See `stepStore`. */
+  | (ContentPart & {
+      readonly kind: "store";
+      readonly root: string;
+      readonly id: string;
+      readonly part: number;
+    })
   /**
    * Moves a session to another stream. Has no effect if the session has already had a higher
    * attachment.

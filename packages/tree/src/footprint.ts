@@ -24,6 +24,8 @@ export interface Footprint {
 export const heapBytesPerNode = 320;
 /** The heap of a session or a lease. */
 export const heapBytesPerSession = 1_000;
+/** The heap of a node of a store's next content, with its own Stat and buffer. */
+export const heapBytesPerIncoming: number = 2 * heapBytesPerNode;
 const snapshotBytesPerNode = 64;
 
 /** Estimates a tree's memory and disk usage, in constant time. */
@@ -31,9 +33,15 @@ export function footprintOf({
   nodes,
   sessions,
   requests,
-}: Pick<State, "nodes" | "sessions" | "requests">): Footprint {
-  const { size, pathLength, dataBytes, accessBytes } = nodes;
-  const nodeBytes = size * heapBytesPerNode + 2 * pathLength + accessBytes;
+  stores,
+}: Pick<State, "nodes" | "sessions" | "requests" | "stores">): Footprint {
+  const { size, pathLength, accessBytes } = nodes;
+  let { dataBytes } = nodes;
+  let nodeBytes = size * heapBytesPerNode + 2 * pathLength + accessBytes;
+  for (const { bytes, nodeCount, leases } of stores.incoming.values()) {
+    dataBytes += bytes;
+    nodeBytes += (nodeCount + leases.size) * heapBytesPerIncoming;
+  }
   return {
     heapBytes: nodeBytes + sessions.size * heapBytesPerSession + requests.bytes,
     dataBytes,

@@ -59,7 +59,7 @@ export {
   settledMax,
 } from "./provisional/provisional-writes.ts";
 export type { QuotaRecord, QuotaUsage } from "./quotas/quota-meter.ts";
-export type { Quota } from "./quotas/quota-table.ts";
+export { parseQuotas, type Quota } from "./quotas/quota-table.ts";
 export type {
   Applied,
   Attached,
@@ -88,7 +88,7 @@ export {
   secretAbroad,
 } from "./sessions/guests.ts";
 export type { SnapshotRecord, SnapshotSink, TreeSnapshot } from "./snapshot/snapshot.ts";
-export { sequenceGap } from "./nodes/sequence-numbers.ts";
+export { impliedSequence, sequenceGap } from "./nodes/sequence-numbers.ts";
 export { nextIncarnation } from "./snapshot/next-incarnation.ts";
 export type { TreeLimits } from "./state.ts";
 export type { CreateMode, Stat } from "./nodes/stat.ts";
@@ -108,7 +108,14 @@ export {
 export { leasedIn, leaseIdOf } from "./values/lease-records.ts";
 export type { Numbering } from "./authority/numbering.ts";
 export { revisionsOf } from "./values/revisions.ts";
-export { accountsName, compactionIn, compactionMark, storeMark } from "./values/versioned-roots.ts";
+export {
+  accountsName,
+  compactionIn,
+  compactionMark,
+  grantsName,
+  storeMark,
+  switchMark,
+} from "./values/versioned-roots.ts";
 export { Siblings } from "./nodes/siblings.ts";
 export {
   order,
@@ -149,6 +156,7 @@ export {
   groupsPath,
   isInGroup,
   isUncovered,
+  comparePaths,
   isWithin,
   joinPath,
   mayCopy,
@@ -168,6 +176,22 @@ export {
   zonesPath,
   ZoneTable,
 } from "@meridian/zones";
-export { faultOfStore, type StoreRecord, storesMax, storesPath } from "./stores/store-table.ts";
+export {
+  faultOfStore,
+  parseStores,
+  type StoreDraft,
+  storesMax,
+  storesPath,
+} from "./stores/store-table.ts";
 export { isOfServer, type Writer } from "./records/record-write.ts";
 export { markersOf, recordAt, systemRecords } from "./records/records.ts";
+export {
+  contentIdOf,
+  type Creation,
+  type DoorSettings,
+  hasDoors,
+  isInTransition,
+  type Restore,
+  type StoreRecord,
+} from "./stores/store-record.ts";
+export type { ContentPart, IncomingProgress } from "./stores/incoming.ts";

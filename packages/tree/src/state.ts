@@ -22,6 +22,7 @@ import { type RequestLimits, RequestTable } from "./requests/request-table.ts";
 import type { Applied, Result } from "./result.ts";
 import { SessionTable } from "./sessions/session-table.ts";
 import { switchStores } from "./stores/store-move.ts";
+import { Stores } from "./stores/stores.ts";
 import { withLeases } from "./values/lease-records.ts";
 import { switchQuotas } from "./quotas/quota-switch.ts";
 import { ZoneChanges } from "./zones/zone-changes.ts";
@@ -70,6 +71,7 @@ export class State {
   readonly sessions: SessionTable = new SessionTable((session) => this.#ephemeralsOf(session));
   readonly eventual: EventualZones = new EventualZones(this.nodes);
   readonly reaps: ReapIndex = new ReapIndex();
+  readonly stores: Stores = new Stores(this);
   readonly history: History;
   readonly handovers: Handovers = new Handovers(this);
   /** Writes accepted provisionally on behalf of unreachable clusters. */
@@ -216,6 +218,7 @@ export class State {
 
   /** Whether this cluster is responsible for deleting expired nodes at a path. */
   tends(path: string): boolean {
+    if (this.stores.hasClosed && this.stores.refuseWrite(path) !== undefined) return false;
     return this.owns(path) && !this.zones.isClosed(path);
   }
 
@@ -237,6 +240,7 @@ export class State {
     for (const loss of draft.losses) this.journal.add(loss);
     const endsHistory = (draft.regionsChanged || draft.zonesChanged) && this.#switchTables(draft);
     if (this.zones.local.size + this.lastWrites.length > 0) noteLastWrites(this, changes);
+    if (draft.storesChanged || draft.zonesChanged) this.stores.review();
     if (draft.quotasChanged) switchQuotas(this);
     if (draft.accessChanged) this.rules = rulesInForce(this.nodes);
     if (draft.absencesChanged) this.absences.read();

@@ -35,7 +35,7 @@ import { type SeedFilter, type SeedRange, seedRanges } from "./remote/seed.ts";
 import type { Copies } from "./remote/copies.ts";
 import type { Session } from "./sessions/session-table.ts";
 import { type SnapshotRecord, takeSnapshot, type TreeSnapshot } from "./snapshot/snapshot.ts";
-import { Stores } from "./stores/stores.ts";
+import type { Stores } from "./stores/stores.ts";
 import { State, type TreeLimits } from "./state.ts";
 import type { AccessList } from "./nodes/access-list.ts";
 import { countBelow, countBound } from "./nodes/subtree-walk.ts";
@@ -100,7 +100,7 @@ export class Tree {
   constructor({ incarnation = 1, limits = {}, archive }: TreeOptions = {}) {
     this.#state = new State(limits, incarnation, archive);
     this.copies = this.#state.copies;
-    this.stores = new Stores(this.#state);
+    this.stores = this.#state.stores;
     this.ranges = rangesOf(this.#state);
     this.requests = this.#state.requests;
     this.formerHomes = this.#state.formerHomes;

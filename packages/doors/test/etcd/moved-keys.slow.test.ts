@@ -1,6 +1,6 @@
 import { Consistency } from "@meridian/wire";
+import { chosenSessionOf } from "@meridian/serving";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { chosenSessionOf } from "../../src/etcd/store/lease-id.ts";
 import { OwnNode } from "../../src/node/own-node.ts";
 import { opcode } from "../../src/zookeeper/protocol/opcode.ts";
 import { addWatchRequest } from "../../src/zookeeper/protocol/record.ts";

@@ -1,9 +1,9 @@
+import { identifierOf } from "@meridian/serving";
 import { once } from "node:events";
 import net from "node:net";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { ForwardingService } from "../../src/etcd/forwarding/forwarding-service.ts";
 import { Relay } from "../../src/etcd/relay/relay.ts";
-import { identifierOf } from "../../src/etcd/store/identifier.ts";
 import { type Exchange, RawClient } from "./support/client.ts";
 import { openFarDoor } from "./support/far-door.ts";
 import { openDoors } from "./support/live-door.ts";

@@ -1,4 +1,5 @@
 import type {
+  IncomingProgress,
   PartResult,
   ProvisionalWrite,
   QuotaRecord,
@@ -53,7 +54,17 @@ export function decodeRecord(bytes: Uint8Array): SnapshotRecord {
   return header === undefined ? decodeRare(message) : decodeHeader(header);
 }
 
-function decodeRare({ copy, difference: held, request }: ISnapshotRecord): SnapshotRecord {
+function decodeRare({
+  copy,
+  difference: held,
+  request,
+  incoming,
+}: ISnapshotRecord): SnapshotRecord {
+  if (incoming !== undefined) {
+    const { nodes, leases, part: parts, ...rest } = incoming;
+    const progress = { ...rest, parts } as IncomingProgress;
+    return { kind: "incoming", progress, nodes: nodes.map(decodeChange), leases };
+  }
   if (request !== undefined) {
     const { response, ...rest } = request;
     return { kind: "request", request: { ...rest, result: decodeResult(response) } };
@@ -124,6 +135,12 @@ function messageOf(record: SnapshotRecord): Encodable<ISnapshotRecord> {
           ? { removed: difference }
           : { change: encodeChange(difference) };
       return { difference: { origin, isMerged: share === "merged", ...content } };
+    }
+    case "incoming": {
+      const { progress, nodes, leases } = record;
+      return {
+        incoming: { ...progress, part: progress.parts, nodes: nodes.map(encodeChange), leases },
+      };
     }
     case "tombstone":
       return { tombstone: encodeChange(record.change) };

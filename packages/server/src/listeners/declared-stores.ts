@@ -30,7 +30,11 @@ export function createDeclaredStores(
     const { tree, place, leader, vouches } = member;
     const { cluster = place.cluster } = tree.ownership(storesPath);
     const leads = leader === place.node && vouches && cluster === place.cluster;
-    return leads && !stopped.signal.aborted && !tree.stores.records.some((it) => it.name === name);
+    return (
+      leads &&
+      !stopped.signal.aborted &&
+      !tree.stores.records.some((it) => it.name === name && it.state !== "removed")
+    );
   };
   const createMissing = async (): Promise<void> => {
     for (const [name, { quota = "", ...settings }] of Object.entries(declared)) {

@@ -29,6 +29,8 @@ export interface DoorPlan {
   readonly system: "zookeeper" | "etcd";
   /** Name of the store; undefined for a door in the node's file. */
   readonly store?: string;
+  /** See `StoreRecord.version`. */
+  readonly version?: number | undefined;
   readonly root: string;
   readonly host: string;
   readonly port: number;

@@ -46,10 +46,12 @@ export class Doors {
   /** The open doors, each with its clients, and those that could not be opened. */
   status(): Encodable<IDoorsResponse> {
     const [firstPort = 0, lastPort = 0] = portRange(this.#config.doors.ports ?? "") ?? [];
-    const doors = this.#all.map(({ plan: { system, root, store, advertise }, door, hasTls }) => {
-      const address = advertise ?? door.address;
-      return { system, root, store, address, hasTls, clients: door.clients() };
-    });
+    const doors = this.#all.map(
+      ({ plan: { system, root, store, version, advertise }, door, hasTls }) => {
+        const address = advertise ?? door.address;
+        return { system, root, store, version, address, hasTls, clients: door.clients() };
+      },
+    );
     return { doors, closed: this.#stores?.closed, firstPort, lastPort };
   }
 

@@ -3,7 +3,7 @@ import { formatAddress } from "@meridian/transport/address";
 import type { WatchedCertificates } from "@meridian/security";
 import { inStep } from "@meridian/serving";
 import { identityOfPem, identityUri } from "@meridian/transport";
-import type { StoreRecord } from "@meridian/tree";
+import { hasDoors, type StoreRecord } from "@meridian/tree";
 import type { Encodable, IClosedDoor } from "@meridian/wire";
 
 import type { NodeConfig } from "../config/node-config.ts";
@@ -16,12 +16,13 @@ const lookMs = 100;
 /** Interval at which a door that could not be opened is tried again. */
 const retryMs = 2_000;
 
-/** A store's door, and the record that it was opened for, as JSON. */
+/** A store's door, and the record that it was opened for. */
 interface Entry {
   readonly record: string;
   readonly open?: OpenDoor;
   readonly tls?: WatchedCertificates | undefined;
   readonly fault?: string;
+  readonly version?: number | undefined;
 }
 
 /** Opens and closes a node's doors as the table of stores changes. */
@@ -49,8 +50,8 @@ export class StoreDoors {
 
   /** The doors that could not be opened. */
   get closed(): readonly Encodable<IClosedDoor>[] {
-    return [...this.#entries].flatMap(([store, { fault }]) =>
-      fault ? { store, reason: fault } : [],
+    return [...this.#entries].flatMap(([store, { fault, version }]) =>
+      fault ? { store, reason: fault, version } : [],
     );
   }
 
@@ -58,7 +59,7 @@ export class StoreDoors {
   get wanted(): readonly StoreRecord[] {
     const [first, last] = portRange(this.#config.doors.ports ?? "") ?? [0, 0];
     const { records } = this.#node.member.tree.stores;
-    return records.filter(({ port }) => port >= first && port <= last);
+    return records.filter(hasDoors).filter(({ port }) => port >= first && port <= last);
   }
 
   async close(): Promise<void> {
@@ -80,7 +81,7 @@ export class StoreDoors {
 
   async #follow(): Promise<void> {
     const { wanted } = this;
-    const records = new Set(wanted.map((store) => JSON.stringify(store)));
+    const records = new Set(wanted.map(keyOf));
     const ended = [...this.#entries].filter(([, { record }]) => !records.has(record));
     await Promise.all(ended.map(([name]) => this.#close(name)));
     for (const [, { open }] of ended)
@@ -92,7 +93,7 @@ export class StoreDoors {
   }
 
   async #open(store: StoreRecord): Promise<void> {
-    const [record, { name }] = [JSON.stringify(store), store];
+    const [record, { name }] = [keyOf(store), store];
     let tls: WatchedCertificates | undefined;
     try {
       tls = store.ownTls === true ? await this.#certificatesOf(name) : undefined;
@@ -104,7 +105,7 @@ export class StoreDoors {
       const fault = code === "EADDRINUSE" ? `port ${store.port} is in use` : message;
       if (this.#entries.get(name)?.fault !== fault)
         this.#node.log.error({ store: name, error: fault }, "cannot open the door of a store");
-      this.#entries.set(name, { record, fault });
+      this.#entries.set(name, { record, fault, version: store.version });
     }
   }
 
@@ -122,7 +123,15 @@ export class StoreDoors {
       ...(own && { tls: own, actAs: client ? [identityUri(client)] : [] }),
       ...(allow.length > 0 && { allow }),
     };
-    return { system, store: name, root, port, ...placeOf(this.#config, port), security };
+    return {
+      system,
+      store: name,
+      version: store.version,
+      root,
+      port,
+      ...placeOf(this.#config, port),
+      security,
+    };
   }
 
   async #certificatesOf(name: string): Promise<WatchedCertificates> {
@@ -144,6 +153,10 @@ export class StoreDoors {
     tls?.close();
     await open?.door.close();
   }
+}
+
+function keyOf({ id, version }: StoreRecord): string {
+  return `${id} ${version}`;
 }
 
 /** Where the door of a store listens, and the address that its clients are given. */

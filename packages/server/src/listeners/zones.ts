@@ -61,7 +61,7 @@ export function withZones(services: Services, ways: ZoneWays): Services {
 }
 
 /** Runs `work` with a client that acts on behalf of the caller. */
-export async function actingFor<T>(
+async function actingFor<T>(
   admin: AdminHandlers,
   { region, channelTo }: ZoneWays,
   caller: Caller,

@@ -1,11 +1,8 @@
 import type { ZookeeperDoorOptions } from "@meridian/doors";
 import type { GroupMember } from "@meridian/replica";
-import { storeFacts } from "@meridian/serving";
+import { measureStore, storeFacts } from "@meridian/serving";
 import type { AdminHandlers } from "@meridian/transport";
-import { type IStoreFacts, type IStoreFactsRequest, MeridianError } from "@meridian/wire";
-
-/** How long monitoring waits for the home of a store. */
-const answerMs = 2_000;
+import type { IStoreFactsRequest } from "@meridian/wire";
 
 /**
  * The status that ZooKeeper's monitoring tools read. A door whose store is in another cluster is an
@@ -32,24 +29,4 @@ export async function zookeeperState(
   }
   const store = await measureStore(member, cluster, request);
   return { version, uptimeMs, state: store ? "learner" : "looking", followers: undefined, store };
-}
-
-/** Asks the home of a store for its figures. Returns undefined if no member with a leader does. */
-export async function measureStore(
-  { others, clock }: Pick<GroupMember, "others" | "clock">,
-  cluster: string,
-  request: IStoreFactsRequest,
-): Promise<IStoreFacts | undefined> {
-  const kind = { isRepeatable: true, isRead: true, isLocal: true, isOwnWork: true };
-  try {
-    return await others.call(
-      cluster,
-      ({ channel }, bounds) =>
-        channel.admin("measureStore", request, bounds) as Promise<IStoreFacts>,
-      { ...kind, deadlineAtMs: clock.nowMs() + answerMs },
-    );
-  } catch (error) {
-    if (!(error instanceof MeridianError)) throw error;
-    return undefined;
-  }
 }

@@ -22,7 +22,6 @@ import { serveAtOwnAddress } from "../listeners/own-address.ts";
 import { openMetrics } from "../listeners/metrics.ts";
 import { RelayedDoors } from "../listeners/relayed-doors.ts";
 import { createDeclaredStores } from "../listeners/declared-stores.ts";
-import { withStores } from "../listeners/store-calls.ts";
 import { withZones } from "../listeners/zones.ts";
 import { operatorAudit, withAudit } from "../observability/audit.ts";
 import { logUnapplied } from "../observability/unapplied-log.ts";
@@ -182,7 +181,6 @@ function servicesOf(
   services = withRecipes(services, { ...means, ways, log: context.log });
   services = withDetours(services, means.node, ways);
   services = withZones(services, { region, channelTo: channels.to });
-  services = withStores(services, member, { region, channelTo: channels.to });
   const [{ stores: declared }, { stores } = {}] = [config, services.admin];
   if (declared && member && stores)
     disposers.defer(createDeclaredStores(declared, member, stores, context.log));

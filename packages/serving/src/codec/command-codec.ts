@@ -166,6 +166,8 @@ function encodeOperation(operation: Operation): Encodable<ICommand> {
       return { raiseRevisions: operation };
     case "numbering":
       return { numbering: operation.numbering };
+    case "store":
+      return { store: { ...operation, nodes: operation.nodes.map(encodeChange) } };
     case "reap":
       return { reap: operation };
     case "bootstrap":
@@ -226,6 +228,8 @@ function decodeOperation(message: ICommand): Operation | undefined {
   if (message.multi !== undefined) return multiOf(message.multi.operations, message.asWhole);
   if (message.setAccess !== undefined) return accessOf(message.setAccess);
   if (message.writeValues !== undefined) return valuesOf(message.writeValues);
+  const { store } = message;
+  if (store !== undefined) return { kind: "store", ...store, nodes: store.nodes.map(decodeChange) };
   return decodeSessionOperation(message) ?? decodeClusterOperation(message);
 }
 

@@ -220,7 +220,8 @@ function refuseMisfit([misfit]: readonly ZoneViolation[]): void {
 
 /** The stores that a step leaves without the record of where their revisions begin. */
 function forgottenMoves({ stores }: Tree, { tables }: Step): readonly ZoneViolation[] {
-  return stores.records.flatMap(({ name, root }) => {
+  return stores.records.flatMap(({ name, root, state }) => {
+    if (state === "removed") return [];
     const [before, after] = tables.map((table) => table.ownership(root).zone);
     if (before?.prefix !== root || before.moved?.revision === undefined) return [];
     if (after?.prefix === root && after.moved !== undefined) return [];

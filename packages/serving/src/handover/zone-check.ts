@@ -1,11 +1,5 @@
 import { utf8Text } from "@meridian/merge";
-import {
-  type Position,
-  stateIn,
-  type ZoneFit,
-  type ZoneViolation,
-  type Tree,
-} from "@meridian/tree";
+import { type Position, stateIn, type ZoneFit, type ZoneViolation } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import {
   type ChangedRange,
@@ -29,6 +23,7 @@ import type { ServingNode } from "../serving-node.ts";
 import type { TopologyNode } from "../topology.ts";
 import { faultOfSites, groupsOf, type Sites, sitesOf } from "../writes/zone-sites.ts";
 import { settleMs } from "../settlement/settlement.ts";
+import { harmedStores } from "../stores/store-zones.ts";
 
 /** The dependencies of `ZoneCheck`. */
 export interface ZoneCheckOptions {
@@ -82,7 +77,7 @@ export class ZoneCheck {
     const sites = sitesOf(topology(), regions);
     const ranges = planChange(holding.zones, table, regions);
     const refusals = ranges.flatMap((range) => refusalOf(range, holding.zones, sites) ?? []);
-    refusals.push(...homelessStores(member.tree, table));
+    refusals.push(...harmedStores(member.tree, table));
     if (refusals.length > 0) return { ...nothing, misfits: refusals.slice(0, 1) };
     const isOther = (name: string): boolean =>
       name !== own && (regions.includes(name) || sites.groups.has(name));
@@ -293,22 +288,6 @@ function holdersOf(
     leaving: old.filter((it) => !now.includes(it)),
     remaining: old.filter((it) => now.includes(it)),
   };
-}
-
-/** A store's zone holds the record of its moves, so it lasts as long as the store. */
-function homelessStores({ stores, holding }: Tree, table: ZoneTable): readonly ZoneViolation[] {
-  const isHomed = (zones: ZoneTable, root: string): boolean => {
-    const { zone, cluster } = zones.ownership(root);
-    return zone.prefix === root && cluster !== undefined;
-  };
-  return stores.records
-    .filter(({ root }) => isHomed(holding.zones, root) && !isHomed(table, root))
-    .map(({ name, root }) => {
-      return {
-        path: root,
-        reason: `store ${name} needs this zone: run \`meridian store rm\` first`,
-      };
-    });
 }
 
 /** Refuses a range without a look at its data. An unchanged zone's sites were accepted before. */

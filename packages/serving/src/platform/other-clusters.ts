@@ -160,6 +160,11 @@ export class OtherClusters {
     return this.#ranked(cluster, new Set([this.#options.node])).map((it) => this.#memberAt(it));
   }
 
+  /** The shared connection to one node. */
+  channelOf(node: TopologyNode): Channel | undefined {
+    return this.#options.channelTo?.(addressFor(node, this.#options.region));
+  }
+
   /** A way to clusters that the topology does not list yet. The caller closes it. */
   among(nodes: readonly TopologyNode[]): OtherClusters {
     return new OtherClusters({ ...this.#options, topology: () => nodes });

@@ -1,3 +1,4 @@
+import type { StoreHandlers } from "@meridian/transport";
 import { refuseByRules, zonesPath } from "@meridian/tree";
 import { type Encodable, type IRequest, type IResponse, MeridianError } from "@meridian/wire";
 import type { AuditedCaller } from "../access/call-audit.ts";
@@ -7,6 +8,8 @@ import type { Pipeline } from "../pipeline/pipeline.ts";
 import { isPassing } from "../redirect.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
+import { storeHandlers } from "../stores/store-handlers.ts";
+import { StoreReconciler } from "../stores/store-reconciler.ts";
 import type { TopologyNode } from "../topology.ts";
 import type { OtherClusters } from "./other-clusters.ts";
 import type { PlatformContext } from "./platform-context.ts";
@@ -32,13 +35,14 @@ const lookPeriodMs = 500;
 /** Fraction of a caller's deadline that the work may use. The rest is reserved for the response. */
 const workShare = 0.8;
 
-/** Moves zones and changes clusters, on a member of the cluster that stores the zone table. */
+/** Moves zones, and changes clusters and stores. The cluster with the tables drives this work. */
 export class PlatformWork {
   readonly #context: PlatformContext;
   readonly #pipeline: Pipeline;
   readonly #moves: ZoneMoves;
   readonly #regions: RegionChanges;
   readonly #groups: GroupChanges;
+  readonly stores: StoreHandlers;
   /** Stops the periodic work. */
   readonly stop: () => void;
 
@@ -52,10 +56,13 @@ export class PlatformWork {
     this.#groups = new GroupChanges(this.#context);
     const copies = new MoveCopies(this.#context);
     const swaps = new ResidencySwaps(this.#context);
+    const reconciler = new StoreReconciler(this.#context);
+    this.stores = storeHandlers(this.#context, pipeline.writes, reconciler);
     this.stop = inStep(clock, lookPeriodMs, () => {
       if (member.leader !== member.place.node || this.#refuseElsewhere() !== undefined) return;
       member.tableWriter?.look();
       this.#moves.look();
+      reconciler.look();
       swaps.look();
       this.#regions.look();
       if (!member.tree.holding.isGroup) return;

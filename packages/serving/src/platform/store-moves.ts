@@ -1,4 +1,4 @@
-import { isWithin, type Tree } from "@meridian/tree";
+import { isInTransition, isWithin, type Tree } from "@meridian/tree";
 import { refused } from "./move-refusal.ts";
 
 /** Stands for the writes that a lost home may still make: a million a second for twelve days. */
@@ -19,7 +19,10 @@ export function isStoreZone(tree: Tree, prefix: string): boolean {
  * @throws {MeridianError} BAD_ARGUMENTS if the store cannot move whole.
  */
 export function checkStore(tree: Tree, prefix: string): void {
-  const { name } = tree.stores.at(prefix) ?? {};
+  const record = tree.stores.at(prefix);
+  const { name } = record ?? {};
+  if (record !== undefined && isInTransition(record))
+    throw refused(`store ${name} is ${record.state}: try again later`);
   if (name !== undefined && !isStoreZone(tree, prefix)) {
     const cause = `the data of store ${name} has moved before it was a store`;
     throw refused(`${cause}, and cannot keep its revisions: copy it with \`meridian migrate\``);

@@ -1,5 +1,11 @@
 import { utf8Bytes } from "@meridian/merge";
-import { type NodeOperation, type Position, zonesPath } from "@meridian/tree";
+import {
+  type NodeOperation,
+  type Operation,
+  type Position,
+  storesPath,
+  zonesPath,
+} from "@meridian/tree";
 import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
 import type { ZoneEntry } from "@meridian/zones";
 import type { AuditedCaller } from "../access/call-audit.ts";
@@ -76,8 +82,21 @@ export class Tables {
     );
   }
 
+  /** Applies one of the node's own commands in its cluster. @throws {MeridianError} */
+  async submit(operation: Operation): Promise<void> {
+    const refusal = this.#refusalOf(await this.#propose(theNode, operation));
+    if (refusal !== undefined) throw errorOf(refusal);
+  }
+
+  #propose({ identities }: AuditedCaller, operation: Operation): Promise<UnnumberedOutcome> {
+    const write = { operation, identities, region: this.#member.place.region, isOwn: true };
+    return new Promise((done) => {
+      this.#pipeline.writes.propose(write, this.#clock.nowMs() + clusterMaxMs, done);
+    });
+  }
+
   async #write(caller: AuditedCaller, tables: TableEdit): Promise<Refusal | undefined> {
-    const { tree, place } = this.#member;
+    const { tree } = this.#member;
     const operations = Object.entries(tables).map(([path, table]): NodeOperation => {
       const data = utf8Bytes(JSON.stringify(table));
       const version = tree.stat(path)?.version;
@@ -85,11 +104,12 @@ export class Tables {
         ? { kind: "create", path, data, mode: "persistent", ttlMs: 0, parents: false }
         : { kind: "set", path, data, version };
     });
-    const operation = { kind: "multi", operations, isWhole: true } as const;
-    const write = { operation, identities: caller.identities, region: place.region, isOwn: true };
-    const outcome = await new Promise<UnnumberedOutcome>((done) => {
-      this.#pipeline.writes.propose(write, this.#clock.nowMs() + clusterMaxMs, done);
-    });
+    // A store's state decides whether its zone may change, and the other way round.
+    const checks = (tree.stat(storesPath) || storesPath in tables ? [zonesPath, storesPath] : [])
+      .filter((path) => !(path in tables))
+      .map((path) => ({ kind: "check", path, version: tree.stat(path)?.version ?? -1 }) as const);
+    const whole = { kind: "multi", operations: [...operations, ...checks], isWhole: true } as const;
+    const outcome = await this.#propose(caller, whole);
     const refusal = this.#refusalOf(outcome);
     if (refusal !== undefined && outcome.kind !== "unknown") return refusal;
     const index = "applied" in outcome ? outcome.applied.index : undefined;

@@ -484,7 +484,8 @@ export class Reads {
       for (const part of request.multiRead.parts)
         ageMs = Math.max(ageMs, this.#ageMs(plan, part.path));
     }
-    const torn = tree.copies.hasTorn ? refuseTornRead(this.#member, request, path) : undefined;
+    const mayBeTorn = tree.copies.hasTorn || tree.stores.hasSwitching;
+    const torn = mayBeTorn ? refuseTornRead(this.#member, request, path) : undefined;
     const stale = torn ?? this.#refuseStale(request, plan, ageMs);
     if (stale !== undefined) return refuse(request, respond, stale);
     const hidden = mayHide(tree) && refuseHidden(tree, reader, aspectOf(request), { path });

@@ -24,7 +24,7 @@ export function refuseTorn(
   return undefined;
 }
 
-/** Applies `refuseTorn` to everything that a read of `path` returns. */
+/** Refuses a read of `path` that would mix two states, of a copy or of a store's content. */
 export function refuseTornRead(
   member: ServingNode,
   { multiRead, descendants }: IRequest,
@@ -32,5 +32,9 @@ export function refuseTornRead(
 ): Refusal | undefined {
   const parts = (multiRead?.parts ?? []).map((part) => part.path);
   const paths = [path, ...parts.filter((each) => validatePath(each) === undefined)];
+  for (const each of paths) {
+    const { name } = member.tree.stores.switchingAt(each, descendants !== undefined) ?? {};
+    if (name) return { code: "STALE", message: `store ${name} is getting new content: try again` };
+  }
   return refuseTorn(member, paths, descendants !== undefined);
 }

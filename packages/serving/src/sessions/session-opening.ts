@@ -142,6 +142,7 @@ export class SessionOpening {
     });
   }
 
+  /** Members of release 0.5.0 ask for this while they delete a store. */
   async #closeAllOf(root: string, caller: Caller): Promise<Refusal | undefined> {
     if (!mayBringVisitors(caller)) {
       return { code: "PERMISSION_DENIED", message: "only a node may end the sessions of a store" };
@@ -175,7 +176,10 @@ export class SessionOpening {
 
   /** Only the home of a store that is not moving may confirm or deny one of its sessions. */
   refuseUnsettled(store: string | undefined): Refusal | undefined {
-    if (!store || this.#member.tree.stores.passageOf(store) === "settled") return undefined;
+    if (!store) return undefined;
+    const message = this.#member.tree.stores.refuseWrite(store);
+    if (message !== undefined) return { code: "NOT_LEADER", message };
+    if (this.#member.tree.stores.passageOf(store) === "settled") return undefined;
     return { code: "NOT_LEADER", message: `the store at ${store} is moving, or has moved` };
   }
 

@@ -187,7 +187,11 @@ function refuseForNow(
     const message = `${path} is in a zone that is moving to ${zone.moving?.to || "a home"}`;
     return { code: "MOVED", message, retryAfterMs: movingMs };
   }
-  if (cluster !== undefined) return undefined;
+  if (cluster !== undefined) {
+    const { stores } = member.tree;
+    const message = stores.hasClosed && cluster === place.cluster && stores.refuseWrite(path);
+    return message ? { code: "MOVED", message, retryAfterMs: movingMs } : undefined;
+  }
   const lack = member.tree.copies.hasTorn ? member.tree.ranges.lacks.at(path, false) : undefined;
   if (lack !== undefined) {
     const message = `${place.cluster} is still copying ${lack.prefix} from ${lack.origin}`;

@@ -6,6 +6,7 @@ import type { Loss } from "../zones/journal.ts";
 import type { AccessList } from "./access-list.ts";
 import type { NodeStore } from "./node-store.ts";
 import type { Session } from "../sessions/session-table.ts";
+import { storesPath } from "../stores/store-table.ts";
 import { modeOf } from "../values/value.ts";
 import { nothing, Znode } from "./znode.ts";
 
@@ -27,6 +28,8 @@ export class Draft {
   ancestorBytes = 0;
   /** Sessions that the command has ended, keyed by ID. */
   ended: Map<number, Pick<Session, "secret">> | undefined;
+  /** Whether the command wrote the table of stores. */
+  storesChanged = false;
   readonly #nodes: NodeStore;
   readonly #undo: (() => void)[] | undefined;
   #changes: Change[] = noChanges;
@@ -303,6 +306,7 @@ export class Draft {
     else if (change.path === accessPath) this.#accessChanged = true;
     else if (change.path === absencesPath) this.#absencesChanged = true;
     else if (change.path === regionsPath) this.#regionsChanged = true;
+    else if (change.path === storesPath) this.storesChanged = true;
   }
 
   #touch(node: Znode): void {

@@ -16,7 +16,7 @@ import { Siblings } from "./siblings.ts";
 import { SlabFiller } from "./slab-filler.ts";
 import { StoreSizes } from "../stores/store-sizes.ts";
 import { nearestTo, visitAfter, visitBelow } from "./subtree-walk.ts";
-import { VersionedRoots } from "../values/versioned-roots.ts";
+import { switchMark, VersionedRoots } from "../values/versioned-roots.ts";
 import { ViewTable } from "./view-table.ts";
 import { nothing, type Znode } from "./znode.ts";
 
@@ -41,6 +41,8 @@ export class NodeStore {
   readonly keyOrder: KeyOrder = new KeyOrder();
   /** The store for replaced values. */
   readonly versioned: VersionedRoots = new VersionedRoots();
+  /** The roots that have a `switchMark`. It is blank by birth, as no caller's node is. */
+  readonly switching: Set<string> = new Set();
   /** Whether any node has had a restrictive access control list since this store was built. */
   isGuarded = false;
   /** Whether a mirror takes the owner's sequence numbers as they are. See `Znode.take`. */
@@ -183,6 +185,7 @@ export class NodeStore {
     this.#slabs.leave(node);
     if (owner !== undefined) this.#disown(node, owner);
     if (parent === undefined) return;
+    if (isSwitchMark(node)) this.switching.delete(parent.path);
     node.parent = undefined;
     parent.children?.remove(node);
     if (parent.children !== undefined) this.keyOrder.remove(parent.children, node);
@@ -307,6 +310,7 @@ export class NodeStore {
       const parent = this.parentOf(path);
       invariant(parent !== undefined, "a node that is inserted has a parent");
       node.parent = parent;
+      if (isSwitchMark(node)) this.switching.add(parent.path);
       parent.children ??= new Siblings<Znode>();
       parent.children.add(node);
       this.keyOrder.add(parent.children, node);
@@ -356,6 +360,10 @@ export class NodeStore {
  */
 function sharedEmpty(data: Uint8Array): Uint8Array {
   return data === nullData ? nullData : nothing;
+}
+
+function isSwitchMark({ czxid, path }: Znode): boolean {
+  return czxid === 0 && path.endsWith(`/${switchMark}`);
 }
 
 /** Whether `path` is a child of `parent`. */

@@ -123,7 +123,8 @@ export function addToNode(
  * that most writes pass.
  */
 function refuseOwnership(state: State, path: string, ownership: Ownership): Failure | undefined {
-  const isOwn = ownership.cluster === state.cluster && !state.zones.isMoving;
+  const isOwn =
+    ownership.cluster === state.cluster && !state.zones.isMoving && !state.stores.hasClosed;
   return isOwn && !isUncovered(ownership) ? undefined : refuseForeign(state, path, ownership);
 }
 
@@ -226,7 +227,13 @@ export function refuseForeign(
 }
 
 /** Returns the refusal for a write in a closed range. It can be retried after the handover. */
-function refuseClosed({ zones }: State, path: string, { moving }: Zone): Failure | undefined {
+function refuseClosed(
+  { zones, stores }: State,
+  path: string,
+  { moving }: Zone,
+): Failure | undefined {
+  const message = stores.hasClosed ? stores.refuseWrite(path) : undefined;
+  if (message !== undefined) return { code: "MOVED", message, hint: "" };
   if (!zones.isClosed(path)) return undefined;
   return {
     code: "MOVED",

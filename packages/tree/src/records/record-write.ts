@@ -7,7 +7,6 @@ import type { Failure } from "../failure.ts";
 import { keyAt } from "../keys/key-path.ts";
 import { hasKey } from "../keys/key-range.ts";
 import type { State } from "../state.ts";
-import { parseStores, storesPath } from "../stores/store-table.ts";
 import type { ValueOperation } from "../values/operation.ts";
 import { markersOf, recordAt, recordsNear, type SystemRecord, systemRecords } from "./records.ts";
 
@@ -124,20 +123,7 @@ function faultOfData(
     const fault = recordAt(path)?.faultOf?.(data, identities, state);
     if (fault !== undefined) return fault;
   }
-  if (path === storesPath) return faultOfAllowLists(state, data);
   return path === zonesPath ? faultOfRoots(state, data) : undefined;
-}
-
-/** An empty list would admit every certificate. One that is stored must not block other edits. */
-function faultOfAllowLists({ nodes }: State, data: Uint8Array): string | undefined {
-  const namesIn = (bytes: Uint8Array | undefined): readonly string[] => {
-    const table = bytes === undefined ? [] : parseStores(utf8Text(bytes));
-    if (typeof table === "string") return [];
-    return table.filter(({ allow }) => allow?.length === 0).map(({ name }) => name);
-  };
-  const stored = namesIn(nodes.get(storesPath)?.data);
-  const name = namesIn(data).find((it) => !stored.includes(it));
-  return name && `allow is empty for store ${name}: name a certificate, or leave the key out`;
 }
 
 /** A new zone would create its root in a record, or give the record to another cluster. */

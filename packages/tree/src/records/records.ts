@@ -59,8 +59,7 @@ export const systemRecords: readonly SystemRecord[] = [
   },
   {
     path: storesPath,
-    writer: "operators",
-    isOptional: true,
+    writer: "servers",
     remedy: "use `meridian store`",
     faultOf: faultOfStores,
   },

@@ -37,7 +37,12 @@ export function isLease({ secret }: Pick<Session, "secret">): boolean {
 /** Whether a session is a lease whose own ID, in its secret, is too large for a session. */
 export function hasHashedId({ id, secret }: Pick<Session, "id" | "secret">): boolean {
   if (secret.byteLength !== 16 || !isLease({ secret })) return false;
-  return new DataView(secret.buffer, secret.byteOffset).getBigInt64(4) !== BigInt(id);
+  return leaseIdIn(secret) !== BigInt(id);
+}
+
+/** The id of the lease whose session has a secret. */
+export function leaseIdIn(secret: Uint8Array): bigint {
+  return new DataView(secret.buffer, secret.byteOffset).getBigInt64(4);
 }
 
 /** Whether a session was opened by a plain call. Its secret is derived from its opener's name. */

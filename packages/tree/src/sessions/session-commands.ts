@@ -3,6 +3,7 @@ import type { Draft } from "../nodes/draft.ts";
 import { failed } from "../failure.ts";
 import type { Applied } from "../result.ts";
 import { refused, type State, unchanged } from "../state.ts";
+import { recordGrant } from "../stores/grants.ts";
 import { passageOf, refuseUnsettled } from "../stores/store-move.ts";
 import { clearValue } from "../values/write.ts";
 import { isGuestOrCopy } from "./guests.ts";
@@ -15,7 +16,12 @@ type AttachSession = Extract<Operation, { kind: "attach-session" }>;
 const goneMax = 2_000;
 
 /** Opens a session, or confirms one that is already open with the same secret. */
-export function openSession(state: State, index: number, operation: OpenSession): Applied {
+export function openSession(
+  state: State,
+  index: number,
+  timeMs: number,
+  operation: OpenSession,
+): Applied {
   const { session, secret, timeoutMs, store = "", isArriving, silentMs = 0 } = operation;
   if (isArriving === true && passageOf(state, store) !== "arriving") {
     return refused(index, `no store at ${store} is moving to ${state.cluster}`);
@@ -32,7 +38,10 @@ export function openSession(state: State, index: number, operation: OpenSession)
     state.sessions.open(session, new Uint8Array(secret), timeoutMs);
     if (store !== "") state.sessions.bind(session, store);
     if (silentMs > 0) state.sessions.checkpoint({ session, silentMs });
-    return { ...unchanged(index), isOpened: true };
+    if (operation.isRecorded !== true) return { ...unchanged(index), isOpened: true };
+    const draft = state.draft(index, timeMs);
+    if (state.tends(store)) recordGrant(state, draft, store, operation);
+    return { ...state.finishOwn(draft), isOpened: true };
   }
   if (!sameBytes(known.secret, secret)) {
     return refused(index, `session ${session} already exists with a different secret`);
@@ -118,7 +127,7 @@ export function expirable(
   state: State,
   { sessions, isWhole }: Extract<Operation, { kind: "expire-sessions" }>,
 ): readonly number[] {
-  if (isWhole !== true || !state.zones.isMoving) return sessions;
+  if (isWhole !== true || !(state.zones.isMoving || state.stores.hasClosed)) return sessions;
   return sessions.filter((id) => {
     if (refuseUnsettled(state, state.sessions.get(id)?.store) !== undefined) return false;
     return state.nodes.ownedBy(id).visit(undefined, ({ path }) => {

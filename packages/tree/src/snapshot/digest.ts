@@ -28,6 +28,7 @@ export function digestOf(state: State): string {
   addHash(merged, state.copies.hash());
   addHash(merged, state.lacks.hash());
   addHash(merged, state.requests.hash());
+  for (const incoming of state.stores.incoming.values()) incoming.addTo(merged);
   for (const part of [nodes.hash(), sessions.hash(), merged, hashOf(cursors), quotas]) {
     hashNumber(hash, part.low);
     hashNumber(hash, part.high);

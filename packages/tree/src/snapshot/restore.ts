@@ -5,6 +5,7 @@ import type { NodeRecord } from "../nodes/node-view.ts";
 import type { HeaderRecord, SnapshotRecord } from "./snapshot.ts";
 import type { PlainNode } from "../nodes/plain-node.ts";
 import type { State } from "../state.ts";
+import { Incoming } from "../stores/incoming.ts";
 import { parseRegions, regionsPath } from "../zones/region-list.ts";
 import { findStrays } from "../zones/strays.ts";
 import { fixRoots, readZones } from "../zones/zone-switch.ts";
@@ -32,6 +33,12 @@ export function restoreRecord(state: State, record: SnapshotRecord): void {
       return state.copies.note(record.copy);
     case "difference":
       return state.copies.hold(record.origin, record.share, record.difference);
+    case "incoming": {
+      const { root } = record.progress;
+      const incoming = state.stores.incoming.get(root) ?? new Incoming(record.progress);
+      state.stores.incoming.set(root, incoming);
+      return incoming.add(record);
+    }
     case "tombstone":
       return state.eventual.restoreTombstone(record.change);
     case "loss":
@@ -60,6 +67,7 @@ export function finishRestore(state: State, sealed: string | undefined): void {
   state.regionList = parseRegions(state.nodes.get(regionsPath)?.data);
   if (readZones(state)) fixRoots(state);
   state.rules = rulesInForce(state.nodes);
+  state.stores.review();
   findStrays(state);
   state.absences.read();
   // The process may have crashed after taking the snapshot for a new restriction, but before

@@ -13,6 +13,7 @@ import type { FormerHome } from "../requests/former-homes.ts";
 import type { RememberedRequest } from "../requests/request-table.ts";
 import type { SessionRecord } from "../sessions/session-table.ts";
 import type { State } from "../state.ts";
+import type { IncomingRecord } from "../stores/incoming.ts";
 import type { Numbering } from "../authority/numbering.ts";
 import type { LastWrite } from "../zones/last-writes.ts";
 
@@ -51,6 +52,7 @@ export type SnapshotRecord =
   | HeaderRecord
   | NodeRecord
   | CopyRecord
+  | IncomingRecord
   | { readonly kind: "quota"; readonly quota: QuotaRecord }
   | { readonly kind: "session"; readonly session: SessionRecord }
   | { readonly kind: "request"; readonly request: RememberedRequest }
@@ -124,6 +126,7 @@ interface Head {
   readonly requests: readonly RememberedRequest[];
   readonly cursors: readonly Position[];
   readonly copies: readonly CopyRecord[];
+  readonly incoming: readonly Iterable<IncomingRecord>[];
   readonly tombstones: readonly Change[];
   readonly losses: readonly Loss[];
   readonly provisional: readonly ProvisionalWrite[];
@@ -160,6 +163,7 @@ function headOf(state: State): Generator<SnapshotRecord, undefined> {
     requests: [...state.requests.values()],
     cursors: [...cursors.values()],
     copies: state.copies.records(),
+    incoming: [...state.stores.incoming.values()].map((it) => it.records()),
     tombstones: [...eventual.tombstones()],
     losses: [...state.journal.entries()],
     provisional: [...state.provisional.entries()],
@@ -175,6 +179,7 @@ function* head(parts: Head): Generator<SnapshotRecord, undefined> {
   for (const request of parts.requests) yield { kind: "request", request };
   for (const position of cursors) yield { kind: "cursor", position };
   yield* parts.copies;
+  for (const records of parts.incoming) yield* records;
   for (const change of tombstones) yield { kind: "tombstone", change };
   for (const loss of losses) yield { kind: "loss", loss };
   for (const write of provisional) yield { kind: "provisional", write };
@@ -200,6 +205,10 @@ function* slices(records: Iterable<SnapshotRecord>): Generator<SnapshotRecord[],
 /** A session weighs as much as its cached responses, and a held node as much as its data. */
 function weightOf(record: SnapshotRecord): number {
   if (record.kind === "session") return 1 + record.session.answers.length;
-  if (record.kind !== "difference" || typeof record.difference === "string") return 1;
-  return 1 + (record.difference.data.byteLength * bounds.recordsMax) / bounds.bytesMax;
+  const held =
+    record.kind === "incoming"
+      ? record.nodes[0]
+      : record.kind === "difference" && record.difference;
+  if (typeof held !== "object") return 1;
+  return 1 + (held.data.byteLength * bounds.recordsMax) / bounds.bytesMax;
 }

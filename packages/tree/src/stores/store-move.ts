@@ -21,6 +21,7 @@ interface State {
   readonly sessions: SessionTable;
   readonly authorities: Authorities;
   readonly cursors: { get(origin: string): Omit<Position, "cluster"> | undefined };
+  readonly stores: { refuseWrite(path: string): string | undefined };
   owns(path: string): boolean;
 }
 
@@ -48,7 +49,10 @@ export function passageOf(
 
 /** Refuses to open or end a session of a store that this cluster does not serve now. */
 export function refuseUnsettled(state: State, root: string | undefined): Failure | undefined {
-  if (!root || passageOf(state, root) === "settled") return undefined;
+  if (!root) return undefined;
+  const message = state.stores.refuseWrite(root);
+  if (message !== undefined) return { code: "MOVED", message, hint: "" };
+  if (passageOf(state, root) === "settled") return undefined;
   return { code: "MOVED", message: `the store at ${root} is moving or has moved`, hint: "" };
 }
 
@@ -127,10 +131,14 @@ function isLeftOver(state: State, before: ZoneTable, root: string): boolean {
 }
 
 /** Binds to a store the sessions that own its nodes and predate the binding of sessions. */
-function adopt({ nodes, sessions }: State, root: string): void {
+export function adopt(
+  { nodes, sessions }: State,
+  root: string,
+  isOwn: (session: number) => boolean = () => true,
+): void {
   for (const { path, owner = 0 } of nodes.ephemerals()) {
     const session = sessions.get(owner);
-    if (session?.store === "" && isGuest(session) && isWithin(path, root)) {
+    if (session?.store === "" && isGuest(session) && isWithin(path, root) && isOwn(owner)) {
       sessions.bind(owner, root);
     }
   }

@@ -1,25 +1,28 @@
 import { isWithin, quote, tablesPath, validatePrefix } from "@meridian/zones";
+import { type StoreRecord, storeStates } from "./store-record.ts";
 
 /** Path of the table of stores, stored as JSON. */
 export const storesPath = "/meridian/stores";
 /** Maximum number of stores on a platform. */
 export const storesMax = 500;
 
-/** An etcd or a ZooKeeper on the platform. Its home is its zone's, and its quota its root's. */
-export interface StoreRecord {
-  readonly name: string;
-  readonly protocol: "etcd" | "zookeeper";
-  /** The subtree that its clients see. It is the prefix of a zone. */
-  readonly root: string;
-  /** The port of its doors, on every node that allows it. */
-  readonly port: number;
-  /** Common names or identities of the certificates that may connect. By default, all may. */
-  readonly allow?: readonly string[] | undefined;
-  /** Whether its doors have a certificate and a client authority of their own. */
-  readonly ownTls?: boolean | undefined;
-}
-
-const keys: readonly string[] = ["name", "protocol", "root", "port", "allow", "ownTls"];
+/** The types of a record's optional keys. */
+const types: Readonly<Record<string, string>> = {
+  id: "string",
+  ownTls: "boolean",
+  noClientCerts: "boolean",
+  progressMs: "number",
+  sasl: "boolean",
+  superUser: "string",
+  superDigest: "string",
+  version: "number",
+  creation: "object",
+  restore: "object",
+  restored: "object",
+  isErased: "boolean",
+  fault: "string",
+};
+const keys = new Set(["name", "protocol", "root", "port", "allow", "state", ...Object.keys(types)]);
 
 /** Parses the table of stores, or describes what is wrong with it. */
 export function parseStores(text: string): readonly StoreRecord[] | string {
@@ -30,27 +33,33 @@ export function parseStores(text: string): readonly StoreRecord[] | string {
     return "the table of stores must be JSON";
   }
   if (!Array.isArray(table)) return "the table of stores must be a JSON array";
-  const stores: StoreRecord[] = [];
-  for (const store of table as readonly StoreRecord[]) {
-    const fault = faultOfStore(store, stores);
+  const [stores, present]: [StoreRecord[], StoreRecord[]] = [[], []];
+  for (const given of table as readonly StoreDraft[]) {
+    const fault = faultOfStore(given, given?.state === "deleted" ? [] : present);
     if (fault !== undefined) return fault;
+    // Records of format 5 have neither an id nor a state.
+    const store = { id: `${given.name}-${given.port}`, state: "serving" as const, ...given };
     stores.push(store);
+    if (store.state !== "deleted") present.push(store);
   }
   return stores;
 }
 
+/** A store that may have no record yet. */
+export type StoreDraft = Omit<StoreRecord, "id" | "state"> & Partial<StoreRecord>;
+
 /** Describes why a store cannot exist beside others; undefined if it can. */
-export function faultOfStore(
-  store: StoreRecord,
-  others: readonly StoreRecord[],
-): string | undefined {
-  const fault = faultOfFields(store);
+export function faultOfStore(store: StoreDraft, others: readonly StoreDraft[]): string | undefined {
+  const fault = faultOfTypes(store) ?? faultOfFields(store) ?? faultOfDoors(store);
   if (fault !== undefined) return fault;
   const { name, root, port } = store;
   if (others.length >= storesMax) return `a platform may have at most ${storesMax} stores`;
   if (others.some((it) => it.name === name)) return `store ${name} already exists`;
   for (const other of others) {
-    if (other.port === port) return `port ${port} is taken by store ${other.name}`;
+    const isClosed = [store, other].some(
+      ({ state }) => state === "removed" || state === "deleting",
+    );
+    if (other.port === port && !isClosed) return `port ${port} is taken by store ${other.name}`;
     if (isWithin(root, other.root) || isWithin(other.root, root)) {
       return `${root} overlaps ${other.root}, the root of store ${other.name}`;
     }
@@ -58,20 +67,50 @@ export function faultOfStore(
   return undefined;
 }
 
-function faultOfFields(store: unknown): string | undefined {
+function faultOfTypes(store: unknown): string | undefined {
   if (typeof store !== "object" || store === null) return "a store must be an object";
-  const { name, protocol, root, port, allow = [], ownTls = false } = store as StoreRecord;
-  const unknown = Object.keys(store).find((key) => !keys.includes(key));
-  if (unknown !== undefined) return `a store has no key ${quote(unknown)}`;
+  for (const [key, value] of Object.entries(store)) {
+    if (!keys.has(key)) return `a store has no key ${quote(key)}`;
+    const type = types[key];
+    if (value === undefined || (value !== null && typeof value === (type ?? typeof value)))
+      continue;
+    return `${key} must be ${type === "boolean" ? "true or false" : `a valid ${type ?? key}`}`;
+  }
+  return undefined;
+}
+
+function faultOfFields(store: StoreDraft): string | undefined {
+  const { name, protocol, root, port, allow = [], state = "serving" } = store;
+  if (!storeStates.includes(state)) return "a store has no such state";
   if (typeof name !== "string" || !/^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/.test(name)) {
     return "the name of a store has up to 63 lowercase letters, digits and inner hyphens";
   }
   if (!["etcd", "zookeeper"].includes(protocol)) return "the protocol must be etcd or zookeeper";
-  if (!Number.isInteger(port) || port < 1 || port > 65_535) return "the port must be 1 to 65535";
+  if (!Number.isInteger(port) || port < Number(state !== "deleted") || port > 65_535)
+    return "the port must be 1 to 65535";
   if (!Array.isArray(allow) || !allow.every((it) => typeof it === "string" && it !== "")) {
     return "allow must be a list of names";
   }
-  return typeof ownTls === "boolean" ? faultOfRoot(root) : "ownTls must be true or false";
+  return faultOfRoot(root);
+}
+
+/** Describes which settings do not go together. */
+function faultOfDoors(store: StoreDraft): string | undefined {
+  const { protocol, allow, noClientCerts, progressMs, sasl, superUser, superDigest } = store;
+  if (noClientCerts === true && allow !== undefined)
+    return "a store that admits clients without certificates cannot allow only some certificates";
+  if (protocol === "etcd") {
+    if (sasl || superUser || superDigest) return "only a ZooKeeper store has SASL and superusers";
+    const isValid = progressMs === undefined || (progressMs >= 100 && progressMs < 2 ** 31);
+    return isValid ? undefined : "the interval of watch progress must be from 100 ms to 24 days";
+  }
+  return progressMs ? "only an etcd store has an interval of watch progress" : faultOfUsers(store);
+}
+
+function faultOfUsers({ sasl, superUser, superDigest }: StoreDraft): string | undefined {
+  if (superUser !== undefined && sasl !== true) return "a superuser needs SASL logins";
+  if (superDigest === undefined || /^[^:]+:[\dA-Za-z+/]{27}=$/.test(superDigest)) return undefined;
+  return "the super digest must be USER:HASH, with the SHA-1 of USER:PASSWORD in base64";
 }
 
 function faultOfRoot(root: unknown): string | undefined {

@@ -1,10 +1,11 @@
 import { utf8Text } from "@meridian/merge";
-import { parentOf } from "@meridian/zones";
-import { heapBytesPerNode, heapBytesPerSession } from "../footprint.ts";
+import { isWithin, joinPath, parentOf } from "@meridian/zones";
+import { heapBytesPerIncoming, heapBytesPerNode, heapBytesPerSession } from "../footprint.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { Session } from "../sessions/session-table.ts";
 import type { State } from "../state.ts";
-import { compactionMark } from "../values/versioned-roots.ts";
+import { compactionMark, storeMark } from "../values/versioned-roots.ts";
+import type { Incoming } from "./incoming.ts";
 import { RootMap } from "./root-map.ts";
 import {
   digestStore,
@@ -14,13 +15,19 @@ import {
   sessionsOf,
 } from "./store-move.ts";
 import type { StoreSize } from "./store-sizes.ts";
-import { parseStores, type StoreRecord, storesPath } from "./store-table.ts";
+import { contentIdOf, refusesWrites, type StoreRecord } from "./store-record.ts";
+import { parseStores, storesPath } from "./store-table.ts";
 
 const compactionEnds = [`/${compactionMark}`, `/${compactionMark}-at`];
 
 /** The stores that a tree knows: those of the table, and those of doors in nodes' files. */
 export class Stores {
+  /** The next content of this cluster's stores, by root. */
+  readonly incoming: Map<string, Incoming> = new Map();
   readonly #state: State;
+  /** The records that refuse writes. */
+  #closed: readonly StoreRecord[] = [];
+  #table: readonly StoreRecord[] = [];
   #read: { readonly node: Znode | undefined; readonly version: string } | undefined;
   #records: readonly StoreRecord[] = [];
   #byRoot = new RootMap<StoreRecord>();
@@ -33,19 +40,69 @@ export class Stores {
       this.at(parentOf(path))?.protocol === "etcd";
   }
 
-  /** The table of stores. The array is replaced when the table changes. */
+  /** Whether any store refuses writes. Every write asks this first. */
+  get hasClosed(): boolean {
+    return this.#closed.length > 0 || this.hasSwitching;
+  }
+
+  /** Whether the content of any store is being replaced. */
+  get hasSwitching(): boolean {
+    return this.#state.nodes.switching.size > 0;
+  }
+
+  /** The store at a path, if its content is being replaced. With `isDeep`, also one below it. */
+  switchingAt(path: string, isDeep: boolean = false): StoreRecord | undefined {
+    if (!this.hasSwitching) return undefined;
+    const { switching } = this.#state.nodes;
+    return this.records.find(({ root }) => {
+      return switching.has(root) && (isWithin(path, root) || (isDeep && isWithin(root, path)));
+    });
+  }
+
+  /** Why a caller's write to a path must wait. Doors may enter the member list meanwhile. */
+  refuseWrite(path: string): string | undefined {
+    const record = this.#closed.find(({ root }) => isWithin(path, root)) ?? this.switchingAt(path);
+    if (record === undefined) return undefined;
+    const { name, root, state, protocol } = record;
+    const isMember = protocol === "etcd" && isWithin(path, joinPath(root, storeMark));
+    if (isMember && state !== "deleting") return undefined;
+    return `store ${name} is ${state === "serving" ? "restoring" : state}`;
+  }
+
+  /** Puts a new table of stores or of zones into effect. */
+  review(): void {
+    this.#closed = this.records.filter(refusesWrites);
+    for (const [root, { progress }] of this.incoming) {
+      const record = this.at(root);
+      const isWanted = record !== undefined && contentIdOf(record) === progress.id;
+      if (!isWanted || !this.#state.owns(root)) this.incoming.delete(root);
+    }
+  }
+
+  /** All of the table, with the deleted stores. */
+  get table(): readonly StoreRecord[] {
+    this.#refresh();
+    return this.#table;
+  }
+
+  /** The stores that have a root. The array is replaced when the table changes. */
   get records(): readonly StoreRecord[] {
+    this.#refresh();
+    return this.#records;
+  }
+
+  #refresh(): void {
     const node = this.#state.nodes.get(storesPath);
     const version = node === undefined ? "" : `${node.mzxid} ${node.version}`;
-    if (this.#read?.node === node && this.#read?.version === version) return this.#records;
+    if (this.#read?.node === node && this.#read?.version === version) return;
     this.#read = { node, version };
     const table = node === undefined ? [] : parseStores(utf8Text(node.data));
     // An unreadable table comes from a newer release, so the old one stays in effect.
-    if (typeof table === "string") return this.#records;
+    if (typeof table === "string") return;
     this.#byRoot = new RootMap();
-    for (const record of table) this.#byRoot.set(record.root, record);
-    this.#records = table;
-    return table;
+    this.#table = table;
+    this.#records = table.filter(({ state }) => state !== "deleted");
+    for (const record of this.#records) this.#byRoot.set(record.root, record);
   }
 
   /** The record of the store with a root. */
@@ -77,7 +134,9 @@ export class Stores {
     const { sessions } = this.#state;
     const own = nodes * heapBytesPerNode + sessions.countIn(root) * heapBytesPerSession;
     const all = size * heapBytesPerNode + sessions.size * heapBytesPerSession;
-    return (own + bytes) / (all + pathLength + dataBytes);
+    const { bytes: nextBytes = 0, nodeCount = 0 } = this.incoming.get(root) ?? {};
+    const next = nextBytes + nodeCount * heapBytesPerIncoming;
+    return (own + bytes + next) / (all + pathLength + dataBytes + next);
   }
 
   sessionsOf(root: string): readonly Session[] {

@@ -1,7 +1,7 @@
 import type { Change, Transaction } from "../change.ts";
 import type { Draft } from "../nodes/draft.ts";
 import { Znode } from "../nodes/znode.ts";
-import { isLease } from "../sessions/guests.ts";
+import { isLease, leaseIdIn } from "../sessions/guests.ts";
 import type { Session } from "../sessions/session-table.ts";
 import type { Value } from "./value.ts";
 
@@ -48,5 +48,5 @@ export function leasedIn({ replaced = [] }: Transaction): (value: Value) => Valu
 /** The ID of the lease that owns a value. For any other owner, this is the session ID or 0. */
 export function leaseIdOf({ stat, secret }: Value): bigint {
   if (secret?.byteLength !== 16 || !isLease({ secret })) return BigInt(stat.ephemeralOwner);
-  return new DataView(secret.buffer, secret.byteOffset).getBigInt64(4);
+  return leaseIdIn(secret);
 }

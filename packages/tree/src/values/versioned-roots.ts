@@ -16,6 +16,12 @@ export const compactionMark = "%!compacted";
 /** Name of the node below a root that has the store's users and roles. No key maps to it. */
 export const accountsName = "%!accounts";
 
+/** Name of the node below a root whose children record the store's leases; see `recordGrant`. */
+export const grantsName = "%!granted";
+
+/** Name of the node that exists below a root while the store's content is being replaced. */
+export const switchMark = "%!switching";
+
 /** The compaction of a store that a change records, if it records one. */
 export function compactionIn({
   path,

@@ -44,6 +44,8 @@ export function tryValues(
     const message = "no access rule permits key-value writes from this node: upgrade the node";
     return { code: "PERMISSION_DENIED", message };
   }
+  const closed = state.stores.hasClosed ? refuseClosedStore(state, operations) : undefined;
+  if (closed !== undefined) return closed;
   const chosen = chooseSteps(state, operations);
   if ("code" in chosen) return chosen;
   for (const step of chosen.steps) {
@@ -52,6 +54,20 @@ export function tryValues(
     if (failure !== undefined) return failure;
   }
   return chosen;
+}
+
+/** A comparison, or a delete that finds nothing, would also describe a store that is not whole. */
+function refuseClosedStore(
+  { stores }: State,
+  steps: readonly ValueOperation[],
+): Failure | undefined {
+  for (const step of steps) {
+    const below = "spans" in step ? step.spans[0]?.parent : undefined;
+    const path = "path" in step ? step.path : "root" in step ? step.root : below;
+    const message = path && stores.refuseWrite(path);
+    if (message) return { code: "MOVED", message, hint: "" };
+  }
+  return undefined;
 }
 
 /** Deletes a node's value. The node stays as a container if other nodes are below it. */

@@ -32,6 +32,7 @@ export function writtenPaths(operation: Operation): readonly string[] {
     case "govern":
     case "raise-revisions":
     case "numbering":
+    case "store":
     case "reap":
     case "bootstrap":
     case "apply-remote":
@@ -76,6 +77,7 @@ export function standInFor(
 
 /** The paths that a write reveals, including those of a key range that lies within one zone. */
 function namedPaths(zones: ZoneTable, operation: Operation): readonly string[] {
+  if (operation.kind === "store") return [operation.root];
   if (operation.kind !== "values") return writtenPaths(operation);
   return operation.operations.flatMap((step) => {
     if ("path" in step) return [step.path];

@@ -3,24 +3,30 @@
 
 import type { Reader } from "protobufjs/minimal.js";
 import type { Writer } from "../writer.ts";
-import { codec, readMapEntry, readNested, readString } from "../codec.ts";
+import { EMPTY, codec, readMapEntry, readNested, readString } from "../codec.ts";
 import type { Codec, Encodable, Method } from "../codec.ts";
 import { readUint64 } from "../integers.ts";
 import {
   RegionChange,
   ZoneMove,
+  readAccessList,
   readGroupVoter,
   readRegionMember,
+  readStat,
   readWriteTicket,
   readZoneMisfit,
+  type IAccessList,
   type IGroupVoter,
   type IRegionChange,
   type IRegionMember,
+  type IStat,
   type IWriteTicket,
   type IZoneMisfit,
   type IZoneMove,
+  writeAccessList,
   writeGroupVoter,
   writeRegionMember,
+  writeStat,
   writeWriteTicket,
   writeZoneMisfit,
 } from "./common.ts";
@@ -3987,6 +3993,8 @@ export interface IDoorStatus {
   readonly store: string;
   /** Whether the door requires a client certificate. */
   readonly hasTls: boolean;
+  /** Version of the store's settings that the door has. */
+  readonly version: number;
 }
 /** Codec of DoorStatus. */
 export const DoorStatus: Codec<IDoorStatus> = codec("DoorStatus", writeDoorStatus, readDoorStatus);
@@ -4013,6 +4021,9 @@ export function writeDoorStatus(m: Encodable<IDoorStatus>, w: Writer): void {
   if (m.hasTls !== undefined && m.hasTls !== false) {
     w.bool(48, m.hasTls);
   }
+  if (m.version !== undefined && m.version !== 0) {
+    w.uint32(56, m.version);
+  }
 }
 
 export function readDoorStatus(r: Reader): IDoorStatus {
@@ -4022,6 +4033,7 @@ export function readDoorStatus(r: Reader): IDoorStatus {
   const clientsValue: IDoorClient[] = [];
   let storeValue = "";
   let hasTlsValue = false;
+  let versionValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -4043,6 +4055,9 @@ export function readDoorStatus(r: Reader): IDoorStatus {
       case 48:
         hasTlsValue = r.uint32() !== 0;
         break;
+      case 56:
+        versionValue = r.uint32();
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -4054,6 +4069,7 @@ export function readDoorStatus(r: Reader): IDoorStatus {
     clients: clientsValue,
     store: storeValue,
     hasTls: hasTlsValue,
+    version: versionValue,
   };
 }
 
@@ -5411,6 +5427,8 @@ export interface IClosedDoor {
   readonly store: string;
   /** The cause, for an operator. */
   readonly reason: string;
+  /** Version of the store's settings that the node could not follow. */
+  readonly version: number;
 }
 /** Codec of ClosedDoor. */
 export const ClosedDoor: Codec<IClosedDoor> = codec("ClosedDoor", writeClosedDoor, readClosedDoor);
@@ -5422,11 +5440,15 @@ export function writeClosedDoor(m: Encodable<IClosedDoor>, w: Writer): void {
   if (m.reason !== undefined && m.reason !== "") {
     w.string(18, m.reason);
   }
+  if (m.version !== undefined && m.version !== 0) {
+    w.uint32(24, m.version);
+  }
 }
 
 export function readClosedDoor(r: Reader): IClosedDoor {
   let storeValue = "";
   let reasonValue = "";
+  let versionValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -5436,11 +5458,14 @@ export function readClosedDoor(r: Reader): IClosedDoor {
       case 18:
         reasonValue = readString(r);
         break;
+      case 24:
+        versionValue = r.uint32();
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { store: storeValue, reason: reasonValue };
+  return { store: storeValue, reason: reasonValue, version: versionValue };
 }
 
 /** An etcd or a ZooKeeper on the platform. */
@@ -5468,10 +5493,26 @@ export interface IStore {
    * the node or the home. Ignored in requests.
    */
   readonly faults: readonly string[];
-  /** Its present figures. Absent if its home does not respond, and in a list of all stores. */
+  /** Its present figures. Absent if its home does not respond. */
   readonly facts: IStoreFacts | undefined;
-  /** Whether its doors require a client certificate. Ignored in requests. */
+  /** Whether its doors use TLS. Ignored in requests. */
   readonly hasTls: boolean;
+  /** Tells it from earlier stores of its name. Ignored in requests. */
+  readonly id: string;
+  /** One of creating, serving, moving, restoring, deleting and removed. Ignored in requests. */
+  readonly state: string;
+  /** Where linearizable reads are served, as `strict_reads` of its zone. */
+  readonly strictReads: string;
+  /** Interval of the progress notifications of etcd's watches, or 0 for ten minutes. */
+  readonly progressMs: number;
+  /** Whether its TLS doors admit clients without a certificate. */
+  readonly noClientCerts: boolean;
+  /** Whether ZooKeeper's clients may log in with the users in the nodes' file NAME.sasl. */
+  readonly sasl: boolean;
+  /** SASL user that bypasses ZooKeeper's ACLs. */
+  readonly superUser: string;
+  /** Digest identity that bypasses ZooKeeper's ACLs, as USER:HASH. */
+  readonly superDigest: string;
 }
 /** Codec of Store. */
 export const Store: Codec<IStore> = codec("Store", writeStore, readStore);
@@ -5518,6 +5559,30 @@ export function writeStore(m: Encodable<IStore>, w: Writer): void {
   if (m.hasTls !== undefined && m.hasTls !== false) {
     w.bool(96, m.hasTls);
   }
+  if (m.id !== undefined && m.id !== "") {
+    w.string(106, m.id);
+  }
+  if (m.state !== undefined && m.state !== "") {
+    w.string(114, m.state);
+  }
+  if (m.strictReads !== undefined && m.strictReads !== "") {
+    w.string(122, m.strictReads);
+  }
+  if (m.progressMs !== undefined && m.progressMs !== 0) {
+    w.uint32(128, m.progressMs);
+  }
+  if (m.noClientCerts !== undefined && m.noClientCerts !== false) {
+    w.bool(136, m.noClientCerts);
+  }
+  if (m.sasl !== undefined && m.sasl !== false) {
+    w.bool(144, m.sasl);
+  }
+  if (m.superUser !== undefined && m.superUser !== "") {
+    w.string(154, m.superUser);
+  }
+  if (m.superDigest !== undefined && m.superDigest !== "") {
+    w.string(162, m.superDigest);
+  }
 }
 
 export function readStore(r: Reader): IStore {
@@ -5533,6 +5598,14 @@ export function readStore(r: Reader): IStore {
   const faultsValue: string[] = [];
   let factsValue: IStoreFacts | undefined;
   let hasTlsValue = false;
+  let idValue = "";
+  let stateValue = "";
+  let strictReadsValue = "";
+  let progressMsValue = 0;
+  let noClientCertsValue = false;
+  let saslValue = false;
+  let superUserValue = "";
+  let superDigestValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -5572,6 +5645,30 @@ export function readStore(r: Reader): IStore {
       case 96:
         hasTlsValue = r.uint32() !== 0;
         break;
+      case 106:
+        idValue = readString(r);
+        break;
+      case 114:
+        stateValue = readString(r);
+        break;
+      case 122:
+        strictReadsValue = readString(r);
+        break;
+      case 128:
+        progressMsValue = r.uint32();
+        break;
+      case 136:
+        noClientCertsValue = r.uint32() !== 0;
+        break;
+      case 144:
+        saslValue = r.uint32() !== 0;
+        break;
+      case 154:
+        superUserValue = readString(r);
+        break;
+      case 162:
+        superDigestValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -5589,6 +5686,14 @@ export function readStore(r: Reader): IStore {
     faults: faultsValue,
     facts: factsValue,
     hasTls: hasTlsValue,
+    id: idValue,
+    state: stateValue,
+    strictReads: strictReadsValue,
+    progressMs: progressMsValue,
+    noClientCerts: noClientCertsValue,
+    sasl: saslValue,
+    superUser: superUserValue,
+    superDigest: superDigestValue,
   };
 }
 
@@ -5596,6 +5701,8 @@ export function readStore(r: Reader): IStore {
 export interface IStoresRequest {
   /** Name of the only store to list, or empty for all. */
   readonly name: string;
+  /** Whether to include removed stores whose data is kept. */
+  readonly withRemoved: boolean;
 }
 /** Codec of StoresRequest. */
 export const StoresRequest: Codec<IStoresRequest> = codec(
@@ -5608,21 +5715,28 @@ export function writeStoresRequest(m: Encodable<IStoresRequest>, w: Writer): voi
   if (m.name !== undefined && m.name !== "") {
     w.string(10, m.name);
   }
+  if (m.withRemoved !== undefined && m.withRemoved !== false) {
+    w.bool(16, m.withRemoved);
+  }
 }
 
 export function readStoresRequest(r: Reader): IStoresRequest {
   let nameValue = "";
+  let withRemovedValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         nameValue = readString(r);
         break;
+      case 16:
+        withRemovedValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { name: nameValue };
+  return { name: nameValue, withRemoved: withRemovedValue };
 }
 
 /** The stores of the platform. */
@@ -5738,6 +5852,787 @@ export function readRemoveStoreRequest(r: Reader): IRemoveStoreRequest {
   return { name: nameValue, deleteData: deleteDataValue };
 }
 
+/** Changes a store. */
+export interface ISetStoreRequest {
+  /** The store's name, and the new values. */
+  readonly store: IStore | undefined;
+  /** The fields to change, such as quota_bytes or quotaBytes. An empty value resets a field. */
+  readonly fields: readonly string[];
+}
+/** Codec of SetStoreRequest. */
+export const SetStoreRequest: Codec<ISetStoreRequest> = codec(
+  "SetStoreRequest",
+  writeSetStoreRequest,
+  readSetStoreRequest,
+);
+
+export function writeSetStoreRequest(m: Encodable<ISetStoreRequest>, w: Writer): void {
+  if (m.store !== undefined) {
+    const start = w.begin(10);
+    writeStore(m.store, w);
+    w.end(start);
+  }
+  if (m.fields !== undefined)
+    for (const item of m.fields) {
+      w.string(18, item);
+    }
+}
+
+export function readSetStoreRequest(r: Reader): ISetStoreRequest {
+  let storeValue: IStore | undefined;
+  const fieldsValue: string[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        storeValue = readNested(r, readStore);
+        break;
+      case 18:
+        fieldsValue.push(readString(r));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { store: storeValue, fields: fieldsValue };
+}
+
+/**
+ * One step of a restore: `begin`, each `part` in order, then `commit` until the restore is done.
+ * Every step may be repeated. Until the commit the store serves its old content, and a restore
+ * whose caller is silent for 30 s is cancelled. After it, the servers finish alone.
+ */
+export interface IRestoreStoreRequest {
+  /** Name of the store. */
+  readonly name: string;
+  /** Random text of up to 64 letters, digits and hyphens. It is the same in all steps of a restore. */
+  readonly id: string;
+  /** Begins, and cancels another restore of the store that has not been committed. */
+  readonly begin: IRestoreBegin | undefined;
+  /** Adds content, of at most 512 KiB unless it is a single node. */
+  readonly part: IStorePart | undefined;
+  /** Replaces the store's content, and waits up to a second for that. */
+  readonly commit: IRestoreCommit | undefined;
+  /** Drops the content, unless it has been committed. */
+  readonly cancel: IRestoreCancel | undefined;
+}
+/** Codec of RestoreStoreRequest. */
+export const RestoreStoreRequest: Codec<IRestoreStoreRequest> = codec(
+  "RestoreStoreRequest",
+  writeRestoreStoreRequest,
+  readRestoreStoreRequest,
+);
+
+export function writeRestoreStoreRequest(m: Encodable<IRestoreStoreRequest>, w: Writer): void {
+  if (m.name !== undefined && m.name !== "") {
+    w.string(10, m.name);
+  }
+  if (m.id !== undefined && m.id !== "") {
+    w.string(18, m.id);
+  }
+  if (m.begin !== undefined) {
+    const start = w.begin(26);
+    writeRestoreBegin(m.begin, w);
+    w.end(start);
+  }
+  if (m.part !== undefined) {
+    const start = w.begin(34);
+    writeStorePart(m.part, w);
+    w.end(start);
+  }
+  if (m.commit !== undefined) {
+    const start = w.begin(42);
+    writeRestoreCommit(m.commit, w);
+    w.end(start);
+  }
+  if (m.cancel !== undefined) {
+    const start = w.begin(50);
+    writeRestoreCancel(m.cancel, w);
+    w.end(start);
+  }
+}
+
+export function readRestoreStoreRequest(r: Reader): IRestoreStoreRequest {
+  let stepIs = 0;
+  let step: unknown;
+  let nameValue = "";
+  let idValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        nameValue = readString(r);
+        break;
+      case 18:
+        idValue = readString(r);
+        break;
+      case 26:
+        step = readNested(r, readRestoreBegin);
+        stepIs = 3;
+        break;
+      case 34:
+        step = readNested(r, readStorePart);
+        stepIs = 4;
+        break;
+      case 42:
+        step = readNested(r, readRestoreCommit);
+        stepIs = 5;
+        break;
+      case 50:
+        step = readNested(r, readRestoreCancel);
+        stepIs = 6;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    name: nameValue,
+    id: idValue,
+    begin: stepIs === 3 ? (step as IRestoreBegin) : undefined,
+    part: stepIs === 4 ? (step as IStorePart) : undefined,
+    commit: stepIs === 5 ? (step as IRestoreCommit) : undefined,
+    cancel: stepIs === 6 ? (step as IRestoreCancel) : undefined,
+  };
+}
+
+/** Describes the source of a restore. */
+export interface IRestoreBegin {
+  /** Protocol of the source: etcd or zookeeper. */
+  readonly protocol: string;
+  /** The highest revision or zxid that the source's clients may have seen. Later ones exceed it. */
+  readonly revision: number;
+  /** Set to create the store. It is deleted again unless the restore is committed. */
+  readonly create: IStore | undefined;
+  /** How many margins to add to ZooKeeper's sequence counters, which the source may have advanced. */
+  readonly sequenceGaps: number;
+}
+/** Codec of RestoreBegin. */
+export const RestoreBegin: Codec<IRestoreBegin> = codec(
+  "RestoreBegin",
+  writeRestoreBegin,
+  readRestoreBegin,
+);
+
+export function writeRestoreBegin(m: Encodable<IRestoreBegin>, w: Writer): void {
+  if (m.protocol !== undefined && m.protocol !== "") {
+    w.string(10, m.protocol);
+  }
+  if (m.revision !== undefined && m.revision !== 0) {
+    w.uint64(16, m.revision);
+  }
+  if (m.create !== undefined) {
+    const start = w.begin(26);
+    writeStore(m.create, w);
+    w.end(start);
+  }
+  if (m.sequenceGaps !== undefined && m.sequenceGaps !== 0) {
+    w.uint32(32, m.sequenceGaps);
+  }
+}
+
+export function readRestoreBegin(r: Reader): IRestoreBegin {
+  let protocolValue = "";
+  let revisionValue = 0;
+  let createValue: IStore | undefined;
+  let sequenceGapsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        protocolValue = readString(r);
+        break;
+      case 16:
+        revisionValue = readUint64(r);
+        break;
+      case 26:
+        createValue = readNested(r, readStore);
+        break;
+      case 32:
+        sequenceGapsValue = r.uint32();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    protocol: protocolValue,
+    revision: revisionValue,
+    create: createValue,
+    sequenceGaps: sequenceGapsValue,
+  };
+}
+
+/** Ends the content of a restore. */
+export interface IRestoreCommit {
+  /** Number of parts that were sent. */
+  readonly parts: number;
+}
+/** Codec of RestoreCommit. */
+export const RestoreCommit: Codec<IRestoreCommit> = codec(
+  "RestoreCommit",
+  writeRestoreCommit,
+  readRestoreCommit,
+);
+
+export function writeRestoreCommit(m: Encodable<IRestoreCommit>, w: Writer): void {
+  if (m.parts !== undefined && m.parts !== 0) {
+    w.uint32(8, m.parts);
+  }
+}
+
+export function readRestoreCommit(r: Reader): IRestoreCommit {
+  let partsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        partsValue = r.uint32();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { parts: partsValue };
+}
+
+/** Gives a restore up. */
+export type IRestoreCancel = Readonly<Record<never, never>>;
+/** Codec of RestoreCancel. */
+export const RestoreCancel: Codec<IRestoreCancel> = codec(
+  "RestoreCancel",
+  writeRestoreCancel,
+  readRestoreCancel,
+);
+
+export function writeRestoreCancel(_m: Encodable<IRestoreCancel>, _w: Writer): void {}
+
+export function readRestoreCancel(r: Reader): IRestoreCancel {
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {};
+}
+
+/** Some of a store's content. All leases come before the first node that has one. */
+export interface IStorePart {
+  /** Number of the part, from 1. */
+  readonly number: number;
+  /** Nodes in tree order: the root first, and each node before its children and later siblings. */
+  readonly nodes: readonly IStoreNode[];
+  /** Leases of an etcd store. */
+  readonly leases: readonly IStoreLease[];
+}
+/** Codec of StorePart. */
+export const StorePart: Codec<IStorePart> = codec("StorePart", writeStorePart, readStorePart);
+
+export function writeStorePart(m: Encodable<IStorePart>, w: Writer): void {
+  if (m.number !== undefined && m.number !== 0) {
+    w.uint32(8, m.number);
+  }
+  if (m.nodes !== undefined)
+    for (const item of m.nodes) {
+      const start = w.begin(18);
+      writeStoreNode(item, w);
+      w.end(start);
+    }
+  if (m.leases !== undefined)
+    for (const item of m.leases) {
+      const start = w.begin(26);
+      writeStoreLease(item, w);
+      w.end(start);
+    }
+}
+
+export function readStorePart(r: Reader): IStorePart {
+  let numberValue = 0;
+  const nodesValue: IStoreNode[] = [];
+  const leasesValue: IStoreLease[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        numberValue = r.uint32();
+        break;
+      case 18:
+        nodesValue.push(readNested(r, readStoreNode));
+        break;
+      case 26:
+        leasesValue.push(readNested(r, readStoreLease));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { number: numberValue, nodes: nodesValue, leases: leasesValue };
+}
+
+/** A znode of a store, or the node of an etcd key or of a parent of keys. */
+export interface IStoreNode {
+  /** Path below the store's root, which is "/". Of etcd's records, only /%!accounts is content. */
+  readonly path: string;
+  /** The data. */
+  readonly data: Uint8Array;
+  /** Whether the data is ZooKeeper's null. */
+  readonly isNull: boolean;
+  /** Its lifetime. It is EPHEMERAL exactly if the node has a lease. */
+  readonly mode: number;
+  /** Time to live of a TTL node. */
+  readonly ttlMs: number;
+  /** Its access control list, unless access is unrestricted. */
+  readonly access: IAccessList | undefined;
+  /** Its times and versions, and its zxids as clients saw them. Other fields are ignored. */
+  readonly stat: IStat | undefined;
+  /** Number of its next sequential child. */
+  readonly nextSequence: number;
+  /** ID of its lease as a signed decimal number, or empty. */
+  readonly lease: string;
+}
+/** Codec of StoreNode. */
+export const StoreNode: Codec<IStoreNode> = codec("StoreNode", writeStoreNode, readStoreNode);
+
+export function writeStoreNode(m: Encodable<IStoreNode>, w: Writer): void {
+  if (m.path !== undefined && m.path !== "") {
+    w.string(10, m.path);
+  }
+  if (m.data !== undefined && m.data.length > 0) {
+    w.bytes(18, m.data);
+  }
+  if (m.isNull !== undefined && m.isNull !== false) {
+    w.bool(24, m.isNull);
+  }
+  if (m.mode !== undefined && m.mode !== 0) {
+    w.uint32(32, m.mode);
+  }
+  if (m.ttlMs !== undefined && m.ttlMs !== 0) {
+    w.uint64(40, m.ttlMs);
+  }
+  if (m.access !== undefined) {
+    const start = w.begin(50);
+    writeAccessList(m.access, w);
+    w.end(start);
+  }
+  if (m.stat !== undefined) {
+    const start = w.begin(58);
+    writeStat(m.stat, w);
+    w.end(start);
+  }
+  if (m.nextSequence !== undefined && m.nextSequence !== 0) {
+    w.uint64(64, m.nextSequence);
+  }
+  if (m.lease !== undefined && m.lease !== "") {
+    w.string(74, m.lease);
+  }
+}
+
+export function readStoreNode(r: Reader): IStoreNode {
+  let pathValue = "";
+  let dataValue: Uint8Array = EMPTY;
+  let isNullValue = false;
+  let modeValue = 0;
+  let ttlMsValue = 0;
+  let accessValue: IAccessList | undefined;
+  let statValue: IStat | undefined;
+  let nextSequenceValue = 0;
+  let leaseValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        pathValue = readString(r);
+        break;
+      case 18:
+        dataValue = r.bytes();
+        break;
+      case 24:
+        isNullValue = r.uint32() !== 0;
+        break;
+      case 32:
+        modeValue = r.uint32();
+        break;
+      case 40:
+        ttlMsValue = readUint64(r);
+        break;
+      case 50:
+        accessValue = readNested(r, readAccessList);
+        break;
+      case 58:
+        statValue = readNested(r, readStat);
+        break;
+      case 64:
+        nextSequenceValue = readUint64(r);
+        break;
+      case 74:
+        leaseValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    path: pathValue,
+    data: dataValue,
+    isNull: isNullValue,
+    mode: modeValue,
+    ttlMs: ttlMsValue,
+    access: accessValue,
+    stat: statValue,
+    nextSequence: nextSequenceValue,
+    lease: leaseValue,
+  };
+}
+
+/** A lease of an etcd store. Its time begins anew with the restore. */
+export interface IStoreLease {
+  /** ID as a signed decimal number. */
+  readonly id: string;
+  /** The time to live that it was granted. */
+  readonly ttlSeconds: number;
+}
+/** Codec of StoreLease. */
+export const StoreLease: Codec<IStoreLease> = codec("StoreLease", writeStoreLease, readStoreLease);
+
+export function writeStoreLease(m: Encodable<IStoreLease>, w: Writer): void {
+  if (m.id !== undefined && m.id !== "") {
+    w.string(10, m.id);
+  }
+  if (m.ttlSeconds !== undefined && m.ttlSeconds !== 0) {
+    w.uint32(16, m.ttlSeconds);
+  }
+}
+
+export function readStoreLease(r: Reader): IStoreLease {
+  let idValue = "";
+  let ttlSecondsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        idValue = readString(r);
+        break;
+      case 16:
+        ttlSecondsValue = r.uint32();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { id: idValue, ttlSeconds: ttlSecondsValue };
+}
+
+/** How far a restore has come. */
+export interface IRestoreStoreResponse {
+  /** The store, once it serves the new content. */
+  readonly store: IStore | undefined;
+  /** After the commit, the number of nodes that are not in place yet. */
+  readonly nodesLeft: number;
+}
+/** Codec of RestoreStoreResponse. */
+export const RestoreStoreResponse: Codec<IRestoreStoreResponse> = codec(
+  "RestoreStoreResponse",
+  writeRestoreStoreResponse,
+  readRestoreStoreResponse,
+);
+
+export function writeRestoreStoreResponse(m: Encodable<IRestoreStoreResponse>, w: Writer): void {
+  if (m.store !== undefined) {
+    const start = w.begin(10);
+    writeStore(m.store, w);
+    w.end(start);
+  }
+  if (m.nodesLeft !== undefined && m.nodesLeft !== 0) {
+    w.uint64(16, m.nodesLeft);
+  }
+}
+
+export function readRestoreStoreResponse(r: Reader): IRestoreStoreResponse {
+  let storeValue: IStore | undefined;
+  let nodesLeftValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        storeValue = readNested(r, readStore);
+        break;
+      case 16:
+        nodesLeftValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { store: storeValue, nodesLeft: nodesLeftValue };
+}
+
+/** Work on a store, between nodes. */
+export interface IStoreWorkRequest {
+  /** For the cluster that has the table of stores. */
+  readonly wish: IStoreWish | undefined;
+  /** For the store's home. */
+  readonly step: IStoreStep | undefined;
+}
+/** Codec of StoreWorkRequest. */
+export const StoreWorkRequest: Codec<IStoreWorkRequest> = codec(
+  "StoreWorkRequest",
+  writeStoreWorkRequest,
+  readStoreWorkRequest,
+);
+
+export function writeStoreWorkRequest(m: Encodable<IStoreWorkRequest>, w: Writer): void {
+  if (m.wish !== undefined) {
+    const start = w.begin(10);
+    writeStoreWish(m.wish, w);
+    w.end(start);
+  }
+  if (m.step !== undefined) {
+    const start = w.begin(18);
+    writeStoreStep(m.step, w);
+    w.end(start);
+  }
+}
+
+export function readStoreWorkRequest(r: Reader): IStoreWorkRequest {
+  let workIs = 0;
+  let work: unknown;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        work = readNested(r, readStoreWish);
+        workIs = 1;
+        break;
+      case 18:
+        work = readNested(r, readStoreStep);
+        workIs = 2;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    wish: workIs === 1 ? (work as IStoreWish) : undefined,
+    step: workIs === 2 ? (work as IStoreStep) : undefined,
+  };
+}
+
+/** An operator's request, to be recorded in the table of stores. */
+export interface IStoreWish {
+  /** ID of the store. */
+  readonly id: string;
+  /** A new store. */
+  readonly create: IStore | undefined;
+  /** New settings. */
+  readonly set: ISetStoreRequest | undefined;
+  /** A removal. */
+  readonly remove: IRemoveStoreRequest | undefined;
+  /** Any step of a restore but a part. */
+  readonly restore: IRestoreStoreRequest | undefined;
+}
+/** Codec of StoreWish. */
+export const StoreWish: Codec<IStoreWish> = codec("StoreWish", writeStoreWish, readStoreWish);
+
+export function writeStoreWish(m: Encodable<IStoreWish>, w: Writer): void {
+  if (m.id !== undefined && m.id !== "") {
+    w.string(10, m.id);
+  }
+  if (m.create !== undefined) {
+    const start = w.begin(18);
+    writeStore(m.create, w);
+    w.end(start);
+  }
+  if (m.set !== undefined) {
+    const start = w.begin(26);
+    writeSetStoreRequest(m.set, w);
+    w.end(start);
+  }
+  if (m.remove !== undefined) {
+    const start = w.begin(34);
+    writeRemoveStoreRequest(m.remove, w);
+    w.end(start);
+  }
+  if (m.restore !== undefined) {
+    const start = w.begin(42);
+    writeRestoreStoreRequest(m.restore, w);
+    w.end(start);
+  }
+}
+
+export function readStoreWish(r: Reader): IStoreWish {
+  let requestIs = 0;
+  let request: unknown;
+  let idValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        idValue = readString(r);
+        break;
+      case 18:
+        request = readNested(r, readStore);
+        requestIs = 2;
+        break;
+      case 26:
+        request = readNested(r, readSetStoreRequest);
+        requestIs = 3;
+        break;
+      case 34:
+        request = readNested(r, readRemoveStoreRequest);
+        requestIs = 4;
+        break;
+      case 42:
+        request = readNested(r, readRestoreStoreRequest);
+        requestIs = 5;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    id: idValue,
+    create: requestIs === 2 ? (request as IStore) : undefined,
+    set: requestIs === 3 ? (request as ISetStoreRequest) : undefined,
+    remove: requestIs === 4 ? (request as IRemoveStoreRequest) : undefined,
+    restore: requestIs === 5 ? (request as IRestoreStoreRequest) : undefined,
+  };
+}
+
+/** A step on a store's content. */
+export interface IStoreStep {
+  /** Root of the store. */
+  readonly root: string;
+  /** One of check, prepare, fill and advance. */
+  readonly action: string;
+  /** ID of the store or of its next content, if the step is for one only. */
+  readonly id: string;
+  /** Version of the table of stores that the home must have. */
+  readonly tableVersion: number;
+  /** The content of a fill. */
+  readonly part: IStorePart | undefined;
+}
+/** Codec of StoreStep. */
+export const StoreStep: Codec<IStoreStep> = codec("StoreStep", writeStoreStep, readStoreStep);
+
+export function writeStoreStep(m: Encodable<IStoreStep>, w: Writer): void {
+  if (m.root !== undefined && m.root !== "") {
+    w.string(10, m.root);
+  }
+  if (m.action !== undefined && m.action !== "") {
+    w.string(18, m.action);
+  }
+  if (m.id !== undefined && m.id !== "") {
+    w.string(26, m.id);
+  }
+  if (m.tableVersion !== undefined && m.tableVersion !== 0) {
+    w.uint32(32, m.tableVersion);
+  }
+  if (m.part !== undefined) {
+    const start = w.begin(42);
+    writeStorePart(m.part, w);
+    w.end(start);
+  }
+}
+
+export function readStoreStep(r: Reader): IStoreStep {
+  let rootValue = "";
+  let actionValue = "";
+  let idValue = "";
+  let tableVersionValue = 0;
+  let partValue: IStorePart | undefined;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        rootValue = readString(r);
+        break;
+      case 18:
+        actionValue = readString(r);
+        break;
+      case 26:
+        idValue = readString(r);
+        break;
+      case 32:
+        tableVersionValue = r.uint32();
+        break;
+      case 42:
+        partValue = readNested(r, readStorePart);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    root: rootValue,
+    action: actionValue,
+    id: idValue,
+    tableVersion: tableVersionValue,
+    part: partValue,
+  };
+}
+
+/** A store's content after a step. */
+export interface IStoreWorkResponse {
+  /** Whether the root of a new store is empty. */
+  readonly isEmpty: boolean;
+  /** Number of parts of its next content. */
+  readonly parts: number;
+  /** How far that content has come, or empty if the home has none. */
+  readonly phase: string;
+  /** Number of its nodes that are not in place. */
+  readonly nodesLeft: number;
+}
+/** Codec of StoreWorkResponse. */
+export const StoreWorkResponse: Codec<IStoreWorkResponse> = codec(
+  "StoreWorkResponse",
+  writeStoreWorkResponse,
+  readStoreWorkResponse,
+);
+
+export function writeStoreWorkResponse(m: Encodable<IStoreWorkResponse>, w: Writer): void {
+  if (m.isEmpty !== undefined && m.isEmpty !== false) {
+    w.bool(8, m.isEmpty);
+  }
+  if (m.parts !== undefined && m.parts !== 0) {
+    w.uint32(16, m.parts);
+  }
+  if (m.phase !== undefined && m.phase !== "") {
+    w.string(26, m.phase);
+  }
+  if (m.nodesLeft !== undefined && m.nodesLeft !== 0) {
+    w.uint64(32, m.nodesLeft);
+  }
+}
+
+export function readStoreWorkResponse(r: Reader): IStoreWorkResponse {
+  let isEmptyValue = false;
+  let partsValue = 0;
+  let phaseValue = "";
+  let nodesLeftValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        isEmptyValue = r.uint32() !== 0;
+        break;
+      case 16:
+        partsValue = r.uint32();
+        break;
+      case 26:
+        phaseValue = readString(r);
+        break;
+      case 32:
+        nodesLeftValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { isEmpty: isEmptyValue, parts: partsValue, phase: phaseValue, nodesLeft: nodesLeftValue };
+}
+
 /** Asks for the figures of a store. */
 export interface IStoreFactsRequest {
   /** Root of the store. */
@@ -5794,6 +6689,12 @@ export interface IStoreFacts {
   readonly ephemerals: number;
   /** The sessions that own ephemeral nodes, if they were asked for. */
   readonly owners: readonly IEphemeralOwner[];
+  /** Whether calls wait, because its content is being replaced. */
+  readonly isSwitching: boolean;
+  /** Number of nodes that a restore has sent, and that are not in place yet. */
+  readonly incomingNodes: number;
+  /** Whether a restore lost its home halfway. Calls wait until the next restore. */
+  readonly isTorn: boolean;
 }
 /** Codec of StoreFacts. */
 export const StoreFacts: Codec<IStoreFacts> = codec("StoreFacts", writeStoreFacts, readStoreFacts);
@@ -5820,6 +6721,15 @@ export function writeStoreFacts(m: Encodable<IStoreFacts>, w: Writer): void {
       writeEphemeralOwner(item, w);
       w.end(start);
     }
+  if (m.isSwitching !== undefined && m.isSwitching !== false) {
+    w.bool(56, m.isSwitching);
+  }
+  if (m.incomingNodes !== undefined && m.incomingNodes !== 0) {
+    w.uint64(64, m.incomingNodes);
+  }
+  if (m.isTorn !== undefined && m.isTorn !== false) {
+    w.bool(72, m.isTorn);
+  }
 }
 
 export function readStoreFacts(r: Reader): IStoreFacts {
@@ -5829,6 +6739,9 @@ export function readStoreFacts(r: Reader): IStoreFacts {
   let sessionsValue = 0;
   let ephemeralsValue = 0;
   const ownersValue: IEphemeralOwner[] = [];
+  let isSwitchingValue = false;
+  let incomingNodesValue = 0;
+  let isTornValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -5850,6 +6763,15 @@ export function readStoreFacts(r: Reader): IStoreFacts {
       case 50:
         ownersValue.push(readNested(r, readEphemeralOwner));
         break;
+      case 56:
+        isSwitchingValue = r.uint32() !== 0;
+        break;
+      case 64:
+        incomingNodesValue = readUint64(r);
+        break;
+      case 72:
+        isTornValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -5861,6 +6783,9 @@ export function readStoreFacts(r: Reader): IStoreFacts {
     sessions: sessionsValue,
     ephemerals: ephemeralsValue,
     owners: ownersValue,
+    isSwitching: isSwitchingValue,
+    incomingNodes: incomingNodesValue,
+    isTorn: isTornValue,
   };
 }
 
@@ -5994,6 +6919,12 @@ export const AdminService: {
   readonly createStore: Method<ICreateStoreRequest, IStore>;
   /** Removes a store, which closes its doors. */
   readonly removeStore: Method<IRemoveStoreRequest, IStore>;
+  /** Changes the settings of a store while it serves, and waits for its doors. */
+  readonly setStore: Method<ISetStoreRequest, IStore>;
+  /** Takes one step of replacing a store's content, or of creating a store with content. */
+  readonly restoreStore: Method<IRestoreStoreRequest, IRestoreStoreResponse>;
+  /** Passes work on a store from one node to another. Programs use the methods above. */
+  readonly workOnStore: Method<IStoreWorkRequest, IStoreWorkResponse>;
   /**
    * Lists the events that this node recorded: elections, partitions, node failures, operator
    * actions and alarms. Events survive restarts.
@@ -6200,6 +7131,27 @@ export const AdminService: {
     path: "/meridian.v1.Admin/RemoveStore",
     request: RemoveStoreRequest,
     response: Store,
+    requestStream: false,
+    responseStream: false,
+  },
+  setStore: {
+    path: "/meridian.v1.Admin/SetStore",
+    request: SetStoreRequest,
+    response: Store,
+    requestStream: false,
+    responseStream: false,
+  },
+  restoreStore: {
+    path: "/meridian.v1.Admin/RestoreStore",
+    request: RestoreStoreRequest,
+    response: RestoreStoreResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  workOnStore: {
+    path: "/meridian.v1.Admin/WorkOnStore",
+    request: StoreWorkRequest,
+    response: StoreWorkResponse,
     requestStream: false,
     responseStream: false,
   },

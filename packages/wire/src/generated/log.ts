@@ -367,6 +367,8 @@ export interface ICommand {
   readonly raiseRevisions: IRevisionRaise | undefined;
   /** Records how a mirrored cluster numbers its later changes. */
   readonly numbering: INumbering | undefined;
+  /** Takes a step on the content of a store. */
+  readonly store: IStoreContent | undefined;
 }
 /** Codec of Command. */
 export const Command: Codec<ICommand> = codec("Command", writeCommand, readCommand);
@@ -530,6 +532,11 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
     writeNumbering(m.numbering, w);
     w.end(start);
   }
+  if (m.store !== undefined) {
+    const start = w.begin(522);
+    writeStoreContent(m.store, w);
+    w.end(start);
+  }
 }
 
 export function readCommand(r: Reader): ICommand {
@@ -678,6 +685,10 @@ export function readCommand(r: Reader): ICommand {
         operation = readNested(r, readNumbering);
         operationIs = 64;
         break;
+      case 522:
+        operation = readNested(r, readStoreContent);
+        operationIs = 65;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -762,6 +773,7 @@ export function readCommand(r: Reader): ICommand {
     govern: operationIs === 61 ? (operation as IRootAuthority) : undefined,
     raiseRevisions: operationIs === 62 ? (operation as IRevisionRaise) : undefined,
     numbering: operationIs === 64 ? (operation as INumbering) : undefined,
+    store: operationIs === 65 ? (operation as IStoreContent) : undefined,
   };
 }
 
@@ -2148,6 +2160,8 @@ export interface IOpenSession {
   readonly isArriving: boolean;
   /** The checkpoint of an arriving lease. See `LeaseCheckpoint.silent_ms`. */
   readonly silentMs: number;
+  /** Whether the lease is also recorded as a node of its store. */
+  readonly isRecorded: boolean;
 }
 /** Codec of OpenSession. */
 export const OpenSession: Codec<IOpenSession> = codec(
@@ -2175,6 +2189,9 @@ export function writeOpenSession(m: Encodable<IOpenSession>, w: Writer): void {
   if (m.silentMs !== undefined && m.silentMs !== 0) {
     w.uint32(48, m.silentMs);
   }
+  if (m.isRecorded !== undefined && m.isRecorded !== false) {
+    w.bool(56, m.isRecorded);
+  }
 }
 
 export function readOpenSession(r: Reader): IOpenSession {
@@ -2184,6 +2201,7 @@ export function readOpenSession(r: Reader): IOpenSession {
   let storeValue = "";
   let isArrivingValue = false;
   let silentMsValue = 0;
+  let isRecordedValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2205,6 +2223,9 @@ export function readOpenSession(r: Reader): IOpenSession {
       case 48:
         silentMsValue = r.uint32();
         break;
+      case 56:
+        isRecordedValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2216,6 +2237,7 @@ export function readOpenSession(r: Reader): IOpenSession {
     store: storeValue,
     isArriving: isArrivingValue,
     silentMs: silentMsValue,
+    isRecorded: isRecordedValue,
   };
 }
 
@@ -3625,6 +3647,8 @@ export interface ISnapshotRecord {
   readonly difference: ISnapshotDifference | undefined;
   /** The result of a write with a request ID. */
   readonly request: ISnapshotRequest | undefined;
+  /** Some of the next content of a store. */
+  readonly incoming: IStoreContent | undefined;
 }
 /** Codec of SnapshotRecord. */
 export const SnapshotRecord: Codec<ISnapshotRecord> = codec(
@@ -3694,6 +3718,11 @@ export function writeSnapshotRecord(m: Encodable<ISnapshotRecord>, w: Writer): v
     writeSnapshotRequest(m.request, w);
     w.end(start);
   }
+  if (m.incoming !== undefined) {
+    const start = w.begin(426);
+    writeStoreContent(m.incoming, w);
+    w.end(start);
+  }
 }
 
 export function readSnapshotRecord(r: Reader): ISnapshotRecord {
@@ -3750,6 +3779,10 @@ export function readSnapshotRecord(r: Reader): ISnapshotRecord {
         record = readNested(r, readSnapshotRequest);
         recordIs = 52;
         break;
+      case 426:
+        record = readNested(r, readStoreContent);
+        recordIs = 53;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3778,6 +3811,7 @@ export function readSnapshotRecord(r: Reader): ISnapshotRecord {
     copy: recordIs === 50 ? (record as ISnapshotCopy) : undefined,
     difference: recordIs === 51 ? (record as ISnapshotDifference) : undefined,
     request: recordIs === 52 ? (record as ISnapshotRequest) : undefined,
+    incoming: recordIs === 53 ? (record as IStoreContent) : undefined,
   };
 }
 
@@ -4830,4 +4864,115 @@ export function readLastWrite(r: Reader): ILastWrite {
     }
   }
   return { prefix: prefixValue, incarnation: incarnationValue, index: indexValue };
+}
+
+/** Some of the next content of a store. As a command without a part, it advances the store. */
+export interface IStoreContent {
+  /** Root of the store. */
+  readonly root: string;
+  /** ID of the content, or of a store that is being created. */
+  readonly id: string;
+  /** Number of the part or, in a snapshot, of the last one. */
+  readonly part: number;
+  /** Nodes in tree order, with the zxids that clients are to see. */
+  readonly nodes: readonly IChange[];
+  /** The leases. */
+  readonly leases: readonly IOpenSession[];
+  /** In a snapshot, how far the content has come. */
+  readonly phase: string;
+  /** In a snapshot, the last path that was received or put in place. */
+  readonly lastPath: string;
+  /** In a snapshot, the highest zxid of the nodes. */
+  readonly revision: number;
+}
+/** Codec of StoreContent. */
+export const StoreContent: Codec<IStoreContent> = codec(
+  "StoreContent",
+  writeStoreContent,
+  readStoreContent,
+);
+
+export function writeStoreContent(m: Encodable<IStoreContent>, w: Writer): void {
+  if (m.root !== undefined && m.root !== "") {
+    w.string(10, m.root);
+  }
+  if (m.id !== undefined && m.id !== "") {
+    w.string(18, m.id);
+  }
+  if (m.part !== undefined && m.part !== 0) {
+    w.uint32(24, m.part);
+  }
+  if (m.nodes !== undefined)
+    for (const item of m.nodes) {
+      const start = w.begin(34);
+      writeChange(item, w);
+      w.end(start);
+    }
+  if (m.leases !== undefined)
+    for (const item of m.leases) {
+      const start = w.begin(42);
+      writeOpenSession(item, w);
+      w.end(start);
+    }
+  if (m.phase !== undefined && m.phase !== "") {
+    w.string(50, m.phase);
+  }
+  if (m.lastPath !== undefined && m.lastPath !== "") {
+    w.string(58, m.lastPath);
+  }
+  if (m.revision !== undefined && m.revision !== 0) {
+    w.uint64(64, m.revision);
+  }
+}
+
+export function readStoreContent(r: Reader): IStoreContent {
+  let rootValue = "";
+  let idValue = "";
+  let partValue = 0;
+  const nodesValue: IChange[] = [];
+  const leasesValue: IOpenSession[] = [];
+  let phaseValue = "";
+  let lastPathValue = "";
+  let revisionValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        rootValue = readString(r);
+        break;
+      case 18:
+        idValue = readString(r);
+        break;
+      case 24:
+        partValue = r.uint32();
+        break;
+      case 34:
+        nodesValue.push(readNested(r, readChange));
+        break;
+      case 42:
+        leasesValue.push(readNested(r, readOpenSession));
+        break;
+      case 50:
+        phaseValue = readString(r);
+        break;
+      case 58:
+        lastPathValue = readString(r);
+        break;
+      case 64:
+        revisionValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    root: rootValue,
+    id: idValue,
+    part: partValue,
+    nodes: nodesValue,
+    leases: leasesValue,
+    phase: phaseValue,
+    lastPath: lastPathValue,
+    revision: revisionValue,
+  };
 }

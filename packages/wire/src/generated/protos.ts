@@ -62,6 +62,12 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 MeasureStore: { requestType: "StoreFactsRequest", responseType: "StoreFacts" },
                 CreateStore: { requestType: "CreateStoreRequest", responseType: "Store" },
                 RemoveStore: { requestType: "RemoveStoreRequest", responseType: "Store" },
+                SetStore: { requestType: "SetStoreRequest", responseType: "Store" },
+                RestoreStore: {
+                  requestType: "RestoreStoreRequest",
+                  responseType: "RestoreStoreResponse",
+                },
+                WorkOnStore: { requestType: "StoreWorkRequest", responseType: "StoreWorkResponse" },
                 Events: { requestType: "EventsRequest", responseType: "EventsResponse" },
                 NoteEvent: { requestType: "NoteEventRequest", responseType: "NoteEventResponse" },
                 Usage: { requestType: "UsageRequest", responseType: "UsageResponse" },
@@ -496,6 +502,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 clients: { rule: "repeated", type: "DoorClient", id: 4 },
                 store: { type: "string", id: 5 },
                 hasTls: { type: "bool", id: 6, protoName: "has_tls" },
+                version: { type: "uint32", id: 7 },
               },
             },
             DoorClient: {
@@ -650,7 +657,11 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               },
             },
             ClosedDoor: {
-              fields: { store: { type: "string", id: 1 }, reason: { type: "string", id: 2 } },
+              fields: {
+                store: { type: "string", id: 1 },
+                reason: { type: "string", id: 2 },
+                version: { type: "uint32", id: 3 },
+              },
             },
             Store: {
               fields: {
@@ -666,15 +677,118 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 faults: { rule: "repeated", type: "string", id: 10 },
                 facts: { type: "StoreFacts", id: 11 },
                 hasTls: { type: "bool", id: 12, protoName: "has_tls" },
+                id: { type: "string", id: 13 },
+                state: { type: "string", id: 14 },
+                strictReads: { type: "string", id: 15, protoName: "strict_reads" },
+                progressMs: { type: "uint32", id: 16, protoName: "progress_ms" },
+                noClientCerts: { type: "bool", id: 17, protoName: "no_client_certs" },
+                sasl: { type: "bool", id: 18 },
+                superUser: { type: "string", id: 19, protoName: "super_user" },
+                superDigest: { type: "string", id: 20, protoName: "super_digest" },
               },
             },
-            StoresRequest: { fields: { name: { type: "string", id: 1 } } },
+            StoresRequest: {
+              fields: {
+                name: { type: "string", id: 1 },
+                withRemoved: { type: "bool", id: 2, protoName: "with_removed" },
+              },
+            },
             StoresResponse: { fields: { stores: { rule: "repeated", type: "Store", id: 1 } } },
             CreateStoreRequest: { fields: { store: { type: "Store", id: 1 } } },
             RemoveStoreRequest: {
               fields: {
                 name: { type: "string", id: 1 },
                 deleteData: { type: "bool", id: 2, protoName: "delete_data" },
+              },
+            },
+            SetStoreRequest: {
+              fields: {
+                store: { type: "Store", id: 1 },
+                fields: { rule: "repeated", type: "string", id: 2 },
+              },
+            },
+            RestoreStoreRequest: {
+              oneofs: { step: { oneof: ["begin", "part", "commit", "cancel"] } },
+              fields: {
+                name: { type: "string", id: 1 },
+                id: { type: "string", id: 2 },
+                begin: { type: "RestoreBegin", id: 3 },
+                part: { type: "StorePart", id: 4 },
+                commit: { type: "RestoreCommit", id: 5 },
+                cancel: { type: "RestoreCancel", id: 6 },
+              },
+            },
+            RestoreBegin: {
+              fields: {
+                protocol: { type: "string", id: 1 },
+                revision: { type: "uint64", id: 2 },
+                create: { type: "Store", id: 3 },
+                sequenceGaps: { type: "uint32", id: 4, protoName: "sequence_gaps" },
+              },
+            },
+            RestoreCommit: { fields: { parts: { type: "uint32", id: 1 } } },
+            RestoreCancel: { fields: {} },
+            StorePart: {
+              fields: {
+                number: { type: "uint32", id: 1 },
+                nodes: { rule: "repeated", type: "StoreNode", id: 2 },
+                leases: { rule: "repeated", type: "StoreLease", id: 3 },
+              },
+            },
+            StoreNode: {
+              fields: {
+                path: { type: "string", id: 1 },
+                data: { type: "bytes", id: 2 },
+                isNull: { type: "bool", id: 3, protoName: "is_null" },
+                mode: { type: "CreateMode", id: 4 },
+                ttlMs: { type: "uint64", id: 5, protoName: "ttl_ms" },
+                access: { type: "AccessList", id: 6 },
+                stat: { type: "Stat", id: 7 },
+                nextSequence: { type: "uint64", id: 8, protoName: "next_sequence" },
+                lease: { type: "string", id: 9 },
+              },
+            },
+            StoreLease: {
+              fields: {
+                id: { type: "string", id: 1 },
+                ttlSeconds: { type: "uint32", id: 2, protoName: "ttl_seconds" },
+              },
+            },
+            RestoreStoreResponse: {
+              fields: {
+                store: { type: "Store", id: 1 },
+                nodesLeft: { type: "uint64", id: 2, protoName: "nodes_left" },
+              },
+            },
+            StoreWorkRequest: {
+              oneofs: { work: { oneof: ["wish", "step"] } },
+              fields: { wish: { type: "StoreWish", id: 1 }, step: { type: "StoreStep", id: 2 } },
+            },
+            StoreWish: {
+              oneofs: { request: { oneof: ["create", "set", "remove", "restore"] } },
+              fields: {
+                id: { type: "string", id: 1 },
+                create: { type: "Store", id: 2 },
+                set: { type: "SetStoreRequest", id: 3 },
+                remove: { type: "RemoveStoreRequest", id: 4 },
+                restore: { type: "RestoreStoreRequest", id: 5 },
+              },
+            },
+            StoreStep: {
+              fields: {
+                root: { type: "string", id: 1 },
+                action: { type: "string", id: 2 },
+                id: { type: "string", id: 3 },
+                tableVersion: { type: "uint32", id: 4, protoName: "table_version" },
+                part: { type: "StorePart", id: 5 },
+              },
+            },
+            StoreWorkResponse: {
+              fields: {
+                isEmpty: { type: "bool", id: 1, protoName: "is_empty" },
+                parts: { type: "uint32", id: 2 },
+                phase: { type: "string", id: 3 },
+                nodesLeft: { type: "uint64", id: 4, protoName: "nodes_left" },
               },
             },
             StoreFactsRequest: {
@@ -691,6 +805,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 sessions: { type: "uint64", id: 4 },
                 ephemerals: { type: "uint64", id: 5 },
                 owners: { rule: "repeated", type: "EphemeralOwner", id: 6 },
+                isSwitching: { type: "bool", id: 7, protoName: "is_switching" },
+                incomingNodes: { type: "uint64", id: 8, protoName: "incoming_nodes" },
+                isTorn: { type: "bool", id: 9, protoName: "is_torn" },
               },
             },
             EphemeralOwner: {
@@ -905,801 +1022,6 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 term: { type: "uint64", id: 3 },
                 index: { type: "uint64", id: 4 },
                 isApplied: { type: "bool", id: 5, protoName: "is_applied" },
-              },
-            },
-            Changes: {
-              methods: {
-                Follow: {
-                  requestType: "FollowFrame",
-                  requestStream: true,
-                  responseType: "ChangeFrame",
-                  responseStream: true,
-                },
-              },
-            },
-            FollowFrame: {
-              fields: {
-                open: { type: "OpenChanges", id: 1 },
-                creditBytes: { type: "uint64", id: 2, protoName: "credit_bytes" },
-                sentAtMs: { type: "uint64", id: 3, protoName: "sent_at_ms" },
-                reads: { rule: "repeated", type: "PartReads", id: 4 },
-                releasesCopy: { type: "bool", id: 5, protoName: "releases_copy" },
-                ranges: { rule: "repeated", type: "RangeRequest", id: 6 },
-                committed: { type: "SettleMark", id: 7 },
-              },
-            },
-            PartReads: {
-              fields: { path: { type: "string", id: 1 }, reads: { type: "uint64", id: 2 } },
-            },
-            OpenChanges: {
-              fields: {
-                consumer: { type: "string", id: 1 },
-                region: { type: "string", id: 2 },
-                from: { type: "Position", id: 3 },
-                ownOnly: { type: "bool", id: 4, protoName: "own_only" },
-                prefixes: { rule: "repeated", type: "string", id: 5 },
-                unpacks: { type: "bool", id: 6 },
-                chooses: { type: "bool", id: 7 },
-                edge: { type: "EdgeParts", id: 8 },
-                skipsHidden: { type: "bool", id: 9, protoName: "skips_hidden" },
-                takesInventory: { type: "bool", id: 10, protoName: "takes_inventory" },
-                resumesCopies: { type: "bool", id: 11, protoName: "resumes_copies" },
-                copy: { type: "string", id: 12 },
-                copiedParts: { type: "uint64", id: 13, protoName: "copied_parts" },
-                selection: { type: "ZoneSelection", id: 14 },
-                after: { rule: "repeated", type: "Position", id: 15 },
-                needsWhole: { type: "bool", id: 20, protoName: "needs_whole" },
-              },
-            },
-            EdgeParts: { fields: { paths: { rule: "repeated", type: "string", id: 1 } } },
-            OpenOutcome: {
-              values: {
-                OPEN_OUTCOME_UNSPECIFIED: 0,
-                OPEN_OUTCOME_CONTINUE: 1,
-                OPEN_OUTCOME_COMPACTED: 2,
-                OPEN_OUTCOME_FORKED: 3,
-                OPEN_OUTCOME_MOVED: 4,
-                OPEN_OUTCOME_DENIED: 5,
-                OPEN_OUTCOME_BEHIND: 6,
-              },
-            },
-            ChangeFrame: {
-              fields: {
-                opened: { type: "Opened", id: 1 },
-                seed: { type: "SeedRemote", id: 2 },
-                transactions: { rule: "repeated", type: "Transaction", id: 3 },
-                bookmark: { type: "Bookmark", id: 4 },
-                costBytes: { type: "uint64", id: 5, protoName: "cost_bytes" },
-                packed: { type: "bytes", id: 6 },
-                traces: { rule: "repeated", type: "TracedChange", id: 7 },
-                inventory: { type: "Inventory", id: 8 },
-                range: { type: "RangePart", id: 9 },
-                numbering: { type: "Numbering", id: 10 },
-                settled: { rule: "repeated", type: "SettleMark", id: 11 },
-              },
-            },
-            Inventory: {
-              fields: {
-                withheld: { rule: "repeated", type: "Withheld", id: 1 },
-                reached: { rule: "repeated", type: "Position", id: 2 },
-                losses: { rule: "repeated", type: "Loss", id: 3 },
-                numberings: { rule: "repeated", type: "Numbering", id: 4 },
-              },
-            },
-            Withheld: {
-              fields: {
-                path: { type: "string", id: 1 },
-                cause: { type: "string", id: 2 },
-                home: { type: "string", id: 3 },
-                residency: { rule: "repeated", type: "string", id: 4 },
-              },
-            },
-            TracedChange: {
-              fields: { index: { type: "uint64", id: 1 }, traceparent: { type: "string", id: 2 } },
-            },
-            Opened: {
-              fields: {
-                outcome: { type: "OpenOutcome", id: 1 },
-                position: { type: "Position", id: 2 },
-                fork: { type: "Position", id: 3 },
-                popular: { rule: "repeated", type: "PartReads", id: 4 },
-              },
-            },
-            Bookmark: {
-              fields: {
-                position: { type: "Position", id: 1 },
-                echoMs: { type: "uint64", id: 2, protoName: "echo_ms" },
-                heldMs: { type: "uint32", id: 3, protoName: "held_ms" },
-                ages: { rule: "repeated", type: "OriginAge", id: 4 },
-                seen: { rule: "repeated", type: "Position", id: 40 },
-                quorumAgeMs: { type: "uint64", id: 41, protoName: "quorum_age_ms" },
-                zonesSeen: { type: "uint64", id: 42, protoName: "zones_seen" },
-                lacks: { rule: "repeated", type: "Lack", id: 43 },
-                isMerging: { type: "bool", id: 44, protoName: "is_merging" },
-                recentChanges: { type: "RecentChanges", id: 45, protoName: "recent_changes" },
-                neededEpoch: { type: "uint64", id: 46, protoName: "needed_epoch" },
-                leader: { type: "string", id: 47 },
-                gaps: { rule: "repeated", type: "BackendGap", id: 55 },
-              },
-            },
-            OriginAge: {
-              fields: {
-                origin: { type: "string", id: 1 },
-                index: { type: "uint64", id: 2 },
-                incarnation: { type: "uint64", id: 3 },
-                ageMs: { type: "uint64", id: 4, protoName: "age_ms" },
-                covers: { type: "uint64", id: 5 },
-                backends: { rule: "repeated", type: "BackendAge", id: 6 },
-              },
-            },
-            BackendAge: {
-              fields: {
-                path: { type: "string", id: 1 },
-                index: { type: "uint64", id: 2 },
-                ageMs: { type: "uint64", id: 3, protoName: "age_ms" },
-              },
-            },
-            BackendGap: {
-              fields: {
-                path: { type: "string", id: 1 },
-                index: { type: "uint64", id: 2 },
-                origin: { type: "string", id: 3 },
-                originIndex: { type: "uint64", id: 4, protoName: "origin_index" },
-              },
-            },
-            ZoneSelection: {
-              fields: {
-                kept: { rule: "repeated", type: "string", id: 1 },
-                skipped: { rule: "repeated", type: "string", id: 2 },
-              },
-            },
-            RangeRequest: {
-              fields: {
-                prefix: { type: "string", id: 1 },
-                epoch: { type: "uint64", id: 2 },
-                afterPath: { type: "string", id: 3, protoName: "after_path" },
-                parts: { type: "uint32", id: 4 },
-              },
-            },
-            RecentChanges: {
-              fields: {
-                epoch: { type: "uint64", id: 1 },
-                afterEpoch: { type: "uint64", id: 2, protoName: "after_epoch" },
-                ranges: { rule: "repeated", type: "RangeEpoch", id: 3 },
-              },
-            },
-            RangeEpoch: {
-              fields: { prefix: { type: "string", id: 1 }, epoch: { type: "uint64", id: 2 } },
-            },
-            EntryKind: {
-              values: {
-                ENTRY_KIND_UNSPECIFIED: 0,
-                ENTRY_KIND_EMPTY: 1,
-                ENTRY_KIND_CONFIGURATION: 2,
-              },
-            },
-            LogEntry: {
-              fields: {
-                term: { type: "uint64", id: 1 },
-                kind: { type: "EntryKind", id: 2 },
-                data: { type: "bytes", id: 3 },
-              },
-            },
-            Configuration: {
-              fields: {
-                groups: { rule: "repeated", type: "VoterGroup", id: 1 },
-                learners: { rule: "repeated", type: "string", id: 2 },
-                witnesses: { rule: "repeated", type: "string", id: 3 },
-                outgoingGroups: {
-                  rule: "repeated",
-                  type: "VoterGroup",
-                  id: 4,
-                  protoName: "outgoing_groups",
-                },
-                autoLeave: { type: "bool", id: 5, protoName: "auto_leave" },
-                heldBy: { type: "string", id: 6, protoName: "held_by" },
-                notes: { rule: "repeated", type: "NotesEntry", id: 7 },
-                incarnation: { type: "uint64", id: 8 },
-              },
-              nested: {
-                NotesEntry: {
-                  options: { map_entry: true },
-                  fields: { key: { type: "string", id: 1 }, value: { type: "string", id: 2 } },
-                },
-              },
-            },
-            VoterGroup: {
-              fields: {
-                name: { type: "string", id: 1 },
-                voters: { rule: "repeated", type: "string", id: 2 },
-                weight: { type: "uint32", id: 3 },
-              },
-            },
-            Command: {
-              oneofs: {
-                operation: {
-                  oneof: [
-                    "create",
-                    "set",
-                    "delete",
-                    "multi",
-                    "openSession",
-                    "closeSession",
-                    "expireSessions",
-                    "bootstrap",
-                    "applyRemote",
-                    "seedRemote",
-                    "reap",
-                    "attachSession",
-                    "writeValues",
-                    "checkpointLeases",
-                    "refuseGrowth",
-                    "provisional",
-                    "settle",
-                    "setAccess",
-                    "forget",
-                    "provisionalMulti",
-                    "grow",
-                    "govern",
-                    "raiseRevisions",
-                    "numbering",
-                  ],
-                },
-              },
-              fields: {
-                session: { type: "uint64", id: 1 },
-                sequence: { type: "uint64", id: 2 },
-                acknowledged: { type: "uint64", id: 3 },
-                timeMs: { type: "uint64", id: 4, protoName: "time_ms" },
-                attachment: { type: "uint64", id: 5 },
-                identities: { rule: "repeated", type: "string", id: 6 },
-                asWhole: { type: "bool", id: 7, protoName: "as_whole" },
-                tracksConflicts: { type: "bool", id: 8, protoName: "tracks_conflicts" },
-                large: { type: "bool", id: 9 },
-                decided: { type: "Decided", id: 60 },
-                call: { type: "PlainCall", id: 63 },
-                create: { type: "Create", id: 10 },
-                set: { type: "SetData", id: 11 },
-                delete: { type: "Delete", id: 12 },
-                multi: { type: "Multi", id: 13 },
-                openSession: { type: "OpenSession", id: 14, protoName: "open_session" },
-                closeSession: { type: "CloseSession", id: 15, protoName: "close_session" },
-                expireSessions: { type: "ExpireSessions", id: 16, protoName: "expire_sessions" },
-                bootstrap: { type: "Bootstrap", id: 17 },
-                applyRemote: { type: "ApplyRemote", id: 18, protoName: "apply_remote" },
-                seedRemote: { type: "SeedRemote", id: 19, protoName: "seed_remote" },
-                reap: { type: "Reap", id: 20 },
-                attachSession: { type: "AttachSession", id: 21, protoName: "attach_session" },
-                writeValues: { type: "WriteValues", id: 22, protoName: "write_values" },
-                checkpointLeases: {
-                  type: "CheckpointLeases",
-                  id: 23,
-                  protoName: "checkpoint_leases",
-                },
-                refuseGrowth: { type: "RefuseGrowth", id: 24, protoName: "refuse_growth" },
-                provisional: { type: "MultiOperation", id: 40 },
-                settle: { type: "SettleWrites", id: 41 },
-                setAccess: { type: "SetAccess", id: 50, protoName: "set_access" },
-                forget: { type: "ForgetDeletions", id: 42 },
-                provisionalMulti: { type: "Multi", id: 43, protoName: "provisional_multi" },
-                grow: { type: "Growth", id: 44 },
-                govern: { type: "RootAuthority", id: 61 },
-                raiseRevisions: { type: "RevisionRaise", id: 62, protoName: "raise_revisions" },
-                numbering: { type: "Numbering", id: 64 },
-              },
-            },
-            PlainCall: {
-              fields: {
-                key: { type: "string", id: 1 },
-                fingerprint: { type: "string", id: 2 },
-                zonesVersion: { type: "uint32", id: 3, protoName: "zones_version" },
-                isRecall: { type: "bool", id: 4, protoName: "is_recall" },
-                owner: { type: "uint64", id: 5 },
-                isAddition: { type: "bool", id: 6, protoName: "is_addition" },
-              },
-            },
-            RevisionRaise: { fields: { above: { type: "uint64", id: 1 } } },
-            Decided: {
-              fields: {
-                root: { type: "string", id: 1 },
-                number: { type: "uint64", id: 2 },
-                revision: { type: "uint64", id: 3 },
-                sequences: { rule: "repeated", type: "NextSequence", id: 4 },
-                versions: { rule: "repeated", type: "NodeVersion", id: 5 },
-              },
-            },
-            NodeVersion: {
-              fields: { path: { type: "string", id: 1 }, version: { type: "uint32", id: 2 } },
-            },
-            NextSequence: {
-              fields: { path: { type: "string", id: 1 }, next: { type: "uint64", id: 2 } },
-            },
-            RootAuthority: {
-              fields: {
-                root: { type: "string", id: 1 },
-                record: { type: "string", id: 2 },
-                number: { type: "uint64", id: 3 },
-                revision: { type: "uint64", id: 4 },
-                isNewEpoch: { type: "bool", id: 5, protoName: "is_new_epoch" },
-              },
-            },
-            Growth: {
-              fields: {
-                regions: { rule: "repeated", type: "string", id: 1 },
-                zones: { type: "bytes", id: 2 },
-                version: { type: "sint32", id: 3 },
-              },
-            },
-            ForgetDeletions: {
-              fields: {
-                seen: { rule: "repeated", type: "Position", id: 1 },
-                without: { rule: "repeated", type: "string", id: 2 },
-              },
-            },
-            SettleWrites: {
-              fields: {
-                settlements: { rule: "repeated", type: "Settlement", id: 1 },
-                losses: { rule: "repeated", type: "Loss", id: 2 },
-              },
-            },
-            Settlement: {
-              fields: {
-                index: { type: "uint64", id: 1 },
-                state: { type: "string", id: 2 },
-                detail: { type: "string", id: 3 },
-                lostToMs: { type: "uint64", id: 4, protoName: "lost_to_ms" },
-              },
-            },
-            ProvisionalWrite: {
-              fields: {
-                index: { type: "uint64", id: 1 },
-                path: { type: "string", id: 2 },
-                kind: { type: "string", id: 3 },
-                data: { type: "bytes", id: 4 },
-                parents: { type: "bool", id: 5 },
-                baseVersion: { type: "sint32", id: 6, protoName: "base_version" },
-                base: { type: "bytes", id: 7 },
-                timeMs: { type: "uint64", id: 8, protoName: "time_ms" },
-                state: { type: "string", id: 9 },
-                detail: { type: "string", id: 10 },
-                others: { rule: "repeated", type: "ProvisionalWrite", id: 11 },
-                isConditional: { type: "bool", id: 12, protoName: "is_conditional" },
-                access: { type: "AccessList", id: 13 },
-              },
-            },
-            WriteValues: {
-              fields: {
-                operations: { rule: "repeated", type: "ValueOperation", id: 1 },
-                isForCaller: { type: "bool", id: 2, protoName: "is_for_caller" },
-              },
-            },
-            ValueOperation: {
-              oneofs: {
-                operation: {
-                  oneof: [
-                    "put",
-                    "clear",
-                    "clearSpans",
-                    "expect",
-                    "expectSpans",
-                    "clearKeys",
-                    "compare",
-                    "branch",
-                    "abort",
-                  ],
-                },
-              },
-              fields: {
-                put: { type: "PutValue", id: 1 },
-                clear: { type: "ClearValue", id: 2 },
-                clearSpans: { type: "Spans", id: 3, protoName: "clear_spans" },
-                expect: { type: "ExpectValue", id: 4 },
-                expectSpans: { type: "ExpectSpans", id: 5, protoName: "expect_spans" },
-                clearKeys: { type: "KeyRange", id: 6, protoName: "clear_keys" },
-                compare: { type: "CompareValues", id: 7 },
-                branch: { type: "BranchValues", id: 8 },
-                abort: { type: "AbortValues", id: 9 },
-              },
-            },
-            AbortValues: { fields: {} },
-            CompareValues: {
-              fields: {
-                path: { type: "string", id: 1 },
-                keys: { type: "KeyRange", id: 2 },
-                target: { type: "uint32", id: 3 },
-                orders: { type: "uint32", id: 4 },
-                operand: { type: "bytes", id: 5 },
-              },
-            },
-            BranchValues: {
-              fields: {
-                successSteps: { type: "uint32", id: 1, protoName: "success_steps" },
-                failureSteps: { type: "uint32", id: 2, protoName: "failure_steps" },
-              },
-            },
-            PutValue: {
-              fields: {
-                path: { type: "string", id: 1 },
-                data: { type: "bytes", id: 2 },
-                keepData: { type: "bool", id: 3, protoName: "keep_data" },
-                owner: { type: "uint64", id: 4 },
-                keepOwner: { type: "bool", id: 5, protoName: "keep_owner" },
-              },
-            },
-            ClearValue: { fields: { path: { type: "string", id: 1 } } },
-            ExpectValue: {
-              fields: { path: { type: "string", id: 1 }, mzxid: { type: "uint64", id: 2 } },
-            },
-            Span: {
-              fields: {
-                parent: { type: "string", id: 1 },
-                from: { type: "string", id: 2 },
-                to: { type: "string", id: 3 },
-                deep: { type: "bool", id: 4 },
-              },
-            },
-            KeyRange: {
-              fields: {
-                root: { type: "string", id: 1 },
-                from: { type: "bytes", id: 2 },
-                to: { type: "bytes", id: 3 },
-              },
-            },
-            Spans: { fields: { spans: { rule: "repeated", type: "Span", id: 1 } } },
-            ExpectSpans: {
-              fields: {
-                spans: { rule: "repeated", type: "Span", id: 1 },
-                count: { type: "uint64", id: 2 },
-                newest: { type: "uint64", id: 3 },
-              },
-            },
-            OpenSession: {
-              fields: {
-                session: { type: "uint64", id: 1 },
-                secret: { type: "bytes", id: 2 },
-                timeoutMs: { type: "uint32", id: 3, protoName: "timeout_ms" },
-                store: { type: "string", id: 4 },
-                isArriving: { type: "bool", id: 5, protoName: "is_arriving" },
-                silentMs: { type: "uint32", id: 6, protoName: "silent_ms" },
-              },
-            },
-            AttachSession: {
-              fields: {
-                session: { type: "uint64", id: 1 },
-                attachment: { type: "uint64", id: 2 },
-                ticket: { type: "uint64", id: 3 },
-                branch: { type: "string", id: 4 },
-              },
-            },
-            CloseSession: {
-              fields: {
-                session: { type: "uint64", id: 1 },
-                isWhole: { type: "bool", id: 2, protoName: "is_whole" },
-              },
-            },
-            ExpireSessions: {
-              fields: {
-                sessions: { rule: "repeated", type: "uint64", id: 1 },
-                term: { type: "uint64", id: 2 },
-                isWhole: { type: "bool", id: 3, protoName: "is_whole" },
-              },
-            },
-            CheckpointLeases: {
-              fields: { leases: { rule: "repeated", type: "LeaseCheckpoint", id: 1 } },
-            },
-            RefuseGrowth: {
-              fields: { message: { type: "string", id: 1 }, code: { type: "string", id: 2 } },
-            },
-            LeaseCheckpoint: {
-              fields: {
-                session: { type: "uint64", id: 1 },
-                silentMs: { type: "uint32", id: 2, protoName: "silent_ms" },
-              },
-            },
-            Reap: { fields: { paths: { rule: "repeated", type: "string", id: 1 } } },
-            Bootstrap: {
-              fields: {
-                cluster: { type: "string", id: 1 },
-                regions: { rule: "repeated", type: "string", id: 2 },
-                zones: { type: "bytes", id: 3 },
-                isGroup: { type: "bool", id: 4, protoName: "is_group" },
-              },
-            },
-            ChangeKind: {
-              values: {
-                CHANGE_KIND_UNSPECIFIED: 0,
-                CHANGE_KIND_CREATED: 1,
-                CHANGE_KIND_CHANGED: 2,
-                CHANGE_KIND_DELETED: 3,
-              },
-            },
-            Stamp: {
-              fields: {
-                ms: { type: "uint64", id: 1 },
-                counter: { type: "uint32", id: 2 },
-                region: { type: "string", id: 3 },
-              },
-            },
-            Change: {
-              fields: {
-                kind: { type: "ChangeKind", id: 1 },
-                path: { type: "string", id: 2 },
-                data: { type: "bytes", id: 3 },
-                stat: { type: "Stat", id: 4 },
-                stamp: { type: "Stamp", id: 5 },
-                mode: { type: "CreateMode", id: 6 },
-                ttlMs: { type: "uint64", id: 7, protoName: "ttl_ms" },
-                merged: { type: "ReplicatedValue", id: 8 },
-                access: { type: "AccessList", id: 20 },
-                isNull: { type: "bool", id: 21, protoName: "is_null" },
-                createdRevision: { type: "uint64", id: 22, protoName: "created_revision" },
-                modifiedRevision: { type: "uint64", id: 23, protoName: "modified_revision" },
-                sequenceOffset: { type: "sint64", id: 24, protoName: "sequence_offset" },
-              },
-            },
-            ReplicatedValue: {
-              fields: {
-                seen: { rule: "repeated", type: "VectorEntry", id: 1 },
-                latest: { type: "Stamp", id: 2 },
-                versions: { rule: "repeated", type: "Version", id: 3 },
-                tallies: { rule: "repeated", type: "Tally", id: 4 },
-                deletions: { rule: "repeated", type: "Version", id: 5 },
-                authors: { rule: "repeated", type: "Author", id: 6 },
-              },
-            },
-            Author: {
-              fields: {
-                region: { type: "string", id: 1 },
-                count: { type: "uint64", id: 2 },
-                writes: { type: "uint64", id: 3 },
-                czxid: { type: "uint64", id: 4 },
-                ctimeMs: { type: "uint64", id: 5, protoName: "ctime_ms" },
-              },
-            },
-            Version: {
-              fields: {
-                stamp: { type: "Stamp", id: 1 },
-                count: { type: "uint64", id: 2 },
-                key: { type: "string", id: 3 },
-                text: { type: "string", id: 4 },
-                data: { type: "bytes", id: 5 },
-              },
-            },
-            Tally: {
-              fields: {
-                region: { type: "string", id: 1 },
-                count: { type: "uint64", id: 2 },
-                plus: { type: "uint64", id: 3 },
-                minus: { type: "uint64", id: 4 },
-                deletedCount: { type: "uint64", id: 5, protoName: "deleted_count" },
-                deletedPlus: { type: "uint64", id: 6, protoName: "deleted_plus" },
-                deletedMinus: { type: "uint64", id: 7, protoName: "deleted_minus" },
-                since: { type: "uint64", id: 8 },
-              },
-            },
-            Loss: {
-              fields: {
-                id: { type: "string", id: 1 },
-                path: { type: "string", id: 2 },
-                data: { type: "bytes", id: 3 },
-                stamp: { type: "Stamp", id: 4 },
-                reason: { type: "string", id: 5 },
-                lostTo: { type: "Stamp", id: 6, protoName: "lost_to" },
-                isDeletion: { type: "bool", id: 7, protoName: "is_deletion" },
-                access: { type: "AccessList", id: 8 },
-                followsDropped: { type: "bool", id: 9, protoName: "follows_dropped" },
-              },
-            },
-            Transaction: {
-              fields: {
-                index: { type: "uint64", id: 1 },
-                origin: { type: "string", id: 2 },
-                incarnation: { type: "uint64", id: 3 },
-                timeMs: { type: "uint64", id: 4, protoName: "time_ms" },
-                changes: { rule: "repeated", type: "Change", id: 5 },
-              },
-            },
-            ApplyRemote: {
-              fields: {
-                origin: { type: "string", id: 1 },
-                incarnation: { type: "uint64", id: 2 },
-                from: { type: "uint64", id: 3 },
-                to: { type: "uint64", id: 4 },
-                transactions: { rule: "repeated", type: "Transaction", id: 5 },
-                range: { type: "RangePart", id: 6 },
-              },
-            },
-            SeedRemote: {
-              fields: {
-                origin: { type: "string", id: 1 },
-                incarnation: { type: "uint64", id: 2 },
-                index: { type: "uint64", id: 3 },
-                afterPath: { type: "string", id: 4, protoName: "after_path" },
-                toPath: { type: "string", id: 5, protoName: "to_path" },
-                nodes: { rule: "repeated", type: "Change", id: 6 },
-                last: { type: "bool", id: 7 },
-                zonesSeen: { type: "uint32", id: 80, protoName: "zones_seen" },
-                replaces: { type: "bool", id: 8 },
-                copy: { type: "string", id: 9 },
-                part: { type: "uint64", id: 10 },
-                heldBytesMax: { type: "uint64", id: 11, protoName: "held_bytes_max" },
-                uncopied: { rule: "repeated", type: "string", id: 12 },
-                guardsWrites: { type: "bool", id: 13, protoName: "guards_writes" },
-              },
-            },
-            SnapshotRecord: {
-              oneofs: {
-                record: {
-                  oneof: [
-                    "header",
-                    "node",
-                    "session",
-                    "cursor",
-                    "tombstone",
-                    "transaction",
-                    "quota",
-                    "loss",
-                    "provisional",
-                    "copy",
-                    "difference",
-                    "request",
-                  ],
-                },
-              },
-              fields: {
-                header: { type: "SnapshotHeader", id: 1 },
-                node: { type: "SnapshotNode", id: 2 },
-                session: { type: "SnapshotSession", id: 3 },
-                cursor: { type: "Position", id: 4 },
-                tombstone: { type: "Change", id: 5 },
-                transaction: { type: "Transaction", id: 6 },
-                quota: { type: "SnapshotQuota", id: 7 },
-                loss: { type: "Loss", id: 8 },
-                provisional: { type: "ProvisionalWrite", id: 40 },
-                copy: { type: "SnapshotCopy", id: 50 },
-                difference: { type: "SnapshotDifference", id: 51 },
-                request: { type: "SnapshotRequest", id: 52 },
-              },
-            },
-            SnapshotRequest: {
-              fields: {
-                key: { type: "string", id: 1 },
-                fingerprint: { type: "string", id: 2 },
-                index: { type: "uint64", id: 3 },
-                timeMs: { type: "uint64", id: 4, protoName: "time_ms" },
-                path: { type: "string", id: 5 },
-                response: { type: "Response", id: 6 },
-              },
-            },
-            FormerHome: {
-              fields: {
-                prefix: { type: "string", id: 1 },
-                cluster: { type: "string", id: 2 },
-                isLost: { type: "bool", id: 3, protoName: "is_lost" },
-                untilMs: { type: "uint64", id: 4, protoName: "until_ms" },
-              },
-            },
-            SnapshotCopy: {
-              fields: {
-                position: { type: "Position", id: 1 },
-                id: { type: "string", id: 2 },
-                parts: { type: "uint64", id: 3 },
-                nodes: { type: "uint64", id: 4 },
-                replaces: { type: "bool", id: 5 },
-                torn: { rule: "repeated", type: "string", id: 6 },
-                guardsWrites: { type: "bool", id: 7, protoName: "guards_writes" },
-              },
-            },
-            SnapshotDifference: {
-              fields: {
-                origin: { type: "string", id: 1 },
-                isMerged: { type: "bool", id: 2, protoName: "is_merged" },
-                change: { type: "Change", id: 3 },
-                removed: { type: "string", id: 4 },
-              },
-            },
-            SnapshotHeader: {
-              fields: {
-                index: { type: "uint64", id: 1 },
-                bootstrap: { type: "Bootstrap", id: 2 },
-                clockMs: { type: "uint64", id: 3, protoName: "clock_ms" },
-                clockCounter: { type: "uint32", id: 4, protoName: "clock_counter" },
-                historyFloor: { type: "uint64", id: 5, protoName: "history_floor" },
-                incarnation: { type: "uint64", id: 6 },
-                forgotten: { rule: "repeated", type: "VectorEntry", id: 7 },
-                completeAfter: {
-                  rule: "repeated",
-                  type: "VectorEntry",
-                  id: 8,
-                  protoName: "complete_after",
-                },
-                authorities: { rule: "repeated", type: "RootAuthority", id: 9 },
-                jumps: { rule: "repeated", type: "Jump", id: 10 },
-                formerHomes: {
-                  rule: "repeated",
-                  type: "FormerHome",
-                  id: 11,
-                  protoName: "former_homes",
-                },
-                lacks: { rule: "repeated", type: "Lack", id: 12 },
-                lastWrites: {
-                  rule: "repeated",
-                  type: "LastWrite",
-                  id: 20,
-                  protoName: "last_writes",
-                },
-                numberings: { rule: "repeated", type: "Numbering", id: 13 },
-              },
-            },
-            SnapshotNode: {
-              fields: {
-                change: { type: "Change", id: 1 },
-                nextSequence: { type: "uint64", id: 2, protoName: "next_sequence" },
-                origin: { type: "string", id: 3 },
-                createdRevision: { type: "uint64", id: 4, protoName: "created_revision" },
-                modifiedRevision: { type: "uint64", id: 5, protoName: "modified_revision" },
-              },
-            },
-            SnapshotQuota: {
-              fields: {
-                path: { type: "string", id: 1 },
-                nodesMax: { type: "uint64", id: 2, protoName: "nodes_max" },
-                bytesMax: { type: "uint64", id: 3, protoName: "bytes_max" },
-                counting: { type: "bool", id: 4 },
-                countedTo: { type: "string", id: 5, protoName: "counted_to" },
-              },
-            },
-            SnapshotSession: {
-              fields: {
-                session: { type: "uint64", id: 1 },
-                secret: { type: "bytes", id: 2 },
-                timeoutMs: { type: "uint32", id: 3, protoName: "timeout_ms" },
-                appliedSequence: { type: "uint64", id: 4, protoName: "applied_sequence" },
-                answers: { rule: "repeated", type: "SnapshotAnswer", id: 5 },
-                ended: { type: "bool", id: 6 },
-                attachment: { type: "uint64", id: 7 },
-                branches: { rule: "repeated", type: "string", id: 20 },
-                silentMs: { type: "uint32", id: 21, protoName: "silent_ms" },
-                isOusted: { type: "bool", id: 22, protoName: "is_ousted" },
-                store: { type: "string", id: 23 },
-              },
-            },
-            SnapshotAnswer: {
-              fields: {
-                sequence: { type: "uint64", id: 1 },
-                index: { type: "uint64", id: 2 },
-                response: { type: "Response", id: 3 },
-              },
-            },
-            RangePart: {
-              fields: {
-                prefix: { type: "string", id: 1 },
-                epoch: { type: "uint64", id: 2 },
-                afterPath: { type: "string", id: 3, protoName: "after_path" },
-                toPath: { type: "string", id: 4, protoName: "to_path" },
-                nodes: { rule: "repeated", type: "Change", id: 5 },
-                aboveLengths: {
-                  rule: "repeated",
-                  type: "uint64",
-                  id: 6,
-                  protoName: "above_lengths",
-                },
-              },
-            },
-            Lack: {
-              fields: {
-                prefix: { type: "string", id: 1 },
-                origin: { type: "string", id: 2 },
-                afterPath: { type: "string", id: 3, protoName: "after_path" },
-                nodes: { type: "uint64", id: 4 },
-                isFirst: { type: "bool", id: 5, protoName: "is_first" },
-              },
-            },
-            LastWrite: {
-              fields: {
-                prefix: { type: "string", id: 1 },
-                incarnation: { type: "uint64", id: 2 },
-                index: { type: "uint64", id: 3 },
               },
             },
             Coordination: {
@@ -2383,6 +1705,818 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 prefix: { type: "string", id: 1 },
                 epoch: { type: "uint64", id: 2 },
                 lastWrite: { type: "uint64", id: 3, protoName: "last_write" },
+              },
+            },
+            Changes: {
+              methods: {
+                Follow: {
+                  requestType: "FollowFrame",
+                  requestStream: true,
+                  responseType: "ChangeFrame",
+                  responseStream: true,
+                },
+              },
+            },
+            FollowFrame: {
+              fields: {
+                open: { type: "OpenChanges", id: 1 },
+                creditBytes: { type: "uint64", id: 2, protoName: "credit_bytes" },
+                sentAtMs: { type: "uint64", id: 3, protoName: "sent_at_ms" },
+                reads: { rule: "repeated", type: "PartReads", id: 4 },
+                releasesCopy: { type: "bool", id: 5, protoName: "releases_copy" },
+                ranges: { rule: "repeated", type: "RangeRequest", id: 6 },
+                committed: { type: "SettleMark", id: 7 },
+              },
+            },
+            PartReads: {
+              fields: { path: { type: "string", id: 1 }, reads: { type: "uint64", id: 2 } },
+            },
+            OpenChanges: {
+              fields: {
+                consumer: { type: "string", id: 1 },
+                region: { type: "string", id: 2 },
+                from: { type: "Position", id: 3 },
+                ownOnly: { type: "bool", id: 4, protoName: "own_only" },
+                prefixes: { rule: "repeated", type: "string", id: 5 },
+                unpacks: { type: "bool", id: 6 },
+                chooses: { type: "bool", id: 7 },
+                edge: { type: "EdgeParts", id: 8 },
+                skipsHidden: { type: "bool", id: 9, protoName: "skips_hidden" },
+                takesInventory: { type: "bool", id: 10, protoName: "takes_inventory" },
+                resumesCopies: { type: "bool", id: 11, protoName: "resumes_copies" },
+                copy: { type: "string", id: 12 },
+                copiedParts: { type: "uint64", id: 13, protoName: "copied_parts" },
+                selection: { type: "ZoneSelection", id: 14 },
+                after: { rule: "repeated", type: "Position", id: 15 },
+                needsWhole: { type: "bool", id: 20, protoName: "needs_whole" },
+              },
+            },
+            EdgeParts: { fields: { paths: { rule: "repeated", type: "string", id: 1 } } },
+            OpenOutcome: {
+              values: {
+                OPEN_OUTCOME_UNSPECIFIED: 0,
+                OPEN_OUTCOME_CONTINUE: 1,
+                OPEN_OUTCOME_COMPACTED: 2,
+                OPEN_OUTCOME_FORKED: 3,
+                OPEN_OUTCOME_MOVED: 4,
+                OPEN_OUTCOME_DENIED: 5,
+                OPEN_OUTCOME_BEHIND: 6,
+              },
+            },
+            ChangeFrame: {
+              fields: {
+                opened: { type: "Opened", id: 1 },
+                seed: { type: "SeedRemote", id: 2 },
+                transactions: { rule: "repeated", type: "Transaction", id: 3 },
+                bookmark: { type: "Bookmark", id: 4 },
+                costBytes: { type: "uint64", id: 5, protoName: "cost_bytes" },
+                packed: { type: "bytes", id: 6 },
+                traces: { rule: "repeated", type: "TracedChange", id: 7 },
+                inventory: { type: "Inventory", id: 8 },
+                range: { type: "RangePart", id: 9 },
+                numbering: { type: "Numbering", id: 10 },
+                settled: { rule: "repeated", type: "SettleMark", id: 11 },
+              },
+            },
+            Inventory: {
+              fields: {
+                withheld: { rule: "repeated", type: "Withheld", id: 1 },
+                reached: { rule: "repeated", type: "Position", id: 2 },
+                losses: { rule: "repeated", type: "Loss", id: 3 },
+                numberings: { rule: "repeated", type: "Numbering", id: 4 },
+              },
+            },
+            Withheld: {
+              fields: {
+                path: { type: "string", id: 1 },
+                cause: { type: "string", id: 2 },
+                home: { type: "string", id: 3 },
+                residency: { rule: "repeated", type: "string", id: 4 },
+              },
+            },
+            TracedChange: {
+              fields: { index: { type: "uint64", id: 1 }, traceparent: { type: "string", id: 2 } },
+            },
+            Opened: {
+              fields: {
+                outcome: { type: "OpenOutcome", id: 1 },
+                position: { type: "Position", id: 2 },
+                fork: { type: "Position", id: 3 },
+                popular: { rule: "repeated", type: "PartReads", id: 4 },
+              },
+            },
+            Bookmark: {
+              fields: {
+                position: { type: "Position", id: 1 },
+                echoMs: { type: "uint64", id: 2, protoName: "echo_ms" },
+                heldMs: { type: "uint32", id: 3, protoName: "held_ms" },
+                ages: { rule: "repeated", type: "OriginAge", id: 4 },
+                seen: { rule: "repeated", type: "Position", id: 40 },
+                quorumAgeMs: { type: "uint64", id: 41, protoName: "quorum_age_ms" },
+                zonesSeen: { type: "uint64", id: 42, protoName: "zones_seen" },
+                lacks: { rule: "repeated", type: "Lack", id: 43 },
+                isMerging: { type: "bool", id: 44, protoName: "is_merging" },
+                recentChanges: { type: "RecentChanges", id: 45, protoName: "recent_changes" },
+                neededEpoch: { type: "uint64", id: 46, protoName: "needed_epoch" },
+                leader: { type: "string", id: 47 },
+                gaps: { rule: "repeated", type: "BackendGap", id: 55 },
+              },
+            },
+            OriginAge: {
+              fields: {
+                origin: { type: "string", id: 1 },
+                index: { type: "uint64", id: 2 },
+                incarnation: { type: "uint64", id: 3 },
+                ageMs: { type: "uint64", id: 4, protoName: "age_ms" },
+                covers: { type: "uint64", id: 5 },
+                backends: { rule: "repeated", type: "BackendAge", id: 6 },
+              },
+            },
+            BackendAge: {
+              fields: {
+                path: { type: "string", id: 1 },
+                index: { type: "uint64", id: 2 },
+                ageMs: { type: "uint64", id: 3, protoName: "age_ms" },
+              },
+            },
+            BackendGap: {
+              fields: {
+                path: { type: "string", id: 1 },
+                index: { type: "uint64", id: 2 },
+                origin: { type: "string", id: 3 },
+                originIndex: { type: "uint64", id: 4, protoName: "origin_index" },
+              },
+            },
+            ZoneSelection: {
+              fields: {
+                kept: { rule: "repeated", type: "string", id: 1 },
+                skipped: { rule: "repeated", type: "string", id: 2 },
+              },
+            },
+            RangeRequest: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                epoch: { type: "uint64", id: 2 },
+                afterPath: { type: "string", id: 3, protoName: "after_path" },
+                parts: { type: "uint32", id: 4 },
+              },
+            },
+            RecentChanges: {
+              fields: {
+                epoch: { type: "uint64", id: 1 },
+                afterEpoch: { type: "uint64", id: 2, protoName: "after_epoch" },
+                ranges: { rule: "repeated", type: "RangeEpoch", id: 3 },
+              },
+            },
+            RangeEpoch: {
+              fields: { prefix: { type: "string", id: 1 }, epoch: { type: "uint64", id: 2 } },
+            },
+            EntryKind: {
+              values: {
+                ENTRY_KIND_UNSPECIFIED: 0,
+                ENTRY_KIND_EMPTY: 1,
+                ENTRY_KIND_CONFIGURATION: 2,
+              },
+            },
+            LogEntry: {
+              fields: {
+                term: { type: "uint64", id: 1 },
+                kind: { type: "EntryKind", id: 2 },
+                data: { type: "bytes", id: 3 },
+              },
+            },
+            Configuration: {
+              fields: {
+                groups: { rule: "repeated", type: "VoterGroup", id: 1 },
+                learners: { rule: "repeated", type: "string", id: 2 },
+                witnesses: { rule: "repeated", type: "string", id: 3 },
+                outgoingGroups: {
+                  rule: "repeated",
+                  type: "VoterGroup",
+                  id: 4,
+                  protoName: "outgoing_groups",
+                },
+                autoLeave: { type: "bool", id: 5, protoName: "auto_leave" },
+                heldBy: { type: "string", id: 6, protoName: "held_by" },
+                notes: { rule: "repeated", type: "NotesEntry", id: 7 },
+                incarnation: { type: "uint64", id: 8 },
+              },
+              nested: {
+                NotesEntry: {
+                  options: { map_entry: true },
+                  fields: { key: { type: "string", id: 1 }, value: { type: "string", id: 2 } },
+                },
+              },
+            },
+            VoterGroup: {
+              fields: {
+                name: { type: "string", id: 1 },
+                voters: { rule: "repeated", type: "string", id: 2 },
+                weight: { type: "uint32", id: 3 },
+              },
+            },
+            Command: {
+              oneofs: {
+                operation: {
+                  oneof: [
+                    "create",
+                    "set",
+                    "delete",
+                    "multi",
+                    "openSession",
+                    "closeSession",
+                    "expireSessions",
+                    "bootstrap",
+                    "applyRemote",
+                    "seedRemote",
+                    "reap",
+                    "attachSession",
+                    "writeValues",
+                    "checkpointLeases",
+                    "refuseGrowth",
+                    "provisional",
+                    "settle",
+                    "setAccess",
+                    "forget",
+                    "provisionalMulti",
+                    "grow",
+                    "govern",
+                    "raiseRevisions",
+                    "numbering",
+                    "store",
+                  ],
+                },
+              },
+              fields: {
+                session: { type: "uint64", id: 1 },
+                sequence: { type: "uint64", id: 2 },
+                acknowledged: { type: "uint64", id: 3 },
+                timeMs: { type: "uint64", id: 4, protoName: "time_ms" },
+                attachment: { type: "uint64", id: 5 },
+                identities: { rule: "repeated", type: "string", id: 6 },
+                asWhole: { type: "bool", id: 7, protoName: "as_whole" },
+                tracksConflicts: { type: "bool", id: 8, protoName: "tracks_conflicts" },
+                large: { type: "bool", id: 9 },
+                decided: { type: "Decided", id: 60 },
+                call: { type: "PlainCall", id: 63 },
+                create: { type: "Create", id: 10 },
+                set: { type: "SetData", id: 11 },
+                delete: { type: "Delete", id: 12 },
+                multi: { type: "Multi", id: 13 },
+                openSession: { type: "OpenSession", id: 14, protoName: "open_session" },
+                closeSession: { type: "CloseSession", id: 15, protoName: "close_session" },
+                expireSessions: { type: "ExpireSessions", id: 16, protoName: "expire_sessions" },
+                bootstrap: { type: "Bootstrap", id: 17 },
+                applyRemote: { type: "ApplyRemote", id: 18, protoName: "apply_remote" },
+                seedRemote: { type: "SeedRemote", id: 19, protoName: "seed_remote" },
+                reap: { type: "Reap", id: 20 },
+                attachSession: { type: "AttachSession", id: 21, protoName: "attach_session" },
+                writeValues: { type: "WriteValues", id: 22, protoName: "write_values" },
+                checkpointLeases: {
+                  type: "CheckpointLeases",
+                  id: 23,
+                  protoName: "checkpoint_leases",
+                },
+                refuseGrowth: { type: "RefuseGrowth", id: 24, protoName: "refuse_growth" },
+                provisional: { type: "MultiOperation", id: 40 },
+                settle: { type: "SettleWrites", id: 41 },
+                setAccess: { type: "SetAccess", id: 50, protoName: "set_access" },
+                forget: { type: "ForgetDeletions", id: 42 },
+                provisionalMulti: { type: "Multi", id: 43, protoName: "provisional_multi" },
+                grow: { type: "Growth", id: 44 },
+                govern: { type: "RootAuthority", id: 61 },
+                raiseRevisions: { type: "RevisionRaise", id: 62, protoName: "raise_revisions" },
+                numbering: { type: "Numbering", id: 64 },
+                store: { type: "StoreContent", id: 65 },
+              },
+            },
+            PlainCall: {
+              fields: {
+                key: { type: "string", id: 1 },
+                fingerprint: { type: "string", id: 2 },
+                zonesVersion: { type: "uint32", id: 3, protoName: "zones_version" },
+                isRecall: { type: "bool", id: 4, protoName: "is_recall" },
+                owner: { type: "uint64", id: 5 },
+                isAddition: { type: "bool", id: 6, protoName: "is_addition" },
+              },
+            },
+            RevisionRaise: { fields: { above: { type: "uint64", id: 1 } } },
+            Decided: {
+              fields: {
+                root: { type: "string", id: 1 },
+                number: { type: "uint64", id: 2 },
+                revision: { type: "uint64", id: 3 },
+                sequences: { rule: "repeated", type: "NextSequence", id: 4 },
+                versions: { rule: "repeated", type: "NodeVersion", id: 5 },
+              },
+            },
+            NodeVersion: {
+              fields: { path: { type: "string", id: 1 }, version: { type: "uint32", id: 2 } },
+            },
+            NextSequence: {
+              fields: { path: { type: "string", id: 1 }, next: { type: "uint64", id: 2 } },
+            },
+            RootAuthority: {
+              fields: {
+                root: { type: "string", id: 1 },
+                record: { type: "string", id: 2 },
+                number: { type: "uint64", id: 3 },
+                revision: { type: "uint64", id: 4 },
+                isNewEpoch: { type: "bool", id: 5, protoName: "is_new_epoch" },
+              },
+            },
+            Growth: {
+              fields: {
+                regions: { rule: "repeated", type: "string", id: 1 },
+                zones: { type: "bytes", id: 2 },
+                version: { type: "sint32", id: 3 },
+              },
+            },
+            ForgetDeletions: {
+              fields: {
+                seen: { rule: "repeated", type: "Position", id: 1 },
+                without: { rule: "repeated", type: "string", id: 2 },
+              },
+            },
+            SettleWrites: {
+              fields: {
+                settlements: { rule: "repeated", type: "Settlement", id: 1 },
+                losses: { rule: "repeated", type: "Loss", id: 2 },
+              },
+            },
+            Settlement: {
+              fields: {
+                index: { type: "uint64", id: 1 },
+                state: { type: "string", id: 2 },
+                detail: { type: "string", id: 3 },
+                lostToMs: { type: "uint64", id: 4, protoName: "lost_to_ms" },
+              },
+            },
+            ProvisionalWrite: {
+              fields: {
+                index: { type: "uint64", id: 1 },
+                path: { type: "string", id: 2 },
+                kind: { type: "string", id: 3 },
+                data: { type: "bytes", id: 4 },
+                parents: { type: "bool", id: 5 },
+                baseVersion: { type: "sint32", id: 6, protoName: "base_version" },
+                base: { type: "bytes", id: 7 },
+                timeMs: { type: "uint64", id: 8, protoName: "time_ms" },
+                state: { type: "string", id: 9 },
+                detail: { type: "string", id: 10 },
+                others: { rule: "repeated", type: "ProvisionalWrite", id: 11 },
+                isConditional: { type: "bool", id: 12, protoName: "is_conditional" },
+                access: { type: "AccessList", id: 13 },
+              },
+            },
+            WriteValues: {
+              fields: {
+                operations: { rule: "repeated", type: "ValueOperation", id: 1 },
+                isForCaller: { type: "bool", id: 2, protoName: "is_for_caller" },
+              },
+            },
+            ValueOperation: {
+              oneofs: {
+                operation: {
+                  oneof: [
+                    "put",
+                    "clear",
+                    "clearSpans",
+                    "expect",
+                    "expectSpans",
+                    "clearKeys",
+                    "compare",
+                    "branch",
+                    "abort",
+                  ],
+                },
+              },
+              fields: {
+                put: { type: "PutValue", id: 1 },
+                clear: { type: "ClearValue", id: 2 },
+                clearSpans: { type: "Spans", id: 3, protoName: "clear_spans" },
+                expect: { type: "ExpectValue", id: 4 },
+                expectSpans: { type: "ExpectSpans", id: 5, protoName: "expect_spans" },
+                clearKeys: { type: "KeyRange", id: 6, protoName: "clear_keys" },
+                compare: { type: "CompareValues", id: 7 },
+                branch: { type: "BranchValues", id: 8 },
+                abort: { type: "AbortValues", id: 9 },
+              },
+            },
+            AbortValues: { fields: {} },
+            CompareValues: {
+              fields: {
+                path: { type: "string", id: 1 },
+                keys: { type: "KeyRange", id: 2 },
+                target: { type: "uint32", id: 3 },
+                orders: { type: "uint32", id: 4 },
+                operand: { type: "bytes", id: 5 },
+              },
+            },
+            BranchValues: {
+              fields: {
+                successSteps: { type: "uint32", id: 1, protoName: "success_steps" },
+                failureSteps: { type: "uint32", id: 2, protoName: "failure_steps" },
+              },
+            },
+            PutValue: {
+              fields: {
+                path: { type: "string", id: 1 },
+                data: { type: "bytes", id: 2 },
+                keepData: { type: "bool", id: 3, protoName: "keep_data" },
+                owner: { type: "uint64", id: 4 },
+                keepOwner: { type: "bool", id: 5, protoName: "keep_owner" },
+              },
+            },
+            ClearValue: { fields: { path: { type: "string", id: 1 } } },
+            ExpectValue: {
+              fields: { path: { type: "string", id: 1 }, mzxid: { type: "uint64", id: 2 } },
+            },
+            Span: {
+              fields: {
+                parent: { type: "string", id: 1 },
+                from: { type: "string", id: 2 },
+                to: { type: "string", id: 3 },
+                deep: { type: "bool", id: 4 },
+              },
+            },
+            KeyRange: {
+              fields: {
+                root: { type: "string", id: 1 },
+                from: { type: "bytes", id: 2 },
+                to: { type: "bytes", id: 3 },
+              },
+            },
+            Spans: { fields: { spans: { rule: "repeated", type: "Span", id: 1 } } },
+            ExpectSpans: {
+              fields: {
+                spans: { rule: "repeated", type: "Span", id: 1 },
+                count: { type: "uint64", id: 2 },
+                newest: { type: "uint64", id: 3 },
+              },
+            },
+            OpenSession: {
+              fields: {
+                session: { type: "uint64", id: 1 },
+                secret: { type: "bytes", id: 2 },
+                timeoutMs: { type: "uint32", id: 3, protoName: "timeout_ms" },
+                store: { type: "string", id: 4 },
+                isArriving: { type: "bool", id: 5, protoName: "is_arriving" },
+                silentMs: { type: "uint32", id: 6, protoName: "silent_ms" },
+                isRecorded: { type: "bool", id: 7, protoName: "is_recorded" },
+              },
+            },
+            AttachSession: {
+              fields: {
+                session: { type: "uint64", id: 1 },
+                attachment: { type: "uint64", id: 2 },
+                ticket: { type: "uint64", id: 3 },
+                branch: { type: "string", id: 4 },
+              },
+            },
+            CloseSession: {
+              fields: {
+                session: { type: "uint64", id: 1 },
+                isWhole: { type: "bool", id: 2, protoName: "is_whole" },
+              },
+            },
+            ExpireSessions: {
+              fields: {
+                sessions: { rule: "repeated", type: "uint64", id: 1 },
+                term: { type: "uint64", id: 2 },
+                isWhole: { type: "bool", id: 3, protoName: "is_whole" },
+              },
+            },
+            CheckpointLeases: {
+              fields: { leases: { rule: "repeated", type: "LeaseCheckpoint", id: 1 } },
+            },
+            RefuseGrowth: {
+              fields: { message: { type: "string", id: 1 }, code: { type: "string", id: 2 } },
+            },
+            LeaseCheckpoint: {
+              fields: {
+                session: { type: "uint64", id: 1 },
+                silentMs: { type: "uint32", id: 2, protoName: "silent_ms" },
+              },
+            },
+            Reap: { fields: { paths: { rule: "repeated", type: "string", id: 1 } } },
+            Bootstrap: {
+              fields: {
+                cluster: { type: "string", id: 1 },
+                regions: { rule: "repeated", type: "string", id: 2 },
+                zones: { type: "bytes", id: 3 },
+                isGroup: { type: "bool", id: 4, protoName: "is_group" },
+              },
+            },
+            ChangeKind: {
+              values: {
+                CHANGE_KIND_UNSPECIFIED: 0,
+                CHANGE_KIND_CREATED: 1,
+                CHANGE_KIND_CHANGED: 2,
+                CHANGE_KIND_DELETED: 3,
+              },
+            },
+            Stamp: {
+              fields: {
+                ms: { type: "uint64", id: 1 },
+                counter: { type: "uint32", id: 2 },
+                region: { type: "string", id: 3 },
+              },
+            },
+            Change: {
+              fields: {
+                kind: { type: "ChangeKind", id: 1 },
+                path: { type: "string", id: 2 },
+                data: { type: "bytes", id: 3 },
+                stat: { type: "Stat", id: 4 },
+                stamp: { type: "Stamp", id: 5 },
+                mode: { type: "CreateMode", id: 6 },
+                ttlMs: { type: "uint64", id: 7, protoName: "ttl_ms" },
+                merged: { type: "ReplicatedValue", id: 8 },
+                access: { type: "AccessList", id: 20 },
+                isNull: { type: "bool", id: 21, protoName: "is_null" },
+                createdRevision: { type: "uint64", id: 22, protoName: "created_revision" },
+                modifiedRevision: { type: "uint64", id: 23, protoName: "modified_revision" },
+                sequenceOffset: { type: "sint64", id: 24, protoName: "sequence_offset" },
+              },
+            },
+            ReplicatedValue: {
+              fields: {
+                seen: { rule: "repeated", type: "VectorEntry", id: 1 },
+                latest: { type: "Stamp", id: 2 },
+                versions: { rule: "repeated", type: "Version", id: 3 },
+                tallies: { rule: "repeated", type: "Tally", id: 4 },
+                deletions: { rule: "repeated", type: "Version", id: 5 },
+                authors: { rule: "repeated", type: "Author", id: 6 },
+              },
+            },
+            Author: {
+              fields: {
+                region: { type: "string", id: 1 },
+                count: { type: "uint64", id: 2 },
+                writes: { type: "uint64", id: 3 },
+                czxid: { type: "uint64", id: 4 },
+                ctimeMs: { type: "uint64", id: 5, protoName: "ctime_ms" },
+              },
+            },
+            Version: {
+              fields: {
+                stamp: { type: "Stamp", id: 1 },
+                count: { type: "uint64", id: 2 },
+                key: { type: "string", id: 3 },
+                text: { type: "string", id: 4 },
+                data: { type: "bytes", id: 5 },
+              },
+            },
+            Tally: {
+              fields: {
+                region: { type: "string", id: 1 },
+                count: { type: "uint64", id: 2 },
+                plus: { type: "uint64", id: 3 },
+                minus: { type: "uint64", id: 4 },
+                deletedCount: { type: "uint64", id: 5, protoName: "deleted_count" },
+                deletedPlus: { type: "uint64", id: 6, protoName: "deleted_plus" },
+                deletedMinus: { type: "uint64", id: 7, protoName: "deleted_minus" },
+                since: { type: "uint64", id: 8 },
+              },
+            },
+            Loss: {
+              fields: {
+                id: { type: "string", id: 1 },
+                path: { type: "string", id: 2 },
+                data: { type: "bytes", id: 3 },
+                stamp: { type: "Stamp", id: 4 },
+                reason: { type: "string", id: 5 },
+                lostTo: { type: "Stamp", id: 6, protoName: "lost_to" },
+                isDeletion: { type: "bool", id: 7, protoName: "is_deletion" },
+                access: { type: "AccessList", id: 8 },
+                followsDropped: { type: "bool", id: 9, protoName: "follows_dropped" },
+              },
+            },
+            Transaction: {
+              fields: {
+                index: { type: "uint64", id: 1 },
+                origin: { type: "string", id: 2 },
+                incarnation: { type: "uint64", id: 3 },
+                timeMs: { type: "uint64", id: 4, protoName: "time_ms" },
+                changes: { rule: "repeated", type: "Change", id: 5 },
+              },
+            },
+            ApplyRemote: {
+              fields: {
+                origin: { type: "string", id: 1 },
+                incarnation: { type: "uint64", id: 2 },
+                from: { type: "uint64", id: 3 },
+                to: { type: "uint64", id: 4 },
+                transactions: { rule: "repeated", type: "Transaction", id: 5 },
+                range: { type: "RangePart", id: 6 },
+              },
+            },
+            SeedRemote: {
+              fields: {
+                origin: { type: "string", id: 1 },
+                incarnation: { type: "uint64", id: 2 },
+                index: { type: "uint64", id: 3 },
+                afterPath: { type: "string", id: 4, protoName: "after_path" },
+                toPath: { type: "string", id: 5, protoName: "to_path" },
+                nodes: { rule: "repeated", type: "Change", id: 6 },
+                last: { type: "bool", id: 7 },
+                zonesSeen: { type: "uint32", id: 80, protoName: "zones_seen" },
+                replaces: { type: "bool", id: 8 },
+                copy: { type: "string", id: 9 },
+                part: { type: "uint64", id: 10 },
+                heldBytesMax: { type: "uint64", id: 11, protoName: "held_bytes_max" },
+                uncopied: { rule: "repeated", type: "string", id: 12 },
+                guardsWrites: { type: "bool", id: 13, protoName: "guards_writes" },
+              },
+            },
+            SnapshotRecord: {
+              oneofs: {
+                record: {
+                  oneof: [
+                    "header",
+                    "node",
+                    "session",
+                    "cursor",
+                    "tombstone",
+                    "transaction",
+                    "quota",
+                    "loss",
+                    "provisional",
+                    "copy",
+                    "difference",
+                    "request",
+                    "incoming",
+                  ],
+                },
+              },
+              fields: {
+                header: { type: "SnapshotHeader", id: 1 },
+                node: { type: "SnapshotNode", id: 2 },
+                session: { type: "SnapshotSession", id: 3 },
+                cursor: { type: "Position", id: 4 },
+                tombstone: { type: "Change", id: 5 },
+                transaction: { type: "Transaction", id: 6 },
+                quota: { type: "SnapshotQuota", id: 7 },
+                loss: { type: "Loss", id: 8 },
+                provisional: { type: "ProvisionalWrite", id: 40 },
+                copy: { type: "SnapshotCopy", id: 50 },
+                difference: { type: "SnapshotDifference", id: 51 },
+                request: { type: "SnapshotRequest", id: 52 },
+                incoming: { type: "StoreContent", id: 53 },
+              },
+            },
+            SnapshotRequest: {
+              fields: {
+                key: { type: "string", id: 1 },
+                fingerprint: { type: "string", id: 2 },
+                index: { type: "uint64", id: 3 },
+                timeMs: { type: "uint64", id: 4, protoName: "time_ms" },
+                path: { type: "string", id: 5 },
+                response: { type: "Response", id: 6 },
+              },
+            },
+            FormerHome: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                cluster: { type: "string", id: 2 },
+                isLost: { type: "bool", id: 3, protoName: "is_lost" },
+                untilMs: { type: "uint64", id: 4, protoName: "until_ms" },
+              },
+            },
+            SnapshotCopy: {
+              fields: {
+                position: { type: "Position", id: 1 },
+                id: { type: "string", id: 2 },
+                parts: { type: "uint64", id: 3 },
+                nodes: { type: "uint64", id: 4 },
+                replaces: { type: "bool", id: 5 },
+                torn: { rule: "repeated", type: "string", id: 6 },
+                guardsWrites: { type: "bool", id: 7, protoName: "guards_writes" },
+              },
+            },
+            SnapshotDifference: {
+              fields: {
+                origin: { type: "string", id: 1 },
+                isMerged: { type: "bool", id: 2, protoName: "is_merged" },
+                change: { type: "Change", id: 3 },
+                removed: { type: "string", id: 4 },
+              },
+            },
+            SnapshotHeader: {
+              fields: {
+                index: { type: "uint64", id: 1 },
+                bootstrap: { type: "Bootstrap", id: 2 },
+                clockMs: { type: "uint64", id: 3, protoName: "clock_ms" },
+                clockCounter: { type: "uint32", id: 4, protoName: "clock_counter" },
+                historyFloor: { type: "uint64", id: 5, protoName: "history_floor" },
+                incarnation: { type: "uint64", id: 6 },
+                forgotten: { rule: "repeated", type: "VectorEntry", id: 7 },
+                completeAfter: {
+                  rule: "repeated",
+                  type: "VectorEntry",
+                  id: 8,
+                  protoName: "complete_after",
+                },
+                authorities: { rule: "repeated", type: "RootAuthority", id: 9 },
+                jumps: { rule: "repeated", type: "Jump", id: 10 },
+                formerHomes: {
+                  rule: "repeated",
+                  type: "FormerHome",
+                  id: 11,
+                  protoName: "former_homes",
+                },
+                lacks: { rule: "repeated", type: "Lack", id: 12 },
+                lastWrites: {
+                  rule: "repeated",
+                  type: "LastWrite",
+                  id: 20,
+                  protoName: "last_writes",
+                },
+                numberings: { rule: "repeated", type: "Numbering", id: 13 },
+              },
+            },
+            SnapshotNode: {
+              fields: {
+                change: { type: "Change", id: 1 },
+                nextSequence: { type: "uint64", id: 2, protoName: "next_sequence" },
+                origin: { type: "string", id: 3 },
+                createdRevision: { type: "uint64", id: 4, protoName: "created_revision" },
+                modifiedRevision: { type: "uint64", id: 5, protoName: "modified_revision" },
+              },
+            },
+            SnapshotQuota: {
+              fields: {
+                path: { type: "string", id: 1 },
+                nodesMax: { type: "uint64", id: 2, protoName: "nodes_max" },
+                bytesMax: { type: "uint64", id: 3, protoName: "bytes_max" },
+                counting: { type: "bool", id: 4 },
+                countedTo: { type: "string", id: 5, protoName: "counted_to" },
+              },
+            },
+            SnapshotSession: {
+              fields: {
+                session: { type: "uint64", id: 1 },
+                secret: { type: "bytes", id: 2 },
+                timeoutMs: { type: "uint32", id: 3, protoName: "timeout_ms" },
+                appliedSequence: { type: "uint64", id: 4, protoName: "applied_sequence" },
+                answers: { rule: "repeated", type: "SnapshotAnswer", id: 5 },
+                ended: { type: "bool", id: 6 },
+                attachment: { type: "uint64", id: 7 },
+                branches: { rule: "repeated", type: "string", id: 20 },
+                silentMs: { type: "uint32", id: 21, protoName: "silent_ms" },
+                isOusted: { type: "bool", id: 22, protoName: "is_ousted" },
+                store: { type: "string", id: 23 },
+              },
+            },
+            SnapshotAnswer: {
+              fields: {
+                sequence: { type: "uint64", id: 1 },
+                index: { type: "uint64", id: 2 },
+                response: { type: "Response", id: 3 },
+              },
+            },
+            RangePart: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                epoch: { type: "uint64", id: 2 },
+                afterPath: { type: "string", id: 3, protoName: "after_path" },
+                toPath: { type: "string", id: 4, protoName: "to_path" },
+                nodes: { rule: "repeated", type: "Change", id: 5 },
+                aboveLengths: {
+                  rule: "repeated",
+                  type: "uint64",
+                  id: 6,
+                  protoName: "above_lengths",
+                },
+              },
+            },
+            Lack: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                origin: { type: "string", id: 2 },
+                afterPath: { type: "string", id: 3, protoName: "after_path" },
+                nodes: { type: "uint64", id: 4 },
+                isFirst: { type: "bool", id: 5, protoName: "is_first" },
+              },
+            },
+            LastWrite: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                incarnation: { type: "uint64", id: 2 },
+                index: { type: "uint64", id: 3 },
+              },
+            },
+            StoreContent: {
+              fields: {
+                root: { type: "string", id: 1 },
+                id: { type: "string", id: 2 },
+                part: { type: "uint32", id: 3 },
+                nodes: { rule: "repeated", type: "Change", id: 4 },
+                leases: { rule: "repeated", type: "OpenSession", id: 5 },
+                phase: { type: "string", id: 6 },
+                lastPath: { type: "string", id: 7, protoName: "last_path" },
+                revision: { type: "uint64", id: 8 },
               },
             },
             Detour: {

@@ -1,6 +1,6 @@
 import { checkpointIntervalMs, type Session } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
-import { ticketBase } from "@meridian/serving";
+import { chosenSessionOf, leaseOf, secretOf, sessionOf, ticketBase } from "@meridian/serving";
 import type { Guard } from "../auth/guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
 import type { Caller, StreamCall } from "../server/call.ts";
@@ -12,7 +12,6 @@ import type {
   LeaseTimeToLiveRequest,
 } from "../protocol/messages.ts";
 import { EtcdError, isMoved, meridianCodeOf, refusal, StatusCode } from "../protocol/status.ts";
-import { chosenSessionOf, leaseOf, secretOf, sessionOf } from "../store/lease-id.ts";
 import { refuse, type Store } from "../store/store.ts";
 import type { LeaseAccess } from "./lease-access.ts";
 import { renewUntilSettled } from "../calls/settled-answers.ts";
@@ -68,7 +67,8 @@ export class LeaseService {
     if (isApart && !ticket?.isApplied && this.#store.lease(id)) throw refusal("leaseExists");
     const session = isApart ? chosenSessionOf(root, id) : sessionOf(id);
     const terms = { secret: secretOf({ id, ttlSeconds }), timeoutMs: ttlSeconds * 1_000 };
-    const opening = { kind: "open-session", session, store: root, ...terms } as const;
+    const { isRecorded } = this.#store;
+    const opening = { kind: "open-session", session, store: root, isRecorded, ...terms } as const;
     const { isOpened, index } = await this.#store.submit(opening, call);
     if (isOpened !== true) throw refusal("leaseExists");
     await this.#access.claim(session, call);

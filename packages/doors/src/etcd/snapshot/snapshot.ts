@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import { isWithin } from "@meridian/tree";
+import { leaseOf } from "@meridian/serving";
 import type { AccountBook } from "../auth/accounts.ts";
 import { chunksOf, type ReadPage, sendAll } from "../kv/range-stream.ts";
 import type { KeyValue } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
 import { admitted, type Caller, keepOnly, type StreamCall } from "../server/call.ts";
-import { leaseOf } from "../store/lease-id.ts";
 import type { Store } from "../store/store.ts";
 import { boltFile } from "./bolt-file.ts";
 import { etcdBuckets, type StoreState } from "./etcd-buckets.ts";

@@ -39,6 +39,10 @@ export function tornBy(
  * @throws {EtcdError}
  */
 export function refuseTorn(place: KeyPlace, range: KeyRange, revision?: number): void {
+  if (place.tree.stores.switchingAt(place.root) !== undefined) {
+    const message = "meridian: the store is being restored; retry later";
+    throw new EtcdError(StatusCode.UNAVAILABLE, message, { meridianCode: "STALE" });
+  }
   const origin = tornBy(place, range);
   if (origin !== undefined) {
     const message = `meridian: this region has only part of a new copy of ${origin}; retry later`;

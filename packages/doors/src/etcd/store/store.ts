@@ -1,8 +1,13 @@
 import {
+  chosenSessionOf,
   type Clock,
   type ClusterView,
+  identifierOf,
+  type Lease,
+  leaseOf,
   mayHaveLeft,
   type Pipeline,
+  sessionOf,
   type UnnumberedOutcome,
 } from "@meridian/serving";
 import {
@@ -40,10 +45,8 @@ import { zoneRootsIn } from "../moved/foreign-zones.ts";
 import { MovedKeys } from "../moved/moved-keys.ts";
 import type { Caller } from "../server/call.ts";
 import { Conditions } from "./conditions.ts";
-import { identifierOf } from "./identifier.ts";
 import type { KeyVersions } from "./key-changes.ts";
 import { KeyWaits } from "./key-waits.ts";
-import { chosenSessionOf, type Lease, leaseOf, sessionOf } from "./lease-id.ts";
 import { Revisions } from "./revisions.ts";
 import { Space } from "./space.ts";
 
@@ -202,12 +205,14 @@ export class Store {
     return this.tree.stores.hasLeft(this.root);
   }
 
-  /** Whether the store is moving or has left, so that this cluster must not speak for it. */
+  /** Whether the store is moving, has left or gets new content, so that calls must wait. */
   get isSealed(): boolean {
-    return this.tree.stores.passageOf(this.root) !== "settled";
+    const { stores } = this.tree;
+    if (stores.hasClosed && stores.refuseWrite(this.root) !== undefined) return true;
+    return stores.passageOf(this.root) !== "settled";
   }
 
-  /** Waits for a move of the store to be taken back. @throws {EtcdError} if it completes. */
+  /** Waits until the store is no longer sealed. @throws {EtcdError} if it has moved. */
   settled(waitMs: number = deadlineMs): Promise<void> {
     if (this.hasLeft) return Promise.reject(moved());
     return this.conditions.untilOrTimeout(() => !this.isSealed, waitMs);

@@ -1,5 +1,6 @@
 import { aclPermits } from "@meridian/serving";
 import {
+  type Change,
   type HistoryEntry,
   isWithin,
   type Key,
@@ -8,6 +9,7 @@ import {
   skippedPaths,
   skipsWrites,
   type Stat,
+  switchMark,
   type Transaction,
   type Value,
 } from "@meridian/tree";
@@ -39,6 +41,7 @@ export function eventsOf(
   within: string,
 ): readonly KeyEvent[] | undefined {
   const { index: revision, transaction } = entry;
+  if (replacesContent(store.root, transaction.changes[0])) return undefined;
   const changes = keyChangesOf(store.root, transaction, within);
   const shown = changes?.length === 0 ? 0 : store.revisionOf(entry);
   if (changes === undefined || shown === undefined) return undefined;
@@ -137,4 +140,9 @@ function writtenAt(value: Value, revision: number, isNew: boolean): Value {
   if (modified === revision) return value;
   const revisions = { created: isNew ? revision : created, modified: revision };
   return { ...value, stat: { ...value.stat, revisions } };
+}
+
+/** Every step of a restore that changes keys begins by writing its mark. */
+function replacesContent(root: string, first: Change | undefined): boolean {
+  return first?.stat.czxid === 0 && first.path === `${root}/${switchMark}`;
 }

@@ -189,7 +189,7 @@ export class WatchHub implements WatchFeed {
   #isQuiet(watch: OpenWatch): boolean {
     const { tree, root, moved } = this.#store;
     // A restore has discarded changes that the watcher may have seen.
-    if (tree.incarnation > 1) return false;
+    if (tree.incarnation > 1 || tree.stores.switchingAt(root) !== undefined) return false;
     const only = isOneKey(watch) ? tree.values.get(this.#store.pathOf(watch.from)) : undefined;
     if (only !== undefined && only.stat.origin === undefined) {
       return revisionsOf(only.stat).modified < watch.next;

@@ -1,5 +1,6 @@
 import type { GroupMember } from "@meridian/replica";
 import type { Group } from "@meridian/replica/harness";
+import { secretOf } from "@meridian/serving";
 import { AccountBook } from "../../../src/etcd/auth/accounts.ts";
 import { Guard } from "../../../src/etcd/auth/guard.ts";
 import { RuleGuard } from "../../../src/etcd/auth/rule-guard.ts";
@@ -8,7 +9,6 @@ import { KeyValueService } from "../../../src/etcd/kv/kv.ts";
 import { LeaseAccess } from "../../../src/etcd/lease/lease-access.ts";
 import { LeaseService } from "../../../src/etcd/lease/lease.ts";
 import { WithheldKeys } from "../../../src/etcd/moved/withheld-keys.ts";
-import { secretOf } from "../../../src/etcd/store/lease-id.ts";
 import { Store } from "../../../src/etcd/store/store.ts";
 import { callerAt, nodeOf } from "./door-node.ts";
 

@@ -1,0 +1,126 @@
+import { comparePaths } from "@meridian/tree";
+import {
+  type Encodable,
+  type IRestoreStoreRequest,
+  type IRestoreStoreResponse,
+  type IStore,
+  type IStoreLease,
+  type IStoreNode,
+  MeridianError,
+} from "@meridian/wire";
+
+/** A node of a store, with its path below the store's root. */
+export type ContentNode = Encodable<IStoreNode> & { readonly path: string };
+
+/** All that a store holds at one moment, from a backup, another store or etcd's snapshot. */
+export interface StoreContent {
+  readonly protocol: "etcd" | "zookeeper";
+  /** The highest revision or zxid that the source's clients may have seen. */
+  readonly revision: number;
+  /** How many margins ZooKeeper's sequence counters skip. By default, none. */
+  readonly sequenceGaps?: number | undefined;
+  /** In any order, with the root and every parent. */
+  readonly nodes: readonly ContentNode[];
+  readonly leases: readonly IStoreLease[];
+}
+
+/** The target and the dependencies of `sendContent`. */
+export interface SendingOptions {
+  readonly name: string;
+  /** The settings of the store, if it is to be created. */
+  readonly create?: Encodable<IStore> | undefined;
+  /** Random text of letters, digits and hyphens. */
+  readonly id: string;
+  /** Calls `Admin.RestoreStore` once. After a failure it should choose another node. */
+  readonly call: (request: Encodable<IRestoreStoreRequest>) => Promise<IRestoreStoreResponse>;
+  readonly pause: (ms: number) => Promise<void>;
+  /** Cancels the restore before its commit, and stops waiting for it afterwards. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called with the number of nodes that are sent, and then with the number in place. */
+  readonly onProgress?: ((phase: "sending" | "switching", nodes: number) => void) | undefined;
+}
+
+const partBytesMax = 512 * 1024;
+const partLeasesMax = 2_000;
+/** What a node counts for besides its path, data and access control list. */
+const nodeBytes = 256;
+const attemptsMax = 20;
+const retryMs = 500;
+const passing = /^(?:NOT_LEADER|\w+_UNAVAILABLE|DEADLINE|UNKNOWN|OVERLOADED)$/;
+
+/**
+ * Makes content that of a store, and returns the store once it serves it.
+ * @throws {MeridianError} UNKNOWN if the servers may still finish the restore.
+ */
+export async function sendContent(content: StoreContent, options: SendingOptions): Promise<IStore> {
+  const { name, id, create, call, onProgress } = options;
+  const { protocol, revision, sequenceGaps } = content;
+  let [parts, sent] = [0, 0];
+  try {
+    await take({ begin: { protocol, revision, sequenceGaps, create } }, options);
+    for (const part of partsOf(content)) {
+      parts += 1;
+      // oxlint-disable-next-line no-await-in-loop -- parts arrive in order
+      await take({ part: { ...part, number: parts } }, options);
+      onProgress?.("sending", (sent += part.nodes.length));
+    }
+    options.signal?.throwIfAborted();
+  } catch (error) {
+    // The servers cancel it themselves if this call fails too.
+    await Promise.allSettled([call({ name, id, cancel: {} })]);
+    throw error;
+  }
+  for (;;) {
+    // oxlint-disable-next-line no-await-in-loop -- each call waits a second for the end
+    const { store, nodesLeft } = await take({ commit: { parts } }, options).catch(inDoubt);
+    if (store !== undefined) return store;
+    onProgress?.("switching", content.nodes.length - nodesLeft);
+  }
+}
+
+async function take(
+  step: Encodable<IRestoreStoreRequest>,
+  options: SendingOptions,
+  attempt: number = 1,
+): Promise<IRestoreStoreResponse> {
+  const { name, id, call, pause, signal } = options;
+  signal?.throwIfAborted();
+  try {
+    return await call({ name, id, ...step });
+  } catch (error) {
+    if (!isPassing(error) || attempt === attemptsMax) throw error;
+    await pause(retryMs);
+    return await take(step, options, attempt + 1);
+  }
+}
+
+function* partsOf({
+  nodes,
+  leases,
+}: StoreContent): Generator<Pick<StoreContent, "nodes" | "leases">> {
+  for (let from = 0; from < leases.length; from += partLeasesMax)
+    yield { nodes: [], leases: leases.slice(from, from + partLeasesMax) };
+  const part: ContentNode[] = [];
+  let bytes = 0;
+  for (const node of nodes.toSorted((a, b) => comparePaths(a.path, b.path))) {
+    const { path, data, access = "" } = node;
+    const own = nodeBytes + 3 * (path + JSON.stringify(access)).length + (data?.byteLength ?? 0);
+    if (part.length > 0 && bytes + own > partBytesMax) {
+      yield { nodes: part.splice(0), leases: [] };
+      bytes = 0;
+    }
+    part.push(node);
+    bytes += own;
+  }
+  yield { nodes: part, leases: [] };
+}
+
+function isPassing(error: unknown): error is MeridianError {
+  return error instanceof MeridianError && passing.test(error.code);
+}
+
+function inDoubt(cause: unknown): never {
+  if (!isPassing(cause)) throw cause;
+  const message = `the servers may still finish the restore: ${cause.description}`;
+  throw new MeridianError("UNKNOWN", message, { cause });
+}

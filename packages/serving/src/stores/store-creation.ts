@@ -1,0 +1,109 @@
+import { faultOfStore, type Restore, type StoreRecord, type Tree } from "@meridian/tree";
+import { type IStore, MeridianError } from "@meridian/wire";
+import { isWithin, noSuchRegion, prefixesBelow, type ZoneChange } from "@meridian/zones";
+import { refused } from "../platform/move-refusal.ts";
+import type { TableEdit } from "../platform/tables.ts";
+import type { NodeDoors } from "./node-doors.ts";
+import { withRecords, withZone } from "./store-edits.ts";
+import { choosePort } from "./store-ports.ts";
+import { doorFields, settingsIn } from "./store-settings.ts";
+
+/** What a new store must fit. */
+export interface Surroundings {
+  readonly tree: Tree;
+  readonly nodes: readonly NodeDoors[];
+  readonly groups: readonly string[];
+}
+
+/** Keeps the table well below the size of a node, so that no later step fails for lack of room. */
+const recordsMax = 3_000;
+
+/**
+ * Records a new store together with its zone. With `restore`, it waits for content.
+ * @throws {MeridianError} NODE_EXISTS for its name; BAD_ARGUMENTS with any other cause.
+ */
+export function creation(around: Surroundings, wish: IStore, restore?: Restore): TableEdit {
+  const { tree, nodes } = around;
+  const { table, records } = tree.stores;
+  const { id, name, quotaBytes } = wish;
+  const [root, protocol] = [wish.root || `/stores/${name}`, wish.protocol as "etcd" | "zookeeper"];
+  const revives = revivedBy(records, { name, root, protocol }, restore === undefined);
+  const others = records.filter((it) => it !== revives);
+  const isFree = revives?.name === name && others.every(({ port }) => port !== revives.port);
+  const port = choosePort(wish.port || (isFree ? revives.port : 0), table, nodes);
+  // A door of an earlier store of this name must not pass for one of the new store.
+  const version = 1 + Math.max(0, ...table.map((it) => (it.name === name && it.version) || 0));
+  const settings = { ...settingsIn(wish, doorFields), port, version };
+  const store = { id, name, protocol, root, ...settings, state: "creating" } as const;
+  const fault = faultOfStore(store, others) ?? faultOfPlace(around, store);
+  if (fault !== undefined) throw refused(fault);
+  const hadZone = tree.ownership(root).zone.prefix === root;
+  const hasPast = tree.stat(root) !== undefined || table.some((it) => overlap(it.root, root));
+  const begun = { quotaBytes, hadZone, hasPast, revives };
+  const record = { ...store, creation: begun, restore, restored: revives?.restored };
+  return {
+    ...withRecords(tree, revives?.id ?? id, record),
+    ...withZone(tree, root, zoneOf(around, root, wish)),
+  };
+}
+
+/** The removed store whose data a new one serves, because it has the same root. */
+function revivedBy(
+  records: readonly StoreRecord[],
+  { name, root, protocol }: Pick<StoreRecord, "name" | "root" | "protocol">,
+  mayRevive: boolean,
+): StoreRecord | undefined {
+  const { state = "removed" } = records.find((it) => it.name === name) ?? {};
+  if (state !== "removed") {
+    const now = state === "deleting" ? "is still being deleted: try again later" : "already exists";
+    throw new MeridianError("NODE_EXISTS", `store ${name} ${now}`);
+  }
+  const met = records.filter(
+    (it) => it.state === "removed" && (it.name === name || overlap(it.root, root)),
+  );
+  const other = met.find((it) => !mayRevive || it.root !== root || it.protocol !== protocol);
+  if (other === undefined) return met[0];
+  throw refused(
+    `the removed ${other.protocol} store ${other.name} keeps its data at ${other.root}: ` +
+      `run \`meridian store rm ${other.name} --delete-data\` first`,
+  );
+}
+
+function faultOfPlace({ tree, nodes }: Surroundings, store: StoreRecord): string | undefined {
+  const { root, protocol, port } = store;
+  const { table } = tree.stores;
+  if (table.length >= recordsMax && table.every((it) => it.port !== port))
+    return `stores have used ${recordsMax} ports: name that of a deleted store with --port`;
+  const [inner] = prefixesBelow(
+    root,
+    tree.zonesInForce.map(({ prefix }) => prefix),
+  );
+  if (inner !== undefined) return `${root} contains the zone ${inner}: choose another root`;
+  if (tree.ownership(root).zone.moving !== undefined) return `${root} is moving: try again later`;
+  for (const { node, doors } of nodes) {
+    const door = doors?.doors.find((it) => {
+      const isSame = it.root === root && it.system === protocol;
+      return it.store === "" && !isSame && overlap(root, it.root);
+    });
+    if (door)
+      return `${root} overlaps ${door.root}, the root of the ${door.system} door of ${node}`;
+  }
+  return undefined;
+}
+
+function zoneOf({ tree, groups }: Surroundings, root: string, wish: IStore): ZoneChange {
+  const { home, strictReads } = wish;
+  const reads = (strictReads === "" ? {} : { strictReads }) as ZoneChange;
+  if (tree.regions.includes(home)) return { ...reads, consistency: "regional", home };
+  if (groups.includes(home)) return { ...reads, consistency: "strict", home };
+  if (home !== "") {
+    const others = groups.length > 0 ? `; a store may also live in ${groups.join(", ")}` : "";
+    throw refused(noSuchRegion(home, tree.regions) + others);
+  }
+  if (tree.ownership(root).cluster !== undefined) return reads;
+  throw refused(`${root} is in an eventual zone, which has no home: name a home or another root`);
+}
+
+function overlap(one: string, other: string): boolean {
+  return isWithin(one, other) || isWithin(other, one);
+}

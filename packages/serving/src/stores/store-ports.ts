@@ -1,0 +1,30 @@
+import type { StoreRecord } from "@meridian/tree";
+import { refused } from "../platform/move-refusal.ts";
+import { allows, type NodeDoors } from "./node-doors.ts";
+
+/**
+ * The wanted port or, for 0, the lowest unused one of the range that the most nodes allow. No port
+ * of an earlier store is chosen, since that store's programs may still run.
+ * @throws {MeridianError} BAD_ARGUMENTS if there is none.
+ */
+export function choosePort(
+  wanted: number,
+  table: readonly StoreRecord[],
+  nodes: readonly NodeDoors[],
+): number {
+  const ranges = nodes.flatMap(({ doors }) => (doors?.firstPort ? doors : []));
+  if (ranges.length === 0)
+    throw refused("no node allows ports for stores: set `doors.ports` in the fleet file");
+  const countAt = (port: number): number => ranges.filter((it) => allows(it, port)).length;
+  if (wanted !== 0 && countAt(wanted) > 0) return wanted;
+  const all = [...new Set(ranges.map((it) => `${it.firstPort}-${it.lastPort}`))].join(", ");
+  if (wanted !== 0) throw refused(`no node allows port ${wanted}; \`doors.ports\` allows ${all}`);
+  const used = new Set(table.map(({ port }) => port));
+  const [free] = [...ranges.map((it) => it.firstPort), ...table.map(({ port }) => port + 1)]
+    .filter((port) => !used.has(port) && countAt(port) > 0)
+    .sort((a, b) => countAt(b) - countAt(a) || a - b);
+  if (free !== undefined) return free;
+  const old = table.find(({ state, port }) => state === "deleted" && countAt(port) > 0);
+  const reuse = old ? `, or use --port ${old.port} once no program of ${old.name} dials it` : "";
+  throw refused(`all ports for stores are taken (${all}): widen \`doors.ports\`${reuse}`);
+}

@@ -1,0 +1,70 @@
+import { type DoorSettings, faultOfStore, type StoreRecord, type Tree } from "@meridian/tree";
+import type { IStore } from "@meridian/wire";
+import type { ZoneChange } from "@meridian/zones";
+import { refused } from "../platform/move-refusal.ts";
+import type { TableEdit } from "../platform/tables.ts";
+import type { NodeDoors } from "./node-doors.ts";
+import { remainsOf, withQuota, withRecords, withZone } from "./store-edits.ts";
+import { choosePort } from "./store-ports.ts";
+
+/** The settings that a store's record has. Its quota and its zone have the others. */
+export const doorFields: readonly (keyof DoorSettings)[] = [
+  "port",
+  "allow",
+  "ownTls",
+  "noClientCerts",
+  "progressMs",
+  "sasl",
+  "superUser",
+  "superDigest",
+];
+
+const settable: readonly string[] = [...doorFields, "quotaBytes", "strictReads"];
+
+/** Spells the names of fields as messages have them. @throws {MeridianError} BAD_ARGUMENTS */
+export function fieldsIn(names: readonly string[]): readonly string[] {
+  const fields = names.map((it) => it.replaceAll(/_(.)/g, (_, next: string) => next.toUpperCase()));
+  const unknown = fields.find((field) => !settable.includes(field));
+  if (fields.length > 0 && unknown === undefined) return fields;
+  const cause = unknown === undefined ? "no field is named" : `"${unknown}" cannot be set`;
+  throw refused(`${cause}: choose from ${settable.join(", ")}`);
+}
+
+/** Some settings of a request, as a record has them. */
+export function settingsIn(wish: IStore, fields: readonly string[]): Partial<DoorSettings> {
+  const valueOf = (field: keyof DoorSettings): unknown =>
+    field === "allow" && wish.allow.length === 0 ? undefined : wish[field] || undefined;
+  const chosen = doorFields.filter((field) => fields.includes(field));
+  return Object.fromEntries(chosen.map((field) => [field, valueOf(field)]));
+}
+
+/** Changes a store's record, quota and zone at once. @throws {MeridianError} BAD_ARGUMENTS */
+export function withSettings(
+  { tree, nodes }: { readonly tree: Tree; readonly nodes: readonly NodeDoors[] },
+  old: StoreRecord,
+  wish: IStore,
+  fields: readonly string[],
+): TableEdit {
+  const { id, name, root, state, version = 0 } = old;
+  if (state !== "serving" && state !== "restoring")
+    throw refused(`store ${name} is ${state}, and cannot be changed`);
+  const port = fields.includes("port") ? choosePort(wish.port, tree.stores.table, nodes) : old.port;
+  const record = { ...old, ...settingsIn(wish, fields), port, version: version + 1 };
+  const fault = faultOfStore(
+    record,
+    tree.stores.records.filter((it) => it !== old),
+  );
+  if (fault !== undefined) throw refused(fault);
+  const reads = { strictReads: wish.strictReads || "owner" } as ZoneChange;
+  return {
+    ...withRecords(tree, id, record, ...formerPort(old, port)),
+    ...(fields.includes("quotaBytes") && withQuota(tree, root, wish.quotaBytes)),
+    ...(fields.includes("strictReads") && withZone(tree, root, reads)),
+  };
+}
+
+/** The record that keeps a store's old port from being chosen, if the store has another now. */
+export function formerPort(old: StoreRecord | undefined, port: number): readonly StoreRecord[] {
+  if (old === undefined || old.port === port) return [];
+  return [{ ...remainsOf(old), id: `port ${old.port}` }];
+}
