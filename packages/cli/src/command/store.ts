@@ -1,43 +1,45 @@
 import { type Command, Option } from "commander";
 
 import type { DataOptions } from "../data/options.ts";
-import type { CreateOptions } from "../fleet/stores.ts";
+import type { CreateOptions, ListOptions } from "../fleet/stores.ts";
+import type { SettingFlags } from "../fleet/store-settings.ts";
 import type { MoveFlags } from "../fleet/zone-move.ts";
 import { dataCommand } from "./data-command.ts";
-import { wholeNumber } from "./options.ts";
+import { duration, wholeNumber } from "./options.ts";
 import { sizeFrom } from "./quota.ts";
 
 const load = () => import("../fleet/stores.ts");
 
 /** Adds `store …`, which gives teams an etcd or a ZooKeeper of their own. */
 export function addStoreCommands(program: Command): void {
-  const store = program
-    .command("store")
-    .description("create, move or remove stores: an etcd or a ZooKeeper each");
-  dataCommand(store, "create <name>", "create a store, and print how to connect to it", [
-    "store create payments --protocol etcd --home europe --quota 2GiB",
-    "store create kafka --protocol zookeeper --port 23800",
-  ])
+  const store = program.command("store").description("manage stores: an etcd or a ZooKeeper each");
+  const create = dataCommand(
+    store,
+    "create <name>",
+    "create a store, and print how to connect to it",
+    [
+      "store create payments --protocol etcd --home europe --quota 2GiB",
+      "store create kafka --protocol zookeeper --port 23800",
+    ],
+  )
     .addOption(
       new Option("--protocol <name>", "what its clients speak")
         .choices(["etcd", "zookeeper"])
         .makeOptionMandatory(),
     )
-    .option("--port <n>", "port of its doors; by default, a free one", wholeNumber(1, 65_535))
     .option("--home <cluster>", "a region, a group or `global`; by default, the root's owner")
-    .option("--quota <size>", "maximum size of its keys and values, such as 2GiB", sizeFrom)
     .option("--root <path>", "subtree that holds its data; by default, /stores/NAME")
-    .option("--allow <names...>", "common names or identities of the certificates that may connect")
-    .option("--own-tls", "use the certificate and authority in the nodes' `doors.certificates`")
-    .action(async (name: string, options: CreateOptions) => {
-      process.exitCode = await (await load()).create(name, options);
-    });
-  dataCommand(store, "ls", "list the stores", ["store ls", "store ls -o json"]).action(
-    async (options: DataOptions) => {
+    .option("--port <n>", "port of its doors; by default, an unused one", wholeNumber(1, 65_535));
+  withSettings(create).action(async (name: string, options: CreateOptions) => {
+    process.exitCode = await (await load()).create(name, options);
+  });
+  addSet(store);
+  dataCommand(store, "ls", "list the stores", ["store ls", "store ls --all -o json"])
+    .option("--all", "include removed stores whose data is kept")
+    .action(async (options: ListOptions) => {
       process.exitCode = await (await load()).list(options);
-    },
-  );
-  dataCommand(store, "show <name>", "show a store's doors, home and size", [
+    });
+  dataCommand(store, "show <name>", "show a store's state, settings, doors and size", [
     "store show payments",
   ]).action(async (name: string, options: DataOptions) => {
     process.exitCode = await (await load()).show(name, options);
@@ -54,8 +56,40 @@ export function addStoreCommands(program: Command): void {
       process.exitCode = await (await load()).move(name, options);
     });
   dataCommand(store, "rm <name>", "close a store's doors, and remove it", ["store rm payments"])
-    .option("--delete-data", "also delete its data, its zone and its quota")
+    .option("--delete-data", "delete its data, zone and quota, also after an earlier removal")
     .action(async (name: string, options: DataOptions & { readonly deleteData?: boolean }) => {
       process.exitCode = await (await load()).remove(name, options);
     });
+}
+
+function addSet(store: Command): void {
+  const set = dataCommand(store, "set <name>", "change a store's settings while it serves", [
+    "store set payments --quota 4GiB --allow web --allow api",
+    "store set payments --watch-progress 5s",
+  ]).option("--port <n>", "new port of its doors; open connections stay", wholeNumber(1, 65_535));
+  withSettings(set)
+    .addOption(new Option("--allow-all", "admit every certificate").conflicts("allow"))
+    .option("--no-own-tls", "use the nodes' certificate and authority")
+    .option("--no-sasl", "turn SASL logins off")
+    .option("--no-super-user", "have no SASL superuser")
+    .option("--no-super-digest", "have no super digest")
+    .action(async (name: string, options: DataOptions & SettingFlags) => {
+      process.exitCode = await (await load()).set(name, options);
+    });
+}
+
+function withSettings(command: Command): Command {
+  const quotaFrom = (text: string): number => (text === "none" ? 0 : sizeFrom(text));
+  const certs = new Option("--client-certs <mode>", "whether TLS clients need a certificate");
+  const reads = new Option("--strict-reads <where>", "where linearizable reads are served");
+  return command
+    .option("--quota <size>", "maximum size of keys and values, such as 2GiB, or `none`", quotaFrom)
+    .option("--allow <names...>", "common names or identities of the certificates that may connect")
+    .option("--own-tls", "use the certificate and authority in the nodes' `doors.certificates`")
+    .addOption(certs.choices(["required", "none"]))
+    .addOption(reads.choices(["owner", "local"]))
+    .option("--watch-progress <time>", "etcd: interval of progress notifications", duration(100))
+    .option("--sasl", "ZooKeeper: accept the logins of NAME.sasl in `doors.certificates`")
+    .option("--super-user <name>", "ZooKeeper: SASL user that bypasses ACLs")
+    .option("--super-digest <user:hash>", "ZooKeeper: digest identity that bypasses ACLs");
 }

@@ -1,32 +1,51 @@
-import type { IStore, IStoresResponse } from "@meridian/wire";
+import { setTimeout as pause } from "node:timers/promises";
+
+import { counted, durationText, hasCode } from "@meridian/input";
+import type { Encodable, IStore, IStoresResponse } from "@meridian/wire";
 
 import { findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
 import type { DataOptions } from "../data/options.ts";
+import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { askTopology, withChannel } from "./fleet.ts";
+import { type SettingFlags, settingsOf } from "./store-settings.ts";
 import { move as moveZone, type MoveFlags } from "./zone-move.ts";
 
 /** Options for `store create`. */
-export interface CreateOptions extends DataOptions {
+export interface CreateOptions extends DataOptions, SettingFlags {
   readonly protocol: string;
-  readonly port?: number;
   readonly home?: string;
-  readonly quota?: number;
   readonly root?: string;
-  readonly allow?: readonly string[];
-  readonly ownTls?: boolean;
 }
+
+/** Options for `store ls`. */
+export interface ListOptions extends DataOptions {
+  readonly all?: true;
+}
+
+const progressMs = 2_000;
 
 /** Default timeout. Deleting the data of a large store takes minutes. */
 const timeoutMs = { usual: 30_000, deleting: 600_000 };
 
 /** `meridian store create`: prints the line with which to connect. */
 export async function create(name: string, options: CreateOptions): Promise<ExitCode> {
-  const { protocol, port, home, quota: quotaBytes, root, allow, ownTls } = options;
-  const wish = { name, protocol, port, home, quotaBytes, root, allow, ownTls };
-  const store = (await call("createStore", { store: wish }, options)) as IStore;
+  const store = await callStores("createStore", { store: wishOf(name, options) }, options);
+  return await tellCreated(store as IStore, options);
+}
+
+/** The store that the flags of `store create` describe. */
+export function wishOf(name: string, options: CreateOptions): Encodable<IStore> {
+  const { protocol, home, root } = options;
+  return { name, protocol, home, root, ...settingsOf(options) };
+}
+
+/** Prints how to connect to a new store. */
+export async function tellCreated(store: IStore, options: DataOptions): Promise<ExitCode> {
+  const { name } = store;
   if (options.output === "json") await printJson(jsonOf(store));
   else {
     note(`store ${name} is at ${store.root}, and its home is ${store.home}`);
@@ -37,39 +56,86 @@ export async function create(name: string, options: CreateOptions): Promise<Exit
 
 /** Fetches all stores of the platform. */
 export async function allStores(options: PlatformChoice): Promise<readonly IStore[]> {
-  return ((await call("stores", {}, options)) as IStoresResponse).stores;
+  return ((await callStores("stores", {}, options)) as IStoresResponse).stores;
 }
 
 /** `meridian store ls`. Exits with code 8 if a door is missing, or a home is silent. */
-export async function list(options: DataOptions): Promise<ExitCode> {
-  const stores = await allStores(options);
-  const rows = stores.map(({ name, protocol, port, home, quotaBytes, endpoints }) => {
-    return [name, protocol, port, home, quotaBytes || "none", endpoints.length];
-  });
+export async function list(options: ListOptions): Promise<ExitCode> {
+  const { stores: all } = (await callStores(
+    "stores",
+    { withRemoved: true },
+    options,
+  )) as IStoresResponse;
+  const stores = all.filter(({ state }) => options.all === true || state !== "removed");
   if (options.output === "json") await printJson({ stores: stores.map(jsonOf) });
-  else await print(table(["STORE", "PROTOCOL", "PORT", "HOME", "QUOTA", "DOORS"], rows));
+  else await print(fittingTable(columns, stores, terminalWidth()));
+  const hidden = all.length - stores.length;
+  if (hidden > 0) note(`the data of ${counted(hidden, "removed store")} is kept; see --all`);
   return tellFaults(stores);
+}
+
+const columns: readonly Column<IStore>[] = [
+  { head: "STORE", cell: (it) => it.name },
+  { head: "PROTOCOL", cell: (it) => it.protocol, expendable: 1 },
+  { head: "PORT", cell: (it) => it.port },
+  { head: "HOME", cell: (it) => it.home },
+  { head: "QUOTA", cell: (it) => it.quotaBytes || "none" },
+  { head: "DOORS", cell: (it) => it.endpoints.length, expendable: 2 },
+  { head: "STATE", cell: (it) => it.state || "unknown" },
+  { head: "BYTES", cell: (it) => it.facts?.bytes ?? "unknown" },
+];
+
+/** `meridian store set`: shows the store with its new settings. */
+export async function set(name: string, options: DataOptions & SettingFlags): Promise<ExitCode> {
+  const settings = settingsOf(options);
+  const fields = Object.keys(settings);
+  if (fields.length === 0) throw usageError("name a setting; see `meridian store set --help`");
+  const store = (await callStores(
+    "setStore",
+    { store: { name, ...settings }, fields },
+    options,
+  )) as IStore;
+  if (options.quota && (store.facts?.bytes ?? 0) > options.quota)
+    note(`store ${name} is above its quota, and refuses growth until data is deleted`);
+  return await tell(store, options);
 }
 
 /** `meridian store show`. Exits with code 8 if a door is missing, or the home is silent. */
 export async function show(name: string, options: DataOptions): Promise<ExitCode> {
-  const store = await find(name, options);
-  const { protocol, root, home, quotaBytes, allow, ownTls, facts } = store;
+  return await tell(await find(name, options), options);
+}
+
+async function tell(store: IStore, options: DataOptions): Promise<ExitCode> {
+  const { name, state, protocol, root, home, quotaBytes, facts } = store;
   const isEtcd = protocol === "etcd";
   const rows = [
+    ["state", state || "unknown"],
     ["protocol", protocol],
     ["root", root],
     ["home", home],
     ["bytes", `${facts?.bytes ?? "unknown"}${quotaBytes > 0 ? ` of ${quotaBytes}` : ""}`],
     [isEtcd ? "revision" : "zxid", facts?.revision ?? "unknown"],
     [isEtcd ? "leases" : "sessions", facts?.sessions ?? "unknown"],
-    ["allows", allow.join(", ") || (store.hasTls ? "every certificate" : "every client")],
-    ...(ownTls ? [["authority", "its own"]] : []),
+    ...settingRows(store),
   ];
   if (options.output === "json") await printJson(jsonOf(store));
   else await print(`${table(["store", name], rows)}\n${connectionOf(store)}\n`);
   const exitCode = tellFaults([store]);
   return facts === undefined ? exitCodes.partial : exitCode;
+}
+
+/** Who may connect, and the settings that differ from their defaults. */
+function settingRows(store: IStore): readonly (readonly unknown[])[] {
+  const isAsked = store.hasTls && !store.noClientCerts;
+  return [
+    ["allows", store.allow.join(", ") || (isAsked ? "every certificate" : "every client")],
+    ["authority", store.ownTls && "its own"],
+    ["strict reads", store.strictReads === "local" && "local"],
+    ["watch progress", store.progressMs > 0 && durationText(store.progressMs)],
+    ["logins", store.sasl && "SASL"],
+    ["superuser", store.superUser],
+    ["super digest", store.superDigest.split(":")[0]],
+  ].filter(([, value]) => value);
 }
 
 /** `meridian store move`: moves the store's zone. */
@@ -84,25 +150,42 @@ export async function remove(
 ): Promise<ExitCode> {
   const timeout = options.timeout ?? (deleteData ? timeoutMs.deleting : timeoutMs.usual);
   if (deleteData) note(`closing the doors of ${name}, and deleting its data`);
-  const store = (await call(
-    "removeStore",
-    { name, deleteData },
-    { ...options, timeout },
-  )) as IStore;
+  const ended = new AbortController();
+  const progress = deleteData ? tellDeletion(name, options, ended.signal) : undefined;
+  const removal = callStores("removeStore", { name, deleteData }, { ...options, timeout });
+  await Promise.allSettled([removal.finally(() => ended.abort()), progress]);
+  const store = (await removal.catch((error: unknown) => {
+    if (deleteData && !hasCode(error, "NO_NODE") && !hasCode(error, "BAD_ARGUMENTS"))
+      note("the servers finish a deletion that has begun; see `meridian store ls`");
+    throw error;
+  })) as IStore;
   const data = deleteData ? "with its data" : `but its data stays at ${store.root}`;
   if (options.output === "json") await printJson(jsonOf(store));
   else await print(`store ${name} is removed, ${data}\n`);
   return tellFaults([store]);
 }
 
+/** Reports a deletion until `signal` aborts or the store is gone. Its own call reports errors. */
+async function tellDeletion(
+  name: string,
+  options: DataOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  await pause(progressMs, undefined, { signal });
+  const { facts, home } = await find(name, options);
+  signal.throwIfAborted();
+  note(facts ? `${counted(facts.bytes, "byte")} left` : `waiting for ${home}, which has the data`);
+  await tellDeletion(name, options, signal);
+}
+
 async function find(name: string, options: DataOptions): Promise<IStore> {
-  const { stores } = (await call("stores", { name }, options)) as IStoresResponse;
+  const { stores } = (await callStores("stores", { name }, options)) as IStoresResponse;
   return stores[0] as IStore;
 }
 
 /** Calls the first voter that responds, preferring the caller's region. The call is sent once. */
-async function call(
-  method: "stores" | "createStore" | "removeStore",
+export async function callStores(
+  method: "stores" | "createStore" | "removeStore" | "setStore" | "restoreStore",
   request: object,
   options: PlatformChoice,
 ): Promise<object> {
@@ -127,9 +210,10 @@ async function firstResponding(addresses: readonly string[]): Promise<string> {
 }
 
 /** The command with which the protocol's own client reaches a store. */
-function connectionOf({ protocol, endpoints, hasTls }: IStore): string {
+function connectionOf({ protocol, endpoints, hasTls, noClientCerts }: IStore): string {
   if (protocol !== "etcd") return `zkCli.sh -server ${endpoints.join()}`;
-  const files = hasTls ? " --cacert CA.pem --cert CLIENT.pem --key CLIENT.key" : "";
+  const own = noClientCerts ? "" : " --cert CLIENT.pem --key CLIENT.key";
+  const files = hasTls ? ` --cacert CA.pem${own}` : "";
   return `etcdctl --endpoints ${endpoints.join()}${files}`;
 }
 

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { faultOfStore, storeMark, type StoreRecord, storesPath } from "../../src/index.ts";
+import { faultOfStore, storeMark, type StoreDraft, storesPath } from "../../src/index.ts";
 import { bytes } from "../support/bytes.ts";
 import { Cluster } from "../support/cluster.ts";
 
-const first: StoreRecord = { name: "a", protocol: "etcd", root: "/global/a", port: 2379 };
-const next: StoreRecord = { name: "b", protocol: "zookeeper", root: "/global/ab", port: 2181 };
+const first: StoreDraft = { name: "a", protocol: "etcd", root: "/global/a", port: 2379 };
+const next: StoreDraft = { name: "b", protocol: "zookeeper", root: "/global/ab", port: 2181 };
 
 function put(cluster: Cluster, path: string, data: string) {
   const operation = { kind: "put", path, data: bytes(data), owner: 0 } as const;
@@ -27,7 +27,7 @@ test.for([
 test("the tree takes only a valid table of stores", () => {
   const cluster = new Cluster("global");
   put(cluster, storesPath, "[]");
-  const set = (table: readonly StoreRecord[]) =>
+  const set = (table: readonly StoreDraft[]) =>
     cluster.apply({
       kind: "set",
       path: storesPath,
@@ -37,7 +37,9 @@ test("the tree takes only a valid table of stores", () => {
   set([first, next]);
   const { result } = set([first, first]);
   expect(result).toMatchObject({ kind: "failed", code: "BAD_ARGUMENTS" });
-  expect(cluster.tree.stores.records).toEqual([first, next]);
+  expect(cluster.tree.stores.records).toEqual(
+    [first, next].map((it) => ({ ...it, id: `${it.name}-${it.port}`, state: "serving" })),
+  );
 });
 
 test("a store's size follows its own writes, whenever it was first measured", () => {

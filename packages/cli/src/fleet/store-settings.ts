@@ -1,0 +1,43 @@
+import type { Encodable, IStore } from "@meridian/wire";
+
+import { note } from "../output/print.ts";
+
+/** The flags that `store create` and `store set` share. 0 and false reset a setting. */
+export interface SettingFlags {
+  readonly port?: number;
+  readonly quota?: number;
+  readonly allow?: readonly string[];
+  readonly allowAll?: true;
+  readonly ownTls?: boolean;
+  readonly clientCerts?: "required" | "none";
+  readonly strictReads?: "local" | "owner";
+  readonly watchProgress?: number;
+  readonly sasl?: boolean;
+  readonly superUser?: string | false;
+  readonly superDigest?: string | false;
+}
+
+/** The fields of a store that the given flags set. */
+export function settingsOf(flags: SettingFlags): Encodable<IStore> {
+  const { port, ownTls, strictReads, sasl, clientCerts, superUser, superDigest } = flags;
+  const fields = {
+    port,
+    ownTls,
+    strictReads,
+    sasl,
+    quotaBytes: flags.quota,
+    allow: flags.allowAll ? [] : flags.allow?.flatMap(namesIn),
+    noClientCerts: clientCerts && clientCerts === "none",
+    progressMs: flags.watchProgress,
+    superUser: (superUser ?? sasl) === false ? "" : superUser,
+    superDigest: superDigest === false ? "" : superDigest,
+  };
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+}
+
+/** Splits `web,api`, and drops the comma of `web, api`. A common name may be `Acme, Inc.` too. */
+function namesIn(text: string): readonly string[] {
+  if (!/\s/.test(text)) return text.replace(/,$/, "").split(",");
+  if (text.includes(",")) note(`"${text}" counts as one name; repeat --allow for several`);
+  return [text];
+}
