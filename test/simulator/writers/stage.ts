@@ -30,6 +30,8 @@ export interface StageShape {
   /** Plans that replace those of the global tier or of regions. */
   readonly exceptions?: readonly GroupPlan[];
   readonly hooks?: Hooks;
+  /** Extends each member. */
+  readonly wrap?: (part: Part) => Part;
 }
 
 const regionalTiming = {
@@ -65,7 +67,8 @@ export class Stage {
     for (const plan of this.#plans()) {
       const isGlobal = plan.isGroup === true || plan.cluster === "global";
       const make = (options: GroupMemberOptions, restart: Restart): Part => {
-        return isGlobal ? this.#global(options, restart) : this.#regional(options);
+        const part = isGlobal ? this.#global(options, restart) : this.#regional(options);
+        return this.#shape.wrap?.(part) ?? part;
       };
       // Take snapshots often, so that restarts load one.
       const limits = { snapshotEntries: 60, keptEntries: 20 };

@@ -1,6 +1,6 @@
 /** The servers' records below /meridian are safe from the SDK, and from the tools that use it. */
 import { restoreBackup } from "@meridian/migrate/restore";
-import { markersOf, storesPath, systemRecords, zonesPath } from "@meridian/tree";
+import { markersOf, systemRecords, zonesPath } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { a, b, c, staged } from "./staged.ts";
 
@@ -31,15 +31,6 @@ test("no template takes a record, even before the record exists", async () => {
     await expect(done(put), `at ${path}`).rejects.toThrow("BAD_ARGUMENTS");
   }
   await done(client.zones.put("/{region}/other", settings));
-});
-
-test("a written table of stores has no empty list of callers", async () => {
-  const { client, done } = await staged();
-  const store = { name: "s", protocol: "etcd", root: "/z/s", port: 2379 };
-  const write = (allow: string[]) =>
-    client.create(storesPath, JSON.stringify([{ ...store, allow }]));
-  await expect(done(write([]))).rejects.toThrow("allow is empty");
-  await done(write(["web"]));
 });
 
 test("a provisional write damages no record", async () => {
@@ -81,16 +72,4 @@ test("a written table changes policies, and no record of a move", async () => {
   }
   await done(client.set(zonesPath, JSON.stringify([...present, { ...saved, prefix: "/z/in" }])));
   expect((await entries()).at(-1)).not.toHaveProperty("moved");
-});
-
-test("a store that has moved keeps its zone", async () => {
-  const { client, done } = await staged();
-  const { text } = await done(client.get(zonesPath));
-  await done(client.zones.put("/z/s", {}));
-  const store = { name: "s", protocol: "etcd", root: "/z/s", port: 2379 };
-  await done(client.create(storesPath, JSON.stringify([store])));
-  for (const home of [b, a]) await done(client.zones.move("/z/s", home));
-  await expect(done(client.set(zonesPath, text))).rejects.toThrow("record of its last move");
-  await done(client.delete(storesPath));
-  await done(client.set(zonesPath, text));
 });

@@ -58,6 +58,7 @@ test("stores, sessions and local strict reads outlast the upgrade", async (conte
   // The command also compares the digests of members that are at the same index.
   await platform.run("check --for 2s");
   const operator = await fleet.replace(tertiary, current);
+  await expect(operator.run("store rm keys")).rejects.toThrow("finalize");
   await until("the upgrade is finalized", 30_000, () => operator.run("fleet finalize"));
   await verify("finalizing");
   expect(await load.stop()).toEqual({ failures: [], lostSessions: [], lost: [] });
@@ -69,6 +70,9 @@ test("stores, sessions and local strict reads outlast the upgrade", async (conte
     const { session } = await changeZnodes(store, sessions[store.name]!);
     expect(session).toMatchObject({ ephemerals: [["/owner"]], zxidGrows: true });
   });
+  expect(await operator.run("store set keys --quota 1GiB")).toContain("of 1073741824");
+  await operator.run("store rm moved-keys --delete-data");
+  expect(await operator.run("store ls --all")).not.toContain("moved-keys");
 });
 
 /** Starts a process for each node. `platform` has none, and runs the release's clients. */

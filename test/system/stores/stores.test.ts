@@ -31,7 +31,9 @@ test("a store serves at the printed line, and keeps its data unless that is dele
   const [command = "", ...args] = (await create()).trim().split(" ");
   expect(await new LineProgram(command, [...args, "put", "/a/b", "c"]).ended).toBe(0);
   const door = new Gateway(args[1]?.split(",")[2] ?? "");
-  expect(await platform.must("store", "ls")).toMatch(/^shop +etcd +\d+ +eu +none +3$/m);
+  expect(await platform.must("store", "ls")).toMatch(
+    /^shop +etcd +\d+ +eu +none +3 +serving +\d+$/m,
+  );
   expect(await platform.must("store", "show", "shop")).toMatch(/^root +\/stores\/shop$/m);
   expect((await platform.command("zone", "rm", "/stores/shop")).stderr).toMatch(/store shop needs/);
   await platform.must("store", "rm", "shop");
@@ -39,8 +41,8 @@ test("a store serves at the printed line, and keeps its data unless that is dele
   await create();
   expect(await door.list("/a/")).toHaveLength(1);
   await platform.must("store", "rm", "shop", "--delete-data");
-  await create();
-  expect(await door.list("/a/")).toEqual([]);
+  expect(await (await etcdStore("shop")).list("/a/")).toEqual([]);
+  await expect(door.list("/a/")).rejects.toThrow("fetch failed");
 }, 120_000);
 
 test("a store of the fleet file is created", async () => {

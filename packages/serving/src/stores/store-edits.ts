@@ -71,7 +71,13 @@ export function withZone(tree: Tree, root: string, change: ZoneChange | undefine
   const zones = storedEntries(tree);
   const known = [zones.find(({ prefix }) => prefix === root), settingsAt(zones, root)];
   const [own, above] = known as readonly (ZoneSettings | undefined)[];
-  const zone = change && (settingsOf(root, own, above, change) as ZoneEntry);
+  const plain = change && (settingsOf(root, own, above, change) as ZoneEntry);
+  const zone = plain?.strictReads === "local" ? withMirrors(plain) : plain;
   if (JSON.stringify(zone) === JSON.stringify(own)) return {};
   return { [zonesPath]: keepingFence(zones, zonesWith(zones, root, zone), root) };
+}
+
+/** Local reads need mirrors, and a zone that names its group has none by default. */
+function withMirrors(zone: ZoneEntry): ZoneEntry {
+  return (zone.replicate ?? "none") === "none" ? { ...zone, replicate: "all" } : zone;
 }

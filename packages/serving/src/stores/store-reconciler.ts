@@ -142,6 +142,10 @@ export class StoreReconciler {
   async #drop(record: StoreRecord, attempt: Attempt): Promise<void> {
     const { clock, log } = this.#context;
     const { name, root, creation } = record;
+    // A mirror that has replaced the home since may still have the data.
+    const home = creation ? undefined : await askHome(this.#context, record, { action: "check" });
+    if (home && home.phase !== "done")
+      return await this.#write(attempt, { ...record, isErased: false });
     const drop = (keepsZone: boolean): Promise<void> =>
       this.#write(attempt, remainsOf(record), (tree) => ({
         ...(creation === undefined && withQuota(tree, root, undefined)),

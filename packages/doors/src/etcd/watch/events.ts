@@ -1,6 +1,5 @@
 import { aclPermits } from "@meridian/serving";
 import {
-  type Change,
   type HistoryEntry,
   isWithin,
   type Key,
@@ -41,8 +40,7 @@ export function eventsOf(
   within: string,
 ): readonly KeyEvent[] | undefined {
   const { index: revision, transaction } = entry;
-  if (replacesContent(store.root, transaction.changes[0])) return undefined;
-  const changes = keyChangesOf(store.root, transaction, within);
+  const changes = clientsChanges(store.root, transaction, within);
   const shown = changes?.length === 0 ? 0 : store.revisionOf(entry);
   if (changes === undefined || shown === undefined) return undefined;
   if (transaction.origin !== store.node.place.cluster) {
@@ -142,7 +140,9 @@ function writtenAt(value: Value, revision: number, isNew: boolean): Value {
   return { ...value, stat: { ...value.stat, revisions } };
 }
 
-/** Every step of a restore that changes keys begins by writing its mark. */
-function replacesContent(root: string, first: Change | undefined): boolean {
-  return first?.stat.czxid === 0 && first.path === `${root}/${switchMark}`;
-}
+/** Undefined for the steps of a restore. Each that changes keys begins by writing its mark. */
+const clientsChanges: typeof keyChangesOf = (root, transaction, within) => {
+  const first = transaction.changes[0];
+  const isRestore = first?.stat.czxid === 0 && first.path === `${root}/${switchMark}`;
+  return isRestore ? undefined : keyChangesOf(root, transaction, within);
+};
