@@ -11,6 +11,11 @@ export {
   storedBackups,
   verifyBackup,
 } from "./archive/reader.ts";
+export { BackupMoment, contentOfBackup } from "./content/backup-moment.ts";
+export { type Content, type ContentOptions, withTokenKey } from "./content/content.ts";
+export { type Difference, differenceOf } from "./content/difference.ts";
+export { type KnownStore, presentStores } from "./content/known-stores.ts";
+export { contentOfStore } from "./content/live-store.ts";
 export { createBackup, type CreateOptions } from "./create.ts";
 export { nextNumber, numbersAtOnceMax, usingNumbers } from "./numbering.ts";
 export { isHomeOf, lackInWords, lacksAt, lacksOf, subtreeOf, uncovered } from "./lacks.ts";

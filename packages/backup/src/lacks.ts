@@ -18,11 +18,13 @@ import type { BackupStore } from "./store/store.ts";
 export async function lacksOf(store: BackupStore, manifest: Manifest): Promise<readonly Lack[]> {
   const { lacks, path, region = "", incarnations = {}, isWhole } = manifest;
   if (lacks !== undefined || path !== "/" || !isWhole) return lacks ?? [];
-  const { nodes, damages } = await stateAt(store, manifest, Infinity);
-  const table = tableOf(nodes.get(zonesPath));
-  if (typeof table === "string" || damages.length > 0) return [];
+  const first = await stateAt(store, manifest, Infinity, (it) => it === zonesPath);
+  const table = tableOf(first.nodes.get(zonesPath));
+  if (typeof table === "string" || first.damages.length > 0 || !table.isRestricted) return [];
   const regions = Object.keys(incarnations).filter((name) => name !== globalCluster);
-  return table.roots(regions).flatMap((root) => {
+  const roots = new Set(table.roots(regions));
+  const { nodes } = await stateAt(store, manifest, Infinity, (it) => roots.has(it));
+  return [...roots].flatMap((root) => {
     const ownership = table.ownership(root);
     const { cluster: home = "", residency } = ownership;
     if (residency === undefined || nodes.has(root)) return [];

@@ -22,6 +22,8 @@ export interface RecordingOptions extends WriterOptions {
    * no copy.
    */
   readonly cluster?: string | undefined;
+  /** Finds the stores in a subtree, for `Manifest.stores`. */
+  readonly findStores?: (() => Promise<Manifest["stores"]>) | undefined;
   /** Stops the recording. Changes received so far are kept. */
   readonly signal?: AbortSignal;
   /** Fails the recording with DEADLINE once the cluster is silent for this long. */
@@ -70,6 +72,7 @@ export class Recording {
   /** The latest of those times. Transactions of different clusters arrive in any order. */
   #latestMs = 0;
   #table: NodeRecord | undefined;
+  #stores: Manifest["stores"];
 
   constructor(meridian: Pick<Meridian, "changes">, store: BackupStore, options: RecordingOptions) {
     const { path, cluster, signal } = options;
@@ -200,12 +203,13 @@ export class Recording {
         // A second snapshot would not list the nodes deleted since the first.
         if (this.#hasBegun) throw new BehindError();
         this.#hasBegun = true;
+        if (this.#options.findStores) this.#stores = await this.#options.findStores();
         return;
       case "snapshot-part":
         this.#lastMs = nowMs;
         return this.#add({ timeMs: nowMs, position: "", nodes: event.nodes.map(recordOf) });
       case "snapshot-end":
-        await this.#writer.endSnapshot();
+        await this.#writer.endSnapshot(this.#stores);
         this.#wholeMs = nowMs;
         return;
       case "transaction": {
@@ -216,12 +220,14 @@ export class Recording {
         return this.#add({ timeMs: event.timeMs, ...place, nodes });
       }
       case "bookmark":
+        for (const [cluster, ageMs] of event.ages) this.#writer.cover(cluster, nowMs - ageMs);
         return this.#options.onAges?.(event.ages);
     }
   }
 }
 
-function recordOf(change: NodeChange): NodeRecord {
+/** A change as a backup keeps it. */
+export function recordOf(change: NodeChange): NodeRecord {
   const { kind, path, data, stat, isContainer, ttlMs, access } = change;
   const exact = Buffer.from(change.encodeRest()).toString("base64");
   if (kind === "deleted" || data === undefined) return { path, exact };

@@ -29,7 +29,7 @@ function options(follow = false) {
 test("the stored manifest names a zone that was withheld only after the snapshot", async () => {
   const store = new MemoryStore();
   const uncopied = { ...vault, path: "/far", cause: "uncopied" };
-  const later = [{ withheld: [vault, uncopied] }, { kind: "bookmark" }];
+  const later = [{ withheld: [vault, uncopied] }, { kind: "bookmark", ages: new Map() }];
   await createBackup(
     clientWith([{ withheld: [] }, ...snapshot("/a"), ...later]),
     store,
@@ -40,7 +40,12 @@ test("the stored manifest names a zone that was withheld only after the snapshot
 
 test("a continuous backup begins anew as soon as it can have what it lacks", async () => {
   const store = new MemoryStore();
-  const first = [{ withheld: [vault] }, ...snapshot("/a"), { withheld: [] }, { kind: "bookmark" }];
+  const first = [
+    { withheld: [vault] },
+    ...snapshot("/a"),
+    { withheld: [] },
+    { kind: "bookmark", ages: new Map() },
+  ];
   const second = [{ withheld: [] }, ...snapshot("/a", "/vault")];
   await createBackup(clientWith(first, second), store, options(true));
   expect(await listBackups(store)).toMatchObject([{ lacks: [vault] }, { lacks: [] }]);

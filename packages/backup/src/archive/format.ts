@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { gunzipSync, gzipSync } from "node:zlib";
 
 import type { AccessEntry, Inventory } from "@meridian/client";
+import type { KnownStore } from "../content/known-stores.ts";
 
 /** The state of one node after a change. */
 export interface NodeRecord {
@@ -87,6 +88,10 @@ export interface Manifest {
   readonly isWhole: boolean;
   /** Latest time that the backup covers. */
   readonly untilMs: number;
+  /** By cluster, a time before which the backup has all changes. Only continuous ones have it. */
+  readonly coveredMs?: Readonly<Record<string, number>>;
+  /** For the backup of a subtree, which has no tables: the stores in it when it began. */
+  readonly stores?: readonly KnownStore[];
   readonly segments: readonly Segment[];
   /**
    * The backup is considered in progress until this time, according to the writer's clock. For a

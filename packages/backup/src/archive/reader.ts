@@ -122,11 +122,12 @@ export async function hasTransaction(
   return false;
 }
 
-/** Rebuilds the nodes of a backup as of `moment`, and reports damaged files. */
+/** Rebuilds the wanted nodes of a backup as of `moment`, and reports damaged files. */
 export async function stateAt(
   store: BackupStore,
   manifest: Manifest,
   moment: Moment,
+  isWanted: (path: string) => boolean = () => true,
 ): Promise<RestoredState> {
   const nodes = new Map<string, NodeRecord>();
   const damages = lostManifest(manifest);
@@ -136,7 +137,7 @@ export async function stateAt(
     for (const { timeMs, nodes: changed } of transactions) {
       for (const node of changed) {
         if (node.data === undefined) nodes.delete(node.path);
-        else nodes.set(node.path, node);
+        else if (isWanted(node.path)) nodes.set(node.path, node);
       }
       atMs = Math.max(atMs, timeMs);
     }
@@ -144,7 +145,8 @@ export async function stateAt(
   return { nodes, damages, atMs };
 }
 
-function lostManifest({ id, lost }: Manifest): Damage[] {
+/** The damage of a backup whose manifest had to be rebuilt. */
+export function lostManifest({ id, lost }: Manifest): Damage[] {
   return lost ? [{ file: `${id}/manifest.json`, reason: lost }] : [];
 }
 

@@ -35,6 +35,8 @@ export class BackupWriter {
   #manifest: Manifest;
   #waiting: Transaction[] = [];
   #waitingBytes = 0;
+  /** What the backup covers once the pending transactions are written. */
+  #coverage: Pick<Manifest, "coveredMs"> = {};
   /** The last segment, if it can still be appended to. */
   #open: { readonly segment: Segment; readonly content: Buffer } | undefined;
 
@@ -87,6 +89,11 @@ export class BackupWriter {
     this.#manifest = { ...this.#manifest, jumps: { ...known, [origin]: jumps } };
   }
 
+  /** Records that all changes of a cluster before a time have been added. */
+  cover(cluster: string, timeMs: number): void {
+    this.#coverage = { coveredMs: raised(this.#coverage.coveredMs ?? {}, cluster, timeMs) };
+  }
+
   /** Records omitted zones. They are written to the manifest before any later change. */
   async lack(zones: readonly Lack[]): Promise<void> {
     const { lacks = [], segments } = this.#manifest;
@@ -99,9 +106,9 @@ export class BackupWriter {
    * Flushes and marks the snapshot as complete. Later transactions are recorded as incremental
    * changes.
    */
-  async endSnapshot(): Promise<void> {
+  async endSnapshot(stores?: Manifest["stores"]): Promise<void> {
     await this.flush();
-    await this.#describe({ isWhole: true });
+    await this.#describe({ isWhole: true, ...(stores && { stores }) });
   }
 
   /** Writes pending transactions to a segment and updates the manifest. */
@@ -145,7 +152,8 @@ export class BackupWriter {
 
   async #describe(change: Partial<Manifest>): Promise<void> {
     const openUntilMs = this.#nowMs() + openMs;
-    this.#manifest = { ...this.#manifest, openUntilMs, ...change };
+    const coverage = this.#waiting.length === 0 && this.#coverage;
+    this.#manifest = { ...this.#manifest, openUntilMs, ...coverage, ...change };
     const text = `${JSON.stringify(this.#manifest, undefined, 2)}\n`;
     await this.#store.write(`${this.#manifest.id}/manifest.json`, Buffer.from(text));
   }

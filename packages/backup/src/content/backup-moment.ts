@@ -1,0 +1,295 @@
+import { InputError, OperatorError } from "@meridian/input";
+import {
+  comparePaths,
+  isWithin,
+  parseStores,
+  parseZones,
+  shownAt,
+  storesPath,
+  zonesPath,
+} from "@meridian/tree";
+import { backupFor } from "../archive/choice.ts";
+import type { Manifest, NodeRecord, Transaction } from "../archive/format.ts";
+import { type Damage, listBackups, lostManifest, type Moment, replay } from "../archive/reader.ts";
+import { lackInWords, lacksOf, subtreeOf } from "../lacks.ts";
+import type { BackupStore } from "../store/store.ts";
+import { type Content, type ContentOptions, revisionMargin } from "./content.ts";
+import { hasContent, type KnownStore, storesIn, tablePaths } from "./known-stores.ts";
+import { StoreReplay } from "./store-replay.ts";
+
+/** A store's content in a backup. */
+interface SavedContent extends Content {
+  /** The store as it was then. Its id tells it from a later store of its name. */
+  readonly store: KnownStore;
+  /** The time as of which the content is the store's. */
+  readonly atMs: number;
+}
+
+interface SavedOptions extends ContentOptions {
+  /** Number of histories that went on from the backup, and that the target does not know. */
+  readonly margins?: number;
+}
+
+/**
+ * Reads the store that had a name at a moment, from the backup that fits best.
+ * @throws {OperatorError} unless the backup has exactly that state.
+ */
+export async function contentOfBackup(
+  location: BackupStore,
+  name: string,
+  moment: Moment = Infinity,
+  options: SavedOptions = {},
+): Promise<SavedContent> {
+  const backup = await BackupMoment.find(location, { name }, moment);
+  return await backup.contentOf(backup.storeNamed(name), options);
+}
+
+/** The tables of a backup at one moment, from which its stores are read one at a time. */
+export class BackupMoment {
+  readonly manifest: Manifest;
+  readonly #location: BackupStore;
+  readonly #moment: Moment;
+  readonly #damages: Damage[];
+  readonly #tables = new Map<string, NodeRecord>();
+  /** The tables as the snapshot has them. */
+  readonly #firstTables = new Map<string, NodeRecord>();
+  /** When the table first had each store, by id; 0 if the snapshot has it. */
+  readonly #createdMs = new Map<string, number>();
+  /** The first and the last path in each file of the snapshot, by the file's digest. */
+  readonly #spans = new Map<string, readonly [string, string]>();
+  #lastMs = 0;
+
+  private constructor(location: BackupStore, manifest: Manifest, moment: Moment) {
+    this.manifest = manifest;
+    this.#location = location;
+    this.#moment = moment;
+    this.#damages = lostManifest(manifest);
+  }
+
+  /** Reads the best backup among those that may contain a store. @throws {InputError} */
+  static async find(
+    location: BackupStore,
+    { name, root = "/" }: { readonly name: string; readonly root?: string },
+    moment: Moment,
+  ): Promise<BackupMoment> {
+    const fitting = (await listBackups(location)).filter(
+      ({ path, stores = [] }) => isWithin(root, path) || stores.some((it) => it.name === name),
+    );
+    const manifest = await backupFor(location, fitting, moment);
+    if (manifest !== undefined) return await BackupMoment.read(location, manifest, moment);
+    const which = fitting.length === 0 ? `of store ${name}` : "that begins before --at";
+    throw new InputError(`${location.location} has no backup ${which}; see \`meridian backup ls\``);
+  }
+
+  static async read(
+    location: BackupStore,
+    manifest: Manifest,
+    moment: Moment,
+  ): Promise<BackupMoment> {
+    const backup = new BackupMoment(location, manifest, moment);
+    for await (const { transactions, damage, sha256 } of replay(location, manifest, moment)) {
+      if (damage !== undefined) backup.#damages.push(damage);
+      for (const transaction of transactions) backup.#survey(transaction, sha256);
+    }
+    return backup;
+  }
+
+  /** Why only a part of the backup can be read; undefined if it is sound. */
+  get fault(): string | undefined {
+    const faults = this.#damages.map(({ file, reason }) => `${file} is ${reason}`).join("; ");
+    return faults || (this.manifest.isWhole ? undefined : "its snapshot was interrupted");
+  }
+
+  /** The stores at the moment. Undefined for the backup of a subtree that does not name them. */
+  get stores(): readonly KnownStore[] | undefined {
+    return this.manifest.path === "/" ? storesOf(this.#tables) : this.manifest.stores;
+  }
+
+  /** @throws {OperatorError} if no store had the name. */
+  storeNamed(name: string): KnownStore {
+    this.#refuseDamage();
+    const { stores = [], manifest } = this;
+    const store = stores.find((it) => it.name === name);
+    if (store !== undefined) return store;
+    const others = stores.map((it) => it.name).join(", ") || "none";
+    throw new InputError(`${manifest.id} has no store ${name} at that moment; it names ${others}`);
+  }
+
+  /** @throws {OperatorError} INCOMPLETE unless the backup has all of the store at the moment. */
+  async contentOf(store: KnownStore, options: SavedOptions = {}): Promise<SavedContent> {
+    const { name, root, state } = store;
+    const { margins = 1 } = options;
+    this.#refuseDamage();
+    if (!hasContent(store))
+      throw this.#refusal(`has store ${name} while it was ${state}: choose another --at`);
+    await this.#refuseLacks(root);
+    const { nodes, coveredMs, endsInCopy } = await this.#replay(store);
+    if (!nodes.hasRoot) throw this.#refusal(`has nothing at ${root}: choose another backup`);
+    if (nodes.isSwitching)
+      throw this.#refusal(`has store ${name} in the middle of a restore: choose an earlier --at`);
+    const content = await nodes.finish(options);
+    const revision = highestRevision([this.manifest, ...(await listBackups(this.#location))]);
+    return {
+      ...content,
+      store,
+      atMs: this.#timeWithin(store, coveredMs),
+      revision: margins === 0 ? 0 : revision + margins * revisionMargin,
+      sequenceGaps: margins,
+      warnings: [...content.warnings, ...this.#doubts(store, endsInCopy)],
+    };
+  }
+
+  #survey({ position, timeMs, nodes }: Transaction, file: string): void {
+    this.#lastMs = Math.max(this.#lastMs, timeMs);
+    for (const node of nodes) {
+      const { path } = node;
+      // A snapshot is in tree order, except that its zone table comes first.
+      if (position === "" && path !== zonesPath)
+        this.#spans.set(file, [this.#spans.get(file)?.[0] ?? path, path]);
+      if (!tablePaths.includes(path)) continue;
+      this.#tables.set(path, node);
+      if (position === "") this.#firstTables.set(path, node);
+      if (path === storesPath) this.#noteStores(node, position === "" ? 0 : timeMs);
+    }
+  }
+
+  #noteStores(table: NodeRecord, timeMs: number): void {
+    const records = parseStores(textOf(table) ?? "[]");
+    for (const { id } of typeof records === "string" ? [] : records)
+      if (!this.#createdMs.has(id)) this.#createdMs.set(id, timeMs);
+  }
+
+  /**
+   * Applies a store's transactions up to the first one after the moment. Their times come from
+   * several clocks, and a mirror gets them late, so a filter by time could leave holes.
+   */
+  async #replay(store: KnownStore) {
+    const { jumps = {}, region } = this.manifest;
+    const first = this.#firstHome(store);
+    const snapshot = {
+      jumps: jumps[first] ?? [],
+      snapshotOf: first === region ? "home" : "mirror",
+    } as const;
+    const nodes = new StoreReplay(store);
+    let [coveredMs, endsInCopy] = [this.#claimedMs(store.home), false];
+    for await (const { position, timeMs, nodes: all } of this.#transactions(store)) {
+      const own = all.filter(({ path }) => isWithin(path, store.root));
+      const [origin = "", index] = position.split("@");
+      if (origin === store.home || own.length > 0) coveredMs = Math.max(coveredMs, timeMs);
+      if (own.length === 0) continue;
+      endsInCopy = index === "0";
+      if (position !== "" && timeMs > this.#limitMs) {
+        if (!endsInCopy) break;
+        throw this.#refusal(
+          `had lost track of ${origin} at that moment: use the backup of ${origin}`,
+        );
+      }
+      nodes.apply(own, position === "" ? snapshot : { jumps: jumps[origin] ?? [] });
+    }
+    return { nodes, coveredMs, endsInCopy };
+  }
+
+  /** Damage does no harm once the home is past the moment. */
+  async *#transactions({ root, home }: KnownStore): AsyncGenerator<Transaction> {
+    const segments = this.manifest.segments.filter(({ sha256 }) => {
+      const [first = root, last = root] = this.#spans.get(sha256) ?? [];
+      return (
+        comparePaths(root, last) <= 0 && (comparePaths(first, root) < 0 || isWithin(first, root))
+      );
+    });
+    let isPast = false;
+    const end = typeof this.#moment === "string" ? this.#moment : Infinity;
+    for await (const { transactions, damage } of replay(
+      this.#location,
+      { ...this.manifest, segments },
+      end,
+    )) {
+      yield* transactions;
+      isPast ||= transactions.some(
+        (it) => it.timeMs > this.#limitMs && it.position.startsWith(`${home}@`),
+      );
+      if (damage && isPast) return;
+      if (damage) throw this.#refusal(`is incomplete: ${damage.file} is ${damage.reason}`);
+    }
+  }
+
+  get #limitMs(): number {
+    return typeof this.#moment === "number" ? this.#moment : Infinity;
+  }
+
+  #firstHome({ root, home }: KnownStore): string {
+    const table = parseZones(textOf(this.#firstTables.get(zonesPath)) ?? "");
+    return typeof table === "string" ? home : (table.ownership(root).cluster ?? home);
+  }
+
+  /** The time before which the manifest claims all changes of a cluster. */
+  #claimedMs(cluster: string): number {
+    const { coveredMs, untilMs, segments } = this.manifest;
+    const snapshotMs = segments.findLast(({ kind }) => kind === "snapshot")?.toMs ?? 0;
+    return Math.max(snapshotMs, coveredMs === undefined ? untilMs : (coveredMs[cluster] ?? 0));
+  }
+
+  #timeWithin({ id, name, home }: KnownStore, coveredMs: number): number {
+    // A mirror that lags behind the table may still have an earlier store at this root.
+    if (coveredMs < (this.#createdMs.get(id) ?? 0))
+      throw this.#refusal(`has nothing of ${home} since store ${name} was created: use its backup`);
+    if (this.#limitMs === Infinity) return Math.min(this.#lastMs, coveredMs);
+    if (this.#limitMs <= coveredMs) return this.#limitMs;
+    const end = new Date(coveredMs).toISOString();
+    throw this.#refusal(
+      `does not cover that moment: for its last state of store ${name}, give --at ${end}`,
+    );
+  }
+
+  async #refuseLacks(root: string): Promise<void> {
+    const { path, region } = this.manifest;
+    if (!isWithin(root, path)) throw this.#refusal(`has only ${path}: choose another backup`);
+    const atMs = typeof this.#moment === "number" ? this.#moment : this.#lastMs;
+    const all = await lacksOf(this.#location, this.manifest);
+    // Without a table, a lacking zone above the root would seem to contain the store's zone.
+    const near = all.filter((lack) => path === "/" || isWithin(lack.path, root));
+    const [lack] = subtreeOf(this.#tables, near, root, atMs).lacks;
+    if (lack !== undefined) throw this.#refusal(`lacks ${lackInWords(lack, region)}`);
+  }
+
+  #refuseDamage(): void {
+    if (this.fault) throw this.#refusal(`is incomplete: ${this.fault}; choose an earlier --at`);
+  }
+
+  #doubts({ name, home, move }: KnownStore, endsInCopy: boolean): readonly string[] {
+    const { id, jumps = {} } = this.manifest;
+    const doubts: string[] = [];
+    if (this.stores === undefined && move && Object.values(jumps).some((it) => it.length > 0))
+      doubts.push(
+        `${id} does not name the home of store ${name}: revisions may differ if it was not ${home}`,
+      );
+    if (endsInCopy)
+      doubts.push(
+        `${id} ends with a resync of store ${name}, which may be partial: prefer the backup of ${home}`,
+      );
+    return doubts;
+  }
+
+  #refusal(text: string): OperatorError {
+    return new OperatorError("INCOMPLETE", `${this.manifest.id} ${text}`);
+  }
+}
+
+/** A store may have moved to any cluster after the moment. */
+function highestRevision(manifests: readonly Manifest[]): number {
+  const revisions = manifests.flatMap(({ indexes = {}, jumps = {} }) =>
+    Object.entries(indexes).map(([cluster, index]) => {
+      const own = jumps[cluster] ?? [];
+      return shownAt(own, Math.max(index, own.at(-1)?.index ?? 0));
+    }),
+  );
+  return revisions.reduce((most, revision) => Math.max(most, revision), 0);
+}
+
+function storesOf(tables: ReadonlyMap<string, NodeRecord>): readonly KnownStore[] {
+  return storesIn(tablePaths.map((path) => textOf(tables.get(path))));
+}
+
+function textOf(node: NodeRecord | undefined): string | undefined {
+  return node?.data === undefined ? undefined : Buffer.from(node.data, "base64").toString();
+}

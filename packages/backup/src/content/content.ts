@@ -1,0 +1,48 @@
+import { accountsName } from "@meridian/tree";
+import type { IStat, IStoreLease, IStoreNode } from "@meridian/wire";
+
+/** A node of a store, with its path below the root, and the zxids that clients saw. */
+export interface ContentNode extends Omit<IStoreNode, "stat"> {
+  readonly stat: Pick<
+    IStat,
+    "czxid" | "mzxid" | "pzxid" | "ctimeMs" | "mtimeMs" | "version" | "cversion" | "aversion"
+  >;
+}
+
+/** All that a store held at one moment, as `sendContent` takes it. */
+export interface Content {
+  readonly protocol: "etcd" | "zookeeper";
+  /** The highest revision or zxid that the source's clients may have seen. */
+  readonly revision: number;
+  readonly sequenceGaps: number;
+  readonly nodes: readonly ContentNode[];
+  readonly leases: readonly IStoreLease[];
+  /** Number of ephemeral znodes, or keys of unknown leases, that are left out. */
+  readonly skipped: number;
+  /** Sentences for the operator on how the content may differ from its source. */
+  readonly warnings: readonly string[];
+}
+
+/** Options for reading a store's content. */
+export interface ContentOptions {
+  /** Finds the timeouts of the platform's open sessions, by id, for leases without a record. */
+  readonly findTimeouts?: (() => Promise<ReadonlyMap<number, number>>) | undefined;
+}
+
+/** How many revisions a source may have issued after its backup or snapshot. */
+export const revisionMargin: number = 2 ** 30;
+
+/** Path of an etcd store's users and roles in its content. */
+export const accountsPath: string = `/${accountsName}`;
+
+/** Replaces the key that signs users' bearer tokens, so that no other store accepts them. */
+export function withTokenKey(content: Content, key: Uint8Array): Content {
+  if (content.protocol !== "etcd") return content;
+  const secret = Buffer.from(key).toString("base64");
+  const nodes = content.nodes.map((node) => {
+    if (node.path !== accountsPath) return node;
+    const accounts = JSON.parse(Buffer.from(node.data).toString()) as object;
+    return { ...node, data: Buffer.from(JSON.stringify({ ...accounts, secret })) };
+  });
+  return { ...content, nodes };
+}

@@ -1,0 +1,84 @@
+import type { Meridian } from "@meridian/client";
+import { hasCode } from "@meridian/input";
+import {
+  identityPath,
+  isWithin,
+  parseQuotas,
+  parseStores,
+  parseZones,
+  quotasPath,
+  type StoreRecord,
+  storesPath,
+  zonesPath,
+} from "@meridian/tree";
+import { MeridianError } from "@meridian/wire";
+
+/** A store's record, with what the platform's other tables say of it. */
+export interface KnownStore extends StoreRecord {
+  readonly home: string;
+  readonly strictReads: string;
+  readonly residency?: readonly string[] | undefined;
+  readonly quotaBytes: number;
+  /** The text of its platform's identity. */
+  readonly platform: string;
+  /** The id of its last move. */
+  readonly move?: string | undefined;
+  /** A zone inside it that has another home. */
+  readonly foreignZone?: string | undefined;
+}
+
+/** The tables that describe stores. */
+export const tablePaths: readonly string[] = [storesPath, zonesPath, quotasPath, identityPath];
+
+/** The stores that have a root, given the text of each of `tablePaths`. */
+export function storesIn(texts: readonly (string | undefined)[]): readonly KnownStore[] {
+  const [stores = "[]", zones = "[]", quotas = "[]", platform = ""] = texts;
+  const records = parsed(parseStores(stores)).filter(({ state }) => state !== "deleted");
+  if (records.length === 0) return [];
+  const [table, limits] = [parsed(parseZones(zones)), parsed(parseQuotas(quotas))];
+  return records.map((record) => {
+    const { cluster, zone, residency } = table.ownership(record.root);
+    const foreign = table.zones.find(
+      ({ prefix }) => isWithin(prefix, record.root) && table.ownership(prefix).cluster !== cluster,
+    );
+    return {
+      ...record,
+      home: cluster ?? "",
+      strictReads: zone.strictReads ?? "",
+      quotaBytes: limits.find(({ path }) => path === record.root)?.bytesMax ?? 0,
+      residency,
+      platform,
+      move: zone.moved?.id,
+      foreignZone: foreign?.prefix,
+    };
+  });
+}
+
+/** The stores of a running platform, including removed ones that keep their data. */
+export async function presentStores(
+  meridian: Pick<Meridian, "get">,
+  consistency: "strict" | "eventual" = "strict",
+): Promise<readonly KnownStore[]> {
+  const read = async (path: string): Promise<string | undefined> => {
+    try {
+      return (await meridian.get(path, { consistency })).text;
+    } catch (error) {
+      if (!hasCode(error, "NO_NODE")) throw error;
+      return undefined;
+    }
+  };
+  // A store's zone is written with its record, so the later reads have it.
+  const stores = await read(storesPath);
+  if (stores === undefined) return [];
+  return storesIn([stores, ...(await Promise.all(tablePaths.slice(1).map(read)))]);
+}
+
+/** Whether a store's root has all of its content. */
+export function hasContent({ state }: StoreRecord): boolean {
+  return state !== "creating" && state !== "deleting";
+}
+
+function parsed<Table extends object>(table: Table | string): Table {
+  if (typeof table !== "string") return table;
+  throw new MeridianError("UNSUPPORTED", `${table}: upgrade this program`);
+}
