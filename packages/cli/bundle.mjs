@@ -66,6 +66,8 @@ async function makeBundle() {
   await bundleClient(build);
   await bundleBenchPrograms(build);
   copyTypes(join(root, "packages"), "client", join(out, "types"));
+  // A thread of the etcd door loads this file, which has its license in it.
+  cpSync(createRequire(join(here, "../doors/")).resolve("bcryptjs"), join(out, "bcrypt.cjs"));
   await makeCommand();
 }
 

@@ -26,7 +26,9 @@ export function dependencyBreaches(manifest: Manifest): Breach[] {
   const declared = Object.keys(dependencies);
   for (const name of declared) {
     // A package file that is resolved at run time, such as "world-atlas/land-110m.json".
-    const user = manifest.sources.find(({ text }) => text.includes(`"${name}/`));
+    const user = manifest.sources.find(({ text }) =>
+      [`"${name}/`, `.resolve("${name}")`].some((it) => text.includes(it)),
+    );
     if (user !== undefined && !imported.has(name)) imported.set(name, user.path);
   }
   const referenced = references.map(({ path }) => path.replace(/^\.\.\//, scope));

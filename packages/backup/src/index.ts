@@ -17,6 +17,7 @@ export { type Difference, differenceOf } from "./content/difference.ts";
 export { type KnownStore, presentStores } from "./content/known-stores.ts";
 export { contentOfStore } from "./content/live-store.ts";
 export { createBackup, type CreateOptions } from "./create.ts";
+export { contentOfSnapshot } from "./etcd/snapshot-content.ts";
 export { nextNumber, numbersAtOnceMax, usingNumbers } from "./numbering.ts";
 export { isHomeOf, lackInWords, lacksAt, lacksOf, subtreeOf, uncovered } from "./lacks.ts";
 export { planPrune, prunable, type PruneRules } from "./prune.ts";

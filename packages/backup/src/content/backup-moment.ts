@@ -265,7 +265,8 @@ export class BackupMoment {
       );
     if (endsInCopy)
       doubts.push(
-        `${id} ends with a resync of store ${name}, which may be partial: prefer the backup of ${home}`,
+        `${id} ends with a resync of store ${name}, which may be partial: ` +
+          `prefer the backup of ${home}`,
       );
     return doubts;
   }

@@ -15,7 +15,7 @@ export interface Grant {
 
 /** An etcd user. */
 export interface User {
-  /** Salt and hash in base64, or "" if the user has no password. */
+  /** Salt and hash in base64, an imported hash of bcrypt, or "" if the user has no password. */
   readonly password: string;
   readonly roles: readonly string[];
 }

@@ -1,8 +1,11 @@
 import { randomBytes, scrypt, timingSafeEqual } from "node:crypto";
 import { promisify } from "node:util";
+import { BcryptThread, isBcrypt } from "./bcrypt.ts";
 
 const derive = promisify<string, Buffer, number, Buffer>(scrypt);
 const [saltBytes, hashBytes] = [16, 32];
+/** All doors share it, as they share the threads that run scrypt. */
+const bcrypt = new BcryptThread();
 
 /** Hashes a password, and returns the salt and hash in base64. */
 export async function hashPassword(password: string): Promise<string> {
@@ -17,6 +20,7 @@ export function unmatchableHash(): string {
 
 /** Whether a password matches a hash. */
 export async function isPassword(password: string, hashed: string): Promise<boolean> {
+  if (isBcrypt(hashed)) return await bcrypt.matches(password, hashed);
   const known = Buffer.from(hashed, "base64");
   if (known.byteLength !== saltBytes + hashBytes) return false;
   const hash = await derive(password, known.subarray(0, saltBytes), hashBytes);

@@ -1,5 +1,6 @@
 import protobuf from "protobufjs";
 import type { Accounts } from "../auth/accounts.ts";
+import { isBcrypt } from "../auth/bcrypt.ts";
 import { bigintOf, bitsOf, type Int64 } from "../protocol/integers.ts";
 import type { KeyValue } from "../protocol/messages.ts";
 import { type BoltEntry, boltEntry } from "./bolt-file.ts";
@@ -22,15 +23,16 @@ type Field = readonly [number, Int64 | Uint8Array | undefined];
 
 /**
  * The buckets of etcd's database for a store. It is compacted at its revision. etcd cannot check
- * the hashes of the passwords, so the users have none. If authentication is on, it stays on: root
- * signs in with a certificate, and sets them again.
+ * the door's own hashes, so only imported passwords return. If authentication is on, it stays on:
+ * root signs in with a certificate, and sets the others again.
  */
 export function etcdBuckets(state: StoreState): Readonly<Record<string, readonly BoltEntry[]>> {
   const { revision, keys, leases, accounts } = state;
   const users = Object.entries(accounts.users).map(([name, { roles, password }]) => {
     const options: Field = [4, message([1, Number(password === "")])];
     const held = roles.toSorted().map((role): Field => [3, Buffer.from(role)]);
-    return boltEntry(name, message([1, Buffer.from(name)], ...held, options));
+    const hash: Field = [2, isBcrypt(password) ? Buffer.from(password) : undefined];
+    return boltEntry(name, message([1, Buffer.from(name)], hash, ...held, options));
   });
   const roles = Object.entries(accounts.roles).map(([name, grants]) => {
     const ranges = grants.map(({ permType, key, range_end: end }) => {

@@ -1,0 +1,125 @@
+import { createHash } from "node:crypto";
+
+/** A file that is read piece by piece. */
+export interface RandomFile {
+  readonly bytes: number;
+  read(offset: number, length: number): Buffer;
+}
+
+/** A key of a bucket, and its value. Both are views into a page. */
+type Entry = readonly [key: Buffer, value: Buffer];
+
+const magic = 0xed0cdaed;
+/** A page has a header, then one header for each element, then the keys and values. */
+const [headerBytes, elementBytes] = [16, 16];
+const pageKind = { branch: 0x01, leaf: 0x02 } as const;
+/** A meta page's fields, and the FNV-1a checksum after them. */
+const [metaBytes, sumBytes] = [56, 8];
+/** `etcdctl snapshot save` appends a SHA-256 to whole pages. */
+const [sectorBytes, digestBytes] = [512, 32];
+const chunkBytes = 1024 * 1024;
+
+/** Reads a bbolt database, version 2. Any method throws an `Error` that describes a damage. */
+export class BoltReader {
+  /** Whether the file ends with a SHA-256, which is then verified. */
+  readonly hasDigest: boolean;
+  readonly #file: RandomFile;
+  readonly #pageBytes: number;
+  readonly #pageCount: number;
+  readonly #buckets: ReadonlyMap<string, Buffer>;
+
+  constructor(file: RandomFile) {
+    this.#file = file;
+    const isBolt = file.bytes >= sectorBytes && file.read(headerBytes, 4).readUInt32LE() === magic;
+    ensure(isBolt, "it does not begin like etcd's database");
+    const first = metaAt(file, 0);
+    this.#pageBytes = first.pageBytes;
+    ensure(file.bytes >= first.pageCount * first.pageBytes, "it is cut short");
+    const second = metaAt(file, first.pageBytes);
+    const { root, pageCount } = second.transaction > first.transaction ? second : first;
+    this.#pageCount = pageCount;
+    this.hasDigest = file.bytes % sectorBytes === digestBytes;
+    const isAligned = this.hasDigest || file.bytes % sectorBytes === 0;
+    ensure(isAligned && file.bytes >= pageCount * this.#pageBytes, "it is cut short");
+    ensure(!this.hasDigest || matchesDigest(file), "its SHA-256 does not match");
+    const buckets = this.#entriesOf(this.#page(root), new Set([root]));
+    this.#buckets = new Map(Array.from(buckets, ([name, header]) => [name.toString(), header]));
+  }
+
+  /** The entries of a bucket, by key. */
+  *bucket(name: string): Generator<Entry> {
+    const header = this.#buckets.get(name);
+    ensure(header !== undefined, `it has no bucket "${name}"`);
+    const root = Number(header.readBigUInt64LE());
+    // A small bucket has its only page right after its header.
+    const page = root === 0 ? header.subarray(headerBytes) : this.#page(root);
+    let last: Buffer = Buffer.alloc(0);
+    for (const entry of this.#entriesOf(page, new Set([root]))) {
+      ensure(Buffer.compare(last, entry[0]) < 0, `the bucket "${name}" is out of order`);
+      [last] = entry;
+      yield entry;
+    }
+  }
+
+  *#entriesOf(page: Buffer, visited: Set<number>): Generator<Entry> {
+    const [kind, end] = [page.readUInt16LE(8), headerBytes + page.readUInt16LE(10) * elementBytes];
+    const fault = `page ${page.readBigUInt64LE()} is damaged`;
+    ensure((kind === pageKind.branch || kind === pageKind.leaf) && end <= page.length, fault);
+    // The first key follows the last header, which reveals a damaged count.
+    let next = end;
+    for (let at = headerBytes; at < end; at += elementBytes) {
+      const fields = kind === pageKind.leaf ? at + 4 : at;
+      ensure(at + page.readUInt32LE(fields) === next, fault);
+      const key = page.subarray(next, (next += page.readUInt32LE(fields + 4)));
+      if (kind === pageKind.leaf) {
+        const value = page.subarray(next, (next += page.readUInt32LE(fields + 8)));
+        ensure(next <= page.length, fault);
+        yield [key, value];
+      } else {
+        const child = Number(page.readBigUInt64LE(at + 8));
+        ensure(!visited.has(child), fault);
+        yield* this.#entriesOf(this.#page(child), visited.add(child));
+      }
+    }
+  }
+
+  /** A page, with those that it overflows into. */
+  #page(id: number): Buffer {
+    ensure(id < this.#pageCount, `page ${id} lies beyond its end`);
+    const offset = id * this.#pageBytes;
+    const page = this.#file.read(offset, this.#pageBytes);
+    const count = 1 + page.readUInt32LE(12);
+    ensure(
+      page.readBigUInt64LE() === BigInt(id) && id + count <= this.#pageCount,
+      `page ${id} is damaged`,
+    );
+    return count === 1 ? page : this.#file.read(offset, count * this.#pageBytes);
+  }
+}
+
+/** @throws {Error} with the description of a damage, unless the condition holds. */
+export function ensure(condition: boolean, damage: string): asserts condition {
+  if (!condition) throw new Error(damage);
+}
+
+function metaAt(file: RandomFile, offset: number) {
+  const meta = file.read(offset + headerBytes, metaBytes + sumBytes);
+  let sum = 0xcbf29ce484222325n;
+  for (const byte of meta.subarray(0, metaBytes))
+    sum = BigInt.asUintN(64, (sum ^ BigInt(byte)) * 0x100000001b3n);
+  ensure(sum === meta.readBigUInt64LE(metaBytes), "a meta page is damaged");
+  ensure(meta.readUInt32LE(4) === 2, "its format is not version 2 of bbolt");
+  return {
+    pageBytes: meta.readUInt32LE(8),
+    root: Number(meta.readBigUInt64LE(16)),
+    pageCount: Number(meta.readBigUInt64LE(40)),
+    transaction: meta.readBigUInt64LE(48),
+  };
+}
+
+function matchesDigest(file: RandomFile): boolean {
+  const [hash, end] = [createHash("sha256"), file.bytes - digestBytes];
+  for (let at = 0; at < end; at += chunkBytes)
+    hash.update(file.read(at, Math.min(chunkBytes, end - at)));
+  return hash.digest().equals(file.read(end, digestBytes));
+}

@@ -1,0 +1,179 @@
+import { randomBytes } from "node:crypto";
+import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { counted, diagnose, InputError, OperatorError } from "@meridian/input";
+import { parentOf, pathOf } from "@meridian/tree";
+import { CreateMode, type IStoreLease } from "@meridian/wire";
+import {
+  accountsPath,
+  type Content,
+  type ContentNode,
+  revisionMargin,
+} from "../content/content.ts";
+import { BoltReader, ensure } from "./bolt-reader.ts";
+import { decoderOf } from "./etcd-records.ts";
+
+/** A version's key is its revision, "_" and its place in the transaction. A deletion adds "t". */
+const revisionKeyBytes = 17;
+/** Stands for a password that the file lacks. No password matches it. */
+const lostHash = "!";
+const noData = new Uint8Array(0);
+
+/**
+ * Reads the latest state in a file of `etcdctl snapshot save`, or in a member's `snap/db`.
+ * @throws {OperatorError} CORRUPT if it is damaged; BAD_ARGUMENTS if it cannot be read.
+ */
+export function contentOfSnapshot(path: string): Content {
+  try {
+    const handle = openSync(path, "r");
+    try {
+      const read = (offset: number, length: number): Buffer => {
+        const bytes = Buffer.allocUnsafe(length);
+        ensure(readSync(handle, bytes, 0, length, offset) === length, "it is cut short");
+        return bytes;
+      };
+      return contentIn(new BoltReader({ bytes: fstatSync(handle).size, read }));
+    } finally {
+      closeSync(handle);
+    }
+  } catch (cause) {
+    const { message } = diagnose(cause);
+    if (cause instanceof Error && "syscall" in cause)
+      throw new InputError(`cannot read the snapshot ${path}: ${message}`, { cause });
+    const remedy = "take another with `etcdctl snapshot save`";
+    throw new OperatorError(
+      "CORRUPT",
+      `${path} is no sound snapshot of etcd: ${message}; ${remedy}`,
+      { cause },
+    );
+  }
+}
+
+function contentIn(file: BoltReader): Content {
+  const leases = leasesIn(file);
+  const { nodes, revision } = keysIn(file);
+  const warnings: string[] = [];
+  if (!file.hasDigest)
+    warnings.push(
+      "the file has no checksum: a damaged value goes unnoticed, " +
+        "and a member's last writes may be missing",
+    );
+  const ids = new Set(leases.map(({ id }) => id));
+  const orphans = [...nodes.values()].filter(({ lease }) => lease !== "" && !ids.has(lease));
+  for (const node of orphans) nodes.set(node.path, { ...node, lease: "", mode: modeOf(node.data) });
+  if (orphans.length > 0)
+    warnings.push(
+      `the file lacks the leases of ${counted(orphans.length, "key")}, which will not expire`,
+    );
+  const accounts = accountsIn(file);
+  const lost = Object.entries(accounts.users).filter(([, { password }]) => password === lostHash);
+  if (lost.length > 0) {
+    const how = accounts.enabled ? ", with a certificate whose common name is root" : "";
+    const names = lost.map(([name]) => name).join(", ");
+    warnings.push(`the file has no password for ${names}: run \`etcdctl user passwd\`${how}`);
+  }
+  if (Object.keys({ ...accounts.users, ...accounts.roles }).length > 0)
+    nodes.set(accountsPath, nodeAt(accountsPath, Buffer.from(JSON.stringify(accounts)), revision));
+  addParents(nodes);
+  const numbers = { revision: revision + revisionMargin, sequenceGaps: 0, skipped: 0 };
+  return { protocol: "etcd", nodes: [...nodes.values()], leases, warnings, ...numbers };
+}
+
+/** The last version of each key by its node's path, and the file's revision. */
+function keysIn(file: BoltReader): { nodes: Map<string, ContentNode>; revision: number } {
+  const [nodes, decode] = [new Map<string, ContentNode>(), decoderOf("KeyValue")];
+  let revision = 1;
+  for (const [place, bytes] of file.bucket("key")) {
+    revision = Number(place.readBigUInt64BE());
+    // `etcdutl snapshot restore --bump-revision` leaves an empty record.
+    if (bytes.length === 0) continue;
+    const record = decode(bytes);
+    const path = pathOf("/", Buffer.from(record.key).toString("latin1"));
+    const damage = `the key of revision ${revision} is damaged`;
+    ensure(record.key.length > 0, damage);
+    nodes.delete(path);
+    if (place.length > revisionKeyBytes) continue;
+    const [czxid, version] = [Number(record.created), Number(record.version) - 1];
+    ensure(
+      Number(record.modified) === revision && czxid > 0 && czxid <= revision && version >= 0,
+      damage,
+    );
+    const [node, lease] = [nodeAt(path, new Uint8Array(record.value), czxid), String(record.lease)];
+    const leased = lease !== "0" && { lease, mode: CreateMode.EPHEMERAL };
+    nodes.set(path, { ...node, ...leased, stat: { ...node.stat, mzxid: revision, version } });
+  }
+  // A compaction may have removed the last change, if that was a deletion.
+  for (const [name, value] of file.bucket("meta"))
+    if (name.toString().endsWith("CompactRev"))
+      revision = Math.max(revision, Number(value.readBigUInt64BE()));
+  return { nodes, revision };
+}
+
+function leasesIn(file: BoltReader): readonly IStoreLease[] {
+  const decode = decoderOf("Lease");
+  return Array.from(file.bucket("lease"), ([key, bytes]) => {
+    const { id, ttl } = decode(bytes);
+    ensure(String(id) === String(key.readBigInt64BE()) && Number(ttl) > 0, "a lease is damaged");
+    return { id: String(id), ttlSeconds: Math.min(Number(ttl), 2 ** 32 - 1) };
+  });
+}
+
+/** The users and roles, as the door keeps them. */
+function accountsIn(file: BoltReader) {
+  const [userIn, roleIn] = [decoderOf("User"), decoderOf("Role")];
+  const tableOf = <T>(bucket: string, convert: (bytes: Buffer) => T): Record<string, T> =>
+    Object.fromEntries(
+      Array.from(file.bucket(bucket), ([name, it]) => [String(name), convert(it)]),
+    );
+  const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");
+  const { authEnabled, authRevision } = tableOf("auth", (bytes) => bytes);
+  return {
+    enabled: authEnabled?.[0] === 1,
+    revision: Number(authRevision?.readBigUInt64BE() ?? 1),
+    secret: base64(randomBytes(32)),
+    users: tableOf("authUsers", (bytes) => {
+      const { password, roles, options } = userIn(bytes);
+      return { password: options?.noPassword === true ? "" : password || lostHash, roles };
+    }),
+    roles: tableOf("authRoles", (bytes) =>
+      roleIn(bytes).grants.map(({ type, key, end }) => {
+        return { permType: type, key: base64(key), range_end: base64(end) };
+      }),
+    ),
+  };
+}
+
+/** Adds the root, and the containers that a put would create. The loop visits those too. */
+function addParents(nodes: Map<string, ContentNode>): void {
+  nodes.set("/", { ...nodeAt("/", noData, 0), mode: CreateMode.PERSISTENT });
+  for (const { path, stat } of nodes.values()) {
+    if (path === "/") continue;
+    const above = parentOf(path);
+    const parent = nodes.get(above) ?? {
+      ...nodeAt(above, noData, stat.czxid),
+      mode: CreateMode.CONTAINER,
+    };
+    const count = parent.nextSequence + 1;
+    nodes.set(above, { ...parent, nextSequence: count, stat: { ...parent.stat, cversion: count } });
+  }
+}
+
+/** etcd keeps no times. */
+function nodeAt(path: string, data: Uint8Array, revision: number): ContentNode {
+  const zxids = { czxid: revision, mzxid: revision, pzxid: revision };
+  const stat = { ...zxids, ctimeMs: 0, mtimeMs: 0, version: 0, cversion: 0, aversion: 0 };
+  return {
+    path,
+    data,
+    stat,
+    mode: modeOf(data),
+    isNull: false,
+    ttlMs: 0,
+    access: undefined,
+    nextSequence: 0,
+    lease: "",
+  };
+}
+
+function modeOf(data: Uint8Array): ContentNode["mode"] {
+  return data.byteLength === 0 ? CreateMode.VALUE : CreateMode.PERSISTENT;
+}
