@@ -2,7 +2,7 @@ import { version } from "@meridian/server/version";
 import { Command } from "commander";
 
 import { addBackendsCommands } from "./command/backends.ts";
-import { addBackupCommands } from "./command/backup.ts";
+import { addBackupCommands } from "./command/backups/backup.ts";
 import { addBenchCommands } from "./command/bench.ts";
 import { addChaosCommands } from "./command/chaos.ts";
 import { addCompletionCommands } from "./command/completion.ts";

@@ -3,13 +3,17 @@ import { type Meridian, MeridianError } from "@meridian/client";
 import {
   accessPath,
   accountsName,
+  compactionMark,
+  isWithin,
   nameOf,
+  parseQuotas,
+  type Quota,
   quotasPath,
   regionsPath,
   revocationsPath,
   storesPath,
 } from "@meridian/tree";
-import type { Unrestored } from "./restore-table.ts";
+import { storeRoots, type Unrestored } from "./restore-table.ts";
 
 /** The nodes with access rules or fencing tokens that a restore leaves alone. */
 interface KeptRules {
@@ -22,8 +26,8 @@ interface KeptRules {
 /**
  * Finds the access rules, of the platform or of an etcd store, that a restore would replace. Older
  * rules may grant what has since been revoked, so they return only if `named` is their own path.
- * The same holds for the token of a `FencedNode`, which would admit a former holder, and for the
- * table of stores, which would give a port to its former store.
+ * The same holds for the token of a `FencedNode`, which would admit a former holder. The table
+ * of stores never returns.
  */
 export async function keptRules(
   meridian: Meridian,
@@ -45,13 +49,38 @@ export async function keptRules(
       if (error.code !== "NO_NODE") refused.push({ path, reason: error.message });
     }
   }
-  return { kept: withQuotas(kept, nodes), refused };
+  return { kept, refused };
 }
 
-/** A store that is newer than the backup would otherwise lose its quota. */
-function withQuotas(kept: readonly string[], nodes: readonly NodeRecord[]): readonly string[] {
-  const isKept = kept.includes(storesPath) && nodes.some(({ path }) => path === quotasPath);
-  return isKept ? [...kept, quotasPath] : kept;
+/** Whether a node holds an index of a log, which may mean another revision now. */
+export function isBookkeeping({ path }: NodeRecord): boolean {
+  return [compactionMark, `${compactionMark}-at`].includes(nameOf(path));
+}
+
+/** Gives the backup's table of quotas the present ones of all stores, whose settings stay. */
+export async function withStoreQuotas(
+  meridian: Meridian,
+  nodes: readonly NodeRecord[],
+): Promise<readonly NodeRecord[]> {
+  const table = nodes.find(({ path }) => path === quotasPath);
+  const roots = table === undefined ? [] : await storeRoots(meridian);
+  if (table === undefined || roots.length === 0) return nodes;
+  const isOfStore = ({ path }: Quota): boolean => roots.some((root) => isWithin(path, root));
+  const { text } = await meridian.get(quotasPath, { consistency: "strict" });
+  const saved = Buffer.from(table.data ?? "", "base64").toString();
+  if (saved === text) return nodes;
+  const quotas = [
+    ...quotasIn(saved).filter((it) => !isOfStore(it)),
+    ...quotasIn(text).filter(isOfStore),
+  ];
+  const data = Buffer.from(JSON.stringify(quotas)).toString("base64");
+  return nodes.map((node) => (node === table ? { ...node, data } : node));
+}
+
+function quotasIn(text: string): readonly Quota[] {
+  const quotas = parseQuotas(text);
+  if (typeof quotas !== "string") return quotas;
+  throw new MeridianError("UNSUPPORTED", `${quotasPath}: ${quotas}`);
 }
 
 /** Names the lists that no restore replaces, unless they are known to equal the backup's. */

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 
 import type { RestoreResult } from "@meridian/backup";
 import { type Meridian, MeridianError, type ZoneSettings } from "@meridian/client";
-import { type StoreRecord, storesPath } from "@meridian/tree";
+import { isWithin, type StoreRecord, storesPath } from "@meridian/tree";
 import { entriesOf, fenceOf, moveKeys, type Zone, zonesPath, ZoneTable } from "@meridian/zones";
 
 /** What differs from the backup and stays so, whatever path the operator names. */
@@ -24,6 +24,8 @@ export async function restoreTable(
   const before: Zones = entriesOf(found.text);
   // The first table of a new platform is no operator's choice.
   const saved = found.stat.version === 0 ? backup : backup.map((it) => keepingOrder(it, before));
+  const roots = await storeRoots(meridian);
+  const isOfStore = ({ prefix }: ZoneSettings): boolean => roots.some((it) => isWithin(prefix, it));
   const refused = new Map<string, string>();
   const refuse = (path: string) => (error: unknown) => {
     if (!(error instanceof MeridianError) || error.code === "GLOBAL_UNAVAILABLE") throw error;
@@ -35,14 +37,14 @@ export async function restoreTable(
       .put(zone.prefix, { home: "", ...policyOf(zone) })
       .catch(refuse(zone.prefix));
   };
-  const missing = saved.filter((zone) => isMissing(zone, before, saved));
+  const missing = saved.filter((zone) => !isOfStore(zone) && isMissing(zone, before, saved));
   for (const zone of missing.toSorted((a, b) => a.prefix.length - b.prefix.length)) await put(zone);
   // The data that was in an outer zone's way may belong to an inner zone now.
   for (const zone of missing.filter(({ prefix }) => refused.has(prefix))) await put(zone);
 
   const { text, stat } = await meridian.get(zonesPath, { consistency: "strict" });
   const present: Zones = entriesOf(text);
-  const table = withPolicies(present, saved, await storeRoots(meridian));
+  const table = withPolicies(present, saved, isOfStore);
   if (!isDeepStrictEqual(table, present)) {
     const { version } = stat;
     await meridian.set(zonesPath, JSON.stringify(table), { version }).catch(refuse(zonesPath));
@@ -76,10 +78,10 @@ function differences(table: Zones, backup: Zones): Unrestored["unrestored"] {
 }
 
 /** The roots of the present stores, each of which needs its zone. */
-async function storeRoots(meridian: Meridian): Promise<readonly string[]> {
+export async function storeRoots(meridian: Meridian): Promise<readonly string[]> {
   if (!(await meridian.exists(storesPath)).exists) return [];
   const stores = JSON.parse((await meridian.get(storesPath)).text) as readonly StoreRecord[];
-  return stores.map(({ root }) => root);
+  return stores.flatMap(({ root, state }) => (state === "deleted" ? [] : root));
 }
 
 /** Returns the present zone in place of a saved one that orders its writes less widely. */
@@ -107,15 +109,20 @@ function isMissing(saved: ZoneSettings, present: Zones, table: Zones): boolean {
   return !(isTemplate && hasHistory(above) && hasHistory(saved));
 }
 
-/** Returns the table that is closest to the saved one, with the present owners and moves. */
-function withPolicies(present: Zones, saved: Zones, stores: readonly string[]): Zones {
+/** Returns the table closest to the saved one, with the present owners, moves and stores. */
+function withPolicies(
+  present: Zones,
+  saved: Zones,
+  isOfStore: (zone: ZoneSettings) => boolean,
+): Zones {
   return present.flatMap((zone) => {
+    if (isOfStore(zone)) return zone;
     const old = saved.find(({ prefix }) => prefix === zone.prefix);
     if (old === undefined) {
       const others = present.filter((other) => other !== zone);
       const above = zoneAt(others, zone.prefix);
       const isPlain = !hasMoves(zone) && fenceOf(zone) <= fenceOf(above) && !weakens(zone, above);
-      return isPlain && isOwnedAlike(zone, above) && !stores.includes(zone.prefix) ? [] : zone;
+      return isPlain && isOwnedAlike(zone, above) ? [] : zone;
     }
     if (zone.moving !== undefined || !isOwnedAlike(zone, old) || weakens(zone, old)) return zone;
     const moves = Object.fromEntries(Object.entries(zone).filter(([key]) => isMoveKey(key)));

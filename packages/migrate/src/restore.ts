@@ -4,9 +4,18 @@ import { hasCode } from "@meridian/input";
 
 import { forEachInFlight } from "./in-flight.ts";
 import { atPresentHomes } from "./restore-homes.ts";
-import { keptLists, keptRules } from "./restore-rules.ts";
+import { isBookkeeping, keptLists, keptRules, withStoreQuotas } from "./restore-rules.ts";
 import type { Unrestored } from "./restore-table.ts";
 import { restoreZones } from "./restore-zones.ts";
+
+export {
+  anotherStore,
+  isSameStore,
+  type RestoredStore,
+  StoreRestores,
+  visibleStores,
+} from "./restore-stores.ts";
+export { refuseWiderResidency } from "./restore-zones.ts";
 
 /** The client methods needed to set access control lists. */
 type GuardingClient = Pick<Meridian, "exists" | "session">;
@@ -50,7 +59,8 @@ interface ChosenNodes {
 
 /**
  * Writes a backup's nodes to a running platform, each under its original zone. `kept` lists the
- * access rules and fencing tokens that have changed since the backup, and stay.
+ * access rules and fencing tokens that have changed since the backup, and stay. The caller leaves
+ * out the nodes that `StoreRestores` claims.
  */
 export async function restoreBackup(
   meridian: Meridian,
@@ -62,12 +72,16 @@ export async function restoreBackup(
   const zones = await restoreZones(meridian, homes.nodes, table);
   const { kept, refused } = await keptRules(meridian, zones.nodes, path);
   const left = new Set([...kept, ...refused.map((it) => it.path)]);
-  const others = zones.nodes.filter((node) => !left.has(node.path));
+  const data = zones.nodes.filter((node) => !isBookkeeping(node));
+  const others = await withStoreQuotas(
+    meridian,
+    data.filter((node) => !left.has(node.path)),
+  );
   const rest = await restoreGuarded(meridian, others, onProgress, { gaps, roots: zones.roots });
   return {
     ...rest,
     changed: zones.changed + rest.changed,
-    unchanged: zones.unchanged + rest.unchanged,
+    unchanged: zones.unchanged + rest.unchanged + zones.nodes.length - data.length,
     refused: [...homes.refused, ...zones.refused, ...refused, ...rest.refused],
     kept,
     unrestored: [...zones.unrestored, ...homes.unrestored, ...(await keptLists(meridian, others))],

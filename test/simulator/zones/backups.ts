@@ -163,7 +163,8 @@ function valuesOf(nodes: readonly NodeRecord[]): ReadonlyMap<string, string> {
   return new Map(all.filter(([, value]) => value.startsWith("mark:")));
 }
 
-function memoryStore(): BackupStore {
+/** A backup location in memory. */
+export function memoryStore(): BackupStore {
   const files = new Map<string, Buffer>();
   return {
     location: "memory",

@@ -4,6 +4,7 @@ import { draftRequest, FencedNode, StaleTokenError } from "@meridian/client";
 import { restoreBackup } from "@meridian/migrate/restore";
 import { Change, CreateMode } from "@meridian/wire";
 import { expect, test } from "vitest";
+import { storeStage } from "../store-life/store-stage.ts";
 import { b, staged } from "./staged.ts";
 
 async function restoring() {
@@ -115,10 +116,23 @@ test("a restore puts no protected value into a parent that was opened to anyone"
   expect((await done(client.get("/z/key"))).text).toBe("open");
 });
 
-test("a restore that keeps the stores keeps their quotas", async () => {
+test("a restore keeps the stores, with their quotas and zones", async () => {
+  const { client, done, create, set, list } = await storeStage();
+  await create("s", { home: "global" });
+  const table = {
+    path: "/meridian/zones",
+    data: btoa((await done(client.get("/meridian/zones"))).text),
+  };
+  await set("s", { quotaBytes: 9_000, strictReads: "local" });
+  const quotas = { path: "/meridian/quotas", data: btoa('[{"path":"/z","nodesMax":7}]') };
+  const nodes = [table, quotas, { path: "/meridian/stores", data: btoa("[]") }];
+  expect((await done(restoreBackup(client, { nodes, table }, () => {}, 1))).refused).toEqual([]);
+  expect(await list()).toMatchObject([{ name: "s", quotaBytes: 9_000, strictReads: "local" }]);
+  expect((await done(client.get(quotas.path))).text).toContain('"nodesMax":7');
+});
+
+test("a restore leaves the compaction of an etcd door alone", async () => {
   const { client, done, restore } = await restoring();
-  const paths = ["/meridian/stores", "/meridian/quotas"];
-  await done(client.create(paths[0]!, "[]"));
-  const { kept } = await restore(...paths.map((path) => ({ path, data: btoa("[ ]") })));
-  expect(kept).toEqual(paths);
+  await restore({ path: "/z/%!compacted", data: btoa("9000") });
+  expect((await done(client.exists("/z/%!compacted"))).exists).toBe(false);
 });

@@ -5,13 +5,11 @@ import type { BackupStore, Damage, Manifest } from "@meridian/backup";
 import { counted, diagnose, syncDirectory } from "@meridian/input";
 
 import type { Output } from "../command/options.ts";
-import type { DataOptions } from "../data/options.ts";
-import { withMeridian } from "../data/session.ts";
-import { CommandError, usageError } from "../failure/command-error.ts";
+import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { backupsIn, findBackup, momentOf, openLocation, regionMark } from "./source.ts";
+import { backupsIn, findBackup, openLocation, regionMark } from "./source.ts";
 
 /** Options that select a backup store. */
 export interface StoreChoice {
@@ -22,16 +20,6 @@ export interface StoreChoice {
   /** Time limit for a response of the store, in milliseconds. */
   readonly timeout?: number;
   readonly output: Output;
-}
-
-/** Options for `backup restore`. */
-export interface RestoreChoice extends DataOptions {
-  readonly to: string;
-  /** File with the backup encryption key. */
-  readonly key?: string;
-  readonly at?: string;
-  readonly path?: string;
-  readonly partial?: true;
 }
 
 /** `meridian backup key`: writes a new key to a file that only its owner can read. */
@@ -99,56 +87,11 @@ export async function verify(id: string | undefined, choice: StoreChoice): Promi
   return isSound ? exitCodes.ok : exitCodes.partial;
 }
 
-/** `meridian backup restore`: writes the contents of a backup to a running platform. */
-export async function restore(id: string | undefined, choice: RestoreChoice): Promise<ExitCode> {
-  const { lackInWords, lacksOf, stateAt, subtreeOf } = await import("@meridian/backup");
-  const store = await openLocation(choice.to, choice.key, { silenceMs: choice.timeout });
-  const moment = momentOf(choice.at);
-  const manifest = await findBackup(store, id, moment);
-  const { nodes, damages, atMs } = await stateAt(store, manifest, moment);
-  const isSound = damages.length === 0 && manifest.isWhole;
-  if (!isSound && choice.partial !== true) {
-    const why =
-      damages.length === 0 ? "its snapshot was interrupted" : damages.map(inWords).join("; ");
-    const message =
-      `${manifest.id} is incomplete: ${why}; ` + "use --partial to restore what is readable";
-    throw new CommandError(exitCodes.partial, "CORRUPT", message);
-  }
-  const { path = "/" } = choice;
-  const { chosen, lacks } = subtreeOf(nodes, await lacksOf(store, manifest), path, atMs);
-  for (const lack of lacks) note(`${manifest.id} lacks ${lackInWords(lack, manifest.region)}`);
-  noteLeaderless(manifest);
-  if (chosen.length === 0) throw usageError(`${manifest.id} contains no nodes at or below ${path}`);
-  const result = await withMeridian(choice, async (meridian) => {
-    const onProgress = (done: number): void => note(`${done} of ${chosen.length} nodes`);
-    const [{ restoreBackup }, { zonesPath }] = await Promise.all([
-      import("@meridian/migrate/restore"),
-      import("@meridian/tree"),
-    ]);
-    const backup = { nodes: chosen, table: nodes.get(zonesPath), path };
-    return await restoreBackup(meridian, backup, onProgress, await countRestore(store, manifest));
-  });
-  result.kept.forEach(noteKept);
-  for (const left of result.unrestored) note(`${left.path}: ${left.reason}`);
-  const at = new Date(atMs).toISOString();
-  if (choice.output === "json") await printJson({ id: manifest.id, at, ...result, lacks });
-  else {
-    const { created, changed, unchanged, skipped } = result;
-    await print(
-      `as of ${at}: ${created} created, ${changed} changed, ` +
-        `${unchanged} unchanged, ${skipped} ephemeral skipped\n`,
-    );
-    for (const refusal of result.refused) note(`${refusal.path}: ${refusal.reason}`);
-  }
-  const isAll = isSound && result.refused.length === 0 && lacks.length === 0;
-  return isAll ? exitCodes.ok : exitCodes.partial;
-}
-
 /**
  * Records this restore in the store. Returns the number of restores since the backup, including
  * this one.
  */
-async function countRestore(store: BackupStore, manifest: Manifest): Promise<number> {
+export async function countRestore(store: BackupStore, manifest: Manifest): Promise<number> {
   const { recordWriting, Restores } = await import("@meridian/backup");
   const earlier = new Restores(await store.list()).since(manifest);
   await recordWriting(store, Math.max(Date.now(), manifest.startedMs)).catch((error: unknown) => {
@@ -162,12 +105,6 @@ async function countRestore(store: BackupStore, manifest: Manifest): Promise<num
 export function noteLeaderless({ id, isLeaderless }: Manifest): void {
   if (isLeaderless !== true) return;
   note(`${id} was taken from a cluster without a leader and may lack the last acknowledged writes`);
-}
-
-function noteKept(kept: string): void {
-  const rules = /^\/meridian\/(stores|quotas)$/.exec(kept)?.[1] ?? "access rules";
-  const [what, it] = kept.endsWith("/token") ? ["fencing token", "it"] : [rules, "them"];
-  note(`kept the present ${what} in ${kept}: to replace ${it}, restore with that --path`);
 }
 
 function inWords({ file, reason }: Damage): string {

@@ -206,6 +206,7 @@ async function createOne(
       incarnations: Object.fromEntries(
         Object.values(clusters).map(({ name, incarnation }) => [name, incarnation]),
       ),
+      findStores: path === "/" ? undefined : () => storesBelow(meridian, path),
       follow,
       renewMs,
       signal,
@@ -270,4 +271,13 @@ function isComplete({ manifest, lacks }: Made): boolean {
 
 function madeJson({ manifest, lacks }: Made): object {
   return { ...jsonOf(manifest), lacks, leftOut: lacks.map(({ path }) => path) };
+}
+
+async function storesBelow(meridian: Meridian, path: string): Promise<Manifest["stores"]> {
+  const { visibleStores } = await import("@meridian/migrate/restore");
+  const stores = await visibleStores(meridian).catch((error: unknown) => {
+    note(`the backup will not name its stores: ${failureOf(error).message}`);
+    return undefined;
+  });
+  return stores?.filter(({ root }) => `${root}/`.startsWith(`${path}/`));
 }

@@ -4,6 +4,7 @@ import type { DataOptions } from "../data/options.ts";
 import type { CreateOptions, ListOptions } from "../fleet/stores.ts";
 import type { SettingFlags } from "../fleet/store-settings.ts";
 import type { MoveFlags } from "../fleet/zone-move.ts";
+import { addStoreRestore, withSources } from "./backups/store-restore.ts";
 import { dataCommand } from "./data-command.ts";
 import { duration, wholeNumber } from "./options.ts";
 import { sizeFrom } from "./quota.ts";
@@ -20,20 +21,24 @@ export function addStoreCommands(program: Command): void {
     [
       "store create payments --protocol etcd --home europe --quota 2GiB",
       "store create kafka --protocol zookeeper --port 23800",
+      "store create staging --from-store payments",
+      "store create legacy --from-snapshot etcd.db",
     ],
   )
     .addOption(
-      new Option("--protocol <name>", "what its clients speak")
-        .choices(["etcd", "zookeeper"])
-        .makeOptionMandatory(),
+      new Option("--protocol <name>", "what its clients speak; by default, as its source").choices([
+        "etcd",
+        "zookeeper",
+      ]),
     )
     .option("--home <cluster>", "a region, a group or `global`; by default, the root's owner")
     .option("--root <path>", "subtree that holds its data; by default, /stores/NAME")
     .option("--port <n>", "port of its doors; by default, an unused one", wholeNumber(1, 65_535));
-  withSettings(create).action(async (name: string, options: CreateOptions) => {
-    process.exitCode = await (await load()).create(name, options);
+  withSources(withSettings(create)).action(async (name: string, options: CreateOptions) => {
+    process.exitCode = await (await import("../fleet/store-restore.ts")).create(name, options);
   });
   addSet(store);
+  addStoreRestore(store);
   dataCommand(store, "ls", "list the stores", ["store ls", "store ls --all -o json"])
     .option("--all", "include removed stores whose data is kept")
     .action(async (options: ListOptions) => {

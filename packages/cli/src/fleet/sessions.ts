@@ -106,6 +106,15 @@ export async function end(
   return exitCodes.ok;
 }
 
+/** The timeouts of the open sessions and leases of all clusters that respond, by id. */
+export async function sessionTimeouts(
+  choice: SessionsChoice,
+): Promise<ReadonlyMap<number, number>> {
+  const { list } = await look({ ...choice, cluster: "" });
+  if (list.refusal !== undefined) throw list.refusal;
+  return new Map(list.sessions.map(({ session, timeoutMs }) => [session, timeoutMs]));
+}
+
 async function look(
   choice: SessionsChoice,
 ): Promise<{ readonly list: SessionList; readonly nodes: readonly NodeView[] }> {

@@ -16,7 +16,7 @@ import { move as moveZone, type MoveFlags } from "./zone-move.ts";
 
 /** Options for `store create`. */
 export interface CreateOptions extends DataOptions, SettingFlags {
-  readonly protocol: string;
+  readonly protocol?: string;
   readonly home?: string;
   readonly root?: string;
 }
@@ -189,20 +189,27 @@ async function find(name: string, options: DataOptions): Promise<IStore> {
   return stores[0] as IStore;
 }
 
-/** Calls the first voter that responds, preferring the caller's region. The call is sent once. */
+/** Calls a node, by default `nearestVoter`. The call is sent once. */
 export async function callStores(
   method: "stores" | "createStore" | "removeStore" | "setStore" | "restoreStore",
   request: object,
   options: PlatformChoice,
+  address?: string,
 ): Promise<object> {
+  const deadlineMs = options.timeout ?? timeoutMs.usual;
+  return await withChannel(address ?? (await nearestVoter(options)), (channel) =>
+    channel.admin(method, request, { deadlineMs }),
+  );
+}
+
+/** The address of the first voter that responds, preferring the caller's region. */
+export async function nearestVoter(options: PlatformChoice): Promise<string> {
   const [{ region }, { nodes }] = [findPlatform(options), await askTopology(options)];
   const voters = nodes
     .filter(({ role }) => role.endsWith("voter"))
     .toSorted((a, b) => Number(b.region === region) - Number(a.region === region));
-  const deadlineMs = options.timeout ?? timeoutMs.usual;
   const endpoints = voters.map((it) => it.addressFrom[region] ?? it.address);
-  const address = await firstResponding(endpoints);
-  return await withChannel(address, (channel) => channel.admin(method, request, { deadlineMs }));
+  return await firstResponding(endpoints);
 }
 
 /** Returns the first address if none responds, so that the call reports the cause. */
@@ -223,12 +230,14 @@ function connectionOf({ protocol, endpoints, hasTls, noClientCerts }: IStore): s
   return `etcdctl --endpoints ${endpoints.join()}${files}`;
 }
 
-function jsonOf({ facts, quotaBytes, ...store }: IStore): object {
+/** A store in JSON output. */
+export function jsonOf({ facts, quotaBytes, ...store }: IStore): object {
   const { owners: _, ...figures } = facts ?? { owners: [] };
   return { ...store, quotaBytes: quotaBytes || null, ...(facts && { facts: figures }) };
 }
 
-function tellFaults(stores: readonly IStore[]): ExitCode {
+/** Prints the faults of stores, and returns the exit code for them. */
+export function tellFaults(stores: readonly IStore[]): ExitCode {
   const faults = new Set(stores.flatMap((store) => store.faults));
   for (const fault of faults) note(fault);
   return faults.size === 0 ? exitCodes.ok : exitCodes.partial;

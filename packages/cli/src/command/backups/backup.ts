@@ -1,14 +1,15 @@
 import type { Command } from "commander";
 
-import type { RestoreChoice, StoreChoice } from "../backup/backup.ts";
-import type { CreateChoice } from "../backup/create.ts";
-import { dataCommand } from "./data-command.ts";
-import type { PruneChoice } from "../backup/prune.ts";
-import { duration, outputOption, timeoutOption, wholeNumber } from "./options.ts";
+import type { StoreChoice } from "../../backup/backup.ts";
+import type { CreateChoice } from "../../backup/create.ts";
+import { dataCommand } from "../data-command.ts";
+import type { PruneChoice } from "../../backup/prune.ts";
+import type { RestoreChoice } from "../../backup/restore.ts";
+import { duration, outputOption, timeoutOption, wholeNumber } from "../options.ts";
 
 const yearMs = 365 * 86_400_000;
 
-const load = () => import("../backup/backup.ts");
+const load = () => import("../../backup/backup.ts");
 
 /** Adds `backup …`, which backs up and restores a platform. */
 export function addBackupCommands(program: Command): void {
@@ -59,10 +60,11 @@ Examples:
     ]),
   )
     .option("--at <moment>", "time or log position to restore (default: the latest)")
-    .option("--path <path>", "restore only this subtree")
+    .option("--path <path>", "restore only this subtree; a store in it is replaced as a whole")
     .option("--partial", "restore the readable part of a damaged backup")
     .action(async (id: string | undefined, options: RestoreChoice) => {
-      process.exitCode = await (await load()).restore(id, options);
+      const { restore } = await import("../../backup/restore.ts");
+      process.exitCode = await restore(id, options);
     });
 }
 
@@ -86,7 +88,7 @@ function addCreateCommand(backup: Command): void {
       "with {region} in --to: context that holds each region's certificate",
     )
     .action(async (options: CreateChoice) => {
-      const { create } = await import("../backup/create.ts");
+      const { create } = await import("../../backup/create.ts");
       process.exitCode = await create(options);
     });
 }
@@ -117,7 +119,7 @@ Examples:
   $ meridian backup prune --to s3://backups/prod --older-than 30d --yes`,
     )
     .action(async (options: PruneChoice) => {
-      const { prune } = await import("../backup/prune.ts");
+      const { prune } = await import("../../backup/prune.ts");
       process.exitCode = await prune(options);
     });
 }

@@ -1,0 +1,134 @@
+import { contentOfStore, differenceOf, presentStores } from "@meridian/backup";
+import type { Meridian } from "@meridian/client";
+import { counted, escapeJson } from "@meridian/input";
+import { refuseWiderResidency } from "@meridian/migrate/restore";
+
+import { withMeridian } from "../data/session.ts";
+import { CommandError, usageError } from "../failure/command-error.ts";
+import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { note, print, printJson } from "../output/print.ts";
+import { differenceInWords, readingOptions, send } from "./store-sending.ts";
+import { hasSource, readSource, type Source, type SourceOptions } from "./store-source.ts";
+import {
+  create as createEmpty,
+  type CreateOptions,
+  jsonOf,
+  tellCreated,
+  tellFaults,
+  wishOf,
+} from "./stores.ts";
+
+/** The store that gets the content. */
+interface Target {
+  readonly name: string;
+  readonly root: string;
+  readonly protocol: string | undefined;
+  readonly quotaBytes: number | undefined;
+}
+
+const sources = "--from, --from-store or --from-snapshot";
+/** Number of keys of each kind that a dry run lists as text. */
+const listedMax = 20;
+
+/** `meridian store restore`: replaces a store's content with that of a source. */
+export async function restore(name: string, options: SourceOptions): Promise<ExitCode> {
+  if (!hasSource(options)) throw usageError(`name a source with ${sources}`);
+  return await withMeridian(options, async (meridian) => {
+    const present = await presentStores(meridian);
+    const target = present.find((it) => it.name === name);
+    if (target === undefined) {
+      const message = `there is no store ${name}: \`meridian store create\` takes the same source`;
+      throw new CommandError(exitCodes.noNode, "NO_NODE", message);
+    }
+    const source = await readSource(meridian, name, present, options);
+    await check(meridian, source, target);
+    if (options.dryRun)
+      return await tellPlan(
+        source,
+        await contentOfStore(meridian, name, readingOptions(options)),
+        options,
+      );
+    const store = await send(name, source, undefined, options);
+    const facts = factsOf(source);
+    if (options.output === "json") await printJson({ ...jsonOf(store), source: facts });
+    else await print(`store ${name} is restored${facts.at ? ` as of ${facts.at}` : ""}\n`);
+    return tellFaults([store]);
+  });
+}
+
+/** `meridian store create`: creates a store that is empty, or has the content of a source. */
+export async function create(
+  name: string,
+  options: CreateOptions & SourceOptions,
+): Promise<ExitCode> {
+  const { protocol, root = `/stores/${name}`, quota: quotaBytes, dryRun } = options;
+  if (!hasSource(options)) {
+    if (dryRun) throw usageError(`--dry-run requires ${sources}`);
+    if (protocol === undefined) throw usageError(`--protocol is required without ${sources}`);
+    return await createEmpty(name, options);
+  }
+  return await withMeridian(options, async (meridian) => {
+    const present = await presentStores(meridian);
+    const { state } = present.find((it) => it.name === name) ?? {};
+    if (state !== undefined) {
+      const next = state === "removed" ? `rm ${name} --delete-data` : "restore";
+      const message = `store ${name} exists, and is ${state}: see \`meridian store ${next}\``;
+      throw new CommandError(exitCodes.conflict, "NODE_EXISTS", message);
+    }
+    const source = await readSource(meridian, name, present, options);
+    await check(meridian, source, { name, root, protocol, quotaBytes });
+    if ((source.store?.allow ?? source.store?.ownTls) && !(options.allow ?? options.ownTls))
+      note(`unlike its source, store ${name} admits every certificate: see --allow`);
+    if (dryRun) return await tellPlan(source, undefined, options);
+    return await tellCreated(await send(name, source, wishOf(name, options), options), options);
+  });
+}
+
+/** Refuses content that does not suit its target, also in a dry run, and prints its warnings. */
+async function check(meridian: Meridian, source: Source, target: Target): Promise<void> {
+  const { name, root, protocol = source.protocol, quotaBytes } = target;
+  if (protocol !== source.protocol)
+    throw usageError(`store ${name} speaks ${protocol}, but its source speaks ${source.protocol}`);
+  const bytes = source.nodes.reduce(
+    (sum, { path, data }) => sum + root.length + path.length + data.byteLength,
+    -1,
+  );
+  if (quotaBytes && bytes > quotaBytes) {
+    const message =
+      `the content has ${bytes} bytes, and ` +
+      `store ${name} may have ${quotaBytes}: raise its --quota`;
+    throw new CommandError(exitCodes.failure, "QUOTA_EXCEEDED", message);
+  }
+  if (source.store) await refuseWiderResidency(meridian, source.store, root);
+  for (const warning of source.warnings) note(warning);
+}
+
+async function tellPlan(
+  source: Source,
+  now: Source | undefined,
+  { output }: SourceOptions,
+): Promise<ExitCode> {
+  const [difference, facts] = [differenceOf(source, now), factsOf(source)];
+  const ephemerals = now?.skipped ?? 0;
+  if (output === "json")
+    await printJson({ dryRun: true, source: facts, ...difference, ephemerals });
+  else {
+    const lines = (["created", "changed", "deleted"] as const).flatMap((kind) => {
+      const [keys, more] = [
+        difference[kind].slice(0, listedMax),
+        difference[kind].length - listedMax,
+      ];
+      const shown = keys.map((key) => `${kind}  ${escapeJson(JSON.stringify(key)).slice(1, -1)}\n`);
+      return more > 0 ? [...shown, `${kind}  and ${more} more; -o json lists all\n`] : shown;
+    });
+    const ended = ephemerals > 0 ? `; ${counted(ephemerals, "ephemeral znode")} deleted` : "";
+    const head = `dry run${facts.at ? `, as of ${facts.at}` : ""}`;
+    await print(`${lines.join("")}${head}: ${differenceInWords(difference)}${ended}\n`);
+  }
+  return exitCodes.ok;
+}
+
+function factsOf({ store, backup, atMs, leases, skipped, warnings }: Source) {
+  const at = atMs === undefined ? undefined : new Date(atMs).toISOString();
+  return { store: store?.name, backup, at, leases: leases.length, skipped, warnings };
+}

@@ -1,0 +1,83 @@
+import { randomUUID } from "node:crypto";
+import { setTimeout as pause } from "node:timers/promises";
+
+import { sendContent, type SendingOptions } from "@meridian/admin";
+import type { Content, ContentOptions, Difference } from "@meridian/backup";
+import { counted } from "@meridian/input";
+import type { IRestoreStoreResponse, IStore } from "@meridian/wire";
+
+import type { DataOptions } from "../data/options.ts";
+import { CommandError } from "../failure/command-error.ts";
+import { exitCodes } from "../failure/exit-code.ts";
+import { note } from "../output/print.ts";
+import { sessionTimeouts } from "./sessions.ts";
+import { callStores, nearestVoter } from "./stores.ts";
+
+const progressMs = 2_000;
+const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+
+/** Makes content that of a store, and reports progress. A signal cancels it until the switch. */
+export async function send(
+  name: string,
+  content: Content,
+  create: SendingOptions["create"],
+  options: DataOptions,
+): Promise<IStore> {
+  const interrupted = new AbortController();
+  let outcome = create ? `store ${name} is not created` : `store ${name} is unchanged`;
+  const interrupt = (): void =>
+    interrupted.abort(
+      new CommandError(exitCodes.failure, "INTERRUPTED", `interrupted: ${outcome}`),
+    );
+  let address: string | undefined;
+  const call: SendingOptions["call"] = async (request) => {
+    if (request.commit)
+      outcome = "the servers finish a switch that has begun; see `meridian store ls`";
+    const asked = address ?? (await nearestVoter(options));
+    address = undefined;
+    const response = await callStores("restoreStore", request, options, asked);
+    address = asked;
+    return response as IRestoreStoreResponse;
+  };
+  let toldMs = -Infinity;
+  const onProgress: SendingOptions["onProgress"] = (phase, done) => {
+    if (performance.now() - toldMs < progressMs) return;
+    toldMs = performance.now();
+    note(`store ${name}: ${phase}, ${Math.floor((100 * done) / content.nodes.length)}%`);
+  };
+  for (const signal of signals) process.once(signal, interrupt);
+  try {
+    const { signal } = interrupted;
+    return await sendContent(content, {
+      name,
+      create,
+      id: randomUUID(),
+      call,
+      pause,
+      signal,
+      onProgress,
+    });
+  } finally {
+    for (const signal of signals) process.off(signal, interrupt);
+  }
+}
+
+/** What the readers of a store's content need of the command. */
+export function readingOptions(
+  options: DataOptions,
+): ContentOptions & { readonly silenceMsMax: number | undefined } {
+  return { findTimeouts: () => sessionTimeouts(options), silenceMsMax: options.timeout };
+}
+
+/** Counts what a restore does. */
+export function differenceInWords(difference: Difference): string {
+  const { created, changed, deleted, unchanged, leasesGranted, leasesRevoked } = difference;
+  const parts = [
+    `${created.length} created, ${changed.length} changed, ` +
+      `${deleted.length} deleted, ${unchanged} unchanged`,
+    leasesGranted > 0 && `${counted(leasesGranted, "lease")} granted`,
+    leasesRevoked > 0 && `${counted(leasesRevoked, "lease")} revoked`,
+    difference.changesUsers && "users and roles replaced",
+  ];
+  return parts.filter(Boolean).join("; ");
+}

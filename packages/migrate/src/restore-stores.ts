@@ -1,0 +1,165 @@
+import type {
+  BackupMoment,
+  Content,
+  ContentOptions,
+  Difference,
+  KnownStore,
+  RestoreResult,
+} from "@meridian/backup";
+import { type Meridian, MeridianError } from "@meridian/client";
+import { hasCode, InputError, OperatorError } from "@meridian/input";
+import { isWithin, parentOf } from "@meridian/tree";
+import type { Unrestored } from "./restore-table.ts";
+import { refuseWiderResidency } from "./restore-zones.ts";
+
+/** What `backup restore` did to one store. */
+export interface RestoredStore {
+  readonly name: string;
+  readonly outcome: "created" | "restored" | "unchanged";
+  readonly difference: Difference;
+  readonly skipped: number;
+  readonly warnings: readonly string[];
+}
+
+/** The dependencies of `StoreRestores.run`. */
+interface RunOptions extends ContentOptions {
+  /** Number of restores since the backup, including this one. */
+  readonly margins: number;
+  /** Makes content that of a store. With `create`, the store is new. */
+  readonly send: (name: string, content: Content, create?: KnownStore) => Promise<unknown>;
+}
+
+interface RestoredStores extends Unrestored, Pick<RestoreResult, "refused"> {
+  readonly stores: readonly RestoredStore[];
+}
+
+const seeHelp = "; see `meridian store restore --help`";
+
+/** The stores at or below a path of a backup. Each is restored as a whole, or not at all. */
+export class StoreRestores {
+  readonly #backup: BackupMoment;
+  /** If the backup does not name its stores, its data counts as that of the present ones. */
+  readonly #saved: readonly KnownStore[];
+  readonly #byRoot: ReadonlyMap<string, KnownStore>;
+  /** The stores below whose roots the backup has nodes. */
+  readonly #met = new Set<KnownStore>();
+
+  constructor(backup: BackupMoment, present: readonly KnownStore[], path: string) {
+    const isChosen = ({ root }: KnownStore): boolean =>
+      isWithin(root, path) && isWithin(root, backup.manifest.path);
+    this.#backup = backup;
+    this.#saved = backup.stores?.filter(isChosen) ?? [];
+    this.#byRoot = new Map(
+      [...present.filter(isChosen), ...this.#saved].map((it) => [it.root, it]),
+    );
+  }
+
+  get isEmpty(): boolean {
+    return this.#saved.length + this.#met.size === 0;
+  }
+
+  /** Whether a path of the backup is a store's, and so no plain write. Call it before `run`. */
+  claims(path: string): boolean {
+    for (let root = path; root !== "/" && this.#byRoot.size > 0; root = parentOf(root)) {
+      const store = this.#byRoot.get(root);
+      if (store === undefined) continue;
+      if (root !== path) this.#met.add(store);
+      return true;
+    }
+    return false;
+  }
+
+  /** Restores the stores in turn. A store that fails does not stop the others. */
+  async run(meridian: Meridian, options: RunOptions): Promise<RestoredStores> {
+    const stores: RestoredStore[] = [];
+    const [refused, unrestored]: [
+      { path: string; reason: string }[],
+      { path: string; reason: string }[],
+    ] = [[], []];
+    for (const store of new Set([...this.#saved, ...this.#met])) {
+      const { name, root: path, state } = store;
+      try {
+        if (state === "serving" || state === "restoring" || !this.#saved.includes(store))
+          stores.push(await this.#restore(meridian, store, options));
+        else unrestored.push({ path, reason: `left out store ${name}, then ${state}${seeHelp}` });
+      } catch (error) {
+        if (!(error instanceof MeridianError || error instanceof OperatorError)) throw error;
+        const advice = error.message.includes("`meridian store") ? "" : seeHelp;
+        refused.push({ path, reason: error.message + advice });
+      }
+    }
+    return { stores, refused, unrestored };
+  }
+
+  async #restore(
+    meridian: Meridian,
+    saved: KnownStore,
+    options: RunOptions,
+  ): Promise<RestoredStore> {
+    const { contentOfStore, differenceOf, presentStores } = await import("@meridian/backup");
+    const { name, root } = saved;
+    const present = (await presentStores(meridian)).find((it) => it.name === name);
+    refuseRemoved(present);
+    const margins = present && isSameStore(saved, present) ? 0 : options.margins;
+    const content = await this.#backup.contentOf(saved, { ...options, margins });
+    if (this.#backup.stores !== undefined && !this.#saved.includes(saved)) throw anotherStore(name);
+    const difference = differenceOf(
+      content,
+      present && (await contentOfStore(meridian, name, options)),
+    );
+    if (present && !mayReplace(saved, present, difference)) throw anotherStore(name);
+    await refuseWiderResidency(meridian, saved, present?.root ?? root);
+    const told = { name, difference, skipped: content.skipped, warnings: content.warnings };
+    // A switch would end the store's sessions and watches for nothing.
+    if (margins === 0 && isNothing(difference)) return { ...told, outcome: "unchanged" };
+    await options.send(name, content, present ? undefined : saved);
+    return { ...told, outcome: present ? "restored" : "created" };
+  }
+}
+
+/** The stores that the caller's region knows. A caller that may not list them can restore none. */
+export async function visibleStores(
+  meridian: Meridian,
+): Promise<readonly KnownStore[] | undefined> {
+  const { presentStores } = await import("@meridian/backup");
+  return await presentStores(meridian, "eventual").catch((error: unknown) => {
+    if (!hasCode(error, "PERMISSION_DENIED")) throw error;
+    return undefined;
+  });
+}
+
+/** Whether two records are of one store, and not only of one name. */
+export function isSameStore(one: KnownStore, other: KnownStore): boolean {
+  return one.id === other.id && one.platform === other.platform;
+}
+
+/** The refusal to give a store the data of a namesake, which may be another team's. */
+export function anotherStore(name: string): InputError {
+  return new InputError(
+    `the backup's data is not that of the present store ${name}, but of an earlier one: ` +
+      "to replace all that the store has, run " +
+      `\`meridian store restore ${name} --from LOCATION --from-store ${name}\``,
+  );
+}
+
+function refuseRemoved(store: KnownStore | undefined): void {
+  if (store?.state !== "removed") return;
+  const { name, protocol, root } = store;
+  const command = `meridian store create ${name} --protocol ${protocol} --root ${root}`;
+  throw new InputError(`store ${name} is removed: run \`${command}\` first`);
+}
+
+/** A new platform creates the stores of its fleet file empty, before any restore. */
+function mayReplace(
+  saved: KnownStore,
+  present: KnownStore,
+  { changed, deleted }: Difference,
+): boolean {
+  if (saved.platform === present.platform) return saved.id === present.id;
+  return changed.length + deleted.length === 0;
+}
+
+function isNothing({ created, changed, deleted, ...others }: Difference): boolean {
+  const leases = others.leasesGranted + others.leasesRevoked;
+  return created.length + changed.length + deleted.length + leases === 0 && !others.changesUsers;
+}
