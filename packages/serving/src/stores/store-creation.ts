@@ -39,7 +39,7 @@ export function creation(around: Surroundings, wish: IStore, restore?: Restore):
   if (fault !== undefined) throw refused(fault);
   const hadZone = tree.ownership(root).zone.prefix === root;
   const hasPast = tree.stat(root) !== undefined || table.some((it) => overlap(it.root, root));
-  const begun = { quotaBytes, hadZone, hasPast, revives };
+  const begun = { quotaBytes, hadZone, hasPast, revives, isPortChosen: wish.port === 0 && !isFree };
   const record = { ...store, creation: begun, restore, restored: revives?.restored };
   return {
     ...withRecords(tree, revives?.id ?? id, record),

@@ -28,3 +28,22 @@ export function choosePort(
   const reuse = old ? `, or use --port ${old.port} once no program of ${old.name} dials it` : "";
   throw refused(`all ports for stores are taken (${all}): widen \`doors.ports\`${reuse}`);
 }
+
+/**
+ * Another unused port on the same nodes, for a chosen one that another program holds. The steps
+ * double, so that a creation fails soon if two nodes share a host and thus every port.
+ */
+export function portAfter(
+  busy: number,
+  table: readonly StoreRecord[],
+  nodes: readonly NodeDoors[],
+): number | undefined {
+  const ranges = nodes.flatMap(({ doors }) => (doors && allows(doors, busy) ? doors : []));
+  if (ranges.length === 0) return undefined;
+  const first = Math.max(...ranges.map((it) => it.firstPort));
+  const length = Math.min(...ranges.map((it) => it.lastPort)) - first + 1;
+  const used = new Set(table.map(({ port }) => port));
+  const unused = Array.from({ length }, (_, at) => first + at).filter((port) => !used.has(port));
+  const later = unused.filter((port) => port > busy);
+  return later[unused.length - later.length] ?? later.at(-1);
+}

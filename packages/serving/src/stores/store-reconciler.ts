@@ -12,6 +12,7 @@ import { type TableEdit, theNode } from "../platform/tables.ts";
 import { DoorsAsked } from "./node-doors.ts";
 import { remainsOf, undone, unrestored, withQuota, withRecords, withZone } from "./store-edits.ts";
 import { askHome, measureStore } from "./store-messages.ts";
+import { portAfter } from "./store-ports.ts";
 import { formerPort } from "./store-settings.ts";
 
 /** How long a restore may get no content before it is cancelled. */
@@ -98,7 +99,14 @@ export class StoreReconciler {
 
   async #open(record: StoreRecord, attempt: Attempt): Promise<void> {
     const { root, port, creation: { quotaBytes = 0, revives } = {} } = record;
-    const refusals = await new DoorsAsked(this.#context).refusalsOf(record);
+    const asked = new DoorsAsked(this.#context);
+    const refusals = await asked.refusalsOf(record);
+    if (record.creation?.isPortChosen && refusals.some((it) => it.endsWith("is in use"))) {
+      const nodes = await asked.all();
+      const other = portAfter(port, this.#context.member.tree.stores.table, nodes);
+      const version = (record.version ?? 0) + 1;
+      if (other) return await this.#write(attempt, { ...record, port: other, version });
+    }
     const undo = (cause: string) => this.#write(attempt, undone(record, cause));
     if (refusals.length > 0) return await undo(`a door did not open: ${refusals.join("; ")}`);
     const next = { ...record, state: "serving", creation: undefined } as const;

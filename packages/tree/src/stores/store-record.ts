@@ -44,6 +44,8 @@ export interface Creation {
   readonly hadZone: boolean;
   /** Whether the root's history may have keys that the new store must not show. */
   readonly hasPast: boolean;
+  /** Whether the servers chose the port, and may choose another. */
+  readonly isPortChosen?: boolean | undefined;
   /** What the home has found at the root; undefined until it has looked. */
   readonly found?: "nothing" | "data" | undefined;
   /** The removed store whose data this one takes. */
