@@ -254,6 +254,7 @@ test("plain calls and the command read the roots of other zones, or name them", 
   const list = await platform.run("ls", path, "--with-data");
   expect(list.stdout).toContain('open "own"');
   expect(list.stderr).toContain("cannot read closed: RESIDENCY_DENIED");
+  expect(list.code).toBe(8);
   const stream = await platform.run("changes", "--prefix", path, "--from", "start", "--once");
   expect(stream.stderr).toContain(`the stream omits ${path}/closed`);
 });

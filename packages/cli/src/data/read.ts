@@ -57,7 +57,7 @@ export async function stat(path: string, options: ReadOptions): Promise<ExitCode
 
 /**
  * `meridian ls`: lists children, optionally paginated, or all descendants. With stats, the output
- * is a table.
+ * is a table. Exits with code 8 if a part could not be read.
  */
 export async function ls(path: string, options: ListOptions): Promise<ExitCode> {
   const { stats: withStats = false, withData = false, limit, after: startAfter, output } = options;
@@ -97,7 +97,8 @@ export async function ls(path: string, options: ListOptions): Promise<ExitCode> 
       });
       await print(lines.join(""));
     } else await print(list.names.map((name) => line`${name}\n`).join(""));
-    return isPartial ? exitCodes.partial : exitCodes.ok;
+    const hasGaps = isPartial || list.children.some(({ withheld }) => withheld !== undefined);
+    return hasGaps ? exitCodes.partial : exitCodes.ok;
   });
 }
 
