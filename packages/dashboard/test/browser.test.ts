@@ -121,6 +121,20 @@ test("the overview leads to the node with a full disk in two clicks", async () =
   await page.close();
 });
 
+test("the page of stores shows states, sizes, settings, faults and kept data", async () => {
+  if (isMissing) return console.log(`skipped: ${why}`);
+  const { page, faults, url } = await open(7, 1280);
+  await page.goto(`${url}#stores`);
+  const text = await page.innerText("table.stores");
+  expect(text).toMatch(/payments.*2.15 GB of 2.15 GB, full.*allows web, api; own TLS; watch/);
+  expect(text).toMatch(/orders\s+restoring: 12,000 keys received/);
+  expect(text).toMatch(/carts\s+restoring: calls wait, 300 keys/);
+  expect(await page.locator("tr:has-text('trips') .good").count()).toBe(0);
+  expect(await page.innerText("main")).toMatch(/in use \(payments\).*Removed.*legacy.*500 kB/s);
+  expect(faults).toEqual([]);
+  await page.close();
+});
+
 test("the score, the map and the heat map say what they leave out", async () => {
   if (isMissing) return console.log(`skipped: ${why}`);
   const { page, url } = await open(40, 1280);

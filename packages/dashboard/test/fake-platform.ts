@@ -1,4 +1,5 @@
 import type { ConsistencyScore, FleetCost, FleetEvent, FleetStatus } from "@meridian/admin";
+import { Store } from "@meridian/wire";
 import type { DashboardOptions, Platform } from "../src/index.ts";
 
 const events: readonly FleetEvent[] = [
@@ -70,17 +71,27 @@ const entries = [
 ];
 const doors = { endpoints: ["eu-west-1:23790", "eu-west-2:23790"], faults: [] };
 const stores = [
-  { name: "kafka", protocol: "zookeeper", port: 23_791, home: "global", quotaBytes: 0, ...doors },
   {
     name: "payments",
-    protocol: "etcd",
-    port: 23_790,
     home: "eu-west",
     quotaBytes: 2 ** 31,
-    ...doors,
+    allow: ["web", "api"],
+    ownTls: true,
+    progressMs: 5_000,
+    facts: { bytes: 2 ** 31 },
     faults: ["eu-west-3: port 23790 is in use"],
   },
-];
+  { name: "kafka", protocol: "zookeeper", sasl: true, superUser: "ann", facts: { bytes: 4e6 } },
+  { name: "orders", state: "restoring", facts: { bytes: 9e7, incomingNodes: 12_000 } },
+  { name: "carts", state: "restoring", facts: { incomingNodes: 300, isSwitching: true } },
+  { name: "trips", home: "apac", faults: ["apac: not responding"] },
+  { name: "legacy", state: "removed", facts: { bytes: 5e5 } },
+].map((store, at) => {
+  const usual = { protocol: "etcd", home: "global", state: "serving", port: 23_790 + at };
+  return Store.decode(
+    Store.encode({ ...usual, ...doors, root: `/stores/${store.name}`, ...store }),
+  );
+});
 
 const sessions = [
   {

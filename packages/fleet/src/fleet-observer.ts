@@ -7,6 +7,7 @@ import type {
 } from "@meridian/admin";
 import type { TopologySnapshot } from "@meridian/client";
 import type { Channel } from "@meridian/transport";
+import type { IStoresResponse } from "@meridian/wire";
 
 import type { FleetAccess } from "./access.ts";
 
@@ -82,7 +83,10 @@ export class FleetObserver {
       .toSorted((a, b) => Number(isNear(b)) - Number(isNear(a)));
     if (voter === undefined) throw new Error("no voter is responding");
     const channel = await this.channelTo(voter.node);
-    return await channel.admin("stores", {}, { deadlineMs: 3 * answerMsMax });
+    const asked = channel.admin("stores", { withRemoved: true }, { deadlineMs: 3 * answerMsMax });
+    const { stores } = (await asked) as IStoresResponse;
+    // A browser has no use for the hash of a password.
+    return { stores: stores.map((it) => ({ ...it, superDigest: it.superDigest.split(":")[0] })) };
   }
 
   /** Computes the cost of cross-region traffic since the nodes started. */
