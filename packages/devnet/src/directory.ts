@@ -25,6 +25,11 @@ export class PlatformDirectory {
     return join(this.path, "tokens.json");
   }
 
+  /** The folder for the stores' own certificates and SASL users. */
+  get stores(): string {
+    return join(this.path, "stores");
+  }
+
   config(node: string): string {
     return join(this.#node(node), "config.yaml");
   }

@@ -31,6 +31,22 @@ export async function placeStrictDoors(nodes: PlacedNode[], take: Take): Promise
   }
 }
 
+/**
+ * Lets the first regional node of each region open the doors of stores. A store has one port, so
+ * each of these nodes needs a loopback address of its own: 127.0.0.1, 127.0.0.2 and so on.
+ */
+export async function placeStoreDoors(
+  nodes: PlacedNode[],
+  isUsable: (host: string) => Promise<boolean>,
+): Promise<void> {
+  const chosen = firstOfRegions(nodes.filter(({ tier }) => tier === "regional"));
+  for (const [at, node] of chosen.entries()) {
+    const storeHost = `127.0.0.${at + 1}`;
+    if (at === 0 || (await isUsable(storeHost)))
+      nodes[nodes.indexOf(node)] = { ...node, storeHost };
+  }
+}
+
 /** Returns the doors of one kind, by region. */
 export function doorsOf(
   nodes: readonly PlacedNode[],

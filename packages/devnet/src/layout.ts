@@ -7,6 +7,7 @@ import {
   formatTopology,
   type Topology,
   type TopologyNode,
+  usualStorePorts,
 } from "@meridian/server/topology";
 
 import { type PlacedBackend, settingsOf } from "./backends/placement.ts";
@@ -32,6 +33,8 @@ export interface PlacedNode extends PlannedNode {
   readonly metrics?: string;
   /** Addresses for ZooKeeper and etcd clients. */
   readonly doors?: PlacedDoors;
+  /** The host at which a node with `doors` also opens those of stores. */
+  readonly storeHost?: string;
   /** The backend of the node's region. Set only in the regional tier. */
   readonly backend?: PlacedBackend | undefined;
   /** host:port for callers in other regions, by region. */
@@ -142,8 +145,10 @@ export class ConfigWriter {
     address,
     metrics,
     doors,
+    storeHost: host,
     backend,
   }: PlacedNode): string {
+    const stores = host && { ports: usualStorePorts, host, certificates: this.#directory.stores };
     const own = {
       node: name,
       region,
@@ -154,7 +159,7 @@ export class ConfigWriter {
       advertise: address,
       ...(metrics === undefined ? {} : { metrics: { listen: metrics } }),
       ...(this.#traces === undefined ? {} : { traces: { endpoint: this.#traces, sample: 1 } }),
-      ...(doors === undefined ? {} : { doors: doorsOf(doors) }),
+      ...(doors === undefined ? {} : { doors: { ...doorsOf(doors), ...stores } }),
       ...(backend === undefined ? {} : settingsOf(backend)),
       ...(this.#certificates === undefined
         ? {}

@@ -10,7 +10,7 @@ import type { IInspectResponse } from "@meridian/wire";
 import { BackendProcess } from "./backends/backend-process.ts";
 import { type BackendPlaces, describeBackend, placeBackends } from "./backends/placement.ts";
 import { PlatformDirectory } from "./directory.ts";
-import { doorsOf, placeRegionalDoors, placeStrictDoors } from "./door-places.ts";
+import { doorsOf, placeRegionalDoors, placeStoreDoors, placeStrictDoors } from "./door-places.ts";
 import type { DevEvent, Endpoints, WanDescription } from "./event.ts";
 import { FleetWatch, waitingFor, type NodeState, type StatusSource } from "./fleet-watch.ts";
 import { clearLeftovers } from "./hosts/leftover.ts";
@@ -18,7 +18,7 @@ import type { NodeHost, ProcessExit, ProcessObserver } from "./hosts/supervised-
 import { writeLayout, type PlacedNode } from "./layout.ts";
 import { groupZonesOf, type Picture, type PlannedProcess, type Profile } from "./picture.ts";
 import type { PlatformCertificates } from "./platform-certificates.ts";
-import { holdersOf, PortBlock } from "./ports.ts";
+import { holdersOf, isFree, PortBlock } from "./ports.ts";
 import { WanNetwork } from "./wan/network.ts";
 
 /** Options for `Platform`. */
@@ -250,6 +250,8 @@ export class Platform implements ProcessObserver {
     const doorPorts = new PortBlock(host, Math.max(basePort + doorPortOffset, metricsPorts.next));
     const takeDoor = async (): Promise<string> => `${host}:${await doorPorts.take()}`;
     await placeRegionalDoors(nodes, takeDoor);
+    // The certificates name only 127.0.0.1, and macOS has no other loopback address.
+    await placeStoreDoors(nodes, async (other) => !certificates && (await isFree(other, 0)));
     const dashboardAddress = await takeDoor();
     // Doors with a strict root bypass the backends.
     if (picture.backends.length === 0) await placeStrictDoors(nodes, takeDoor);

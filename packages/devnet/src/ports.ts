@@ -48,7 +48,8 @@ export class PortBlock {
   }
 }
 
-function isFree(host: string, port: number): Promise<boolean> {
+/** Whether this process could listen at an address. With port 0, whether it has the host. */
+export function isFree(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once("error", () => resolve(false));

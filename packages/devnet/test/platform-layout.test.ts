@@ -8,7 +8,12 @@ import { addressOf, formatTopology, parseTopology, regionsOf } from "@meridian/s
 import { expect, test } from "vitest";
 
 import { PlatformDirectory } from "../src/directory.ts";
-import { doorsOf, placeRegionalDoors, placeStrictDoors } from "../src/door-places.ts";
+import {
+  doorsOf,
+  placeRegionalDoors,
+  placeStoreDoors,
+  placeStrictDoors,
+} from "../src/door-places.ts";
 import { ConfigWriter, topologyOf, type PlacedNode } from "../src/layout.ts";
 import { pictureOf, plannedNodes, plannedProcesses, regions } from "../src/picture.ts";
 import { nearWitnesses, spreadWitnesses, witnessesIn } from "../src/witnesses.ts";
@@ -103,6 +108,23 @@ test("each region has doors with a strict root, at another node than its own doo
     etcd: { listen: "127.0.0.1:7869", root: "/global/etcd" },
   });
 });
+
+test.each([
+  [true, [1, 2, 3, 4, 5]],
+  [false, [1]],
+])(
+  "no two nodes open stores' doors at one host; more loopback addresses: %s",
+  async (has, ends) => {
+    const nodes = [...placedNodes()];
+    await placeRegionalDoors(nodes, () => Promise.resolve("127.0.0.1:7850"));
+    await placeStoreDoors(nodes, () => Promise.resolve(has));
+    const writer = new ConfigWriter(nodes, measuredRoundTripTimes, directory);
+    const doors = nodes.map((node) => parseNodeConfig("it.yaml", writer.textOf(node)).doors);
+    expect(doors.flatMap((it) => (it.ports ? it.host : []))).toEqual(
+      ends.map((end) => `127.0.0.${end}`),
+    );
+  },
+);
 
 test("every configuration that is written can be read back", () => {
   const nodes = placedNodes();

@@ -1,4 +1,5 @@
-export { type Difference, differences } from "./deployment/differences.ts";
+export { compareFleet, type Comparison } from "./deployment/comparison.ts";
+export type { Difference } from "./deployment/differences.ts";
 export { pendingStep, statusAs } from "./deployment/readiness.ts";
 export { rendered, renderedMark, type Rendering, renderings } from "./deployment/rendering.ts";
 export { runUpgrade, upgradeProgress } from "./deployment/resumable-upgrade.ts";

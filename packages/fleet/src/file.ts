@@ -1,6 +1,7 @@
 export {
   type FleetNode,
   hostsOf,
+  impossibleStores,
   nodeConfig,
   parseFleet,
   readFleet,

@@ -97,8 +97,9 @@ test("nodes that share a machine need ports of their own", () => {
   expect(weak('{ address: "a:1" }')).toEqual([
     "eu-west-1 and us-east-1 both use a:1: give one a different `address`",
     "eu-west-1 and us-east-1 both use a:9400: give one a different `metrics`",
+    "eu-west-1 and us-east-1 both use a:23790-23889: give one a different `doors.host`",
   ]);
-  const own = '{ address: "a:2", metrics: "0.0.0.0:9401" }';
+  const own = '{ address: "a:2", metrics: "0.0.0.0:9401", doors: { host: b } }';
   expect(weak(own)).toEqual([]);
   const config = nodeConfig(parseFleet("fleet.yaml", shared(own)), "us-east-1");
   expect(config.metrics).toEqual({ listen: "0.0.0.0:9401" });

@@ -26,7 +26,7 @@ groups:
     primary: { region: ${b}, voters: 1 }
 regions:
   ${a}: { voters: 1, doors: { ports: 7450-7459 } }
-  ${c}: { voters: 1, doors: { ports: 7450-7460 } }
+  ${c}: { voters: 1, doors: { ports: 7450–7460 } }
 zones:
   - { prefix: /, consistency: strict }
   - { prefix: /flags, consistency: strict, strictReads: local, replicate: [${c}] }
@@ -102,4 +102,15 @@ test.each([
 ])("the pause follows the timeouts of the file: %s", (timeouts, downtimeMs) => {
   const { zones } = loseRegion(platformOf(`timeouts: { ${timeouts} }`), a);
   expect(zones[0]).toMatchObject({ prefix: "/", downtimeMs });
+});
+
+test("a store's local reads are part of the plan", () => {
+  const { zones } = platformOf(
+    "  read: { protocol: etcd, port: 7455, home: wide, strictReads: local }",
+  );
+  expect(zones.at(-1)).toMatchObject({
+    prefix: "/stores/read",
+    strictReads: "local",
+    replicate: "all",
+  });
 });

@@ -17,3 +17,8 @@ export { defaultZones } from "./config/default-zones.ts";
 export { storeTlsFiles } from "./config/store-tls-files.ts";
 export { unappliedStores, unappliedZones } from "./config/unapplied.ts";
 export { timingOf } from "./config/timing.ts";
+export { allowsPort, portRange } from "./config/port-range.ts";
+export { settingDigests } from "./config/setting-digests.ts";
+export { storeFaults } from "./config/store-rules.ts";
+export { storeWishes } from "./config/store-wish.ts";
+export { storesMax } from "@meridian/tree";

@@ -10,3 +10,4 @@ export {
   type Topology,
   type TopologyNode,
 } from "./config/topology.ts";
+export { usualStorePorts } from "./config/port-range.ts";

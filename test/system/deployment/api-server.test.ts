@@ -23,7 +23,8 @@ const fleets = {
 address: "{node}.{set}.shop.svc.cluster.local:7500"
 data: /data/meridian-{node}
 certificates: off
-doors: { zookeeper: { listen: "0.0.0.0:181", saslUsers: /srv/zookeeper/users } }
+doors: { ports: 23790-23889, certificates: /srv/stores,
+  zookeeper: { listen: "0.0.0.0:181", saslUsers: /srv/zookeeper/users } }
 tokens: { secrets: /etc/meridian/tokens.json }
 regions: { eu-west: { voters: 3, observers: 1, edges: 2 } }
 `,

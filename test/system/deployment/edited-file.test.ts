@@ -1,11 +1,11 @@
 /** The operator learns of the edits and flags that a node with data does not apply. */
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect, test } from "vitest";
 
 import { until } from "../support/condition.ts";
-import { meridian } from "../support/program.ts";
+import { meridian, meridianOk } from "../support/program.ts";
 import { RunningCommand } from "../support/running-command.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 
@@ -29,7 +29,7 @@ test("fleet diff and the log name edited zones and stores", async () => {
   };
   const diff = async () => (await meridian(["fleet", "diff", file, "--endpoints", address])).stdout;
   const server = ["server", "--fleet", file, "--node", "eu-1"];
-  write({}, {});
+  write({}, { watchProgress: "5s" });
   await using first = new RunningCommand(server, {});
   await until(
     "all is applied",
@@ -49,5 +49,14 @@ test("fleet diff and the log name edited zones and stores", async () => {
   expect(audit).toMatchObject({
     code: 0,
     stderr: expect.stringContaining("may have lost records"),
+  });
+
+  const [, remedy = ""] = /`meridian (store set .*)`/.exec(await diff()) ?? [];
+  await meridianOk([...remedy.split(" "), "--endpoints", address]);
+  expect(await diff()).not.toContain("store app");
+  writeFileSync(file, readFileSync(file, "utf8").replace('"shop"', '"staging","reads":"lease"'));
+  expect(await meridian(["fleet", "diff", file, "--endpoints", address])).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(/the platform is shop.*other values of reads;/s),
   });
 });

@@ -68,7 +68,8 @@ Examples:
       fleet.command("diff [file]").description("compare the running platform with a fleet file"),
     ),
   ).action(async (file: string | undefined, options: PlatformChoice & { output: Output }) => {
-    process.exitCode = await (await load()).diff(file ?? "fleet.yaml", options);
+    const { diff } = await import("../deployment/diff.ts");
+    process.exitCode = await diff(file ?? "fleet.yaml", options);
   });
   addReady(fleet);
   addUpgrade(fleet);

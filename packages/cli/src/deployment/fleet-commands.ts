@@ -2,8 +2,6 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "
 import { dirname, join } from "node:path";
 
 import {
-  type Difference,
-  differences,
   fleetTemplate,
   pendingStep,
   rendered,
@@ -13,20 +11,14 @@ import {
   statusAs,
   weaknesses,
 } from "@meridian/fleet/deployment";
-import { nodeConfig, parseFleet, readFleet, warningsOf } from "@meridian/fleet/file";
+import { impossibleStores, parseFleet, readFleet, warningsOf } from "@meridian/fleet/file";
 import { ConfigError, counted, listOf, makeDirectory } from "@meridian/input";
-import { type NodeConfig, unappliedStores, unappliedZones } from "@meridian/server/config";
 import { version } from "@meridian/server/version";
-import { baseName } from "@meridian/server/topology";
 
 import type { Output } from "../command/options.ts";
-import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { failureOf } from "../failure/report.ts";
-import { allStores } from "../fleet/stores.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { askShownTopology } from "../fleet/old-tables.ts";
 
 /** Options for `fleet init`. */
 export interface InitChoice {
@@ -58,11 +50,13 @@ export function init(file: string, choice: InitChoice): ExitCode {
 
 /**
  * `meridian fleet check`: lists failures the fleet cannot survive. Exits with code 2 if the file is
- * invalid.
+ * invalid, or has a store that cannot be created.
  */
 export async function check(file: string, output: Output): Promise<ExitCode> {
   const fleet = readFleet(file);
   for (const warning of warningsOf(fleet)) note(`warning: ${warning}`);
+  const refusal = impossibleStores(fleet);
+  if (refusal !== undefined) throw refusal;
   const found = weaknesses(fleet);
   const { nodes, document } = fleet;
   if (output === "json") {
@@ -94,6 +88,8 @@ export function render(file: string, choice: RenderChoice): ExitCode {
   }
   const fleet = readFleet(file);
   for (const warning of warningsOf(fleet)) note(`warning: ${warning}`);
+  const refusal = impossibleStores(fleet);
+  if (refusal !== undefined) note(`warning: ${refusal.message}`);
   const files = (format ?? renderings).flatMap((kind) => {
     try {
       return rendered(fleet, kind, image);
@@ -137,64 +133,4 @@ export async function ready(file: string, name: string): Promise<ExitCode> {
     step === undefined ? `${name} is ready\n` : `${name} is not ready: waiting for it ${step}\n`,
   );
   return step === undefined ? exitCodes.ok : exitCodes.failure;
-}
-
-/**
- * `meridian fleet diff`: compares the running platform to the file. Exits with code 1 if their
- * nodes differ. Zones and stores are only reported, since commands change them on purpose.
- */
-export async function diff(
-  file: string,
-  choice: PlatformChoice & { readonly output: Output },
-): Promise<ExitCode> {
-  const fleet = readFleet(file);
-  const { nodes: running, zones } = await askShownTopology(choice);
-  const found = differences(fleet.nodes, running);
-  const configs = fleet.nodes.map(({ name }) => nodeConfig(fleet, name));
-  const ofZones = configs.flatMap((config) => {
-    if (zones.length > 0 || config.zones === undefined) return unappliedZones(config, zones);
-    return "zones were not compared: the node that answered has none; ask a voter";
-  });
-  const ofSites = fleet.nodes.flatMap(({ name, group = "" }) => {
-    const there = running.find(({ node }) => baseName(node) === name)?.group ?? "";
-    if (group === "" || there === "" || there === group) return [];
-    return `${name}: its voter group is ${there}, but the file specifies ${group}`;
-  });
-  const unapplied = [
-    ...new Set([...ofSites, ...ofZones, ...(await storesInWords(configs, choice))]),
-  ];
-  const lines = [...found.map(inWords), ...unapplied.map((text) => `! ${text}`)];
-  if (choice.output === "json") await printJson({ differences: found, unapplied });
-  else await print(`${lines.join("\n") || "no differences"}\n`);
-  return found.length === 0 ? exitCodes.ok : exitCodes.failure;
-}
-
-/** Describes where the platform lacks the stores of these files, or has other settings. */
-async function storesInWords(
-  configs: readonly NodeConfig[],
-  choice: PlatformChoice,
-): Promise<readonly string[]> {
-  const names = configs.flatMap(({ stores = {} }) => Object.keys(stores));
-  try {
-    const running = names.length === 0 ? [] : await allStores(choice);
-    const missing = names.filter((name) => !running.some((it) => it.name === name));
-    return [
-      ...missing.map((name) => `store ${name}: it is not in the platform; see \`meridian events\``),
-      ...configs.flatMap((config) => unappliedStores(config, running)),
-    ];
-  } catch (error) {
-    return [`stores were not compared: ${failureOf(error).message}`];
-  }
-}
-
-function inWords({ node, difference, file, running }: Difference): string {
-  switch (difference) {
-    case "missing":
-      return `- ${node} is in the file but not in the platform (${file ?? ""})`;
-    case "unknown":
-      return `+ ${node} is in the platform but not in the file (${running ?? ""})`;
-    case "address":
-    case "role":
-      return `~ ${node}: ${difference} is ${running ?? ""}, but the file specifies ${file ?? ""}`;
-  }
 }

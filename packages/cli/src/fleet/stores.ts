@@ -60,11 +60,6 @@ export async function tellCreated(store: IStore, options: DataOptions): Promise<
   return tellFaults([store]);
 }
 
-/** Fetches all stores of the platform. */
-export async function allStores(options: PlatformChoice): Promise<readonly IStore[]> {
-  return ((await callStores("stores", {}, options)) as IStoresResponse).stores;
-}
-
 /** `meridian store ls`. Exits with code 8 if a door is missing, or a home is silent. */
 export async function list(options: ListOptions): Promise<ExitCode> {
   const { stores: all } = (await callStores(

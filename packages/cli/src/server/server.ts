@@ -42,14 +42,17 @@ export function runFleet(
   restore?: RestoreOptions,
 ): Promise<number> {
   const fleet = readFleet(file);
-  if (node !== undefined) return runNodes([nodeConfig(fleet, node)], { restore });
+  const configOf = (name: string): NodeConfig => {
+    return { ...nodeConfig(fleet, name), platformName: fleet.document.platform };
+  };
+  if (node !== undefined) return runNodes([configOf(node)], { restore });
   const nodes = fleet.nodes.filter((each) => each.region === region);
   if (nodes.length === 0) {
     const regions = [...new Set(fleet.nodes.map((each) => each.region))].join(", ");
     throw usageError(`${file} has no nodes in region ${region}; its regions are ${regions}`);
   }
   return runNodes(
-    nodes.map(({ name }) => nodeConfig(fleet, name)),
+    nodes.map(({ name }) => configOf(name)),
     { restore },
   );
 }

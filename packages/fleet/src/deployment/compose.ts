@@ -16,8 +16,13 @@ export function composeFile(fleet: Fleet, containers: readonly Container[], tag:
   const kept = containers.flatMap(({ node, config }) =>
     config.data === undefined ? [] : node.name,
   );
-  const services = containers.map((container) => {
-    return [container.node.name, { image, ...serviceOf(fleet, container) }] as const;
+  const services = containers.map((container, at) => {
+    const { name, region } = container.node;
+    // Docker runs a proxy process for each published port, so one node stands for its region.
+    const earlier = containers.slice(0, at).filter(({ node }) => node.region === region);
+    const published = new Set(earlier.flatMap((it) => it.storePorts));
+    const storePorts = container.storePorts.filter((port) => !published.has(port));
+    return [name, { image, ...serviceOf(fleet, { ...container, storePorts }) }] as const;
   });
   const owning = {
     image,
@@ -50,7 +55,8 @@ export function mountPoints(containers: readonly Container[]): readonly string[]
   return [...new Set(points)];
 }
 
-function serviceOf(fleet: Fleet, { node, config, listeners, inputs }: Container): object {
+function serviceOf(fleet: Fleet, container: Container): object {
+  const { node, config, listeners, storePorts, inputs } = container;
   return {
     command: ["server", "--fleet", fleetPath, "--node", node.name],
     user,
@@ -64,7 +70,9 @@ function serviceOf(fleet: Fleet, { node, config, listeners, inputs }: Container)
     stop_grace_period: "30s",
     networks: { default: { aliases: hostsOf(fleet, node) } },
     // All nodes use the same ports, so the engine chooses the host ports.
-    ports: listeners.map(({ port }) => `127.0.0.1::${port}`),
+    ports: [...listeners.map(({ port }) => port), ...storePorts].map(
+      (port) => `127.0.0.1::${port}`,
+    ),
     volumes: [
       `./fleet.yaml:${fleetPath}:ro`,
       ...inputs.map(({ name, path }) => `./${name}:${path}:ro`),

@@ -2,9 +2,10 @@ import { createHash } from "node:crypto";
 import { basename, dirname, resolve } from "node:path/posix";
 
 import type { NodeConfig } from "@meridian/server/config";
+import { formatAddress } from "@meridian/transport/address";
 
 import { type Fleet, type FleetNode, nodeConfig, refusal } from "./fleet.ts";
-import { filesOf, type Listener, listenersOf } from "./footprint.ts";
+import { filesOf, type Listener, listenersOf, storePortsOf } from "./footprint.ts";
 import { isEverywhere, isLiteral } from "./node-document.ts";
 
 /** The user ID and group ID in the image. */
@@ -28,6 +29,7 @@ export interface Container {
   readonly node: FleetNode;
   readonly config: NodeConfig;
   readonly listeners: readonly Listener[];
+  readonly storePorts: readonly number[];
   readonly inputs: readonly InputDirectory[];
 }
 
@@ -62,7 +64,13 @@ export function containersOf(fleet: Fleet): readonly Container[] {
       pathsByName.set(name, path);
       return { name, path, files: [basename(file)] };
     });
-    return { node, config, listeners: listenersOf(config), inputs: united(inputs) };
+    return {
+      node,
+      config,
+      listeners: listenersOf(config),
+      storePorts: storePortsOf(config),
+      inputs: united(inputs),
+    };
   });
 }
 
@@ -111,6 +119,11 @@ export function checkMount(fleet: Fleet, node: FleetNode, key: string, path: str
 
 function checkListeners(fleet: Fleet, node: FleetNode, config: NodeConfig): void {
   const listeners = listenersOf(config);
+  const { host = "0.0.0.0" } = config.doors;
+  if (isLiteral(formatAddress(host, 1)) && !isEverywhere(formatAddress(host, 1))) {
+    const message = `a container is unreachable at ${host}: remove this key, or use 0.0.0.0`;
+    throw refusal(fleet, node, "doors.host", message);
+  }
   for (const listener of listeners) {
     const { key, address, port } = listener;
     const first = listeners.find((each) => each.port === port);

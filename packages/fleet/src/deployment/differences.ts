@@ -6,7 +6,7 @@ import type { FleetNode } from "./fleet.ts";
 /** A node on which the fleet file and the running platform disagree. */
 export interface Difference {
   readonly node: string;
-  readonly difference: "missing" | "unknown" | "address" | "role";
+  readonly difference: "missing" | "unknown" | "address" | "role" | "platform";
   readonly file?: string;
   readonly running?: string;
 }
@@ -22,7 +22,8 @@ export function differences(
     if (there === undefined) found.push({ node, difference: "missing", file: address });
     else if (there.address !== address) {
       found.push({ node, difference: "address", file: address, running: there.address });
-    } else if (there.role !== role) {
+    }
+    if (there !== undefined && there.role !== role) {
       found.push({ node, difference: "role", file: role, running: there.role });
     }
   }

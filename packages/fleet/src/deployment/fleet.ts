@@ -13,6 +13,7 @@ import {
   mayBeEmpty,
   type NodeConfig,
   parseNodeConfig,
+  storeFaults,
 } from "@meridian/server/config";
 import { clusterOf } from "@meridian/server/topology";
 
@@ -88,6 +89,17 @@ function checkBackends(fleet: Fleet, node: FleetNode, config: NodeConfig): void 
       `whose home is ${node.region}, and run \`meridian store move\` after the switch`;
     throw refusal(fleet, node, "backend", message);
   }
+}
+
+/** An error that names each store of the file that cannot be created, if there is one. */
+export function impossibleStores(fleet: Fleet): ConfigError | undefined {
+  const faults = storeFaults(fleet.nodes.map(({ name }) => nodeConfig(fleet, name)));
+  const remarks = fleet.nodes.flatMap((node) =>
+    faults
+      .filter((fault) => fault.node === node.name)
+      .map(({ store, message }) => ({ path: sourceOf(fleet, node, `stores.${store}`), message })),
+  );
+  return remarks.length === 0 ? undefined : errorAt(fleet, remarks);
 }
 
 /** Returns a line for each likely mistake in a valid fleet file, with its position. */

@@ -1,5 +1,14 @@
+import { join } from "node:path";
+
 import { parseAddress } from "@meridian/input";
-import { type NodeConfig, storeTlsFiles } from "@meridian/server/config";
+import {
+  allowsPort,
+  type NodeConfig,
+  portRange,
+  storesMax,
+  storeTlsFiles,
+  storeWishes,
+} from "@meridian/server/config";
 
 /** A port that a node opens. */
 export interface Listener {
@@ -30,6 +39,20 @@ export function listenersOf({ listen, metrics, doors }: NodeConfig): readonly Li
   ].map((each) => ({ ...each, port: parseAddress(each.address)?.port ?? 0 }));
 }
 
+/**
+ * Returns the ports at which a node may open the doors of stores. Of a range for more stores than
+ * a platform can have, these are the first ones, which new stores get, and those in the file.
+ */
+export function storePortsOf(config: NodeConfig): readonly number[] {
+  const [first, last] = portRange(config.doors.ports ?? "") ?? [1, 0];
+  const length = Math.min(last - first + 1, storesMax);
+  const ports = new Set(Array.from({ length }, (_, at) => first + at));
+  for (const { port } of storeWishes(config.stores))
+    if (allowsPort(config.doors, port)) ports.add(port);
+  for (const { port } of listenersOf(config)) ports.delete(port);
+  return [...ports];
+}
+
 /** Returns the files that a node reads, starting with its certificates. */
 export function filesOf(config: NodeConfig): readonly InputFile[] {
   const { tls, encryption, tokens, doors, backend = [] } = config;
@@ -43,14 +66,26 @@ export function filesOf(config: NodeConfig): readonly InputFile[] {
     { key: "tokens.secrets", path: tokens?.secrets },
     ...issuers,
     { key: "doors.zookeeper.saslUsers", path: doors.zookeeper?.saslUsers },
-    ...Object.values(doors.certificates ? storeTlsFiles(doors.certificates, "STORE") : {}).map(
-      (path) => ({ key: "doors.certificates", path }),
-    ),
+    ...storeFiles(config).map((path) => ({ key: "doors.certificates", path })),
     ...backend.flatMap((store, place) => [
       { key: `backend[${place}].auth`, path: store.auth },
       ...tlsFiles(`backend[${place}].tls`, store.tls),
     ]),
   ].flatMap(({ key, path }) => (path === undefined ? [] : [{ key, path }]));
+}
+
+/** The files that the declared stores need, or else their pattern. */
+function storeFiles({ doors, stores }: NodeConfig): readonly string[] {
+  const { certificates: folder } = doors;
+  if (folder === undefined) return [];
+  const needy = storeWishes(stores).filter(
+    (it) => (it.ownTls || it.sasl) && allowsPort(doors, it.port),
+  );
+  const pattern = { name: "STORE", ownTls: true, sasl: true };
+  return (needy.length > 0 ? needy : [pattern]).flatMap(({ name, ownTls, sasl }) => [
+    ...(ownTls ? Object.values(storeTlsFiles(folder, name)) : []),
+    ...(sasl ? [join(folder, `${name}.sasl`)] : []),
+  ]);
 }
 
 const tlsKeys = ["certificate", "key", "authority"] as const;

@@ -28,7 +28,7 @@ export function helmValues(fleet: Fleet, sets: readonly PodSet[], image: string)
     name: set.name,
     replicas: set.replicas,
     keepsData: set.dataPath !== undefined,
-    ports: portsOf(set),
+    ports: set.ports,
     pod: podSpec(set, image),
   }));
   return { image, sets: values, fleet: fleet.text };
@@ -48,7 +48,7 @@ function setManifests(fleet: Fleet, set: PodSet, image: string): readonly object
         // Members must discover each other before they are ready.
         publishNotReadyAddresses: true,
         selector: labels,
-        ports: portsOf(set),
+        ports: set.ports,
       },
     },
     {
@@ -82,7 +82,3 @@ const dataClaim = {
   metadata: { name: "data" },
   spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage } } },
 };
-
-function portsOf({ model }: PodSet): readonly object[] {
-  return model.listeners.map(({ name, port }) => ({ name, port }));
-}

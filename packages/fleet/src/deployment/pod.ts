@@ -23,6 +23,8 @@ export interface PodSet {
   /** Where the volume is mounted; undefined for edges. */
   readonly dataPath: string | undefined;
   readonly inputs: readonly InputDirectory[];
+  /** The ports of the nodes and of their stores. */
+  readonly ports: readonly { readonly name: string; readonly port: number }[];
   /** The set's first node. The others have the same ports and volume. */
   readonly model: Container;
 }
@@ -56,7 +58,12 @@ export function podSetsOf(fleet: Fleet): readonly PodSet[] {
       const message = `${dataPath} is the data volume and cannot also hold files from a Secret`;
       throw refusal(fleet, model.node, "data", message);
     }
-    return { name, region, replicas: members.length, dataPath, inputs, model };
+    const storePorts = new Set(members.flatMap((member) => member.storePorts));
+    const ports = [
+      ...model.listeners.map((it) => ({ name: it.name, port: it.port })),
+      ...[...storePorts].map((port) => ({ name: `store-${port}`, port })),
+    ];
+    return { name, region, replicas: members.length, dataPath, inputs, ports, model };
   });
 }
 
@@ -72,8 +79,8 @@ export function secretOf({ name }: InputDirectory): string {
 
 /** Builds a set's pod spec, which meets the "restricted" Pod Security Standard. */
 export function podSpec(set: PodSet, image: string): object {
-  const { inputs, model } = set;
-  const hasLowPort = model.listeners.some(({ port }) => port < 1_024);
+  const { inputs, ports } = set;
+  const hasLowPort = ports.some(({ port }) => port < 1_024);
   return {
     terminationGracePeriodSeconds: 30,
     automountServiceAccountToken: false,
@@ -99,7 +106,7 @@ export function podSpec(set: PodSet, image: string): object {
   };
 }
 
-function containerSpec({ dataPath, inputs, model }: PodSet, image: string): object {
+function containerSpec({ dataPath, inputs, ports, model }: PodSet, image: string): object {
   return {
     name: "meridian",
     image,
@@ -108,7 +115,7 @@ function containerSpec({ dataPath, inputs, model }: PodSet, image: string): obje
       { name: "NODE", valueFrom: { fieldRef: { fieldPath: "metadata.name" } } },
       ...Object.entries(allocatorEnvironment).map(([name, value]) => ({ name, value })),
     ],
-    ports: model.listeners.map(({ name, port }) => ({ name, containerPort: port })),
+    ports: ports.map(({ name, port }) => ({ name, containerPort: port })),
     ...probesOf(model),
     resources: { requests: { cpu: "500m", memory: "512Mi" } },
     securityContext: {

@@ -1,4 +1,5 @@
 import { wildcardAdvice } from "@meridian/input";
+import { portRange } from "@meridian/server/config";
 
 import { type Fleet, nodeConfig } from "./fleet.ts";
 import { listenersOf } from "./footprint.ts";
@@ -66,6 +67,7 @@ function collisions(fleet: Fleet): readonly string[] {
   const { nodes } = fleet;
   const found: string[] = [];
   const owners = new Map<string, string>();
+  const ranges: { name: string; host: string; first: number; last: number }[] = [];
   const claim = (name: string, key: string, place: string): void => {
     const owner = owners.get(place);
     if (owner === undefined) owners.set(place, name);
@@ -78,8 +80,17 @@ function collisions(fleet: Fleet): readonly string[] {
     for (const { key, port } of listenersOf(config).slice(1)) {
       if (port !== 0) claim(name, key.replace(/\.listen$/, ""), `${host}:${port}`);
     }
-    const { ports, host: own = host } = config.doors;
-    if (ports !== undefined) claim(name, "doors.host", `${own}:${ports}`);
+    const { ports = "", host: own = host } = config.doors;
+    const [first, last] = portRange(ports) ?? [];
+    if (first === undefined || last === undefined) continue;
+    const other = ranges.find((it) => it.host === own && it.first <= last && first <= it.last);
+    if (other !== undefined) {
+      const shared = `${own}:${Math.max(first, other.first)}-${Math.min(last, other.last)}`;
+      found.push(
+        `${other.name} and ${name} both use ${shared}: give one a different \`doors.host\``,
+      );
+    }
+    ranges.push({ name, host: own, first, last });
   }
   return found;
 }

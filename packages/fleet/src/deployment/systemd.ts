@@ -2,7 +2,7 @@ import { allocatorEnvironment } from "@meridian/server/process";
 
 import { isWithin } from "./container.ts";
 import { type Fleet, nodeConfig } from "./fleet.ts";
-import { filesOf, listenersOf } from "./footprint.ts";
+import { filesOf, listenersOf, storePortsOf } from "./footprint.ts";
 
 const environment = Object.entries(allocatorEnvironment).map((pair) => pair.join("="));
 
@@ -62,7 +62,8 @@ export function systemdDropIn(fleet: Fleet, name: string): string | undefined {
   }
   if (uses("/home", "/root", "/run/user")) lines.push("ProtectHome=read-only");
   if (uses("/tmp", "/var/tmp")) lines.push("PrivateTmp=no");
-  if (listenersOf(config).some(({ port }) => port > 0 && port < 1_024)) {
+  const ports = [...listenersOf(config).map(({ port }) => port), ...storePortsOf(config)];
+  if (ports.some((port) => port > 0 && port < 1_024)) {
     lines.push("AmbientCapabilities=CAP_NET_BIND_SERVICE");
   }
   return lines.length === 0 ? undefined : `[Service]\n${lines.join("\n")}\n`;

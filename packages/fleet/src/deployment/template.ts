@@ -1,3 +1,5 @@
+import { usualStorePorts } from "@meridian/server/topology";
+
 /** `small`: one voter with doors in each of three regions. `regional`: a cluster in each region. */
 export type Layout = "small" | "regional";
 
@@ -34,7 +36,7 @@ function smallLines([first, second, third]: readonly string[]): readonly string[
     `  secondary: { region: ${second}, voters: 1 }`,
     `  tertiary: { region: ${third}, voters: 1 }`,
     "  # Each store takes one of these ports on every voter.",
-    "  doors: { ports: 23790-23889 }",
+    `  doors: { ports: ${usualStorePorts} }`,
     "# For writes in milliseconds, add a regional cluster:",
     "# regions:",
     `#   ${first}: { voters: 3 }`,
@@ -58,5 +60,9 @@ function regionalLines(regions: readonly string[]): readonly string[] {
           "  # One region per witness; ideally all in a third region near the primary.",
           `  witnesses: [${third}, ${third}, ${third}]`,
         ];
-  return [...global, "regions:", ...plans];
+  const doors = [
+    "# Each store takes one of these ports on every regional node.",
+    `doors: { ports: ${usualStorePorts} }`,
+  ];
+  return [...doors, ...global, "regions:", ...plans];
 }

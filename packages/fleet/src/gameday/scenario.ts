@@ -86,7 +86,7 @@ interface Guard {
 
 const dayMs = 86_400_000;
 const text = z.string().min(1);
-const time = z.union([z.string(), z.number()]).transform((value, context): number => {
+const time = z.union([z.string(), z.number()], durationForm).transform((value, context): number => {
   const ms = millisecondsOf(String(value));
   if (ms !== undefined && ms >= 0 && ms <= dayMs) return ms;
   context.addIssue({ code: "custom", message: `a duration of at most a day: ${durationForm}` });

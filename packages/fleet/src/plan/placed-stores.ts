@@ -1,5 +1,6 @@
 import { type FleetStatus, storeRecords } from "@meridian/admin";
 import { zoneOf } from "@meridian/client/rules";
+import { allowsPort, storeWishes } from "@meridian/server/config";
 import { MeridianError } from "@meridian/wire";
 
 import type { FleetAccess } from "../access.ts";
@@ -12,25 +13,30 @@ const deadlineMs = 2_000;
 /** Adds the zones and the doors of the stores that a fleet file declares. */
 export function withDeclaredStores(platform: PlacedPlatform, fleet: Fleet): PlacedPlatform {
   const configs = fleet.nodes.map(({ name }) => nodeConfig(fleet, name));
-  const declared = new Map(configs.flatMap(({ stores = {} }) => Object.entries(stores)));
+  const wishes = configs.flatMap(({ stores }) => storeWishes(stores));
+  const declared = new Map(wishes.map((wish) => [wish.name, wish]));
   const named = zonesOf(platform).map(({ zone }) => zone);
   const zones = new Map(platform.zones.map((zone) => [zone.prefix, zone]));
   const doors = new Map<string, readonly string[]>();
-  for (const [name, { root = `/stores/${name}`, home, port }] of declared) {
+  for (const { root, home, port, strictReads } of declared.values()) {
     const above = zoneOf(named, root) ?? { prefix: "/", consistency: "strict", home: "", acks: 0 };
     const consistency = (home ?? "") in fleet.document.regions ? "regional" : "strict";
     // A zone with another home than its parent does not inherit the parent's mirrors.
     const mirrors = above.prefix !== root && { replicate: "none", strictReads: "owner" };
     const isInherited = home === undefined || home === (above.home || "global");
     const zone: PlacedZone = isInherited ? above : { ...above, ...mirrors, consistency, home };
-    zones.set(root, { ...zone, prefix: root });
-    const hosts = configs.flatMap(({ node, doors: { ports = "" } }) => {
-      const [first = 0, last = first] = ports.split("-").map(Number);
-      return port >= first && port <= last ? node : [];
-    });
+    zones.set(root, { ...withReads(zone, strictReads), prefix: root });
+    const hosts = configs.flatMap((it) => (allowsPort(it.doors, port) ? it.node : []));
     doors.set(root, hosts);
   }
   return { ...platform, zones: [...zones.values()], doors };
+}
+
+/** A store with local reads is mirrored in all regions, unless its zone names some. */
+function withReads(zone: PlacedZone, strictReads: string | undefined): PlacedZone {
+  if (strictReads === undefined) return zone;
+  const lacksMirrors = strictReads === "local" && (zone.replicate ?? "none") === "none";
+  return { ...zone, strictReads, ...(lacksMirrors && { replicate: "all" }) };
 }
 
 /** Asks which of the responding nodes have a door of each store, or describes why that fails. */

@@ -8,7 +8,7 @@ export const sizeForm = "4096 (bytes), 64MiB or 1GB";
 
 /**
  * Parses a size such as `4096`, `64MiB`, `64Mi` or `1.5 GB` to bytes. `MiB` and `Mi` are binary,
- * `MB` is decimal. Returns undefined for fractional bytes and for ambiguous forms such as `1G`.
+ * `MB` is decimal. Rounds to whole bytes. Returns undefined for ambiguous forms such as `1G`.
  */
 export function bytesOf(text: string): number | undefined {
   const [, digits, letter = "", binary] =
@@ -16,6 +16,6 @@ export function bytesOf(text: string): number | undefined {
   if (digits === undefined || (binary !== undefined && letter === "")) return undefined;
   if (letter === "") return integerOf(digits);
   const base = binary === undefined ? 1_000 : 1_024;
-  const bytes = Number(digits) * base ** letters.indexOf(letter.toLowerCase());
+  const bytes = Math.round(Number(digits) * base ** letters.indexOf(letter.toLowerCase()));
   return Number.isSafeInteger(bytes) ? bytes : undefined;
 }

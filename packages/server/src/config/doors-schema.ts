@@ -3,7 +3,7 @@ import * as z from "zod";
 import { filePath, pathPrefix } from "./path-schema.ts";
 import { portRange } from "./port-range.ts";
 import type { DoorsConfig } from "./settings.ts";
-import { address, milliseconds, reachable } from "./value-schema.ts";
+import { address, milliseconds, reachable, scalar } from "./value-schema.ts";
 
 const door = z.strictObject({
   listen: address.describe("Address to listen on. Port 0 picks a free port."),
@@ -46,14 +46,12 @@ const host = z
 export const doorsSchema: z.ZodType<DoorsConfig> = z.strictObject({
   zookeeper: zookeeperDoor.optional().describe("Serves the ZooKeeper protocol."),
   etcd: etcdDoor.optional().describe("Serves the etcd API."),
-  ports: z
-    .union([z.string(), z.number().transform(String)])
-    .refine((text) => portRange(text) !== undefined, "a range of ports, such as 23790-23889")
+  ports: scalar("a range of ports, such as 23790-23889", (text) => portRange(text) !== undefined)
     .optional()
     .describe("Ports on which this node opens the doors of stores, such as `23790-23889`."),
   host: host.describe("Host that the doors of stores listen on. Defaults to that of `listen`."),
   advertise: host.describe("Host that the clients of stores are given. Defaults to the node's."),
   certificates: filePath
     .optional()
-    .describe("Folder with `NAME.ca.pem`, `NAME.pem` and `NAME.key` for stores with own TLS."),
+    .describe("Folder with the stores' `NAME.ca.pem`, `NAME.pem`, `NAME.key` and `NAME.sasl`."),
 });

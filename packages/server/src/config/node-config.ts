@@ -84,6 +84,8 @@ export interface NodeConfig {
   readonly timeouts: Timeouts;
   readonly limits: Limits;
   readonly log: { readonly level: LogLevel };
+  /** The name of the platform, if the node runs from a fleet file. */
+  readonly platformName?: string | undefined;
   /** Likely mistakes in the file, which the node logs when it starts. Absent if there are none. */
   readonly warnings?: readonly string[] | undefined;
 }

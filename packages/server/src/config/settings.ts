@@ -147,7 +147,7 @@ export interface DoorsConfig {
   readonly host?: string | undefined;
   /** The host that their clients are given. Defaults to `host`, or else the node's. */
   readonly advertise?: string | undefined;
-  /** A folder with the TLS files of stores that have their own, each in a folder of its name. */
+  /** A folder with the stores' own TLS files and SASL users. */
   readonly certificates?: string | undefined;
 }
 

@@ -9,6 +9,7 @@ import {
 } from "@meridian/input";
 
 import { parseNodeConfig, type NodeConfig } from "./node-config.ts";
+import { usualStorePorts } from "./port-range.ts";
 
 /** Command-line options for a node without a configuration file. */
 export interface SingleNodeOptions {
@@ -51,6 +52,7 @@ export function singleNode(options: SingleNodeOptions): NodeConfig {
     advertise,
     data: resolve(data),
     cluster,
+    doors: { ports: usualStorePorts },
   });
   try {
     return parseNodeConfig("command line", text);

@@ -1,7 +1,8 @@
-import { bytesOf, sizeForm } from "@meridian/input";
+import { bytesOf, durationForm, millisecondsOf, sizeForm } from "@meridian/input";
 import * as z from "zod";
 
 import { pathPrefix } from "./path-schema.ts";
+import { scalar } from "./value-schema.ts";
 
 /** A store that a configuration declares. The keys are the flags of `meridian store create`. */
 export interface StoreConfig {
@@ -12,6 +13,12 @@ export interface StoreConfig {
   readonly root?: string | undefined;
   readonly allow?: readonly string[] | undefined;
   readonly ownTls?: boolean | undefined;
+  readonly clientCerts?: "required" | "none" | undefined;
+  readonly strictReads?: "local" | "owner" | undefined;
+  readonly watchProgress?: string | undefined;
+  readonly sasl?: boolean | undefined;
+  readonly superUser?: string | undefined;
+  readonly superDigest?: string | undefined;
 }
 
 const name = z
@@ -29,11 +36,9 @@ export const storesSchema: z.ZodType<Readonly<Record<string, StoreConfig>>> = z.
     protocol: z.enum(["etcd", "zookeeper"]).describe("What its clients speak."),
     port: z.int().min(1).max(65_535).describe("Port of its doors, one of `doors.ports`."),
     home: z.string().optional().describe("Its first home: a region, a group or `global`."),
-    quota: z
-      .union([z.string(), z.number().transform(String)])
-      .refine((text) => (bytesOf(text) ?? 0) > 0, sizeForm)
+    quota: scalar(sizeForm, (text) => text === "none" || (bytesOf(text) ?? 0) > 0)
       .optional()
-      .describe("Maximum size of its keys and values, such as `2GiB`."),
+      .describe("Maximum size of its keys and values, such as `2GiB`, or `none`."),
     root: pathPrefix
       .optional()
       .describe("Subtree that holds its data. Defaults to `/stores/NAME`."),
@@ -42,5 +47,25 @@ export const storesSchema: z.ZodType<Readonly<Record<string, StoreConfig>>> = z.
       .optional()
       .describe("Common names or identities of the certificates that may connect; all by default."),
     ownTls: z.boolean().optional().describe("Whether it uses the files in `doors.certificates`."),
+    clientCerts: z
+      .enum(["required", "none"])
+      .optional()
+      .describe("Whether its TLS clients need a certificate. By default, they do."),
+    strictReads: z
+      .enum(["owner", "local"])
+      .optional()
+      .describe("Where its linearizable reads are served, as for a zone."),
+    watchProgress: scalar(durationForm, (text) => (millisecondsOf(text) ?? 0) > 0)
+      .optional()
+      .describe("etcd: interval of progress notifications, such as `5s`."),
+    sasl: z
+      .boolean()
+      .optional()
+      .describe("ZooKeeper: whether the users of `NAME.sasl` in `doors.certificates` may log in."),
+    superUser: z.string().optional().describe("ZooKeeper: SASL user that bypasses ACLs."),
+    superDigest: z
+      .string()
+      .optional()
+      .describe("ZooKeeper: digest identity that bypasses ACLs, as `USER:HASH`."),
   }),
 );

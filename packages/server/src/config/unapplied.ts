@@ -1,13 +1,11 @@
-import { bytesOf } from "@meridian/input";
-import type { StoreRecord } from "@meridian/tree";
-
 import type { NodeConfig } from "./node-config.ts";
 import type { ZoneConfig } from "./settings.ts";
+import { type StoreWish, storeWishes } from "./store-wish.ts";
 
 /** A zone, as the table or the protocol has it. */
 type RunningZone = { readonly [Key in keyof ZoneConfig]?: unknown };
 /** A store, as the table or the protocol has it. */
-type RunningStore = { readonly [Key in keyof StoreRecord | "quotaBytes" | "home"]?: unknown };
+type RunningStore = { readonly [Key in keyof StoreWish]?: unknown };
 
 /** What each setting of a zone means when it is absent or empty. */
 const zoneDefaults: Readonly<Record<Exclude<keyof ZoneConfig, "prefix">, string>> = {
@@ -33,44 +31,109 @@ export function unappliedZones(
   return zones.flatMap((zone) => {
     const there = running.find(({ prefix }) => prefix === zone.prefix);
     const remedy = "the file counts only at the first start, so use `meridian zone`";
-    return compare(zone, there, zoneDefaults).map((it) => `zone ${zone.prefix}: ${it}; ${remedy}`);
+    const found = there
+      ? compare(zone, there, zoneDefaults).map(inWords)
+      : ["it is not in the platform"];
+    return found.map((it) => `zone ${zone.prefix}: ${it}; ${remedy}`);
   });
 }
 
-/** Describes where existing stores differ from a file's. */
+/** A setting of a store: its value when absent or empty, and the flags that give it a value. */
+interface StoreSetting {
+  readonly usual: string;
+  readonly flags?: (wanted: string, wish: StoreWish) => string;
+}
+
+const storeSettings: Readonly<Record<string, StoreSetting>> = {
+  protocol: { usual: "" },
+  root: { usual: "" },
+  home: { usual: "" },
+  port: { usual: "", flags: (port) => `--port ${port}` },
+  quotaBytes: { usual: "0", flags: (_, it) => `--quota ${it.quotaBytes ?? "none"}` },
+  allow: {
+    usual: "not set",
+    flags: (names, it) => (it.allow ? `--allow ${quoted(names)}` : "--allow-all"),
+  },
+  ownTls: { usual: "false", flags: (_, it) => (it.ownTls ? "--own-tls" : "--no-own-tls") },
+  noClientCerts: {
+    usual: "false",
+    flags: (_, it) => `--client-certs ${it.noClientCerts ? "none" : "required"}`,
+  },
+  strictReads: { usual: "owner", flags: (where) => `--strict-reads ${where}` },
+  progressMs: { usual: "600000", flags: (ms) => `--watch-progress ${ms}ms` },
+  sasl: { usual: "false", flags: (_, it) => (it.sasl ? "--sasl" : "--no-sasl") },
+  superUser: {
+    usual: "not set",
+    flags: (user, it) => (it.superUser ? `--super-user ${quoted(user)}` : "--no-super-user"),
+  },
+  superDigest: {
+    usual: "not set",
+    flags: (_, it) => (it.superDigest ? "--super-digest USER:HASH" : "--no-super-digest"),
+  },
+};
+
+/** Describes where existing stores differ from a file's, and the commands that mend it. */
 export function unappliedStores(
-  { stores = {} }: Pick<NodeConfig, "stores">,
+  { stores }: Pick<NodeConfig, "stores">,
   running: readonly RunningStore[],
 ): readonly string[] {
-  return Object.entries(stores).flatMap(([name, store]) => {
-    const there = running.find((it) => it.name === name);
-    if (there === undefined) return [];
-    const root = `/stores/${name}`;
-    const defaults = {
-      protocol: "",
-      port: "",
-      root,
-      allow: "all",
-      ownTls: "false",
-      quotaBytes: "0",
-      ...(store.home !== undefined && there.home !== undefined && { home: "" }),
-    };
-    const found = compare({ ...store, quotaBytes: bytesOf(store.quota ?? "") }, there, defaults);
-    return found.map((it) => `store ${name}: ${it}; the file changes no store that exists`);
+  return storeWishes(stores).flatMap((wish) => {
+    const there = running.find(({ name }) => name === wish.name);
+    return there ? unappliedOf(wish, there).map((text) => `store ${wish.name}: ${text}`) : [];
   });
 }
+
+function unappliedOf(wish: StoreWish, there: RunningStore): readonly string[] {
+  const [{ name }, { state }] = [wish, there];
+  if (state === "creating") return ["it is still being created"];
+  if (state === "removed" || state === "deleting")
+    return [`its state is ${state}, and nodes that run with this file create it again`];
+  const defaults = Object.entries(storeSettings).map(([key, { usual }]) => [key, usual] as const);
+  const all = compare(
+    { ...wish, home: wish.home ?? there.home },
+    there,
+    Object.fromEntries(defaults),
+  );
+  const flagsOf = ({ key, wanted }: Mismatch) => storeSettings[key]?.flags?.(wanted, wish);
+  const told = (some: readonly Mismatch[], remedy: string): readonly string[] =>
+    some.length === 0 ? [] : [[...some.map(inWords), remedy].join("; ")];
+  const [settable, moved] = [all.filter(flagsOf), all.filter(({ key }) => key === "home")];
+  const fixed = all.filter((it) => !settable.includes(it) && !moved.includes(it));
+  return [
+    ...told(fixed, "no command changes that: correct the file, or create another store"),
+    ...told(moved, `run \`meridian store move ${name} --to ${wish.home}\``),
+    // One command sets them all, since some are valid only together.
+    ...told(settable, `run \`meridian store set ${name} ${settable.map(flagsOf).join(" ")}\``),
+  ];
+}
+
+/** A setting whose value in a file is not in force. */
+type Mismatch = Readonly<Record<"key" | "wanted" | "found", string>>;
 
 function compare(
   file: object,
-  running: object | undefined,
+  running: object,
   defaults: Readonly<Record<string, string>>,
-): readonly string[] {
-  if (running === undefined) return ["it is not in the platform"];
+): readonly Mismatch[] {
   return Object.entries(defaults).flatMap(([key, usual]) => {
-    const [wanted, found] = [file, running].map((settings) => {
-      const values = [Reflect.get(settings, key) ?? []].flat().map(String);
-      return (key === "priority" ? values : values.toSorted()).join() || usual;
-    });
-    return wanted === found ? [] : `${key} is ${found}, but the file specifies ${wanted}`;
+    const textIn = (settings: object): string => {
+      const values = [Reflect.get(settings, key) || []].flat().map(String);
+      // A name that contains a comma must not pass for two.
+      const names = [...new Set(values)].map((it) => (it.includes(",") ? `"${it}"` : it));
+      return (key === "priority" ? names : names.toSorted()).join() || usual;
+    };
+    const [wanted, found] = [textIn(file), textIn(running)];
+    return wanted === found ? [] : { key, wanted, found };
   });
+}
+
+function inWords({ key, wanted, found }: Mismatch): string {
+  // The hash of a password stays out of logs.
+  if (key === "superDigest") return "superDigest is not the file's";
+  return `${key} is ${found}, but the file specifies ${wanted}`;
+}
+
+/** Quotes a word for a shell, if it needs that. */
+function quoted(word: string): string {
+  return /^[\w,.:/@-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

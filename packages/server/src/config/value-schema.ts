@@ -31,3 +31,8 @@ export const reachable: z.ZodString = address.refine(
 
 /** A duration of up to one day. */
 export const milliseconds: z.ZodInt = z.int().min(1).max(86_400_000);
+
+/** A text that YAML may read as a number. `form` says what is expected, whatever is found. */
+export function scalar(form: string, isValid: (text: string) => boolean): z.ZodType<string> {
+  return z.union([z.string(), z.number().transform(String)], form).refine(isValid, form);
+}

@@ -52,7 +52,10 @@ const written = z.strictObject({
     .optional()
     .describe("With `residency`: whether callers in other regions are routed there or refused."),
   acks: z
-    .union([z.enum(["async", "all"]), z.int().min(1).max(1_000)])
+    .union(
+      [z.enum(["async", "all"]), z.int().min(1).max(1_000)],
+      "async, all or a number of regions",
+    )
     .optional()
     .describe(
       "Regional and eventual zones: number of other regions that must persist a write before it " +

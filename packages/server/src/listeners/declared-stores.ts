@@ -1,10 +1,10 @@
-import { bytesOf } from "@meridian/input";
 import type { GroupMember } from "@meridian/replica";
 import { inStep } from "@meridian/serving";
 import type { StoreHandlers } from "@meridian/transport";
 import { storesPath } from "@meridian/tree";
 import { Store } from "@meridian/wire";
 
+import { storeWishes } from "../config/store-wish.ts";
 import type { StoreConfig } from "../config/stores-schema.ts";
 import type { Log } from "../observability/log.ts";
 
@@ -25,6 +25,7 @@ export function createDeclaredStores(
   const caller = { address: "", identities: ["super:node"], signal: stopped.signal, deadlineMs };
   /** The last error of each store, so that it is logged once. */
   const faults = new Map<string, string>();
+  const stores = storeWishes(declared).map((wish) => Store.decode(Store.encode(wish)));
   let isBusy = false;
   const isDue = (name: string): boolean => {
     const { tree, place, leader, vouches } = member;
@@ -37,9 +38,9 @@ export function createDeclaredStores(
     );
   };
   const createMissing = async (): Promise<void> => {
-    for (const [name, { quota = "", ...settings }] of Object.entries(declared)) {
+    for (const store of stores) {
+      const { name } = store;
       if (!isDue(name)) continue;
-      const store = Store.decode(Store.encode({ name, ...settings, quotaBytes: bytesOf(quota) }));
       try {
         // oxlint-disable-next-line no-await-in-loop -- each one edits the same tables
         await create({ store }, caller);

@@ -24,6 +24,7 @@ import { RelayedDoors } from "../listeners/relayed-doors.ts";
 import { createDeclaredStores } from "../listeners/declared-stores.ts";
 import { withZones } from "../listeners/zones.ts";
 import { operatorAudit, withAudit } from "../observability/audit.ts";
+import { withSettingsReport } from "../observability/settings-report.ts";
 import { logUnapplied } from "../observability/unapplied-log.ts";
 import { watchEvents, withEvents } from "../observability/events.ts";
 import { PeerNames } from "../observability/peer-names.ts";
@@ -186,6 +187,7 @@ function servicesOf(
     disposers.defer(createDeclaredStores(declared, member, stores, context.log));
   if (member) disposers.defer(logUnapplied(config, member, context.log));
   services = withDoors(services, doors, context.relayed);
+  services = withSettingsReport(services, config, context.tls);
   services = withEncryption(services, config);
   const { storage, log } = context;
   if (member !== undefined && storage !== undefined) {

@@ -18,7 +18,10 @@ export function logUnapplied(config: NodeConfig, member: GroupMember, log: Log):
     stop();
     const { tree } = member;
     const quotas = new Map(tree.quotas().map(({ path, bytesMax }) => [path, bytesMax]));
-    const stores = tree.stores.records.map((it) => ({ ...it, quotaBytes: quotas.get(it.root) }));
+    const stores = tree.stores.records.map((it) => {
+      const { cluster: home, zone } = tree.ownership(it.root);
+      return { ...it, home, strictReads: zone.strictReads, quotaBytes: quotas.get(it.root) };
+    });
     const found = [
       ...unappliedZones(config, tree.zones().zones),
       ...unappliedStores(config, stores),

@@ -3918,6 +3918,10 @@ export interface IDoorsResponse {
   readonly firstPort: number;
   /** Last port that it allows. */
   readonly lastPort: number;
+  /** Name of the node's platform, from its fleet file or its certificate. Empty if it has neither. */
+  readonly platformName: string;
+  /** A digest of `doors` and of each other setting that the node runs with, by key. */
+  readonly settingDigests: Readonly<Record<string, string>>;
 }
 /** Codec of DoorsResponse. */
 export const DoorsResponse: Codec<IDoorsResponse> = codec(
@@ -3945,6 +3949,16 @@ export function writeDoorsResponse(m: Encodable<IDoorsResponse>, w: Writer): voi
   if (m.lastPort !== undefined && m.lastPort !== 0) {
     w.uint32(32, m.lastPort);
   }
+  if (m.platformName !== undefined && m.platformName !== "") {
+    w.string(82, m.platformName);
+  }
+  if (m.settingDigests !== undefined)
+    for (const [key, value] of Object.entries(m.settingDigests)) {
+      const start = w.begin(90);
+      w.string(10, key);
+      w.string(18, value ?? "");
+      w.end(start);
+    }
 }
 
 export function readDoorsResponse(r: Reader): IDoorsResponse {
@@ -3952,6 +3966,8 @@ export function readDoorsResponse(r: Reader): IDoorsResponse {
   const closedValue: IClosedDoor[] = [];
   let firstPortValue = 0;
   let lastPortValue = 0;
+  let platformNameValue = "";
+  const settingDigestsValue: Record<string, string> = Object.create(null);
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3967,6 +3983,12 @@ export function readDoorsResponse(r: Reader): IDoorsResponse {
       case 32:
         lastPortValue = r.uint32();
         break;
+      case 82:
+        platformNameValue = readString(r);
+        break;
+      case 90:
+        readNested(r, (r) => readMapEntry(r, settingDigestsValue));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3976,6 +3998,8 @@ export function readDoorsResponse(r: Reader): IDoorsResponse {
     closed: closedValue,
     firstPort: firstPortValue,
     lastPort: lastPortValue,
+    platformName: platformNameValue,
+    settingDigests: settingDigestsValue,
   };
 }
 

@@ -492,6 +492,14 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 closed: { rule: "repeated", type: "ClosedDoor", id: 2 },
                 firstPort: { type: "uint32", id: 3, protoName: "first_port" },
                 lastPort: { type: "uint32", id: 4, protoName: "last_port" },
+                platformName: { type: "string", id: 10, protoName: "platform_name" },
+                settingDigests: { rule: "repeated", type: "SettingDigestsEntry", id: 11 },
+              },
+              nested: {
+                SettingDigestsEntry: {
+                  options: { map_entry: true },
+                  fields: { key: { type: "string", id: 1 }, value: { type: "string", id: 2 } },
+                },
               },
             },
             DoorStatus: {

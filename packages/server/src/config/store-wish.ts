@@ -1,0 +1,29 @@
+import { bytesOf, listOf, millisecondsOf } from "@meridian/input";
+import type { StoreDraft } from "@meridian/tree";
+
+import type { StoreConfig } from "./stores-schema.ts";
+
+/** A store of a file, with the fields of the admin API. */
+export interface StoreWish extends StoreDraft {
+  readonly home?: string | undefined;
+  readonly quotaBytes?: number | undefined;
+  readonly strictReads?: "local" | "owner" | undefined;
+}
+
+/** Converts a file's `stores`. Nothing else interprets their keys. */
+export function storeWishes(
+  stores: Readonly<Record<string, StoreConfig>> = {},
+): readonly StoreWish[] {
+  return Object.entries(stores).map(([name, store]) => {
+    const { root = `/stores/${name}`, quota, allow, clientCerts, watchProgress, ...same } = store;
+    return {
+      ...same,
+      name,
+      root,
+      quotaBytes: bytesOf(quota ?? "none"),
+      allow: allow?.flatMap(listOf),
+      noClientCerts: clientCerts === "none",
+      progressMs: watchProgress === undefined ? undefined : millisecondsOf(watchProgress),
+    };
+  });
+}
