@@ -8,7 +8,10 @@ import {
   faultOfIdentity,
   isSuper,
   parseAccess,
+  parseStores,
   type Permit,
+  StoreGuard,
+  storesPath,
   type Verb,
 } from "@meridian/tree";
 
@@ -117,6 +120,24 @@ export function testAccess(
   if (table === undefined || isSuper(identities)) return { permitted: true };
   const by = new AccessRules(table).explain(identities, verb, path);
   return by === undefined ? { permitted: false } : { permitted: true, by };
+}
+
+/** Describes why a store denies a caller what the rules permit; undefined if none does. */
+export async function denialByStores(
+  client: TableClient,
+  table: AccessTable | undefined,
+  {
+    identities,
+    verb,
+    path,
+  }: { readonly identities: readonly string[]; readonly verb: Verb; readonly path: string },
+): Promise<string | undefined> {
+  const stores = parseStores((await readTable(client, storesPath, {}))?.text ?? "[]");
+  if (typeof stores === "string")
+    throw new MeridianError("UNSUPPORTED", `${stores}: upgrade this program`);
+  const guard = new StoreGuard(stores, table);
+  const secret = verb === "read" ? guard.refuseSecret(identities, path) : undefined;
+  return (guard.refuse(identities, verb, path) ?? secret)?.message;
 }
 
 /**

@@ -1,5 +1,6 @@
 export {
   accessTable,
+  denialByStores,
   type AccessAnswer,
   type AccessCallOptions,
   type AccessClient,

@@ -307,7 +307,9 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     const { consistency } = router.policyOf(path);
     if (path === "/") throw new MeridianError("BAD_PATH", "the root cannot be deleted");
     if (topology.directory.zones.hasZonesBelow(path)) {
-      const message = `${path} contains other zones: delete the nodes of each zone separately`;
+      const message =
+        `${path} contains other zones: delete the nodes of each zone separately, ` +
+        "and a store with `meridian store rm NAME --delete-data`";
       throw new MeridianError("UNSUPPORTED", message);
     }
     const newest = consistency === "eventual" ? "regional" : "strict";

@@ -3,6 +3,7 @@ import { type ChildList, type Meridian, nullData } from "@meridian/client";
 import { type SourceNode, followSystem, startOf } from "@meridian/connectors";
 import { parseSource, type SourceOptions, usualTarget } from "@meridian/connectors/address";
 import { hasCode, InputError } from "@meridian/input";
+import { isDoorRecord, joinPath } from "@meridian/tree";
 
 import { refuseLateImport } from "./late-import.ts";
 import { MigrationError } from "./migration-error.ts";
@@ -98,8 +99,8 @@ async function deleteOthers(
   const waiting = [root];
   for (let path = waiting.pop(); path !== undefined; path = waiting.pop()) {
     for (const { name, stat } of await childrenOf(meridian, path)) {
-      const child = `${path === "/" ? "" : path}/${name}`;
-      const isMeant = child.startsWith(start);
+      const child = joinPath(path, name);
+      const isMeant = child.startsWith(start) && !isDoorRecord(root, child);
       if (kept.has(child) || (!isMeant && start.startsWith(`${child}/`))) waiting.push(child);
       else if (isMeant && (stat?.ephemeralOwner ?? 0) === 0) {
         await meridian.delete(child, { recursive: true });

@@ -148,8 +148,11 @@ const rows: Readonly<Record<string, Row>> = {
     "MeasureStore",
     "CreateStore",
     "RemoveStore",
+    "SetStore",
+    "WorkOnStore",
     "Events",
   ]),
+  "Admin/RestoreStore": { request: { name: "a", id: "a" }, may: admins },
   // These calls access the tree as the caller, so the access rules apply.
   ...rowsOf(
     "Admin",
@@ -329,7 +332,15 @@ async function openNode() {
     retireKey: nothing,
     standForElection: nothing,
   };
-  const stores = { list: nothing, measure: nothing, create: nothing, remove: nothing };
+  const stores = {
+    list: nothing,
+    measure: nothing,
+    create: nothing,
+    remove: nothing,
+    set: nothing,
+    restore: nothing,
+    work: nothing,
+  };
   const all = { ...ofSomeNodes, ...admin, events, zones, stores, usage: nothing, doors: nothing };
   const inspected = withOperatorRules(all, () => member.tree.rules);
   return { services: { ...services, platform, admin: inspected }, end };

@@ -6,7 +6,7 @@ export {
   type OperatorAudit,
   withOperatorRules,
 } from "./access/operator-rules.ts";
-export { aclPermits, rulesShow } from "./access/visibility.ts";
+export { aclPermits, refuseByStores, rulesShow } from "./access/visibility.ts";
 export { ChangeFeed } from "./changes/change-feed.ts";
 export {
   ChangeFollower,

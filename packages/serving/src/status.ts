@@ -10,6 +10,7 @@ import {
 import { type Clock, inTurn } from "./clock.ts";
 import type { TopologyNode } from "./topology.ts";
 import { topologyWithoutGroups } from "./earlier-clients.ts";
+import { refuseVerb } from "./access/visibility.ts";
 
 /** Delay of a process's event loop over the last minute or two, in microseconds. */
 export interface LoopDelay {
@@ -116,10 +117,7 @@ export function quotasResponse(
   tree: Tree,
   { identities = [] }: Pick<Caller, "identities">,
 ): Encodable<IQuotasResponse> {
-  const { rules } = tree;
-  const known = tree
-    .quotas()
-    .filter(({ path }) => rules?.permits(identities, "read", path) ?? true);
+  const known = tree.quotas().filter(({ path }) => !refuseVerb(tree, identities, "read", path));
   const quotas = known.map(({ isCounting, ...quota }) => {
     return { ...quota, counting: isCounting, owner: tree.ownership(quota.path).cluster };
   });

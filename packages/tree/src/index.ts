@@ -18,6 +18,8 @@ export {
 } from "./access/revocations.ts";
 export type { Decided } from "./authority/decided.ts";
 export { batchesOf, type Difference, differences } from "./nodes/differ.ts";
+export { StoreGuard } from "./access/store-guard.ts";
+export { isPrivate, isTenant, noRole } from "./access/tenants.ts";
 export { formerBackendsPath } from "./authority/former-backends.ts";
 export { type Gap, gapOf, isInGap, lastGap } from "./authority/gaps.ts";
 export { indexUpTo, type Jumps, revisionMax, shownAt } from "./authority/jumps.ts";
@@ -96,7 +98,7 @@ export type { HistoryEntry } from "./history/transaction-page.ts";
 export { Tree, type TreeRestorer } from "./tree.ts";
 export type { Listed } from "./values/reader.ts";
 export { type ValueChange, valueChangesOf } from "./values/value-change.ts";
-export { type Key, keyAt, pathOf } from "./keys/key-path.ts";
+export { type Key, keyAt, isDoorRecord, pathOf } from "./keys/key-path.ts";
 export {
   coverOf,
   directoryOf,

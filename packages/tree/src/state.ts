@@ -242,7 +242,10 @@ export class State {
     if (this.zones.local.size + this.lastWrites.length > 0) noteLastWrites(this, changes);
     if (draft.storesChanged || draft.zonesChanged) this.stores.review();
     if (draft.quotasChanged) switchQuotas(this);
-    if (draft.accessChanged) this.rules = rulesInForce(this.nodes);
+    if (draft.accessChanged) {
+      this.rules = rulesInForce(this.nodes);
+      this.stores.review();
+    }
     if (draft.absencesChanged) this.absences.read();
     if (changes.length === 0 && source.isKept !== true) return unchanged(index, result);
     const { origin, incarnation, timeMs } = source;

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { connect } from "node:net";
+import { connect, type Socket } from "node:net";
 import { JuteReader, JuteWriter, opcode, xid } from "@meridian/doors/zookeeper-protocol";
 
 import { patienceMs } from "../support/condition.ts";
@@ -56,9 +56,10 @@ function resultOf(type: number, from: JuteReader): unknown[] {
 export async function openSession(
   address: string,
   { id = 0n, password = Buffer.alloc(16) as Buffer, zxid = 0n, timeoutMs = 60_000 } = {},
+  open: (port: number, host?: string) => Socket = connect,
 ) {
   const [host, port] = address.split(":");
-  const socket = connect(Number(port), host).on("error", () => undefined);
+  const socket = open(Number(port), host).on("error", () => undefined);
   const [replies, events] = [[] as JuteReader[], [] as string[]];
   let unread = Buffer.alloc(0);
   socket.on("data", (chunk: Buffer) => {

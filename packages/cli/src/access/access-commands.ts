@@ -1,4 +1,4 @@
-import { line, listOf } from "@meridian/input";
+import { hasCode, line, listOf } from "@meridian/input";
 import type { AccessTable, Permit, Verb } from "@meridian/tree";
 
 import type { Output } from "../command/options.ts";
@@ -56,12 +56,20 @@ export async function ask(
   path: string,
   options: DataOptions,
 ): Promise<ExitCode> {
-  const { accessTable, testAccess } = await import("@meridian/admin");
-  const rules = await withMeridian(options, (meridian) => accessTable(meridian));
-  const { permitted, by } = testAccess(rules, listOf(identity), verb, path);
+  const { accessTable, denialByStores, testAccess } = await import("@meridian/admin");
+  const identities = listOf(identity);
+  const [rules, denial] = await withMeridian(options, async (meridian) => {
+    const table = await accessTable(meridian);
+    const asking = denialByStores(meridian, table, { identities, verb, path });
+    return [table, await asking.catch(noteUnread)] as const;
+  });
+  const { permitted, by } = denial
+    ? { permitted: false }
+    : testAccess(rules, identities, verb, path);
   if (options.output === "json") {
     await printJson({ identity, verb, path, permitted, by: by === undefined ? null : jsonOf(by) });
-  } else if (by !== undefined) {
+  } else if (denial) await print(line`no: ${denial}\n`);
+  else if (by !== undefined) {
     const { role, rule, to } = by;
     await print(line`yes: the role ${role}, bound to ${to}, permits it at ${rule.prefix}\n`);
   } else if (rules === undefined) await print(`yes: ${open}\n`);
@@ -70,6 +78,11 @@ export async function ask(
       permitted ? "yes: super: identities have full access\n" : "no: no rule permits it\n",
     );
   return permitted ? exitCodes.ok : exitCodes.denied;
+}
+
+function noteUnread(error: unknown): undefined {
+  if (!hasCode(error, "PERMISSION_DENIED")) throw error;
+  note("you may not read the table of stores, so this answer covers only the access rules");
 }
 
 /** Implements `meridian access grant` and `meridian access revoke`. */

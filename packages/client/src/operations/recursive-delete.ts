@@ -30,7 +30,10 @@ export async function deleteSubtree(
   const { version, ...how } = options;
   const check: MultiOperation = { kind: "check", path, version };
   let portion: string[] = [];
+  let isBegun = false;
   const flush = async (): Promise<Done> => {
+    if (!isBegun && portion.at(-1) !== path) await checkDeletable(client, check, how);
+    isBegun = true;
     const parts = portion.map((each): MultiOperation => ({ kind: "delete", path: each }));
     portion = [];
     const { receipt } = await client.multi([check, ...parts], how);
@@ -49,6 +52,22 @@ export async function deleteSubtree(
       if (!wasOvertaken(error) || round === roundsMax) throw error;
       portion = [];
     }
+  }
+}
+
+/**
+ * Throws if a node could not be deleted even without children, as the root of a store or a zone.
+ * The check after the deletion fails, so this never changes anything.
+ */
+async function checkDeletable(
+  client: Client,
+  check: MultiOperation,
+  how: Omit<VersionOptions, "version">,
+): Promise<void> {
+  try {
+    await client.multi([check, { kind: "delete", path: check.path }, check], how);
+  } catch (error) {
+    if (!wasOvertaken(error)) throw error;
   }
 }
 

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { isIP } from "node:net";
 import type { SocketOwner } from "@meridian/transport";
-import { isNullDataMark } from "@meridian/tree";
+import { isNullDataMark, noRole } from "@meridian/tree";
 import type { Encodable, IAccessList } from "@meridian/wire";
 import type { Access, Identity } from "./protocol/record.ts";
 import { type LoginStep, SaslLogin, type ZookeeperAccounts } from "./sasl/login.ts";
@@ -33,6 +33,7 @@ export class ClientIdentities {
     this.proved.push(`ip:${address.replace(/^::ffff:/, "")}`);
     if (owner === undefined) return;
     this.proved.push(`x509:${owner.subject}`, ...owner.identities);
+    if (accounts.expectsRoles === true && owner.identities.length === 0) this.proved.push(noRole);
   }
 
   /** Authenticates and adds an identity. Returns false if the door cannot verify it. */
@@ -61,7 +62,8 @@ export class ClientIdentities {
 
   /** The identities as reported to the client: names without credentials. */
   names(): readonly Identity[] {
-    return this.proved.map((identity) => {
+    return this.proved.flatMap((identity) => {
+      if (identity === noRole) return [];
       if (identity === superIdentity) return { scheme: "super", id: "" };
       const [scheme = "", id = ""] = identity.split(/:(.*)/s);
       return { scheme, id: scheme === "digest" ? (id.split(":", 1)[0] ?? "") : id };

@@ -61,7 +61,7 @@ test("a certificate signs its common name in, and its identity counts in access 
   const identity = "meridian://shop/any/client/app";
   const roles = { app: [{ prefix: "/etcd", verbs: ["read" as const] }] };
   const bindings = [{ role: "app", to: [identity] }];
-  const tree = { rules: new AccessRules({ version: 1, roles, bindings }) } as Tree;
+  const tree = { stores: {}, rules: new AccessRules({ version: 1, roles, bindings }) } as Tree;
   const ruled = new RuleGuard({ root: "/etcd", tree, pathOf: (key) => pathOf("/etcd", key) });
   const present = { enabled: true, users: { app: { roles: ["root"] } }, roles: {}, secret: "" };
   const guard = new Guard({ present } as unknown as AccountBook, ruled, () => 0);

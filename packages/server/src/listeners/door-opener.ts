@@ -3,6 +3,7 @@ import { type GroupMember, viewOf } from "@meridian/replica";
 import { mayInspect, type Pipeline } from "@meridian/serving";
 import type { InputBudget, Services, SocketServerOptions } from "@meridian/transport";
 import type { Encodable, IDoorClient } from "@meridian/wire";
+import { noRole } from "@meridian/tree";
 
 import type { Channels } from "../node/channels.ts";
 import type { Log } from "../observability/log.ts";
@@ -80,7 +81,7 @@ async function openEtcd(
 
 async function openZookeeper(
   { services, member, pipeline, lineTo, platformId, security, input, log }: DoorNode,
-  { root, host, port, accounts }: DoorPlan,
+  { store, root, host, port, accounts }: DoorPlan,
 ): Promise<OpenDoor["door"]> {
   const { mirrorTest, OwnNode, ZookeeperDoor } = await import("@meridian/doors");
   const { coordination, admin } = services;
@@ -95,7 +96,9 @@ async function openZookeeper(
     accounts,
     status: (withPaths = false) => zookeeperState(admin, member, { root, withPaths }),
     mayInspect: (identities) =>
-      mayInspect(member.holdsState ? member.tree.rules : "unknown", identities),
+      mayInspect(member.holdsState ? member.tree.rules : "unknown", identities) &&
+      (store !== undefined ||
+        !member.tree.stores.guard?.refuseBelow([...identities, noRole], root)),
     security,
     input,
     runtime: { random: Math.random, clock: member.clock },

@@ -1,6 +1,6 @@
 import type { ZookeeperDoorOptions } from "@meridian/doors";
 import { parseAddress } from "@meridian/input";
-import type { Services } from "@meridian/transport";
+import { identityOfPem, type Services } from "@meridian/transport";
 import type { Encodable, IDoorClient, IDoorsResponse } from "@meridian/wire";
 
 import type { DoorConfig, NodeConfig } from "../config/node-config.ts";
@@ -29,7 +29,9 @@ export class Doors {
   async open(node: DoorNode): Promise<void> {
     const { doors, region } = this.#config;
     if (doors.zookeeper !== undefined) {
-      const accounts = await this.#accounts(node);
+      const { tls } = node.security;
+      const expectsRoles = tls && identityOfPem(tls.current.certificate, tls) !== undefined;
+      const accounts = { ...(await this.#accounts(node)), expectsRoles };
       const place = placeOf(doors.zookeeper, region);
       this.#configured.push(await openDoor(node, { system: "zookeeper", ...place, accounts }));
     }

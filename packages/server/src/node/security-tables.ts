@@ -1,4 +1,5 @@
 import { inStep, type KnownRules, systemClock } from "@meridian/serving";
+import type { StoreGuard } from "@meridian/tree";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import type { Tier, TierContext } from "./tier.ts";
@@ -7,6 +8,8 @@ import { WitnessTables } from "./witness-tables.ts";
 /** Keeps a node's deny list up to date, and provides its access rules. */
 export interface SecurityTables {
   readonly rules: () => KnownRules;
+  /** A witness has none: it serves no store. */
+  readonly guard?: () => StoreGuard | undefined;
   stop(): void;
 }
 
@@ -28,7 +31,8 @@ export function followSecurityTables(
   }
   const isLoaded = (): boolean => tier.member?.holdsState ?? tier.ready;
   const rules = (): KnownRules => (isLoaded() ? holder.tree?.rules : "unknown");
-  if (revoked === undefined) return { rules, stop: () => undefined };
+  const guard = (): StoreGuard | undefined => holder.tree?.stores.guard;
+  if (revoked === undefined) return { rules, guard, stop: () => undefined };
   const loaded = new AbortController();
   const look = (): void => {
     revoked.takeFrom(holder.tree);
@@ -37,5 +41,5 @@ export function followSecurityTables(
   // A new member must not serve its first data before the next look. An edge has `onCopy`.
   tier.member?.replica.listen({ onTurnEnd: look, onRestored: look }, loaded.signal);
   look();
-  return { rules, stop: inStep(systemClock, lookMs, look) };
+  return { rules, guard, stop: inStep(systemClock, lookMs, look) };
 }

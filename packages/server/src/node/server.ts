@@ -200,7 +200,12 @@ function servicesOf(
   services = withEvents(services, journal, events.elections);
   services = withAudit(services, audit);
   if (services.admin === undefined) return services;
-  const admin = withOperatorRules(services.admin, tables.rules, operatorAudit(audit, config));
+  const admin = withOperatorRules(
+    services.admin,
+    tables.rules,
+    operatorAudit(audit, config),
+    tables.guard,
+  );
   const advertising: typeof admin.topology = async (...asked) => {
     return { ...(await admin.topology(...asked)), advertised: config.advertise };
   };

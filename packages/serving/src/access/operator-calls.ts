@@ -22,6 +22,8 @@ export interface OperatorCall<Request> {
   readonly admits: "anyone" | "tree" | "admins" | "fleet";
   /** Whether the call changes nothing. Every other call is audited. */
   readonly isRead?: true;
+  /** Whether the handler leaves out what stores hide from the caller, so that tenants may call. */
+  readonly isFiltered?: true;
   /** What the call acts on, for the `path` of its audit record. */
   readonly subjectOf?: (request: Request) => string;
 }
@@ -55,7 +57,7 @@ export const operatorCalls: {
   removeGroup: { at: ["zones", "removeGroup"], admits: "tree", subjectOf: (it) => it.group },
   addRegion: { at: ["zones", "addRegion"], admits: "tree", subjectOf: (it) => it.region },
   removeRegion: { at: ["zones", "removeRegion"], admits: "tree", subjectOf: (it) => it.region },
-  stores: { at: ["stores", "list"], admits: "admins", isRead: true },
+  stores: { at: ["stores", "list"], admits: "admins", isRead: true, isFiltered: true },
   measureStore: { at: ["stores", "measure"], admits: "fleet", isRead: true },
   createStore: {
     at: ["stores", "create"],

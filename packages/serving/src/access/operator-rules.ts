@@ -1,5 +1,11 @@
 import type { AdminHandlers, Caller } from "@meridian/transport";
-import { type AccessRules, isSuper, refuseByRules, systemPath } from "@meridian/tree";
+import {
+  type AccessRules,
+  isSuper,
+  refuseByRules,
+  type StoreGuard,
+  systemPath,
+} from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import { isFinal } from "../platform/remote-tree.ts";
 import { type OperatorCall, operatorCalls } from "./operator-calls.ts";
@@ -22,11 +28,12 @@ export type OperatorAudit = (
 type Handler = (...parameters: readonly unknown[]) => unknown;
 type Handlers = Record<string, object | undefined>;
 
-/** Applies the access rules to operator calls, and audits them, as `operatorCalls` describes. */
+/** Authorizes and audits operator calls, as `operatorCalls` describes. */
 export function withOperatorRules(
   admin: AdminHandlers,
   rules: () => KnownRules,
   audit: OperatorAudit = () => undefined,
+  guard: () => StoreGuard | undefined = () => undefined,
 ): AdminHandlers {
   const given: Handlers = { ...admin };
   const ruled: Handlers = {};
@@ -37,7 +44,7 @@ export function withOperatorRules(
     if (handler === undefined) continue;
     const target = (group === undefined ? ruled : (ruled[group] ??= {})) as Handlers;
     const named = { ...call, action, audit };
-    target[name] = guarded(audited(handler, named), named, rules);
+    target[name] = guarded(audited(handler, named), named, rules, guard);
   }
   return { ...admin, ...ruled };
 }
@@ -68,8 +75,9 @@ function audited(handler: Handler, { action, isRead, subjectOf, audit }: NamedCa
 
 function guarded(
   handler: Handler,
-  { action, admits, audit }: NamedCall,
+  { action, admits, isFiltered, audit }: NamedCall,
   rules: () => KnownRules,
+  guard: () => StoreGuard | undefined,
 ): Handler {
   if (admits === "anyone") return handler;
   return (...parameters) => {
@@ -79,12 +87,22 @@ function guarded(
     if (known === "unknown" && awaitsRules(identities)) throw notLoaded();
     const isExempt = admits === "tree" || (admits === "fleet" && identities.length === 0);
     const inForce = isExempt || known === "unknown" ? undefined : known;
-    const refusal = inForce && refuseByRules(inForce, identities, "admin", systemPath);
+    const ofStores = isFiltered ? undefined : guard();
+    const refusal = refuseOperator(identities, inForce, admits === "tree" ? undefined : ofStores);
     if (refusal === undefined) return handler(...parameters);
     audit({ action, path: "", isRefused: true }, caller);
-    const remedy = "an admin can allow it with `meridian access grant`";
-    throw new MeridianError("PERMISSION_DENIED", `${refusal.message}; ${remedy}`);
+    throw new MeridianError("PERMISSION_DENIED", refusal);
   };
+}
+
+function refuseOperator(
+  identities: readonly string[],
+  rules: AccessRules | undefined,
+  guard: StoreGuard | undefined,
+): string | undefined {
+  const refusal = rules && refuseByRules(rules, identities, "admin", systemPath);
+  if (refusal === undefined) return guard?.refuse(identities, "admin", systemPath)?.message;
+  return `${refusal.message}; an admin can allow it with \`meridian access grant\``;
 }
 
 /** Whether a caller may list a node's clients through a door's monitoring port. */

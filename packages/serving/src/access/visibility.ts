@@ -8,6 +8,7 @@ import {
   permits,
   type ProvisionalWrite,
   refuseByRules,
+  type StoreGuard,
   type Tree,
   type Verb,
   zonesPath,
@@ -78,15 +79,15 @@ const needs: Readonly<Record<Aspect, Need>> = {
 export type Sighting = Pick<Change, "path" | "acl">;
 
 /**
- * The single check for znode visibility: residency, access rules and ACLs must all permit access.
- * Returns the first one that denies it.
+ * The single check for znode visibility: residency, access rules, stores and ACLs must all permit
+ * access. Returns the first one that denies it.
  */
 export function hiddenBy(
   tree: Tree,
   { identities, region, isExempt }: Reader,
   aspect: Aspect,
   node: Sighting,
-): "residency" | "rules" | "acl" | undefined {
+): "residency" | "rules" | "store" | "secret" | "acl" | undefined {
   const { permissions, isKept } = needs[aspect];
   const { path } = node;
   if (tree.isRestricted) {
@@ -96,6 +97,9 @@ export function hiddenBy(
   }
   const { rules } = tree;
   if (rules !== undefined && !rulesShow(rules, identities, aspect, path)) return "rules";
+  const { guard } = tree.stores;
+  if (guard !== undefined && refuseByStores(guard, identities, aspect, path))
+    return guard.refuseSecret(identities, path) ? "secret" : "store";
   if (permissions === 0 || isExempt === true) return undefined;
   return aclPermits(tree, identities, permissions, node) ? undefined : "acl";
 }
@@ -123,6 +127,50 @@ export function rulesShow(
   return true;
 }
 
+/** Returns a refusal if the stores hide an aspect of a path from a caller. */
+export function refuseByStores(
+  guard: StoreGuard,
+  identities: readonly string[],
+  aspect: Aspect,
+  path: string,
+): Refusal | undefined {
+  const { verbs, permissions } = needs[aspect];
+  for (const verb of verbs) {
+    const refusal = guard.refuse(identities, verb, path);
+    if (refusal !== undefined) return refusal;
+  }
+  if (aspect === "count") return guard.refuseBelow(identities, path);
+  return permissions === 0 ? undefined : guard.refuseSecret(identities, path);
+}
+
+/**
+ * Ends a watch or a stream that reaches the history of a deleted private store. Wall clocks bound
+ * that history, so skipping it could also skip a write of the root's next user.
+ */
+export function refusePast(
+  tree: Tree,
+  { identities }: Reader,
+  changes: readonly Change[],
+  timeMs: number,
+): Refusal | undefined {
+  if (tree.stores.guard?.hidesPast(identities, changes, timeMs) !== true) return undefined;
+  const message = "the history of a deleted store cannot be read: start from the present state";
+  return { code: "COMPACTED", message };
+}
+
+/** Returns a refusal if the access rules or the stores deny a caller a verb on a path. */
+export function refuseVerb(
+  { rules, stores }: Tree,
+  identities: readonly string[],
+  verb: Verb,
+  path: string,
+): Refusal | undefined {
+  return (
+    (rules && refuseByRules(rules, identities, verb, path)) ??
+    stores.guard?.refuse(identities, verb, path)
+  );
+}
+
 /**
  * Whether a znode's current ACL grants one of the permissions. For a change, its former ACL must
  * grant one too.
@@ -139,6 +187,7 @@ export function aclPermits(
 
 /** Whether any existing znode could be hidden from any caller. If not, reads need no check. */
 export function mayHide(tree: Tree): boolean {
+  if (tree.stores.guard?.hides === true) return true;
   return tree.rules !== undefined || tree.isRestricted || tree.isGuarded;
 }
 
@@ -158,6 +207,9 @@ export function refuseHidden(
   const { rules } = tree;
   const { identities, region } = reader;
   if (cause === "residency") return refuseOutside(tree, region, () => [path]) ?? notKept(path);
+  const { guard } = tree.stores;
+  if ((cause === "store" || cause === "secret") && guard)
+    return refuseByStores(guard, identities, aspect, path);
   if (cause === "acl" || rules === undefined) {
     const remedy = "ask its owner for read permission";
     return denied(`the access control list of ${path} does not permit reading it; ${remedy}`);
@@ -173,7 +225,9 @@ export function refuseHidden(
  */
 export function isOpenToAll(tree: Tree, changes: readonly Change[]): boolean {
   const { isRestricted, isGuarded } = tree;
+  const { guard } = tree.stores;
   for (const change of changes) {
+    if (guard?.hides === true && guard.covers(change.path)) return false;
     if (!isGuarded && !isRestricted && change.acl === undefined) continue;
     if (isRestricted && tree.ownership(change.path).residency !== undefined) return false;
     if (!aclPermits(tree, anonymous, read, change)) return false;
@@ -187,9 +241,10 @@ export function isOpenToAll(tree: Tree, changes: readonly Change[]): boolean {
  * The refusal for a caller that requested every znode below `root` when one is hidden. It does not
  * reveal the hidden znode's name.
  */
-export function refuseIncomplete(root: string): Refusal {
+export function refuseIncomplete(root: string, cause: ReturnType<typeof hiddenBy>): Refusal {
+  const guard = cause === "store" || cause === "secret" ? "the store" : "the access control list";
   return denied(
-    `the access control list of a node below ${root} does not permit reading it, ` +
+    `${guard} of a node below ${root} does not permit reading it, ` +
       "so the copy would be incomplete; choose a path without such nodes, " +
       "or make a backup with a certificate or token that has the admin role",
   );

@@ -418,7 +418,9 @@ export class Consumer implements FrameHandler<IFollowFrame> {
   #tellOpened(open: IOpenChanges, position: Position): void {
     const outcome = this.#isSeeding ? OpenOutcome.COMPACTED : OpenOutcome.CONTINUE;
     this.#bookmarks.begin(open, this.#cursor, this.#isFar);
-    const popular = popularFor(this.#member, this.#feed.popularity, open);
+    const popular = this.#access?.isExempt
+      ? popularFor(this.#member, this.#feed.popularity, open)
+      : [];
     this.#stream.send({ opened: { outcome, position, popular }, ...this.#inventory?.opening() });
   }
 

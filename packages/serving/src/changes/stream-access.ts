@@ -8,7 +8,13 @@ import {
 } from "@meridian/tree";
 import type { IOpenChanges } from "@meridian/wire";
 import { identitiesOf, isUnguarded } from "../access/identities.ts";
-import { hiddenBy, isOpenToAll, type Reader, refuseIncomplete } from "../access/visibility.ts";
+import {
+  hiddenBy,
+  isOpenToAll,
+  type Reader,
+  refuseIncomplete,
+  refusePast,
+} from "../access/visibility.ts";
 import type { Refusal } from "../refusal.ts";
 import { regionOf } from "../residency.ts";
 
@@ -23,6 +29,8 @@ export class StreamAccess implements Reader {
   /** The paths that the stream follows. */
   readonly roots: readonly string[];
   readonly #skipsHidden: boolean;
+  /** A store's secrets are not its data, but a backup without them would restore an open store. */
+  readonly #skipsSecrets: boolean;
 
   constructor(caller: Partial<Caller>, open: IOpenChanges) {
     // Only the platform's own nodes accept compressed frames.
@@ -31,10 +39,14 @@ export class StreamAccess implements Reader {
     this.isExempt = !open.skipsHidden && (isUnguarded(caller) || isAdministrator(this.identities));
     this.roots = open.prefixes.length === 0 ? ["/"] : open.prefixes;
     this.#skipsHidden = open.skipsHidden;
+    this.#skipsSecrets = open.skipsHidden || !open.takesInventory;
   }
 
   /** The part of a transaction that the caller may see; undefined if there is none. */
   pass(tree: Tree, transaction: Transaction): Transaction | Refusal | undefined {
+    const past =
+      tree.stores.guard && refusePast(tree, this, transaction.changes, transaction.timeMs);
+    if (past !== undefined) return past;
     const changes = this.select(tree, transaction.changes);
     if (changes === transaction.changes) return transaction;
     if ("code" in changes) return changes;
@@ -48,8 +60,14 @@ export class StreamAccess implements Reader {
     for (const change of changes) {
       const cause = hiddenBy(tree, this, "changes", change);
       if (cause === undefined) shown.push(change);
-      else if (cause !== "residency" && !this.#skipsHidden) {
-        return refuseIncomplete(this.roots.find((root) => isWithin(change.path, root)) ?? "/");
+      else if (
+        cause !== "residency" &&
+        !(cause === "secret" ? this.#skipsSecrets : this.#skipsHidden)
+      ) {
+        return refuseIncomplete(
+          this.roots.find((root) => isWithin(change.path, root)) ?? "/",
+          cause,
+        );
       }
     }
     return shown.length === changes.length ? changes : shown;

@@ -1,5 +1,5 @@
 import type { StoreHandlers } from "@meridian/transport";
-import { refuseByRules, zonesPath } from "@meridian/tree";
+import { zonesPath } from "@meridian/tree";
 import { type Encodable, type IRequest, type IResponse, MeridianError } from "@meridian/wire";
 import type { AuditedCaller } from "../access/call-audit.ts";
 import { type Clock, inStep } from "../clock.ts";
@@ -20,6 +20,7 @@ import { Tables } from "./tables.ts";
 import { ZoneMoves } from "./zone-moves.ts";
 import { GroupChanges } from "./group-changes.ts";
 import { MoveCopies } from "./move-copies.ts";
+import { refuseVerb } from "../access/visibility.ts";
 
 /** The dependencies of `PlatformWork`. */
 export interface PlatformWorkOptions {
@@ -112,12 +113,12 @@ export class PlatformWork {
    * only read access.
    */
   #refuseCaller({ moveZone }: IRequest, caller: AuditedCaller): Refusal | undefined {
-    const { rules } = this.#context.member.tree;
-    const refusal = rules && refuseByRules(rules, caller.identities, "admin", zonesPath);
-    if (rules === undefined || refusal === undefined) return undefined;
+    const { tree } = this.#context.member;
+    const refusal = refuseVerb(tree, caller.identities, "admin", zonesPath);
+    if (refusal === undefined) return undefined;
     const paths = moveZone?.dryRun === true ? [zonesPath, moveZone.prefix] : [];
     const isRead =
-      paths.length > 0 && paths.every((at) => rules.permits(caller.identities, "read", at));
+      paths.length > 0 && paths.every((at) => !refuseVerb(tree, caller.identities, "read", at));
     if (isRead) return undefined;
     const reason = moveZone && `zone ${moveZone.prefix}: ${moveZone.lost ? "takeover" : "move"}`;
     this.#pipeline.audit?.refuse(caller, "set", zonesPath, reason);

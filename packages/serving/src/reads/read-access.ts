@@ -1,7 +1,7 @@
 import { type AccessList, isWithin, mayHold, permission, permits, type Tree } from "@meridian/tree";
 import type { Encodable, IAccessList, IEphemerals, IRequest, IResponse } from "@meridian/wire";
 import { expandPrefix } from "@meridian/zones";
-import { type Aspect, hiddenBy, type Reader } from "../access/visibility.ts";
+import { type Aspect, hiddenBy, type Reader, refuseVerb } from "../access/visibility.ts";
 import { encodeStat } from "../codec/change-codec.ts";
 import { encodeRefusal } from "../refusal.ts";
 import { gapsBelow } from "../watches/unheard-watch.ts";
@@ -73,8 +73,8 @@ export function readEphemerals(
 ): Encodable<IResponse> {
   const isShown = (path: string): boolean => {
     const cause = hiddenBy(tree, reader, "stat", { path });
-    if (cause !== "rules") return cause === undefined;
-    return tree.rules?.permits(reader.identities, "lock", path) === true;
+    if (cause !== "rules" && cause !== "store") return cause === undefined;
+    return refuseVerb(tree, reader.identities, "lock", path) === undefined;
   };
   const own = [...(tree.session(reader.session)?.ephemerals ?? [])];
   const paths = own.filter((path) => path.startsWith(prefix) && isShown(path)).toSorted();

@@ -111,7 +111,8 @@ function readChild(
   const path = joinPath(parent, name);
   const aspect = withData ? "data" : "stat";
   const cause = mayHide(tree) ? hiddenBy(tree, reader, aspect, { path }) : undefined;
-  const child = cause === undefined || cause === "acl" ? tree.get(path) : undefined;
+  const child =
+    cause === undefined || cause === "acl" || cause === "secret" ? tree.get(path) : undefined;
   if (child === undefined) {
     const withheld =
       cause === "residency" ? ErrorCode.RESIDENCY_DENIED : ErrorCode.PERMISSION_DENIED;

@@ -1,5 +1,5 @@
 import { type AnswerMemory, largeAnswerBytes } from "@meridian/transport";
-import { refuseByRules, type Tree, validatePath, zonesPath } from "@meridian/tree";
+import { type Tree, validatePath, zonesPath } from "@meridian/tree";
 import {
   Consistency,
   type Encodable,
@@ -7,7 +7,7 @@ import {
   type IRequest,
   type IResponse,
 } from "@meridian/wire";
-import { mayHide, type Reader, refuseHidden } from "../access/visibility.ts";
+import { mayHide, type Reader, refuseHidden, refuseVerb } from "../access/visibility.ts";
 import type { Clock } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { Proof } from "../staleness/freshness.ts";
@@ -595,12 +595,12 @@ function refuseOutsider(tree: Tree, reader: Reader, path: string): Refusal | und
 }
 
 /** Validating a zone table requires the same permission as writing it. */
-function refuseZoneWork({ rules }: Tree, { identities }: Reader): Refusal | undefined {
-  return rules && refuseByRules(rules, identities, "admin", zonesPath);
+function refuseZoneWork(tree: Tree, { identities }: Reader): Refusal | undefined {
+  return refuseVerb(tree, identities, "admin", zonesPath);
 }
 
 /**
- * A digest contains no names or data, so only access rules guard it. The caller must be allowed
+ * A digest contains no names or data, so no ACL guards it. The caller must be allowed
  * either to move the zone, from any region, or to read it.
  */
 function refuseDigest(tree: Tree, reader: Reader, path: string): Refusal | undefined {

@@ -5,6 +5,7 @@ import {
   isLease,
   isPlainSession,
   isSameSecret,
+  isTenant,
   type Operation,
 } from "@meridian/tree";
 import {
@@ -30,6 +31,9 @@ export interface TimeoutLimits {
   readonly timeoutMinMs: number;
   readonly timeoutMaxMs: number;
 }
+
+/** What a caller presents to open or resume a session. */
+type Claim = Pick<IHello, "sessionId" | "secret">;
 
 /** Maximum number of sessions that one call keeps alive. */
 const keptMax = 500;
@@ -109,7 +113,7 @@ export class SessionOpening {
     }
     // Only a member that reaches its leader can confirm a renewal.
     if (sessions.length > 0 && !this.#member.vouches) return noLeader(this.#member);
-    const isOpen = ({ sessionId }: IKeptSession): boolean => !this.#isWithheld(sessionId, caller);
+    const isOpen = (kept: IKeptSession): boolean => !this.#isWithheld(kept, caller);
     const kept = await Promise.all([
       ...sessions.filter(isOpen).map((session) => this.#keep(session, open, caller)),
       ...closed.filter(isOpen).map((session) => this.#close(session)),
@@ -196,7 +200,11 @@ export class SessionOpening {
       if (isPassing(refusal)) return this.#redirect(stream, hello, refusal);
       return stream.farewell(refusal);
     }
-    const unsettled = this.refuseUnsettled(hello.store);
+    const { identities = [] } = stream.peer;
+    // A door names its own root.
+    const claimed = stream.peer.door === undefined ? hello.store : "";
+    const unsettled =
+      tree.stores.guard?.refuse(identities, "lock", claimed) ?? this.refuseUnsettled(hello.store);
     if (unsettled !== undefined) return stream.farewell(unsettled);
     if (tree.session(hello.sessionId) !== undefined) return this.#resume(stream, hello);
     if (hello.create) return this.#create(stream, hello);
@@ -226,6 +234,7 @@ export class SessionOpening {
   }
 
   #create(stream: SessionStream, hello: IHello): void {
+    if (this.#isOfOtherTenant(hello, stream.peer)) return stream.farewell(wrongSecret(hello));
     const operation: Operation = {
       kind: "open-session",
       session: hello.sessionId,
@@ -246,7 +255,7 @@ export class SessionOpening {
     });
   }
 
-  #refuse(hello: Pick<IHello, "sessionId" | "secret">): Refusal | undefined {
+  #refuse(hello: Claim): Refusal | undefined {
     const { place, serving } = this.#member;
     if (place.tier === "edge") {
       const message = "an edge does not support sessions: send hello with session id 0";
@@ -264,12 +273,30 @@ export class SessionOpening {
    * the lease's owner. The secret of a plain call's session proves nothing without its opener's
    * identity.
    */
-  #isWithheld(sessionId: number, caller: Partial<Caller>): boolean {
+  #isWithheld(claim: Claim, caller: Partial<Caller>): boolean {
+    if (this.#isOfOtherTenant(claim, caller)) return true;
     const { tree } = this.#member;
-    const session = tree.session(sessionId);
+    const session = tree.session(claim.sessionId);
     if (session === undefined) return false;
     const isBound = isPlainSession(session) || (tree.rules !== undefined && isLease(session));
     return isBound && !mayBringVisitors(caller);
+  }
+
+  /**
+   * Whether a tenant claims a session that a private store denies it. That includes every lease:
+   * its secret follows from its id, and a new one that names no store would appear in all of them.
+   */
+  #isOfOtherTenant(claim: Claim, { identities = [], door }: Partial<Caller>): boolean {
+    const { tree } = this.#member;
+    const { guard } = tree.stores;
+    if (guard === undefined || guard.roots.length === 0 || !isTenant(identities)) return false;
+    const session = tree.session(claim.sessionId);
+    if (isLease(session ?? claim)) return true;
+    const isDenied = (path: string): boolean => Boolean(guard.refuse(identities, "lock", path));
+    if (session === undefined) return false;
+    if (isCopy(session)) return tree.values.ownsSome(session.id, isDenied);
+    // A door resumes only the sessions of its own root.
+    return door === undefined && isDenied(session.store);
   }
 
   /**
@@ -282,7 +309,7 @@ export class SessionOpening {
 
   #welcome(stream: SessionStream, hello: IHello): void {
     const { sessionId, awaitsAttachment } = hello;
-    if (this.#isWithheld(sessionId, stream.peer)) return stream.farewell(wrongSecret(hello));
+    if (this.#isWithheld(hello, stream.peer)) return stream.farewell(wrongSecret(hello));
     const session = this.#member.tree.session(sessionId);
     const welcome = (): void => {
       const { tree } = this.#member;

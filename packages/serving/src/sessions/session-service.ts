@@ -85,6 +85,7 @@ export class SessionService implements StreamHost {
   readonly #cancelSweeps: () => void;
   /** The access rules and zones under which the open watches were last checked. */
   #rules: AccessRules | undefined;
+  #guard: unknown;
   #isClosing = true;
   #residency: readonly Zone[] = [];
   /** The zone table announced to clients, and the clients that have yet to be notified. */
@@ -151,7 +152,7 @@ export class SessionService implements StreamHost {
   onApplied(applied: Applied): void {
     const { tree } = this.member;
     const hasZones = tree.zonesInForce !== this.#residency;
-    const hasRules = tree.rules !== this.#rules;
+    const hasRules = tree.rules !== this.#rules || tree.stores.guard !== this.#guard;
     if (hasZones) this.settlement.review(false);
     if (this.settlement.isInUse) this.settlement.onApplied(applied);
     if (hasZones || applied.transactions.length > 0) this.changedIndex = applied.index;
@@ -159,8 +160,10 @@ export class SessionService implements StreamHost {
     if (hasRules) this.#revoke();
     const redirect = hasZones && !hasRules ? () => this.#revoke() : undefined;
     this.watches.onApplied(applied.transactions, tree, redirect);
-    if (hasZones) this.member.onZones?.();
-    if (hasZones) this.#tellSealed();
+    if (hasZones) {
+      this.member.onZones?.();
+      this.#tellSealed();
+    }
     if (applied.attached !== undefined) this.#opening.onAttached(applied.attached);
     for (const session of applied.endedSessions) {
       const message = `session ${session} has ended`;
@@ -297,13 +300,17 @@ export class SessionService implements StreamHost {
     this.pipeline.isOutdated = isOutdated;
   }
 
-  /** Ends watches that new access rules or zones no longer permit. */
+  /** Ends watches that new access rules, stores or zones no longer permit. */
   #revoke(): void {
-    const { rules, zonesInForce, isRestricted, holding } = this.member.tree;
+    const { rules, stores, zonesInForce, isRestricted, holding } = this.member.tree;
     this.#rules = rules;
+    this.#guard = stores.guard;
     this.#residency = zonesInForce;
     const isPlain =
-      rules === undefined && !isRestricted && !holding.isGroup && !holding.isSelective;
+      (rules ?? stores.guard) === undefined &&
+      !isRestricted &&
+      !holding.isGroup &&
+      !holding.isSelective;
     // A range is closed before it becomes eventual.
     const wasClosed = this.#isClosing;
     this.#isClosing = holding.zones.isMoving;

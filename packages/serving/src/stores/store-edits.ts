@@ -1,5 +1,5 @@
 import { utf8Text } from "@meridian/merge";
-import { parseQuotas, type StoreRecord, storesPath, type Tree } from "@meridian/tree";
+import { isPrivate, parseQuotas, type StoreRecord, storesPath, type Tree } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import {
   keepingFence,
@@ -29,6 +29,8 @@ export function withRecords(tree: Tree, id: string, ...records: readonly StoreRe
     old.state === "deleted" &&
     records.some(({ state, port, root }) => {
       if (state !== "serving" && state !== "deleted") return false;
+      // The record hides the history of a private store, also from the next one.
+      if (state === "serving" && old.privateUntilMs !== undefined) return false;
       return old.port === 0 ? old.root === root : old.port === port;
     });
   const others = tree.stores.table.filter((it) => it.id !== id && !isSpent(it));
@@ -36,10 +38,21 @@ export function withRecords(tree: Tree, id: string, ...records: readonly StoreRe
 }
 
 /** What remains of a store that is deleted. */
-export function remainsOf(record: StoreRecord): StoreRecord {
+export function remainsOf(record: StoreRecord, deletedAtMs?: number): StoreRecord {
   const { id, name, protocol, root, port, version, creation, fault } = record;
+  const privateUntilMs = isPrivate(record) ? deletedAtMs : undefined;
   // No program was given the port of a store that never served.
-  return { id, name, protocol, root, port: creation ? 0 : port, state: "deleted", version, fault };
+  return {
+    id,
+    name,
+    protocol,
+    root,
+    port: creation ? 0 : port,
+    state: "deleted",
+    version,
+    fault,
+    privateUntilMs,
+  };
 }
 
 /** Undoes the creation of a store. Only a root that was empty is erased. */

@@ -1,5 +1,6 @@
 import type { Caller, StoreHandlers } from "@meridian/transport";
-import { type IStore, MeridianError } from "@meridian/wire";
+import { type Encodable, type IStore, MeridianError } from "@meridian/wire";
+import { isTenant, storesPath, type Tree } from "@meridian/tree";
 import { refused } from "../platform/move-refusal.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import type { Writes } from "../writes/writes.ts";
@@ -18,7 +19,10 @@ export function storeHandlers(
   const [wishes, home] = [new StoreWishes(context), new StoreHome(context, writes)];
   const call = (caller: Caller): StoreCall => new StoreCall(context, caller);
   return {
-    list: async (request, caller) => ({ stores: await call(caller).list(request) }),
+    async list(request, caller) {
+      const stores = await call(caller).list(request);
+      return { stores: shownTo(context.member.tree, caller, stores, request.name !== "") };
+    },
     create: ({ store }, caller) => call(caller).create(required(store)),
     set: ({ store, fields }, caller) => call(caller).set(required(store), fields),
     remove: (request, caller) => call(caller).remove(request),
@@ -37,6 +41,25 @@ export function storeHandlers(
       return {};
     },
   };
+}
+
+/**
+ * The stores that a caller may read. A tenant gets no secrets.
+ * @throws {MeridianError} PERMISSION_DENIED if it has asked for another store by name.
+ */
+function shownTo(
+  { stores: { guard } }: Tree,
+  { identities = [] }: Caller,
+  stores: readonly Encodable<IStore>[],
+  isNamed: boolean,
+): readonly Encodable<IStore>[] {
+  if (!isTenant(identities)) return stores;
+  const isOperator = guard?.refuse(identities, "admin", storesPath) === undefined;
+  return stores.flatMap((store) => {
+    const refusal = isOperator ? undefined : guard?.refuse(identities, "read", store.root ?? "");
+    if (refusal !== undefined && isNamed) throw new MeridianError(refusal.code, refusal.message);
+    return refusal === undefined ? { ...store, superDigest: "" } : [];
+  });
 }
 
 function required(store: IStore | undefined): IStore {

@@ -155,7 +155,7 @@ export class StoreReconciler {
     if (home && home.phase !== "done")
       return await this.#write(attempt, { ...record, isErased: false });
     const drop = (keepsZone: boolean): Promise<void> =>
-      this.#write(attempt, remainsOf(record), (tree) => ({
+      this.#write(attempt, remainsOf(record, Math.ceil(clock.wallMs())), (tree) => ({
         ...(creation === undefined && withQuota(tree, root, undefined)),
         ...(!keepsZone && withZone(tree, root, undefined)),
       }));

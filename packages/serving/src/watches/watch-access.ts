@@ -8,6 +8,7 @@ import {
   type Reader,
   refuseHidden,
   refuseIncomplete,
+  refusePast,
   type Sighting,
 } from "../access/visibility.ts";
 import type { Refusal } from "../refusal.ts";
@@ -78,14 +79,18 @@ export class WatchAccess {
    * Returns whether a transaction has events that a watch skips, or else a refusal that ends the
    * watch.
    */
-  screen(watch: GuardedWatch, { changes }: Transaction): boolean | Refusal {
+  screen(watch: GuardedWatch, transaction: Transaction): boolean | Refusal {
     let skips = false;
-    for (const change of changes) {
+    for (const change of transaction.changes) {
       const kind = kindFor(watch, change);
       // A new ACL on the watched znode matters even if it triggers no event.
       if (kind === undefined && change.path !== watch.path) continue;
       const node = kind === EventKind.CHILDREN ? watch : change;
-      if (!this.hides(watch, node)) continue;
+      if (!this.hides(watch, node)) {
+        const past = refusePast(this.#tree, this.#caller, [change], transaction.timeMs);
+        if (past !== undefined) return past;
+        continue;
+      }
       const refusal =
         node.path === watch.path ? this.#refuseOwn(watch, node) : this.#refuseBelow(watch, node);
       if (refusal !== undefined) return this.#audited(watch, refusal);
@@ -108,9 +113,11 @@ export class WatchAccess {
 
   #refuseBelow(watch: GuardedWatch, { path }: Sighting): Refusal | undefined {
     if (watch.hidden !== HiddenNodes.REFUSE) return undefined;
+    const cause = hiddenBy(this.#tree, this.#caller, "events", { path });
+    if (cause === "secret") return undefined;
     // A residency refusal names the zone, not the znode.
     const outside = refuseHidden(this.#tree, this.#caller, "position", { path });
-    return outside ?? refuseIncomplete(watch.path);
+    return outside ?? refuseIncomplete(watch.path, cause);
   }
 
   #exempt(): Reader {

@@ -133,16 +133,22 @@ export class GuardedNode {
       { role: "ann", to: ["user:ann"] },
       { role: "others", to: ["anyone"] },
     ];
-    this.#putTable("/meridian/access", JSON.stringify({ version: 1, roles, bindings }));
+    this.putTable("/meridian/access", JSON.stringify({ version: 1, roles, bindings }));
+  }
+
+  /** Makes /app/vault an etcd store with these settings. */
+  setStore(settings: object): void {
+    const store = { name: "vault", protocol: "etcd", root: "/app/vault", port: 2379 };
+    this.putTable("/meridian/stores", JSON.stringify([{ ...store, ...settings }]));
   }
 
   /** Restricts the residency of /app/vault to eu. */
   restrictVault(outside: "routed" | "refused"): void {
-    this.#putTable("/meridian/zones", zones({ residency: ["eu"], outside }).toString());
+    this.putTable("/meridian/zones", zones({ residency: ["eu"], outside }).toString());
   }
 
   /** Replicates a system table from the global tier. */
-  #putTable(path: string, text: string): void {
+  putTable(path: string, text: string): void {
     const from = this.tree.cursors().get("global")?.index ?? 0;
     const data = Buffer.from(text);
     const stat = { ...this.tree.stat("/meridian/zones")!, mzxid: from + 1, version: from };
@@ -205,6 +211,14 @@ export class GuardedNode {
     const stream = { bufferedBytes: 0, send, close: received.close };
     this.#sessions.watch(Watch.decode(Watch.encode(watch)), stream, caller);
     return received;
+  }
+
+  /** Reports reads of a path, as an edge does. */
+  report(path: string): void {
+    const handler = this.#feed.accept({ bufferedBytes: 0, send: () => {}, close: () => {} }, {});
+    const open = { region: "eu", unpacks: true, chooses: true };
+    for (const frame of [{ open }, { reads: [{ path, reads: 100 }] }])
+      handler.onFrame(FollowFrame.decode(FollowFrame.encode(frame)));
   }
 
   /** Opens a change stream after `index`, or from a snapshot if `index` is 0. */

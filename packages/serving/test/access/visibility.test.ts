@@ -42,6 +42,7 @@ const reasons: Record<string, Reason> = {
       for (const path of [vault, secret]) if (node.tree.stat(path)) node.setAcl(path, onlyAnn);
     },
   },
+  "a private store": { code: denied, hide: (node) => node.setStore({ allow: ["ann"] }) },
   residency: { code: "RESIDENCY_DENIED", hide: (node) => node.restrictVault("refused") },
 };
 

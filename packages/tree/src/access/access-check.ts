@@ -11,13 +11,13 @@ type Issuer = Pick<Command, "session" | "owner" | "identities">;
 const anonymous: readonly string[] = [];
 
 /** The permission that each kind of write requires on its path. */
-const needs = {
+export const verbsOfWrites: Readonly<Record<(NodeOperation | AccessOperation)["kind"], Verb>> = {
   create: "create",
   set: "write",
   delete: "delete",
   check: "read",
   "set-acl": "admin",
-} as const satisfies Record<(NodeOperation | AccessOperation)["kind"], Verb>;
+};
 
 /** Returns a refusal if no rule permits the action, otherwise undefined. */
 export function refuseByRules(
@@ -43,7 +43,7 @@ export function refuseWrite(
   node: Znode | undefined,
 ): Failure | undefined {
   const { kind, path } = operation;
-  const verb = kind === "check" ? "read" : verbFor(path, needs[kind]);
+  const verb = kind === "check" ? "read" : verbFor(path, verbsOfWrites[kind]);
   const isOwn = owner !== 0 && node?.owner === owner;
   const isLock =
     kind === "create"

@@ -87,6 +87,14 @@ export function keyAt(root: string, path: string): Key | undefined {
   return names.length === 0 ? undefined : key;
 }
 
+/** Whether a path is a door's own record below `root`. The key `/!\0` also begins with `%!`. */
+export function isDoorRecord(root: string, path: string): boolean {
+  const inside = root === slash ? root : root + slash;
+  if (!path.startsWith(`${inside}%!`)) return false;
+  const [name = ""] = path.slice(inside.length).split(slash, 1);
+  return partOfName(name, true) === undefined;
+}
+
 function bytesOfText(text: string): string {
   return ascii.test(text)
     ? text

@@ -58,6 +58,7 @@ type Create = Extract<NodeOperation, { kind: "create" }>;
 /** The session and identities behind a write. */
 type Issuer = Pick<Command, "session" | "owner" | "identities" | "hasFirstBounds">;
 
+/* oxlint-disable complexity -- every write passes here, so each test saves it a call */
 /**
  * Applies one write in this cluster's own zones, following ZooKeeper's rules, or returns the
  * refusal.
@@ -80,6 +81,7 @@ export function writeNode(
   const refusal =
     refuseOwnership(state, path, ownership) ??
     (state.rules && refuseWrite(state.rules, issuer, operation, node)) ??
+    state.stores.writeGuard?.refuseWrite(issuer, operation, node) ??
     refuseRevoker(issuer.identities, kind, path);
   if (refusal !== undefined) return refusal;
   if (kind === "create") return create(state, draft, issuer, operation, ownership);
@@ -92,6 +94,7 @@ export function writeNode(
   if (kind === "set-acl") return setAccess(draft, node, operation.acl, shared);
   return set(state, draft, issuer, node, operation, shared);
 }
+/* oxlint-enable complexity */
 
 /**
  * Applies an addition as a create of the counter's node, or as a set of it. The caller learns the

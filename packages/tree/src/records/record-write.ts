@@ -1,14 +1,15 @@
 import { utf8Text } from "@meridian/merge";
 import { isWithin, parseZones, quote, tablesPath, zonesPath } from "@meridian/zones";
-import { refuseByRules } from "../access/access-check.ts";
+import { refuseByRules, verbsOfWrites } from "../access/access-check.ts";
 import { refuseRevoker } from "../access/revocations.ts";
-import type { NodeOperation, Operation } from "../command.ts";
+import type { AccessOperation, NodeOperation, Operation } from "../command.ts";
 import type { Failure } from "../failure.ts";
 import { keyAt } from "../keys/key-path.ts";
 import { hasKey } from "../keys/key-range.ts";
 import type { State } from "../state.ts";
 import type { ValueOperation } from "../values/operation.ts";
 import { markersOf, recordAt, recordsNear, type SystemRecord, systemRecords } from "./records.ts";
+import { refuseStoreWrite } from "./store-write.ts";
 
 /** The origin of a write. */
 export interface Writer {
@@ -24,8 +25,9 @@ type Step = Operation | NodeOperation | ValueOperation;
 type Change = Extract<Step, { kind: "create" | "set" | "delete" | "set-acl" | "put" | "clear" }>;
 
 /**
- * Validates what a write would do below `/meridian`. A node calls this before the write enters a
- * log: logs of earlier releases hold writes that it refuses, and must replay to the same state.
+ * Validates what a write would do below `/meridian`, and to stores. A node calls this before the
+ * write enters a log: logs of earlier releases hold writes that it refuses, and must replay to the
+ * same state.
  */
 export function refuseRecordWrite(
   state: State,
@@ -35,9 +37,17 @@ export function refuseRecordWrite(
   const whole = operation.kind === "provisional" ? operation.operation : operation;
   const steps: readonly Step[] =
     whole.kind === "multi" || whole.kind === "values" ? whole.operations : [whole];
+  // An etcd door asks the guard itself, and no key maps to a store's bookkeeping.
+  const hasStores =
+    state.stores.guard !== undefined && whole.kind !== "values" && !isOfServer(writer);
   for (let part = 0; part < steps.length; part += 1) {
     const step = steps[part];
-    const refusal = step && refuseStep(state, step, operation.kind, writer);
+    if (step === undefined) continue;
+    const ofStore =
+      hasStores && isNodeWrite(step)
+        ? refuseStoreWrite(state, step, writer.identities ?? [], whole !== operation)
+        : undefined;
+    const refusal = ofStore ?? refuseStep(state, step, operation.kind, writer);
     if (refusal !== undefined) return { ...refusal, part };
   }
   return undefined;
@@ -46,6 +56,10 @@ export function refuseRecordWrite(
 /** Whether a write is a server's work. Other superusers, such as ZooKeeper's, are callers. */
 export function isOfServer({ isOwn, identities }: Writer): boolean {
   return isOwn === true || identities?.includes("super:node") === true;
+}
+
+function isNodeWrite(step: Step): step is NodeOperation | AccessOperation {
+  return step.kind in verbsOfWrites;
 }
 
 function refuseStep(

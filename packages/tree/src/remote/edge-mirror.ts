@@ -55,6 +55,7 @@ export function mirrorNodes(state: State, nodes: readonly Change[]): void {
   if (draft.regionsChanged) switchRegions(state, draft);
   if (draft.zonesChanged) switchZones(state, draft);
   if (draft.accessChanged) state.rules = rulesInForce(state.nodes);
+  if (draft.accessChanged || draft.storesChanged) state.stores.review();
   state.nodes.settle();
 }
 

@@ -81,6 +81,8 @@ export interface StoreRecord extends DoorSettings {
   readonly restored?: { readonly id: string; readonly count: number } | undefined;
   /** Whether a deletion is done with the data, so that only zone and quota remain. */
   readonly isErased?: boolean | undefined;
+  /** When a private store was deleted, in Unix milliseconds. Its history stays hidden. */
+  readonly privateUntilMs?: number | undefined;
   /** Why the last creation was undone. */
   readonly fault?: string | undefined;
 }

@@ -20,6 +20,7 @@ const types: Readonly<Record<string, string>> = {
   restore: "object",
   restored: "object",
   isErased: "boolean",
+  privateUntilMs: "number",
   fault: "string",
 };
 const keys = new Set(["name", "protocol", "root", "port", "allow", "state", ...Object.keys(types)]);

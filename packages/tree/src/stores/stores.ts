@@ -1,5 +1,6 @@
 import { utf8Text } from "@meridian/merge";
 import { isWithin, joinPath, parentOf } from "@meridian/zones";
+import { StoreGuard } from "../access/store-guard.ts";
 import { heapBytesPerIncoming, heapBytesPerNode, heapBytesPerSession } from "../footprint.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { Session } from "../sessions/session-table.ts";
@@ -24,6 +25,15 @@ const compactionEnds = [`/${compactionMark}`, `/${compactionMark}-at`];
 export class Stores {
   /** The next content of this cluster's stores, by root. */
   readonly incoming: Map<string, Incoming> = new Map();
+  /** Undefined if there are no stores. It is replaced when they or the access rules change. */
+  guard: StoreGuard | undefined;
+  /**
+   * The guard of private stores, if it judges writes as they are applied. Earlier releases have no
+   * guard, so this waits for a table that they cannot have written.
+   */
+  writeGuard: StoreGuard | undefined;
+  #guarded: readonly [readonly StoreRecord[], unknown] | undefined;
+  #hasStates = false;
   readonly #state: State;
   /** The records that refuse writes. */
   #closed: readonly StoreRecord[] = [];
@@ -69,14 +79,24 @@ export class Stores {
     return `store ${name} is ${state === "serving" ? "restoring" : state}`;
   }
 
-  /** Puts a new table of stores or of zones into effect. */
+  /** Puts a new table of stores, of zones or of access rules into effect. */
   review(): void {
+    this.#renewGuard();
     this.#closed = this.records.filter(refusesWrites);
     for (const [root, { progress }] of this.incoming) {
       const record = this.at(root);
       const isWanted = record !== undefined && contentIdOf(record) === progress.id;
       if (!isWanted || !this.#state.owns(root)) this.incoming.delete(root);
     }
+  }
+
+  #renewGuard(): void {
+    const [{ table, records }, { rules }] = [this, this.#state];
+    if (this.#guarded?.[0] === table && this.#guarded[1] === rules) return;
+    this.#guarded = [table, rules];
+    const guard = new StoreGuard(table, rules?.table);
+    this.guard = records.length > 0 || guard.hides ? guard : undefined;
+    this.writeGuard = this.#hasStates && guard.roots.length > 0 ? guard : undefined;
   }
 
   /** All of the table, with the deleted stores. */
@@ -96,11 +116,13 @@ export class Stores {
     const version = node === undefined ? "" : `${node.mzxid} ${node.version}`;
     if (this.#read?.node === node && this.#read?.version === version) return;
     this.#read = { node, version };
-    const table = node === undefined ? [] : parseStores(utf8Text(node.data));
+    const text = node === undefined ? "[]" : utf8Text(node.data);
+    const table = parseStores(text);
     // An unreadable table comes from a newer release, so the old one stays in effect.
     if (typeof table === "string") return;
     this.#byRoot = new RootMap();
     this.#table = table;
+    this.#hasStates = (JSON.parse(text) as readonly object[]).some((it) => "state" in it);
     this.#records = table.filter(({ state }) => state !== "deleted");
     for (const record of this.#records) this.#byRoot.set(record.root, record);
   }

@@ -58,6 +58,11 @@ export class Guard {
     return this.#rules.rules;
   }
 
+  /** A version that changes whenever other stores may hide different keys. */
+  get stores(): unknown {
+    return this.#rules.stores;
+  }
+
   /** A version that changes whenever the set of keys withheld by residency may have changed. */
   get zones(): unknown {
     return this.#withheld.zones;
@@ -139,6 +144,8 @@ export class Guard {
     if (forAnyUser[name]?.(request as never, user, users[user]?.roles ?? []) === true) return;
     if (enabled && users[user] === undefined) throw refusal("userNotFound");
     if (!hasRoot(login) || !this.#rules.mayManage(identities)) throw refusal("permissionDenied");
+    if (readingAll.has(name) && !this.#rules.storesPermit(identities, "read", spanOf("", "\0")))
+      throw refusal("permissionDenied");
   }
 
   /** Whether the grants of a user's roles, taken together, cover the keys. */
@@ -173,6 +180,9 @@ type Demand = (use: KeyUse, keys: Keys) => void;
 
 /** Methods that need no authentication. A watch stream checks each of its watches. */
 const open = new Set(["Auth/Authenticate", "Watch/Watch", "grpc.health.v1.Health/Check"]);
+
+/** The administrative methods that read every key. */
+const readingAll = new Set(["Maintenance/Hash", "Maintenance/HashKV", "Maintenance/Snapshot"]);
 
 /** The requests of administrative methods that any user may make. */
 const forAnyUser: Readonly<

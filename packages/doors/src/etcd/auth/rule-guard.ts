@@ -1,13 +1,18 @@
-import { rulesShow } from "@meridian/serving";
+import { refuseByStores, rulesShow } from "@meridian/serving";
 import {
   type AccessList,
   type AccessRules,
   directoryOf,
+  hasKey,
   isOneKey,
+  isWithin,
   type Key,
+  keyAt,
   type KeyRange,
+  noRole,
   permission,
   permits,
+  type StoreGuard,
   type Tree,
 } from "@meridian/tree";
 import { bigintOf, type Int64 } from "../protocol/integers.ts";
@@ -42,6 +47,8 @@ export function isHidden(acl: AccessList | undefined): boolean {
  */
 export class RuleGuard {
   readonly #store: RuledStore;
+  #known: StoreGuard | undefined;
+  #stores: StoreGuard | undefined;
 
   constructor(store: RuledStore) {
     this.#store = store;
@@ -52,9 +59,21 @@ export class RuleGuard {
     return this.#store.tree.rules;
   }
 
-  /** Whether any access rules or ACLs are in force. */
+  /** The guard of the stores, unless the door is a store's own, or reaches nothing guarded. */
+  get stores(): StoreGuard | undefined {
+    const { root, tree } = this.#store;
+    const { guard } = tree.stores;
+    if (guard === this.#known) return this.#stores;
+    const isNear = guard?.paths.some((it) => isWithin(it, root) || isWithin(root, it)) === true;
+    this.#known = guard;
+    this.#stores = isNear && tree.stores.at(root)?.protocol !== "etcd" ? guard : undefined;
+    return this.#stores;
+  }
+
+  /** Whether any access rules, other stores or ACLs are in force. */
   get isEnforcing(): boolean {
-    return this.rules !== undefined || this.#store.tree.isGuarded;
+    const { rules, isGuarded, stores } = this.#store.tree;
+    return rules !== undefined || isGuarded || (stores.guard && this.stores) !== undefined;
   }
 
   /** Whether a caller has permission for the keys. `identities` are in the form `scheme:id`. */
@@ -62,6 +81,7 @@ export class RuleGuard {
     if (!this.isEnforcing) return true;
     const { root, tree } = this.#store;
     const range = rangeOf(keys);
+    if (!this.storesPermit(identities, use, range)) return false;
     if (use === "read" || use === "watch") return this.#maySee(identities, use, range);
     // A write specifies a range only when it adds a key to a lock or election queue.
     const path = this.#store.pathOf(range.from);
@@ -75,6 +95,20 @@ export class RuleGuard {
     return tree.values.refuse(identities, step) === undefined;
   }
 
+  /** Whether the stores that a range reaches permit its use. */
+  storesPermit(identities: readonly string[], use: KeyUse, range: KeyRange): boolean {
+    const [{ stores }, { root }] = [this, this.#store];
+    if (stores === undefined) return true;
+    const caller = [...identities, noRole];
+    const directory = directoryOf(root, range);
+    const below = stores.paths.filter((it) => isWithin(it, directory) && meets(root, range, it));
+    return [directory, ...below].every((path) => {
+      if (use === "erase") return !stores.refuse(caller, "delete", path);
+      if (use !== "write") return !refuseByStores(stores, caller, aspects[use], path);
+      return !stores.refuse(caller, "write", path) && !stores.refuse(caller, "create", path);
+    });
+  }
+
   /** Whether a caller may perform store-wide admin operations. */
   mayManage(identities: readonly string[]): boolean {
     return this.rules?.permits(identities, "admin", this.#store.root) ?? true;
@@ -83,8 +117,7 @@ export class RuleGuard {
   /** As in etcd, a range is denied as a whole if any of its keys is denied. */
   #maySee(identities: readonly string[], use: "read" | "watch", range: KeyRange): boolean {
     const { root, tree } = this.#store;
-    const aspect = use === "read" ? "data" : "events";
-    if (tree.rules && !rulesShow(tree.rules, identities, aspect, directoryOf(root, range))) {
+    if (tree.rules && !rulesShow(tree.rules, identities, aspects[use], directoryOf(root, range))) {
       return false;
     }
     let isShown = true;
@@ -93,6 +126,15 @@ export class RuleGuard {
     }
     return isShown;
   }
+}
+
+const aspects = { read: "data", watch: "events" } as const;
+
+/** Whether a range may have a key at or below a path. "0" is the character after the slash. */
+function meets(root: string, range: KeyRange, path: string): boolean {
+  const key = keyAt(root, path);
+  if (key === undefined || hasKey(range, key)) return true;
+  return range.from < `${key}0` && (range.to === undefined || range.to > `${key}/`);
 }
 
 /** An empty end means a single key, and "\0" means no upper bound. */

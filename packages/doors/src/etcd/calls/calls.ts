@@ -109,6 +109,7 @@ export class EtcdCalls {
   get authority(): unknown {
     const now = [
       this.#guard.rules,
+      this.#guard.stores,
       this.#guard.accounts,
       this.#guard.zones,
       this.#pipeline.isOutdated,

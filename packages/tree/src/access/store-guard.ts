@@ -1,0 +1,144 @@
+import {
+  accessPath,
+  isWithin,
+  joinPath,
+  parentOf,
+  quotasPath,
+  quote,
+  zonesPath,
+} from "@meridian/zones";
+import type { Change } from "../change.ts";
+import type { AccessOperation, Command, NodeOperation } from "../command.ts";
+import type { Failure } from "../failure.ts";
+import type { Znode } from "../nodes/znode.ts";
+import { RootMap } from "../stores/root-map.ts";
+import type { StoreRecord } from "../stores/store-record.ts";
+import { storesPath } from "../stores/store-table.ts";
+import { accountsName } from "../values/versioned-roots.ts";
+import { refuseWrite, verbsOfWrites } from "./access-check.ts";
+import { AccessRules } from "./access-rules.ts";
+import { type AccessTable, systemPath, type Verb } from "./access-table.ts";
+import { isClientOf, isPrivate, issuedIn, isTenant, namingPartOf } from "./tenants.ts";
+import { revocationsPath } from "./revocations.ts";
+
+/** The tables that set a store's limits. No caller may write the other records of the platform. */
+const tables = [zonesPath, quotasPath, accessPath, revocationsPath, storesPath];
+
+/**
+ * What the table of stores denies to tenants, in addition to the access rules: the private stores
+ * of others, the tables that limit those stores, and the secrets of all stores. An access rule that
+ * names a tenant lifts a denial. Logs are replayed through `refuseWrite`, so it must not change.
+ */
+export class StoreGuard {
+  /** The roots of the private stores. */
+  readonly roots: readonly string[];
+  /** The paths at and below which a tenant may be denied access. */
+  readonly paths: readonly string[];
+  /** Whether any znode or past change is hidden from any tenant. */
+  readonly hides: boolean;
+  readonly #private = new RootMap<StoreRecord>();
+  readonly #secrets: ReadonlySet<string>;
+  /** For the root of each deleted private store, the time of its deletion. */
+  readonly #deleted = new RootMap<number>();
+  readonly #naming: AccessRules;
+
+  constructor(table: readonly StoreRecord[], rules: AccessTable | undefined) {
+    const stores = table.filter(({ state }) => state !== "deleted");
+    for (const store of stores) {
+      // A creation that is undone must not have opened the data of a removed store.
+      const inForce = isPrivate(store) ? store : store.creation?.revives;
+      if (inForce !== undefined && isPrivate(inForce)) this.#private.set(store.root, inForce);
+    }
+    for (const { root, privateUntilMs = 0 } of table)
+      if (privateUntilMs > (this.#deleted.get(root) ?? 0)) this.#deleted.set(root, privateUntilMs);
+    this.#secrets = new Set(stores.flatMap(secretsOf));
+    this.#naming = new AccessRules(rules && namingPartOf(rules));
+    this.roots = [...this.#private.entries()].map(([root]) => root);
+    this.paths = [...this.roots, ...tables];
+    this.hides = this.#private.size + this.#secrets.size + this.#deleted.size > 0;
+  }
+
+  /** Whether a change at a path may be hidden from a tenant. */
+  covers(path: string): boolean {
+    return this.#secrets.has(path) || Boolean(this.#private.find(path) ?? this.#deleted.find(path));
+  }
+
+  /** Returns a refusal if a caller may not use a verb on a path. */
+  refuse(identities: readonly string[], verb: Verb, path: string): Failure | undefined {
+    if (this.roots.length === 0) return undefined;
+    const store = this.#private.get(this.#private.find(path) ?? "");
+    const isWrite = verb === "write" || verb === "create" || verb === "delete";
+    const needed = isWrite && tables.some((it) => isWithin(path, it)) ? "admin" : verb;
+    const isGuarded = store ? !isClientOf(store, identities) : this.#isLimit(needed, path);
+    if (!isGuarded || this.#exempts(identities, needed, path)) return undefined;
+    const who = issuedIn(identities).join(", ");
+    return denied(
+      store === undefined
+        ? `only admins may manage ${quote(path)} on a platform with private stores, not ${who}`
+        : `${quote(path)} belongs to store ${store.name}, which does not allow ${who}`,
+    );
+  }
+
+  /** Returns a refusal if a caller may not read all private stores at and below a path. */
+  refuseBelow(identities: readonly string[], path: string): Failure | undefined {
+    const root = this.roots.find((it) => isWithin(it, path) && this.refuse(identities, "read", it));
+    return this.refuse(identities, "read", root ?? path);
+  }
+
+  /** Like `refuse`, for a write. A rule with the verb `lock` depends on the znode's owner. */
+  refuseWrite(
+    issuer: Partial<Pick<Command, "session" | "owner" | "identities">>,
+    operation: NodeOperation | AccessOperation,
+    node: Znode | undefined,
+  ): Failure | undefined {
+    // Before the log, a write's session is not known.
+    const { identities = [], session = node?.owner ?? 0, owner } = issuer;
+    const refusal = this.refuse(identities, verbsOfWrites[operation.kind], operation.path);
+    if (refusal === undefined) return undefined;
+    const named = { session, owner, identities: issuedIn(identities) };
+    return refuseWrite(this.#naming, named, operation, node) && refusal;
+  }
+
+  /**
+   * Returns a refusal if a znode's data has secrets that a caller may not read. A store's own
+   * clients usually have a rule at its root, so they need one above it.
+   */
+  refuseSecret(identities: readonly string[], path: string): Failure | undefined {
+    if (!this.#secrets.has(path)) return undefined;
+    const store = this.#private.get(parentOf(path));
+    const isOwn = path !== storesPath && (store === undefined || isClientOf(store, identities));
+    if (this.#exempts(identities, "read", isOwn ? parentOf(parentOf(path)) : path))
+      return undefined;
+    return denied(`${quote(path)} holds secrets of a store, which only admins may read`);
+  }
+
+  /** Whether changes of a past time concern a private store that has since been deleted. */
+  hidesPast(identities: readonly string[], changes: readonly Change[], timeMs: number): boolean {
+    if (this.#deleted.size === 0) return false;
+    return changes.some(({ path }) => {
+      const root = this.#deleted.find(path, (untilMs) => timeMs <= untilMs);
+      return root !== undefined && !this.#exempts(identities, "read", parentOf(root));
+    });
+  }
+
+  /** Whether an action manages the platform, or sets an ACL above a private store. */
+  #isLimit(verb: Verb, path: string): boolean {
+    if (verb !== "admin") return false;
+    return isWithin(path, systemPath) || this.roots.some((root) => isWithin(root, path));
+  }
+
+  #exempts(identities: readonly string[], verb: Verb, path: string): boolean {
+    return !isTenant(identities) || this.#naming.permits(issuedIn(identities), verb, path);
+  }
+}
+
+/** The paths of the znodes with a store's password hashes and the key that signs its tokens. */
+function secretsOf({ protocol, root, superDigest, creation }: StoreRecord): readonly string[] {
+  if (protocol === "etcd") return [joinPath(root, accountsName)];
+  return (superDigest ?? creation?.revives?.superDigest) === undefined ? [] : [storesPath];
+}
+
+function denied(cause: string): Failure {
+  const remedy = "an admin can name the caller in a rule with `meridian access grant`";
+  return { code: "PERMISSION_DENIED", message: `${cause}; ${remedy}` };
+}
