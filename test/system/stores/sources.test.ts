@@ -105,7 +105,7 @@ test("a damaged file gets a clear error, and leaves nothing", async () => {
     damaged.push(sound.subarray(0, at), sound.with(at, sound[at]! ^ 1));
   for (const bytes of damaged) {
     writeFileSync(bad, bytes);
-    expect(() => contentOfSnapshot(bad)).toThrow("is no sound snapshot of etcd");
+    expect(() => contentOfSnapshot(bad)).toThrow(/no sound snapshot of etcd: .+; take another/);
   }
   const { code, stderr } = await platform.command("store", "create", "bad", "--from-snapshot", bad);
   expect([code, stderr]).toEqual([1, expect.stringContaining("its SHA-256 does not match")]);

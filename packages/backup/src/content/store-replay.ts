@@ -3,9 +3,9 @@ import {
   formerBackendsPath,
   grantsName,
   impliedSequence,
+  isDoorRecord,
   isWithin,
   type Jumps,
-  keyAt,
   parentOf,
   shownAt,
   type StoreRecord,
@@ -146,8 +146,7 @@ export class StoreReplay {
   }
 
   #isRecord(path: string): boolean {
-    if (this.#store.protocol === "etcd")
-      return path.startsWith("/%!") && path !== accountsPath && keyAt("/", path) === undefined;
+    if (this.#store.protocol === "etcd") return isDoorRecord("/", path) && path !== accountsPath;
     return isWithin(path, formerBackendsPath("/"));
   }
 

@@ -26,6 +26,7 @@ export class BoltReader {
   readonly #file: RandomFile;
   readonly #pageBytes: number;
   readonly #pageCount: number;
+  readonly #free = new Set<number>();
   readonly #buckets: ReadonlyMap<string, Buffer>;
 
   constructor(file: RandomFile) {
@@ -36,12 +37,14 @@ export class BoltReader {
     this.#pageBytes = first.pageBytes;
     ensure(file.bytes >= first.pageCount * first.pageBytes, "it is cut short");
     const second = metaAt(file, first.pageBytes);
-    const { root, pageCount } = second.transaction > first.transaction ? second : first;
+    const { root, freelist, pageCount } = second.transaction > first.transaction ? second : first;
     this.#pageCount = pageCount;
     this.hasDigest = file.bytes % sectorBytes === digestBytes;
     const isAligned = this.hasDigest || file.bytes % sectorBytes === 0;
     ensure(isAligned && file.bytes >= pageCount * this.#pageBytes, "it is cut short");
     ensure(!this.hasDigest || matchesDigest(file), "its SHA-256 does not match");
+    // etcd usually stores no list of free pages.
+    if (freelist !== -1) this.#noteFree(this.#page(freelist));
     const buckets = this.#entriesOf(this.#page(root), new Set([root]));
     this.#buckets = new Map(Array.from(buckets, ([name, header]) => [name.toString(), header]));
   }
@@ -83,9 +86,22 @@ export class BoltReader {
     }
   }
 
+  /** A long list has its length in its first element. */
+  #noteFree(page: Buffer): void {
+    const idAt = (place: number): number => Number(page.readBigUInt64LE(headerBytes + 8 * place));
+    const count = page.readUInt16LE(10);
+    const [from, to] = count === 0xffff ? [1, 1 + idAt(0)] : [0, count];
+    for (let place = from; place < to; place += 1) {
+      const id = idAt(place);
+      ensure(!this.#free.has(id), `page ${id} is freed twice`);
+      this.#free.add(id);
+    }
+  }
+
   /** A page, with those that it overflows into. */
   #page(id: number): Buffer {
     ensure(id < this.#pageCount, `page ${id} lies beyond its end`);
+    ensure(!this.#free.has(id), `page ${id} is both in use and free`);
     const offset = id * this.#pageBytes;
     const page = this.#file.read(offset, this.#pageBytes);
     const count = 1 + page.readUInt32LE(12);
@@ -112,6 +128,7 @@ function metaAt(file: RandomFile, offset: number) {
   return {
     pageBytes: meta.readUInt32LE(8),
     root: Number(meta.readBigUInt64LE(16)),
+    freelist: Number(meta.readBigInt64LE(32)),
     pageCount: Number(meta.readBigUInt64LE(40)),
     transaction: meta.readBigUInt64LE(48),
   };

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
-import { counted, diagnose, InputError, OperatorError } from "@meridian/input";
+import { counted, InputError, OperatorError } from "@meridian/input";
 import { parentOf, pathOf } from "@meridian/tree";
 import { CreateMode, type IStoreLease } from "@meridian/wire";
 import {
@@ -36,7 +36,7 @@ export function contentOfSnapshot(path: string): Content {
       closeSync(handle);
     }
   } catch (cause) {
-    const { message } = diagnose(cause);
+    const { message } = cause as Error;
     if (cause instanceof Error && "syscall" in cause)
       throw new InputError(`cannot read the snapshot ${path}: ${message}`, { cause });
     const remedy = "take another with `etcdctl snapshot save`";

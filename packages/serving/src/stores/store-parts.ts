@@ -5,7 +5,7 @@ import {
   type ContentPart,
   dataBytesMax,
   impliedSequence,
-  keyAt,
+  isDoorRecord,
   revisionMax,
   type StoreRecord,
   switchMark,
@@ -81,10 +81,7 @@ function changeOf(record: StoreRecord, node: IStoreNode, ephemeralOwner: number)
 function faultOfName({ protocol }: StoreRecord, { path, data }: IStoreNode): string | undefined {
   if (protocol === "etcd" && path === `/${accountsName}`)
     return areAccounts(utf8Text(data)) ? undefined : "it has no users and roles";
-  const isRecord =
-    protocol === "etcd"
-      ? path.startsWith("/%!") && keyAt("/", path) === undefined
-      : isWithin(path, `/${switchMark}`);
+  const isRecord = protocol === "etcd" ? isDoorRecord("/", path) : isWithin(path, `/${switchMark}`);
   return isRecord ? "it is one of the store's own records" : undefined;
 }
 

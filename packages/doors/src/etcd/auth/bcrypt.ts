@@ -53,6 +53,5 @@ export class BcryptThread {
 
 function libraryFile(): string {
   const copy = fileURLToPath(new URL(bundled, import.meta.url));
-  const require = createRequire(import.meta.url);
-  return existsSync(copy) ? copy : require.resolve("bcryptjs");
+  return existsSync(copy) ? copy : createRequire(import.meta.url).resolve("bcryptjs");
 }
