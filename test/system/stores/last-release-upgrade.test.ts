@@ -17,6 +17,7 @@ import { earlierRelease, hasEarlierRelease } from "../support/earlier-release.ts
 import { MixedLoad } from "../support/mixed-load.ts";
 import { program } from "../support/program.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
+import { base64, Gateway } from "./gateway.ts";
 
 const commit = "f158a394";
 const current: Release = { program, sdk };
@@ -113,5 +114,10 @@ function startLoad(platform: SmallPlatform, release: Release): Promise<MixedLoad
 }
 
 function readAll(scene: Scene): Promise<object[]> {
-  return Promise.all(Object.values(readings).map((read) => read(scene)));
+  const ids = scene.platform.byStore("keys", async ({ address }) => {
+    const { header } = await new Gateway(address).must("kv/range", { key: base64("/none") });
+    expect(header).toHaveProperty("cluster_id");
+    return { ids: JSON.stringify(header, ["cluster_id", "member_id"]) };
+  });
+  return Promise.all([ids, ...Object.values(readings).map((read) => read(scene))]);
 }
