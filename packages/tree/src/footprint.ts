@@ -2,7 +2,7 @@ import { tablesPath } from "@meridian/zones";
 import type { NodeOperation, Operation } from "./command.ts";
 import { heapBytesOf } from "./nodes/access-list.ts";
 import type { NodeStore } from "./nodes/node-store.ts";
-import type { State } from "./state.ts";
+import type { Incoming } from "./stores/incoming.ts";
 import type { ValueOperation } from "./values/operation.ts";
 
 /**
@@ -28,13 +28,16 @@ export const heapBytesPerSession = 1_000;
 export const heapBytesPerIncoming: number = 2 * heapBytesPerNode;
 const snapshotBytesPerNode = 64;
 
+/** The parts of a tree's state that take memory. */
+interface Measured {
+  readonly nodes: NodeStore;
+  readonly sessions: { readonly size: number };
+  readonly requests: { readonly bytes: number };
+  readonly stores: { readonly incoming: ReadonlyMap<string, Incoming> };
+}
+
 /** Estimates a tree's memory and disk usage, in constant time. */
-export function footprintOf({
-  nodes,
-  sessions,
-  requests,
-  stores,
-}: Pick<State, "nodes" | "sessions" | "requests" | "stores">): Footprint {
+export function footprintOf({ nodes, sessions, requests, stores }: Measured): Footprint {
   const { size, pathLength, accessBytes } = nodes;
   let { dataBytes } = nodes;
   let nodeBytes = size * heapBytesPerNode + 2 * pathLength + accessBytes;

@@ -59,7 +59,8 @@ test("stores, sessions and local strict reads outlast the upgrade", async (conte
   // The command also compares the digests of members that are at the same index.
   await platform.run("check --for 2s");
   const operator = await fleet.replace(tertiary, current);
-  await expect(operator.run("store rm keys")).rejects.toThrow("finalize");
+  await expect(operator.run("store set keys --quota 1GiB")).rejects.toThrow("finalize");
+  await createAndDelete(operator);
   await until("the upgrade is finalized", 30_000, () => operator.run("fleet finalize"));
   await verify("finalizing");
   expect(await load.stop()).toEqual({ failures: [], lostSessions: [], lost: [] });
@@ -75,6 +76,19 @@ test("stores, sessions and local strict reads outlast the upgrade", async (conte
   await operator.run("store rm moved-keys --delete-data");
   expect(await operator.run("store ls --all")).not.toContain("moved-keys");
 });
+
+/** The second store has neither the keys nor the history of the first. */
+async function createAndDelete(operator: SmallPlatform): Promise<void> {
+  let revision = 0;
+  for (const isSecond of [false, true]) {
+    const line = await operator.run("store create meanwhile --protocol etcd");
+    const door = new Gateway(/[\d.]+:\d+/.exec(line)?.[0] ?? "");
+    expect(await door.list("/a/")).toEqual([]);
+    if (isSecond) await expect(door.list("/a/", { revision })).rejects.toThrow("compacted");
+    revision = await door.put("/a/b/c", "old");
+    await operator.run("store rm meanwhile --delete-data");
+  }
+}
 
 /** Starts a process for each node. `platform` has none, and runs the release's clients. */
 async function startFleet(scratch: Scratch, first: Release) {

@@ -14,6 +14,7 @@ import { sleep } from "../clock.ts";
 import { refused } from "../platform/move-refusal.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import { defaultDeadlineMs } from "../writes/writes.ts";
+import { EarlierFormat } from "./earlier-format.ts";
 import { DoorsAsked } from "./node-doors.ts";
 import { named } from "./store-edits.ts";
 import { askHome, isUnreachable, measureStore, sendWork } from "./store-messages.ts";
@@ -54,7 +55,8 @@ export class StoreCall {
   async create(create: IStore): Promise<View> {
     const id = Math.floor(this.#context.others.random() * 2 ** 52).toString(16);
     await this.#table();
-    await this.#wish({ id, create });
+    if (!(await this.#isRecorded({ id, create }, EarlierFormat.holds(create))))
+      return await this.#view(await this.#earlier.create({ ...create, id }));
     const record = await this.#follow(id, ({ creation }) => creation === undefined);
     return await this.#ready(created(create.name, record));
   }
@@ -86,7 +88,8 @@ export class StoreCall {
     if (old.state === "deleting" && !deleteData)
       throw refused(`store ${name} is being deleted: add --delete-data to wait for that`);
     const view = await this.#view(old);
-    await this.#wish({ id: old.id, remove });
+    if (!(await this.#isRecorded({ id: old.id, remove }, true)))
+      await this.#earlier.remove(old, deleteData);
     await this.#follow(old.id, ({ state }) => state !== "deleting");
     const isOwn = ({ store }: { readonly store: string }): boolean => store === name;
     const nodes = await this.#doors.until(({ doors }) => !doors.some(isOwn));
@@ -177,6 +180,19 @@ export class StoreCall {
 
   #wish(wish: Encodable<IStoreWish>): Promise<unknown> {
     return this.#again(() => sendWork(this.#context, storesPath, { wish }));
+  }
+
+  /** Like `#wish`, but with `hasFallback`, returns false until an upgrade is finalized. */
+  #isRecorded(wish: Encodable<IStoreWish>, hasFallback: boolean): Promise<boolean> {
+    return this.#wish(wish).then(Boolean, (error: unknown) => {
+      if (hasFallback && error instanceof MeridianError && error.code === "UNSUPPORTED")
+        return false;
+      throw error;
+    });
+  }
+
+  get #earlier(): EarlierFormat {
+    return new EarlierFormat(this.#context, this.#doors);
   }
 
   /** Waits until a record passes a test. Returns undefined if the record is gone. */

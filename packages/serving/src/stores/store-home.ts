@@ -72,7 +72,8 @@ export class StoreHome {
   #refuseObstacles({ name, root }: StoreRecord): void {
     const { member } = this.#context;
     const [backend, mark] = [member.backendIn?.(root), `${root}/${switchMark}`];
-    const remedy = `run \`meridian backends switch meridian --region ${member.place.cluster}\` first`;
+    const { cluster } = member.place;
+    const remedy = `run \`meridian backends switch meridian --region ${cluster}\` first`;
     if (backend !== undefined) throw refused(`${backend} has the data of store ${name}: ${remedy}`);
     if (member.tree.stat(mark)?.czxid)
       throw refused(`the servers need the name ${mark}: delete that znode first`);

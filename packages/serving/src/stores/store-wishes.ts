@@ -20,8 +20,8 @@ import { askHome, isUnreachable } from "./store-messages.ts";
 import { withSettings } from "./store-settings.ts";
 
 /**
- * Records what operators want of stores, in the cluster that has the tables. Each wish is one write,
- * and may be stated twice. `StoreReconciler` does the rest.
+ * Records what operators want of stores, in the cluster that has the tables. Each wish is one
+ * write, and may be stated twice. `StoreReconciler` does the rest.
  */
 export class StoreWishes {
   readonly #context: PlatformContext;

@@ -12,7 +12,7 @@ import { isGuest } from "../sessions/guests.ts";
 import type { Session, SessionTable } from "../sessions/session-table.ts";
 
 /** The state that a store's move reads and changes. */
-interface State {
+export interface MoveState {
   readonly cluster: string;
   readonly appliedIndex: number;
   readonly zones: ZoneTable;
@@ -36,7 +36,7 @@ export const sealedEntriesMax: number = 2 ** 19;
 
 /** See `Passage`. */
 export function passageOf(
-  { zones, cluster }: Pick<State, "zones" | "cluster">,
+  { zones, cluster }: Pick<MoveState, "zones" | "cluster">,
   root: string,
 ): Passage {
   if (!zones.isMoving && !zones.hasMoved) return "settled";
@@ -48,7 +48,7 @@ export function passageOf(
 }
 
 /** Refuses to open or end a session of a store that this cluster does not serve now. */
-export function refuseUnsettled(state: State, root: string | undefined): Failure | undefined {
+export function refuseUnsettled(state: MoveState, root: string | undefined): Failure | undefined {
   if (!root) return undefined;
   const message = state.stores.refuseWrite(root);
   if (message !== undefined) return { code: "MOVED", message, hint: "" };
@@ -57,7 +57,7 @@ export function refuseUnsettled(state: State, root: string | undefined): Failure
 }
 
 /** The sessions of a store. */
-export function sessionsOf({ sessions }: Pick<State, "sessions">, root: string): Session[] {
+export function sessionsOf({ sessions }: Pick<MoveState, "sessions">, root: string): Session[] {
   return [...sessions.values()].filter(({ store }) => store === root);
 }
 
@@ -66,7 +66,7 @@ export function sessionsOf({ sessions }: Pick<State, "sessions">, root: string):
  * its revisions. `revision` is at or after the last change of the store.
  */
 export function digestStore(
-  state: State,
+  state: MoveState,
   root: string,
 ): { readonly storeDigest: string; readonly storeRevision: number } {
   const { cluster: home = "", zone } = state.zones.ownership(root);
@@ -91,7 +91,7 @@ export function digestStore(
  * the revisions that clients have seen for them, and the new home leaps above all of those. The
  * sessions exist at both homes while the zone is sealed, and only at the owner afterwards.
  */
-export function switchStores(state: State, before: ZoneTable, draft: Draft): void {
+export function switchStores(state: MoveState, before: ZoneTable, draft: Draft): void {
   const { zones, cluster, sessions, authorities } = state;
   state.zonesChangedAt = draft.index;
   const isOfStore = ({ moving, moved }: Zone): boolean =>
@@ -123,7 +123,7 @@ export function jumpsPastStores(
 }
 
 /** Whether a store's sessions are of a home that it has left, or of a cancelled move. */
-function isLeftOver(state: State, before: ZoneTable, root: string): boolean {
+function isLeftOver(state: MoveState, before: ZoneTable, root: string): boolean {
   if (root === "") return false;
   const now = passageOf(state, root);
   const was = passageOf({ zones: before, cluster: state.cluster }, root);
@@ -132,7 +132,7 @@ function isLeftOver(state: State, before: ZoneTable, root: string): boolean {
 
 /** Binds to a store the sessions that own its nodes and predate the binding of sessions. */
 export function adopt(
-  { nodes, sessions }: State,
+  { nodes, sessions }: MoveState,
   root: string,
   isOwn: (session: number) => boolean = () => true,
 ): void {
@@ -144,7 +144,7 @@ export function adopt(
   }
 }
 
-function keepNumbers({ nodes }: State, root: string, jumps: Jumps): void {
+function keepNumbers({ nodes }: MoveState, root: string, jumps: Jumps): void {
   const keep = (node: Znode): boolean => {
     const { czxid = 0, mzxid = 0, pzxid = 0 } = node.former ?? {};
     nodes.touch(node);
@@ -160,7 +160,7 @@ function keepNumbers({ nodes }: State, root: string, jumps: Jumps): void {
   if (top !== undefined && keep(top)) visitBelow(top, keep);
 }
 
-function jumpsOf({ authorities, cursors, cluster }: State, home: string): Jumps {
+function jumpsOf({ authorities, cursors, cluster }: MoveState, home: string): Jumps {
   if (home === cluster) return authorities.jumps;
   return authorities.numberings.of(home, cursors.get(home)?.incarnation ?? 1)?.jumps ?? [];
 }

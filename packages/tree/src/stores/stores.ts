@@ -4,12 +4,13 @@ import { StoreGuard } from "../access/store-guard.ts";
 import { heapBytesPerIncoming, heapBytesPerNode, heapBytesPerSession } from "../footprint.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { Session } from "../sessions/session-table.ts";
-import type { State } from "../state.ts";
+import type { AccessRules } from "../access/access-rules.ts";
 import { compactionMark, storeMark } from "../values/versioned-roots.ts";
 import type { Incoming } from "./incoming.ts";
 import { RootMap } from "./root-map.ts";
 import {
   digestStore,
+  type MoveState,
   type Passage,
   passageOf,
   sealedEntriesMax,
@@ -18,6 +19,9 @@ import {
 import type { StoreSize } from "./store-sizes.ts";
 import { contentIdOf, refusesWrites, type StoreRecord } from "./store-record.ts";
 import { parseStores, storesPath } from "./store-table.ts";
+
+/** The parts of a tree's state that `Stores` reads. */
+type State = MoveState & { readonly rules: AccessRules | undefined };
 
 const compactionEnds = [`/${compactionMark}`, `/${compactionMark}-at`];
 
@@ -33,7 +37,8 @@ export class Stores {
    */
   writeGuard: StoreGuard | undefined;
   #guarded: readonly [readonly StoreRecord[], unknown] | undefined;
-  #hasStates = false;
+  /** Whether the table was written after an upgrade from format 5 was finalized. */
+  hasStates = false;
   readonly #state: State;
   /** The records that refuse writes. */
   #closed: readonly StoreRecord[] = [];
@@ -96,7 +101,7 @@ export class Stores {
     this.#guarded = [table, rules];
     const guard = new StoreGuard(table, rules?.table);
     this.guard = records.length > 0 || guard.hides ? guard : undefined;
-    this.writeGuard = this.#hasStates && guard.roots.length > 0 ? guard : undefined;
+    this.writeGuard = this.hasStates && guard.roots.length > 0 ? guard : undefined;
   }
 
   /** All of the table, with the deleted stores. */
@@ -122,7 +127,7 @@ export class Stores {
     if (typeof table === "string") return;
     this.#byRoot = new RootMap();
     this.#table = table;
-    this.#hasStates = (JSON.parse(text) as readonly object[]).some((it) => "state" in it);
+    this.hasStates = (JSON.parse(text) as readonly object[]).some((it) => "state" in it);
     this.#records = table.filter(({ state }) => state !== "deleted");
     for (const record of this.#records) this.#byRoot.set(record.root, record);
   }
