@@ -41,7 +41,7 @@ const modes: readonly CreateMode[] = [
 
 /**
  * Rarely used fields of a change. They apply to eventual zones, nodes with an access control list,
- * and ephemeral nodes and keys that have moved.
+ * ephemeral nodes and keys that have moved, and parents that have skipped sequence numbers.
  */
 interface MergeTraits {
   readonly stamp: Stamp | undefined;
@@ -52,6 +52,7 @@ interface MergeTraits {
   readonly fencingToken: number | undefined;
   readonly revisions: Revisions | undefined;
   readonly former: FormerZxids | undefined;
+  readonly sequenceOffset: number;
 }
 
 /** Flag added to the first numeric field of a change with null data. */
@@ -136,7 +137,7 @@ export class TransactionPage {
   /** Restores an archived page. It accepts no more transactions. */
   static restored({ bytes, text }: ArchivedPage): TransactionPage {
     const page = new TransactionPage(bytes);
-    const [texts, traits] = JSON.parse(text) as [string[], TraitsText[]];
+    const [texts, traits, offsets] = JSON.parse(text) as [string[], TraitsText[], number[]?];
     for (const one of texts) page.#texts.push(one);
     for (const [stamp, origin, vector, merged, acl, fencingToken, revisions, former] of traits) {
       page.#traits.push({
@@ -148,6 +149,7 @@ export class TransactionPage {
         fencingToken: fencingToken ?? undefined,
         revisions: revisions ?? undefined,
         former,
+        sequenceOffset: offsets?.[page.#traits.length] ?? 0,
       });
     }
     page.#findStarts();
@@ -184,7 +186,10 @@ export class TransactionPage {
     });
     const numbers = this.#bytes.subarray(0, this.#numbersEnd * 8);
     const data = this.#bytes.subarray(this.#bytesStart);
-    return archive.add([numbers, data], JSON.stringify([this.#texts, traits]), isDear);
+    // Earlier releases ignore the third list.
+    const offsets = this.#traits.map(({ sequenceOffset }) => sequenceOffset);
+    const lists = [this.#texts, traits, ...(offsets.some(Boolean) ? [offsets] : [])];
+    return archive.add([numbers, data], JSON.stringify(lists), isDear);
   }
 
   /** Size of the buffer, including the part that is still free. */
@@ -224,14 +229,27 @@ export class TransactionPage {
   }
 
   #addChange(change: Change, at: number, kind: number): void {
-    const { path, data, stat, mode, ttlMs, stamp, merged, acl } = change;
+    const { path, data, stat, mode, ttlMs, stamp, merged, acl, sequenceOffset = 0 } = change;
     const numbers = this.#numbers;
     const { origin, vector, fencingToken, revisions, former } = stat;
-    const isMerged = stamp !== undefined || origin !== undefined || vector !== undefined;
-    const hasTraits = isMerged || (acl ?? fencingToken ?? revisions ?? former) !== undefined;
+    const isMerged = (stamp ?? origin ?? vector) !== undefined;
+    const hasTraits =
+      isMerged ||
+      sequenceOffset !== 0 ||
+      (acl ?? fencingToken ?? revisions ?? former) !== undefined;
     this.#texts.push(path);
     if (hasTraits)
-      this.#traits.push({ stamp, origin, vector, merged, acl, fencingToken, revisions, former });
+      this.#traits.push({
+        stamp,
+        origin,
+        vector,
+        merged,
+        acl,
+        fencingToken,
+        revisions,
+        former,
+        sequenceOffset,
+      });
     this.#bytesStart -= data.byteLength;
     if (data.byteLength > 0) this.#bytes.set(data, this.#bytesStart);
     numbers[at] = (modes.indexOf(mode) * 4 + kind) * 2 + (hasTraits ? 1 : 0);
@@ -388,7 +406,9 @@ export class TransactionPage {
     const ttlMs = this.#number(at + 12);
     // List the fields explicitly, because an object spread would be several times slower.
     if (traits === undefined) return { kind, path, data, stat, mode, ttlMs };
-    const { acl, stamp, merged } = traits;
+    const { acl, stamp, merged, sequenceOffset } = traits;
+    if (sequenceOffset !== 0)
+      return { kind, path, data, stat, mode, ttlMs, sequenceOffset, ...(acl && { acl }) };
     if (acl !== undefined) return { kind, path, data, stat, mode, ttlMs, acl };
     if (stamp === undefined) return { kind, path, data, stat, mode, ttlMs };
     if (merged === undefined) return { kind, path, data, stat, mode, ttlMs, stamp };
