@@ -79,9 +79,10 @@ export class SessionLink {
     return known !== undefined && known.length > jumps.length ? known : jumps;
   }
 
-  /** See `Clusters.hasMovedWhole`. */
-  get hasMovedWhole(): boolean {
-    return this.#ways.clusters.hasMovedWhole;
+  /** Whether the session has moved with its store, so that `jumps` no longer fit its znodes. */
+  get hasLeft(): boolean {
+    const { clusters } = this.#ways;
+    return clusters.hasMovedWhole && clusters.home !== this.#home;
   }
 
   /** The index of the home cluster's entry that ended the session; 0 if it is not known. */
@@ -125,8 +126,7 @@ export class SessionLink {
    */
   onZonesChanged(): void {
     if (this.#isOver) return;
-    const { clusters } = this.#ways;
-    if (clusters.hasMovedWhole && clusters.home !== this.#home) return this.#end(undefined);
+    if (this.hasLeft) return this.#end(undefined);
     this.#mirror?.check();
     this.#open?.branches.ping(() => undefined);
     this.#stream.flush();

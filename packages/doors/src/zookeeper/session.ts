@@ -309,6 +309,7 @@ export class ZookeeperSession implements ReadOnlySession {
     if (left === 0) return finish();
     for (const [at, request] of requests.entries()) {
       this.#link.submit(request, (given) => {
+        if (this.#link.hasLeft) return this.#link.onZonesChanged();
         const answer = this.#translator.system.addTo(request, given);
         if (take !== undefined) this.#unlessUnanswerable(() => take(answer, at));
         if (answer.children?.more === true) return;

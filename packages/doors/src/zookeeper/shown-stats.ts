@@ -2,7 +2,7 @@ import { type Jumps, shownAt } from "@meridian/tree";
 import type { Encodable, IRequest, IResponse, IStat } from "@meridian/wire";
 import type { SessionLink } from "../node/session-link.ts";
 
-type Home = Pick<SessionLink, "jumps" | "isAtHome" | "hasMovedWhole">;
+type Home = Pick<SessionLink, "jumps" | "isAtHome">;
 
 /**
  * Converts the Stats in a response to the zxids that clients see. Stats of znodes outside the
@@ -13,7 +13,7 @@ export function withShownStats(
   request: Encodable<IRequest>,
   answer: IResponse,
 ): IResponse {
-  if (home.jumps.length === 0 && !home.hasMovedWhole) return answer;
+  if (home.jumps.length === 0 && !hasFormer(answer)) return answer;
   const { node, exists, children, access, multi, reads } = answer;
   const { get, set, create, setAccess, getAccess } = request;
   const path = (get ?? set ?? create ?? setAccess ?? getAccess)?.path;
@@ -37,6 +37,12 @@ export function withShownStats(
       }),
     },
   };
+}
+
+/** Whether a znode in a response has kept its zxids through a move or a restore of its store. */
+function hasFormer({ node, exists, children, access, multi, reads }: IResponse): boolean {
+  if ((node ?? exists ?? children ?? access)?.stat?.former !== undefined) return true;
+  return (multi ?? reads)?.parts.some((part) => part.node?.stat?.former !== undefined) === true;
 }
 
 function shown<Result extends { readonly stat?: IStat | undefined }>(
