@@ -32,3 +32,15 @@ export function keyChangesOf(
   }
   return found;
 }
+
+/**
+ * Whether a change is a write, as opposed to an ACL change or a recopy from the znode's home
+ * cluster.
+ */
+export function isWrite({ before, after }: KeyChange): boolean {
+  if (before === undefined || after === undefined) return true;
+  if (before.stat.mzxid !== after.stat.mzxid || before.stat.czxid !== after.stat.czxid) return true;
+  return (
+    before.stat.version !== after.stat.version || Buffer.compare(before.data, after.data) !== 0
+  );
+}

@@ -13,7 +13,7 @@ import {
 } from "@meridian/tree";
 import { refusal } from "../protocol/status.ts";
 import type { Need, Steps } from "../server/turns.ts";
-import { keyChangesOf } from "./key-changes.ts";
+import { isWrite, type KeyChange, keyChangesOf } from "./key-changes.ts";
 import { type Entry, type KeyPlace, readNow, refuseTorn } from "./present-keys.ts";
 
 /** A key that has changed since the revision being read. */
@@ -177,8 +177,9 @@ export class PastKeys {
       for (const { index, transaction } of part.entries) {
         const changes = keyChangesOf(this.#place.root, transaction, this.#directory);
         if (changes === undefined) throw refusal("compacted");
-        for (const { key, before, after } of changes) {
-          if (!hasKey(this.range, key)) continue;
+        for (const change of changes) {
+          const { key, before, after } = change;
+          if (isRepeated(change) || !hasKey(this.range, key)) continue;
           this.#note(key, before && index, before?.data.byteLength ?? 0, after !== undefined);
         }
       }
@@ -235,4 +236,9 @@ function fill(lacking: Map<string, Found> | undefined, transaction: Transaction)
     if (entry !== undefined) entry.value = leased({ ...former, data: Buffer.from(former.data) });
     lacking.delete(former.path);
   }
+}
+
+/** A move repeats the leased keys, as they were before they got their former revisions. */
+function isRepeated(change: KeyChange): boolean {
+  return change.after?.stat.fencingToken !== change.before?.stat.fencingToken && !isWrite(change);
 }

@@ -15,7 +15,7 @@ import {
 import { isHidden } from "../auth/rule-guard.ts";
 import { bytesOf } from "../protocol/key-bytes.ts";
 import type { KeyValue, WatchEvent } from "../protocol/messages.ts";
-import { type KeyChange, keyChangesOf } from "../store/key-changes.ts";
+import { isWrite, type KeyChange, keyChangesOf } from "../store/key-changes.ts";
 import type { Store } from "../store/store.ts";
 
 /** A change to one key, shared by any number of watches. */
@@ -91,18 +91,6 @@ function isGap({ before, after, change }: KeyChange): boolean {
   // An eventual zone has no single version counter.
   if (after === undefined || change.stamp !== undefined) return false;
   return before === undefined ? after.stat.version > 0 : skipsWrites(before.stat, after.stat);
-}
-
-/**
- * Whether a change is a write, as opposed to an ACL change or a recopy from the znode's home
- * cluster.
- */
-function isWrite({ before, after }: KeyChange): boolean {
-  if (before === undefined || after === undefined) return true;
-  if (before.stat.mzxid !== after.stat.mzxid || before.stat.czxid !== after.stat.czxid) return true;
-  return (
-    before.stat.version !== after.stat.version || Buffer.compare(before.data, after.data) !== 0
-  );
 }
 
 function eventOf(
