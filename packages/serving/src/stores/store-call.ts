@@ -90,7 +90,8 @@ export class StoreCall {
     const view = await this.#view(old);
     if (!(await this.#isRecorded({ id: old.id, remove }, true)))
       await this.#earlier.remove(old, deleteData);
-    await this.#follow(old.id, ({ state }) => state !== "deleting");
+    const left = await this.#follow(old.id, ({ state }) => state !== "deleting");
+    if (deleteData && left === undefined) await this.#refuseRevived(old);
     const isOwn = ({ store }: { readonly store: string }): boolean => store === name;
     const nodes = await this.#doors.until(({ doors }) => !doors.some(isOwn));
     const faults = nodes.flatMap(({ node, doors }) => {
@@ -115,6 +116,14 @@ export class StoreCall {
     } else if (record.state !== "deleted") await this.#wish({ id: record.id, restore });
     if (cancel !== undefined) await this.#follow(record.id, ({ state }) => state !== "deleting");
     return {};
+  }
+
+  /** A store that takes a removed one's data has another id, so the deletion has missed it. */
+  async #refuseRevived({ name, root }: StoreRecord): Promise<void> {
+    const table = await this.#again(() => this.#table());
+    if (!table.some((it) => it.root === root && it.state !== "deleted")) return;
+    const cause = `another command has created a store at ${root} meanwhile`;
+    throw new MeridianError("BAD_VERSION", `the data of ${name} may remain: ${cause}`);
   }
 
   async #beginNew(restore: IRestoreStoreRequest): Promise<object> {

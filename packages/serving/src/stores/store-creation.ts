@@ -40,10 +40,16 @@ export function creation(around: Surroundings, wish: IStore, restore?: Restore):
   const hadZone = tree.ownership(root).zone.prefix === root;
   const hasPast = tree.stat(root) !== undefined || table.some((it) => overlap(it.root, root));
   const begun = { quotaBytes, hadZone, hasPast, revives, isPortChosen: wish.port === 0 && !isFree };
-  const record = { ...store, creation: begun, restore, restored: revives?.restored };
+  const [now, later] = hadZone ? ["", { strictReads: wish.strictReads }] : [wish.strictReads, {}];
+  const record = {
+    ...store,
+    creation: { ...begun, ...later },
+    restore,
+    restored: revives?.restored,
+  };
   return {
     ...withRecords(tree, revives?.id ?? id, record),
-    ...withZone(tree, root, zoneOf(around, root, wish)),
+    ...withZone(tree, root, zoneOf(around, root, { ...wish, strictReads: now })),
   };
 }
 

@@ -19,8 +19,8 @@ export function choosePort(
   if (wanted !== 0 && countAt(wanted) > 0) return wanted;
   const all = [...new Set(ranges.map((it) => `${it.firstPort}-${it.lastPort}`))].join(", ");
   if (wanted !== 0) throw refused(`no node allows port ${wanted}; \`doors.ports\` allows ${all}`);
-  const used = new Set(table.map(({ port }) => port));
-  const [free] = [...ranges.map((it) => it.firstPort), ...table.map(({ port }) => port + 1)]
+  const used = portsIn(table);
+  const [free] = [...ranges.map((it) => it.firstPort), ...[...used].map((port) => port + 1)]
     .filter((port) => !used.has(port) && countAt(port) > 0)
     .sort((a, b) => countAt(b) - countAt(a) || a - b);
   if (free !== undefined) return free;
@@ -42,8 +42,13 @@ export function portAfter(
   if (ranges.length === 0) return undefined;
   const first = Math.max(...ranges.map((it) => it.firstPort));
   const length = Math.min(...ranges.map((it) => it.lastPort)) - first + 1;
-  const used = new Set(table.map(({ port }) => port));
+  const used = portsIn(table);
   const unused = Array.from({ length }, (_, at) => first + at).filter((port) => !used.has(port));
   const later = unused.filter((port) => port > busy);
   return later[unused.length - later.length] ?? later.at(-1);
+}
+
+/** A removed store that returns at another port has only the new store's record meanwhile. */
+function portsIn(table: readonly StoreRecord[]): ReadonlySet<number> {
+  return new Set(table.flatMap(({ port, creation }) => [port, creation?.revives?.port ?? port]));
 }

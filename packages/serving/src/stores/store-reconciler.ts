@@ -7,6 +7,7 @@ import {
   type Tree,
 } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
+import type { ZoneChange } from "@meridian/zones";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import { type TableEdit, theNode } from "../platform/tables.ts";
 import { DoorsAsked } from "./node-doors.ts";
@@ -98,7 +99,7 @@ export class StoreReconciler {
   }
 
   async #open(record: StoreRecord, attempt: Attempt): Promise<void> {
-    const { root, port, creation: { quotaBytes = 0, revives } = {} } = record;
+    const { root, port, creation: { quotaBytes = 0, revives, strictReads } = {} } = record;
     const asked = new DoorsAsked(this.#context);
     const refusals = await asked.refusalsOf(record);
     if (record.creation?.isPortChosen && refusals.some((it) => it.endsWith("is in use"))) {
@@ -113,6 +114,7 @@ export class StoreReconciler {
     await this.#write(attempt, next, (tree) => ({
       ...withRecords(tree, next.id, next, ...formerPort(revives, port)),
       ...(quotaBytes > 0 && withQuota(tree, root, quotaBytes)),
+      ...(strictReads && withZone(tree, root, { strictReads } as ZoneChange)),
     })).catch((error: unknown) => undo(refusalIn(error)));
   }
 

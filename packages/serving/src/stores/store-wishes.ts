@@ -17,7 +17,7 @@ import { DoorsAsked } from "./node-doors.ts";
 import { creation, type Surroundings } from "./store-creation.ts";
 import { named, undone, unrestored, withRecords } from "./store-edits.ts";
 import { askHome, isUnreachable } from "./store-messages.ts";
-import { withSettings } from "./store-settings.ts";
+import { formerPort, withSettings } from "./store-settings.ts";
 
 /**
  * Records what operators want of stores, in the cluster that has the tables. Each wish is one
@@ -75,7 +75,8 @@ export class StoreWishes {
       if (deleteData) refuseSplit(tree, old);
       else refuseSwitching(old);
       const state = deleteData ? "deleting" : "removed";
-      return withRecords(tree, id, { ...old, state, creation: undefined, restore: undefined });
+      const next = { ...old, state, creation: undefined, restore: undefined } as const;
+      return withRecords(tree, id, next, ...formerPort(old.creation?.revives, old.port));
     });
   }
 

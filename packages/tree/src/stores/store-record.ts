@@ -42,6 +42,8 @@ export interface Creation {
   readonly quotaBytes: number;
   /** Whether the zone at the root existed before. */
   readonly hadZone: boolean;
+  /** What that zone gets once the store serves, so that a failed creation leaves it alone. */
+  readonly strictReads?: string | undefined;
   /** Whether the root's history may have keys that the new store must not show. */
   readonly hasPast: boolean;
   /** Whether the servers chose the port, and may choose another. */
