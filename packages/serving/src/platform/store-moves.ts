@@ -8,7 +8,7 @@ export const lostRevisions: number = 2 ** 40;
 export function isStoreZone(tree: Tree, prefix: string): boolean {
   const { zones } = tree.holding;
   const { moved } = zones.ownership(prefix).zone;
-  if (moved?.revision !== undefined) return true;
+  if (moved?.revision !== undefined || tree.stores.at(prefix)?.beganEmpty) return true;
   // The keys of a zone that has moved by itself have other revisions in each cluster.
   const hasMoved = moved !== undefined || zones.placementAt(prefix)?.hasMoved === true;
   return !hasMoved && tree.stores.at(prefix) !== undefined;

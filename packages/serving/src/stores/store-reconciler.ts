@@ -93,7 +93,9 @@ export class StoreReconciler {
     const { id, root, restore } = record;
     const { isEmpty } = await askHome(this.#context, record, { action: "prepare", id });
     const found = isEmpty ? "nothing" : "data";
-    const next = { ...record, creation: { ...creation, found } } as const;
+    const hasMoved = this.#context.member.tree.holding.zones.hasMovedAt(root);
+    const beganEmpty = (isEmpty && hasMoved) || creation.revives?.beganEmpty;
+    const next = { ...record, beganEmpty, creation: { ...creation, found } } as const;
     const cause = `${root} has data already: choose another root`;
     await this.#write(attempt, restore && !isEmpty ? undone(next, cause) : next);
   }

@@ -81,6 +81,8 @@ export interface StoreRecord extends DoorSettings {
   readonly restore?: Restore | undefined;
   /** The id of its last completed restore, and how many gaps its counters have skipped. */
   readonly restored?: { readonly id: string; readonly count: number } | undefined;
+  /** Whether the moves of its root were those of earlier data, of which it has none. */
+  readonly beganEmpty?: boolean | undefined;
   /** Whether a deletion is done with the data, so that only zone and quota remain. */
   readonly isErased?: boolean | undefined;
   /** When a private store was deleted, in Unix milliseconds. Its history stays hidden. */

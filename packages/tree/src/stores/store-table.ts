@@ -19,6 +19,7 @@ const types: Readonly<Record<string, string>> = {
   creation: "object",
   restore: "object",
   restored: "object",
+  beganEmpty: "boolean",
   isErased: "boolean",
   privateUntilMs: "number",
   fault: "string",
