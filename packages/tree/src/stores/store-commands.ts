@@ -161,7 +161,7 @@ function end(state: State, draft: Draft, record: StoreRecord): void {
 }
 
 /** Makes all earlier revisions of an etcd store unreadable. */
-function compact(state: State, draft: Draft, { protocol, root }: StoreRecord): void {
+export function compact(state: State, draft: Draft, { protocol, root }: StoreRecord): void {
   if (protocol === "etcd" && state.nodes.get(root) !== undefined)
     writeMark(state, draft, joinPath(root, compactionMark));
 }
