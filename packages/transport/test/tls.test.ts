@@ -1,4 +1,6 @@
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import http2 from "node:http2";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import nodeTls from "node:tls";
@@ -76,4 +78,22 @@ test("a handshake that outlasts a call to a peer serves the next call", async ()
   held[0]?.pipe(connect(server.port, "127.0.0.1").on("error", () => undefined)).pipe(held[0]);
   await call(10_000);
   expect(held).toHaveLength(1);
+});
+
+test("a caller without a certificate stays refused when it resumes its TLS session", async () => {
+  const server = await serve({ listen: "127.0.0.1:0", coordination: echo, tls });
+  closing.push(() => server.close());
+  let session: Buffer | undefined;
+  for (const isResumed of [false, true]) {
+    const options = { ca: tls.authority, ALPNProtocols: ["h2"], session };
+    const socket = nodeTls.connect(server.port, "127.0.0.1", options);
+    socket.on("session", (ticket) => (session = ticket));
+    const client = http2.connect(`https://${server.address}`, { createConnection: () => socket });
+    closing.push(() => client.destroy());
+    const head = { ":method": "POST", ":path": "/meridian.v1.Coordination/Execute" };
+    const call = client.request({ ...head, "content-type": "application/grpc" });
+    const [trailers] = await once(call.end(Buffer.alloc(5)).resume(), "trailers");
+    expect(socket.isSessionReused()).toBe(isResumed);
+    expect({ isResumed, ...trailers }).toMatchObject({ isResumed, "grpc-status": "16" });
+  }
 });

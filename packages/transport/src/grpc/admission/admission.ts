@@ -20,6 +20,7 @@ import type { OnRefusal } from "./refusal.ts";
 import { TokenGate } from "./token-gate.ts";
 import { TlsPort } from "./tls-port.ts";
 import { refuseUnproved } from "./unproved.ts";
+import { hasValidCertificate } from "./verdict.ts";
 
 /** Decides which callers a server accepts, and reports the reason to those it rejects. */
 export class Admission {
@@ -85,7 +86,7 @@ export class Admission {
     const { socket } = session;
     if (socket instanceof TLSSocket) {
       recordProof(session, socket, this.#policy);
-      if (socket.authorized) this.#terms?.add(socket, () => session.destroy());
+      if (hasValidCertificate(socket)) this.#terms?.add(socket, () => session.destroy());
       return refuseUnproved(session, this.#onRefusal, this.#tokens !== undefined);
     }
     const { remoteAddress: from = "" } = session.socket;

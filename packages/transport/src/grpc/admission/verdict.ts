@@ -18,7 +18,7 @@ export interface Verdict {
 /** Checks a caller's certificate after its handshake. Every port of a node uses this function. */
 export function judge(socket: TLSSocket, policy: CertificatePolicy): Verdict {
   const certificate = socket.getPeerCertificate();
-  if (!socket.authorized) {
+  if (!hasValidCertificate(socket)) {
     // Node.js returns a code here, although its types declare an error.
     const code = String(socket.authorizationError);
     const fault = certificateFault(code, certificate as ShownCertificate | null);
@@ -27,4 +27,9 @@ export function judge(socket: TLSSocket, policy: CertificatePolicy): Verdict {
   const holder = holderOf(certificate, policy);
   const fault = policyFault(holder, policy);
   return { identity: fault === undefined ? holder.identity : undefined, fault };
+}
+
+/** Node.js also calls a resumed TLS 1.3 session authorized if it began without a certificate. */
+export function hasValidCertificate(socket: TLSSocket): boolean {
+  return socket.authorized && (!socket.isSessionReused() || "raw" in socket.getPeerCertificate());
 }
