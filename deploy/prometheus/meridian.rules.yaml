@@ -178,6 +178,19 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.node }} ends within two weeks"
           description: "`meridian certs renew` replaces it; the node takes the new one by itself."
+      - alert: MeridianStoreCertificateEnds
+        expr: meridian_store_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of store {{ $labels.store }} on {{ $labels.node }} ends within two weeks"
+          description: Replace its files in `doors.certificates`; the node reloads them.
+      - alert: MeridianDoorFailing
+        expr: meridian_alarm{kind="door-failing"} == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} cannot open or change the door of a store"
+          description: "`meridian store ls` has the cause."
       - alert: MeridianUnprotected
         expr: meridian_unprotected == 1
         for: 5m

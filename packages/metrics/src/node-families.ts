@@ -22,6 +22,8 @@ export interface ProcessFacts {
   readonly syncs?: Timings | undefined;
   /** Expiry of the node's certificate in Unix seconds, or undefined without TLS. */
   readonly certificateEndSeconds?: number | undefined;
+  /** The same for each store with a certificate of its own. */
+  readonly storeCertificateEnds?: readonly (readonly [string, number])[] | undefined;
   /** Whether the node accepts remote plaintext connections without an explicit opt-in. */
   readonly isOpen: boolean;
   /** Whether the node's cluster is a group that is configured with several sites. */
@@ -395,6 +397,14 @@ function processFamilies(status: NodeStatus, facts: ProcessFacts): readonly Fami
       "Expiry of this node's certificate, in Unix time.",
       facts.certificateEndSeconds,
     ),
+    {
+      name: "meridian_store_certificate_expiry_timestamp_seconds",
+      help: "Expiry of a store's own certificate on this node, in Unix time.",
+      type: "gauge",
+      samples: (facts.storeCertificateEnds ?? []).map(([store, value]) => {
+        return { labels: { store }, value };
+      }),
+    },
     gauge(
       "meridian_unprotected",
       "1 if other machines can reach this node without TLS, and `tls: off` is not set.",

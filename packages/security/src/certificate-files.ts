@@ -57,15 +57,20 @@ export function readCertificates({ authority, certificate, key, identities }: Ma
 }
 
 /** Returns warnings about expiry, a missing identity or loose key file permissions. */
-export function concernsOf(files: MappedTlsFiles, tls: Tls, now: Date): readonly string[] {
+export function concernsOf(
+  files: MappedTlsFiles,
+  tls: Tls,
+  now: Date,
+  holder: "node" | "store" = "node",
+): readonly string[] {
   const { certificate, key } = files;
   const concerns: string[] = [];
   const own = new X509Certificate(tls.certificate);
   if (hasExpired(tls, now)) {
-    const remedy = "replace it with `meridian certs renew`";
+    const remedy = holder === "node" ? "replace it with `meridian certs renew`" : "replace it";
     concerns.push(`${certificate} expired on ${own.validTo}; ${remedy}`);
   }
-  if (identityOfPem(tls.certificate, files) === undefined) {
+  if (holder === "node" && identityOfPem(tls.certificate, files) === undefined) {
     const consequence = "so every caller with a certificate from its authority has full access";
     concerns.push(
       `${certificate} contains no identity (meridian://…), ${consequence}; set \`tls.identities\``,

@@ -12,6 +12,7 @@ export const alarmKinds = [
   "connections-full",
   "files-damaged",
   "dns-failing",
+  "door-failing",
   "reader-slow",
   "site-slow",
 ] as const;
@@ -25,7 +26,7 @@ export interface Alarm {
   readonly text: string;
 }
 
-/** Describes an alarm of a node. `names` are the hosts, regions or figures behind it. */
+/** Describes an alarm of a node. `names` are the hosts, regions, stores or figures behind it. */
 export function alarmOf(kind: AlarmKind, node: string, names: string = "its peers"): Alarm {
   const disk = "delete data or enlarge the disk";
   const memory = "delete data or add memory";
@@ -43,6 +44,7 @@ export function alarmOf(kind: AlarmKind, node: string, names: string = "its peer
     "connections-full": `${node} has no room for connections and refuses clients: ${connections}`,
     "files-damaged": `${node} is rewriting damaged files: do not restart it, and check its disk`,
     "dns-failing": `${node} cannot resolve ${names}: check its DNS servers and their records`,
+    "door-failing": `${node} cannot open or change its door of ${names}: see \`meridian store ls\``,
     "site-slow":
       `${node} avoids the lead, because it reaches a quorum in ${names}: ` +
       "check the links of its site for loss and delay",

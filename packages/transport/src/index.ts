@@ -7,9 +7,11 @@ export { afterDelay, machineClock } from "./clock.ts";
 export { renewedCertificates } from "./grpc/credentials/renewed-certificates.ts";
 export type { Keepalive } from "./grpc/client-options.ts";
 export { createPeerTransport } from "./grpc/peer-transport.ts";
+export { DoorPort } from "./grpc/admission/door-port.ts";
 export {
   createSocketServer,
   ownerOfSocket,
+  type PortSecurity,
   type SocketOwner,
   type SocketServerOptions,
 } from "./grpc/admission/socket-server.ts";

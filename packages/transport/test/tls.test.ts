@@ -92,8 +92,10 @@ test("a caller without a certificate stays refused when it resumes its TLS sessi
     closing.push(() => client.destroy());
     const head = { ":method": "POST", ":path": "/meridian.v1.Coordination/Execute" };
     const call = client.request({ ...head, "content-type": "application/grpc" });
-    const [trailers] = await once(call.end(Buffer.alloc(5)).resume(), "trailers");
+    const said = {};
+    for (const part of ["response", "trailers"]) call.on(part, (it) => Object.assign(said, it));
+    await once(call.end(Buffer.alloc(5)).resume(), "close");
     expect(socket.isSessionReused()).toBe(isResumed);
-    expect({ isResumed, ...trailers }).toMatchObject({ isResumed, "grpc-status": "16" });
+    expect({ isResumed, ...said }).toMatchObject({ isResumed, "grpc-status": "16" });
   }
 });

@@ -110,7 +110,9 @@ export function readableBy(command: Command, lacking: Lacking): Command {
   return withoutUnread(command, lacking);
 }
 
-function withoutUnreadFields(operation: Command["operation"], lacking: Lacking) {
+function withoutUnreadFields(given: Command["operation"], lacking: Lacking) {
+  const isUnread = "storeId" in given && lacking.has("store-states");
+  const operation = isUnread ? { ...given, storeId: undefined } : given;
   if (operation.kind === "open-session") {
     const bound = lacking.has("stores") ? { ...operation, store: "" } : operation;
     return bound.isRecorded && lacking.has("store-states")
@@ -174,9 +176,11 @@ function neededByStarts(operation: Operation): readonly Ability[] {
 function neededByValues({
   operations,
   isForCaller,
+  notedZone,
 }: Extract<Operation, { kind: "values" }>): readonly Ability[] {
   const has = (wanted: string): boolean => operations.some(({ kind }) => kind === wanted);
   const needed: Ability[] = has("clear-keys") ? ["values", "whole-deletes"] : ["values"];
+  if (notedZone) needed.push("store-states");
   // Comparisons and aborts occur only with a branch.
   return isForCaller === true || has("branch") ? [...needed, "transactions"] : needed;
 }

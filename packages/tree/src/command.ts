@@ -153,6 +153,10 @@ export type Operation =
        * write is a node's own, and under access rules only a superuser may make it.
        */
       readonly isForCaller?: boolean;
+      /** The prefix of a zone; see `askForLastWrite`. */
+      readonly notedZone?: string;
+      /** See `Stores.refuseDoor`. */
+      readonly storeId?: string | undefined;
     }
   | {
       readonly kind: "open-session";
@@ -166,6 +170,8 @@ export type Operation =
       readonly silentMs?: number | undefined;
       /** Whether the session is a lease that its store records; see `recordGrant`. */
       readonly isRecorded?: boolean | undefined;
+      /** See `Stores.refuseDoor`. */
+      readonly storeId?: string | undefined;
     }
   /** Adds a part to a store's next content or, as part 0, advances the store. See `stepStore`. */
   | (ContentPart & {

@@ -197,3 +197,4 @@ export {
   type StoreRecord,
 } from "./stores/store-record.ts";
 export type { ContentPart, IncomingProgress } from "./stores/incoming.ts";
+export { sealedEntriesMax } from "./stores/store-move.ts";

@@ -95,6 +95,13 @@ export class ZoneTable extends ZoneMatcher<Zone, Ownership> {
     return [...this.local.values()].some((it) => it.owner === owner && isReadIn(it.zone, region));
   }
 
+  /** The zone with local strict reads that has all of a subtree. */
+  localZoneOf(root: string): LocalZone | undefined {
+    const local = this.local.get(this.ownership(root).zone.prefix);
+    const isSplit = local?.inner.length && prefixesBelow(root, local.inner).length;
+    return isSplit ? undefined : local;
+  }
+
   #localZone(zone: Zone): LocalZone {
     const { prefix, moving } = zone;
     const isClosed =

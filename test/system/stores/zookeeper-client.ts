@@ -36,7 +36,7 @@ const parts: Read = (from) => {
   return isLast ? [] : [resultOf(type, from), ...(parts(from) as unknown[])];
 };
 const results: readonly (readonly [readonly Call[], ...Read[]])[] = [
-  [["create", "sync"], text],
+  [["create", "sync", "sasl"], text],
   [["create2", "createContainer", "createTtl", "getData"], text, stat],
   [["exists", "setData", "setAcl"], stat],
   [["getChildren", "getEphemerals"], list(text)],

@@ -92,6 +92,7 @@ export class ClusterSession {
       attachment: this.#attachments.count,
       visitor: undefined,
       store: "",
+      storeId: "",
       cluster: "",
       awaitsAttachment: false,
       takesOver: false,

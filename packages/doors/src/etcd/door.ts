@@ -1,4 +1,4 @@
-import { InputBudget } from "@meridian/transport";
+import { InputBudget, type PortSecurity } from "@meridian/transport";
 import { formatAddress } from "@meridian/transport/address";
 import { admissionOf } from "../store-admission.ts";
 import type { LineShare } from "./forwarding/call-line.ts";
@@ -6,9 +6,15 @@ import { type ForwardingOptions, ForwardingService } from "./forwarding/forwardi
 import { MirrorMember } from "./mirror/mirror-member.ts";
 import { RegionalRevisions } from "./relay/regional-revisions.ts";
 import { Relay } from "./relay/relay.ts";
-import { Port, type PortSecurity } from "./server/port.ts";
+import { Port } from "./server/port.ts";
 import type { Connection } from "./server/protocols.ts";
-import { type ClientUse, type EtcdNode, EtcdService, type EtcdSettings } from "./service.ts";
+import {
+  type ClientUse,
+  defaultProgressMs,
+  type EtcdNode,
+  EtcdService,
+  type EtcdSettings,
+} from "./service.ts";
 import { SwitchingService } from "./switching-service.ts";
 
 /** How long the calls that were forwarded before a store came to the door's cluster may take. */
@@ -18,8 +24,8 @@ const lingerMs = 8_000;
 export interface EtcdDoorOptions extends Pick<EtcdNode, "node" | "pipeline" | "random" | "clock"> {
   /** The path under which clients' keys are stored. */
   readonly root: string;
-  /** Whether the table of stores has the root. Its owner then serves it, even a region. */
-  readonly isRecorded?: boolean | undefined;
+  /** The id in the table of stores. The root's owner then serves the store, even a region. */
+  readonly storeId?: string | undefined;
   readonly host: string;
   /** The port, or 0 for any free one. */
   readonly port: number;
@@ -38,6 +44,9 @@ export interface EtcdDoorOptions extends Pick<EtcdNode, "node" | "pipeline" | "r
   /** Called with the reason when no member of that group takes the door's calls. */
   readonly onRelayFailure?: ForwardingOptions["onFailure"];
 }
+
+/** The settings of a door that can change while it is open. */
+type Entrance = Pick<EtcdDoorOptions, "host" | "port" | "advertise" | "security">;
 
 /**
  * Serves unmodified etcd v3 clients on a node. If the root is in a strict zone and the node is
@@ -63,27 +72,42 @@ export class EtcdDoor {
   #departed: readonly string[] | undefined;
   readonly #lingering = new Set<() => void>();
   #address = "";
+  #url = "";
   #closed: Promise<void> | undefined;
 
   private constructor(options: EtcdDoorOptions) {
-    const { root, progressMs = 10 * 60_000, input = new InputBudget(), security } = options;
+    const { root, storeId, progressMs = defaultProgressMs, input = new InputBudget() } = options;
     this.#options = options;
     this.#node = { ...options, input };
-    this.#settings = { root, progressMs };
+    this.#settings = { root, storeId, progressMs };
     this.#regional = new RegionalRevisions(options, options.onRelayFailure);
-    this.#port = new Port(options.clock, (connection) => this.#adopt(connection), security);
+    this.#port = new Port(options.clock, (connection) => this.#adopt(connection));
   }
 
   /** Opens a door. Rejects if its address cannot be bound. */
   static async open(options: EtcdDoorOptions): Promise<EtcdDoor> {
     const door = new EtcdDoor(options);
-    const listened = await door.#port.listen(options.host, options.port);
-    door.#address = options.advertise ?? formatAddress(options.host, listened);
+    await door.change(options);
     // Register this listener before the services' listeners, so that no service notifies a watch in
     // the turn that ends the watch.
     options.node.onTurnEnd(() => door.#follow(), door.#isOpen.signal);
     door.#follow();
     return door;
+  }
+
+  /**
+   * Takes new settings, and keeps the connections that they admit.
+   * @throws if the address cannot be bound. Nothing has changed then.
+   */
+  async change({ host, port, advertise, security }: Entrance): Promise<void> {
+    const listened = await this.#port.listen(host, port);
+    this.#port.secure(security);
+    this.#address = advertise ?? formatAddress(host, listened);
+    const [before, way] = [this.#url, this.#way];
+    this.#url = `${security?.tls === undefined ? "http" : "https"}://${this.#address}`;
+    if (this.#url === before) return;
+    if (way instanceof EtcdService) way.register(this.#options.node.place.node, this.#url);
+    else way?.advertise(this.#url);
   }
 
   /** The host:port that clients connect to. */
@@ -102,11 +126,17 @@ export class EtcdDoor {
   /** Closes all client connections. */
   close(): Promise<void> {
     this.#isOpen.abort();
+    this.#endWays();
+    this.#closed ??= this.#port.close();
+    return this.#closed;
+  }
+
+  #endWays(): void {
     this.#way?.close();
     this.#switching?.close();
     for (const finish of this.#lingering) finish();
-    this.#closed ??= this.#port.close();
-    return this.#closed;
+    this.#port.disconnect();
+    [this.#way, this.#switching, this.#basis] = [undefined, undefined, []];
   }
 
   #adopt(connection: Connection): void {
@@ -116,8 +146,10 @@ export class EtcdDoor {
 
   /** Reacts to zone and membership changes. */
   #follow(): void {
+    const { node, storeId } = this.#options;
+    if (node.tree.stores.refuseDoor(storeId) !== undefined) return this.#endWays();
     this.#chooseWay();
-    const { departed } = this.#options.node;
+    const { departed } = node;
     if (departed === this.#departed) return;
     this.#departed = departed;
     this.#way?.unregister(departed);
@@ -125,26 +157,27 @@ export class EtcdDoor {
 
   /** Serves locally or at another cluster, depending on the root's zone. */
   #chooseWay(): void {
-    const { node, root, isRecorded } = this.#options;
+    const { node, root, storeId } = this.#options;
     const { tree, lacking } = node;
     const way = this.#way;
     const isSpent = way instanceof EtcdService && way.hasLeft && !tree.stores.hasLeft(root);
     if (!isSpent && this.#basis[0] === tree.zonesInForce && this.#basis[1] === lacking) return;
     const home = this.#relayedTo();
-    const isFinal = isRecorded === true && !this.#isHandingOver;
+    const isFinal = storeId !== undefined && !this.#isHandingOver;
     this.#basis = isFinal ? [tree.zonesInForce, lacking] : [];
     const Far = lacking.has("handovers") ? Relay : ForwardingService;
     const isRight = way instanceof (home === undefined ? EtcdService : Far) && !isSpent;
-    if (isRight || this.#closed !== undefined) return;
+    if (this.#closed !== undefined) return;
+    if (isRight) return way instanceof ForwardingService ? way.followHome() : undefined;
     this.#switchTo(home === undefined ? this.#own() : this.#far(Far, home));
   }
 
   /** The cluster that serves the door's calls; undefined for its own. */
   #relayedTo(): string | undefined {
-    const { node, root, isRecorded } = this.#options;
+    const { node, root, storeId } = this.#options;
     const { tree, place } = node;
     const home = tree.holding.storeOf(root) ?? place.cluster;
-    const isWhole = isRecorded === true || tree.stores.passageOf(root) !== "settled";
+    const isWhole = storeId !== undefined || tree.stores.passageOf(root) !== "settled";
     const isFar = home !== place.cluster && tree.cluster !== "" && (isWhole || tree.isGroup(home));
     this.#isHandingOver = isFar && this.#regional.areInUse;
     if (this.#isHandingOver) this.#regional.handOver();
@@ -153,10 +186,10 @@ export class EtcdDoor {
 
   /** Only the clients of a recorded store keep their connections. */
   #switchTo(way: EtcdService | ForwardingService | Relay): void {
-    const { root, pipeline, isRecorded, clock } = this.#options;
+    const { root, pipeline, storeId, clock } = this.#options;
     const [old, switching] = [this.#way, this.#switching];
     [this.#way, this.#departed] = [way, undefined];
-    const isKept = isRecorded === true && !(way instanceof Relay);
+    const isKept = storeId !== undefined && !(way instanceof Relay);
     // The old way ends after this turn, in which it hands its watches over.
     const end = (): void => {
       old?.close();
@@ -185,10 +218,6 @@ export class EtcdDoor {
     this.#lingering.add(finish);
   }
 
-  get #url(): string {
-    return `${this.#options.security?.tls === undefined ? "http" : "https"}://${this.#address}`;
-  }
-
   #own(): EtcdService {
     const service = new EtcdService(this.#node, this.#settings);
     service.register(this.#options.node.place.node, this.#url);
@@ -200,7 +229,7 @@ export class EtcdDoor {
     const events = { onFailure, onUnsupported: () => this.#regional.keep() };
     const group = (): string => node.tree.holding.storeOf(root) ?? store;
     const parts = { ...this.#node, ...this.#settings };
-    const mirror = (share: LineShare) => new MirrorMember(parts, store, share);
+    const mirror = (share: LineShare) => new MirrorMember(parts, group(), share);
     return new Far({ ...parts, url: this.#url, group, lineTo, mirror, ...events });
   }
 }

@@ -11,6 +11,7 @@ import type { PortBounds } from "./server/client-connection.ts";
 import type { Pages } from "./server/gateway.ts";
 import { pagesOf } from "./server/pages.ts";
 import { type Connection, Protocols } from "./server/protocols.ts";
+import { lastWriteRequest } from "./store/last-write-request.ts";
 import { Store } from "./store/store.ts";
 import { WatchHub } from "./watch/watch-hub.ts";
 
@@ -26,7 +27,9 @@ export interface EtcdNode extends Runtime {
 export interface EtcdSettings {
   /** The path under which clients' keys are stored. */
   readonly root: string;
-  /** Interval between progress notifications, for watches that request them. */
+  /** The id in the table of stores. The service ends with that store. */
+  readonly storeId?: string | undefined;
+  /** Interval between progress notifications, unless the store's record has one. */
   readonly progressMs: number;
 }
 
@@ -38,6 +41,9 @@ export interface ClientUse {
   readonly watches: number;
 }
 
+/** etcd's interval between progress notifications. */
+export const defaultProgressMs: number = 10 * 60_000;
+
 /** How long a member that lags is waited for. etcd permits stale answers from it. */
 const reachMs = 1_000;
 
@@ -46,7 +52,7 @@ export class EtcdService {
   readonly handlers: Handlers;
   readonly pages: Pages;
   readonly #store: Store;
-  /** Whether the service has ended, because its store has moved away. */
+  /** Whether the service has ended, because its store has moved away or is gone. */
   hasLeft = false;
   readonly #hub: WatchHub;
   readonly #members: Members;
@@ -54,7 +60,7 @@ export class EtcdService {
   /** Made for the first connection. The calls of other doors need none. */
   #protocols: Protocols | undefined;
   readonly #left = new AbortController();
-  readonly #stopProgress: () => void;
+  #progress: { readonly periodMs: number; readonly stop: () => void } | undefined;
   /** Aborted when the service is closed. */
   readonly #isOpen = new AbortController();
   /** Number of calls on each open connection, by client address. */
@@ -64,16 +70,19 @@ export class EtcdService {
 
   constructor(
     options: EtcdNode,
-    { root, progressMs }: EtcdSettings,
-    store: Store = new Store({ ...options, root }),
+    { root, storeId, progressMs }: EtcdSettings,
+    store: Store = new Store({ ...options, root, storeId }),
   ) {
     const { node, pipeline, input, random, clock } = options;
     const [hub, members] = [new WatchHub(store), new Members(store)];
     const leaderStreams = new LeaderStreams(node);
+    const askForLastWrite = lastWriteRequest(store);
     node.onTurnEnd(() => {
       // An error in a door must not propagate to the node's loop.
       try {
         if (store.hasLeft) return this.#handOver();
+        if (storeId) this.#paceProgress(progressMs);
+        if (pipeline.settlement.isInUse) askForLastWrite();
         if (store.isScraped) store.noteLeader();
         hub.onTurnEnd();
         // The old home may be switched off before it hears that the move is complete.
@@ -111,7 +120,7 @@ export class EtcdService {
     this.#store = store;
     this.#hub = hub;
     this.#members = members;
-    this.#stopProgress = every(clock, progressMs, () => hub.progress());
+    this.#paceProgress(progressMs);
   }
 
   /** See `Revisions.position`. */
@@ -182,16 +191,25 @@ export class EtcdService {
     this.#protocols?.close();
   }
 
+  /** The member that has the watches reads the interval, so a change reaches open ones. */
+  #paceProgress(ownMs: number): void {
+    const { id = "", tree, clock } = this.#store;
+    const periodMs = tree.stores.served.get(id)?.progressMs ?? ownMs;
+    if (periodMs === this.#progress?.periodMs) return;
+    this.#progress?.stop();
+    this.#progress = { periodMs, stop: every(clock, periodMs, () => this.#hub.progress()) };
+  }
+
   /** Sends the calls to the store's new home. The watches resume there after the last change. */
   #handOver(): void {
-    this.#hub.handOver();
+    if (!this.#store.isGone) this.#hub.handOver();
     this.#end(moved());
     this.hasLeft = true;
     this.#left.abort();
   }
 
   #end(error: Error): void {
-    this.#stopProgress();
+    this.#progress?.stop();
     this.#isOpen.abort();
     this.#store.conditions.close(error);
     this.#store.waits.close(error);

@@ -21,6 +21,8 @@ import { RequestRouter } from "./request-router.ts";
 export interface SessionWays extends Runtime {
   readonly clusters: Clusters;
   readonly absent: AbsentClusters;
+  /** The id in the table of stores, unless the door is in a node's file. */
+  readonly storeId?: string | undefined;
 }
 
 /** Bounds on the timeout for a remote member's response to a hello. */
@@ -178,7 +180,7 @@ export class SessionLink {
       way,
       responseTimeoutMs,
       visitor: this.#visitor,
-      hello,
+      hello: { ...hello, storeId: this.#ways.storeId },
       nextId,
       mayResume,
       isAlone,

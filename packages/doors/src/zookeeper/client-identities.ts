@@ -32,8 +32,17 @@ export class ClientIdentities {
     this.#login = new SaslLogin(accounts);
     this.proved.push(`ip:${address.replace(/^::ffff:/, "")}`);
     if (owner === undefined) return;
-    this.proved.push(`x509:${owner.subject}`, ...owner.identities);
+    if (owner.subject !== "") this.proved.push(`x509:${owner.subject}`);
+    this.proved.push(...owner.identities);
     if (accounts.expectsRoles === true && owner.identities.length === 0) this.proved.push(noRole);
+  }
+
+  /** Whether the client has an identity that the accounts have ceased to grant. */
+  get areOutdated(): boolean {
+    const [{ passwordOf, superUser, superDigest }, { proved }] = [this.#accounts, this];
+    if (passwordOf === undefined && proved.some((it) => it.startsWith("sasl:"))) return true;
+    const supers = [superUser && `sasl:${superUser}`, superDigest && `digest:${superDigest}`];
+    return proved.includes(superIdentity) && !proved.some((it) => supers.includes(it));
   }
 
   /** Authenticates and adds an identity. Returns false if the door cannot verify it. */

@@ -80,6 +80,7 @@ export class ZookeeperConnection implements FlowOwner {
   readonly #clock: Clock;
   readonly #options: ConnectionOptions;
   readonly #packets: PacketReader;
+  #logins: ClientIdentities | undefined;
   #isBegun = false;
   #isOver = false;
   /** Whether the client has sent a four-letter word. Further input is dropped. */
@@ -152,6 +153,11 @@ export class ZookeeperConnection implements FlowOwner {
     this.#hold(false);
     // A client that stops reading must not hold the socket open.
     this.#socket.setTimeout(greetingMaxMs, () => this.#socket.destroy());
+  }
+
+  /** Ends the connection if the door's accounts no longer grant what its client has proved. */
+  confirmLogins(): void {
+    if (this.#logins?.areOutdated === true) this.end("the logins of the store have changed");
   }
 
   /**
@@ -301,6 +307,7 @@ export class ZookeeperConnection implements FlowOwner {
       ownerOfSocket(socket),
       this.#options.accounts,
     );
+    this.#logins = identities;
     this.session = new ZookeeperSession({
       ways,
       paths,

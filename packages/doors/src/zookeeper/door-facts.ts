@@ -38,7 +38,7 @@ const zookeeperVersion = "3.9.5";
 export class DoorFacts {
   readonly connections: ReadonlySet<ZookeeperConnection>;
   readonly traffic: Traffic;
-  readonly place: DoorPlace;
+  place: DoorPlace;
 
   constructor(connections: ReadonlySet<ZookeeperConnection>, traffic: Traffic, place: DoorPlace) {
     this.connections = connections;

@@ -1,10 +1,10 @@
-import type { Server, Socket } from "node:net";
+import type { Socket } from "node:net";
 import { inStep } from "@meridian/serving";
 import {
   type AdmissionControl,
-  createSocketServer,
+  DoorPort,
   InputBudget,
-  type SocketServerOptions,
+  type PortSecurity,
 } from "@meridian/transport";
 import { formatAddress } from "@meridian/transport/address";
 import { AbsentClusters } from "../node/absent-clusters.ts";
@@ -22,8 +22,6 @@ import { ReadOnlySessions } from "./read-only-sessions.ts";
 import { RootedPaths } from "./rooted-paths.ts";
 import type { ZookeeperAccounts } from "./sasl/login.ts";
 import { SystemNodes } from "./system-nodes.ts";
-
-const plain = { tls: undefined, onRefusal: () => undefined };
 
 /** ZooKeeper's default for `jute.maxbuffer`, plus room for a request header. */
 const packetBytesMax = 1024 * 1024 + 64 * 1024;
@@ -63,6 +61,8 @@ export interface ZookeeperDoorOptions {
   readonly port: number;
   /** Path of the znode that clients see as `/`. */
   readonly root: string;
+  /** See `SessionWays`. */
+  readonly storeId?: string | undefined;
   /** See `DoorPlace`. */
   readonly status: (withPaths?: boolean) => Promise<NodeState>;
   /** Whether a caller may list clients and their paths. By default, all callers may. */
@@ -80,14 +80,20 @@ export interface ZookeeperDoorOptions {
   readonly input?: InputBudget | undefined;
   readonly admission: AdmissionControl;
   /** The door's TLS certificates. If omitted, the door serves plaintext. */
-  readonly security?: Omit<SocketServerOptions, "onSocket"> | undefined;
+  readonly security?: PortSecurity | undefined;
 }
+
+/** The settings of a door that can change while it is open. */
+type Entrance = Pick<ZookeeperDoorOptions, "host" | "port" | "security" | "accounts">;
 
 const zoneCheckMs = 100;
 
 /** Serves unmodified ZooKeeper clients on a node. */
 export class ZookeeperDoor {
-  readonly #server: Server;
+  readonly #port = new DoorPort((socket) => this.adopt(socket));
+  /** Open connections share this object, so their next login sees a change. */
+  readonly #accounts: ZookeeperAccounts;
+  readonly #facts: DoorFacts;
   readonly #options: ZookeeperDoorOptions;
   readonly #paths: RootedPaths;
   readonly #system: SystemNodes;
@@ -105,6 +111,7 @@ export class ZookeeperDoor {
 
   private constructor(options: ZookeeperDoorOptions) {
     this.#options = options;
+    this.#accounts = { ...options.accounts };
     this.#input = options.input ?? new InputBudget();
     this.#admission = admissionOf(options.admission, options.root);
     this.#paths = new RootedPaths(options.root);
@@ -116,27 +123,22 @@ export class ZookeeperDoor {
     const clusters = new Clusters(options.node, options.root, options.platform);
     const { clock, random } = options.runtime ?? systemRuntime;
     this.#readers = new ReadOnlySessions(clock);
-    this.#ways = { clock, random, clusters, absent: new AbsentClusters() };
-    const facts = new DoorFacts(this.#connections, this.#traffic, options);
-    this.#words = new FourLetterWords(facts);
-    this.#pages = new AdminPages(facts, clock);
-    this.#server = createSocketServer({
-      ...(options.security ?? plain),
-      onSocket: (socket) => this.adopt(socket),
-    });
+    this.#ways = {
+      clock,
+      random,
+      clusters,
+      absent: new AbsentClusters(),
+      storeId: options.storeId,
+    };
+    this.#facts = new DoorFacts(this.#connections, this.#traffic, options);
+    this.#words = new FourLetterWords(this.#facts);
+    this.#pages = new AdminPages(this.#facts, clock);
   }
 
   /** Opens a door. Rejects if `listen` fails. */
   static async open(options: ZookeeperDoorOptions): Promise<ZookeeperDoor> {
     const door = new ZookeeperDoor(options);
-    const server = door.#server;
-    await new Promise<void>((resolve, reject) => {
-      server.once("error", reject);
-      server.listen(options.port, options.host, () => {
-        server.off("error", reject);
-        resolve();
-      });
-    });
+    await door.change(options);
     return door.#start();
   }
 
@@ -150,11 +152,22 @@ export class ZookeeperDoor {
     return this;
   }
 
+  /**
+   * Takes new settings, and keeps the connections that they admit.
+   * @throws if the address cannot be bound. Nothing has changed then.
+   */
+  async change({ host, port, security, accounts = {} }: Entrance): Promise<void> {
+    await this.#port.listen(host, port);
+    this.#port.secure(security);
+    this.#facts.place = { ...this.#options, host, port };
+    const { passwordOf, superUser, superDigest } = accounts;
+    Object.assign(this.#accounts, { passwordOf, superUser, superDigest });
+    for (const connection of this.#connections) connection.confirmLogins();
+  }
+
   /** The host:port that clients connect to. */
   get address(): string {
-    const address = this.#server.address();
-    const port = typeof address === "object" && address !== null ? address.port : 0;
-    return formatAddress(this.#options.host, port);
+    return formatAddress(this.#facts.place.host, this.#port.number);
   }
 
   /** The connected clients. */
@@ -170,7 +183,7 @@ export class ZookeeperDoor {
 
   /** Closes all connections; their clients reconnect to another node. */
   async close(): Promise<void> {
-    const closed = new Promise((resolve) => void this.#server.close(resolve));
+    const closed = this.#port.close();
     for (const connection of this.#connections) connection.end("this node is stopping");
     this.#stopZoneChecks?.();
     this.#pages.close();
@@ -203,7 +216,7 @@ export class ZookeeperDoor {
       traffic: this.#traffic,
       input: this.#input,
       admission: this.#admission,
-      accounts: this.#options.accounts,
+      accounts: this.#accounts,
       packetBytesMax,
       answerWord: (word) => this.#words.answer(word, socket),
       serveHttp: (http, isHttp2) => this.#pages.adopt(http, isHttp2),

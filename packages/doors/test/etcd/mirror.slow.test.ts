@@ -234,3 +234,21 @@ test("with local strict reads, the owner waits for no revision of another zone",
   await put(near, "/a");
   expect(reach).not.toHaveBeenCalled();
 });
+
+test("linearizable reads are local although the zone has another beside the root", async () => {
+  const { platform, door, near, owner, call, put } = await started();
+  const flags = { prefix: "/global/flags", consistency: "strict" };
+  await platform.setZones({ ...flags, prefix: "/global", strictReads: "local" }, flags);
+  const above = new RawClient(await platform.etcdDoor("global", "/global"));
+  onTestFinished(() => above.close());
+  await eventually(() => platform.tree("global").ranges.lastWriteAt(root));
+  const revision = await put(owner, "/a");
+  // The revisions of a root with both zones count the writes of both.
+  expect(await put(above, "/flags/b")).toBeGreaterThan(revision);
+  await eventually(async () => {
+    const before = door.received.bytes;
+    const { header, kvs } = await call(near, "KV/Range", all);
+    expect([header["revision"], kvs?.length]).toEqual([String(revision), 2]);
+    return door.received.bytes === before;
+  });
+});

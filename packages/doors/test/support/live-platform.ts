@@ -103,7 +103,9 @@ export async function livePlatform(globalVoters = 1): Promise<LivePlatform> {
       return door.address;
     },
     async setZones(...zones) {
-      const data = Buffer.from(JSON.stringify([...usualZones, ...zones]));
+      const named = new Set(zones.map((zone) => (zone as { prefix: string }).prefix));
+      const others = usualZones.filter(({ prefix }) => !named.has(prefix));
+      const data = Buffer.from(JSON.stringify([...others, ...zones]));
       const keeper = new OwnNode(group("global").leader!.sessions.handlers());
       await keeper.execute({ set: { path: zonesPath, data, version: -1 } });
       const { version } = tree("global").zones();

@@ -1,7 +1,7 @@
 import type { ZookeeperDoorOptions } from "@meridian/doors";
 import { type GroupMember, viewOf } from "@meridian/replica";
 import { mayInspect, type Pipeline } from "@meridian/serving";
-import type { InputBudget, Services, SocketServerOptions } from "@meridian/transport";
+import type { InputBudget, PortSecurity, Services } from "@meridian/transport";
 import type { Encodable, IDoorClient } from "@meridian/wire";
 import { noRole } from "@meridian/tree";
 
@@ -16,7 +16,7 @@ export interface DoorNode {
   readonly pipeline: Pipeline;
   readonly member: GroupMember;
   /** The node's certificates, which its doors also present, and a callback for rejected callers. */
-  readonly security: Pick<SocketServerOptions, "tls" | "onRefusal">;
+  readonly security: Pick<PortSecurity, "tls" | "onRefusal">;
   /** The budget for incomplete client requests, shared by all of the node's ports. */
   readonly input: InputBudget;
   readonly lineTo: Channels["lineTo"];
@@ -30,6 +30,8 @@ export interface DoorPlan {
   readonly system: "zookeeper" | "etcd";
   /** Name of the store; undefined for a door in the node's file. */
   readonly store?: string;
+  /** See `StoreRecord.id`. */
+  readonly storeId?: string;
   /** See `StoreRecord.version`. */
   readonly version?: number | undefined;
   readonly root: string;
@@ -40,7 +42,7 @@ export interface DoorPlan {
   readonly progressMs?: number | undefined;
   readonly accounts?: ZookeeperDoorOptions["accounts"];
   /** Replaces parts of the node's `security`. */
-  readonly security?: Partial<Pick<SocketServerOptions, "tls" | "allow" | "actAs">>;
+  readonly security?: Partial<PortSecurity>;
 }
 
 /** A door that listens. */
@@ -50,6 +52,7 @@ export interface OpenDoor {
   readonly door: {
     readonly address: string;
     clients(): readonly Encodable<IDoorClient>[];
+    change(plan: DoorPlan & { readonly security: PortSecurity }): Promise<void>;
     close(): Promise<void>;
   };
 }
@@ -65,13 +68,24 @@ export async function openDoor(node: DoorNode, plan: DoorPlan): Promise<OpenDoor
   return { plan, door, hasTls: security.tls !== undefined };
 }
 
+/** Makes an open door follow a plan. Rejects, with nothing changed, if its address is in use. */
+export async function changeDoor(
+  node: DoorNode,
+  { door }: OpenDoor,
+  plan: DoorPlan,
+): Promise<OpenDoor> {
+  const security = { ...node.security, ...plan.security };
+  await door.change({ ...plan, security });
+  return { plan, door, hasTls: security.tls !== undefined };
+}
+
 async function openEtcd(
   { member, pipeline, lineTo, security, input, log }: DoorNode,
-  { store, root, host, port, advertise, progressMs }: DoorPlan,
+  { storeId, root, host, port, advertise, progressMs }: DoorPlan,
 ): Promise<OpenDoor["door"]> {
   // Load lazily to save memory: most nodes have no doors.
   const { EtcdDoor } = await import("@meridian/doors");
-  const place = { host, port, root, advertise, progressMs, isRecorded: store !== undefined };
+  const place = { host, port, root, advertise, progressMs, storeId };
   const ways = { node: viewOf(member), pipeline, lineTo, security, input };
   const onRelayFailure = (error: Error): void =>
     log.warn({ root, error: String(error) }, "no voter accepts the etcd door's connections");
@@ -81,7 +95,7 @@ async function openEtcd(
 
 async function openZookeeper(
   { services, member, pipeline, lineTo, platformId, security, input, log }: DoorNode,
-  { store, root, host, port, accounts }: DoorPlan,
+  { store, storeId, root, host, port, accounts }: DoorPlan,
 ): Promise<OpenDoor["door"]> {
   const { mirrorTest, OwnNode, ZookeeperDoor } = await import("@meridian/doors");
   const { coordination, admin } = services;
@@ -92,6 +106,7 @@ async function openZookeeper(
     host,
     port,
     root,
+    storeId,
     platformId,
     accounts,
     status: (withPaths = false) => zookeeperState(admin, member, { root, withPaths }),

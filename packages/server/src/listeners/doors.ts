@@ -57,6 +57,11 @@ export class Doors {
     return { doors, closed: this.#stores?.closed, firstPort, lastPort };
   }
 
+  /** What is monitored of the stores' doors; undefined if the node opens none. */
+  get stores(): Pick<StoreDoors, "alarm" | "certificates"> | undefined {
+    return this.#stores;
+  }
+
   /** The clients of the etcd doors. */
   etcdClients(): readonly Encodable<IDoorClient>[] {
     return this.#all.flatMap(({ plan, door }) => (plan.system === "etcd" ? door.clients() : []));
@@ -87,7 +92,7 @@ export class Doors {
     const { saslUsers, superUser, superDigest } = this.#config.doors.zookeeper ?? {};
     if (saslUsers === undefined) return { superDigest };
     const { SaslUsers: Users } = await import("./sasl-users.ts");
-    const users = new Users(saslUsers, log);
+    const users = new Users(saslUsers, log, "`doors.zookeeper.saslUsers`");
     this.#saslUsers = users;
     return { passwordOf: (user) => users.passwordOf(user), superUser, superDigest };
   }

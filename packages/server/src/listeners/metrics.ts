@@ -26,6 +26,7 @@ import type { NodeConfig } from "../config/node-config.ts";
 import type { GrowthWatch } from "../observability/growth.ts";
 import { droppedLogLines } from "../observability/log.ts";
 import { isOpen } from "./certificates.ts";
+import type { Doors } from "./doors.ts";
 
 /** The sources of a node's metrics. */
 export interface MeasuredNode {
@@ -35,6 +36,7 @@ export interface MeasuredNode {
   /** Undefined for an edge. */
   readonly member: GroupMember | undefined;
   readonly tls: RenewedTls | undefined;
+  readonly doors: Pick<Doors, "stores">;
   readonly onRefusal: OnRefusal;
   readonly isReady: () => boolean;
   readonly journal: Pick<EventJournal, "counts">;
@@ -107,13 +109,15 @@ function acceptorOf({ tls, onRefusal }: MeasuredNode) {
     createSocketServer({ tls, onSocket, onRefusal, takesHttp2: false, rules: httpPortRules });
 }
 
-function factsOf(config: NodeConfig, { tls, journal, growth }: MeasuredNode): ProcessFacts {
+function factsOf(config: NodeConfig, { tls, doors, journal, growth }: MeasuredNode): ProcessFacts {
   const { user, system } = process.cpuUsage();
-  const validTo = tls === undefined ? "" : new X509Certificate(tls.current.certificate).validTo;
+  const endOf = ({ current }: RenewedTls): number =>
+    Date.parse(new X509Certificate(current.certificate).validTo) / 1000;
   return {
     cpuSeconds: (user + system) / 1e6,
     diskFreeBytes: growth?.diskFreeBytes,
-    certificateEndSeconds: tls === undefined ? undefined : Date.parse(validTo) / 1000,
+    certificateEndSeconds: tls && endOf(tls),
+    storeCertificateEnds: doors.stores?.certificates.map(([store, own]) => [store, endOf(own)]),
     events: journal.counts,
     isOpen: isOpen(config),
     connections: connectionAccount.look(),

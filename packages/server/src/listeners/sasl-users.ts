@@ -7,19 +7,19 @@ import type { Log } from "../observability/log.ts";
 
 const pollMs = 2_000;
 
-/** The SASL users of the ZooKeeper door, from a file that is reloaded when it changes. */
+/** The SASL users of a ZooKeeper door, from a file that is reloaded when it changes. */
 export class SaslUsers {
   readonly #file: string;
   readonly #reload: () => void;
   #passwords: ReadonlyMap<string, string>;
 
-  /** @throws {InputError} if the file cannot be used. */
-  constructor(file: string, log: Pick<Log, "warn">) {
+  /** Errors call the file `label`. @throws {InputError} if the file cannot be used. */
+  constructor(file: string, log: Pick<Log, "warn">, label: string) {
     this.#file = file;
-    this.#passwords = readPasswords(file);
+    this.#passwords = readPasswords(file, label);
     this.#reload = () => {
       try {
-        this.#passwords = readPasswords(file);
+        this.#passwords = readPasswords(file, label);
       } catch (error) {
         log.warn(
           { error: (error as Error).message },
@@ -41,9 +41,9 @@ export class SaslUsers {
 }
 
 /** Reads `USER:PASSWORD` lines. Errors never quote a line, because it may contain a password. */
-function readPasswords(file: string): ReadonlyMap<string, string> {
+function readPasswords(file: string, label: string): ReadonlyMap<string, string> {
   const refusal = (why: string): InputError =>
-    new InputError(`cannot read \`doors.zookeeper.saslUsers\` in ${file}: ${why}`);
+    new InputError(`cannot read ${label} in ${file}: ${why}`);
   let text: string;
   try {
     text = readTextFile(file);

@@ -1,36 +1,44 @@
 import { parseAddress } from "@meridian/input";
 import { formatAddress } from "@meridian/transport/address";
-import type { WatchedCertificates } from "@meridian/security";
-import { inStep } from "@meridian/serving";
-import { identityOfPem, identityUri } from "@meridian/transport";
+import { alarmOf, inStep } from "@meridian/serving";
+import { identityOfPem, identityUri, type RenewedTls } from "@meridian/transport";
 import { hasDoors, type StoreRecord } from "@meridian/tree";
 import type { Encodable, IClosedDoor } from "@meridian/wire";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { portRange } from "../config/port-range.ts";
-import { storeTlsFiles } from "../config/store-tls-files.ts";
-import { type DoorNode, type DoorPlan, type OpenDoor, openDoor } from "./door-opener.ts";
+import type { Condition } from "../observability/process-alarm.ts";
+import {
+  changeDoor,
+  type DoorNode,
+  type DoorPlan,
+  type OpenDoor,
+  openDoor,
+} from "./door-opener.ts";
+import { closeFiles, openFiles, type StoreFiles } from "./store-files.ts";
 
 /** Interval at which the table of stores is checked. A snapshot may replace the tree. */
 const lookMs = 100;
-/** Interval at which a door that could not be opened is tried again. */
+/** Interval at which a door that could not follow its record is tried again. */
 const retryMs = 2_000;
 
-/** A store's door, and the record that it was opened for. */
+/** A store's door. With a fault, it is closed or has earlier settings. */
 interface Entry {
-  readonly record: string;
-  readonly open?: OpenDoor;
-  readonly tls?: WatchedCertificates | undefined;
+  /** The record that the door has last followed, or tried to. */
+  readonly record: StoreRecord;
+  readonly open?: OpenDoor | undefined;
+  readonly files?: StoreFiles | undefined;
   readonly fault?: string;
-  readonly version?: number | undefined;
 }
 
-/** Opens and closes a node's doors as the table of stores changes. */
+/** Opens, changes and closes a node's doors as the table of stores changes. */
 export class StoreDoors {
   readonly #config: NodeConfig;
   readonly #node: DoorNode;
   readonly #onClosed: (root: string) => void;
   readonly #entries = new Map<string, Entry>();
+  /** Doors whose clients have yet to hang up. Other doors do not wait for them. */
+  readonly #closing = new Set<Promise<void>>();
   readonly #stop: () => void;
   #records: readonly StoreRecord[] | undefined;
   #retryAtMs = Infinity;
@@ -48,10 +56,27 @@ export class StoreDoors {
     return [...this.#entries.values()].flatMap(({ open }) => open ?? []);
   }
 
-  /** The doors that could not be opened. */
+  /** The doors that could not be opened, or could not follow their records. */
   get closed(): readonly Encodable<IClosedDoor>[] {
-    return [...this.#entries].flatMap(([store, { fault, version }]) =>
-      fault ? { store, reason: fault, version } : [],
+    return [...this.#entries].flatMap(([store, { fault, record }]) =>
+      fault ? { store, reason: fault, version: record.version } : [],
+    );
+  }
+
+  /** The alarm for `closed`. A creation reports its own faults, and is undone. */
+  get alarm(): Condition | undefined {
+    const stores = [...this.#entries].flatMap(([name, { fault, record }]) =>
+      fault && record.state !== "creating" ? name : [],
+    );
+    if (stores.length === 0) return undefined;
+    const alarm = alarmOf("door-failing", this.#config.node, stores.join(", "));
+    return { ...alarm, level: "warning", fields: { stores } };
+  }
+
+  /** The stores' own certificates, by name. */
+  get certificates(): readonly (readonly [string, RenewedTls])[] {
+    return [...this.#entries].flatMap(([name, { files }]) =>
+      files?.tls ? [[name, files.tls] as const] : [],
     );
   }
 
@@ -65,7 +90,8 @@ export class StoreDoors {
   async close(): Promise<void> {
     this.#stop();
     await this.#work;
-    await Promise.all([...this.#entries.keys()].map((name) => this.#close(name)));
+    for (const entry of this.#entries.values()) this.#close(entry);
+    await Promise.all(this.#closing);
   }
 
   #look(): void {
@@ -81,82 +107,95 @@ export class StoreDoors {
 
   async #follow(): Promise<void> {
     const { wanted } = this;
-    const records = new Set(wanted.map(keyOf));
-    const ended = [...this.#entries].filter(([, { record }]) => !records.has(record));
-    await Promise.all(ended.map(([name]) => this.#close(name)));
-    for (const [, { open }] of ended)
-      if (open?.plan.system === "etcd") this.#onClosed(open.plan.root);
-    for (const store of wanted) {
+    const ids = new Set(wanted.map(({ id }) => id));
+    const holders = new Map(wanted.map(({ port, id }) => [port, id]));
+    for (const entry of this.#entries.values()) {
+      const { id, root, protocol } = entry.record;
+      // A door that could not leave its port must not get the clients of that port's next store.
+      if (ids.has(id) && (holders.get(entry.open?.plan.port ?? 0) ?? id) === id) continue;
+      this.#close(entry);
+      if (entry.open !== undefined && protocol === "etcd") this.#onClosed(root);
+    }
+    for (const record of wanted) {
+      const entry = this.#entries.get(record.name) ?? { record };
+      if (entry.open !== undefined && entry.open.plan.version === record.version) continue;
       // oxlint-disable-next-line no-await-in-loop -- clients are served between two doors
-      if (this.#entries.get(store.name)?.open === undefined) await this.#open(store);
+      this.#entries.set(record.name, await this.#apply(record, entry));
     }
   }
 
-  async #open(store: StoreRecord): Promise<void> {
-    const [record, { name }] = [keyOf(store), store];
-    let tls: WatchedCertificates | undefined;
+  async #apply(record: StoreRecord, old: Entry): Promise<Entry> {
+    const [node, { name: store, port, version }] = [this.#node, record];
+    let files: StoreFiles | undefined;
     try {
-      tls = store.ownTls === true ? await this.#certificatesOf(name) : undefined;
-      const open = await openDoor(this.#node, this.#planOf(store, tls));
-      this.#entries.set(name, { record, open, tls });
+      files = await openFiles(record, this.#config.doors.certificates, node, old.files);
+      const plan = this.#planOf(record, files);
+      const open = await (old.open ? changeDoor(node, old.open, plan) : openDoor(node, plan));
+      if (old.open) node.log.info({ store, port, version }, "the door of a store has new settings");
+      closeFiles(old.files, files);
+      return { record, open, files };
     } catch (error) {
-      tls?.close();
+      closeFiles(files, old.files);
       const { code, message } = error as NodeJS.ErrnoException;
-      const fault = code === "EADDRINUSE" ? `port ${store.port} is in use` : message;
-      if (this.#entries.get(name)?.fault !== fault)
-        this.#node.log.error({ store: name, error: fault }, "cannot open the door of a store");
-      this.#entries.set(name, { record, fault, version: store.version });
+      const fault = code === "EADDRINUSE" ? `port ${port} is in use` : message;
+      const text = `cannot ${old.open ? "change" : "open"} the door of a store`;
+      if (old.fault !== fault) node.log.error({ store, error: fault }, text);
+      if (old.open && old.record.version !== version)
+        await changeDoor(node, old.open, narrowed(old.open.plan, record));
+      return { ...old, record, fault };
     }
   }
 
-  #planOf(store: StoreRecord, own: WatchedCertificates | undefined): DoorPlan {
-    const { name, protocol: system, root, port, allow = [] } = store;
-    const { tls } = this.#node.security;
-    if (allow.length > 0 && (own ?? tls) === undefined) {
-      throw new Error("the store allows only some certificates, but this node has no `tls`");
-    }
-    // The store's authority may sign any name, also that of a node.
-    const node = tls && identityOfPem(tls.current.certificate, tls);
-    const client =
-      node && ({ ...node, region: "any", role: "client", name: `store-${name}` } as const);
-    const security = {
-      ...(own && { tls: own, actAs: client ? [identityUri(client)] : [] }),
-      ...(allow.length > 0 && { allow }),
-    };
-    return {
-      system,
-      store: name,
-      version: store.version,
-      root,
-      port,
-      ...placeOf(this.#config, port),
-      security,
-    };
+  #planOf(record: StoreRecord, { tls, users }: StoreFiles): DoorPlan {
+    const { id: storeId, name: store, protocol: system, version, root, port } = record;
+    const { superUser, superDigest } = record;
+    const accounts = { passwordOf: users?.passwordOf.bind(users), superUser, superDigest };
+    const place = { root, port, ...placeOf(this.#config, port) };
+    const security = securityOf(record, tls, this.#node.security.tls);
+    return { system, store, storeId, version, ...place, security, accounts };
   }
 
-  async #certificatesOf(name: string): Promise<WatchedCertificates> {
-    const { certificates: folder } = this.#config.doors;
-    if (folder === undefined) {
-      throw new Error(
-        "the store has its own certificate, but this node has no `doors.certificates`",
-      );
-    }
-    const { watchCertificates } = await import("@meridian/security");
-    return watchCertificates(storeTlsFiles(folder, name), ({ message: error }) => {
-      this.#node.log.error({ store: name, error }, "failed to reload the certificates of a store");
-    });
-  }
-
-  async #close(name: string): Promise<void> {
-    const { open, tls } = this.#entries.get(name) ?? {};
-    this.#entries.delete(name);
-    tls?.close();
-    await open?.door.close();
+  #close({ record, open, files }: Entry): void {
+    this.#entries.delete(record.name);
+    closeFiles(files);
+    if (open === undefined) return;
+    const closed: Promise<void> = open.door.close().finally(() => this.#closing.delete(closed));
+    this.#closing.add(closed);
   }
 }
 
-function keyOf({ id, version }: StoreRecord): string {
-  return `${id} ${version}`;
+/** Who may connect to a store. @throws if that needs a certificate, and there is none. */
+function securityOf(
+  { name, allow = [], noClientCerts = false }: StoreRecord,
+  own: RenewedTls | undefined,
+  tls: RenewedTls | undefined,
+): NonNullable<DoorPlan["security"]> {
+  if ((allow.length > 0 || noClientCerts) && (own ?? tls) === undefined) {
+    const wish = noClientCerts ? "has TLS without client" : "allows only some";
+    throw new Error(`the store ${wish} certificates, but this node has no \`tls\``);
+  }
+  // The store's authority may sign any name, also that of a node.
+  const node = tls && identityOfPem(tls.current.certificate, tls);
+  const client = { region: "any", role: "client", name: `store-${name}` } as const;
+  const actAs = node ? [identityUri({ ...node, ...client })] : [];
+  return {
+    ...(own && { tls: own, actAs, trustsIntermediates: true }),
+    ...(noClientCerts && { noClientCerts, actAs }),
+    ...(allow.length > 0 && { allow }),
+  };
+}
+
+/** An earlier plan without the certificates and superusers that a record has taken away. */
+function narrowed(plan: DoorPlan, record: StoreRecord): DoorPlan {
+  const [{ security, accounts }, { allow: wanted = [] }] = [plan, record];
+  const allow = wanted.filter((name) => security?.allow?.includes(name) !== false);
+  const kept = (key: "superUser" | "superDigest") =>
+    accounts?.[key] === record[key] ? record[key] : undefined;
+  return {
+    ...plan,
+    security: { ...security, ...(wanted.length > 0 && { allow }) },
+    accounts: { ...accounts, superUser: kept("superUser"), superDigest: kept("superDigest") },
+  };
 }
 
 /** Where the door of a store listens, and the address that its clients are given. */

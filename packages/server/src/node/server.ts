@@ -88,7 +88,7 @@ export async function startServer(
   const [doors, hasData] = [new Doors(config), config.role !== "witness"];
   const ports = { tls, onRefusal, input: new InputBudget() };
   const relayed = member && new RelayedDoors(member, ports);
-  const withAlarms = watchProcess(config, tier, dependencies, disposers);
+  const withAlarms = watchProcess(config, tier, { ...dependencies, doors }, disposers);
   const parts = { ...context, doors, relayed, events, storage: data?.storage };
   const services = withAlarms(servicesOf(config, tier, parts, disposers));
   const grpc = await serveAtOwnAddress(config, log, {
@@ -113,7 +113,7 @@ export async function startServer(
 
   let isRetired = false;
   const isReady = (): boolean => tier.ready && !isRetired;
-  const metrics = await openMetrics(config, { ...context, services, pipeline, isReady, member });
+  const metrics = await openMetrics(config, { ...parts, services, pipeline, isReady, member });
   disposers.defer(() => metrics.close());
 
   tier.greet?.();
@@ -130,23 +130,25 @@ export async function startServer(
   };
 }
 
-/** Starts the alarms for connections and DNS. The result adds them to the services' status. */
+/** Starts the alarms for connections, DNS and doors. The result adds them to the status. */
 function watchProcess(
   config: NodeConfig,
   tier: Tier,
-  outlets: Pick<TierContext, "log" | "journal">,
+  outlets: Pick<TierContext, "log" | "journal"> & { readonly doors: Doors },
   disposers: Disposers,
 ): (services: Services) => Services {
   const crowding = new ProcessAlarm("connections", config, outlets);
   const dns = new ProcessAlarm("dns", config, outlets);
+  const doors = new ProcessAlarm("door", config, outlets);
   const names = new PeerNames(machineNames, config.node);
   const look = (): void => {
     crowding.set(crowdingOf(connectionAccount, config.node));
+    doors.set(outlets.doors.stores?.alarm);
     const nodes = (tier.member ?? tier).topology ?? [];
     dns.set(names.look(nodes.map((node) => addressFor(node, config.region))));
   };
   disposers.defer(inStep(systemClock, alarmsPollMs, look));
-  return (services) => dns.reportedBy(crowding.reportedBy(services));
+  return (services) => doors.reportedBy(dns.reportedBy(crowding.reportedBy(services)));
 }
 
 /** Returns the id of a tier's platform. An edge retains the id while it recopies its tree. */

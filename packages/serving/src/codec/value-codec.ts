@@ -25,8 +25,10 @@ const noData = new Uint8Array(0);
 export function encodeValues({
   operations,
   isForCaller = false,
+  storeId,
+  notedZone,
 }: Extract<Operation, { kind: "values" }>): Encodable<IWriteValues> {
-  return { operations: operations.map(encodeValueOperation), isForCaller };
+  return { operations: operations.map(encodeValueOperation), isForCaller, storeId, notedZone };
 }
 
 function encodeValueOperation(operation: ValueOperation): Encodable<IValueOperation> {
@@ -68,13 +70,19 @@ function encodeValueOperation(operation: ValueOperation): Encodable<IValueOperat
  * Decodes a key-value write from the log; undefined if this version does not recognize one of its
  * steps.
  */
-export function valuesOf({ operations: steps, isForCaller }: IWriteValues): Operation | undefined {
+export function valuesOf({
+  operations: steps,
+  isForCaller,
+  storeId,
+  notedZone,
+}: IWriteValues): Operation | undefined {
   const operations: ValueOperation[] = [];
   for (const step of steps) {
     const operation = decodeValueOperation(step);
     if (operation === undefined) return undefined;
     operations.push(operation);
   }
+  if (storeId || notedZone) return { kind: "values", operations, isForCaller, storeId, notedZone };
   return isForCaller ? { kind: "values", operations, isForCaller } : { kind: "values", operations };
 }
 

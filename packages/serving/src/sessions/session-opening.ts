@@ -179,11 +179,11 @@ export class SessionOpening {
   }
 
   /** Only the home of a store that is not moving may confirm or deny one of its sessions. */
-  refuseUnsettled(store: string | undefined): Refusal | undefined {
-    if (!store) return undefined;
-    const message = this.#member.tree.stores.refuseWrite(store);
+  refuseUnsettled(store: string | undefined, id?: string): Refusal | undefined {
+    const { stores } = this.#member.tree;
+    const message = stores.refuseDoor(id) ?? (store ? stores.refuseWrite(store) : undefined);
     if (message !== undefined) return { code: "NOT_LEADER", message };
-    if (this.#member.tree.stores.passageOf(store) === "settled") return undefined;
+    if (!store || stores.passageOf(store) === "settled") return undefined;
     return { code: "NOT_LEADER", message: `the store at ${store} is moving, or has moved` };
   }
 
@@ -194,6 +194,8 @@ export class SessionOpening {
       return stream.farewell({ code: "REGION_UNAVAILABLE", message });
     }
     if (!takesPart) return this.#redirect(stream, hello, notAdmitted(this.#member));
+    const gone = tree.stores.refuseDoor(hello.storeId);
+    if (gone !== undefined) return stream.farewell({ code: "NOT_LEADER", message: gone });
     if (hello.sessionId === 0) return this.#welcome(stream, hello);
     const refusal = this.#refuse(hello);
     if (refusal !== undefined) {
@@ -204,7 +206,8 @@ export class SessionOpening {
     // A door names its own root.
     const claimed = stream.peer.door === undefined ? hello.store : "";
     const unsettled =
-      tree.stores.guard?.refuse(identities, "lock", claimed) ?? this.refuseUnsettled(hello.store);
+      tree.stores.guard?.refuse(identities, "lock", claimed) ??
+      this.refuseUnsettled(hello.store, hello.storeId);
     if (unsettled !== undefined) return stream.farewell(unsettled);
     if (tree.session(hello.sessionId) !== undefined) return this.#resume(stream, hello);
     if (hello.create) return this.#create(stream, hello);
@@ -223,7 +226,7 @@ export class SessionOpening {
 
   #resume(stream: SessionStream, hello: IHello): void {
     const known = this.#member.tree.session(hello.sessionId);
-    const unsettled = this.refuseUnsettled(known?.store || hello.store);
+    const unsettled = this.refuseUnsettled(known?.store || hello.store, hello.storeId);
     if (unsettled !== undefined) return stream.farewell(unsettled);
     const isForeign = known?.store !== "" && hello.store !== "" && known?.store !== hello.store;
     // A door that resumes a session to close it must show its clients a state without it.
@@ -241,6 +244,7 @@ export class SessionOpening {
       secret: hello.secret,
       timeoutMs: this.#timeoutOf(hello, isCopy(hello) && mayBringVisitors(stream.peer)),
       store: isCopy(hello) ? "" : hello.store,
+      storeId: hello.storeId,
     };
     // The stream's requests wait for the outcome: the session may already exist with another
     // secret, and this node may not have seen it yet.
@@ -251,7 +255,7 @@ export class SessionOpening {
       if (outcome.applied.isOpened === true) stream.onOpened();
       if (result.kind !== "failed") return this.#welcome(stream, hello);
       const refusal = result.code === "BAD_ARGUMENTS" ? wrongSecret(hello) : result;
-      stream.farewell(this.refuseUnsettled(hello.store) ?? refusal);
+      stream.farewell(this.refuseUnsettled(hello.store, hello.storeId) ?? refusal);
     });
   }
 

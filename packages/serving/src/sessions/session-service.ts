@@ -73,6 +73,7 @@ export class SessionService implements StreamHost {
   readonly audit: CallAudit | undefined;
   /** See `StreamHost`. */
   changedIndex: number = Infinity;
+  #served: unknown;
   #jumps = 0;
   readonly #limits: SessionLimits;
   readonly #opening: SessionOpening;
@@ -156,6 +157,7 @@ export class SessionService implements StreamHost {
     if (hasZones) this.settlement.review(false);
     if (this.settlement.isInUse) this.settlement.onApplied(applied);
     if (hasZones || applied.transactions.length > 0) this.changedIndex = applied.index;
+    this.#tellRemoved();
     if (tree.jumps.length !== this.#jumps) this.#tellJumps();
     if (hasRules) this.#revoke();
     const redirect = hasZones && !hasRules ? () => this.#revoke() : undefined;
@@ -389,6 +391,17 @@ export class SessionService implements StreamHost {
   #tellJumps(): void {
     this.#jumps = this.member.tree.jumps.length;
     for (const stream of this.#streams) stream.tellJumps();
+  }
+
+  /** Ends the streams of doors whose store is gone. */
+  #tellRemoved(): void {
+    const { stores } = this.member.tree;
+    if (stores.served === this.#served) return;
+    this.#served = stores.served;
+    for (const stream of this.#streams) {
+      const message = stores.refuseDoor(stream.storeId);
+      if (message !== undefined) stream.farewell({ code: "NOT_LEADER", message });
+    }
   }
 
   #tellSealed(): void {

@@ -151,6 +151,11 @@ export class SessionStream
     return this.#hello?.sessionId ?? 0;
   }
 
+  /** See `Stores.refuseDoor`. */
+  get storeId(): string | undefined {
+    return this.#hello?.storeId;
+  }
+
   /** See `Holding`. */
   get takesOver(): boolean {
     return this.#hello?.takesOver === true && this.#hello.awaitsAttachment;

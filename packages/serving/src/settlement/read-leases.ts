@@ -1,6 +1,6 @@
 import { type Position, stateIn, type Tree } from "@meridian/tree";
 import { type IExecuteResponse, type IZoneLease, MeridianError } from "@meridian/wire";
-import { isReadIn, prefixesBelow } from "@meridian/zones";
+import { isReadIn } from "@meridian/zones";
 import type { Log } from "../log.ts";
 import type { OtherClusters } from "../platform/other-clusters.ts";
 import { type FollowedZone, readLeaseMs, type Settlement } from "./settlement.ts";
@@ -29,7 +29,7 @@ export function grantLeases(tree: Tree, region: string): IZoneLease[] {
   if (!isStaying(tree, region) || !tree.regions.includes(region)) return [];
   return [...tree.holding.zones.local].flatMap(([prefix, { zone, owner, epoch, isClosed }]) => {
     if (owner !== tree.cluster || isClosed || !isReadIn(zone, region)) return [];
-    return { prefix, epoch, lastWrite: tree.ranges.lastWriteAt(prefix) ?? 0 };
+    return { prefix, epoch, lastWrite: tree.ranges.lastWriteIn(prefix) ?? 0 };
   });
 }
 
@@ -67,7 +67,6 @@ export class ReadLeases {
     const followed = this.#zoneOf(path);
     if (followed === undefined || followed.local.isClosed) return false;
     if (!isStaying(this.#member.tree, this.#member.tree.cluster)) return false;
-    if (prefixesBelow(path, followed.local.inner).length > 0) return false;
     const nowMs = this.#clock.nowMs();
     return this.#reached(followed).some(({ askedAtMs }) => nowMs - askedAtMs < readLeaseMs);
   }
@@ -128,7 +127,8 @@ export class ReadLeases {
 
   #zoneOf(path: string): FollowedZone | undefined {
     if (!this.#settlement.isInUse) return undefined;
-    return this.#settlement.zones.get(this.#member.tree.ownership(path).zone.prefix);
+    const local = this.#member.tree.holding.zones.localZoneOf(path);
+    return local && this.#settlement.zones.get(local.zone.prefix);
   }
 
   /** The leases whose position the mirror has reached. */

@@ -27,7 +27,9 @@ export interface TreeRanges {
   completeAfter(origin: string): number;
   /** Whether a copy of eventual data is awaited from a region that is not away. */
   isMerging(): boolean;
-  /** The index of the last write in a path's zone, if that is kept; see `noteLastWrites`. */
+  /** The index of the last write in a zone, if that is kept; see `noteLastWrites`. */
+  lastWriteIn(prefix: string | undefined): number | undefined;
+  /** The same for the zone that has all of a subtree. */
   lastWriteAt(path: string): number | undefined;
 }
 
@@ -43,7 +45,9 @@ export function rangesOf(state: State): TreeRanges {
     completeAfter: (origin) => state.completeAfter.get(origin) ?? Infinity,
     lastWriteAt(path) {
       if (state.lastWrites.length === 0) return undefined;
-      const { prefix } = state.zones.ownership(path).zone;
+      return this.lastWriteIn(state.zones.localZoneOf(path)?.zone.prefix);
+    },
+    lastWriteIn(prefix) {
       const last = state.lastWrites.find((it) => it.prefix === prefix);
       return last?.incarnation === state.incarnation ? last.index : undefined;
     },

@@ -22,11 +22,11 @@ export function openSession(
   timeMs: number,
   operation: OpenSession,
 ): Applied {
-  const { session, secret, timeoutMs, store = "", isArriving, silentMs = 0 } = operation;
+  const { session, secret, timeoutMs, store = "", storeId, isArriving, silentMs = 0 } = operation;
   if (isArriving === true && passageOf(state, store) !== "arriving") {
     return refused(index, `no store at ${store} is moving to ${state.cluster}`);
   }
-  const unsettled = isArriving === true ? undefined : refuseUnsettled(state, store);
+  const unsettled = isArriving === true ? undefined : refuseUnsettled(state, store, storeId);
   if (unsettled !== undefined) return unchanged(index, failed(unsettled));
   if (session <= 0) return refused(index, "a session id must be above 0");
   if (state.sessions.isEnding(session)) {

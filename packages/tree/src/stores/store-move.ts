@@ -21,7 +21,10 @@ export interface MoveState {
   readonly sessions: SessionTable;
   readonly authorities: Authorities;
   readonly cursors: { get(origin: string): Omit<Position, "cluster"> | undefined };
-  readonly stores: { refuseWrite(path: string): string | undefined };
+  readonly stores: {
+    refuseWrite(path: string): string | undefined;
+    refuseDoor(id: string | undefined): string | undefined;
+  };
   owns(path: string): boolean;
 }
 
@@ -48,9 +51,13 @@ export function passageOf(
 }
 
 /** Refuses to open or end a session of a store that this cluster does not serve now. */
-export function refuseUnsettled(state: MoveState, root: string | undefined): Failure | undefined {
+export function refuseUnsettled(
+  state: MoveState,
+  root: string | undefined,
+  id?: string,
+): Failure | undefined {
   if (!root) return undefined;
-  const message = state.stores.refuseWrite(root);
+  const message = state.stores.refuseDoor(id) ?? state.stores.refuseWrite(root);
   if (message !== undefined) return { code: "MOVED", message, hint: "" };
   if (passageOf(state, root) === "settled") return undefined;
   return { code: "MOVED", message: `the store at ${root} is moving or has moved`, hint: "" };

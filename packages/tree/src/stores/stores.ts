@@ -27,6 +27,8 @@ const compactionEnds = [`/${compactionMark}`, `/${compactionMark}-at`];
 
 /** The stores that a tree knows: those of the table, and those of doors in nodes' files. */
 export class Stores {
+  /** The stores whose doors are served, by id. The map is replaced when the table changes. */
+  served: ReadonlyMap<string, StoreRecord> = new Map();
   /** The next content of this cluster's stores, by root. */
   readonly incoming: Map<string, Incoming> = new Map();
   /** Undefined if there are no stores. It is replaced when they or the access rules change. */
@@ -84,10 +86,21 @@ export class Stores {
     return `store ${name} is ${state === "serving" ? "restoring" : state}`;
   }
 
+  /**
+   * Why the door of the store with an id is not served. Its node may lag, and its root belong to a
+   * later store. A door in a node's file has no id.
+   */
+  refuseDoor(id: string | undefined): string | undefined {
+    if (!id || this.served.has(id)) return undefined;
+    return "the door's store is removed, or not known here yet";
+  }
+
   /** Puts a new table of stores, of zones or of access rules into effect. */
   review(): void {
     this.#renewGuard();
     this.#closed = this.records.filter(refusesWrites);
+    const served = this.records.filter(({ state }) => state !== "removed" && state !== "deleting");
+    this.served = new Map(served.map((it) => [it.id, it]));
     for (const [root, { progress }] of this.incoming) {
       const record = this.at(root);
       const isWanted = record !== undefined && contentIdOf(record) === progress.id;

@@ -9,6 +9,7 @@ import { createAncestors, refuseForeign, refuseSizeOfData } from "../nodes/node-
 import type { Applied } from "../result.ts";
 import { type State, unchanged } from "../state.ts";
 import { Znode } from "../nodes/znode.ts";
+import { askForLastWrite } from "../zones/last-writes.ts";
 import { chooseSteps, type Chosen } from "./branches.ts";
 import { clearedMax, type ValueOperation } from "./operation.ts";
 import { takeCensus, visitValues } from "./span.ts";
@@ -29,6 +30,7 @@ export function writeValues(state: State, index: number, command: Command, write
     return unchanged(index, failed(tried));
   }
   const { passed } = tried;
+  if (write.notedZone) askForLastWrite(state, write.notedZone);
   return state.finishOwn(draft, passed.length === 0 ? undefined : { kind: "done", passed });
 }
 
@@ -37,13 +39,15 @@ export function tryValues(
   state: State,
   draft: Draft,
   command: Command,
-  { operations, isForCaller = false }: Values,
+  { operations, isForCaller = false, storeId }: Values,
 ): Chosen | Failure {
   const { identities = [] } = command;
   if (!isForCaller && state.rules !== undefined && !isSuper(identities)) {
     const message = "no access rule permits key-value writes from this node: upgrade the node";
     return { code: "PERMISSION_DENIED", message };
   }
+  const gone = state.stores.refuseDoor(storeId);
+  if (gone !== undefined) return { code: "MOVED", message: gone, hint: "" };
   const closed = state.stores.hasClosed ? refuseClosedStore(state, operations) : undefined;
   if (closed !== undefined) return closed;
   const chosen = chooseSteps(state, operations);

@@ -647,7 +647,7 @@ export interface IAlarm {
   /**
    * Kind of alarm: disk-low, disk-full, disk-exhausted, disk-stalled, disk-slow, memory-low,
    * memory-full, memory-exhausted, connections-low, connections-full, files-damaged, dns-failing,
-   * reader-slow or site-slow.
+   * door-failing, reader-slow or site-slow.
    */
   readonly kind: string;
   /** One sentence that names the node, the cause and the remedy. */

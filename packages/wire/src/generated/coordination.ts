@@ -282,6 +282,8 @@ export interface IHello {
    * have taken over an address that DNS still gives for the right node.
    */
   readonly cluster: string;
+  /** ID of the store whose door sends this, or empty. It is refused once that store is removed. */
+  readonly storeId: string;
 }
 /** Codec of Hello. */
 export const Hello: Codec<IHello> = codec("Hello", writeHello, readHello);
@@ -325,6 +327,9 @@ export function writeHello(m: Encodable<IHello>, w: Writer): void {
   if (m.cluster !== undefined && m.cluster !== "") {
     w.string(98, m.cluster);
   }
+  if (m.storeId !== undefined && m.storeId !== "") {
+    w.string(106, m.storeId);
+  }
 }
 
 export function readHello(r: Reader): IHello {
@@ -340,6 +345,7 @@ export function readHello(r: Reader): IHello {
   let knowsGroupsValue = false;
   let storeValue = "";
   let clusterValue = "";
+  let storeIdValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -379,6 +385,9 @@ export function readHello(r: Reader): IHello {
       case 98:
         clusterValue = readString(r);
         break;
+      case 106:
+        storeIdValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -396,6 +405,7 @@ export function readHello(r: Reader): IHello {
     knowsGroups: knowsGroupsValue,
     store: storeValue,
     cluster: clusterValue,
+    storeId: storeIdValue,
   };
 }
 

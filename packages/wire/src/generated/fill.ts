@@ -197,6 +197,7 @@ function fillHello(m: Encodable<IHello>): IHello {
     knowsGroups: m.knowsGroups ?? false,
     store: m.store ?? "",
     cluster: m.cluster ?? "",
+    storeId: m.storeId ?? "",
   };
 }
 
@@ -439,6 +440,7 @@ function fillRelayOpening(m: Encodable<IRelayOpening>): IRelayOpening {
     identities: m.identities?.slice() ?? [],
     departed: m.departed?.slice() ?? [],
     hasCalls: m.hasCalls ?? false,
+    storeId: m.storeId ?? "",
   };
 }
 

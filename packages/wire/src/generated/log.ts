@@ -1497,6 +1497,10 @@ export interface IWriteValues {
   readonly operations: readonly IValueOperation[];
   /** Applies access rules and access control lists to the command's identities. */
   readonly isForCaller: boolean;
+  /** ID of the store whose door sends this, or empty. It is refused once that store is removed. */
+  readonly storeId: string;
+  /** Prefix of a zone with inner zones, whose last write is recorded from this entry on. */
+  readonly notedZone: string;
 }
 /** Codec of WriteValues. */
 export const WriteValues: Codec<IWriteValues> = codec(
@@ -1515,11 +1519,19 @@ export function writeWriteValues(m: Encodable<IWriteValues>, w: Writer): void {
   if (m.isForCaller !== undefined && m.isForCaller !== false) {
     w.bool(16, m.isForCaller);
   }
+  if (m.storeId !== undefined && m.storeId !== "") {
+    w.string(26, m.storeId);
+  }
+  if (m.notedZone !== undefined && m.notedZone !== "") {
+    w.string(34, m.notedZone);
+  }
 }
 
 export function readWriteValues(r: Reader): IWriteValues {
   const operationsValue: IValueOperation[] = [];
   let isForCallerValue = false;
+  let storeIdValue = "";
+  let notedZoneValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1529,11 +1541,22 @@ export function readWriteValues(r: Reader): IWriteValues {
       case 16:
         isForCallerValue = r.uint32() !== 0;
         break;
+      case 26:
+        storeIdValue = readString(r);
+        break;
+      case 34:
+        notedZoneValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { operations: operationsValue, isForCaller: isForCallerValue };
+  return {
+    operations: operationsValue,
+    isForCaller: isForCallerValue,
+    storeId: storeIdValue,
+    notedZone: notedZoneValue,
+  };
 }
 
 /** One operation of a key-value write. */
@@ -2162,6 +2185,8 @@ export interface IOpenSession {
   readonly silentMs: number;
   /** Whether the lease is also recorded as a node of its store. */
   readonly isRecorded: boolean;
+  /** ID of the store whose door sends this, or empty. It is refused once that store is removed. */
+  readonly storeId: string;
 }
 /** Codec of OpenSession. */
 export const OpenSession: Codec<IOpenSession> = codec(
@@ -2192,6 +2217,9 @@ export function writeOpenSession(m: Encodable<IOpenSession>, w: Writer): void {
   if (m.isRecorded !== undefined && m.isRecorded !== false) {
     w.bool(56, m.isRecorded);
   }
+  if (m.storeId !== undefined && m.storeId !== "") {
+    w.string(66, m.storeId);
+  }
 }
 
 export function readOpenSession(r: Reader): IOpenSession {
@@ -2202,6 +2230,7 @@ export function readOpenSession(r: Reader): IOpenSession {
   let isArrivingValue = false;
   let silentMsValue = 0;
   let isRecordedValue = false;
+  let storeIdValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2226,6 +2255,9 @@ export function readOpenSession(r: Reader): IOpenSession {
       case 56:
         isRecordedValue = r.uint32() !== 0;
         break;
+      case 66:
+        storeIdValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2238,6 +2270,7 @@ export function readOpenSession(r: Reader): IOpenSession {
     isArriving: isArrivingValue,
     silentMs: silentMsValue,
     isRecorded: isRecordedValue,
+    storeId: storeIdValue,
   };
 }
 
@@ -4827,6 +4860,8 @@ export interface ILastWrite {
   readonly incarnation: number;
   /** Index of the entry. */
   readonly index: number;
+  /** If a door has asked for the record: the first epoch of the zone in which it is void. */
+  readonly untilEpoch: number;
 }
 /** Codec of LastWrite. */
 export const LastWrite: Codec<ILastWrite> = codec("LastWrite", writeLastWrite, readLastWrite);
@@ -4841,12 +4876,16 @@ export function writeLastWrite(m: Encodable<ILastWrite>, w: Writer): void {
   if (m.index !== undefined && m.index !== 0) {
     w.uint64(24, m.index);
   }
+  if (m.untilEpoch !== undefined && m.untilEpoch !== 0) {
+    w.uint64(32, m.untilEpoch);
+  }
 }
 
 export function readLastWrite(r: Reader): ILastWrite {
   let prefixValue = "";
   let incarnationValue = 0;
   let indexValue = 0;
+  let untilEpochValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -4859,11 +4898,19 @@ export function readLastWrite(r: Reader): ILastWrite {
       case 24:
         indexValue = readUint64(r);
         break;
+      case 32:
+        untilEpochValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { prefix: prefixValue, incarnation: incarnationValue, index: indexValue };
+  return {
+    prefix: prefixValue,
+    incarnation: incarnationValue,
+    index: indexValue,
+    untilEpoch: untilEpochValue,
+  };
 }
 
 /** Some of the next content of a store. As a command without a part, it advances the store. */

@@ -1669,6 +1669,8 @@ export interface IRelayOpening {
   readonly departed: readonly string[];
   /** Whether the stream carries the calls of all the door's clients, and no bytes. */
   readonly hasCalls: boolean;
+  /** ID of the store whose door sends this, or empty. It is refused once that store is removed. */
+  readonly storeId: string;
 }
 /** Codec of RelayOpening. */
 export const RelayOpening: Codec<IRelayOpening> = codec(
@@ -1713,6 +1715,9 @@ export function writeRelayOpening(m: Encodable<IRelayOpening>, w: Writer): void 
   if (m.hasCalls !== undefined && m.hasCalls !== false) {
     w.bool(88, m.hasCalls);
   }
+  if (m.storeId !== undefined && m.storeId !== "") {
+    w.string(98, m.storeId);
+  }
 }
 
 export function readRelayOpening(r: Reader): IRelayOpening {
@@ -1727,6 +1732,7 @@ export function readRelayOpening(r: Reader): IRelayOpening {
   const identitiesValue: string[] = [];
   const departedValue: string[] = [];
   let hasCallsValue = false;
+  let storeIdValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1763,6 +1769,9 @@ export function readRelayOpening(r: Reader): IRelayOpening {
       case 88:
         hasCallsValue = r.uint32() !== 0;
         break;
+      case 98:
+        storeIdValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1779,6 +1788,7 @@ export function readRelayOpening(r: Reader): IRelayOpening {
     identities: identitiesValue,
     departed: departedValue,
     hasCalls: hasCallsValue,
+    storeId: storeIdValue,
   };
 }
 

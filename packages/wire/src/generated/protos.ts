@@ -1079,6 +1079,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 knowsGroups: { type: "bool", id: 10, protoName: "knows_groups" },
                 store: { type: "string", id: 11 },
                 cluster: { type: "string", id: 12 },
+                storeId: { type: "string", id: 13, protoName: "store_id" },
               },
             },
             Visitor: { fields: { identities: { rule: "repeated", type: "string", id: 1 } } },
@@ -2081,6 +2082,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               fields: {
                 operations: { rule: "repeated", type: "ValueOperation", id: 1 },
                 isForCaller: { type: "bool", id: 2, protoName: "is_for_caller" },
+                storeId: { type: "string", id: 3, protoName: "store_id" },
+                notedZone: { type: "string", id: 4, protoName: "noted_zone" },
               },
             },
             ValueOperation: {
@@ -2172,6 +2175,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 isArriving: { type: "bool", id: 5, protoName: "is_arriving" },
                 silentMs: { type: "uint32", id: 6, protoName: "silent_ms" },
                 isRecorded: { type: "bool", id: 7, protoName: "is_recorded" },
+                storeId: { type: "string", id: 8, protoName: "store_id" },
               },
             },
             AttachSession: {
@@ -2513,6 +2517,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 prefix: { type: "string", id: 1 },
                 incarnation: { type: "uint64", id: 2 },
                 index: { type: "uint64", id: 3 },
+                untilEpoch: { type: "uint64", id: 4, protoName: "until_epoch" },
               },
             },
             StoreContent: {
@@ -2839,6 +2844,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 identities: { rule: "repeated", type: "string", id: 9 },
                 departed: { rule: "repeated", type: "string", id: 10 },
                 hasCalls: { type: "bool", id: 11, protoName: "has_calls" },
+                storeId: { type: "string", id: 12, protoName: "store_id" },
               },
             },
             SnapshotChunk: {

@@ -16,8 +16,8 @@ export interface MemberEntry {
 /** The cluster members that have a door, and their addresses. Stored separately from the keys. */
 export class Members {
   readonly #store: Store;
-  /** The URL that this member has published, or is publishing, for each door. */
-  readonly #published = new Map<string, string>();
+  /** The URL that this member is publishing for each door. Another member may replace it later. */
+  readonly #publishing = new Map<string, string>();
 
   constructor(store: Store) {
     this.#store = store;
@@ -25,15 +25,17 @@ export class Members {
 
   /** Publishes the client URL of a node's door, retrying until the cluster processes the write. */
   register(node: string, url: string, signal: AbortSignal): void {
-    if (this.#published.get(node) === url || this.#published.size >= membersMax) return;
-    this.#published.set(node, url);
+    const isLatest = (): boolean => this.#publishing.get(node) === url;
+    if (isLatest() || this.#publishing.size >= membersMax) return;
+    this.#publishing.set(node, url);
     const [path, data] = [this.#pathOf(node), Buffer.from(url)];
     void this.#update(signal, ({ values }) => {
+      if (!isLatest()) return [];
       const known = values.get(path);
       return known !== undefined && data.equals(known.data)
         ? []
         : [{ kind: "put", path, data, owner: 0 }];
-    });
+    }).finally(() => isLatest() && this.#publishing.delete(node));
   }
 
   /** Unregisters the doors of removed members, retrying like `register`. */

@@ -57,7 +57,8 @@ export class ForwardingService {
   readonly handlers: Handlers;
   readonly pages: Pages;
   readonly #lines: OwnerLines;
-  readonly #mirror: MirrorMember | undefined;
+  readonly #options: ForwardingOptions;
+  #mirror: MirrorMember | undefined;
   readonly #settlement: Settlement;
   readonly #bounds: PortBounds;
   readonly #clock: Clock;
@@ -69,6 +70,7 @@ export class ForwardingService {
   #openBytes = 0;
 
   constructor(options: ForwardingOptions) {
+    this.#options = options;
     this.#clock = options.clock;
     this.#isOneZone = oneZoneTest(options);
     this.#lines = new OwnerLines(options, this.#watches);
@@ -102,6 +104,18 @@ export class ForwardingService {
   track({ stream, client }: Connection): void {
     this.#uses.set(client.address, { requests: 0, streams: new Set() });
     stream.once("close", () => this.#uses.delete(client.address));
+  }
+
+  /** Reads from the mirror of the store's present home. Call this when the zones have changed. */
+  followHome(): void {
+    if (this.#mirror?.owner === this.#options.group()) return;
+    this.#mirror?.close();
+    this.#mirror = this.#options.mirror?.(this.#watches);
+  }
+
+  /** See `OwnerLines.advertise`. */
+  advertise(url: string): void {
+    this.#lines.advertise(url);
   }
 
   /** Requests that the doors of removed members be deleted from the member list. */

@@ -52,7 +52,7 @@ const servedMs = 1_000;
 
 /** A door's lines to the members of its store's group. The node chooses the member. */
 export class OwnerLines {
-  readonly #options: OwnerOptions;
+  #options: OwnerOptions;
   readonly #share: LineShare;
   readonly #lines = new Map<string, CallLine>();
   /** The first and the latest time at which no member took a call, since one last did. */
@@ -144,6 +144,12 @@ export class OwnerLines {
     this.#isAlone = false;
   }
 
+  /** Gives the door another URL in the member list. */
+  advertise(url: string): void {
+    this.#options = { ...this.#options, url };
+    void this.announce([]);
+  }
+
   close(): void {
     this.#closed.abort();
     for (const line of this.#lines.values()) line.close();
@@ -187,10 +193,10 @@ export class OwnerLines {
   }
 
   #open(member: ClusterMember, lane: Lane, more: Encodable<IRelayOpening>): CallLine {
-    const { root, progressMs, url, node, lineTo } = this.#options;
+    const { root, storeId, progressMs, url, node, lineTo } = this.#options;
     if (this.#closed.signal.aborted) throw refusal("stopped");
     const { node: name, region } = node.place;
-    const opening = { ...more, root, progressMs, url, node: name, region };
+    const opening = { ...more, root, storeId, progressMs, url, node: name, region };
     return new CallLine(
       lineTo(member.address, lane),
       member,

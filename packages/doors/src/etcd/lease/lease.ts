@@ -67,8 +67,15 @@ export class LeaseService {
     if (isApart && !ticket?.isApplied && this.#store.lease(id)) throw refusal("leaseExists");
     const session = isApart ? chosenSessionOf(root, id) : sessionOf(id);
     const terms = { secret: secretOf({ id, ttlSeconds }), timeoutMs: ttlSeconds * 1_000 };
-    const { isRecorded } = this.#store;
-    const opening = { kind: "open-session", session, store: root, isRecorded, ...terms } as const;
+    const { isRecorded, id: storeId } = this.#store;
+    const opening = {
+      kind: "open-session",
+      session,
+      store: root,
+      isRecorded,
+      storeId,
+      ...terms,
+    } as const;
     const { isOpened, index } = await this.#store.submit(opening, call);
     if (isOpened !== true) throw refusal("leaseExists");
     await this.#access.claim(session, call);

@@ -1,3 +1,4 @@
+import { sealedEntriesMax } from "@meridian/tree";
 import { mirrorTest } from "../../node/mirror-test.ts";
 import { admissionOf } from "../../store-admission.ts";
 import { CallLine, type LineShare } from "../forwarding/call-line.ts";
@@ -23,6 +24,8 @@ const watchPath = "/etcdserverpb.Watch/Watch";
  * 9, as on any line, so the door's revisions never fall.
  */
 export class MirrorMember {
+  /** The cluster whose log it mirrors. */
+  readonly owner: string;
   readonly #options: EtcdNode & EtcdSettings;
   readonly #share: LineShare;
   readonly #store: MirrorStore;
@@ -31,7 +34,8 @@ export class MirrorMember {
   readonly #methods = loadMethods();
   readonly #lines = new Map<Lane, CallLine>();
   #zones: unknown;
-  #hasMoved = false;
+  /** See `#findPositionMin`. */
+  #positionMin = 0;
   /** Whether the mirror has the whole store with its numbers, and whether it is also young. */
   #isWhole = false;
   #isYoung = false;
@@ -42,6 +46,7 @@ export class MirrorMember {
   constructor(options: EtcdNode & EtcdSettings, owner: string, share: LineShare) {
     const { node, root } = options;
     const isMirrored = mirrorTest(node, root);
+    this.owner = owner;
     this.#options = options;
     this.#share = share;
     this.#isMirrored = (ageMaxMs) => isMirrored(owner, ageMaxMs);
@@ -82,8 +87,23 @@ export class MirrorMember {
 
   /** Without the zone's last write, the mirror's revision would be ahead of the owner's. */
   get #lacksRevision(): boolean {
-    const { node, root } = this.#store;
-    return this.#zone?.inner.length === 0 && node.leases?.lastWriteAt(root) === undefined;
+    const { node, tree, root } = this.#store;
+    const zone = tree.holding.zones.localZoneOf(root);
+    const isKept = zone && (zone.inner.length === 0 || !node.lacking.has("store-states"));
+    return isKept === true && node.leases?.lastWriteAt(root) === undefined;
+  }
+
+  /**
+   * The first position at which the mirror has the owner's numbers. After a zone's move, the owner
+   * counts the revisions of some keys apart from their zxids. The keys of a store that has moved
+   * whole carry theirs, and a lease proves that the mirror has followed it to the new home.
+   */
+  #findPositionMin(): number {
+    const { tree, root } = this.#store;
+    if (!hasMovedBelow(this.#store)) return 1;
+    const { prefix, moved } = tree.holding.zones.localZoneOf(root)?.zone ?? {};
+    if (prefix !== root || tree.stores.at(root) === undefined) return Infinity;
+    return (moved?.revision ?? Infinity) + 2 * sealedEntriesMax;
   }
 
   get #zone() {
@@ -104,12 +124,12 @@ export class MirrorMember {
 
   #follow(): void {
     const { zonesInForce } = this.#store.tree;
-    // After a move, the owner counts the revisions of some keys apart from their zxids.
-    if (zonesInForce !== this.#zones) this.#hasMoved = hasMovedBelow(this.#store);
+    if (zonesInForce !== this.#zones) this.#positionMin = this.#findPositionMin();
     this.#zones = zonesInForce;
     const { revisions, pipeline } = this.#store;
-    const isNumbered = !this.#hasMoved && !(pipeline.settlement.isInUse && this.#lacksRevision);
-    const isKnown = !this.#closed.signal.aborted && isNumbered && revisions.position > 0;
+    const isNumbered = !(pipeline.settlement.isInUse && this.#lacksRevision);
+    const isKnown =
+      !this.#closed.signal.aborted && isNumbered && revisions.position >= this.#positionMin;
     this.#isYoung = isKnown && this.#isMirrored(leaderlessMs);
     this.#isWhole = this.#isYoung || (isKnown && this.#isMirrored(Infinity));
     if (this.#isYoung) return revisions.note();

@@ -38,7 +38,7 @@ export class MirrorStore extends Store {
     this.revisions = new MirrorRevisions(this, owner.cluster);
   }
 
-  /** The mirror of a store that has moved serves nothing, so no call waits here. */
+  /** The door replaces the mirror of a store that has moved, so no call waits here. */
   override get hasLeft(): boolean {
     return false;
   }

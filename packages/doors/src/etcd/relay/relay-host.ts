@@ -111,20 +111,20 @@ export class RelayHost {
     return { onFrame: (frame) => stream.receive(frame), onClose: (error) => stream.lose(error) };
   }
 
-  #serviceFor({ root, progressMs }: IRelayOpening): EtcdService | MeridianError {
-    const name = `${progressMs} ${root}`;
+  #serviceFor({ root, storeId, progressMs }: IRelayOpening): EtcdService | MeridianError {
+    const name = `${progressMs} ${storeId} ${root}`;
     const known = this.#services.get(name);
     if (known?.hasLeft === false) return known;
     if (this.#services.size >= servicesMax) {
       const message = `a member can serve etcd doors with at most ${servicesMax} different roots`;
       return new MeridianError("OVERLOADED", message);
     }
-    const service = new EtcdService(this.#options, { root, progressMs });
+    const service = new EtcdService(this.#options, { root, storeId, progressMs });
     this.#services.set(name, service);
     return service;
   }
 
-  #refusalOf({ root, region, progressMs }: IRelayOpening): MeridianError | undefined {
+  #refusalOf({ root, storeId, region, progressMs }: IRelayOpening): MeridianError | undefined {
     const { tree, place, serving, isReadable } = this.#options.node;
     const fault = progressMs > 0 ? validatePath(root) : "the progress interval must be positive";
     if (fault !== undefined) return new MeridianError("BAD_ARGUMENTS", fault);
@@ -134,6 +134,8 @@ export class RelayHost {
     if (tree.holding.storeOf(root) !== place.cluster || tree.stores.hasLeft(root)) {
       return new MeridianError("MOVED", `${root} does not belong to cluster ${place.cluster}`);
     }
+    const gone = tree.stores.refuseDoor(storeId);
+    if (gone !== undefined) return new MeridianError("MOVED", gone);
     const outside = refuseOutside(tree, region, () => {
       const prefixes = tree.zonesInForce.map(({ prefix }) => prefix);
       return [root, ...prefixes.filter((prefix) => isWithin(prefix, root))];

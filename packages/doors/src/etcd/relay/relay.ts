@@ -25,7 +25,7 @@ const refusedMs = 1_000;
  * may run a release that takes no forwarded calls. A connection closes when its member is lost.
  */
 export class Relay {
-  readonly #options: RelayOptions;
+  #options: RelayOptions;
   readonly #refusing: Protocols;
   /** The reason and time of the last failure to relay a connection to any member. */
   #failure: { readonly reason: Error; readonly atMs: number } | undefined;
@@ -61,6 +61,12 @@ export class Relay {
     });
   }
 
+  /** Gives the door another URL in the member list. */
+  advertise(url: string): void {
+    this.#options = { ...this.#options, url };
+    void this.#announce([]);
+  }
+
   /** Requests that the doors of removed members be deleted from the member list. */
   unregister(departed: readonly string[]): void {
     if (departed.length > 0) void this.#announce(departed);
@@ -83,10 +89,10 @@ export class Relay {
   }
 
   async #open(client: Encodable<IRelayOpening>): Promise<RelayedBytes | undefined> {
-    const { node, root, progressMs, url, clock, onFailure, onUnsupported } = this.#options;
+    const { node, root, storeId, progressMs, url, clock, onFailure, onUnsupported } = this.#options;
     if (clock.nowMs() - (this.#failure?.atMs ?? -Infinity) < refusedMs) return undefined;
     const { node: name, region } = node.place;
-    const opening = { ...client, root, progressMs, url, node: name, region };
+    const opening = { ...client, root, storeId, progressMs, url, node: name, region };
     let reason: Error | undefined;
     const attempt: Attempt<RelayedBytes> = ({ address }, { signal }) =>
       this.#ask(address, opening, signal).catch((error: Error) => {

@@ -1,13 +1,8 @@
-import { once } from "node:events";
 import type net from "node:net";
 import type { Clock } from "@meridian/serving";
-import { createSocketServer, type SocketServerOptions } from "@meridian/transport";
+import { DoorPort, type PortSecurity } from "@meridian/transport";
 import { clientOf } from "./client.ts";
 import type { Connection } from "./protocols.ts";
-
-/** A port's TLS certificates, and a callback for rejected clients. */
-export type PortSecurity = Omit<SocketServerOptions, "onSocket">;
-const plain: PortSecurity = { tls: undefined, onRefusal: () => undefined };
 
 /** How long a client may take to send its first bytes. */
 const firstBytesMs = 30_000;
@@ -16,21 +11,14 @@ const preface = "PRI";
 
 /** A port that serves both gRPC and HTTP/1.1. A connection's first bytes identify its protocol. */
 export class Port {
-  readonly #server: net.Server;
+  readonly #port: DoorPort;
   readonly #clock: Clock;
   /** The open connections, and the time at which each was accepted. */
   readonly #sockets = new Map<net.Socket, number>();
 
-  constructor(
-    clock: Clock,
-    adopt: (connection: Connection) => void,
-    security: PortSecurity = plain,
-  ) {
+  constructor(clock: Clock, adopt: (connection: Connection) => void, security?: PortSecurity) {
     this.#clock = clock;
-    this.#server = createSocketServer({
-      ...security,
-      onSocket: (socket) => this.#accept(socket, adopt),
-    });
+    this.#port = new DoorPort((socket) => this.#accept(socket, adopt), security);
   }
 
   /** The connected clients, and the age of each connection. */
@@ -49,17 +37,19 @@ export class Port {
     for (const socket of this.#sockets.keys()) socket.destroy();
   }
 
-  /** Listens, and returns the bound port. @throws if the address cannot be bound. */
+  /** Returns the bound port. See `DoorPort.listen`. */
   async listen(host: string, port: number): Promise<number> {
-    this.#server.listen(port, host);
-    await once(this.#server, "listening");
-    const address = this.#server.address();
-    return address !== null && typeof address === "object" ? address.port : port;
+    await this.#port.listen(host, port);
+    return this.#port.number;
+  }
+
+  /** See `DoorPort.secure`. */
+  secure(security: PortSecurity | undefined): void {
+    this.#port.secure(security);
   }
 
   async close(): Promise<void> {
-    const closed = once(this.#server, "close");
-    this.#server.close();
+    const closed = this.#port.close();
     this.disconnect();
     await closed;
   }

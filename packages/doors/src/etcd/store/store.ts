@@ -56,6 +56,8 @@ export interface StoreOptions {
   readonly pipeline: Pipeline;
   /** The path under which clients' keys are stored. */
   readonly root: string;
+  /** The id in the table of stores, unless the door is in a node's file. */
+  readonly storeId?: string | undefined;
   readonly clock: Clock;
 }
 
@@ -81,6 +83,8 @@ const leaderlessWritesMax = 64;
 
 /** The node's tree as etcd clients see it: keys with `Revisions` derived from the node's log. */
 export class Store {
+  /** See `StoreOptions.storeId`. */
+  readonly id: string | undefined;
   readonly root: string;
   readonly node: ClusterView;
   readonly pipeline: Pipeline;
@@ -119,6 +123,7 @@ export class Store {
     this.node = node;
     this.pipeline = pipeline;
     this.root = root;
+    this.id = options.storeId;
     this.#cluster = cluster;
     this.#clusterId = bitsOf(identifierOf(`${cluster} ${root}`));
     this.moved = new MovedKeys(this);
@@ -161,6 +166,16 @@ export class Store {
     };
   }
 
+  /**
+   * The header of a watch's response. The next home resumes watches from the seal, so a store that
+   * is leaving does not name its last write, which may be older.
+   */
+  watchHeader(revision: number): Header {
+    const header = this.header(revision);
+    if (this.node.tree.stores.passageOf(this.root) !== "leaving") return header;
+    return { ...header, revision: this.revisions.shown(revision) };
+  }
+
   /** The ids in a header, if a cluster serves the store. */
   idsIn(cluster: string): Record<"cluster_id" | "member_id", LongBits> {
     const id = identifierOf(`${this.node.platform} ${cluster} ${this.root}`);
@@ -200,16 +215,21 @@ export class Store {
     return isWithin(path, this.root) ? keyAt(this.root, path) : undefined;
   }
 
-  /** Whether the store has left this cluster. Its service then ends. */
+  /** Whether the store is removed or deleted. Its root may belong to a later one. */
+  get isGone(): boolean {
+    return this.node.tree.stores.refuseDoor(this.id) !== undefined;
+  }
+
+  /** Whether the store is gone, or has left this cluster. Its service then ends. */
   get hasLeft(): boolean {
-    return this.tree.stores.hasLeft(this.root);
+    return this.tree.stores.hasLeft(this.root) || this.isGone;
   }
 
   /** Whether the store is moving, has left or gets new content, so that calls must wait. */
   get isSealed(): boolean {
     const { stores } = this.tree;
     if (stores.hasClosed && stores.refuseWrite(this.root) !== undefined) return true;
-    return stores.passageOf(this.root) !== "settled";
+    return stores.passageOf(this.root) !== "settled" || this.isGone;
   }
 
   /** Waits until the store is no longer sealed. @throws {EtcdError} if it has moved. */
@@ -360,7 +380,7 @@ export class Store {
     // The tree of an earlier release cannot judge a caller, and relies on the guard's check.
     const isForCaller = !this.node.lacking.has("transactions");
     const write = {
-      operation: { kind: "values", operations, isForCaller } as const,
+      operation: { kind: "values", operations, isForCaller, storeId: this.id } as const,
       identities: isForCaller ? identities : ownIdentities,
       call,
     };

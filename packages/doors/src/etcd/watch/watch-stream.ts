@@ -370,7 +370,7 @@ export class WatchStream implements CallerStream {
   }
 
   #send(response: Reply, revision: number = this.#feed.next - 1): void {
-    const header = this.#store.header(revision);
+    const header = this.#store.watchHeader(revision);
     if (!this.#call.send({ header, ...response, watch_id: bitsOf(response.watch_id) }))
       this.#isBlocked = true;
   }

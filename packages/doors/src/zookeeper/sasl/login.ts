@@ -23,26 +23,26 @@ const gssapiTag = 0x60;
 
 /** The SASL login of one connection. A client that reconnects logs in again. */
 export class SaslLogin {
-  readonly #passwordOf: ZookeeperAccounts["passwordOf"];
+  readonly #accounts: ZookeeperAccounts;
   #state:
     | { readonly kind: "new" | "over" }
     | { readonly kind: "challenged"; readonly nonce: string } = { kind: "new" };
 
-  constructor({ passwordOf }: ZookeeperAccounts) {
-    this.#passwordOf = passwordOf;
+  constructor(accounts: ZookeeperAccounts) {
+    this.#accounts = accounts;
   }
 
   /** Processes the client's next token. ZooKeeper's protocol does not name the mechanism. */
   take(token: Uint8Array): LoginStep {
-    const state = this.#state;
+    const [state, { passwordOf }] = [this.#state, this.#accounts];
     this.#state = { kind: "over" };
     if (state.kind === "new" && token[0] === gssapiTag) {
       const remedy = "use DIGEST-MD5, or a certificate with the ACL scheme x509";
       return { kind: "refused", reason: `Kerberos (GSSAPI) is not supported: ${remedy}` };
     }
     // This is how ZooKeeper responds when it has no login configuration.
-    if (this.#passwordOf === undefined) return { kind: "open", token: undefined };
-    if (state.kind === "challenged") return verify(token, state.nonce, this.#passwordOf);
+    if (passwordOf === undefined) return { kind: "open", token: undefined };
+    if (state.kind === "challenged") return verify(token, state.nonce, passwordOf);
     if (state.kind === "over")
       return { kind: "refused", reason: "the connection is already authenticated" };
     if (token.byteLength > 0) return { kind: "refused", reason: "the mechanism is not DIGEST-MD5" };

@@ -10,7 +10,7 @@ import type { Relay } from "../../../src/etcd/relay/relay.ts";
 import { Port } from "../../../src/etcd/server/port.ts";
 import { nodeOf } from "./door-node.ts";
 
-interface FarOptions extends Pick<EtcdDoorOptions, "root" | "security"> {
+interface FarOptions extends Pick<EtcdDoorOptions, "root" | "storeId" | "security"> {
   readonly progressMs?: number;
   readonly Way?: typeof ForwardingService | typeof Relay;
   /** The name in the certificate of every client. */
@@ -71,6 +71,7 @@ export async function openFarDoor(members: readonly GroupMember[], options: FarO
     node: { place, others, tree, ageMs: (name: string) => mirror?.ageMs(name) ?? 0 } as never,
     pipeline: nodeOf(members[0]!).pipeline,
     root,
+    storeId: options.storeId,
     group: () => "global",
     progressMs,
     url: `${security ? "https" : "http"}://${address}`,

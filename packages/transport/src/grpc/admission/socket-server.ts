@@ -13,6 +13,7 @@ import { CertificateTerms } from "./certificate-terms.ts";
 import { Explainer } from "./explainer.ts";
 import type { OnRefusal } from "./refusal.ts";
 import { TlsPort } from "./tls-port.ts";
+import { asAnchors } from "./trust-anchors.ts";
 import { judge } from "./verdict.ts";
 
 /** The connection handlers of a server for a protocol other than Meridian's own. */
@@ -29,11 +30,18 @@ export interface SocketServerOptions {
   readonly allow?: readonly string[] | undefined;
   /** Replaces the identities in certificates, if the platform does not trust their authority. */
   readonly actAs?: readonly string[] | undefined;
+  /** Whether callers are not asked for a certificate. They then have the identities of `actAs`. */
+  readonly noClientCerts?: boolean | undefined;
+  /** Whether an intermediate CA is trusted without its root, as in Go and Java. */
+  readonly trustsIntermediates?: boolean | undefined;
   /** Whether callers may use HTTP/2 over TLS. Defaults to true. */
   readonly takesHttp2?: boolean;
   /** The port's share of the connection account. By default, it serves clients only. */
   readonly rules?: PortRules;
 }
+
+/** Who may connect to a port, and a callback for rejected callers. */
+export type PortSecurity = Omit<SocketServerOptions, "onSocket" | "rules">;
 
 /** Creates a plaintext or TLS server for protocols other than Meridian's own. */
 export function createSocketServer(options: SocketServerOptions): Server {
@@ -42,27 +50,30 @@ export function createSocketServer(options: SocketServerOptions): Server {
   return server;
 }
 
-function unguardedServer({
-  tls,
-  onSocket,
-  onRefusal,
-  allow,
-  actAs,
-  takesHttp2 = true,
-}: SocketServerOptions): Server {
+/** Like `createSocketServer`, for connections that a guarded port has accepted. */
+export function unguardedServer(options: SocketServerOptions): Server {
+  const { tls, onSocket, onRefusal, allow, actAs, noClientCerts, takesHttp2 = true } = options;
   if (tls === undefined) return createServer({ noDelay: true }, onSocket);
   const explainer = new Explainer();
   const terms = new CertificateTerms(tls, onRefusal);
-  const settings = { requestCert: true, rejectUnauthorized: false, noDelay: true };
+  const contextOf = ({ authority, certificate: cert, key }: Tls) => {
+    return { ca: options.trustsIntermediates ? asAnchors(authority) : authority, cert, key };
+  };
+  const settings = { requestCert: !noClientCerts, rejectUnauthorized: false, noDelay: true };
   const protocols = { ALPNProtocols: [...(takesHttp2 ? ["h2"] : []), "http/1.1"] };
   const server = createTlsServer({ ...contextOf(tls.current), ...settings, ...protocols });
   server.on("secureConnection", (socket) => {
     socket.on("error", () => socket.destroy());
+    if (noClientCerts === true) {
+      owners.set(socket, { subject: "", names: [], identities: actAs ?? [] });
+      return onSocket(socket);
+    }
     const { identity, fault: unproved = foreignFault(identity, tls) } = judge(socket, tls);
-    const subject = unproved === undefined ? subjectOf(socket) : "";
-    const fault = unproved ?? (allow && unlistedFault(socket, provedBy(identity), allow));
+    const names = unproved === undefined ? [...commonNamesOf(socket), ...provedBy(identity)] : [];
+    const fault = unproved ?? unlistedFault(names, allow);
     if (fault === undefined) {
-      owners.set(socket, { subject, identities: actAs ?? provedBy(identity) });
+      const identities = actAs ?? provedBy(identity);
+      owners.set(socket, { subject: subjectOf(socket), names, identities });
       terms.add(socket, () => socket.destroy());
       return onSocket(socket);
     }
@@ -87,14 +98,17 @@ function unguardedServer({
   return server;
 }
 
-function unlistedFault(
-  socket: TLSSocket,
-  identities: readonly string[],
-  allow: readonly string[],
+/** A subject may be empty, or have several common names. */
+function commonNamesOf(socket: TLSSocket): readonly string[] {
+  return [(socket.getPeerCertificate().subject as { CN?: string } | undefined)?.CN ?? []].flat();
+}
+
+/** Why a caller with these names may not connect; undefined if it may. */
+export function unlistedFault(
+  names: readonly string[],
+  allow: PortSecurity["allow"],
 ): string | undefined {
-  // A subject may be empty, or have several common names.
-  const names = [(socket.getPeerCertificate().subject as { CN?: string } | undefined)?.CN ?? []];
-  if ([...names.flat(), ...identities].some((name) => allow.includes(name))) return undefined;
+  if (allow === undefined || names.some((name) => allow.includes(name))) return undefined;
   return "this store does not allow the certificate; see `meridian store show`";
 }
 
@@ -108,14 +122,6 @@ function forbidden(reason: string): string {
     "connection: close",
   ];
   return `${head.join("\r\n")}\r\n\r\n${text}`;
-}
-
-function contextOf({ authority, certificate, key }: Tls): {
-  readonly ca: Buffer;
-  readonly cert: Buffer;
-  readonly key: Buffer;
-} {
-  return { ca: authority, cert: certificate, key };
 }
 
 /**
@@ -132,6 +138,8 @@ function foreignFault(caller: Identity | undefined, tls: RenewedTls): string | u
 export interface SocketOwner {
   /** The subject in ZooKeeper's format: `CN=ann,O=Shop`. */
   readonly subject: string;
+  /** The common names and identities by which `allow` can name the certificate. */
+  readonly names: readonly string[];
   /** The identities authenticated by the certificate, as `scheme:id`. Empty if it contains none. */
   readonly identities: readonly string[];
 }

@@ -1,0 +1,88 @@
+/** A door's port, whose number and security change under open connections. */
+import { once } from "node:events";
+import { connect as connectPlain, type Socket } from "node:net";
+import { connect } from "node:tls";
+import { DoorPort, ownerOfSocket, type PortSecurity } from "@meridian/transport";
+import { expect, onTestFinished, test } from "vitest";
+import { createAuthority, issueCertificate } from "../src/index.ts";
+
+const host = "127.0.0.1";
+const validity = { from: new Date(), days: 1 };
+const authority = await createAuthority("shop", validity);
+const issue = async (name: string, role: "client" | "node" = "client") => {
+  const identity = { platform: "shop", region: "any", role, name };
+  const pair = await issueCertificate(authority, { identity, hosts: [host] }, validity);
+  return { cert: Buffer.from(pair.certificate), key: Buffer.from(pair.key) };
+};
+const [node, web, api] = [await issue("node", "node"), await issue("web"), await issue("api")];
+const ca = Buffer.from(authority.certificate);
+const current = { authority: ca, certificate: node.cert, key: node.key };
+const usual: PortSecurity = { tls: { current, onRenewal: () => () => {} }, onRefusal: () => {} };
+
+async function opened(security?: PortSecurity) {
+  const port = new DoorPort((socket) => {
+    const [identity = "anonymous"] = ownerOfSocket(socket)?.identities ?? [];
+    socket.on("error", () => {}).on("data", () => socket.write(identity.replace(/.*\//, "")));
+  }, security);
+  await port.listen(host, 0);
+  onTestFinished(() => port.close());
+  const dial = (tls?: object, at = port.number): Socket => {
+    const socket = tls ? connect({ host, port: at, ca, ...tls }) : connectPlain(at, host);
+    onTestFinished(() => void socket.destroy());
+    return socket.on("error", () => {});
+  };
+  return { port, dial };
+}
+
+/** What the port calls each client, or "closed". */
+async function names(...sockets: readonly Socket[]): Promise<string> {
+  const ask = (socket: Socket) =>
+    new Promise((done) => {
+      if (socket.destroyed) return done("closed");
+      socket.once("data", done).once("close", () => done("closed"));
+      socket.write("?");
+    });
+  return (await Promise.all(sockets.map(ask))).join(" ");
+}
+
+test("a change ends exactly the connections that it no longer admits", async () => {
+  const { port, dial } = await opened();
+  const plain = dial();
+  expect(await names(plain)).toBe("anonymous");
+  port.secure(usual);
+  const [kept, ended] = [dial(web), dial(api)];
+  expect(await names(plain, kept, ended, dial({}))).toBe("closed web api closed");
+  port.secure({ ...usual, allow: ["web"] });
+  expect(await names(kept, ended, dial(web), dial(api))).toBe("web closed web closed");
+  port.secure({ ...usual, noClientCerts: true, actAs: ["store"] });
+  const bare = dial({});
+  expect(await names(kept, bare, dial(node))).toBe("web store store");
+  port.secure(usual);
+  expect(await names(kept, bare)).toBe("web closed");
+  port.secure({ ...usual, tls: undefined, allow: ["web"] });
+  expect(await names(kept, dial())).toBe("closed closed");
+});
+
+test("a handshake that spans a change is judged by the new rules", async () => {
+  const { port, dial } = await opened(usual);
+  const socket = dial();
+  await once(socket, "connect");
+  await names(dial(web));
+  port.secure({ ...usual, allow: ["web"] });
+  expect(await names(dial({ ...api, socket }))).toBe("closed");
+});
+
+test("connections outlast their port, and a port in use changes nothing", async () => {
+  const [{ port, dial }, other] = [await opened(usual), await opened()];
+  const [first, kept] = [port.number, dial(web)];
+  await expect(port.listen(host, other.port.number)).rejects.toThrow("EADDRINUSE");
+  expect(await names(kept, dial(web, first))).toBe("web web");
+  await port.listen(host, 0);
+  expect(await names(kept, dial(web), dial(web, first))).toBe("web web closed");
+});
+
+test("a client without a certificate stays refused when it resumes its TLS session", async () => {
+  const { dial } = await opened(usual);
+  const [session] = await once(dial({ ALPNProtocols: ["http/1.1"] }).resume(), "session");
+  expect(await names(dial({ session }))).toBe("closed");
+});
