@@ -107,18 +107,19 @@ export class StoreDoors {
 
   async #follow(): Promise<void> {
     const { wanted } = this;
-    const ids = new Set(wanted.map(({ id }) => id));
+    const keys = new Set(wanted.map(identityOf));
     const holders = new Map(wanted.map(({ port, id }) => [port, id]));
     for (const entry of this.#entries.values()) {
       const { id, root, protocol } = entry.record;
       // A door that could not leave its port must not get the clients of that port's next store.
-      if (ids.has(id) && (holders.get(entry.open?.plan.port ?? 0) ?? id) === id) continue;
+      const holder = holders.get(entry.open?.plan.port ?? 0) ?? id;
+      if (holder === id && keys.has(identityOf(entry.record))) continue;
       this.#close(entry);
       if (entry.open !== undefined && protocol === "etcd") this.#onClosed(root);
     }
     for (const record of wanted) {
       const entry = this.#entries.get(record.name) ?? { record };
-      if (entry.open !== undefined && entry.open.plan.version === record.version) continue;
+      if (entry.open && !entry.fault && settingsOf(entry.record) === settingsOf(record)) continue;
       // oxlint-disable-next-line no-await-in-loop -- clients are served between two doors
       this.#entries.set(record.name, await this.#apply(record, entry));
     }
@@ -140,7 +141,7 @@ export class StoreDoors {
       const fault = code === "EADDRINUSE" ? `port ${port} is in use` : message;
       const text = `cannot ${old.open ? "change" : "open"} the door of a store`;
       if (old.fault !== fault) node.log.error({ store, error: fault }, text);
-      if (old.open && old.record.version !== version)
+      if (old.open && settingsOf(old.record) !== settingsOf(record))
         await changeDoor(node, old.open, narrowed(old.open.plan, record));
       return { ...old, record, fault };
     }
@@ -162,6 +163,16 @@ export class StoreDoors {
     const closed: Promise<void> = open.door.close().finally(() => this.#closing.delete(closed));
     this.#closing.add(closed);
   }
+}
+
+/** In format 5, a store that is created again with its name and port has the same id. */
+function identityOf({ id, protocol, root }: StoreRecord): string {
+  return `${id} ${protocol} ${root}`;
+}
+
+/** Records of format 5 have only these settings, and no version. */
+function settingsOf({ version, allow, ownTls }: StoreRecord): string {
+  return JSON.stringify([version, allow, ownTls]);
 }
 
 /** Who may connect to a store. @throws if that needs a certificate, and there is none. */
