@@ -1,4 +1,5 @@
 /** The parts of a server that need no socket, exported as `@meridian/server/harness`. */
 export { platformOf } from "../src/listeners/door-owner.ts";
+export { unlistClosedDoors } from "../src/listeners/member-list.ts";
 export { withDetours } from "../src/router/detours.ts";
 export { withRouting } from "../src/router/routing.ts";

@@ -1,4 +1,5 @@
 import {
+  EtcdDoor,
   mirrorTest,
   OwnNode,
   RelayHost,
@@ -54,7 +55,7 @@ export class DoorNode implements Part {
     const { others, sessions, clock } = this.member;
     const ways = { others, clock, topology: () => this.member.topology, lineTo: this.#lineTo };
     const routed = withRouting(this.#tier.services(), sessions, ways);
-    const host = given.role === "global-voter" ? new RelayHost(this.#etcdNode) : undefined;
+    const host = given.role.endsWith("voter") ? new RelayHost(this.#etcdNode) : undefined;
     this.#services = {
       ...withDetours(routed, sessions.member, ways),
       ...(host && { relay: (stream) => host.accept(stream) }),
@@ -83,11 +84,22 @@ export class DoorNode implements Part {
     }).handlers;
   }
 
-  openZookeeper(log: ZookeeperDoorOptions["log"]): ZookeeperDoor {
-    const [{ member }, { random }, root] = [this, this.#scene, roots.zookeeper];
+  /** Opens the door of a recorded store, which follows the store's moves. */
+  openEtcdStore(root: string, storeId: string, port: number): EtcdDoor {
+    const place = { root, host: this.member.place.node, port, storeId };
+    return EtcdDoor.unbound({ ...this.#etcdNode, ...place, lineTo: this.#lineTo });
+  }
+
+  openZookeeper(
+    log: ZookeeperDoorOptions["log"],
+    root = roots.zookeeper,
+    storeId?: string,
+  ): ZookeeperDoor {
+    const [{ member }, { random }] = [this, this.#scene];
     const ways = { lineTo: this.#lineTo, isMirrored: mirrorTest(member, root) };
     return ZookeeperDoor.unbound({
       root,
+      storeId,
       node: new OwnNode(this.#services.coordination!, member.place.region),
       platform: platformOf(root, member, silentLog as never, ways),
       status: () => Promise.reject(new Error("no client sends a four-letter command")),

@@ -5,6 +5,10 @@ import { callerAt, Encoded, type Handlers, type StreamListener } from "@meridian
 export interface Pair {
   readonly value: Buffer;
   readonly version: string;
+  readonly key: Buffer;
+  readonly lease: string;
+  readonly create_revision: string;
+  readonly mod_revision: string;
 }
 
 /** The fields of etcd's responses that the checks read. */
@@ -18,12 +22,20 @@ export interface Answer {
   readonly events: readonly { readonly kv: Pair }[];
   readonly ID: string;
   readonly TTL: string;
+  readonly grantedTTL: string;
+  readonly leases: readonly { readonly ID: string }[];
+  readonly header: { readonly revision: string };
+  readonly created: boolean;
+  readonly canceled: boolean;
+  readonly compact_revision: string;
 }
 
 /** Calls a door's handlers. Every message passes through etcd's encoding. */
 export class EtcdClient {
   readonly #handlers: Handlers;
   readonly #requiresLeader: boolean;
+  /** What cancels each open call and stream. */
+  readonly #open = new Set<() => void>();
 
   constructor(handlers: Handlers, requiresLeader: boolean) {
     this.#handlers = handlers;
@@ -33,21 +45,36 @@ export class EtcdClient {
   async call(name: string, request: object): Promise<Answer> {
     const [method, caller] = [methodOf(name), this.#caller()];
     const handler = this.#handlers.unary.get(method.path)!;
-    return answerOf(method, await handler(requestOf(method, request), caller));
+    this.#open.add(caller.cut);
+    try {
+      return answerOf(method, await handler(requestOf(method, request), caller));
+    } finally {
+      this.#open.delete(caller.cut);
+    }
+  }
+
+  /** Cancels all calls and streams, as the end of a connection does. */
+  close(): void {
+    for (const cancel of this.#open) cancel();
   }
 
   /** Opens a stream, and returns the function that sends a request on it. */
   stream(name: string, onAnswer: (answer: Answer) => void, onEnd: (error?: Error) => void) {
     const [method, caller] = [methodOf(name), this.#caller()];
     let listener: StreamListener<never> | undefined;
+    const cancel = (): void => {
+      this.#open.delete(cancel);
+      caller.cut();
+      queueMicrotask(() => listener?.onClose());
+    };
+    this.#open.add(cancel);
     this.#handlers.streams.get(method.path)!({
       caller,
       listen: (given) => void (listener = given),
       send: (message) => (caller.signal.aborted || onAnswer(answerOf(method, message)), true),
       end(error) {
         if (caller.signal.aborted) return;
-        caller.cut();
-        queueMicrotask(() => listener?.onClose());
+        cancel();
         onEnd(error);
       },
     });

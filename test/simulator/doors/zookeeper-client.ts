@@ -1,7 +1,12 @@
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import type { ZookeeperDoor } from "@meridian/doors";
-import { connectRequest, request } from "@meridian/doors/simulation";
+import {
+  connectRequest,
+  type ConnectResponse,
+  connectResponse,
+  request,
+} from "@meridian/doors/simulation";
 import {
   errorCode,
   JuteReader,
@@ -14,11 +19,13 @@ import {
 import { MeridianError } from "@meridian/wire";
 import { must } from "../platform/failure.ts";
 
-/** One session at a ZooKeeper door, over a stream in memory. It never reconnects. */
+/** One connection to a ZooKeeper door, over a stream in memory. It never reconnects. */
 export class ZookeeperClient {
   /** Number of watch events received. */
   events = 0;
   isOpen = true;
+  /** The highest zxid in the header of a response. */
+  zxid = 0;
   readonly #socket: Duplex;
   readonly #packets = new PacketReader(1024 * 1024);
   readonly #waiting: ((packet: Buffer | undefined) => void)[] = [];
@@ -28,25 +35,28 @@ export class ZookeeperClient {
     this.#socket = new Duplex({
       read: () => undefined,
       write: (chunk: Buffer, _, done) => (this.#receive(chunk), done()),
-      final: () => {
-        this.isOpen = false;
-        for (const settle of this.#waiting.splice(0)) settle(undefined);
-      },
+      final: () => this.#end(),
+      destroy: (_, done) => (this.#end(), done()),
     });
     const unused = { setNoDelay: () => undefined, setTimeout: () => undefined };
     door.adopt(Object.assign(this.#socket, unused) as unknown as Socket);
   }
 
-  async open(timeoutMs: number): Promise<void> {
-    const [to, password] = [new JuteWriter(), Buffer.alloc(16)];
+  /** Opens a session, or resumes one. The response has no timeout if that has expired. */
+  async open(timeoutMs: number, resumed?: ConnectResponse): Promise<ConnectResponse> {
+    const [to, { sessionId = 0, password = Buffer.alloc(16) } = {}] = [new JuteWriter(), resumed];
     connectRequest.write(to, {
       protocolVersion: 0,
-      lastZxidSeen: 0,
-      sessionId: 0,
+      lastZxidSeen: this.zxid,
+      sessionId,
       timeoutMs,
       password,
     });
-    await this.#exchange(to.packet());
+    return connectResponse.read(await this.#exchange(to.packet()));
+  }
+
+  close(): void {
+    this.#socket.destroy();
   }
 
   ping(): void {
@@ -57,7 +67,8 @@ export class ZookeeperClient {
   async call(type: number, body: Uint8Array): Promise<JuteReader> {
     const sent = (this.#xid += 1);
     const answer = await this.#exchange(request(sent, type, body));
-    const { xid: answered, error } = replyHeader.read(answer);
+    const { xid: answered, zxid, error } = replyHeader.read(answer);
+    this.zxid = Math.max(this.zxid, zxid);
     must(answered === sent, () => `request ${sent} got the response to ${answered}`);
     const lost: number[] = [errorCode.connectionLoss, errorCode.sessionExpired];
     if (lost.includes(error)) throw new MeridianError("UNKNOWN", `ZooKeeper error ${error}`);
@@ -73,6 +84,11 @@ export class ZookeeperClient {
     });
     if (answer === undefined) throw new MeridianError("UNKNOWN", "the door closed the connection");
     return new JuteReader(answer);
+  }
+
+  #end(): void {
+    this.isOpen = false;
+    for (const settle of this.#waiting.splice(0)) settle(undefined);
   }
 
   #receive(chunk: Buffer): void {

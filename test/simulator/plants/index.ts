@@ -12,6 +12,7 @@ import { recipePlants } from "./recipes.ts";
 import { replicaPlants } from "./replica.ts";
 import { residencyPlants } from "./residency.ts";
 import { storagePlants } from "./storage.ts";
+import { storePlants } from "./stores.ts";
 import { treePlants } from "./tree.ts";
 import { watchPlants } from "./watches.ts";
 import { writerPlants } from "./writers.ts";
@@ -34,6 +35,7 @@ export const plants: readonly Plant[] = [
   ...localReadPlants,
   ...backendPlants,
   ...doorPlants,
+  ...storePlants,
 ];
 
 /** Returns the bug with the given name. @throws {Error} if there is none. */

@@ -131,7 +131,10 @@ export class Backups {
  * Waits for a restore. It imports a module on its way, which takes real time even if the module is
  * loaded. So that a seed repeats, virtual time waits for the same import after each step.
  */
-export async function restored(stage: Stage, restore: Promise<unknown>): Promise<void> {
+export async function restored(
+  stage: Pick<Stage, "scene" | "done">,
+  restore: Promise<unknown>,
+): Promise<void> {
   const { clock } = stage.scene;
   let untilMs = clock.nowMs() + 60_000;
   const end = (): void => void (untilMs = 0);

@@ -6,6 +6,7 @@ import { type ForwardingOptions, ForwardingService } from "./forwarding/forwardi
 import { MirrorMember } from "./mirror/mirror-member.ts";
 import { RegionalRevisions } from "./relay/regional-revisions.ts";
 import { Relay } from "./relay/relay.ts";
+import type { Handlers } from "./server/call.ts";
 import { Port } from "./server/port.ts";
 import type { Connection } from "./server/protocols.ts";
 import {
@@ -88,11 +89,27 @@ export class EtcdDoor {
   static async open(options: EtcdDoorOptions): Promise<EtcdDoor> {
     const door = new EtcdDoor(options);
     await door.change(options);
+    return door.#start();
+  }
+
+  /** A door that does not listen. Its clients call `handlers`. */
+  static unbound(options: EtcdDoorOptions): EtcdDoor {
+    const door = new EtcdDoor(options);
+    door.#url = `http://${formatAddress(options.host, options.port)}`;
+    return door.#start();
+  }
+
+  #start(): this {
     // Register this listener before the services' listeners, so that no service notifies a watch in
     // the turn that ends the watch.
-    options.node.onTurnEnd(() => door.#follow(), door.#isOpen.signal);
-    door.#follow();
-    return door;
+    this.#options.node.onTurnEnd(() => this.#follow(), this.#isOpen.signal);
+    this.#follow();
+    return this;
+  }
+
+  /** What serves a recorded store, wherever its home is. Undefined once the store is gone. */
+  get handlers(): Handlers | undefined {
+    return this.#switching?.handlers;
   }
 
   /**

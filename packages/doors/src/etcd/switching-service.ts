@@ -18,6 +18,7 @@ export interface Way {
  * old home has turned back goes to the new one. A stream ends, and its client opens it again.
  */
 export class SwitchingService {
+  readonly handlers: Handlers;
   readonly #protocols: Protocols;
   readonly #connections = new Set<Connection>();
   #way: Way;
@@ -35,7 +36,8 @@ export class SwitchingService {
     const pages = Object.entries(way.pages).map(([path, first]) => {
       return [path, (query: URLSearchParams) => (this.#way.pages[path] ?? first)(query)] as const;
     });
-    this.#protocols = new Protocols({ unary, streams }, Object.fromEntries(pages), bounds);
+    this.handlers = { unary, streams };
+    this.#protocols = new Protocols(this.handlers, Object.fromEntries(pages), bounds);
   }
 
   switchTo(way: Way): void {
