@@ -246,7 +246,8 @@ export class EtcdDoor {
     const events = { onFailure, onUnsupported: () => this.#regional.keep() };
     const group = (): string => node.tree.holding.storeOf(root) ?? store;
     const parts = { ...this.#node, ...this.#settings };
-    const mirror = (share: LineShare) => new MirrorMember(parts, group(), share);
+    const mirror = (share: LineShare) =>
+      new MirrorMember({ ...parts, url: () => this.#url }, group(), share);
     return new Far({ ...parts, url: this.#url, group, lineTo, mirror, ...events });
   }
 }

@@ -1,4 +1,4 @@
-import { sealedEntriesMax } from "@meridian/tree";
+import { sealedEntriesMax, storeMark } from "@meridian/tree";
 import { mirrorTest } from "../../node/mirror-test.ts";
 import { admissionOf } from "../../store-admission.ts";
 import { CallLine, type LineShare } from "../forwarding/call-line.ts";
@@ -14,6 +14,11 @@ import { MirrorStore } from "./mirror-store.ts";
 import { ownWire } from "./own-wire.ts";
 import { settledIn } from "../calls/settled-answers.ts";
 
+interface MirrorOptions extends EtcdNode, EtcdSettings {
+  /** Returns the door's present URL. */
+  readonly url?: () => string;
+}
+
 const watchPath = "/etcdserverpb.Watch/Watch";
 
 /**
@@ -26,7 +31,7 @@ const watchPath = "/etcdserverpb.Watch/Watch";
 export class MirrorMember {
   /** The cluster whose log it mirrors. */
   readonly owner: string;
-  readonly #options: EtcdNode & EtcdSettings;
+  readonly #options: MirrorOptions;
   readonly #share: LineShare;
   readonly #store: MirrorStore;
   readonly #service: EtcdService;
@@ -43,7 +48,7 @@ export class MirrorMember {
   /** A revision that the mirror did not reach in time. It takes no calls until it has. */
   #missed = 0;
 
-  constructor(options: EtcdNode & EtcdSettings, owner: string, share: LineShare) {
+  constructor(options: MirrorOptions, owner: string, share: LineShare) {
     const { node, root } = options;
     const isMirrored = mirrorTest(node, root);
     this.owner = owner;
@@ -122,6 +127,17 @@ export class MirrorMember {
     this.#service.close();
   }
 
+  /**
+   * Whether the mirrored root has the door's store. The table of stores comes from another cluster,
+   * so the root may be erased or another store's. Only the door's own store lists it as a member.
+   */
+  get #hasOwnStore(): boolean {
+    const { node, root, storeId, url } = this.#options;
+    if (storeId === undefined || url === undefined) return true;
+    const listed = node.tree.get(`${root}/${storeMark}/${node.place.node}`);
+    return listed !== undefined && Buffer.from(url()).equals(listed.data);
+  }
+
   #follow(): void {
     const { zonesInForce } = this.#store.tree;
     if (zonesInForce !== this.#zones) this.#positionMin = this.#findPositionMin();
@@ -129,7 +145,10 @@ export class MirrorMember {
     const { revisions, pipeline } = this.#store;
     const isNumbered = !(pipeline.settlement.isInUse && this.#lacksRevision);
     const isKnown =
-      !this.#closed.signal.aborted && isNumbered && revisions.position >= this.#positionMin;
+      !this.#closed.signal.aborted &&
+      isNumbered &&
+      this.#hasOwnStore &&
+      revisions.position >= this.#positionMin;
     this.#isYoung = isKnown && this.#isMirrored(leaderlessMs);
     this.#isWhole = this.#isYoung || (isKnown && this.#isMirrored(Infinity));
     if (this.#isYoung) return revisions.note();
