@@ -70,7 +70,9 @@ export function runtimeDefaults(): Readonly<Record<string, string>> {
     }),
     ...below("limits.admission", admission),
     ...below("backendPolicy", defaultFailover),
-    ...below("doors.etcd", { progressMs: constant("doors/src/etcd/door.ts", "progressMs") }),
+    ...below("doors.etcd", {
+      progressMs: constant("doors/src/etcd/service.ts", "defaultProgressMs"),
+    }),
     ...below("tokens.issuers[]", {
       groupsClaim: constant("security/src/tokens/signed-tokens.ts", "groupsClaim"),
     }),

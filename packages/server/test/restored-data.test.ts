@@ -21,7 +21,7 @@ async function restore(settings: Partial<NodeConfig>, facts: Partial<Manifest>) 
   let warned = "";
   const log = { ...silentLog, warn: (_: object, text: string) => void (warned += text) };
   const source = { store, manifest, moment: Infinity, incarnation: undefined, without: [] };
-  const config = { ...singleNode({ data }), ...settings };
+  const config = { ...singleNode({ data }), doors: {}, ...settings };
   const { incarnation } = await readRestoration(config, source, log);
   return { incarnation, warned };
 }

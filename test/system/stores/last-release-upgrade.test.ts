@@ -79,13 +79,14 @@ test("stores, sessions and local strict reads outlast the upgrade", async (conte
 
 /** The second store has neither the keys nor the history of the first. */
 async function createAndDelete(operator: SmallPlatform): Promise<void> {
-  let revision = 0;
-  for (const isSecond of [false, true]) {
+  const revisions: number[] = [];
+  while (revisions.length < 2) {
     const line = await operator.run("store create meanwhile --protocol etcd");
     const door = new Gateway(/[\d.]+:\d+/.exec(line)?.[0] ?? "");
     expect(await door.list("/a/")).toEqual([]);
-    if (isSecond) await expect(door.list("/a/", { revision })).rejects.toThrow("compacted");
-    revision = await door.put("/a/b/c", "old");
+    for (const revision of revisions)
+      await expect(door.list("/a/", { revision })).rejects.toThrow("compacted");
+    revisions.push(await door.put("/a/b/c", "old"));
     await operator.run("store rm meanwhile --delete-data");
   }
 }

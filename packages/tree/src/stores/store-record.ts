@@ -17,7 +17,7 @@ export const storeStates = [
 ] as const;
 
 /** See `storeStates`. */
-export type StoreState = (typeof storeStates)[number];
+type StoreState = (typeof storeStates)[number];
 
 /** The settings of a store's doors. Defaults are left out. */
 export interface DoorSettings {

@@ -100,6 +100,7 @@ export class Twin {
       case "govern":
       case "raise-revisions":
       case "numbering":
+      case "store":
       case "reap":
       case "bootstrap":
       case "apply-remote":

@@ -72,8 +72,8 @@ export class RuleGuard {
 
   /** Whether any access rules, other stores or ACLs are in force. */
   get isEnforcing(): boolean {
-    const { rules, isGuarded, stores } = this.#store.tree;
-    return rules !== undefined || isGuarded || (stores.guard && this.stores) !== undefined;
+    const { isGuarded, stores } = this.#store.tree;
+    return this.rules !== undefined || isGuarded || (stores.guard && this.stores) !== undefined;
   }
 
   /** Whether a caller has permission for the keys. `identities` are in the form `scheme:id`. */
