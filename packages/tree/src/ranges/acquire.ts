@@ -24,6 +24,7 @@ import { type RangedNodes, visitRange } from "./range-walk.ts";
 export interface AcquiringState extends ResidentState {
   readonly cluster: string;
   readonly lacks: Lacks;
+  readonly stores: { readonly hasStates: boolean };
   readonly cursors: ReadonlyMap<string, Position>;
   readonly completeAfter: Map<string, number>;
   isGroup(cluster: string): boolean;
@@ -54,7 +55,7 @@ export function acquireRanges(
     const isFollowed = wasStored || isUnusedTemplate(held, placement);
     const isReleased = placement
       ? empty(state, before, draft, placement, wasStored) && hasAllSince(state, now, placement)
-      : isRuledAlike(old, now) || isUncovered(old) || hasArrived(now.zone);
+      : isRuledAlike(old, now) || hasTakenEarly(state, before, prefix) || hasArrived(now.zone);
     const formers = writersOf(state, old);
     // What has come from a former writer may be of its next stay, and is now replaced.
     for (const former of isReleased || old.cluster === now.cluster ? [] : formers) {
@@ -91,6 +92,14 @@ function hasAllSince(state: AcquiringState, now: Ownership, { released = [] }: P
   return released.every(({ cluster, index }) => {
     return !writers.includes(cluster) || (state.completeAfter.get(cluster) ?? 0) <= index;
   });
+}
+
+/** Whether a range had no zone, so that its changes were taken at once. See `mayBeLostHome`. */
+function hasTakenEarly(state: AcquiringState, before: ZoneTable, prefix: string): boolean {
+  if (!isUncovered(before.ownership(prefix))) return false;
+  const now = state.zones.ownership(prefix);
+  const past = [before.placementAt(prefix) ?? [], before.placementsIn(prefix)].flat();
+  return !state.stores.hasStates || past.every((it) => hasAllSince(state, now, it));
 }
 
 /** Whether a cluster keeps the data at a path. */

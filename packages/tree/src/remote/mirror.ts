@@ -198,8 +198,18 @@ function ruleFor(state: State, origin: string, change: Change): "mirror" | "merg
   }
   // No zone covers the path yet, so the origin must have a newer zone table. No other cluster can
   // write there, and an ignored change would be lost permanently.
-  if (state.fixed.has(path)) return undefined;
+  if (state.fixed.has(path) || mayBeLostHome(state, origin, path)) return undefined;
   return stamp === undefined ? "mirror" : "merge";
+}
+
+/**
+ * Whether an origin has had an uncovered path, and so may have an older table instead of a newer
+ * one. If the path does return to it, `acquireRanges` asks for a copy. Logs of format 5 take these
+ * changes, so the rule begins with a table that they cannot hold.
+ */
+function mayBeLostHome({ zones, stores }: State, origin: string, path: string): boolean {
+  const { released = [] } = zones.placementAt(path) ?? {};
+  return stores.hasStates && released.some(({ cluster }) => cluster === origin);
 }
 
 /**
