@@ -182,3 +182,34 @@ test("ZooKeeper's sequence numbers are not given twice after restores", async ()
     if (deletesParent) await done(client.delete(`${root}/queue`, { recursive: true }));
   }
 });
+
+test("a removed store returns as private as it was", async () => {
+  const { create, remove } = await storeStage();
+  await create("s", { allow: ["web"], progressMs: 5_000 });
+  await remove("s", false);
+  expect(await create("s", { progressMs: 900 })).toMatchObject({ allow: ["web"], progressMs: 900 });
+});
+
+test.for(["key", "%!members"])("a private store does not adopt a planted %s", async (name) => {
+  const { create, client, done } = await storeStage();
+  await done(client.zones.put("/stores", { consistency: "strict" }));
+  await done(client.create(`${root}/${name}`, "planted", { parents: true }));
+  const wish = { home: "", allow: ["web"] };
+  await expect(create("s", wish)).rejects.toThrow("serve it with --root /stores/s");
+  expect(await create("s", { ...wish, root })).toMatchObject({ hadData: name === "key" });
+});
+
+test("a lost home's late writes reach no store that follows a deleted one", async () => {
+  const { stage, link, at, client, done, run, remove, create, read } = await withStore();
+  stage.cut(a, true);
+  await done(client.create(`${root}/late`, "late"));
+  await run(10_000);
+  await done(at(b).zones.moveLost(root, b));
+  await remove("s", true);
+  link(a, b, { cut: false });
+  await run(10_000);
+  stage.cut(a, false);
+  await run(10_000);
+  await create("s", { home: b });
+  expect((await read({}, b)).kvs ?? []).toEqual([]);
+});

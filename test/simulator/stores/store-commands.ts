@@ -44,7 +44,9 @@ export function create(target: Target, given?: Server["protocol"], port?: number
       const fits =
         old === undefined || (old.state === "removed" && old.server.protocol === protocol);
       if (!fits || port !== undefined) return "refused";
-      return { server: old?.server ?? server, state: "serving", settings };
+      // A removed store returns as private as it was.
+      const allow = old === undefined ? [] : old.settings.allow;
+      return { server: old?.server ?? server, state: "serving", settings: { ...settings, allow } };
     },
     run: (operator) => operator.admin("createStore", { store }),
   };

@@ -1,3 +1,4 @@
+import { OperatorError } from "@meridian/input";
 import { accountsName } from "@meridian/tree";
 import type { IStat, IStoreLease, IStoreNode } from "@meridian/wire";
 
@@ -41,8 +42,17 @@ export function withTokenKey(content: Content, key: Uint8Array): Content {
   const secret = Buffer.from(key).toString("base64");
   const nodes = content.nodes.map((node) => {
     if (node.path !== accountsPath) return node;
-    const accounts = JSON.parse(Buffer.from(node.data).toString()) as object;
+    const accounts = accountsIn(node.data);
     return { ...node, data: Buffer.from(JSON.stringify({ ...accounts, secret })) };
   });
   return { ...content, nodes };
+}
+
+/** Parses a store's users and roles. @throws {OperatorError} if they are damaged. */
+export function accountsIn(data: Uint8Array): Record<string, unknown> {
+  try {
+    return { ...(JSON.parse(Buffer.from(data).toString()) as object) };
+  } catch {
+    throw new OperatorError("CORRUPT", `the store's ${accountsName} has no users and roles`);
+  }
 }

@@ -1,6 +1,6 @@
 import { comparePaths, isSameAccess, keyAt } from "@meridian/tree";
 import { CreateMode } from "@meridian/wire";
-import { accountsPath, type Content, type ContentNode } from "./content.ts";
+import { accountsIn, accountsPath, type Content, type ContentNode } from "./content.ts";
 
 /** What a restore does to a store, in its clients' terms: etcd's keys, or the paths of znodes. */
 export interface Difference {
@@ -71,7 +71,7 @@ function isSame(one: ContentNode, other: ContentNode | undefined): boolean {
 
 function usersOf({ nodes }: Held): string {
   const data = nodes.find(({ path }) => path === accountsPath)?.data ?? Buffer.from("{}");
-  const accounts = JSON.parse(Buffer.from(data).toString()) as Record<string, unknown>;
+  const accounts = accountsIn(data);
   const { enabled = false, users = {}, roles = {} } = accounts;
   return JSON.stringify([enabled, users, roles]);
 }

@@ -33,14 +33,13 @@ const timeoutMs = { usual: 30_000, deleting: 600_000 };
 
 /** `meridian store create`: prints the line with which to connect. */
 export async function create(name: string, options: CreateOptions): Promise<ExitCode> {
-  const wasKnown = await callStores("stores", { name, withRemoved: true }, options).catch(
-    (error: unknown) => {
-      if (!hasCode(error, "NO_NODE")) throw error;
-    },
-  );
-  const store = await callStores("createStore", { store: wishOf(name, options) }, options);
-  if (wasKnown) note(`store ${name} serves the data that it had when it was removed`);
-  return await tellCreated(store as IStore, options);
+  const store = (await callStores(
+    "createStore",
+    { store: wishOf(name, options) },
+    options,
+  )) as IStore;
+  if (store.hadData) note(`store ${name} serves the data that ${store.root} had already`);
+  return await tellCreated(store, options);
 }
 
 /** The store that the flags of `store create` describe. */

@@ -25,7 +25,9 @@ export function createDeclaredStores(
   const caller = { address: "", identities: ["super:node"], signal: stopped.signal, deadlineMs };
   /** The last error of each store, so that it is logged once. */
   const faults = new Map<string, string>();
-  const stores = storeWishes(declared).map((wish) => Store.decode(Store.encode(wish)));
+  const stores = storeWishes(declared).map((wish) =>
+    Store.decode(Store.encode({ ...wish, root: declared[wish.name]?.root })),
+  );
   let isBusy = false;
   const isDue = (name: string): boolean => {
     const { tree, place, leader, vouches } = member;

@@ -1,4 +1,4 @@
-import { faultOfStore, type Restore, type StoreRecord, type Tree } from "@meridian/tree";
+import { faultOfStore, isPrivate, type Restore, type StoreRecord, type Tree } from "@meridian/tree";
 import { type IStore, MeridianError } from "@meridian/wire";
 import { isWithin, noSuchRegion, prefixesBelow, type ZoneChange } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
@@ -6,7 +6,7 @@ import type { TableEdit } from "../platform/tables.ts";
 import type { NodeDoors } from "./node-doors.ts";
 import { withRecords, withZone } from "./store-edits.ts";
 import { choosePort } from "./store-ports.ts";
-import { doorFields, settingsIn } from "./store-settings.ts";
+import { settingsOver } from "./store-settings.ts";
 
 /** What a new store must fit. */
 export interface Surroundings {
@@ -33,7 +33,7 @@ export function creation(around: Surroundings, wish: IStore, restore?: Restore):
   const port = choosePort(wish.port || (isFree ? revives.port : 0), table, nodes);
   // A door of an earlier store of this name must not pass for one of the new store.
   const version = 1 + Math.max(0, ...table.map((it) => (it.name === name && it.version) || 0));
-  const settings = { ...settingsIn(wish, doorFields), port, version };
+  const settings = { ...settingsOver(revives, wish), port, version };
   const store = { id, name, protocol, root, ...settings, state: "creating" } as const;
   const fault = faultOfStore(store, others) ?? faultOfPlace(around, store);
   if (fault !== undefined) throw refused(fault);
@@ -43,7 +43,7 @@ export function creation(around: Surroundings, wish: IStore, restore?: Restore):
   const [now, later] = hadZone ? ["", { strictReads: wish.strictReads }] : [wish.strictReads, {}];
   const record = {
     ...store,
-    creation: { ...begun, ...later },
+    creation: { ...begun, ...later, needsEmptyRoot: needsEmptyRoot(store, wish, revives) },
     restore,
     restored: revives?.restored,
   };
@@ -51,6 +51,11 @@ export function creation(around: Surroundings, wish: IStore, restore?: Restore):
     ...withRecords(tree, revives?.id ?? id, record),
     ...withZone(tree, root, zoneOf(around, root, { ...wish, strictReads: now })),
   };
+}
+
+/** Any tenant may have written to a root before it became private, so an admin must name it. */
+function needsEmptyRoot(store: StoreRecord, wish: IStore, revives?: StoreRecord): boolean {
+  return isPrivate(store) && wish.root === "" && revives === undefined;
 }
 
 /** The removed store whose data a new one serves, because it has the same root. */

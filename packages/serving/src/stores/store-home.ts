@@ -118,11 +118,14 @@ export class StoreHome {
 }
 
 /** Whether a root has nothing but what any etcd door writes by itself. */
-function isEmpty(tree: Tree, { root }: StoreRecord): boolean {
+function isEmpty(tree: Tree, { root, creation }: StoreRecord): boolean {
   const idle = ["%!members", "%!compacted", "%!compacted-at"];
-  const children = tree.values.list(root, "", idle.length + 1);
-  const isUnused = tree.stores.sessionsOf(root).length === 0 && !tree.stat(root)?.dataLength;
-  return isUnused && children.every(({ name }) => idle.includes(name));
+  // Only the servers' own marks are born blank.
+  const isIdle = ({ name }: { readonly name: string }): boolean =>
+    idle.includes(name) && (!creation?.needsEmptyRoot || tree.stat(`${root}/${name}`)?.czxid === 0);
+  const isBlank = !tree.stat(root)?.dataLength && tree.accessOf(root) === undefined;
+  const isUnused = isBlank && tree.stores.sessionsOf(root).length === 0;
+  return isUnused && tree.values.list(root, "", idle.length + 1).every(isIdle);
 }
 
 /** Why content would not fit a quota on or above the root. */

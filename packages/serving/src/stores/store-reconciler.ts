@@ -95,9 +95,18 @@ export class StoreReconciler {
     const found = isEmpty ? "nothing" : "data";
     const hasMoved = this.#context.member.tree.holding.zones.hasMovedAt(root);
     const beganEmpty = (isEmpty && hasMoved) || creation.revives?.beganEmpty;
-    const next = { ...record, beganEmpty, creation: { ...creation, found } } as const;
-    const cause = `${root} has data already: choose another root`;
-    await this.#write(attempt, restore && !isEmpty ? undone(next, cause) : next);
+    const next = {
+      ...record,
+      beganEmpty,
+      hadData: !isEmpty,
+      creation: { ...creation, found },
+    } as const;
+    const remedy = restore ? "choose another root" : `delete it, or serve it with --root ${root}`;
+    const isRefused = !isEmpty && (restore !== undefined || creation.needsEmptyRoot === true);
+    await this.#write(
+      attempt,
+      isRefused ? undone(next, `${root} has data already: ${remedy}`) : next,
+    );
   }
 
   async #open(record: StoreRecord, attempt: Attempt): Promise<void> {

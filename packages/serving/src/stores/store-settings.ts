@@ -31,11 +31,21 @@ export function fieldsIn(names: readonly string[]): readonly string[] {
 }
 
 /** Some settings of a request, as a record has them. */
-export function settingsIn(wish: IStore, fields: readonly string[]): Partial<DoorSettings> {
+function settingsIn(wish: IStore, fields: readonly string[]): Partial<DoorSettings> {
   const valueOf = (field: keyof DoorSettings): unknown =>
     field === "allow" && wish.allow.length === 0 ? undefined : wish[field] || undefined;
   const chosen = doorFields.filter((field) => fields.includes(field));
   return Object.fromEntries(chosen.map((field) => [field, valueOf(field)]));
+}
+
+/** A removed store returns with the settings that a request leaves out, so it stays as private. */
+export function settingsOver(
+  removed: StoreRecord | undefined,
+  wish: IStore,
+): Partial<DoorSettings> {
+  const given = settingsIn(wish, doorFields);
+  const kept = { ...removed, ...(given.allow && { noClientCerts: undefined }) };
+  return Object.fromEntries(doorFields.map((field) => [field, given[field] ?? kept[field]]));
 }
 
 /** Changes a store's record, quota and zone at once. @throws {MeridianError} BAD_ARGUMENTS */

@@ -48,6 +48,8 @@ export interface Creation {
   readonly hasPast: boolean;
   /** Whether the servers chose the port, and may choose another. */
   readonly isPortChosen?: boolean | undefined;
+  /** Whether data at the root undoes the creation. */
+  readonly needsEmptyRoot?: boolean | undefined;
   /** What the home has found at the root; undefined until it has looked. */
   readonly found?: "nothing" | "data" | undefined;
   /** The removed store whose data this one takes. */
@@ -87,6 +89,8 @@ export interface StoreRecord extends DoorSettings {
   readonly isErased?: boolean | undefined;
   /** When a private store was deleted, in Unix milliseconds. Its history stays hidden. */
   readonly privateUntilMs?: number | undefined;
+  /** Whether its root had data when it was created. */
+  readonly hadData?: boolean | undefined;
   /** Why the last creation was undone. */
   readonly fault?: string | undefined;
 }

@@ -21,6 +21,7 @@ const types: Readonly<Record<string, string>> = {
   restored: "object",
   beganEmpty: "boolean",
   isErased: "boolean",
+  hadData: "boolean",
   privateUntilMs: "number",
   fault: "string",
 };

@@ -5537,6 +5537,8 @@ export interface IStore {
   readonly superUser: string;
   /** Digest identity that bypasses ZooKeeper's ACLs, as USER:HASH. */
   readonly superDigest: string;
+  /** Whether its root had data when it was created. Ignored in requests. */
+  readonly hadData: boolean;
 }
 /** Codec of Store. */
 export const Store: Codec<IStore> = codec("Store", writeStore, readStore);
@@ -5607,6 +5609,9 @@ export function writeStore(m: Encodable<IStore>, w: Writer): void {
   if (m.superDigest !== undefined && m.superDigest !== "") {
     w.string(162, m.superDigest);
   }
+  if (m.hadData !== undefined && m.hadData !== false) {
+    w.bool(168, m.hadData);
+  }
 }
 
 export function readStore(r: Reader): IStore {
@@ -5630,6 +5635,7 @@ export function readStore(r: Reader): IStore {
   let saslValue = false;
   let superUserValue = "";
   let superDigestValue = "";
+  let hadDataValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -5693,6 +5699,9 @@ export function readStore(r: Reader): IStore {
       case 162:
         superDigestValue = readString(r);
         break;
+      case 168:
+        hadDataValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -5718,6 +5727,7 @@ export function readStore(r: Reader): IStore {
     sasl: saslValue,
     superUser: superUserValue,
     superDigest: superDigestValue,
+    hadData: hadDataValue,
   };
 }
 

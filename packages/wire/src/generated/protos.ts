@@ -693,6 +693,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 sasl: { type: "bool", id: 18 },
                 superUser: { type: "string", id: 19, protoName: "super_user" },
                 superDigest: { type: "string", id: 20, protoName: "super_digest" },
+                hadData: { type: "bool", id: 21, protoName: "had_data" },
               },
             },
             StoresRequest: {
