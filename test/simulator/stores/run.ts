@@ -283,7 +283,9 @@ export class Run {
     });
     if (endings.some((it) => it.litters && it.outcome !== "refused")) this.#littered.add(name);
     if (store === undefined) return void this.#catalog.delete(name);
-    const listing = { ...results[0]!, settings: settingsOf(store) };
+    // If several orders fit, the port tells which store it is. Its programs then check the data.
+    const owner = results.find((it) => it?.server === this.#ports.get(store.port));
+    const listing = { ...(owner ?? results[0]!), settings: settingsOf(store) };
     const former = this.#ports.get(store.port) ?? listing.server;
     must(former === listing.server, () => `${listing.server.name} has the port of ${former.name}`);
     if (old?.state === "removed" && listing.state === "serving")

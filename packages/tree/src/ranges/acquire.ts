@@ -94,12 +94,14 @@ function hasAllSince(state: AcquiringState, now: Ownership, { released = [] }: P
   });
 }
 
-/** Whether a range had no zone, so that its changes were taken at once. See `mayBeLostHome`. */
+/**
+ * Whether a range has never had a zone, so that its changes were taken at once. Under an earlier
+ * zone, a mirror that lags has ignored them. See `mayBeLostHome`, also for the format.
+ */
 function hasTakenEarly(state: AcquiringState, before: ZoneTable, prefix: string): boolean {
   if (!isUncovered(before.ownership(prefix))) return false;
-  const now = state.zones.ownership(prefix);
-  const past = [before.placementAt(prefix) ?? [], before.placementsIn(prefix)].flat();
-  return !state.stores.hasStates || past.every((it) => hasAllSince(state, now, it));
+  const hadZone = (before.placementAt(prefix) ?? before.placementsIn(prefix)[0]) !== undefined;
+  return !hadZone || !state.stores.hasStates;
 }
 
 /** Whether a cluster keeps the data at a path. */
