@@ -81,7 +81,11 @@ export class StoreRestores {
       try {
         if (state === "serving" || state === "restoring" || !this.#saved.includes(store))
           stores.push(await this.#restore(meridian, store, options));
-        else unrestored.push({ path, reason: `left out store ${name}, then ${state}${seeHelp}` });
+        else
+          (state === "removed" ? refused : unrestored).push({
+            path,
+            reason: `left out store ${name}, then ${state}${seeHelp}`,
+          });
       } catch (error) {
         if (!(error instanceof MeridianError || error instanceof OperatorError)) throw error;
         const advice = error.message.includes("`meridian store") ? "" : seeHelp;

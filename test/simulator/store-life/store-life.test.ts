@@ -213,3 +213,26 @@ test("a lost home's late writes reach no store that follows a deleted one", asyn
   await create("s", { home: b });
   expect((await read({}, b)).kvs ?? []).toEqual([]);
 });
+
+test("a region that has missed a store's deletion mirrors the next one", async () => {
+  const { stage, link, at, done, run, remove, create, treeOf } = await withStore();
+  stage.cut(c, true);
+  await remove("s", true);
+  await create("s", { home: b });
+  await done(at(b).create(`${root}/new`, "new"));
+  link(b, c, { cut: false });
+  await run(10_000);
+  stage.cut(c, false);
+  await run(10_000);
+  expect([...treeOf(c).childNames(root)]).toEqual(["%!compacted", "new"]);
+});
+
+test("leases stop at the quota", async () => {
+  const { create, etcd, done } = await storeStage();
+  await create("s", { quotaBytes: 500 });
+  const { leases, call } = etcd("s");
+  const grantMany = async () => {
+    for (let count = 0; count < 20; count += 1) await leases.grant({ TTL: 60 }, call);
+  };
+  await expect(done(grantMany())).rejects.toThrow("space exceeded");
+});

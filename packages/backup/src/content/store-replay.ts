@@ -182,7 +182,7 @@ function withChild(parent: ContentNode, pzxid: number, created: number): Content
 function leaseWarning(unrecorded: number, ended: number): string {
   return (
     `the source has no record of the leases of ${counted(unrecorded, "key")}: ` +
-    `${unrecorded - ended} kept, with the id and TTL of a session that is still open, ` +
+    `${unrecorded - ended} kept, under leases that are still open (a chosen id changes), ` +
     `and ${ended} left out as expired`
   );
 }

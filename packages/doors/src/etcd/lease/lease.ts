@@ -61,6 +61,7 @@ export class LeaseService {
     const chosen = bigintOf(request.ID);
     // A member that answers for a lost one must arrive at the same id.
     const { ticket } = call.request.caller;
+    if (this.#store.isRecorded && this.#store.space.isUsedUp) await this.#refuseFull(call);
     const id = chosen || this.#newId(ticket?.number);
     const isApart = chosen !== 0n && !node.lacking.has("stores");
     if (isApart) await this.#store.catchUp();
@@ -81,6 +82,12 @@ export class LeaseService {
     await this.#access.claim(session, call);
     renewUntilSettled(this.#store, session);
     return { header: this.#store.header(index), ID: bitsOf(id), TTL: ttlSeconds };
+  }
+
+  /** A lease's record counts towards the quota. This member may not have seen space being freed. */
+  async #refuseFull({ request }: EtcdCall): Promise<void> {
+    await this.#store.catchUp();
+    if (this.#store.space.isUsedUp && !request.caller.ticket?.isApplied) throw refusal("noSpace");
   }
 
   #newId(ticket: number | undefined): bigint {

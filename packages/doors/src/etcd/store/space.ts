@@ -43,6 +43,12 @@ export class Space {
     return node.growthRefusal ?? pipeline.writes.refuseStoreGrowth(root) ?? own;
   }
 
+  /** Whether the root's quota has no room left. */
+  get isUsedUp(): boolean {
+    const { bytes = 0, bytesMax = Infinity, nodes = 0, nodesMax = Infinity } = this.#quota() ?? {};
+    return bytes >= bytesMax || nodes >= nodesMax;
+  }
+
   /** Records that a write was refused for lack of space. */
   noteRefusal(): void {
     this.#refused = this.#use();
