@@ -27,6 +27,7 @@ export type { Rehearsed } from "./authority/rehearsal.ts";
 export { abilities, type Ability, type Lacking, lackingFor, readableBy } from "./abilities.ts";
 export { type Absence, absencesPath, parseAbsences } from "./zones/absences.ts";
 export {
+  heapBytesOf as accessBytesOf,
   type AccessEntry,
   type AccessList,
   isNullDataMark,

@@ -9,6 +9,9 @@ import { StoreReplay } from "./store-replay.ts";
 
 type Client = Pick<Meridian, "get" | "exists" | "changes">;
 
+/** How often the reading may start over. */
+const snapshotsMax = 5;
+
 interface LiveOptions extends ContentOptions {
   /** Stops the reading, which then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
@@ -57,6 +60,7 @@ async function readUpTo(
   if (current.cluster !== home) throw unsettled(store);
   let inventory: Pick<Inventory, "withheld" | "numberings"> = { withheld: [], numberings: [] };
   let nodes = new StoreReplay(store);
+  let snapshots = 0;
   const stream = meridian.changes({
     from: "start",
     prefix: root,
@@ -72,6 +76,7 @@ async function readUpTo(
     if (lack !== undefined) throw lacking(store, lack);
     const { jumps = [] } = inventory.numberings.find(({ origin }) => origin === home) ?? {};
     if (kind === "snapshot") nodes = new StoreReplay(store);
+    if (kind === "snapshot" && (snapshots += 1) > snapshotsMax) throw interrupted(store);
     const own = changes.filter(({ path }) => isWithin(path, root)).map(recordOf);
     nodes.apply(own, { jumps, snapshotOf: kind === "snapshot-part" ? "home" : undefined });
     const [reached] = resumeFrom;
@@ -87,6 +92,13 @@ async function readUpTo(
 function lacking(store: KnownStore, lack: Inventory["withheld"][number]): MeridianError {
   if (lack.cause !== "caller") return unsettled(store);
   return new MeridianError("RESIDENCY_DENIED", `cannot read ${lackInWords(lack, store.home)}`);
+}
+
+function interrupted({ name, home }: KnownStore): MeridianError {
+  return new MeridianError(
+    "STALE",
+    `the stream of store ${name} keeps breaking: see the logs of ${home}`,
+  );
 }
 
 function unsettled({ name }: KnownStore): MeridianError {

@@ -1,4 +1,4 @@
-import type { Transaction } from "@meridian/tree";
+import { accessBytesOf, type Transaction } from "@meridian/tree";
 
 /** Approximate size of the changes in one frame. Reading and encoding them takes milliseconds. */
 export const frameBytesMax: number = 64 * 1024;
@@ -15,6 +15,7 @@ export function isApart(before: number, index: number): boolean {
  */
 export function costOf(transaction: Transaction): number {
   let bytes = 32;
-  for (const { path, data } of transaction.changes) bytes += 128 + path.length + data.byteLength;
+  for (const { path, data, acl } of transaction.changes)
+    bytes += 128 + path.length + data.byteLength + (acl ? accessBytesOf(acl) : 0);
   return bytes;
 }

@@ -2,6 +2,7 @@ import { comparePaths } from "@meridian/zones";
 import type { Change } from "../change.ts";
 import type { HeldNode } from "./plain-node.ts";
 import { Znode } from "./znode.ts";
+import { heapBytesOf } from "./access-list.ts";
 
 /** A node with its complete state. */
 export interface NodeRecord {
@@ -189,11 +190,11 @@ class Slice {
     this.#count += 1;
     this.#bytes += 256 + path.length;
     if (!(found instanceof Znode)) {
-      this.#bytes += found.change.data.byteLength;
+      this.#bytes += found.change.data.byteLength + heapBytesOf(found.change.acl);
       this.#sink.add(found);
       return;
     }
-    this.#bytes += found.dataLength;
+    this.#bytes += found.dataLength + heapBytesOf(found.acl);
     if (!found.isPlain || !this.#sink.addPlain(found)) this.#sink.add(recordOf(found));
   }
 }

@@ -5,6 +5,7 @@ import { nothing, type Znode } from "../nodes/znode.ts";
 import { takeSeed } from "../remote/mirror.ts";
 import type { State } from "../state.ts";
 import { visitRange } from "./range-walk.ts";
+import { heapBytesOf } from "../nodes/access-list.ts";
 
 /** Approximate size of an encoded node without its path and data. */
 const nodeBytes = 64;
@@ -121,7 +122,7 @@ function isUpTo(path: string, toPath: string): boolean {
   return toPath === "" || comparePaths(path, toPath) <= 0;
 }
 
-function sizeOf({ path, data, merged, acl = [] }: Change): number {
-  const listBytes = acl.reduce((sum, { id }) => sum + id.length, 0);
+function sizeOf({ path, data, merged, acl }: Change): number {
+  const listBytes = heapBytesOf(acl);
   return nodeBytes + path.length + data.byteLength + listBytes + (merged ? sizeOfValue(merged) : 0);
 }

@@ -16,6 +16,7 @@ import type { State } from "../state.ts";
 import type { IncomingRecord } from "../stores/incoming.ts";
 import type { Numbering } from "../authority/numbering.ts";
 import type { LastWrite } from "../zones/last-writes.ts";
+import { heapBytesOf } from "../nodes/access-list.ts";
 
 /** State that belongs to no single node. */
 export interface HeaderRecord {
@@ -210,5 +211,9 @@ function weightOf(record: SnapshotRecord): number {
       ? record.nodes[0]
       : record.kind === "difference" && record.difference;
   if (typeof held !== "object") return 1;
-  return 1 + (held.data.byteLength * bounds.recordsMax) / bounds.bytesMax;
+  return (
+    1 +
+    ((held.path.length + held.data.byteLength + heapBytesOf(held.acl)) * bounds.recordsMax) /
+      bounds.bytesMax
+  );
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { faultOfStore, storeMark, type StoreDraft, storesPath } from "../../src/index.ts";
 import { bytes } from "../support/bytes.ts";
-import { Cluster } from "../support/cluster.ts";
+import { Cluster, create } from "../support/cluster.ts";
 
 const first: StoreDraft = { name: "a", protocol: "etcd", root: "/global/a", port: 2379 };
 const next: StoreDraft = { name: "b", protocol: "zookeeper", root: "/global/ab", port: 2181 };
@@ -64,4 +64,13 @@ test("a busy store loses its own history, and not its neighbour's", () => {
   const { values } = cluster.tree;
   expect(values.floorAt(next.root)).toBeGreaterThan(index + 1);
   expect(values.since(index, first.root)?.entries.map((it) => it.index)).toEqual([index + 1]);
+});
+
+test("the ranges of a copy stay small if the znodes have large ACLs", () => {
+  const cluster = new Cluster("global");
+  const acl = [{ scheme: "digest", id: "x".repeat(30_000), permissions: 31 }];
+  for (let count = 0; count < 50; count += 1) cluster.apply({ ...create(`/global/${count}`), acl });
+  const ranges = [...cluster.tree.seed({ ownOnly: true, prefixes: [] }, 65_536)];
+  const counts = ranges.map(({ nodes }) => nodes.filter((node) => node.acl).length);
+  expect([counts.reduce((sum, count) => sum + count), Math.max(...counts)]).toEqual([50, 2]);
 });
