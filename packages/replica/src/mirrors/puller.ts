@@ -162,6 +162,8 @@ export class Puller {
    * either.
    */
   #broken = false;
+  /** Whether a proposal has failed. Nothing that came after it on its stream may be taken. */
+  #hasDropped = false;
 
   /** The replica must be the leader and must have applied all entries from earlier terms. */
   constructor(options: PullerOptions) {
@@ -457,7 +459,7 @@ export class Puller {
     if (this.#isTaking || this.#cancelPause !== undefined) return;
     this.#isTaking = true;
     const bytesMax = this.#isGentle ? portionBytes : underWayBytesMax;
-    while (!this.#broken) {
+    while (!this.#broken && !this.#hasDropped) {
       const [next] = this.#arrivals;
       const isWaited = this.#underWayBytes > 0 && (next?.bytes ?? 0) > 0;
       const bytes = this.#underWayBytes + (next?.bytes ?? 0);
@@ -493,6 +495,7 @@ export class Puller {
     // Parts that are still on their way through the log arrive again, and the tree ignores them.
     this.#part = copy?.replaces === replaces && copy.id !== "" ? copy.parts : 0;
     this.#broken = false;
+    this.#hasDropped = false;
     this.#seen = new Map();
     if (isCopying) return { cluster: this.#options.origin, incarnation: 0, index: 0 };
     const { index, incarnation } = this.#proposed;
@@ -628,29 +631,20 @@ export class Puller {
     costBytes: number,
   ): boolean {
     const { replica, clock, lacking } = this.#options;
-    if (operation.large === true && lacking().has("sizes")) {
-      this.#follower.restart("a path is too long for members of an earlier release: upgrade them");
-      return false;
-    }
+    if (operation.large === true && lacking().has("sizes"))
+      return this.#drop("a path is too long for members of an earlier release: upgrade them");
     const tracksConflicts = !lacking().has("conflicts");
-    if (!tracksConflicts && hasAuthors(operation)) {
-      this.#follower.restart(
-        "another region has finalized its upgrade: run `meridian fleet finalize`",
-      );
-      return false;
-    }
-    if (costBytes > 0 && this.#options.isExhausted?.() === true) {
-      this.#follower.restart("a member of this region is out of disk space or memory");
-      return false;
-    }
+    if (!tracksConflicts && hasAuthors(operation))
+      return this.#drop("another region has finalized its upgrade: run `meridian fleet finalize`");
+    if (costBytes > 0 && this.#options.isExhausted?.() === true)
+      return this.#drop("a member of this region is out of disk space or memory");
     const timeMs = Math.floor(clock.wallMs());
     const logIndex = replica.proposeBytes(
       Command.encode({ timeMs, tracksConflicts, ...operation }),
     );
     if (logIndex === undefined) {
       // The leader was deposed or has too much uncommitted data. Resume from here after a pause.
-      this.#follower.restart("the region's log is not accepting entries");
-      return false;
+      return this.#drop("the region's log is not accepting entries");
     }
     invariant(
       replica.soft.term === this.#term,
@@ -660,6 +654,12 @@ export class Puller {
     invariant(logIndex > lastIndex, "pulled changes enter the log in order");
     this.#unapplied.push({ logIndex, to, costBytes, bytes: costBytes, atMs: clock.nowMs() });
     return true;
+  }
+
+  #drop(reason: string): false {
+    this.#hasDropped = true;
+    this.#follower.restart(reason);
+    return false;
   }
 
   /** Age of the producer's own view, since the producer may be a follower. */
