@@ -14,7 +14,7 @@ function check(name: string, value: unknown): void {
   if (typeof value === "string" && /^[\s,]*$/.test(value)) {
     throw new MeridianError("BAD_ARGUMENTS", `${name} is empty: give it a value`);
   }
-  if (typeof value !== "object" || value === null) return;
+  if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return;
   for (const [key, inner] of Object.entries(value)) {
     if (Array.isArray(value)) check(`${name}[${key}]`, inner);
     else if (typeof inner === "object") check(`${name}.${key}`, inner);

@@ -43,7 +43,7 @@ export async function send(
   const onProgress: SendingOptions["onProgress"] = (phase, done) => {
     if (performance.now() - toldMs < progressMs) return;
     toldMs = performance.now();
-    note(`store ${name}: ${phase}, ${Math.floor((100 * done) / content.nodes.length)}%`);
+    note(`store ${name}: ${phase}, ${done} of ${content.nodes.length}`);
   };
   for (const signal of signals) process.once(signal, interrupt);
   try {
