@@ -461,9 +461,9 @@ export class Puller {
     const bytesMax = this.#isGentle ? portionBytes : underWayBytesMax;
     while (!this.#broken && !this.#hasDropped) {
       const [next] = this.#arrivals;
-      const isWaited = this.#underWayBytes > 0 && (next?.bytes ?? 0) > 0;
-      const bytes = this.#underWayBytes + (next?.bytes ?? 0);
-      if (next === undefined || (isWaited && bytes > bytesMax)) break;
+      if (next === undefined) break;
+      const isWaited = this.#underWayBytes > 0 && next.bytes > 0;
+      if (isWaited && this.#underWayBytes + next.bytes > bytesMax) break;
       if (this.#mustWait(next)) break;
       this.#arrivals.shift();
       next.take();
