@@ -1,14 +1,9 @@
 import { utf8Text } from "@meridian/merge";
 import { hasDoors, parseQuotas, parseStores, type StoreRecord, storesPath } from "@meridian/tree";
-import {
-  Consistency,
-  type Encodable,
-  type IStore,
-  type IStoreFacts,
-  MeridianError,
-} from "@meridian/wire";
+import { type Encodable, type IStore, type IStoreFacts, MeridianError } from "@meridian/wire";
 import { parseZones, quotasPath, zonesPath } from "@meridian/zones";
 import type { PlatformContext } from "../platform/platform-context.ts";
+import { RemoteTree } from "../platform/remote-tree.ts";
 import { faultAt, type NodeDoors } from "./node-doors.ts";
 import { measureStore } from "./store-messages.ts";
 
@@ -93,14 +88,7 @@ async function readTable<Table extends object>(
   parse: (text: string) => Table | string,
 ): Promise<{ readonly table: Table; readonly version: number }> {
   const { cluster = "" } = member.tree.ownership(path);
-  const node = await others
-    .execute(cluster, { get: { path }, consistency: Consistency.STRICT })
-    .then(
-      ({ response }) => response?.node,
-      (error: unknown) => {
-        if (!(error instanceof MeridianError) || error.code !== "NO_NODE") throw error;
-      },
-    );
+  const node = await new RemoteTree(others, cluster).read(path);
   const table = parse(node ? utf8Text(node.data) : "[]");
   if (typeof table !== "string") return { table, version: node?.stat?.version ?? 0 };
   throw new MeridianError("UNSUPPORTED", `${table}: upgrade ${member.place.node}`);
