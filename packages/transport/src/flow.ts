@@ -1,3 +1,5 @@
+import type { Holding, Resource } from "./ledger/resources.ts";
+
 /**
  * Messages of at least this size need memory from the admission controller before they are read,
  * and values of at least this size are sent without copying. This is the size of one HTTP/2 data
@@ -20,7 +22,7 @@ export interface AdmissionControl {
   flow(owner: FlowOwner): Flow;
 }
 
-/** The client that owns a flow. The controller reads these fields only when work has to wait. */
+/** The client that owns a flow. Its fields are first read when it is charged or has to wait. */
 export interface FlowOwner {
   /** The client's host:port. */
   readonly address: string;
@@ -49,6 +51,12 @@ export interface Flow {
    * drop them and end the call. It is called if the client does not read while other answers wait.
    */
   answer(cut: () => void): AnswerMemory;
+  /**
+   * Opens an entry in the node's ledger, which the port must empty or release. With `onRevoked`,
+   * the ledger may release it for a much smaller user. It calls `onRevoked` soon after, unless the
+   * port has released it too. The port must then free the resource, and tell the client.
+   */
+  hold(resource: Resource, onRevoked?: () => void): Holding;
   /** Releases all tickets of the flow. */
   close(): void;
 }
@@ -95,6 +103,17 @@ const freeMemory: AnswerMemory = {
   release: ignore,
 };
 
+/** A holding for the platform's own work, which is never refused. */
+export const freeHolding: Holding = {
+  size: 0,
+  take: () => true,
+  give: ignore,
+  hasRoom: () => true,
+  set: ignore,
+  release: ignore,
+  refusal: () => "",
+};
+
 const freeFlow: Flow = {
   run(_cost, work) {
     work();
@@ -102,6 +121,7 @@ const freeFlow: Flow = {
   },
   reserve: () => freeTicket,
   answer: () => freeMemory,
+  hold: () => freeHolding,
   close: ignore,
 };
 

@@ -21,6 +21,9 @@ export type { TokenVerifier } from "./identity/token-verifier.ts";
 export type { OnRefusal, Refusal } from "./grpc/admission/refusal.ts";
 export { serve, type ServeOptions, type Server } from "./grpc/server.ts";
 export type { NameBook } from "./names/name-book.ts";
+export type { LedgerHost } from "./ledger/charge.ts";
+export { Ledger } from "./ledger/ledger.ts";
+export type { Holding, Payer, Resource, ResourceUse } from "./ledger/resources.ts";
 export type { ConnectionAccount } from "./ports/connection-account.ts";
 export { connectionAccount, guardPort, httpPortRules } from "./ports/guarded-port.ts";
 export { openFilesMax } from "./ports/open-files.ts";
@@ -83,6 +86,7 @@ export type {
 } from "./streams/stream.ts";
 export {
   type AdmissionControl,
+  freeHolding,
   admitAll,
   type AnswerMemory,
   type Flow,

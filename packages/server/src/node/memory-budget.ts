@@ -17,6 +17,10 @@ const treeShare = 0.4;
 
 /** The fraction of the heap for large answers. One further answer may take four times as much. */
 const answerShare = 0.1;
+/** The fraction for sessions, streams, watches and waiting calls. */
+const heldShare = 0.25;
+/** The fraction for open requests, and that for unread output. Most of both is outside the heap. */
+const bufferShare = 0.1;
 
 /** The memory available to this process: the container's limit, or else the machine's total. */
 export function memoryLimitBytes(): number {
@@ -35,9 +39,14 @@ export function memoryBudgetOf({ limits }: NodeConfig): MemoryBudget {
   };
 }
 
-/** The memory for the large answers that this node is building or sending. */
-export function answerBudgetBytes(): number {
-  return Math.floor(answerShare * Math.min(oldSpaceBytes(), memoryLimitBytes()));
+/** The memory that the clients of this node share. See `AdmissionLimits`. */
+export function clientBudgets(): Record<"answerBytes" | "heldBytes" | "bufferBytes", number> {
+  const bytes = Math.min(oldSpaceBytes(), memoryLimitBytes());
+  return {
+    answerBytes: Math.floor(answerShare * bytes),
+    heldBytes: Math.floor(heldShare * bytes),
+    bufferBytes: Math.floor(bufferShare * bytes),
+  };
 }
 
 /**

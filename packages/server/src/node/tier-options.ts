@@ -6,7 +6,7 @@ import { globalCluster } from "@meridian/tree";
 import type { Member, NodeConfig } from "../config/node-config.ts";
 import { clusterOf, tierOf } from "../config/role.ts";
 import type { MemberPlace } from "../data/member-data.ts";
-import { answerBudgetBytes } from "./memory-budget.ts";
+import { clientBudgets } from "./memory-budget.ts";
 
 /** A node's position in its cluster. */
 export function placeOf(config: NodeConfig): MemberPlace {
@@ -74,7 +74,7 @@ export function limitsOf({ limits, timeouts, backend = [] }: NodeConfig): typeof
     keptEntries: limits.keptEntries ?? memberLimits.keptEntries,
     verifyPauseMs: memberLimits.verifyPauseMs,
     callers: limits.callers,
-    admission: { ...limits.admission, answerBytes: answerBudgetBytes() },
+    admission: { ...limits.admission, ...clientBudgets() },
   };
 }
 

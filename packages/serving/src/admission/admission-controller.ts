@@ -2,9 +2,15 @@ import {
   type AdmissionControl,
   type Flow,
   type FlowOwner,
+  freeHolding,
+  Ledger,
+  type LedgerHost,
+  type Payer,
   requestCost,
+  SERVER_LIMITS,
   type Ticket,
 } from "@meridian/transport";
+import { callerName } from "../callers/caller-accounts.ts";
 import type { Clock } from "../clock.ts";
 import type { AdmissionLimits } from "./admission-limits.ts";
 import { AnswerBudget } from "./answer-budget.ts";
@@ -31,6 +37,10 @@ export interface AdmissionCounts {
  * queue. See `docs/decisions/0020-one-admission-controller.md` for the rationale.
  */
 export class AdmissionController implements AdmissionControl {
+  /** What the clients hold. */
+  readonly ledger: Ledger;
+  /** The time that the work of each store has taken, by `Payer.store`. */
+  readonly busyMs: Map<string, number> = new Map();
   readonly #clock: Pick<Clock, "nowMs" | "after" | "defer">;
   readonly #limits: AdmissionLimits;
   readonly #queues: WorkQueues;
@@ -43,7 +53,20 @@ export class AdmissionController implements AdmissionControl {
   #isScheduled = false;
   #isTicking = false;
 
-  constructor(clock: Pick<Clock, "nowMs" | "after" | "defer">, limits: AdmissionLimits) {
+  constructor(
+    clock: Pick<Clock, "nowMs" | "after" | "defer">,
+    limits: AdmissionLimits,
+    storeAt: LedgerHost["storeAt"] = () => undefined,
+  ) {
+    this.ledger = new Ledger({
+      nowMs: () => clock.nowMs(),
+      defer: (callback) => clock.defer(callback),
+      storeAt,
+    });
+    this.ledger.provide("memory", () => limits.heldBytes);
+    this.ledger.provide("requests", () => limits.bufferBytes);
+    this.ledger.provide("output", () => limits.bufferBytes);
+    this.ledger.provide("uploads", () => SERVER_LIMITS.unfinishedBytesMax);
     this.#clock = clock;
     this.#limits = limits;
     this.#queues = new WorkQueues(clock);
@@ -56,7 +79,14 @@ export class AdmissionController implements AdmissionControl {
 
   flow(owner: FlowOwner): Flow {
     let tickets: Set<Ticket> | undefined;
+    let payer: Payer | undefined;
+    const payerOf = (): Payer =>
+      (payer ??= { store: owner.store ?? "", caller: callerName(owner.identities, owner.address) });
     return {
+      hold: (resource, onRevoked) => {
+        const isNode = owner.store === undefined && owner.identities.includes("super:node");
+        return isNode ? freeHolding : this.ledger.hold(payerOf, resource, onRevoked);
+      },
       run: (cost, work, priority = "request") => this.#run(owner, cost, work, priority),
       reserve: (bytes, onGranted) =>
         this.#reserve(owner, bytes, onGranted, (tickets ??= new Set())),
@@ -81,7 +111,7 @@ export class AdmissionController implements AdmissionControl {
       if (!this.#isRunning) this.#schedule();
       return false;
     }
-    this.#spend(cost, work);
+    this.#spend(owner, cost, work);
     if (this.#queues.hasWork) this.#drain(false);
     // Renew a spent slice now, so that a request that comes after a pause does not have to wait.
     if (this.#isSpent()) this.#schedule();
@@ -92,7 +122,7 @@ export class AdmissionController implements AdmissionControl {
     return this.#spentMs >= this.#limits.sliceMs || this.#spentBytes >= this.#limits.sliceBytes;
   }
 
-  #spend(cost: number, work: () => void): void {
+  #spend({ store = "" }: FlowOwner, cost: number, work: () => void): void {
     const beganMs = this.#clock.nowMs();
     this.#isRunning = true;
     try {
@@ -100,7 +130,9 @@ export class AdmissionController implements AdmissionControl {
     } finally {
       this.#isRunning = false;
     }
-    this.#spentMs += this.#clock.nowMs() - beganMs;
+    const tookMs = this.#clock.nowMs() - beganMs;
+    this.busyMs.set(store, (this.busyMs.get(store) ?? 0) + tookMs);
+    this.#spentMs += tookMs;
     this.#spentBytes += cost;
   }
 
@@ -113,7 +145,7 @@ export class AdmissionController implements AdmissionControl {
       for (let isOwed = isNewSlice; isOwed || !this.#isSpent(); isOwed = false) {
         const waiting = this.#queues.take(priority);
         if (waiting === undefined) break;
-        this.#spend(waiting.bytes, waiting.start);
+        this.#spend(waiting.owner, waiting.bytes, waiting.start);
       }
     }
     if (this.#queues.hasWork) this.#schedule();

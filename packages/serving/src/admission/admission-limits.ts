@@ -21,6 +21,10 @@ export interface AdmissionLimits {
   readonly answerMs: number;
   /** Memory for large answers that are being built or sent. A server derives it from its heap. */
   readonly answerBytes: number;
+  /** Memory for sessions, streams, watches and waiting calls. A server derives it too. */
+  readonly heldBytes: number;
+  /** Memory for open requests, and as much for unread output. A server derives it too. */
+  readonly bufferBytes: number;
 }
 
 /** The admission settings that a configuration overrides. */
@@ -34,6 +38,17 @@ export function admissionLimits({
   uploadMs = 250,
   answerMs = 1_000,
   answerBytes = 512 * 1024 * 1024,
+  heldBytes = 1024 * 1024 * 1024,
+  bufferBytes = 256 * 1024 * 1024,
 }: GivenAdmissionLimits = {}): AdmissionLimits {
-  return { sliceMs, sliceBytes, inFlightBytes, uploadMs, answerMs, answerBytes };
+  return {
+    sliceMs,
+    sliceBytes,
+    inFlightBytes,
+    uploadMs,
+    answerMs,
+    answerBytes,
+    heldBytes,
+    bufferBytes,
+  };
 }
