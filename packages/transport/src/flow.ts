@@ -57,6 +57,11 @@ export interface Flow {
    * port has released it too. The port must then free the resource, and tell the client.
    */
   hold(resource: Resource, onRevoked?: () => void): Holding;
+  /**
+   * Runs work that hashes a password on another thread, in its store's turn. Resolves with
+   * undefined, without running it, if the node refuses it or `signal` aborts first.
+   */
+  hash<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T | undefined>;
   /** Releases all tickets of the flow. */
   close(): void;
 }
@@ -122,6 +127,7 @@ const freeFlow: Flow = {
   reserve: () => freeTicket,
   answer: () => freeMemory,
   hold: () => freeHolding,
+  hash: (_signal, work) => work(),
   close: ignore,
 };
 

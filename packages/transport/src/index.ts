@@ -21,7 +21,7 @@ export type { TokenVerifier } from "./identity/token-verifier.ts";
 export type { OnRefusal, Refusal } from "./grpc/admission/refusal.ts";
 export { serve, type ServeOptions, type Server } from "./grpc/server.ts";
 export type { NameBook } from "./names/name-book.ts";
-export type { LedgerHost } from "./ledger/charge.ts";
+export type { Charge, LedgerHost } from "./ledger/charge.ts";
 export { Ledger } from "./ledger/ledger.ts";
 export type { Holding, Payer, Resource, ResourceUse } from "./ledger/resources.ts";
 export type { ConnectionAccount } from "./ports/connection-account.ts";

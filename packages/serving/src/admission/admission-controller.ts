@@ -7,14 +7,17 @@ import {
   type LedgerHost,
   type Payer,
   requestCost,
+  type ResourceUse,
   SERVER_LIMITS,
   type Ticket,
 } from "@meridian/transport";
-import { callerName } from "../callers/caller-accounts.ts";
 import type { Clock } from "../clock.ts";
 import type { AdmissionLimits } from "./admission-limits.ts";
 import { AnswerBudget } from "./answer-budget.ts";
+import { LoginQueue } from "./login-queue.ts";
 import { type Grant, MemoryWindow } from "./memory-window.ts";
+import { isOfNode, payerOf } from "./payer.ts";
+import { TimeShares } from "./time-shares.ts";
 import { priorities, type QueueCounts, WorkQueues } from "./work-queues.ts";
 
 /** Maximum interval at which waiting flows are notified and tickets expire. */
@@ -32,15 +35,17 @@ export interface AdmissionCounts {
 }
 
 /**
- * Shares a node's event loop, and its memory for large messages and answers, among the clients of
- * all its ports. Work starts immediately if its resource is free, and otherwise waits in a fair
+ * Shares a node among the clients of all its ports. What they hold is charged in the ledger.
+ * Work starts immediately if its resource is free, and otherwise waits in a fair
  * queue. See `docs/decisions/0020-one-admission-controller.md` for the rationale.
  */
 export class AdmissionController implements AdmissionControl {
   /** What the clients hold. */
   readonly ledger: Ledger;
+  readonly #time = new TimeShares();
   /** The time that the work of each store has taken, by `Payer.store`. */
-  readonly busyMs: Map<string, number> = new Map();
+  readonly busyMs: ReadonlyMap<string, number> = this.#time.busyMs;
+  readonly #logins: LoginQueue;
   readonly #clock: Pick<Clock, "nowMs" | "after" | "defer">;
   readonly #limits: AdmissionLimits;
   readonly #queues: WorkQueues;
@@ -67,10 +72,12 @@ export class AdmissionController implements AdmissionControl {
     this.ledger.provide("requests", () => limits.bufferBytes);
     this.ledger.provide("output", () => limits.bufferBytes);
     this.ledger.provide("uploads", () => SERVER_LIMITS.unfinishedBytesMax);
+    this.ledger.provide("logins", () => limits.bufferBytes);
+    this.#logins = new LoginQueue(clock, this.ledger);
     this.#clock = clock;
     this.#limits = limits;
     this.#queues = new WorkQueues(clock);
-    this.#answers = new AnswerBudget(clock, limits.answerBytes, {
+    this.#answers = new AnswerBudget(clock, this.ledger, limits.answerBytes, {
       run: (owner, work) => void this.#run(owner, requestCost, work, "request"),
       delayed: () => this.#queues.owners(),
     });
@@ -80,13 +87,11 @@ export class AdmissionController implements AdmissionControl {
   flow(owner: FlowOwner): Flow {
     let tickets: Set<Ticket> | undefined;
     let payer: Payer | undefined;
-    const payerOf = (): Payer =>
-      (payer ??= { store: owner.store ?? "", caller: callerName(owner.identities, owner.address) });
+    const own = (): Payer => (payer ??= payerOf(owner));
     return {
-      hold: (resource, onRevoked) => {
-        const isNode = owner.store === undefined && owner.identities.includes("super:node");
-        return isNode ? freeHolding : this.ledger.hold(payerOf, resource, onRevoked);
-      },
+      hold: (resource, onRevoked) =>
+        isOfNode(owner) ? freeHolding : this.ledger.hold(own, resource, onRevoked),
+      hash: (signal, work) => this.#logins.run(own(), signal, work),
       run: (cost, work, priority = "request") => this.#run(owner, cost, work, priority),
       reserve: (bytes, onGranted) =>
         this.#reserve(owner, bytes, onGranted, (tickets ??= new Set())),
@@ -95,6 +100,11 @@ export class AdmissionController implements AdmissionControl {
         for (const ticket of tickets ?? []) ticket.release();
       },
     };
+  }
+
+  /** What each store holds, and how much of the event loop it takes. */
+  uses(): readonly ResourceUse[] {
+    return [...this.ledger.uses(), ...this.#time.uses(this.#clock.nowMs())];
   }
 
   /** The current metrics. */
@@ -106,7 +116,7 @@ export class AdmissionController implements AdmissionControl {
 
   #run(owner: FlowOwner, cost: number, work: () => void, asked: "heartbeat" | "request"): boolean {
     if (this.#isRunning || this.#isSpent() || this.#queues.hasWork) {
-      this.#queues.add(owner.identities.includes("super:node") ? "peer" : asked, owner, cost, work);
+      this.#queues.add(isOfNode(owner) ? "peer" : asked, owner, cost, work);
       // Work added by other work runs in the same slice, if time remains.
       if (!this.#isRunning) this.#schedule();
       return false;
@@ -122,7 +132,8 @@ export class AdmissionController implements AdmissionControl {
     return this.#spentMs >= this.#limits.sliceMs || this.#spentBytes >= this.#limits.sliceBytes;
   }
 
-  #spend({ store = "" }: FlowOwner, cost: number, work: () => void): void {
+  /** Returns the time that the work took. */
+  #spend(owner: FlowOwner, cost: number, work: () => void, sinceMs?: number): number {
     const beganMs = this.#clock.nowMs();
     this.#isRunning = true;
     try {
@@ -131,21 +142,27 @@ export class AdmissionController implements AdmissionControl {
       this.#isRunning = false;
     }
     const tookMs = this.#clock.nowMs() - beganMs;
-    this.busyMs.set(store, (this.busyMs.get(store) ?? 0) + tookMs);
+    this.#time.record(owner, beganMs - (sinceMs ?? beganMs), tookMs, beganMs + tookMs);
     this.#spentMs += tookMs;
     this.#spentBytes += cost;
+    return tookMs;
   }
 
   /**
-   * Runs waiting work until the slice is used up. In a new slice, at least one item of each
-   * priority starts; otherwise a client could starve all requests with a flood of heartbeats.
+   * Runs waiting work until the slice is used up. In a new slice, each priority gets at least
+   * half a slice; otherwise a client could starve all requests with a flood of heartbeats.
    */
   #drain(isNewSlice: boolean): void {
+    const { sliceMs, sliceBytes } = this.#limits;
     for (const priority of priorities) {
-      for (let isOwed = isNewSlice; isOwed || !this.#isSpent(); isOwed = false) {
+      for (let owedBytes = isNewSlice ? sliceBytes / 2 : 0; owedBytes > 0 || !this.#isSpent();) {
         const waiting = this.#queues.take(priority);
         if (waiting === undefined) break;
-        this.#spend(waiting.owner, waiting.bytes, waiting.start);
+        const { owner, bytes, start, sinceMs } = waiting;
+        // A slice has both a time and a size, which gives time a price in bytes.
+        const timeBytes = (this.#spend(owner, bytes, start, sinceMs) * sliceBytes) / sliceMs;
+        this.#queues.debit(priority, owner, timeBytes);
+        owedBytes -= Math.max(bytes, timeBytes, requestCost);
       }
     }
     if (this.#queues.hasWork) this.#schedule();

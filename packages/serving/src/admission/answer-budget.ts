@@ -1,6 +1,12 @@
-import { type AnswerMemory, type FlowOwner, largeAnswerBytes } from "@meridian/transport";
+import {
+  type AnswerMemory,
+  type Charge,
+  type FlowOwner,
+  largeAnswerBytes,
+  type Ledger,
+} from "@meridian/transport";
 import type { Clock } from "../clock.ts";
-import { invariant } from "../invariant.ts";
+import { payerOf } from "./payer.ts";
 import { type QueueCounts, WorkQueues } from "./work-queues.ts";
 
 /** An answer that has waited this long for memory is refused. */
@@ -8,6 +14,8 @@ const waitMaxMs = 10_000;
 /** While others wait, a client has this long to read its answer, plus the time at 8 Mbit/s. */
 const readMs = 5_000;
 const readBytesPerMs = 1_000;
+/** A store that has been granted nothing for this long takes memory from larger ones. */
+const starvedMs = 2_000;
 const sweepMs = 500;
 /** The heap that one answer may take, in budgets. */
 const answerBudgetsMax = 4;
@@ -24,6 +32,7 @@ interface Turns {
 interface Claim {
   readonly owner: FlowOwner;
   readonly cut: () => void;
+  readonly charge: Charge;
   bytes: number;
   changedAtMs: number;
   /** Whether the memory was granted for an answer that is not complete yet. */
@@ -32,6 +41,7 @@ interface Claim {
 }
 
 interface Wait {
+  readonly bytes: number;
   readonly sinceMs: number;
   readonly cancel: () => void;
   readonly onTurn: (isGranted: boolean) => void;
@@ -40,7 +50,7 @@ interface Wait {
 /**
  * Counts the large answers that a node is building, or that its clients have not read yet.
  *
- * An answer that fits the budget never waits. One answer at a time may overdraw it, and grows
+ * An answer that the ledger admits never waits. One answer at a time may overdraw, and grows
  * without waiting. So an answer larger than the budget gets its turn, and answers that each hold a
  * part of the budget and need more cannot block each other.
  */
@@ -53,13 +63,20 @@ export class AnswerBudget {
   readonly #waits = new Map<Claim, Wait>();
   readonly #holders = new Set<Claim>();
   #overdrawn: Claim | undefined;
-  #bytes = 0;
-  /** When the queue last moved. */
-  #grantedAtMs = -Infinity;
+  readonly #ledger: Ledger;
+  /** When the queue last moved for each store. */
+  readonly #grantedAtMs = new Map<string | undefined, number>();
   #isScheduled = false;
   #isSweeping = false;
 
-  constructor(clock: Pick<Clock, "nowMs" | "after" | "defer">, budgetBytes: number, turns: Turns) {
+  constructor(
+    clock: Pick<Clock, "nowMs" | "after" | "defer">,
+    ledger: Ledger,
+    budgetBytes: number,
+    turns: Turns,
+  ) {
+    ledger.provide("answers", () => budgetBytes + (this.#overdrawn?.charge.size ?? 0));
+    this.#ledger = ledger;
     this.#turns = turns;
     this.#clock = clock;
     this.#budgetBytes = budgetBytes;
@@ -68,7 +85,7 @@ export class AnswerBudget {
 
   /** Total size of the answers that count. */
   get bytes(): number {
-    return this.#bytes;
+    return this.#ledger.sizeOf("answers");
   }
 
   /** The metrics of the queue. */
@@ -78,7 +95,20 @@ export class AnswerBudget {
 
   /** See `Flow.answer`. */
   open(owner: FlowOwner, cut: () => void): AnswerMemory {
-    const claim = { owner, cut, bytes: 0, changedAtMs: 0, isBuilding: false, isReleased: false };
+    const charge = this.#ledger.hold(
+      () => payerOf(owner),
+      "answers",
+      () => this.#cut(claim),
+    );
+    const claim: Claim = {
+      owner,
+      cut,
+      charge,
+      bytes: 0,
+      changedAtMs: 0,
+      isBuilding: false,
+      isReleased: false,
+    };
     return {
       heapBytesMax: answerBudgetsMax * this.#budgetBytes,
       bytes: () => claim.bytes,
@@ -94,44 +124,50 @@ export class AnswerBudget {
     if (bytes < largeAnswerBytes || bytes <= claim.bytes || claim.isReleased) return true;
     const isOverdrawn = this.#overdrawn === claim;
     const mayOverdraw = this.#waits.size === 0 && (isOverdrawn || this.#overdrawn === undefined);
-    if (mayOverdraw || (isOverdrawn ? claim.isBuilding : this.#fits(bytes - claim.bytes))) {
+    if (mayOverdraw || (isOverdrawn ? claim.isBuilding : claim.charge.fits(bytes - claim.bytes))) {
       this.#set(claim, bytes, true);
       return true;
     }
     if (onTurn === undefined) return false;
-    const cancel = this.#queues.add("memory", claim.owner, bytes, () => {
-      this.#waits.delete(claim);
-      this.#set(claim, bytes, true);
-      this.#grantedAtMs = claim.changedAtMs;
-      onTurn(true);
-    });
-    this.#waits.set(claim, { sinceMs: this.#clock.nowMs(), cancel, onTurn });
+    const start = (): void => this.#start(claim, wait);
+    const cancel = this.#queues.add("memory", claim.owner, bytes, start);
+    const wait = { bytes, sinceMs: this.#clock.nowMs(), cancel, onTurn };
+    this.#waits.set(claim, wait);
     this.#grantLater();
     this.#sweepLater();
     return false;
   }
 
-  #fits(moreBytes: number): boolean {
-    return this.#bytes - (this.#overdrawn?.bytes ?? 0) + moreBytes <= this.#budgetBytes;
+  #start(claim: Claim, { bytes, cancel, onTurn }: Wait): void {
+    cancel();
+    this.#waits.delete(claim);
+    this.#set(claim, bytes, true);
+    this.#grantedAtMs.set(claim.owner.store, claim.changedAtMs);
+    onTurn(true);
   }
 
   #set(claim: Claim, given: number, isBuilding: boolean): void {
     const bytes = given < largeAnswerBytes || claim.isReleased ? 0 : given;
     if (bytes === 0 && claim.bytes === 0) return;
-    this.#bytes += bytes - claim.bytes;
+    claim.charge.overdraw(bytes);
     Object.assign(claim, { bytes, isBuilding, changedAtMs: this.#clock.nowMs() });
     if (bytes > 0) this.#holders.add(claim);
     else this.#holders.delete(claim);
-    invariant(this.#holders.size > 0 || this.#bytes === 0, "only answers hold memory");
-    if (this.#bytes <= this.#budgetBytes || this.#overdrawn?.bytes === 0)
-      this.#overdrawn = undefined;
-    else if (bytes > 0) this.#overdrawn ??= claim;
+    const overdrawn = this.#overdrawn ?? claim;
+    this.#overdrawn = undefined;
+    if (overdrawn.bytes > 0 && !overdrawn.charge.fits(0)) this.#overdrawn = overdrawn;
     this.#grantLater();
+  }
+
+  #cut(claim: Claim): void {
+    claim.cut();
+    this.#release(claim);
   }
 
   #release(claim: Claim): void {
     claim.isReleased = true;
     this.#set(claim, 0, false);
+    claim.charge.release();
     this.#refuse(claim);
   }
 
@@ -157,8 +193,11 @@ export class AnswerBudget {
 
   #grant(): void {
     this.#isScheduled = false;
-    const { bytes = 0 } = this.#queues.peek("memory") ?? {};
-    if (this.#overdrawn === undefined || this.#fits(bytes)) this.#queues.take("memory")?.start();
+    if (this.#overdrawn === undefined) return this.#queues.take("memory")?.start();
+    // The next in the queue may be beyond its share, and must not hold up those that are not.
+    for (const [claim, wait] of this.#waits) {
+      if (claim.charge.fits(wait.bytes - claim.bytes)) return this.#start(claim, wait);
+    }
   }
 
   #sweepLater(): void {
@@ -174,17 +213,41 @@ export class AnswerBudget {
   /** A client is not cut while the queue moves, nor for time that it has waited for this node. */
   #sweep(nowMs: number): void {
     const delayed = new Set(this.#turns.delayed());
-    const isMoving = nowMs - this.#grantedAtMs < readMs;
+    const isMoving = nowMs - Math.max(...this.#grantedAtMs.values()) < readMs;
     for (const claim of this.#holders) {
       if (delayed.has(claim.owner)) claim.changedAtMs = nowMs;
       const isLate = nowMs - claim.changedAtMs > readMs + claim.bytes / readBytesPerMs;
       if (isMoving || !isLate || (claim.isBuilding && this.#waits.has(claim))) continue;
-      claim.cut();
-      this.#release(claim);
+      claim.charge.countRefusal();
+      this.#cut(claim);
     }
+    this.#feedStarved(nowMs);
     for (const [claim, { sinceMs }] of this.#waits) {
       if (nowMs - sinceMs < waitMaxMs) return;
+      claim.charge.countRefusal();
       this.#refuse(claim);
     }
+  }
+
+  /** Most answers are gone in a moment, so a larger store yields only to one that has waited. */
+  #feedStarved(nowMs: number): void {
+    const grantedAtMs = new Map(this.#grantedAtMs);
+    for (const [claim, wait] of this.#waits) {
+      const { store } = claim.owner;
+      if (nowMs - Math.max(wait.sinceMs, grantedAtMs.get(store) ?? 0) < starvedMs) continue;
+      if (claim.charge.hasRoom(wait.bytes - claim.bytes) || this.#takeOverdraft(claim, nowMs))
+        this.#start(claim, wait);
+    }
+  }
+
+  /** Cuts another store's unread answer beyond the budget, for a store that has none unread. */
+  #takeOverdraft({ owner: { store } }: Claim, nowMs: number): boolean {
+    const other = this.#overdrawn;
+    if (other === undefined || other.isBuilding || other.owner.store === store) return false;
+    if (nowMs - other.changedAtMs < starvedMs) return false;
+    for (const it of this.#holders) if (it.owner.store === store && !it.isBuilding) return false;
+    other.charge.countRefusal();
+    this.#cut(other);
+    return true;
   }
 }

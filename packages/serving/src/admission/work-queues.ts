@@ -1,8 +1,8 @@
 import type { FlowOwner } from "@meridian/transport";
-import { callerName } from "../callers/caller-accounts.ts";
 import type { Clock } from "../clock.ts";
 import { invariant } from "../invariant.ts";
 import { FairQueue, type Place } from "./fair-queue.ts";
+import { payerOf } from "./payer.ts";
 
 /** The priorities of work that needs a turn of the event loop, most urgent first. */
 export const priorities = ["peer", "heartbeat", "request"] as const;
@@ -30,7 +30,7 @@ export interface QueueCounts {
   readonly delayedSeconds: number;
 }
 
-/** Items that wait under names: a store's, if they have one, and then their caller's. */
+/** Items that wait under names: their store's, and then their caller's. */
 interface Named {
   add(names: readonly string[], waiting: Waiting): () => boolean;
   peek(): Waiting | undefined;
@@ -67,7 +67,7 @@ interface CallerQueue {
 }
 
 /**
- * Queues fairly across stores and callers, then across each store's callers, and then across each
+ * Queues fairly across stores, then across each store's callers, and then across each
  * caller's flows. More connections do not increase a caller's share, nor more callers a store's.
  */
 class CallersQueue implements Named {
@@ -111,6 +111,15 @@ class CallersQueue implements Named {
     this.size -= 1;
     this.#update(caller);
     return waiting;
+  }
+
+  /** Delays the next turn of a caller whose last item cost more than it was queued with. */
+  debit(name: string, bytes: number): void {
+    const caller = this.#callers.size > 1 ? this.#callers.get(name) : undefined;
+    const before = caller?.place;
+    if (caller === undefined || before === undefined) return;
+    caller.place = this.#turns.add(caller, bytes, caller);
+    this.#turns.cancel(before);
   }
 
   /**
@@ -162,8 +171,8 @@ export class WorkQueues {
   add(name: QueueName, owner: FlowOwner, bytes: number, start: () => void): () => void {
     let flow = this.#flows.get(owner);
     if (flow === undefined) {
-      const caller = callerName(owner.identities, owner.address);
-      flow = { names: owner.store === undefined ? [caller] : [owner.store, caller], items: 0 };
+      const { store, caller } = payerOf(owner);
+      flow = { names: [store, caller], items: 0 };
       this.#flows.set(owner, flow);
     }
     flow.items += 1;
@@ -188,6 +197,11 @@ export class WorkQueues {
     queue.delayedMs += this.#clock.nowMs() - waiting.sinceMs;
     this.#leave(waiting);
     return waiting;
+  }
+
+  /** Charges a store for an item that has run, so that slow items earn it no more time. */
+  debit(name: QueueName, { store = "" }: FlowOwner, bytes: number): void {
+    if (bytes > 0) this.#queues[name].debit(store, bytes);
   }
 
   /** The metrics of all queues. */

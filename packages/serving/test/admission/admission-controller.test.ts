@@ -258,3 +258,64 @@ test("a store with many callers gets no more turns than one with a single caller
   await time.run(1_000);
   expect(order().lastIndexOf("q")).toBeLessThan(25);
 });
+
+const ofStore = ({ controller }: ReturnType<typeof node>, store: string): Flow =>
+  controller.flow({ address: "host:1", identities: [], store });
+
+test("a store with slow requests gets no more time than one with quick ones", async () => {
+  const own = node();
+  const [slow, quick] = [ofStore(own, "/slow"), ofStore(own, "/quick")];
+  times(50, () => slow.run(1_000, () => (own.done.push("s"), own.time.jump(20))));
+  times(100, () => own.work(quick, "q"));
+  await own.time.run(2_000);
+  expect(countOf("s", own.order().replace(/s+$/, ""))).toBeLessThan(8);
+});
+
+test("a flood that is only queued is named, and no longer once it has ended", async () => {
+  const own = node();
+  const [loud, quiet] = [ofStore(own, "/loud"), ofStore(own, "/quiet")];
+  const named = () => own.controller.uses().filter((it) => it.isAtLimit);
+  times(2_500, () => own.work(loud, "l"));
+  times(500, () => own.work(quiet, "q"));
+  await own.time.run(3_100);
+  expect(named()).toMatchObject([{ store: "/loud", resource: "time", caller: "ip:host" }]);
+  await own.time.run(5_000);
+  expect(named()).toEqual([]);
+});
+
+function login(own: ReturnType<typeof node>, store: string, timeoutMs = 60_000) {
+  const gone = new AbortController();
+  own.time.after(timeoutMs, () => gone.abort());
+  return ofStore(own, store).hash(gone.signal, async () => {
+    own.done.push(store);
+    await new Promise<void>((resolve) => void own.time.after(50, resolve));
+    return !gone.signal.aborted;
+  });
+}
+
+test("hashes run one at a time, by turns, and not for a caller that has left", async () => {
+  const own = node();
+  const logins = [...times(900, () => login(own, "a", 220)), login(own, "b")];
+  await own.time.run(5_000);
+  expect(own.order()).toBe("aabaa");
+  expect((await Promise.all(logins)).filter((it) => it === undefined)).toHaveLength(896);
+  expect(own.controller.ledger.sizeOf("logins")).toBe(0);
+});
+
+test("more logins than a node can hash still get in at its full rate", async () => {
+  const own = node();
+  let admitted = 0;
+  const arrive = () => void login(own, "a", 5_000).then((it) => (admitted += Number(it === true)));
+  times(2_000, (at) => own.time.after(10 * at, arrive));
+  await own.time.run(20_000);
+  expect(admitted).toBeGreaterThan(390);
+});
+
+test("a login is refused after a long wait", async () => {
+  const own = node();
+  const logins = times(300, () => login(own, "a"));
+  await own.time.run(10_100);
+  const refused = (await Promise.all(logins)).filter((it) => it === undefined).length;
+  expect(refused).toBeGreaterThan(90);
+  expect(own.controller.uses()).toMatchObject([{ resource: "logins", isAtLimit: true }]);
+});

@@ -1,4 +1,4 @@
-import type { FlowOwner } from "@meridian/transport";
+import { type FlowOwner, Ledger } from "@meridian/transport";
 import { expect, test } from "vitest";
 import { AnswerBudget } from "../../src/admission/answer-budget.ts";
 import { randomOf, VirtualClock } from "../harness/index.ts";
@@ -11,13 +11,13 @@ function node() {
   const after = time.after.bind(time);
   const clock = { nowMs: () => time.nowMs(), after, defer: (run: () => void) => after(0, run) };
   const delayed: FlowOwner[] = [];
-  const budget = new AnswerBudget(clock, 10 * megabyte, {
+  const budget = new AnswerBudget(clock, new Ledger(clock), 10 * megabyte, {
     run: (_, work) => work(),
     delayed: () => delayed,
   });
   const heard: string[] = [];
-  const ask = (name: string, megabytes: number) => {
-    const owner = { address: `${name}:1`, identities: [] };
+  const ask = (name: string, megabytes: number, store?: string) => {
+    const owner = { address: `${name}:1`, identities: [], store };
     const memory = budget.open(owner, () => heard.push(`${name}!`));
     const again = (total: number): boolean =>
       memory.ask(total * megabyte, (isGranted) => heard.push(name + (isGranted ? "+" : "-")));
@@ -28,7 +28,7 @@ function node() {
 
 test("one answer may exceed the budget, and those that fit pass the next", async () => {
   const { time, heard, ask } = node();
-  const asked = [ask("a", 30), ask("b", 30), ask("c", 10), ask("d", 1), ask("e", 0.01)];
+  const asked = [ask("a", 30), ask("b", 30), ask("c", 7), ask("d", 1), ask("e", 0.01)];
   expect(asked.map(({ isGranted }) => isGranted)).toEqual([true, false, true, false, true]);
   asked[2]?.release();
   await time.run(10);
@@ -94,4 +94,20 @@ test.each([1, 2, 3])("answers that grow all end, within the bound (seed %i)", as
   await time.run(4_000);
   expect([ended, budget.bytes]).toEqual([200, 0]);
   expect(peakBytes).toBeLessThanOrEqual((10 + 16) * megabyte);
+});
+
+test.each([
+  [0.5, 0],
+  [3, 2_600],
+  [30, 2_600],
+])("beside a store that reads nothing, %d MB are granted within %i ms", async (size, waitMs) => {
+  const { time, heard, ask } = node();
+  for (let at = 0; at < 100; at += 1) {
+    const answer = ask("a", 1, "/a");
+    if (answer.isGranted) answer.hold(megabyte);
+  }
+  const { isGranted } = ask("b", size, "/b");
+  await time.run(waitMs);
+  expect(isGranted || heard.includes("b+")).toBe(true);
+  expect(heard.includes("a!")).toBe(waitMs > 0);
 });

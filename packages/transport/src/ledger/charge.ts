@@ -39,7 +39,7 @@ export class Charge implements Holding, Revocable {
   take(size: number, count: number = 1): boolean {
     const hasRoom = this.hasRoom(size, count);
     if (hasRoom) this.#change(size, count);
-    else if (this.#state === "open") this.#countRefusal();
+    else if (this.#state === "open") this.countRefusal();
     return hasRoom;
   }
 
@@ -52,10 +52,20 @@ export class Charge implements Holding, Revocable {
     return !this.#isCapped(0, count) && this.#pool.makeRoom(this.#own(), size);
   }
 
+  /** Whether `more` fits without revoking anything. */
+  fits(more: number): boolean {
+    return !this.#isCapped(this.size, 0) && this.#pool.fits(this.#own(), more);
+  }
+
+  /** Like `set`, but revokes nothing. */
+  overdraw(size: number): void {
+    if (this.#state === "open") this.#change(size - this.size, Number(size > 0) - this.#count);
+  }
+
   set(size: number): void {
     const more = size - this.size;
     if (more === 0 || this.#state !== "open") return;
-    this.#change(more, Number(size > 0) - this.#count);
+    this.overdraw(size);
     if (more < 0) return;
     const account = this.#own();
     while (this.size > 0 && (this.#isCapped(size, 0) || !this.#pool.makeRoom(account, 0))) {
@@ -69,7 +79,7 @@ export class Charge implements Holding, Revocable {
   }
 
   revoke(): void {
-    this.#countRefusal();
+    this.countRefusal();
     this.release();
     this.#state = "revoked";
     this.#host.defer(() => {
@@ -125,7 +135,8 @@ export class Charge implements Holding, Revocable {
     else if (this.size === size) account.revocable.add(this);
   }
 
-  #countRefusal(): void {
+  /** Records a refusal that the holder has decided itself. */
+  countRefusal(): void {
     const tally = this.#tally();
     tally.refused += 1;
     tally.refusedAtMs = this.#host.nowMs();

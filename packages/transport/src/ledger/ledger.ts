@@ -1,13 +1,6 @@
 import { Charge, countMaxOf, type LedgerHost } from "./charge.ts";
 import { largest, Pool, type StoreAccount } from "./pool.ts";
-import {
-  type Holding,
-  type Payer,
-  type PoolName,
-  poolOf,
-  type Resource,
-  type ResourceUse,
-} from "./resources.ts";
+import { type Payer, type PoolName, poolOf, type Resource, type ResourceUse } from "./resources.ts";
 
 /** A store counts as being at its limit for this long after a refusal, so that no alarm flaps. */
 const refusedMs = 3_000;
@@ -34,7 +27,7 @@ export class Ledger {
   }
 
   /** See `Flow.hold`. `payer` is not called before the first charge. */
-  hold(payer: () => Payer, resource: Resource, onRevoked?: () => void): Holding {
+  hold(payer: () => Payer, resource: Resource, onRevoked?: () => void): Charge {
     return new Charge(this.#named(poolOf[resource]), payer, resource, onRevoked);
   }
 

@@ -17,12 +17,14 @@ export const poolOf = {
   requests: "requests",
   /** Writes that wait for the log. */
   writes: "writes",
-  /** Password hashes and signature checks that wait for a thread. */
+  /** Password hashes that wait for a thread. */
   logins: "logins",
   /** Large answers, from before they are built until they are read. */
   answers: "answers",
   /** Small answers and events that the client has not read. */
   output: "output",
+  /** The event loop. It is not held: stores take turns. */
+  time: "time",
 } as const;
 
 /** See `poolOf`. */

@@ -2,10 +2,12 @@ import { randomBytes } from "node:crypto";
 import type { EtcdCall } from "../calls/meaning.ts";
 import { keyOf } from "../protocol/key-bytes.ts";
 import { EtcdError, refusal, StatusCode, unsupported } from "../protocol/status.ts";
+import { admitted } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import type { AccountBook, Accounts, Grant, User } from "./accounts.ts";
 import { type Guard, rootRole } from "./guard.ts";
-import { hashPassword, isPassword, unmatchableHash } from "./password.ts";
+import { KnownPasswords } from "./known-passwords.ts";
+import { hashPassword, unmatchableHash } from "./password.ts";
 import { makeToken } from "./tokens.ts";
 
 /** What etcd shows for the root role, whatever has been granted to it. */
@@ -41,6 +43,7 @@ export class AuthService {
   readonly #book: AccountBook;
   readonly #guard: Guard;
   readonly #wallMs: () => number;
+  readonly #passwords = new KnownPasswords();
 
   constructor(store: Store, book: AccountBook, guard: Guard, wallMs: () => number) {
     this.#store = store;
@@ -76,7 +79,9 @@ export class AuthService {
         const message = "auth: authentication failed, password was given for no password user";
         throw new EtcdError(StatusCode.UNKNOWN, message, { meridianCode: "UNAUTHENTICATED" });
       }
-      if (!(await isPassword(password, hashed ?? ""))) throw refusal("authFailed");
+      // A known password waits too, or guesses could be tried without their hashes.
+      const check = () => this.#passwords.matches(password, hashed ?? "", this.#wallMs());
+      if (!(await inTurn(call, check))) throw refusal("authFailed");
       return { token: makeToken(name, this.#wallMs(), accounts) };
     });
   }
@@ -85,7 +90,8 @@ export class AuthService {
     const { name, password, options } = request;
     if (name === "") throw refusal("userEmpty");
     refuseHash(request);
-    const hashed = options?.no_password === true ? "" : await hashPassword(password);
+    const hashed =
+      options?.no_password === true ? "" : await inTurn(call, () => hashPassword(password));
     return this.#change(call, ({ users }) => {
       if (name in users) throw refusal("userExists");
       return { users: { ...users, [name]: { password: hashed, roles: [] } } };
@@ -112,7 +118,8 @@ export class AuthService {
   async changePassword(request: WithPassword, call: EtcdCall): Promise<object> {
     const { name, password } = request;
     refuseHash(request);
-    const hashed = password === "" ? unmatchableHash() : await hashPassword(password);
+    const hashed =
+      password === "" ? unmatchableHash() : await inTurn(call, () => hashPassword(password));
     return this.#changeUser(call, name, (user) =>
       user.password === "" ? user : { ...user, password: hashed },
     );
@@ -225,6 +232,14 @@ export class AuthService {
     this.#guard.confirm(call.request);
     return { header: this.#store.header(), ...(await read(this.#book.present)) };
   }
+}
+
+/** Runs a password hash in its store's turn, unless the caller has left by then. */
+async function inTurn<T>({ request: { caller } }: EtcdCall, hash: () => Promise<T>): Promise<T> {
+  const result = await caller.flow.hash(caller.signal, hash);
+  if (result === undefined) throw refusal("tooManyRequests");
+  // Thousands of known passwords pass at once, and their tokens take time.
+  return await admitted(caller, 0, () => result);
 }
 
 /** Whether authentication is on, or another member may have enabled it. That needs root. */

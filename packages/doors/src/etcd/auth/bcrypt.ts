@@ -43,11 +43,15 @@ export class BcryptThread {
       return isMatch === true;
     } finally {
       this.#waiting -= 1;
-      if (this.#waiting === 0 || isMatch === undefined) {
-        void this.#worker?.terminate();
-        this.#worker = undefined;
-      }
+      if (isMatch === undefined) this.#stop();
+      // The node's next login comes only once this one has ended.
+      else setImmediate(() => this.#waiting === 0 && this.#stop());
     }
+  }
+
+  #stop(): void {
+    void this.#worker?.terminate();
+    this.#worker = undefined;
   }
 }
 
