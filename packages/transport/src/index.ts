@@ -35,7 +35,7 @@ export {
   isIdentityPart,
   parseIdentity,
 } from "./identity/identity.ts";
-export { type InputAccount, InputBudget, type UnfinishedMessage } from "./input-budget.ts";
+export { InputAccount, type UnfinishedMessage } from "./input-account.ts";
 export { SERVER_LIMITS, type ServerLimits } from "./limits.ts";
 export { ListenError } from "./listen-error.ts";
 export { saysNeverSent } from "./never-sent.ts";

@@ -21,14 +21,6 @@ export interface ServerLimits {
   readonly connectionMemoryMiB: number;
   /** Maximum total size of the metadata of one call. */
   readonly metadataBytesMax: number;
-  /**
-   * Maximum bytes of incomplete messages from clients on one connection. The default is what flow
-   * control lets a client send: a narrow window on each of 128 streams, the window of the
-   * connection, and the message that is being read.
-   */
-  readonly unfinishedConnectionBytesMax: number;
-  /** Maximum bytes of incomplete messages from clients on all connections together. */
-  readonly unfinishedBytesMax: number;
   /** Time allowed for the next part of a client's incomplete message to arrive. */
   readonly unfinishedMs: number;
   /** Idle time after which a ping is sent on a connection. */
@@ -49,8 +41,6 @@ export const SERVER_LIMITS: ServerLimits = {
   handshakeMs: 10_000,
   connectionMemoryMiB: 64,
   metadataBytesMax: 16 << 10,
-  unfinishedConnectionBytesMax: 16 << 20,
-  unfinishedBytesMax: 24 << 20,
   unfinishedMs: 30_000,
   keepaliveMs: 10_000,
   keepaliveTimeoutMs: 5_000,

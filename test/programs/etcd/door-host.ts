@@ -17,7 +17,6 @@ import { identifierOf, nodeOf } from "@meridian/doors/harness";
 import { RegionalMember } from "@meridian/region";
 import { GroupMember } from "@meridian/replica";
 import { type Group, type GroupOptions, Scene } from "@meridian/replica/harness";
-import { InputBudget } from "@meridian/transport";
 
 const isFar = process.argv.includes("--far");
 
@@ -139,7 +138,7 @@ class DoorCluster {
 /** A global voter that serves the calls of doors. */
 const owner: GroupOptions["make"] = (options) => {
   const member = new GroupMember(options);
-  const parts = { input: new InputBudget(), random: Math.random, clock: member.clock };
+  const parts = { random: Math.random, clock: member.clock };
   const host = new RelayHost({ ...nodeOf(member), ...parts });
   return {
     member,

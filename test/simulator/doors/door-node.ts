@@ -19,7 +19,7 @@ import type { GroupMember, GroupMemberOptions } from "@meridian/replica";
 import type { Part, Scene } from "@meridian/replica/harness";
 import { platformOf, withDetours, withRouting } from "@meridian/server/harness";
 import { type OpenFollow, silentLog } from "@meridian/serving";
-import { type Channel, InputBudget, type Services } from "@meridian/transport";
+import { type Channel, type Services } from "@meridian/transport";
 
 /** The sites of the global tier, by rank. */
 export const sites = ["primary", "secondary", "third"];
@@ -33,7 +33,6 @@ export class DoorNode implements Part {
   readonly #tier: Part;
   readonly #services: Services;
   readonly #channels = new Map<string, Channel>();
-  readonly #input = new InputBudget();
   readonly #onLine: (address: string) => void;
 
   /** `onLine` is called with each address to which the node forwards for a client. */
@@ -105,7 +104,6 @@ export class DoorNode implements Part {
       status: () => Promise.reject(new Error("no client sends a four-letter command")),
       runtime: { clock: member.clock, random },
       secretBytes: (length) => Uint8Array.from({ length }, () => random() * 256),
-      input: this.#input,
       admission: member.sessions.pipeline.admission,
       log,
     });
@@ -113,7 +111,7 @@ export class DoorNode implements Part {
 
   get #etcdNode() {
     const [{ member }, { random }] = [this, this.#scene];
-    return { ...nodeOf(member), input: this.#input, clock: member.clock, random };
+    return { ...nodeOf(member), clock: member.clock, random };
   }
 
   readonly #lineTo = (address: string) => {

@@ -1,4 +1,4 @@
-import { InputBudget, type PortSecurity } from "@meridian/transport";
+import type { PortSecurity } from "@meridian/transport";
 import { formatAddress } from "@meridian/transport/address";
 import { admissionOf } from "../store-admission.ts";
 import type { LineShare } from "./forwarding/call-line.ts";
@@ -36,10 +36,6 @@ export interface EtcdDoorOptions extends Pick<EtcdNode, "node" | "pipeline" | "r
   readonly progressMs?: number | undefined;
   /** The door's TLS certificates. If omitted, the door serves plaintext. */
   readonly security?: PortSecurity | undefined;
-  /**
-   * The budget for incomplete requests, shared with other servers. Defaults to a per-door budget.
-   */
-  readonly input?: InputBudget | undefined;
   /** Opens the connections to the group that owns a strict root. */
   readonly lineTo: ForwardingOptions["lineTo"];
   /** Called with the reason when no member of that group takes the door's calls. */
@@ -77,9 +73,9 @@ export class EtcdDoor {
   #closed: Promise<void> | undefined;
 
   private constructor(options: EtcdDoorOptions) {
-    const { root, storeId, progressMs = defaultProgressMs, input = new InputBudget() } = options;
+    const { root, storeId, progressMs = defaultProgressMs } = options;
     this.#options = options;
-    this.#node = { ...options, input };
+    this.#node = options;
     this.#settings = { root, storeId, progressMs };
     this.#regional = new RegionalRevisions(options, options.onRelayFailure);
     this.#port = new Port(options.clock, (connection) => this.#adopt(connection));
@@ -219,7 +215,7 @@ export class EtcdDoor {
     } else if (old !== undefined) this.#linger(switching ? lingerMs : 0, end);
     if (!isKept) return void (this.#switching = undefined);
     const admission = admissionOf(pipeline.admission, root);
-    const bounds = { clock, input: this.#node.input, admission, isFar: true };
+    const bounds = { clock, admission, isFar: true };
     if (switching === undefined) this.#switching = new SwitchingService(way, bounds);
     else switching.switchTo(way);
   }

@@ -1,5 +1,4 @@
 import { type ClusterView, every, invariant, type Pipeline } from "@meridian/serving";
-import type { InputBudget } from "@meridian/transport";
 import { admissionOf } from "../store-admission.ts";
 import type { Runtime } from "../runtime.ts";
 import { LeaderStreams } from "./calls/leader-streams.ts";
@@ -19,8 +18,6 @@ import { WatchHub } from "./watch/watch-hub.ts";
 export interface EtcdNode extends Runtime {
   readonly node: ClusterView;
   readonly pipeline: Pipeline;
-  /** The budget for incomplete requests, shared with other servers. */
-  readonly input: InputBudget;
 }
 
 /** The settings of one door's services. */
@@ -73,7 +70,7 @@ export class EtcdService {
     { root, storeId, progressMs }: EtcdSettings,
     store: Store = new Store({ ...options, root, storeId }),
   ) {
-    const { node, pipeline, input, random, clock } = options;
+    const { node, pipeline, random, clock } = options;
     const [hub, members] = [new WatchHub(store), new Members(store)];
     const leaderStreams = new LeaderStreams(node);
     const askForLastWrite = lastWriteRequest(store);
@@ -115,7 +112,7 @@ export class EtcdService {
       onCall,
     });
     const pages = pagesOf(store, () => this.#connections);
-    this.#bounds = { clock, input, admission: admissionOf(pipeline.admission, root) };
+    this.#bounds = { clock, admission: admissionOf(pipeline.admission, root) };
     [this.handlers, this.pages] = [handlers, pages];
     this.#store = store;
     this.#hub = hub;

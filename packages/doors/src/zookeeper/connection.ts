@@ -4,8 +4,7 @@ import {
   type AdmissionControl,
   type Flow,
   type FlowOwner,
-  type InputAccount,
-  type InputBudget,
+  InputAccount,
   largeAnswerBytes,
   largeMessageBytes,
   ownerOfSocket,
@@ -48,8 +47,6 @@ export interface ConnectionOptions {
   readonly readers: ReadOnlySessions;
   readonly traffic: Traffic;
   readonly accounts: ZookeeperAccounts | undefined;
-  /** The budget for incomplete packets. */
-  readonly input: InputBudget;
   readonly admission: AdmissionControl;
   /** Maximum packet size; ZooKeeper calls it `jute.maxbuffer`. */
   readonly packetBytesMax: number;
@@ -101,7 +98,6 @@ export class ZookeeperConnection implements FlowOwner {
   readonly #account: InputAccount;
   readonly #unread = {
     bytes: 0,
-    atMs: 0,
     isHeld: false,
     refuse: ({ message }: Error): void => {
       this.end(message);
@@ -120,10 +116,10 @@ export class ZookeeperConnection implements FlowOwner {
     this.#clock = options.ways.clock;
     this.sinceMs = Math.floor(this.#clock.wallMs());
     this.#packets = new PacketReader(options.packetBytesMax);
-    this.#account = options.input.account();
     this.address = `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;
     this.identities = ownerOfSocket(socket)?.identities ?? [];
     this.#flow = options.admission.flow(this);
+    this.#account = new InputAccount(this.#flow);
     socket.setNoDelay(true);
     socket.setTimeout(greetingMaxMs, () => this.end("the handshake timed out"));
     socket.on("data", (chunk) => this.#receive(chunk));

@@ -1,11 +1,6 @@
 import type { Socket } from "node:net";
 import { inStep } from "@meridian/serving";
-import {
-  type AdmissionControl,
-  DoorPort,
-  InputBudget,
-  type PortSecurity,
-} from "@meridian/transport";
+import { type AdmissionControl, DoorPort, type PortSecurity } from "@meridian/transport";
 import { formatAddress } from "@meridian/transport/address";
 import { AbsentClusters } from "../node/absent-clusters.ts";
 import type { NodeAccess } from "../node/access.ts";
@@ -74,10 +69,6 @@ export interface ZookeeperDoorOptions {
   readonly runtime?: Runtime | undefined;
   /** Draws the passwords of sessions. Defaults to the machine's secure generator. */
   readonly secretBytes?: ((count: number) => Uint8Array) | undefined;
-  /**
-   * The budget for incomplete packets, shared with other servers. Defaults to a per-door budget.
-   */
-  readonly input?: InputBudget | undefined;
   readonly admission: AdmissionControl;
   /** The door's TLS certificates. If omitted, the door serves plaintext. */
   readonly security?: PortSecurity | undefined;
@@ -102,7 +93,6 @@ export class ZookeeperDoor {
   readonly #traffic = new Traffic();
   readonly #words: FourLetterWords;
   readonly #pages: AdminPages;
-  readonly #input: InputBudget;
   readonly #admission: AdmissionControl;
   readonly #connections = new Set<ZookeeperConnection>();
   #zones: unknown;
@@ -112,7 +102,6 @@ export class ZookeeperDoor {
   private constructor(options: ZookeeperDoorOptions) {
     this.#options = options;
     this.#accounts = { ...options.accounts };
-    this.#input = options.input ?? new InputBudget();
     this.#admission = admissionOf(options.admission, options.root);
     this.#paths = new RootedPaths(options.root);
     this.#system = new SystemNodes(
@@ -214,7 +203,6 @@ export class ZookeeperDoor {
       system: this.#system,
       readers: this.#readers,
       traffic: this.#traffic,
-      input: this.#input,
       admission: this.#admission,
       accounts: this.#accounts,
       packetBytesMax,

@@ -1,7 +1,7 @@
 import type { ZookeeperDoorOptions } from "@meridian/doors";
 import { type GroupMember, viewOf } from "@meridian/replica";
 import { mayInspect, type Pipeline } from "@meridian/serving";
-import type { InputBudget, PortSecurity, Services } from "@meridian/transport";
+import type { PortSecurity, Services } from "@meridian/transport";
 import type { Encodable, IDoorClient } from "@meridian/wire";
 import { noRole } from "@meridian/tree";
 
@@ -17,8 +17,6 @@ export interface DoorNode {
   readonly member: GroupMember;
   /** The node's certificates, which its doors also present, and a callback for rejected callers. */
   readonly security: Pick<PortSecurity, "tls" | "onRefusal">;
-  /** The budget for incomplete client requests, shared by all of the node's ports. */
-  readonly input: InputBudget;
   readonly lineTo: Channels["lineTo"];
   /** Returns the platform id, or "" if there is none. */
   readonly platformId: () => string;
@@ -80,13 +78,13 @@ export async function changeDoor(
 }
 
 async function openEtcd(
-  { member, pipeline, lineTo, security, input, log }: DoorNode,
+  { member, pipeline, lineTo, security, log }: DoorNode,
   { storeId, root, host, port, advertise, progressMs }: DoorPlan,
 ): Promise<OpenDoor["door"]> {
   // Load lazily to save memory: most nodes have no doors.
   const { EtcdDoor } = await import("@meridian/doors");
   const place = { host, port, root, advertise, progressMs, storeId };
-  const ways = { node: viewOf(member), pipeline, lineTo, security, input };
+  const ways = { node: viewOf(member), pipeline, lineTo, security };
   const onRelayFailure = (error: Error): void =>
     log.warn({ root, error: String(error) }, "no voter accepts the etcd door's connections");
   const world = { random: Math.random, clock: member.clock };
@@ -94,7 +92,7 @@ async function openEtcd(
 }
 
 async function openZookeeper(
-  { services, member, pipeline, lineTo, platformId, security, input, log }: DoorNode,
+  { services, member, pipeline, lineTo, platformId, security, log }: DoorNode,
   { store, storeId, root, host, port, accounts }: DoorPlan,
 ): Promise<OpenDoor["door"]> {
   const { mirrorTest, OwnNode, ZookeeperDoor } = await import("@meridian/doors");
@@ -115,7 +113,6 @@ async function openZookeeper(
       (store !== undefined ||
         !member.tree.stores.guard?.refuseBelow([...identities, noRole], root)),
     security,
-    input,
     runtime: { random: Math.random, clock: member.clock },
     admission: pipeline.admission,
     log,

@@ -3,8 +3,6 @@ import { type GroupMember, viewOf } from "@meridian/replica";
 import { type FrameHandler, type Services } from "@meridian/transport";
 import { type IRelayFrame, MeridianError } from "@meridian/wire";
 
-import type { DoorNode } from "./door-opener.ts";
-
 /** Serves the etcd doors that other nodes forward to a member of their store's home. */
 export class RelayedDoors {
   readonly #open: () => Promise<RelayHost>;
@@ -13,13 +11,12 @@ export class RelayedDoors {
   #host: RelayHost | undefined;
   #isClosed = false;
 
-  constructor(member: GroupMember, { input }: Pick<DoorNode, "input">) {
+  constructor(member: GroupMember) {
     this.#open = async () => {
       const { RelayHost } = await import("@meridian/doors");
       this.#host = new RelayHost({
         node: viewOf(member),
         pipeline: member.sessions.pipeline,
-        input,
         random: Math.random,
         clock: member.clock,
       });

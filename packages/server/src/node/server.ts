@@ -8,7 +8,7 @@ import {
   systemClock,
   withOperatorRules,
 } from "@meridian/serving";
-import { connectionAccount, InputBudget, machineNames, type Services } from "@meridian/transport";
+import { connectionAccount, machineNames, type Services } from "@meridian/transport";
 import { platformOf } from "@meridian/tree";
 
 import type { NodeConfig } from "../config/node-config.ts";
@@ -86,15 +86,15 @@ export async function startServer(
   const stopEvents = disposers.defer(() => events.stop());
 
   const [doors, hasData] = [new Doors(config), config.role !== "witness"];
-  const ports = { tls, onRefusal, input: new InputBudget() };
-  const relayed = member && new RelayedDoors(member, ports);
+  const relayed = member && new RelayedDoors(member);
   const withAlarms = watchProcess(config, tier, { ...dependencies, doors }, disposers);
   const parts = { ...context, doors, relayed, events, storage: data?.storage };
   const services = withAlarms(servicesOf(config, tier, parts, disposers));
   const grpc = await serveAtOwnAddress(config, log, {
     ...services,
     ...(relayed && hasData && { relay: relayed.accept }),
-    ...ports,
+    tls,
+    onRefusal,
     tokens,
     platformId,
     neighbours,
@@ -108,7 +108,7 @@ export async function startServer(
 
   disposers.defer(() => relayed?.close());
   disposers.defer(() => doors.close());
-  const ways = { security: { tls, onRefusal }, input: ports.input, lineTo: channels.lineTo, log };
+  const ways = { security: { tls, onRefusal }, lineTo: channels.lineTo, log };
   if (member && hasData) await doors.open({ ...ways, services, pipeline, member, platformId });
 
   let isRetired = false;

@@ -8,7 +8,6 @@ import {
   type Payer,
   requestCost,
   type ResourceUse,
-  SERVER_LIMITS,
   type Ticket,
 } from "@meridian/transport";
 import type { Clock } from "../clock.ts";
@@ -24,6 +23,8 @@ import { priorities, type QueueCounts, WorkQueues } from "./work-queues.ts";
 const tickMs = 100;
 /** After a longer wait, a slice grows by half of the excess, and by at most this much. */
 const starvedMs = 100;
+/** Flow control lets one honest connection have 16 MiB of unfinished messages. */
+const uploadBytesMin = 24 << 20;
 
 /** The metrics of an admission controller. */
 export interface AdmissionCounts {
@@ -71,7 +72,7 @@ export class AdmissionController implements AdmissionControl {
     this.ledger.provide("memory", () => limits.heldBytes);
     this.ledger.provide("requests", () => limits.bufferBytes);
     this.ledger.provide("output", () => limits.bufferBytes);
-    this.ledger.provide("uploads", () => SERVER_LIMITS.unfinishedBytesMax);
+    this.ledger.provide("uploads", () => Math.max(limits.bufferBytes / 4, uploadBytesMin));
     this.ledger.provide("logins", () => limits.bufferBytes);
     this.#logins = new LoginQueue(clock, this.ledger);
     this.#clock = clock;

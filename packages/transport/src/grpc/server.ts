@@ -13,7 +13,6 @@ import grpc, {
 } from "@grpc/grpc-js";
 import { parseAddress } from "../address.ts";
 import { admitAll } from "../flow.ts";
-import { InputBudget } from "../input-budget.ts";
 import { SERVER_LIMITS, type ServerLimits } from "../limits.ts";
 import { ListenError } from "../listen-error.ts";
 import type { Neighbours } from "../peers/neighbours.ts";
@@ -41,10 +40,6 @@ export interface ServeOptions extends Services {
   /** Address as host:port. Port 0 selects a free port. */
   readonly listen: string;
   readonly limits?: Partial<ServerLimits>;
-  /**
-   * The budget for incomplete messages, shared with other servers. Defaults to a per-server budget.
-   */
-  readonly input?: InputBudget | undefined;
   /**
    * The TLS certificates. Both sides must present one, and the identity in the caller's certificate
    * determines which methods it may call. If omitted, the server uses plaintext and any caller may
@@ -124,8 +119,7 @@ export async function serve(options: ServeOptions): Promise<Server> {
     },
   );
   admission.watch(server, limits);
-  const input = options.input ?? new InputBudget(limits);
-  const unfinished = new UnfinishedInput(input, streamKinds);
+  const unfinished = new UnfinishedInput(limits.unfinishedMs, streamKinds);
   const connections = new Connections(server, WINDOW_BYTES, (session) => {
     if (session.destroyed) return;
     admission.admit(session);

@@ -12,18 +12,23 @@ import {
   openChannel,
   serve,
 } from "../../src/index.ts";
+import { ledgered } from "../ledgered.ts";
 import { echo, Recorder } from "../networks.ts";
 
 const upTo = (length: number): number[] => Array.from({ length }, (_, at) => at);
 const valueOf = (at: number): Buffer => Buffer.alloc(1_000_000, at);
 
 /** A server whose node defers all work by one turn, and reads one large message at a time. */
-async function contended(handlers: Partial<CoordinationHandlers>, limits: object = {}) {
+async function contended(
+  handlers: Partial<CoordinationHandlers>,
+  limits: object = {},
+  base = admitAll,
+) {
   const asked = { runs: 0, tickets: 0 };
   let turn = Promise.resolve();
   const admission: AdmissionControl = {
     flow: (owner) => ({
-      ...admitAll.flow(owner),
+      ...base.flow(owner),
       run(_cost, work) {
         asked.runs += 1;
         setImmediate(work);
@@ -160,15 +165,15 @@ test("a client with a wide window may send large frames in many held sessions", 
 });
 
 test("bytes that arrive for a held call count against its connection", async () => {
-  const limits = { unfinishedConnectionBytesMax: 1_500_000 };
+  const base = ledgered({ uploads: 1_700_000 });
   let onStart: (value: unknown) => void = () => undefined;
-  const { channel } = await contended({ execute: () => new Promise(onStart) }, limits);
+  const { channel } = await contended({ execute: () => new Promise(onStart) }, {}, base);
   await new Promise((resolve) => {
     onStart = resolve;
     channel.execute({ set: { path: "/a", data: valueOf(1) } }).catch(resolve);
   });
   const held = channel.execute({ set: { path: "/a", data: Buffer.alloc(2_000_000) } });
-  await expect(held).rejects.toThrow("too many incomplete messages");
+  await expect(held).rejects.toThrow("share of this node for uploads");
 });
 
 test("only a node may have more than one wide window in flight", async () => {

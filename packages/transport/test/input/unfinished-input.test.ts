@@ -2,6 +2,7 @@ import http2 from "node:http2";
 import { CoordinationService, type IServerFrame } from "@meridian/wire";
 import { afterEach, expect, test } from "vitest";
 import { openChannel, type ServerLimits, serve } from "../../src/index.ts";
+import { ledgered } from "../ledgered.ts";
 import { Recorder, echo } from "../networks.ts";
 
 const closing: (() => unknown)[] = [];
@@ -11,9 +12,10 @@ afterEach(async () => {
 
 const mebibyte = 1 << 20;
 
-async function start(limits: Partial<ServerLimits>): Promise<string> {
+async function start(limits: Partial<ServerLimits>, uploads = Infinity): Promise<string> {
   const all = { graceMs: 20, ...limits };
-  const server = await serve({ listen: "127.0.0.1:0", coordination: echo, limits: all });
+  const coordination = { ...echo, admission: ledgered({ uploads }) };
+  const server = await serve({ listen: "127.0.0.1:0", coordination, limits: all });
   closing.push(() => server.close());
   return server.address;
 }
@@ -57,14 +59,14 @@ test.each([
   ["a stream of frames", CoordinationService.session.path],
   ["a single call", CoordinationService.execute.path],
 ])("incomplete messages of a connection are bounded: %s", async (_, path) => {
-  const address = await start({ unfinishedConnectionBytesMax: 3 * mebibyte });
+  const address = await start({}, 3 * mebibyte);
   const begin = beginner(address);
   const ends = [1, 1.1, 1.2].map((size) => begin(path, Math.floor(size * mebibyte)));
   expect(await Promise.race(ends)).toBe(overloaded);
 });
 
 test("a server cuts off the client with the most bytes, and serves the others", async () => {
-  const address = await start({ unfinishedBytesMax: 3 * mebibyte });
+  const address = await start({}, 3.5 * mebibyte);
   const [modest, greedy] = [beginner(address), beginner(address)];
   const { path } = CoordinationService.session;
   let isModestOver = false;

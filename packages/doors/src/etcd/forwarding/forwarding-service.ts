@@ -33,7 +33,7 @@ import { zoneRoots } from "../moved/foreign-zones.ts";
 
 /** Options for a door whose store belongs to a group. */
 export type ForwardingOptions = OwnerOptions &
-  Pick<EtcdNode, "pipeline" | "input"> & {
+  Pick<EtcdNode, "pipeline"> & {
     /** Lets the region's mirror serve what it can. */
     readonly mirror?: (share: LineShare) => MirrorMember;
   };
@@ -88,7 +88,7 @@ export class ForwardingService {
       return [path, path === "/version" ? own : this.#page(path, own)] as const;
     });
     const admission = admissionOf(options.pipeline.admission, options.root);
-    this.#bounds = { clock: options.clock, input: options.input, admission, isFar: true };
+    this.#bounds = { clock: options.clock, admission, isFar: true };
     [this.handlers, this.pages] = [{ unary, streams }, Object.fromEntries(pages)];
     void this.#lines.announce([]);
   }

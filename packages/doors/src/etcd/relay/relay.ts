@@ -33,13 +33,12 @@ export class Relay {
   readonly #closed = new AbortController();
 
   constructor(options: RelayOptions) {
-    const { input, pipeline } = options;
+    const { pipeline } = options;
     this.#options = options;
     setMaxListeners(0, this.#closed.signal);
     const reason = (isPatient = false): Error => errorOf(this.#failure?.reason, isPatient);
     this.#refusing = refusing(reason, {
       clock: options.clock,
-      input,
       admission: pipeline.admission,
     });
     void this.#announce([]);

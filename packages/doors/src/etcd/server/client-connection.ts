@@ -4,8 +4,7 @@ import {
   type AdmissionControl,
   type Flow,
   type FlowOwner,
-  type InputAccount,
-  type InputBudget,
+  InputAccount,
   OpenStreams,
   streamsAtFirst,
 } from "@meridian/transport";
@@ -14,8 +13,6 @@ import type { Client } from "./client.ts";
 /** The state that all ports of a node share. */
 export interface PortBounds {
   readonly clock: Clock;
-  /** The budget for incomplete requests. */
-  readonly input: InputBudget;
   readonly admission: AdmissionControl;
   /** Whether calls wait for a distant cluster, so that a client needs more of them at once. */
   readonly isFar?: boolean;
@@ -40,12 +37,12 @@ export class ClientConnection implements FlowOwner, Client {
   readonly streams: OpenStreams;
 
   constructor(session: Http2Session, client: Client, port: PortBounds) {
-    const { input, admission, isFar, clock } = port;
+    const { admission, isFar, clock } = port;
     this.address = client.address;
     this.certified = client.certified;
     this.identities = client.identities;
-    this.account = input.account();
     this.flow = admission.flow(this);
+    this.account = new InputAccount(this.flow);
     const mayGrow = (): boolean => this.account.bytes === 0;
     const far = { ...bounds, streamsMax: farStreamsMax, mayGrow, forwarded: () => Infinity };
     this.streams = new OpenStreams(session, isFar ? far : bounds, () => clock.nowMs());

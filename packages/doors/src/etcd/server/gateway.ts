@@ -5,6 +5,7 @@ import {
   type AdmissionControl,
   admitBody,
   type Flow,
+  InputAccount,
   largeMessageBytes,
 } from "@meridian/transport";
 import { type Int64, numberOf } from "../protocol/integers.ts";
@@ -146,9 +147,8 @@ export class Gateway {
     if (method === undefined) return send(response, 404, text, "404 page not found\n");
     if (request.method !== "POST") return send(response, 405, text, "Method Not Allowed\n");
     const stream = this.#handlers.streams.get(method.path);
-    const { input, admission } = this.#bounds;
-    const unread = new UnreadInput(request, input.account());
-    const caller = new HttpCaller(request, response, client, admission);
+    const caller = new HttpCaller(request, response, client, this.#bounds.admission);
+    const unread = new UnreadInput(request, new InputAccount(caller.flow));
     const exchange = { request, response, method, caller, unread };
     if (stream !== undefined) return stream(new HttpStream(exchange) as never);
     this.#answer(exchange).catch((error) => fail(response, error));

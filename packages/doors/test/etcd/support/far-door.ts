@@ -1,6 +1,6 @@
 import type { GroupMember } from "@meridian/replica";
 import { OtherClusters, systemClock } from "@meridian/serving";
-import { InputBudget, openChannel, serve } from "@meridian/transport";
+import { openChannel, serve } from "@meridian/transport";
 import type { EtcdDoorOptions } from "../../../src/etcd/door.ts";
 import type { LineShare } from "../../../src/etcd/forwarding/call-line.ts";
 import { ForwardingService } from "../../../src/etcd/forwarding/forwarding-service.ts";
@@ -25,7 +25,7 @@ interface FarOptions extends Pick<EtcdDoorOptions, "root" | "storeId" | "securit
 export async function openFarDoor(members: readonly GroupMember[], options: FarOptions) {
   const { root, progressMs = 600_000, Way = ForwardingService, certified, security } = options;
   const [{ mirror }, { tree }] = [options, members[0]!];
-  const parts = { input: new InputBudget(), clock: systemClock };
+  const parts = { clock: systemClock };
   // A member judges its host's deadlines, so both need the same clock.
   const hosts = members.map((member) => {
     return new RelayHost({ ...nodeOf(member), ...parts, clock: member.clock, random: Math.random });

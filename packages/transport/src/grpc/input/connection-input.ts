@@ -1,6 +1,6 @@
 import type { Http2Session, ServerHttp2Stream } from "node:http2";
 import { type Flow, largeMessageBytes } from "../../flow.ts";
-import type { InputAccount } from "../../input-budget.ts";
+import type { InputAccount } from "../../input-account.ts";
 import { keepListener, onArrival } from "../internals.ts";
 import { prefixBytes } from "../message-stream.ts";
 import { admitBody } from "./held-input.ts";

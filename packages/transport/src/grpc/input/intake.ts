@@ -1,6 +1,6 @@
 import type { ServerHttp2Stream } from "node:http2";
 import type { MeridianError } from "@meridian/wire";
-import type { UnfinishedMessage } from "../../input-budget.ts";
+import type { UnfinishedMessage } from "../../input-account.ts";
 import { refuseStream } from "../admission/refuse-stream.ts";
 import { prefixBytes } from "../message-stream.ts";
 import { isInputHeld } from "./held-input.ts";
@@ -11,7 +11,6 @@ export const pieceBytes = 200;
 /** The received part of a stream's current message. */
 export class Intake implements UnfinishedMessage {
   bytes = 0;
-  atMs = 0;
   isRefused = false;
   /** Memory used by the parts that have arrived. */
   receivedBytes = 0;

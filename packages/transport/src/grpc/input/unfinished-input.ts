@@ -1,6 +1,6 @@
 import type { Http2Session, IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import type { Flow } from "../../flow.ts";
-import type { InputBudget } from "../../input-budget.ts";
+import { InputAccount } from "../../input-account.ts";
 import { FAR_WINDOW_BYTES } from "../client-options.ts";
 import { keepListener } from "../internals.ts";
 import type { SignsOfLife } from "../signs-of-life.ts";
@@ -15,20 +15,20 @@ export interface StreamKinds {
   isPeers(path: string): boolean;
 }
 
-/** Counts the incomplete messages of gRPC clients against a budget. */
+/** Counts the incomplete messages of gRPC clients. */
 export class UnfinishedInput {
-  readonly #budget: InputBudget;
+  readonly #unfinishedMs: number;
   readonly #kinds: StreamKinds;
   readonly #senders = new Set<StreamWindow>();
 
-  constructor(budget: InputBudget, kinds: StreamKinds) {
-    this.#budget = budget;
+  constructor(unfinishedMs: number, kinds: StreamKinds) {
+    this.#unfinishedMs = unfinishedMs;
     this.#kinds = kinds;
   }
 
   /** Starts counting the bytes on a new connection. `signs` receives the length of each part. */
   watch(session: Http2Session, flow: Flow, signs: SignsOfLife): ConnectionInput {
-    const account = this.#budget.account();
+    const account = new InputAccount(flow, this.#unfinishedMs);
     const input = new ConnectionInput(session, account, flow, this.#senders);
     session.on("stream", (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
       const path = headers[":path"] ?? "";

@@ -1,0 +1,18 @@
+import { type AdmissionControl, admitAll, Ledger, type PoolName } from "../src/index.ts";
+
+/** Runs all work at once, and charges holdings to pools of these sizes. Each address is a caller. */
+export function ledgered(
+  capacities: Partial<Record<PoolName, number>>,
+): AdmissionControl & { readonly ledger: Ledger } {
+  const ledger = new Ledger({ nowMs: () => 0, defer: (callback) => void setImmediate(callback) });
+  for (const [name, size] of Object.entries(capacities))
+    ledger.provide(name as PoolName, () => size);
+  return {
+    ledger,
+    flow: (owner) => ({
+      ...admitAll.flow(owner),
+      hold: (resource, onRevoked) =>
+        ledger.hold(() => ({ store: "", caller: owner.address }), resource, onRevoked),
+    }),
+  };
+}
