@@ -108,6 +108,12 @@ export class AdmissionController implements AdmissionControl {
     return [...this.ledger.uses(), ...this.#time.uses(this.#clock.nowMs())];
   }
 
+  /** Drops the counters of a store that is gone. */
+  forget(root: string): void {
+    this.ledger.forget(root);
+    this.#time.busyMs.delete(root);
+  }
+
   /** The current metrics. */
   counts(): AdmissionCounts {
     const answers = this.#answers.counts().map((counts) => ({ ...counts, queue: "answers" }));

@@ -31,6 +31,11 @@ export class Ledger {
     return new Charge(this.#named(poolOf[resource]), payer, resource, onRevoked);
   }
 
+  /** Drops the counters of a store that is gone, in the pools of which it holds nothing. */
+  forget(root: string): void {
+    for (const { pool } of this.#pools.values()) pool.forget(root);
+  }
+
   /** A row for each resource that a store holds, or has ever been refused. */
   uses(): readonly ResourceUse[] {
     return [...this.#pools.values()].flatMap(({ pool }) => {

@@ -68,6 +68,15 @@ export class Pool {
     return account;
   }
 
+  /** Drops the account of a store, unless it holds something. */
+  forget(root: string): void {
+    const store = this.stores.get(root);
+    if (store === undefined || [...store.tallies.values()].some((it) => it.size + it.count > 0))
+      return;
+    forgetIdle(store);
+    this.stores.delete(root);
+  }
+
   /** Whether the rule lets a caller hold `more`. */
   fits({ size, store }: Account, more: number): boolean {
     const free = this.capacity() - this.size - more;
