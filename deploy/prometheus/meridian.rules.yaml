@@ -191,6 +191,13 @@ groups:
         annotations:
           summary: "{{ $labels.node }} cannot open or change the door of a store"
           description: "`meridian store ls` has the cause."
+      - alert: MeridianStoreLimited
+        expr: meridian_store_limited == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} limits the {{ $labels.resource }} of store {{ $labels.store }}"
+          description: "`meridian status` names the largest caller. Look for a leak or a flood there."
       - alert: MeridianUnprotected
         expr: meridian_unprotected == 1
         for: 5m

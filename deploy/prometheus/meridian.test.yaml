@@ -238,3 +238,17 @@ tests:
           - { labels: '{alertname="MeridianClusterDown",cluster="eu"}', value: 1 }
           - { labels: '{alertname="MeridianNoLeader",cluster="jobs"}', value: 1 }
           - { labels: '{alertname="MeridianReaderSlow",cluster="global"}', value: 1 }
+  - interval: 1m
+    input_series:
+      - series: 'meridian_store_limited{node="apac-1", store="payments", resource="watches"}'
+        values: 0 1x9
+      - series: 'meridian_store_limited{node="apac-1", store="kafka", resource="time"}'
+        values: 0x7 1 0
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: MeridianStoreLimited
+        exp_alerts:
+          - exp_labels: { node: apac-1, store: payments, resource: watches, severity: warning }
+            exp_annotations:
+              summary: apac-1 limits the watches of store payments
+              description: "`meridian status` names the largest caller. Look for a leak or a flood there."

@@ -1,6 +1,7 @@
 import { faultKinds } from "@meridian/admin";
 import { type Family, nodeFamilies, type NodeStatus, type ProcessFacts } from "@meridian/metrics";
 import { OperationMeter } from "@meridian/serving";
+import { poolOf, type Resource } from "@meridian/transport";
 import { ErrorCode } from "@meridian/wire";
 
 import { read } from "../tidy/repository.ts";
@@ -26,6 +27,12 @@ const facts: ProcessFacts = {
     isReady: true,
     problems: new Map(faultKinds.map((kind) => [kind, false])),
     staleMirrors: new Map([[open, false]]),
+  },
+  stores: {
+    uses: (Object.keys(poolOf) as Resource[]).map((resource) => {
+      return { store: open, resource, count: 0, share: 0, refused: 0, isAtLimit: false };
+    }),
+    busyMs: new Map([[open, 0]]),
   },
   admission: {
     inFlightBytes: 0,

@@ -8,6 +8,7 @@ import {
 import { errorCodeName, type Encodable, type IStatusResponse } from "@meridian/wire";
 import { transferPrices } from "./cost/transfer-prices.ts";
 import type { Family, Sample } from "./family.ts";
+import { type StoreFigures, storeFamilies } from "./store-families.ts";
 
 /** The status that a node reports. */
 export type NodeStatus = Encodable<IStatusResponse>;
@@ -32,6 +33,8 @@ export interface ProcessFacts {
   readonly events?: ReadonlyMap<string, number> | undefined;
   /** Metrics of the admission controller's queues. */
   readonly admission?: AdmissionCounts | undefined;
+  /** What the stores use of the node. */
+  readonly stores?: StoreFigures | undefined;
   /** The clients on all ports of the process. `clientsMax` is Infinity if it is unknown. */
   readonly connections?: Readonly<Record<"clients" | "clientsMax" | "refused", number>> | undefined;
   /** Number of log lines that the process has dropped. */
@@ -61,7 +64,7 @@ interface LinkBytes {
 const roles = ["leader", "candidate", "follower", "learner", "edge", "removed", "waiting"];
 const partitionStates = ["CONNECTED", "SUSPECT", "ISOLATED", "HEALING"];
 
-/** Returns all metrics of a node. Labels never contain paths or other client-supplied data. */
+/** Returns all metrics of a node. Labels never contain data that a client has supplied. */
 export function nodeFamilies(
   status: NodeStatus,
   meter: OperationMeter,
@@ -70,6 +73,7 @@ export function nodeFamilies(
   return [
     ...operationFamilies(meter),
     ...(facts.admission === undefined ? [] : admissionFamilies(facts.admission)),
+    ...storeFamilies(facts.stores),
     ...healthFamilies(facts.health),
     ...consensusFamilies(status, facts),
     {

@@ -15,6 +15,7 @@ export const alarmKinds = [
   "door-failing",
   "reader-slow",
   "site-slow",
+  "store-limited",
 ] as const;
 
 /** The name of an alarm condition. */
@@ -45,6 +46,7 @@ export function alarmOf(kind: AlarmKind, node: string, names: string = "its peer
     "files-damaged": `${node} is rewriting damaged files: do not restart it, and check its disk`,
     "dns-failing": `${node} cannot resolve ${names}: check its DNS servers and their records`,
     "door-failing": `${node} cannot open or change its door of ${names}: see \`meridian store ls\``,
+    "store-limited": `${node} limits ${names}`,
     "site-slow":
       `${node} avoids the lead, because it reaches a quorum in ${names}: ` +
       "check the links of its site for loss and delay",

@@ -67,6 +67,7 @@ export { mayHaveLeft } from "./reads/sealed-zone.ts";
 export { planRead } from "./reads/read-plan.ts";
 export type { Route, Routed, UnaryOperation } from "./calls/unary-calls.ts";
 export type { LoneWatch } from "./watches/standalone-watch.ts";
+export { type StoreUse, StoreUses } from "./stores/store-uses.ts";
 export { type Alarm, type AlarmKind, alarmKinds, alarmOf } from "./alarm.ts";
 export { noLeader, notAdmitted } from "./redirect.ts";
 export { admissionLimits } from "./admission/admission-limits.ts";

@@ -23,6 +23,7 @@ export { serve, type ServeOptions, type Server } from "./grpc/server.ts";
 export type { NameBook } from "./names/name-book.ts";
 export type { Charge, LedgerHost } from "./ledger/charge.ts";
 export { Ledger } from "./ledger/ledger.ts";
+export { poolOf } from "./ledger/resources.ts";
 export type { Holding, Payer, Resource, ResourceUse } from "./ledger/resources.ts";
 export type { ConnectionAccount } from "./ports/connection-account.ts";
 export { connectionAccount, guardPort, httpPortRules } from "./ports/guarded-port.ts";

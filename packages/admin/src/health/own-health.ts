@@ -36,7 +36,7 @@ export function ownHealth(status: IStatusResponse): OwnHealth {
   const isWarning = (alarm: string): boolean =>
     alarm === "dns-failing"
       ? standing.verdict !== "bad"
-      : alarm.endsWith("-low") || alarm === "reader-slow" || alarm === "door-failing";
+      : alarm.endsWith("-low") || ["reader-slow", "door-failing", "store-limited"].includes(alarm);
   const findings = [
     ...alarms.map(({ kind, text }) => (isWarning(kind) ? notice : fault)("alarm", node, text)),
     ...(standing.verdict === "bad" ? findingsOf(kind, node, standing) : []),

@@ -62,6 +62,11 @@ export class Doors {
     return this.#stores;
   }
 
+  /** The roots of the doors in the node's file. */
+  get roots(): readonly string[] {
+    return this.#configured.map(({ plan }) => plan.root);
+  }
+
   /** The clients of the etcd doors. */
   etcdClients(): readonly Encodable<IDoorClient>[] {
     return this.#all.flatMap(({ plan, door }) => (plan.system === "etcd" ? door.clients() : []));

@@ -10,7 +10,7 @@ import {
   type ProcessFacts,
 } from "@meridian/metrics";
 import type { GroupMember } from "@meridian/replica";
-import type { OperationMeter, Pipeline } from "@meridian/serving";
+import type { OperationMeter, Pipeline, StoreUses } from "@meridian/serving";
 import {
   connectionAccount,
   createSocketServer,
@@ -33,6 +33,7 @@ export interface MeasuredNode {
   readonly services: Services;
   readonly meter: OperationMeter;
   readonly pipeline: Pipeline;
+  readonly uses: StoreUses;
   /** Undefined for an edge. */
   readonly member: GroupMember | undefined;
   readonly tls: RenewedTls | undefined;
@@ -75,6 +76,7 @@ export async function openMetrics(
           syncs,
           links: usage?.links,
           admission: node.pipeline.admission.counts(),
+          stores: { uses: node.uses.all(), busyMs: node.uses.busyMs() },
         };
         return nodeFamilies(status, node.meter, facts);
       },

@@ -5,6 +5,7 @@ import {
   inStep,
   crash,
   OperationMeter,
+  StoreUses,
   systemClock,
   withOperatorRules,
 } from "@meridian/serving";
@@ -28,7 +29,7 @@ import { withSettingsReport } from "../observability/settings-report.ts";
 import { logUnapplied } from "../observability/unapplied-log.ts";
 import { watchEvents, withEvents } from "../observability/events.ts";
 import { PeerNames } from "../observability/peer-names.ts";
-import { crowdingOf, ProcessAlarm } from "../observability/process-alarm.ts";
+import { crowdingOf, limitsOf, ProcessAlarm } from "../observability/process-alarm.ts";
 import { withUsage } from "../observability/usage.ts";
 import { withRecipes } from "../recipes/recipes.ts";
 import { withDetours } from "../router/detours.ts";
@@ -87,8 +88,9 @@ export async function startServer(
 
   const [doors, hasData] = [new Doors(config), config.role !== "witness"];
   const relayed = member && new RelayedDoors(member);
-  const withAlarms = watchProcess(config, tier, { ...dependencies, doors }, disposers);
-  const parts = { ...context, doors, relayed, events, storage: data?.storage };
+  const uses = new StoreUses(pipeline);
+  const parts = { ...context, doors, uses, relayed, events, storage: data?.storage };
+  const withAlarms = watchProcess(config, tier, parts, disposers);
   const services = withAlarms(servicesOf(config, tier, parts, disposers));
   const grpc = await serveAtOwnAddress(config, log, {
     ...services,
@@ -130,25 +132,32 @@ export async function startServer(
   };
 }
 
-/** Starts the alarms for connections, DNS and doors. The result adds them to the status. */
+/** Starts the alarms for connections, DNS, doors and stores. The result reports them. */
 function watchProcess(
   config: NodeConfig,
   tier: Tier,
-  outlets: Pick<TierContext, "log" | "journal"> & { readonly doors: Doors },
+  outlets: Pick<TierContext, "log" | "journal"> & {
+    readonly doors: Doors;
+    readonly uses: StoreUses;
+  },
   disposers: Disposers,
 ): (services: Services) => Services {
   const crowding = new ProcessAlarm("connections", config, outlets);
   const dns = new ProcessAlarm("dns", config, outlets);
   const doors = new ProcessAlarm("door", config, outlets);
+  const limits = new ProcessAlarm("store", config, outlets);
   const names = new PeerNames(machineNames, config.node);
   const look = (): void => {
     crowding.set(crowdingOf(connectionAccount, config.node));
     doors.set(outlets.doors.stores?.alarm);
+    outlets.uses.forgetGone(outlets.doors.roots);
+    limits.set(...limitsOf(outlets.uses, config.node));
     const nodes = (tier.member ?? tier).topology ?? [];
     dns.set(names.look(nodes.map((node) => addressFor(node, config.region))));
   };
   disposers.defer(inStep(systemClock, alarmsPollMs, look));
-  return (services) => doors.reportedBy(dns.reportedBy(crowding.reportedBy(services)));
+  return (services) =>
+    [crowding, dns, doors, limits].reduce((inner, alarm) => alarm.reportedBy(inner), services);
 }
 
 /** Returns the id of a tier's platform. An edge retains the id while it recopies its tree. */

@@ -1,19 +1,26 @@
+import { visible } from "@meridian/input";
 import type { EventJournal } from "@meridian/metrics";
-import { type Alarm, alarmOf } from "@meridian/serving";
+import { type Alarm, alarmOf, type StoreUses } from "@meridian/serving";
 import type { ConnectionAccount, Services } from "@meridian/transport";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import type { Log } from "./log.ts";
 
+/** Maximum number of `store-limited` alarms of a node. The metrics have all stores. */
+const limitsMax = 8;
+
 /** An alarm that is due, with the level of its event and the fields of its log line. */
 export interface Condition extends Alarm {
   readonly level: "warning" | "bad";
   readonly fields: object;
+  /** Tells it from other conditions of its kind that may hold at the same time. */
+  readonly about?: string;
 }
 
 /** An alarm about a node's process, of which its tier knows nothing. */
 export class ProcessAlarm {
-  #raised: Alarm | undefined;
+  /** By the key of its event. */
+  #raised: ReadonlyMap<string, Condition> = new Map();
   readonly #keyPrefix: string;
   readonly #place: Pick<NodeConfig, "node" | "region">;
   readonly #log: Log;
@@ -32,19 +39,22 @@ export class ProcessAlarm {
     journal.end(this.#keyPrefix);
   }
 
-  /** Raises or clears the alarm, and logs and records a change of its kind. */
-  set(condition: Condition | undefined): void {
-    const before = this.#raised;
-    this.#raised = condition && { kind: condition.kind, text: condition.text };
-    if (condition?.kind === before?.kind) return;
-    this.#journal.end(this.#keyPrefix);
-    if (before !== undefined) this.#log.info({ alarm: before.kind }, "alarm cleared");
-    if (condition === undefined) return;
-    const { kind, text, level, fields } = condition;
-    const { node, region } = this.#place;
-    this.#log.warn({ alarm: kind, ...fields }, text);
-    const key = `${this.#keyPrefix}${node}/${kind.replace(/^\w+-/, "")}/`;
-    this.#journal.begin({ key, kind: "alarm", level, text, region });
+  /** Raises these conditions and clears the others. It logs and records each start and end. */
+  set(...conditions: readonly (Condition | undefined)[]): void {
+    const [before, { node, region }] = [this.#raised, this.#place];
+    const keyOf = ({ kind, about }: Condition): string =>
+      `${this.#keyPrefix}${node}/${about ?? kind.replace(/^\w+-/, "")}/`;
+    this.#raised = new Map(conditions.flatMap((it) => (it ? [[keyOf(it), it] as const] : [])));
+    for (const [key, { kind, about }] of before) {
+      if (this.#raised.has(key)) continue;
+      this.#journal.end(key);
+      this.#log.info({ alarm: kind, ...(about && { about }) }, "alarm cleared");
+    }
+    for (const [key, { kind, text, level, fields }] of this.#raised) {
+      if (before.has(key)) continue;
+      this.#log.warn({ alarm: kind, ...fields }, text);
+      this.#journal.begin({ key, kind: "alarm", level, text, region });
+    }
   }
 
   /** Extends a node's services to report the alarm in its status. */
@@ -53,7 +63,8 @@ export class ProcessAlarm {
     if (admin === undefined) return services;
     const status: typeof admin.status = async (caller) => {
       const own = await admin.status(caller);
-      return this.#raised ? { ...own, alarms: [...(own.alarms ?? []), this.#raised] } : own;
+      const raised = [...this.#raised.values()].map(({ kind, text }) => ({ kind, text }));
+      return raised.length > 0 ? { ...own, alarms: [...(own.alarms ?? []), ...raised] } : own;
     };
     return { ...services, admin: { ...admin, status } };
   }
@@ -65,4 +76,15 @@ export function crowdingOf(account: ConnectionAccount, node: string): Condition 
   if (room === "ample") return undefined;
   const level = room === "low" ? "warning" : "bad";
   return { ...alarmOf(`connections-${room}`, node), level, fields };
+}
+
+/** A condition for each store and resource at its limit. */
+export function limitsOf(uses: StoreUses, node: string): readonly Condition[] {
+  const limited = uses.all().filter(({ isAtLimit }) => isAtLimit);
+  return limited.slice(0, limitsMax).map((use) => {
+    const { store, resource, caller, count } = use;
+    const [about, fields] = [`${resource} of ${store}`, { store, resource, caller, count }];
+    const { kind, text } = uses.alarmOf(use, node);
+    return { kind, text: visible(text), level: "warning", about, fields };
+  });
 }

@@ -1,3 +1,4 @@
+import type { StoreRecord } from "@meridian/tree";
 import { CallAudit, type RecordAct } from "../access/call-audit.ts";
 import { refuseOutdated } from "../access/outdated-rules.ts";
 import { AdmissionController } from "../admission/admission-controller.ts";
@@ -54,6 +55,9 @@ export class Pipeline implements CallRecorders {
   readonly #member: ServingNode;
   /** Whether the access rules were older than their grace period at the last check. */
   isOutdated = false;
+  /** The record of the store at a root, which has its name and its caps. */
+  readonly storeAt = (root: string): StoreRecord | undefined =>
+    root === "" ? undefined : this.#member.tree.stores.reviewedAt(root);
 
   constructor(
     member: ServingNode,
@@ -63,7 +67,7 @@ export class Pipeline implements CallRecorders {
     { meter, traces, record }: PipelineRecorders,
   ) {
     this.#member = member;
-    this.admission = new AdmissionController(clock, admissionLimits(admission));
+    this.admission = new AdmissionController(clock, admissionLimits(admission), this.storeAt);
     this.reads = new Reads(member, clock);
     this.writes = new Writes(member, clock, random);
     this.settlement = new Settlement(member, clock);

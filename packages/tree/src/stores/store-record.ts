@@ -35,6 +35,12 @@ export interface DoorSettings {
   readonly sasl?: boolean | undefined;
   readonly superUser?: string | undefined;
   readonly superDigest?: string | undefined;
+  /** The percentage of each resource of a node that its clients may hold. */
+  readonly percentMax?: number | undefined;
+  /** The number of connections that its clients may have at each node. */
+  readonly connectionsMax?: number | undefined;
+  /** The same for watches. */
+  readonly watchesMax?: number | undefined;
 }
 
 /** What a store needs to finish its creation, or to undo it. */

@@ -150,6 +150,11 @@ export class Stores {
     return this.records.length > 0 ? this.#byRoot.get(root) : undefined;
   }
 
+  /** Like `at`, as of the last `review`. It is one lookup, so every request may call it. */
+  reviewedAt(root: string): StoreRecord | undefined {
+    return this.#byRoot.get(root);
+  }
+
   /** The roots at which etcd doors have served. */
   get etcdRoots(): readonly string[] {
     return this.#state.nodes.versioned.roots;

@@ -647,7 +647,7 @@ export interface IAlarm {
   /**
    * Kind of alarm: disk-low, disk-full, disk-exhausted, disk-stalled, disk-slow, memory-low,
    * memory-full, memory-exhausted, connections-low, connections-full, files-damaged, dns-failing,
-   * door-failing, reader-slow or site-slow.
+   * door-failing, reader-slow, site-slow or store-limited.
    */
   readonly kind: string;
   /** One sentence that names the node, the cause and the remedy. */
@@ -3918,6 +3918,8 @@ export interface IDoorsResponse {
   readonly firstPort: number;
   /** Last port that it allows. */
   readonly lastPort: number;
+  /** What the stores, the other doors and the native port use of the node. */
+  readonly uses: readonly IResourceUse[];
   /** Name of the node's platform, from its fleet file or its certificate. Empty if it has neither. */
   readonly platformName: string;
   /** A digest of `doors` and of each other setting that the node runs with, by key. */
@@ -3949,6 +3951,12 @@ export function writeDoorsResponse(m: Encodable<IDoorsResponse>, w: Writer): voi
   if (m.lastPort !== undefined && m.lastPort !== 0) {
     w.uint32(32, m.lastPort);
   }
+  if (m.uses !== undefined)
+    for (const item of m.uses) {
+      const start = w.begin(42);
+      writeResourceUse(item, w);
+      w.end(start);
+    }
   if (m.platformName !== undefined && m.platformName !== "") {
     w.string(82, m.platformName);
   }
@@ -3966,6 +3974,7 @@ export function readDoorsResponse(r: Reader): IDoorsResponse {
   const closedValue: IClosedDoor[] = [];
   let firstPortValue = 0;
   let lastPortValue = 0;
+  const usesValue: IResourceUse[] = [];
   let platformNameValue = "";
   const settingDigestsValue: Record<string, string> = Object.create(null);
   while (r.pos < r.len) {
@@ -3983,6 +3992,9 @@ export function readDoorsResponse(r: Reader): IDoorsResponse {
       case 32:
         lastPortValue = r.uint32();
         break;
+      case 42:
+        usesValue.push(readNested(r, readResourceUse));
+        break;
       case 82:
         platformNameValue = readString(r);
         break;
@@ -3998,6 +4010,7 @@ export function readDoorsResponse(r: Reader): IDoorsResponse {
     closed: closedValue,
     firstPort: firstPortValue,
     lastPort: lastPortValue,
+    uses: usesValue,
     platformName: platformNameValue,
     settingDigests: settingDigestsValue,
   };
@@ -5539,6 +5552,17 @@ export interface IStore {
   readonly superDigest: string;
   /** Whether its root had data when it was created. Ignored in requests. */
   readonly hadData: boolean;
+  /** Percentage of each resource of a node that its clients may hold, or 0 for no cap. */
+  readonly percentMax: number;
+  /** Connections that its clients may have at each node, or 0 for no cap. */
+  readonly connectionsMax: number;
+  /** Watches that its clients may have at each node, or 0 for no cap. */
+  readonly watchesMax: number;
+  /**
+   * For each resource, the nodes at which it is at its limit, or else the node of which it uses
+   * most. Ignored in requests.
+   */
+  readonly uses: readonly IResourceUse[];
 }
 /** Codec of Store. */
 export const Store: Codec<IStore> = codec("Store", writeStore, readStore);
@@ -5612,6 +5636,21 @@ export function writeStore(m: Encodable<IStore>, w: Writer): void {
   if (m.hadData !== undefined && m.hadData !== false) {
     w.bool(168, m.hadData);
   }
+  if (m.percentMax !== undefined && m.percentMax !== 0) {
+    w.uint32(176, m.percentMax);
+  }
+  if (m.connectionsMax !== undefined && m.connectionsMax !== 0) {
+    w.uint32(184, m.connectionsMax);
+  }
+  if (m.watchesMax !== undefined && m.watchesMax !== 0) {
+    w.uint32(192, m.watchesMax);
+  }
+  if (m.uses !== undefined)
+    for (const item of m.uses) {
+      const start = w.begin(202);
+      writeResourceUse(item, w);
+      w.end(start);
+    }
 }
 
 export function readStore(r: Reader): IStore {
@@ -5636,6 +5675,10 @@ export function readStore(r: Reader): IStore {
   let superUserValue = "";
   let superDigestValue = "";
   let hadDataValue = false;
+  let percentMaxValue = 0;
+  let connectionsMaxValue = 0;
+  let watchesMaxValue = 0;
+  const usesValue: IResourceUse[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -5702,6 +5745,18 @@ export function readStore(r: Reader): IStore {
       case 168:
         hadDataValue = r.uint32() !== 0;
         break;
+      case 176:
+        percentMaxValue = r.uint32();
+        break;
+      case 184:
+        connectionsMaxValue = r.uint32();
+        break;
+      case 192:
+        watchesMaxValue = r.uint32();
+        break;
+      case 202:
+        usesValue.push(readNested(r, readResourceUse));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -5728,6 +5783,118 @@ export function readStore(r: Reader): IStore {
     superUser: superUserValue,
     superDigest: superDigestValue,
     hadData: hadDataValue,
+    percentMax: percentMaxValue,
+    connectionsMax: connectionsMaxValue,
+    watchesMax: watchesMaxValue,
+    uses: usesValue,
+  };
+}
+
+/** What one store uses of one resource of a node. */
+export interface IResourceUse {
+  /** Name of the node. */
+  readonly node: string;
+  /** Name of the store, the root of a door in a node's file, or `(native)` for the native port. */
+  readonly store: string;
+  /**
+   * One of connections, sessions, streams, watches, waits, uploads, requests, writes, logins,
+   * answers, output and time.
+   */
+  readonly resource: string;
+  /** Number of items held. For time, the mean number of waiting requests. */
+  readonly count: number;
+  /** Fraction of the node's capacity that they take. */
+  readonly share: number;
+  /** Identity or host of the store's largest caller, or empty. */
+  readonly caller: string;
+  /** Refusals and revocations since the node started. */
+  readonly refused: number;
+  /** Whether the store has just been refused, or has stayed near its limit since. */
+  readonly isAtLimit: boolean;
+}
+/** Codec of ResourceUse. */
+export const ResourceUse: Codec<IResourceUse> = codec(
+  "ResourceUse",
+  writeResourceUse,
+  readResourceUse,
+);
+
+export function writeResourceUse(m: Encodable<IResourceUse>, w: Writer): void {
+  if (m.node !== undefined && m.node !== "") {
+    w.string(10, m.node);
+  }
+  if (m.store !== undefined && m.store !== "") {
+    w.string(18, m.store);
+  }
+  if (m.resource !== undefined && m.resource !== "") {
+    w.string(26, m.resource);
+  }
+  if (m.count !== undefined && m.count !== 0) {
+    w.uint64(32, m.count);
+  }
+  if (m.share !== undefined && m.share !== 0) {
+    w.double(41, m.share);
+  }
+  if (m.caller !== undefined && m.caller !== "") {
+    w.string(50, m.caller);
+  }
+  if (m.refused !== undefined && m.refused !== 0) {
+    w.uint64(56, m.refused);
+  }
+  if (m.isAtLimit !== undefined && m.isAtLimit !== false) {
+    w.bool(64, m.isAtLimit);
+  }
+}
+
+export function readResourceUse(r: Reader): IResourceUse {
+  let nodeValue = "";
+  let storeValue = "";
+  let resourceValue = "";
+  let countValue = 0;
+  let shareValue = 0;
+  let callerValue = "";
+  let refusedValue = 0;
+  let isAtLimitValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        nodeValue = readString(r);
+        break;
+      case 18:
+        storeValue = readString(r);
+        break;
+      case 26:
+        resourceValue = readString(r);
+        break;
+      case 32:
+        countValue = readUint64(r);
+        break;
+      case 41:
+        shareValue = r.double();
+        break;
+      case 50:
+        callerValue = readString(r);
+        break;
+      case 56:
+        refusedValue = readUint64(r);
+        break;
+      case 64:
+        isAtLimitValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    node: nodeValue,
+    store: storeValue,
+    resource: resourceValue,
+    count: countValue,
+    share: shareValue,
+    caller: callerValue,
+    refused: refusedValue,
+    isAtLimit: isAtLimitValue,
   };
 }
 

@@ -166,6 +166,8 @@ export {
   type IClosedDoor,
   Store,
   type IStore,
+  ResourceUse,
+  type IResourceUse,
   StoresRequest,
   type IStoresRequest,
   StoresResponse,
