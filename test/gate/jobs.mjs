@@ -17,6 +17,7 @@ export const alone = [
   "test/system/cluster/scale.test.ts",
   "test/system/large-answers.test.ts",
   "test/system/stores/flood.test.ts",
+  "test/system/neighbours/neighbours.test.ts",
   // Tests of etcd's suite have deadlines of a second or less, which ignore the load.
   "test/programs/etcd/own-tests.test.ts",
   // On a starved machine, an election is not needless, and a failover outlasts a door's patience.

@@ -14,6 +14,10 @@ interface Plan {
   readonly processes: Readonly<Record<string, readonly string[]>>;
   /** Whether each node serves its metrics, on `sparePort`. */
   readonly hasMetrics?: boolean;
+  /** Whether the global tier has doors although there are regions. */
+  readonly hasGlobalDoors?: boolean;
+  /** Limits on each process. By default, it has the machine's. */
+  readonly caps?: { readonly heapMiB: number; readonly descriptors: number };
   readonly [key: string]: unknown;
 }
 
@@ -59,7 +63,8 @@ export class StorePlatform implements AsyncDisposable {
 
   /** Writes the configurations with which nodes start from now on. */
   async render(changes: object = {}): Promise<void> {
-    const { processes: _, hasMetrics, ...settings } = { ...this.#plan, ...changes };
+    const plan = { ...this.#plan, ...changes };
+    const { processes: _, caps: _caps, hasMetrics, hasGlobalDoors, ...settings } = plan;
     const nodes = this.#names.map((name) => [
       name,
       {
@@ -77,7 +82,9 @@ export class StorePlatform implements AsyncDisposable {
       ...(isSmall ? {} : { doors }),
       nodes: Object.fromEntries(nodes) as object,
       ...settings,
-      ...(isSmall && { global: { ...(this.#plan["global"] as object), doors } }),
+      ...((isSmall || hasGlobalDoors) && {
+        global: { ...(this.#plan["global"] as object), doors },
+      }),
     };
     writeFileSync(this.#file, JSON.stringify(fleet));
     await meridianOk([
@@ -106,7 +113,18 @@ export class StorePlatform implements AsyncDisposable {
     const log = openSync(join(this.scratch.path, `${name}.log`), "a");
     const args = [program, "server", ...nodes, ...flags];
     const options = { env: cleanEnvironment(), stdio: ["ignore", log, log] as never };
-    this.#children.set(name, spawn(process.execPath, args, options));
+    const { caps } = this.#plan;
+    if (caps === undefined)
+      return void this.#children.set(name, spawn(process.execPath, args, options));
+    const script = `ulimit -n ${caps.descriptors} && exec "$0" "$@"`;
+    const capped = [process.execPath, `--max-old-space-size=${caps.heapMiB}`, ...args];
+    this.#children.set(name, spawn("sh", ["-c", script, ...capped], options));
+  }
+
+  /** The processes that have ended without being stopped. */
+  get dead(): readonly string[] {
+    const ended = [...this.#children].filter(([, it]) => (it.exitCode ?? it.signalCode) !== null);
+    return ended.map(([name]) => name);
   }
 
   async stop(name: string, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {

@@ -1,0 +1,3 @@
+import type { Offences } from "./offence.ts";
+
+export const nativeOffences: Offences = {};

@@ -1,0 +1,3 @@
+import type { Offences } from "./offence.ts";
+
+export const zookeeperOffences: Offences = {};
