@@ -127,6 +127,10 @@ test("the page of stores shows states, sizes, settings, faults and kept data", a
   await page.goto(`${url}#stores`);
   const text = await page.innerText("table.stores");
   expect(text).toMatch(/payments.*2.15 GB of 2.15 GB, full.*allows web, api; own TLS; watch/);
+  expect(text).toMatch(/watches at limit on eu-west-2.*at most 10,000 watches a node/);
+  expect(await page.innerText("table.stores-uses")).toMatch(
+    /payments\s+watches, at its limit\s+eu-west-2\s+10,000\s+12.0 %\s+312\s+ip:.*<b>web<\/b>/s,
+  );
   expect(text).toMatch(/orders\s+restoring: 12,000 keys received/);
   expect(text).toMatch(/carts\s+restoring: calls wait, 300 keys/);
   expect(await page.locator("tr:has-text('trips') .good").count()).toBe(0);

@@ -70,6 +70,7 @@ const entries = [
   },
 ];
 const doors = { endpoints: ["eu-west-1:23790", "eu-west-2:23790"], faults: [] };
+const use = { node: "eu-west-2", caller: "ip:10.1.2.3" };
 const stores = [
   {
     name: "payments",
@@ -78,6 +79,11 @@ const stores = [
     allow: ["web", "api"],
     ownTls: true,
     progressMs: 5_000,
+    watchesMax: 10_000,
+    uses: [
+      { ...use, resource: "watches", count: 10_000, share: 0.12, refused: 312, isAtLimit: true },
+      { ...use, resource: "connections", count: 40, share: 0.002, caller: "etcd:<b>web</b>" },
+    ],
     facts: { bytes: 2 ** 31 },
     faults: ["eu-west-3: port 23790 is in use"],
   },

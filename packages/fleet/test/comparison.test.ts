@@ -54,6 +54,8 @@ test.each([
   [{ strictReads: "local", watchProgress: "5s" }, {}, "local --watch-progress 5000ms`"],
   [{}, { quotaBytes: 5, sasl: true, superUser: "a" }, "--quota none --no-sasl --no-super-user`"],
   [{ superDigest: "a:secret" }, { superDigest: "b:secret" }, "--super-digest USER:HASH`"],
+  [{ maxShare: "25%", maxWatches: 9 }, { watchesMax: 8 }, "--max-share 25 --max-watches 9`"],
+  [{ maxShare: "none" }, { connectionsMax: 5 }, "store set app --max-connections none`"],
   [{ home: "us" }, {}, "meridian store move app --to us"],
   [{ root: "/a" }, {}, "no command changes that"],
   [{}, { state: "removed" }, "its state is removed"],

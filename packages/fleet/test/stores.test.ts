@@ -75,6 +75,10 @@ test.each([
     { clientCerts: "none", watchProgress: "5s" },
     { noClientCerts: true, progressMs: 5_000 },
   ],
+  [
+    { maxShare: "25%", maxConnections: "10,000", maxWatches: "none" },
+    { percentMax: 25, connectionsMax: 10_000, watchesMax: undefined },
+  ],
 ])("%j means what the flags mean", (app, meant) => {
   const fleet = fleetOf(app, { doors: { ports, certificates } });
   expect(impossibleStores(fleet)).toBeUndefined();
@@ -83,6 +87,8 @@ test.each([
 
 test.each([
   [{}, { doors: { ports: [23_790, 23_799] } }, "a range of ports"],
+  [{ maxShare: 0.25 }, {}, "a whole percentage from 1% to 100%"],
+  [{ maxWatches: 0 }, {}, "a whole number from 1"],
   [{ quota: true }, {}, "4096 (bytes)"],
   [{ watchProgress: [5] }, {}, "1500 (milliseconds)"],
   [{}, { zones: [{ prefix: "/a", consistency: "eventual", acks: true }] }, "async, all or"],

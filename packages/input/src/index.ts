@@ -23,6 +23,7 @@ export { describeHolder, type PortHolder, portHolder, portHolders } from "./netw
 export { anyListens, listens, type Open, probe } from "./network/probe.ts";
 export { decodeBase64 } from "./text/base64.ts";
 export { isBlank } from "./text/blank.ts";
+export { capForms, capOf, type CapUnit } from "./text/cap.ts";
 export { counted } from "./text/counted.ts";
 export { durationForm, durationText, limitText, millisecondsOf } from "./text/duration.ts";
 export { decodedLines, decodeText, EncodingError } from "./text/encoding.ts";

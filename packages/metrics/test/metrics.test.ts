@@ -37,6 +37,22 @@ function measured(): OperationMeter {
   return meter;
 }
 
+test("a store's series have its name and resource, but no caller", async () => {
+  const figures = { count: 7, share: 0.5, refused: 2, isAtLimit: true, caller: "etcd:web" };
+  const uses = [{ store: '/a"b', resource: "watches", ...figures } as const];
+  const stores = { uses, busyMs: new Map([["(native)", 1_500]]) };
+  const families = nodeFamilies(status, measured(), { ...facts, stores });
+  const { text } = await expose(families, "prometheus");
+  const labels = String.raw`{store="/a\"b",resource="watches"}`;
+  expect(text.match(/^meridian_store_.*/gm)).toEqual([
+    `meridian_store_held${labels} 7`,
+    `meridian_store_share${labels} 0.5`,
+    `meridian_store_refused_total${labels} 2`,
+    `meridian_store_limited${labels} 1`,
+    'meridian_store_busy_seconds_total{store="(native)"} 1.5',
+  ]);
+});
+
 test("sync times are a histogram", async () => {
   const syncs = Object.assign(new Timings(), { isRead: true });
   for (const ms of [2, 800, 9_000]) syncs.add(ms);

@@ -137,6 +137,17 @@ test("settings change together, or not at all", async () => {
   expect(await list()).toMatchObject([{ ...values, port: 2_000, faults: [] }]);
 });
 
+test("caps are set, lifted and checked, and return with a removed store", async () => {
+  const { create, set, remove } = await storeStage();
+  const caps = { percentMax: 25, connectionsMax: 100, watchesMax: 0 };
+  expect(await create("s", { ...caps, watchesMax: 5 })).toMatchObject({ watchesMax: 5 });
+  expect(await set("s", { watchesMax: 0 })).toMatchObject(caps);
+  await expect(set("s", { percentMax: 101 })).rejects.toThrow("1 to 100 percent");
+  await expect(create("t", { watchesMax: 2e9 })).rejects.toThrow("1 to 1000000000");
+  await remove("s", false);
+  expect(await create("s")).toMatchObject(caps);
+});
+
 test("generic commands leave a store whole, and an empty name selects none", async () => {
   const { client, done, create, remove } = await storeStage();
   const { text } = await done(client.get(zonesPath));

@@ -60,6 +60,8 @@ test("stores, sessions and local strict reads outlast the upgrade", async (conte
   await platform.run("check --for 2s");
   const operator = await fleet.replace(tertiary, current);
   await expect(operator.run("store set keys --quota 1GiB")).rejects.toThrow("finalize");
+  const capped = "store create capped --protocol etcd --max-watches 5";
+  await expect(operator.run(capped)).rejects.toThrow("finalize");
   await createAndDelete(operator);
   await until("the upgrade is finalized", 30_000, () => operator.run("fleet finalize"));
   await verify("finalizing");

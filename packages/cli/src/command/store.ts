@@ -1,4 +1,5 @@
-import { type Command, Option } from "commander";
+import { capForms, capOf, type CapUnit } from "@meridian/input";
+import { type Command, InvalidArgumentError, Option } from "commander";
 
 import type { DataOptions } from "../data/options.ts";
 import type { CreateOptions, ListOptions } from "../fleet/stores.ts";
@@ -44,7 +45,7 @@ export function addStoreCommands(program: Command): void {
     .action(async (options: ListOptions) => {
       process.exitCode = await (await load()).list(options);
     });
-  dataCommand(store, "show <name>", "show a store's state, settings, doors and size", [
+  dataCommand(store, "show <name>", "show a store's state, settings, size and use of the nodes", [
     "store show payments",
   ]).action(async (name: string, options: DataOptions) => {
     process.exitCode = await (await load()).show(name, options);
@@ -71,6 +72,7 @@ function addSet(store: Command): void {
   const set = dataCommand(store, "set <name>", "change a store's settings while it serves", [
     "store set payments --quota 4GiB --allow web --allow api",
     "store set payments --watch-progress 5s",
+    "store set payments --max-share 25% --max-watches none",
   ]).option("--port <n>", "new port of its doors; open connections stay", wholeNumber(1, 65_535));
   withSettings(set)
     .addOption(new Option("--allow-all", "admit every certificate").conflicts("allow"))
@@ -96,5 +98,16 @@ function withSettings(command: Command): Command {
     .option("--watch-progress <time>", "etcd: interval of progress notifications", duration(100))
     .option("--sasl", "ZooKeeper: accept the logins of NAME.sasl in `doors.certificates`")
     .option("--super-user <name>", "ZooKeeper: SASL user that bypasses ACLs")
-    .option("--super-digest <user:hash>", "ZooKeeper: digest identity that bypasses ACLs");
+    .option("--super-digest <user:hash>", "ZooKeeper: digest identity that bypasses ACLs")
+    .option("--max-share <percent>", "cap on its share of each node, or `none`", cap("percent"))
+    .option("--max-connections <n>", "cap on its connections at each node, or `none`", cap("count"))
+    .option("--max-watches <n>", "cap on its watches at each node, or `none`", cap("count"));
+}
+
+function cap(unit: CapUnit): (text: string) => number {
+  return (text) => {
+    const value = capOf(text, unit);
+    if (value === undefined) throw new InvalidArgumentError(`Expected ${capForms[unit]}.`);
+    return value;
+  };
 }

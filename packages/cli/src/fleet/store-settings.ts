@@ -15,6 +15,9 @@ export interface SettingFlags {
   readonly sasl?: boolean;
   readonly superUser?: string | false;
   readonly superDigest?: string | false;
+  readonly maxShare?: number;
+  readonly maxConnections?: number;
+  readonly maxWatches?: number;
 }
 
 /** The fields of a store that the given flags set. */
@@ -31,6 +34,9 @@ export function settingsOf(flags: SettingFlags): Encodable<IStore> {
     progressMs: flags.watchProgress,
     superUser: (superUser ?? sasl) === false ? "" : superUser,
     superDigest: superDigest === false ? "" : superDigest,
+    percentMax: flags.maxShare,
+    connectionsMax: flags.maxConnections,
+    watchesMax: flags.maxWatches,
   };
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }

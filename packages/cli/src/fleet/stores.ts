@@ -12,6 +12,7 @@ import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { askTopology, withChannel } from "./fleet.ts";
 import { type SettingFlags, settingsOf } from "./store-settings.ts";
+import { limitedResources, limitNotes, usesTable } from "./store-uses.ts";
 import { move as moveZone, type MoveFlags } from "./zone-move.ts";
 
 /** Options for `store create`. */
@@ -67,8 +68,11 @@ export async function list(options: ListOptions): Promise<ExitCode> {
     options,
   )) as IStoresResponse;
   const stores = all.filter(({ state }) => options.all === true || state !== "removed");
+  const limits = stores.flatMap(limitNotes);
+  const shown = limits.length > 0 ? [...columns, limitColumn] : columns;
   if (options.output === "json") await printJson({ stores: stores.map(jsonOf) });
-  else await print(fittingTable(columns, stores, terminalWidth()));
+  else await print(fittingTable(shown, stores, terminalWidth()));
+  for (const limit of limits) note(limit);
   const hidden = all.length - stores.length;
   if (hidden > 0) note(`the data of ${counted(hidden, "removed store")} is kept; see --all`);
   return tellFaults(stores);
@@ -76,14 +80,21 @@ export async function list(options: ListOptions): Promise<ExitCode> {
 
 const columns: readonly Column<IStore>[] = [
   { head: "STORE", cell: (it) => it.name },
-  { head: "PROTOCOL", cell: (it) => it.protocol, expendable: 1 },
+  { head: "PROTOCOL", cell: (it) => it.protocol, expendable: 2 },
   { head: "PORT", cell: (it) => it.port },
   { head: "HOME", cell: (it) => it.home },
   { head: "QUOTA", cell: (it) => it.quotaBytes || "none" },
-  { head: "DOORS", cell: (it) => it.endpoints.length, expendable: 2 },
+  { head: "DOORS", cell: (it) => it.endpoints.length, expendable: 3 },
   { head: "STATE", cell: (it) => it.state || "unknown" },
   { head: "BYTES", cell: (it) => it.facts?.bytes ?? "unknown" },
 ];
+
+/** On a narrow terminal it gives way to the notes, which say the same. */
+const limitColumn: Column<IStore> = {
+  head: "AT-LIMIT",
+  cell: (it) => limitedResources(it).join() || "none",
+  expendable: 1,
+};
 
 /** `meridian store set`: shows the store with its new settings. */
 export async function set(name: string, options: DataOptions & SettingFlags): Promise<ExitCode> {
@@ -118,8 +129,10 @@ async function tell(store: IStore, options: DataOptions): Promise<ExitCode> {
     [isEtcd ? "leases" : "sessions", facts?.sessions ?? "unknown"],
     ...settingRows(store),
   ];
+  const uses = usesTable(store, terminalWidth());
   if (options.output === "json") await printJson(jsonOf(store));
-  else await print(`${table(["store", name], rows)}\n${connectionOf(store)}\n`);
+  else await print(`${table(["store", name], rows)}\n${uses}${connectionOf(store)}\n`);
+  for (const limit of limitNotes(store)) note(limit);
   const exitCode = tellFaults([store]);
   return facts === undefined ? exitCodes.partial : exitCode;
 }
@@ -135,6 +148,9 @@ function settingRows(store: IStore): readonly (readonly unknown[])[] {
     ["logins", store.sasl && "SASL"],
     ["superuser", store.superUser],
     ["super digest", store.superDigest.split(":")[0]],
+    ["max share", store.percentMax > 0 && `${store.percentMax}% of each node`],
+    ["max connections", store.connectionsMax > 0 && `${store.connectionsMax} at each node`],
+    ["max watches", store.watchesMax > 0 && `${store.watchesMax} at each node`],
   ].filter(([, value]) => value);
 }
 
@@ -227,7 +243,13 @@ function connectionOf({ protocol, endpoints, hasTls, noClientCerts }: IStore): s
 /** A store in JSON output. */
 export function jsonOf({ facts, quotaBytes, ...store }: IStore): object {
   const { owners: _, ...figures } = facts ?? { owners: [] };
-  return { ...store, quotaBytes: quotaBytes || null, ...(facts && { facts: figures }) };
+  const limits = {
+    quotaBytes: quotaBytes || null,
+    percentMax: store.percentMax || null,
+    connectionsMax: store.connectionsMax || null,
+    watchesMax: store.watchesMax || null,
+  };
+  return { ...store, ...limits, ...(facts && { facts: figures }) };
 }
 
 /** Prints the faults of stores, and returns the exit code for them. */

@@ -22,6 +22,11 @@ interface ListedStore {
   readonly superUser: string;
   /** The user of the super digest, without the hash. */
   readonly superDigest: string;
+  readonly percentMax: number;
+  readonly connectionsMax: number;
+  readonly watchesMax: number;
+  /** Limits come first, then large shares. */
+  readonly uses: readonly Use[];
   readonly endpoints: readonly string[];
   /** What is wrong, each beginning with the name of a node or of the home. */
   readonly faults: readonly string[];
@@ -34,8 +39,21 @@ interface ListedStore {
   };
 }
 
+/** A `ResourceUse` of the admin API. */
+interface Use {
+  readonly node: string;
+  readonly resource: string;
+  readonly count: number;
+  readonly share: number;
+  readonly caller: string;
+  readonly refused: number;
+  readonly isAtLimit: boolean;
+}
+
 /** The share of its quota from which a store's doors list `NOSPACE`. */
 const fullShare = 0.99;
+/** Maximum number of rows in the table of uses. */
+const usesMax = 50;
 
 /** Lists the stores with their faults, and the removed stores that keep data. */
 export function Stores(): JSX.Element {
@@ -57,7 +75,17 @@ export function Stores(): JSX.Element {
         {stores.length === 0 ? null : (
           <Table
             class="stores"
-            heads={["store", "state", "protocol", "port", "home", "size", "doors", "settings"]}
+            heads={[
+              "store",
+              "state",
+              "protocol",
+              "port",
+              "home",
+              "size",
+              "doors",
+              "largest use",
+              "settings",
+            ]}
           >
             {stores.map(rowOf)}
           </Table>
@@ -66,8 +94,43 @@ export function Stores(): JSX.Element {
           <p class="warning note">{`${fault} (${namesWith(fault)})`}</p>
         ))}
       </section>
+      <Uses stores={stores} />
       <Removed stores={all.filter(({ state }) => state === "removed")} />
     </>
+  );
+}
+
+/** Lists what the stores hold. Those at a limit come first. */
+function Uses({ stores }: { readonly stores: readonly ListedStore[] }): JSX.Element | null {
+  const rows = stores
+    .flatMap(({ name, uses }) => uses.map((use) => ({ ...use, name })))
+    .sort((a, b) => Number(b.isAtLimit) - Number(a.isAtLimit) || b.share - a.share);
+  if (rows.length === 0) return null;
+  return (
+    <section class="wide">
+      <h2>What stores use of their busiest nodes</h2>
+      <Table
+        class="stores-uses"
+        heads={["store", "resource", "node", "held", "share", "refused", "largest caller"]}
+      >
+        {rows.slice(0, usesMax).map((use) => (
+          <tr>
+            <th scope="row">{use.name}</th>
+            <td class={use.isAtLimit ? "warning" : ""}>
+              {use.isAtLimit ? `${use.resource}, at its limit` : use.resource}
+            </td>
+            <td>{use.node}</td>
+            <td>{amount(use.count)}</td>
+            <td>{percentOf(use)}</td>
+            <td>{amount(use.refused)}</td>
+            <td>{use.caller}</td>
+          </tr>
+        ))}
+      </Table>
+      {rows.length <= usesMax ? null : (
+        <p class="note">{`${amount(rows.length - usesMax)} more: see meridian store show.`}</p>
+      )}
+    </section>
   );
 }
 
@@ -115,9 +178,20 @@ function rowOf(store: ListedStore): JSX.Element {
       <td class={faults.every(isOfHome) ? "" : "warning"} title={endpoints.join("\n")}>
         {endpoints.length}
       </td>
+      {largestUseOf(store)}
       <td>{settingsOf(store).join("; ") || "defaults"}</td>
     </tr>
   );
+}
+
+function largestUseOf({ uses: [use] }: ListedStore): JSX.Element {
+  if (use === undefined) return <td>none</td>;
+  if (use.isAtLimit) return <td class="warning">{`${use.resource} at limit on ${use.node}`}</td>;
+  return <td title={use.node}>{`${use.resource}, ${percentOf(use)}`}</td>;
+}
+
+function percentOf({ share }: Use): string {
+  return `${(100 * share).toFixed(1)} %`;
 }
 
 function stateOf({ state, facts }: ListedStore): JSX.Element {
@@ -141,5 +215,8 @@ function settingsOf(store: ListedStore): readonly string[] {
     store.sasl && "SASL",
     store.superUser !== "" && `superuser ${store.superUser}`,
     store.superDigest !== "" && `super digest of ${store.superDigest}`,
+    store.percentMax > 0 && `at most ${store.percentMax} % of a node`,
+    store.connectionsMax > 0 && `at most ${amount(store.connectionsMax)} connections a node`,
+    store.watchesMax > 0 && `at most ${amount(store.watchesMax)} watches a node`,
   ].filter((text) => text !== false);
 }

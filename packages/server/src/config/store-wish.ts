@@ -1,4 +1,4 @@
-import { bytesOf, listOf, millisecondsOf } from "@meridian/input";
+import { bytesOf, capOf, listOf, millisecondsOf } from "@meridian/input";
 import type { StoreDraft } from "@meridian/tree";
 
 import type { StoreConfig } from "./stores-schema.ts";
@@ -15,7 +15,8 @@ export function storeWishes(
   stores: Readonly<Record<string, StoreConfig>> = {},
 ): readonly StoreWish[] {
   return Object.entries(stores).map(([name, store]) => {
-    const { root = `/stores/${name}`, quota, allow, clientCerts, watchProgress, ...same } = store;
+    const { root = `/stores/${name}`, quota, allow, clientCerts, watchProgress, ...rest } = store;
+    const { maxShare = "none", maxConnections = "none", maxWatches = "none", ...same } = rest;
     return {
       ...same,
       name,
@@ -24,6 +25,9 @@ export function storeWishes(
       allow: allow?.flatMap(listOf),
       noClientCerts: clientCerts === "none",
       progressMs: watchProgress === undefined ? undefined : millisecondsOf(watchProgress),
+      percentMax: capOf(maxShare, "percent") || undefined,
+      connectionsMax: capOf(maxConnections, "count") || undefined,
+      watchesMax: capOf(maxWatches, "count") || undefined,
     };
   });
 }

@@ -1,4 +1,12 @@
-import { bytesOf, durationForm, millisecondsOf, sizeForm } from "@meridian/input";
+import {
+  bytesOf,
+  capForms,
+  capOf,
+  type CapUnit,
+  durationForm,
+  millisecondsOf,
+  sizeForm,
+} from "@meridian/input";
 import * as z from "zod";
 
 import { pathPrefix } from "./path-schema.ts";
@@ -19,6 +27,9 @@ export interface StoreConfig {
   readonly sasl?: boolean | undefined;
   readonly superUser?: string | undefined;
   readonly superDigest?: string | undefined;
+  readonly maxShare?: string | undefined;
+  readonly maxConnections?: string | undefined;
+  readonly maxWatches?: string | undefined;
 }
 
 const name = z
@@ -28,6 +39,9 @@ const name = z
     "a name of lower-case letters, digits and dashes (at most 63)",
   )
   .meta({ title: "name" });
+
+const cap = (unit: CapUnit) =>
+  scalar(capForms[unit], (text) => capOf(text, unit) !== undefined).optional();
 
 /** The `stores` section of a node's configuration. */
 export const storesSchema: z.ZodType<Readonly<Record<string, StoreConfig>>> = z.record(
@@ -67,5 +81,8 @@ export const storesSchema: z.ZodType<Readonly<Record<string, StoreConfig>>> = z.
       .string()
       .optional()
       .describe("ZooKeeper: digest identity that bypasses ACLs, as `USER:HASH`."),
+    maxShare: cap("percent").describe("Cap on its share of each node, such as `25%`, or `none`."),
+    maxConnections: cap("count").describe("Cap on its connections at each node, or `none`."),
+    maxWatches: cap("count").describe("Cap on its watches at each node, or `none`."),
   }),
 );

@@ -70,6 +70,9 @@ const storeSettings: Readonly<Record<string, StoreSetting>> = {
     usual: "not set",
     flags: (_, it) => (it.superDigest ? "--super-digest USER:HASH" : "--no-super-digest"),
   },
+  percentMax: { usual: "none", flags: (cap) => `--max-share ${cap}` },
+  connectionsMax: { usual: "none", flags: (cap) => `--max-connections ${cap}` },
+  watchesMax: { usual: "none", flags: (cap) => `--max-watches ${cap}` },
 };
 
 /** Describes where existing stores differ from a file's, and the commands that mend it. */

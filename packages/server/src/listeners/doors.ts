@@ -1,5 +1,6 @@
 import type { ZookeeperDoorOptions } from "@meridian/doors";
 import { parseAddress } from "@meridian/input";
+import type { StoreUses } from "@meridian/serving";
 import { identityOfPem, type Services } from "@meridian/transport";
 import type { Encodable, IDoorClient, IDoorsResponse } from "@meridian/wire";
 
@@ -111,6 +112,7 @@ export function withDoors(
   services: Services,
   doors: Doors,
   relayed: { readonly watchCount: number } | undefined,
+  uses: Pick<StoreUses, "all">,
 ): Services {
   const { admin } = services;
   if (admin === undefined) return services;
@@ -121,7 +123,8 @@ export function withDoors(
     const connections = (own.connections ?? 0) + clients.length;
     return { ...own, connections, watches: (own.watches ?? 0) + held };
   };
-  return { ...services, admin: { ...admin, status, doors: () => doors.status() } };
+  const report = () => ({ ...doors.status(), uses: uses.all() });
+  return { ...services, admin: { ...admin, status, doors: report } };
 }
 
 function placeOf({ listen, root = "" }: DoorConfig, region: string, below = "") {

@@ -172,6 +172,7 @@ function servicesOf(
   tier: Tier,
   context: TierContext & {
     readonly doors: Doors;
+    readonly uses: StoreUses;
     readonly storage: Server["storage"];
     readonly relayed: RelayedDoors | undefined;
     readonly events: ReturnType<typeof watchEvents>;
@@ -197,7 +198,7 @@ function servicesOf(
   if (declared && member && stores)
     disposers.defer(createDeclaredStores(declared, member, stores, context.log));
   if (member) disposers.defer(logUnapplied(config, member, context.log));
-  services = withDoors(services, doors, context.relayed);
+  services = withDoors(services, doors, context.relayed, context.uses);
   services = withSettingsReport(services, config, context.tls);
   services = withEncryption(services, config);
   const { storage, log } = context;

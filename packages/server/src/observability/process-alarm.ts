@@ -2,6 +2,7 @@ import { visible } from "@meridian/input";
 import type { EventJournal } from "@meridian/metrics";
 import { type Alarm, alarmOf, type StoreUses } from "@meridian/serving";
 import type { ConnectionAccount, Services } from "@meridian/transport";
+import { isTenant } from "@meridian/tree";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import type { Log } from "./log.ts";
@@ -15,6 +16,8 @@ export interface Condition extends Alarm {
   readonly fields: object;
   /** Tells it from other conditions of its kind that may hold at the same time. */
   readonly about?: string;
+  /** Replaces `text` for tenants, who may read the status but not each other's callers. */
+  readonly tenantText?: string;
 }
 
 /** An alarm about a node's process, of which its tier knows nothing. */
@@ -63,7 +66,9 @@ export class ProcessAlarm {
     if (admin === undefined) return services;
     const status: typeof admin.status = async (caller) => {
       const own = await admin.status(caller);
-      const raised = [...this.#raised.values()].map(({ kind, text }) => ({ kind, text }));
+      const raised = [...this.#raised.values()].map(({ kind, text, tenantText = text }) => {
+        return { kind, text: isTenant(caller.identities ?? []) ? tenantText : text };
+      });
       return raised.length > 0 ? { ...own, alarms: [...(own.alarms ?? []), ...raised] } : own;
     };
     return { ...services, admin: { ...admin, status } };
@@ -85,6 +90,7 @@ export function limitsOf(uses: StoreUses, node: string): readonly Condition[] {
     const { store, resource, caller, count } = use;
     const [about, fields] = [`${resource} of ${store}`, { store, resource, caller, count }];
     const { kind, text } = uses.alarmOf(use, node);
-    return { kind, text: visible(text), level: "warning", about, fields };
+    const tenantText = uses.alarmOf({ ...use, caller: "" }, node).text;
+    return { kind, text: visible(text), tenantText, level: "warning", about, fields };
   });
 }

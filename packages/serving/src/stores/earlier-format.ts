@@ -16,6 +16,7 @@ import { sitesOf } from "../writes/zone-sites.ts";
 import type { DoorsAsked } from "./node-doors.ts";
 import { creation } from "./store-creation.ts";
 import { named, withQuota, withRecords, withZone } from "./store-edits.ts";
+import { doorFields } from "./store-settings.ts";
 
 /** The keys of a record in format 5. */
 const keys = ["name", "protocol", "root", "port", "allow", "ownTls"];
@@ -38,8 +39,8 @@ export class EarlierFormat {
   }
 
   /** Whether the format can hold a store's settings. */
-  static holds({ noClientCerts, progressMs, sasl, superDigest }: IStore): boolean {
-    return !(noClientCerts || progressMs || sasl || superDigest);
+  static holds(store: IStore): boolean {
+    return doorFields.every((field) => keys.includes(field) || !store[field]);
   }
 
   async create(wish: IStore): Promise<StoreRecord> {

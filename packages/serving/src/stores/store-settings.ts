@@ -17,6 +17,9 @@ export const doorFields: readonly (keyof DoorSettings)[] = [
   "sasl",
   "superUser",
   "superDigest",
+  "percentMax",
+  "connectionsMax",
+  "watchesMax",
 ];
 
 const settable: readonly string[] = [...doorFields, "quotaBytes", "strictReads"];

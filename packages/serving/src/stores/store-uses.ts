@@ -1,6 +1,8 @@
 import type { ResourceUse } from "@meridian/transport";
+import type { IResourceUse } from "@meridian/wire";
 import { type Alarm, alarmOf } from "../alarm.ts";
 import type { Pipeline } from "../pipeline/pipeline.ts";
+import type { NodeDoors } from "./node-doors.ts";
 
 /** A row of the ledger, as operators see it. */
 export interface StoreUse extends ResourceUse {
@@ -66,4 +68,18 @@ export class StoreUses {
   #nameOf(root: string): string {
     return root === "" ? nativePort : (this.#pipeline.storeAt(root)?.name ?? root);
   }
+}
+
+/** The `uses` of each store of the admin API, by name. Limits come first, then large shares. */
+export function shownUses(nodes: readonly NodeDoors[]): ReadonlyMap<string, IResourceUse[]> {
+  const all = nodes
+    .flatMap(({ node, doors }) => (doors?.uses ?? []).map((use) => ({ ...use, node })))
+    .sort((a, b) => Number(b.isAtLimit) - Number(a.isAtLimit) || b.share - a.share);
+  const shown = new Map<string, IResourceUse[]>();
+  for (const use of all) {
+    const own = shown.get(use.store) ?? [];
+    if (use.isAtLimit || own.every(({ resource }) => resource !== use.resource)) own.push(use);
+    shown.set(use.store, own);
+  }
+  return shown;
 }

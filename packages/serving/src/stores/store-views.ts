@@ -6,6 +6,7 @@ import type { PlatformContext } from "../platform/platform-context.ts";
 import { RemoteTree } from "../platform/remote-tree.ts";
 import { faultAt, type NodeDoors } from "./node-doors.ts";
 import { measureStore } from "./store-messages.ts";
+import { shownUses } from "./store-uses.ts";
 
 /** Number of stores that a home is asked about at once. */
 const measuredMax = 16;
@@ -30,6 +31,7 @@ export async function viewsOf(
   const homeOf = (root: string): string => zones.ownership(root).cluster ?? "";
   const [figures, nodes] = await Promise.all([measureAll(context, records, homeOf), asking]);
   const open = nodes.flatMap(({ doors }) => doors?.doors ?? []);
+  const uses = shownUses(nodes);
   return records.map((record) => {
     const { root, name, state, creation } = record;
     const [home, facts] = [homeOf(root), figures.get(root)];
@@ -44,6 +46,7 @@ export async function viewsOf(
       strictReads,
       quotaBytes: creation?.quotaBytes || quotas.find(({ path }) => path === root)?.bytesMax,
       facts,
+      uses: uses.get(name),
       endpoints: own.map(({ address }) => address),
       hasTls: own.some(({ hasTls }) => hasTls),
       faults: [...faultsOfHome(record, home, facts), ...doorFaults],

@@ -15,6 +15,9 @@ const types: Readonly<Record<string, string>> = {
   sasl: "boolean",
   superUser: "string",
   superDigest: "string",
+  percentMax: "number",
+  connectionsMax: "number",
+  watchesMax: "number",
   version: "number",
   creation: "object",
   restore: "object",
@@ -53,7 +56,8 @@ export type StoreDraft = Omit<StoreRecord, "id" | "state"> & Partial<StoreRecord
 
 /** Describes why a store cannot exist beside others; undefined if it can. */
 export function faultOfStore(store: StoreDraft, others: readonly StoreDraft[]): string | undefined {
-  const fault = faultOfTypes(store) ?? faultOfFields(store) ?? faultOfDoors(store);
+  const fault =
+    faultOfTypes(store) ?? faultOfFields(store) ?? faultOfDoors(store) ?? faultOfCaps(store);
   if (fault !== undefined) return fault;
   const { name, root, port } = store;
   if (others.length >= storesMax) return `a platform may have at most ${storesMax} stores`;
@@ -114,6 +118,13 @@ function faultOfUsers({ sasl, superUser, superDigest }: StoreDraft): string | un
   if (superUser !== undefined && sasl !== true) return "a superuser needs SASL logins";
   if (superDigest === undefined || /^[^:]+:[\dA-Za-z+/]{27}=$/.test(superDigest)) return undefined;
   return "the super digest must be USER:HASH, with the SHA-1 of USER:PASSWORD in base64";
+}
+
+function faultOfCaps({ percentMax, connectionsMax, watchesMax }: StoreDraft): string | undefined {
+  const isUpTo = (max: number, cap = 1): boolean => Number.isInteger(cap) && cap >= 1 && cap <= max;
+  if (!isUpTo(100, percentMax)) return "the cap on a store's share must be 1 to 100 percent";
+  if (isUpTo(1e9, connectionsMax) && isUpTo(1e9, watchesMax)) return undefined;
+  return "a cap on connections or watches must be 1 to 1000000000";
 }
 
 function faultOfRoot(root: unknown): string | undefined {
