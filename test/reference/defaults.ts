@@ -49,7 +49,7 @@ export function runtimeDefaults(): Readonly<Record<string, string>> {
     admission: _given,
     ...limits
   } = limitsOf(config);
-  const { answerBytes: _derived, ...admission } = admissionLimits();
+  const { answerBytes: _a, heldBytes: _h, bufferBytes: _b, ...admission } = admissionLimits();
   const { tickMs, heartbeatTicks } = timingOf(config);
   return {
     ...behaviours,

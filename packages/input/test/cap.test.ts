@@ -16,8 +16,8 @@ test.each([
 
 test("text that is no cap, or could mean two things, is refused", () => {
   const neither = ["", "%", "0", "-1", "0.25", "2,5", "1.000", "0,100", "10k", "1e10", "Infinity"];
-  for (const text of [...neither, "0%", "101", "1e3", "12.5%", "25%%"])
-    expect(capOf(text, "percent"), text).toBeUndefined();
-  for (const text of [...neither, "25%", "10,00", "1,000 000"])
-    expect(capOf(text, "count"), text).toBeUndefined();
+  const shares = [...neither, "0%", "101", "1e3", "12.5%", "25%%"];
+  expect(shares.filter((text) => capOf(text, "percent") !== undefined)).toEqual([]);
+  const counts = [...neither, "25%", "10,00", "1,000 000"];
+  expect(counts.filter((text) => capOf(text, "count") !== undefined)).toEqual([]);
 });

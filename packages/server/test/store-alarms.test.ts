@@ -5,7 +5,7 @@ import type { Caller, Resource, Services } from "@meridian/transport";
 import type { StoreRecord } from "@meridian/tree";
 import { expect, test } from "vitest";
 
-import { limitsOf, ProcessAlarm } from "../src/observability/process-alarm.ts";
+import { limitedStoresOf, ProcessAlarm } from "../src/observability/process-alarm.ts";
 
 /** The node eu-1 with the stores `a` and `b`, on a clock that `look` advances. */
 function stage() {
@@ -34,15 +34,15 @@ function stage() {
     flowOf,
     events: () => journal.open("store/"),
     /** Takes items until one is refused. */
-    fill(store: string | undefined, resource: Resource, size: number, name?: string) {
+    fill: (store: string | undefined, resource: Resource, size: number, name?: string) => {
       const holding = flowOf(store, name).hold(resource);
       while (holding.take(size));
       return holding;
     },
-    async look(afterMs: number, identities: readonly string[] = []) {
+    look: async (afterMs: number, identities: readonly string[] = []) => {
       nowMs += afterMs;
       uses.forgetGone(["/door"]);
-      alarm.set(...limitsOf(uses, "eu-1"));
+      alarm.set(...limitedStoresOf(uses, "eu-1"));
       const { alarms = [] } = (await admin?.status({ identities } as Caller)) ?? {};
       return alarms.map(({ text }) => text);
     },

@@ -29,7 +29,7 @@ import { withSettingsReport } from "../observability/settings-report.ts";
 import { logUnapplied } from "../observability/unapplied-log.ts";
 import { watchEvents, withEvents } from "../observability/events.ts";
 import { PeerNames } from "../observability/peer-names.ts";
-import { crowdingOf, limitsOf, ProcessAlarm } from "../observability/process-alarm.ts";
+import { crowdingOf, limitedStoresOf, ProcessAlarm } from "../observability/process-alarm.ts";
 import { withUsage } from "../observability/usage.ts";
 import { withRecipes } from "../recipes/recipes.ts";
 import { withDetours } from "../router/detours.ts";
@@ -87,8 +87,7 @@ export async function startServer(
   const stopEvents = disposers.defer(() => events.stop());
 
   const [doors, hasData] = [new Doors(config), config.role !== "witness"];
-  const relayed = member && new RelayedDoors(member);
-  const uses = new StoreUses(pipeline);
+  const [relayed, uses] = [member && new RelayedDoors(member), new StoreUses(pipeline)];
   const parts = { ...context, doors, uses, relayed, events, storage: data?.storage };
   const withAlarms = watchProcess(config, tier, parts, disposers);
   const services = withAlarms(servicesOf(config, tier, parts, disposers));
@@ -151,7 +150,7 @@ function watchProcess(
     crowding.set(crowdingOf(connectionAccount, config.node));
     doors.set(outlets.doors.stores?.alarm);
     outlets.uses.forgetGone(outlets.doors.roots);
-    limits.set(...limitsOf(outlets.uses, config.node));
+    limits.set(...limitedStoresOf(outlets.uses, config.node));
     const nodes = (tier.member ?? tier).topology ?? [];
     dns.set(names.look(nodes.map((node) => addressFor(node, config.region))));
   };

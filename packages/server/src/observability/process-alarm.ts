@@ -84,7 +84,7 @@ export function crowdingOf(account: ConnectionAccount, node: string): Condition 
 }
 
 /** A condition for each store and resource at its limit. */
-export function limitsOf(uses: StoreUses, node: string): readonly Condition[] {
+export function limitedStoresOf(uses: StoreUses, node: string): readonly Condition[] {
   const limited = uses.all().filter(({ isAtLimit }) => isAtLimit);
   return limited.slice(0, limitsMax).map((use) => {
     const { store, resource, caller, count } = use;
