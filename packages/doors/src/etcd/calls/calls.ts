@@ -119,7 +119,7 @@ export class EtcdCalls {
   }
 
   /** The permit for a long-lived call. As in etcd, it remains valid after the token expires. */
-  permitOf({ caller: principal, request }: EtcdCall): Permit {
+  permitOf({ caller: principal, request }: Pick<EtcdCall, "caller" | "request">): Permit {
     const confirm = (): void => {
       try {
         const outdated = this.#pipeline.refuseOutdated(principal);

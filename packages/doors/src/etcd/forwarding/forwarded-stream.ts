@@ -40,7 +40,9 @@ export class ForwardedStream implements StreamEnds {
     const [call, resumption] = [this.#call, this.#resumption];
     resumption.attach(this);
     call.listen({
-      onMessage: (request) => resumption.onRequest(request),
+      onMessage: (request) => {
+        if (!this.#over.signal.aborted) resumption.onRequest(request);
+      },
       onEnd: () => {
         this.#hasEnded = true;
         this.#served?.line.send({ call: this.#served.call, isEnd: true });
@@ -62,6 +64,7 @@ export class ForwardedStream implements StreamEnds {
     } catch (error) {
       call.end(error as Error);
     }
+    this.#over.abort();
     resumption.close?.();
   }
 

@@ -223,7 +223,9 @@ export class ForwardingService {
       const { streams } = this.#count(caller) ?? {};
       const name = method.path.split("/").at(-1);
       const watches =
-        name === "Watch" ? new ResumedWatches(method, this.#watches, this.#clock) : undefined;
+        name === "Watch"
+          ? new ResumedWatches(method, this.#watches, this.#clock, caller.flow)
+          : undefined;
       const resumption =
         watches ?? (name === "LeaseKeepAlive" ? new Renewals(method) : new Single(method));
       if (watches !== undefined) streams?.add(watches);

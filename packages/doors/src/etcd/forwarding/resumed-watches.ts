@@ -1,6 +1,8 @@
 import { type Clock, every } from "@meridian/serving";
+import type { Flow, Holding } from "@meridian/transport";
 import { encode } from "../protocol/encode.ts";
 import { bigintOf, bitsOf, numberOf } from "../protocol/integers.ts";
+import { bytesOf, keyOf } from "../protocol/key-bytes.ts";
 import type {
   Header,
   WatchCreateRequest,
@@ -9,9 +11,10 @@ import type {
 } from "../protocol/messages.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { refusal } from "../protocol/status.ts";
+import { EndedWatches } from "../watch/ended-watches.ts";
 import type { LineShare } from "./call-line.ts";
 import type { Lane } from "./owner-lines.ts";
-import { type Resumption, type StreamEnds, unansweredMax } from "./resumption.ts";
+import type { Resumption, StreamEnds } from "./resumption.ts";
 
 /** One watch of a client. */
 interface Watch {
@@ -19,15 +22,16 @@ interface Watch {
   /** The id that the client knows, and the one that members know, which is unique at the door. */
   readonly id: bigint;
   readonly number: number;
-  readonly request: WatchCreateRequest;
+  /** The encoded request. Its bytes would keep a socket's buffer alive. */
+  readonly request: string;
   /** The first revision whose events the client lacks; 0 until the watch has begun. */
   next: number;
   isCreated: boolean;
   isCancelled: boolean;
 }
 
-/** Maximum number of ended watches whose cancel requests a stream still answers. */
-const endedMax = 10_000;
+/** The heap that a watch takes apart from its request. */
+const watchBytes = 400;
 /** Interval at which quiet watches learn their revision, so that they can resume after it. */
 const refreshMs = 30_000;
 
@@ -60,8 +64,8 @@ export class ResumedWatches implements Resumption {
   readonly #byId = new Map<bigint, Watch>();
   /** The watches whose creation the present member has yet to answer, in order. */
   #creating = new Set<Watch>();
-  /** Ids of watches that a member has ended and the client has not cancelled, oldest first. */
-  readonly #ended = new Set<bigint>();
+  readonly #ended: EndedWatches;
+  readonly #holding: Holding;
   readonly #stopRefresh: () => void;
   readonly #asking = { door: false, client: false };
   #ends: StreamEnds | undefined;
@@ -69,7 +73,9 @@ export class ResumedWatches implements Resumption {
   #lastId = -1n;
   #isInFragment = false;
 
-  constructor(method: Method, shared: SharedWatches, clock: Clock) {
+  constructor(method: Method, shared: SharedWatches, clock: Clock, flow: Flow) {
+    this.#holding = flow.hold("watches", () => this.#ends?.end(refusal("tooManyRequests")));
+    this.#ended = new EndedWatches(this.#holding);
     this.#method = method;
     this.#shared = shared;
     this.#stopRefresh = every(clock, refreshMs, () => this.#askProgress("door"));
@@ -132,7 +138,9 @@ export class ResumedWatches implements Resumption {
     const cancelled = new Set(all.filter((it) => it.isCancelled).map(({ number }) => number));
     const requests: WatchRequest[] = all.flatMap((watch) => {
       const isEnded = cancelled.has(watch.number) && last.get(watch.number) === watch;
-      return isEnded ? [creationOf(watch), cancellationOf(watch)] : [creationOf(watch)];
+      const asked = this.#method.request.decode(bytesOf(watch.request)) as WatchRequest;
+      const creation = creationOf(watch, asked.create_request as WatchCreateRequest);
+      return isEnded ? [creation, cancellationOf(watch)] : [creation];
     });
     if (this.#asking.client) requests.push({ progress_request: {} });
     return requests.map((request) => encode(this.#method.request, request));
@@ -140,12 +148,14 @@ export class ResumedWatches implements Resumption {
 
   close(): void {
     this.#stopRefresh();
-    for (const watch of this.#all) this.#drop(watch);
+    this.#holding.release();
+    for (const { number } of this.#all) this.#shared.byNumber.delete(number);
+    for (const known of [this.#all, this.#creating, this.#byId, this.#ended]) known.clear();
   }
 
-  #create(request: WatchCreateRequest): void {
-    if (this.#creating.size >= unansweredMax) throw refusal("tooManyRequests");
-    let id = bigintOf(request.watch_id);
+  #create(asked: WatchCreateRequest): void {
+    const request = keyOf(encode(this.#method.request, { create_request: asked }));
+    let id = bigintOf(asked.watch_id);
     if (id === 0n) {
       do this.#lastId += 1n;
       while (this.#byId.has(this.#lastId));
@@ -154,12 +164,23 @@ export class ResumedWatches implements Resumption {
     // A second watch with the same id gets the same number, and so the member's refusal.
     const twin = this.#byId.get(id);
     const number = twin?.number ?? (this.#shared.lastNumber += 1);
-    const next = numberOf(request.start_revision);
+    const next = numberOf(asked.start_revision);
     const watch = { stream: this, id, number, request, next, isCreated: false, isCancelled: false };
+    if (!this.#holding.take(watchBytes + request.length)) return this.#refuse();
     this.#all.add(watch);
     this.#creating.add(watch);
     if (twin === undefined) this.#name(watch);
-    this.#send(creationOf(watch));
+    this.#send(creationOf(watch, asked));
+  }
+
+  /** A client matches refusals to requests by their order, so one cannot pass another's answer. */
+  #refuse(): void {
+    const error = refusal("tooManyRequests");
+    if (this.#creating.size > 0 || this.#isInFragment) throw error;
+    const { revision } = this.#shared;
+    const refused = { created: true, canceled: true, cancel_reason: error.message };
+    const answer = { header: this.#header ?? { revision }, watch_id: bitsOf(-1n), ...refused };
+    this.#ends?.toClient([this.#encode(answer)]);
   }
 
   #name(watch: Watch): void {
@@ -197,14 +218,12 @@ export class ResumedWatches implements Resumption {
 
   #onEnded(watch: Watch): void {
     this.#drop(watch);
-    if (watch.isCancelled) return;
-    const [oldest] = this.#ended.add(watch.id).size > endedMax ? this.#ended : [];
-    if (oldest !== undefined) this.#ended.delete(oldest);
+    if (!watch.isCancelled) this.#ended.add(watch.id);
   }
 
   /** Forgets a watch. A twin that waits for its answer takes its place. */
   #drop(watch: Watch): void {
-    this.#all.delete(watch);
+    if (this.#all.delete(watch)) this.#holding.give(watchBytes + watch.request.length);
     this.#creating.delete(watch);
     if (this.#shared.byNumber.get(watch.number) !== watch) return;
     this.#shared.byNumber.delete(watch.number);
@@ -226,7 +245,7 @@ function advance(watch: Watch, revision: number | undefined): void {
   watch.next = Math.max(watch.next, numberOf(revision) + 1);
 }
 
-function creationOf({ request, number, next }: Watch): WatchRequest {
+function creationOf({ number, next }: Watch, request: WatchCreateRequest): WatchRequest {
   return { create_request: { ...request, watch_id: number, start_revision: next } };
 }
 

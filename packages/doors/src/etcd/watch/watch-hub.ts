@@ -6,7 +6,7 @@ import type { StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import { eventsOf, type KeyEvent } from "./events.ts";
 import { WatchIndex } from "./watch-index.ts";
-import { type OpenWatch, type WatchFeed, WatchStream } from "./watch-stream.ts";
+import { type OpenWatch, stepEvents, type WatchFeed, WatchStream } from "./watch-stream.ts";
 
 /**
  * The events up to a revision or, if the history is incomplete, the revision after which it is
@@ -16,8 +16,11 @@ type Read =
   | { readonly events: readonly KeyEvent[]; readonly through: number }
   | { readonly floor: number };
 
-/** Maximum events delivered in one catch-up step, unless the first watch needs more. */
-const stepEvents = 1_000;
+/** The events of each watch in one turn, or undefined for a watch that must read them itself. */
+type Concerned = ReadonlyMap<OpenWatch, readonly KeyEvent[] | undefined>;
+
+/** Pairs of an event and a watch beyond which the watches of a turn read the history instead. */
+const pairsMax = 200_000;
 /** Maximum parts of the history in one catch-up step. A part is a page or one large transaction. */
 const stepParts = 16;
 
@@ -39,12 +42,9 @@ export class WatchHub implements WatchFeed {
   #batched: WatchStream | undefined;
   #next: number;
   #gaps: readonly Gap[] = [];
-  /**
-   * Set when the first stream opens. `#authority` is the version at which watches were last
-   * checked.
-   */
+  /** Set when the first stream opens. */
   #calls: EtcdCalls | undefined;
-  #authority: unknown;
+  authority: unknown;
 
   constructor(store: Store) {
     this.#store = store;
@@ -106,24 +106,42 @@ export class WatchHub implements WatchFeed {
     this.#gaps = gaps;
     const concerned = isGap ? undefined : this.#concerned(first, revision);
     this.#next = revision + 1;
-    for (const [watch, events] of concerned ?? []) watch.stream.tellLive(watch, events, first);
     if (concerned === undefined) for (const stream of this.#streams) stream.fallBehind(first);
+    else this.#tellLive(concerned, first);
     for (const stream of this.#owed) {
       stream.settle();
       if (!stream.isOwed) this.#owed.delete(stream);
     }
   }
 
-  /** The events of each watch in `[first, last]`; undefined if the history is incomplete. */
-  #concerned(first: number, last: number): ReadonlyMap<OpenWatch, KeyEvent[]> | undefined {
-    const concerned = new Map<OpenWatch, KeyEvent[]>();
+  /** Sends one step of events at once. The others go out in their store's turns. */
+  #tellLive(concerned: Concerned, first: number): void {
+    const late = new Set<WatchStream>();
+    let left = stepEvents;
+    for (const [watch, events] of concerned) {
+      const { stream } = watch;
+      left -= events?.length ?? 0;
+      if (!stream.tellLive(watch, events, first, left >= 0)) late.add(stream);
+    }
+    // A stream that has caught up reports progress, so all of its watches are marked first.
+    for (const stream of late) stream.resume();
+  }
+
+  /** The watches that `[first, last]` concerns; undefined if the history is incomplete. */
+  #concerned(first: number, last: number): Concerned | undefined {
+    const concerned = new Map<OpenWatch, KeyEvent[] | undefined>();
+    let seen: Set<object> | undefined;
+    let pairs = 0;
     for (let at = first - 1; at < last;) {
       const read = this.#read(at, last, this.#store.root);
       if ("floor" in read) return undefined;
       for (const event of read.events) {
-        this.index.visit(event.key, (watch) => {
-          if (concerned.get(watch)?.push(event) === undefined) concerned.set(watch, [event]);
-        });
+        if (pairs > pairsMax) seen ??= new Set();
+        const add = (watch: OpenWatch): void => {
+          if (seen !== undefined) concerned.set(watch, undefined);
+          else if (concerned.get(watch)?.push(event) === undefined) concerned.set(watch, [event]);
+        };
+        pairs += this.index.visit(event.key, add, seen);
       }
       at = read.through;
     }
@@ -132,11 +150,9 @@ export class WatchHub implements WatchFeed {
 
   #confirmPermits(): void {
     const authority = this.#calls?.authority;
-    if (authority === this.#authority) return;
-    this.#authority = authority;
-    for (const stream of this.#streams) {
-      for (const watch of stream.watches.values()) stream.confirmPermit(watch);
-    }
+    if (authority === this.authority) return;
+    this.authority = authority;
+    for (const stream of this.#streams) stream.confirmPermits();
   }
 
   /** Notifies watches of the revision up to which all events have been sent. */

@@ -22,12 +22,17 @@ export class WatchIndex<W extends KeyRange> {
     if (deleteFrom(this.#byPrefix, prefix, watch)) this.#countLength(prefix, -1);
   }
 
-  /** Visits the watches whose range contains a key. */
-  visit(key: Key, visit: (watch: W) => void): void {
-    visitIn(this.#byKey.get(key), key, visit);
+  /**
+   * Visits the watches whose range contains a key, and returns how many it has examined. With
+   * `seen`, it visits all that share the key's buckets, except for buckets that it has seen.
+   */
+  visit(key: Key, visit: (watch: W) => void, seen?: Set<object>): number {
+    let count = visitIn(this.#byKey.get(key), key, visit, seen);
     for (const length of this.#lengths.keys()) {
-      if (length <= key.length) visitIn(this.#byPrefix.get(key.slice(0, length)), key, visit);
+      if (length > key.length) continue;
+      count += visitIn(this.#byPrefix.get(key.slice(0, length)), key, visit, seen);
     }
+    return count;
   }
 
   #countLength({ length }: Key, step: number): void {
@@ -56,9 +61,12 @@ function visitIn<W extends KeyRange>(
   bucket: W | Set<W> | undefined,
   key: Key,
   visit: (watch: W) => void,
-): void {
-  if (bucket === undefined) return;
+  seen: Set<object> | undefined,
+): number {
+  if (bucket === undefined || seen?.has(bucket) === true) return 0;
+  seen?.add(bucket);
   for (const watch of bucket instanceof Set ? bucket : [bucket]) {
-    if (hasKey(watch, key)) visit(watch);
+    if (seen !== undefined || hasKey(watch, key)) visit(watch);
   }
+  return bucket instanceof Set ? bucket.size : 1;
 }

@@ -1,5 +1,10 @@
 import type { CallerAccount, CallerStream } from "@meridian/serving";
-import { largeAnswerBytes, requestCost } from "@meridian/transport";
+import {
+  type Holding,
+  largeAnswerBytes,
+  largeMessageBytes,
+  requestCost,
+} from "@meridian/transport";
 import type { EtcdCalls } from "../calls/calls.ts";
 import { bigintOf, bitsOf } from "../protocol/integers.ts";
 import type {
@@ -11,20 +16,17 @@ import type {
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import { keepOnly, memoryOf, type StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
+import { EndedWatches } from "./ended-watches.ts";
 import type { KeyEvent } from "./events.ts";
 import { Watch } from "./watch.ts";
 import type { WatchIndex } from "./watch-index.ts";
 
 /** Approximate maximum bytes of events in one response, for a watch that requests fragments. */
 const fragmentBytesMax = 1_500_000;
-/** Maximum number of watches on one stream. */
-const watchesMax = 1_000_000;
-/** Maximum number of ended watches whose cancel requests a stream still answers. */
-const endedMax = 10_000;
 /** Number of watches removed, or sent a progress notification, per step. */
 const stepWatches = 1_000;
-/** A revision with more events for a watch waits for a turn and for memory, as a replay does. */
-const liveEventsMax = 1_000;
+/** Maximum events delivered in one step, unless its first watch needs more. */
+export const stepEvents = 1_000;
 
 /** The gRPC names of the codes with which etcd refuses a watch to its caller. */
 const codeNames = new Map<number, string>([
@@ -44,6 +46,8 @@ export interface WatchFeed {
   /** All transactions before this revision have been sent to the synced watches. */
   readonly next: number;
   readonly index: WatchIndex<OpenWatch>;
+  /** The `EtcdCalls.authority` under which a watch must be confirmed before its next event. */
+  readonly authority: unknown;
   /**
    * Sends the first unsynced watch its next batch of missed events, or ends the watch. Later
    * watches that missed the same events share that read of the history.
@@ -64,11 +68,12 @@ export class WatchStream implements CallerStream {
   readonly #call: StreamCall<WatchRequest, WatchResponse>;
   readonly #calls: EtcdCalls;
   readonly #account: CallerAccount | undefined;
+  readonly #holding: Holding;
   /**
    * Unsynced watches, which read the history on their own. All others have received every event.
    */
   readonly #behind = new Set<OpenWatch>();
-  /** The next events of unsynced watches that wait with a large revision. Watches share them. */
+  /** The next events of unsynced watches that wait for their turn. Watches share them. */
   #due: Map<OpenWatch, readonly [events: readonly KeyEvent[], upTo: number]> | undefined;
   #isCatchingUp = false;
   /** Size of the events that the current step of catching up has sent. */
@@ -76,8 +81,7 @@ export class WatchStream implements CallerStream {
   #isClosed = false;
   /** Watches that start in the future. Reporting progress would rewind their clients. */
   readonly #ahead = new Set<OpenWatch>();
-  /** Ids of watches that the door has ended and the client has not cancelled, oldest first. */
-  readonly #ended = new Set<bigint>();
+  readonly #ended: EndedWatches;
   #lastId = -1n;
   #isBlocked = false;
   /** Whether the client is throttled because it has reached its data limit. */
@@ -95,6 +99,11 @@ export class WatchStream implements CallerStream {
     this.#store = store;
     this.#feed = feed;
     this.#call = call;
+    this.#holding = call.caller.flow.hold("watches", () => {
+      this.close(refusal("tooManyRequests"));
+      this.#onClose();
+    });
+    this.#ended = new EndedWatches(this.#holding);
   }
 
   /** Starts accepting requests. */
@@ -104,12 +113,7 @@ export class WatchStream implements CallerStream {
       // A client that has finished sending still receives events.
       onEnd: () => undefined,
       onDrain: () => this.#unblock(),
-      onClose: () => {
-        this.#isClosed = true;
-        this.#account?.leave(this);
-        this.#feed.forget(this);
-        this.#inSteps((watch) => this.#drop(watch));
-      },
+      onClose: () => this.#onClose(),
     });
   }
 
@@ -139,20 +143,30 @@ export class WatchStream implements CallerStream {
   goOn(): boolean {
     if (this.#account?.mayReceive === false) return false;
     this.#isHeld = false;
-    this.#resume();
+    this.resume();
     return !this.#isHeld;
   }
 
-  /** Sends a synced watch the events of the turn that began at revision `first`. */
-  tellLive(watch: OpenWatch, events: readonly KeyEvent[], first: number): void {
-    if (this.#behind.has(watch) || this.watches.get(watch.id) !== watch) return;
-    if (this.isBlocked) return this.#leaveBehind(watch, first);
+  /**
+   * Sends a synced watch the events of the turn that began at revision `first`, if it `mayGo` and
+   * they are small. Returns false if they wait for `resume`, and then for memory, as a replay does.
+   */
+  tellLive(
+    watch: OpenWatch,
+    events: readonly KeyEvent[] | undefined,
+    first: number,
+    mayGo: boolean,
+  ): boolean {
+    if (this.#behind.has(watch) || this.watches.get(watch.id) !== watch) return true;
     const upTo = this.#feed.next - 1;
-    if (events.length <= liveEventsMax || !hasLargeRevision(events))
-      return this.tell(watch, events, upTo);
+    const isDue = events !== undefined && !this.isBlocked;
+    if (isDue && mayGo && copiedBytesOf(events) < largeAnswerBytes) {
+      this.tell(watch, events, upTo);
+      return true;
+    }
     this.#leaveBehind(watch, first);
-    if (this.#behind.has(watch)) (this.#due ??= new Map()).set(watch, [events, upTo]);
-    this.#resume();
+    if (isDue && this.#behind.has(watch)) (this.#due ??= new Map()).set(watch, [events, upTo]);
+    return false;
   }
 
   /**
@@ -162,12 +176,13 @@ export class WatchStream implements CallerStream {
     for (const watch of this.watches.values()) {
       if (!this.#behind.has(watch)) this.#leaveBehind(watch, first);
     }
-    this.#resume();
+    this.resume();
   }
 
   /** Sends a watch its events up to a revision. */
   tell(watch: OpenWatch, events: readonly KeyEvent[], upTo: number): void {
     this.#due?.delete(watch);
+    if (watch.authority !== this.#feed.authority && !this.#confirm(watch)) return;
     const told: WatchEvent[] = [];
     for (const event of events) {
       const selected = watch.select(event);
@@ -198,7 +213,7 @@ export class WatchStream implements CallerStream {
 
   /** Sends progress notifications to the watches that requested them. */
   progress(): void {
-    this.#inSteps((watch) => {
+    this.#inTurns((watch) => {
       if (watch.wantsProgress && !this.isBlocked && this.#isLevel(watch))
         this.#send({ watch_id: watch.id });
     });
@@ -213,13 +228,9 @@ export class WatchStream implements CallerStream {
       if (this.#isLevel(watch)) this.#send({ watch_id: watch.id }, this.#feed.next - 1);
   }
 
-  /** Cancels a watch if its caller no longer has permission. */
-  confirmPermit(watch: OpenWatch): void {
-    try {
-      watch.permit?.confirm();
-    } catch (error) {
-      this.#end(watch, { cancel_reason: reasonOf(error) });
-    }
+  /** Cancels the watches whose caller has lost its permission. */
+  confirmPermits(): void {
+    this.#inTurns((watch) => watch.authority === this.#feed.authority || this.#confirm(watch));
   }
 
   /** Ends the stream. */
@@ -227,7 +238,29 @@ export class WatchStream implements CallerStream {
     this.#call.end(error);
   }
 
+  #onClose(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#account?.leave(this);
+    this.#feed.forget(this);
+    this.#ended.clear();
+    this.#inSteps((watch) => this.#drop(watch));
+  }
+
+  /** Returns whether a watch's caller still has permission, and otherwise cancels the watch. */
+  #confirm(watch: OpenWatch): boolean {
+    try {
+      watch.permit?.confirm();
+      watch.authority = this.#feed.authority;
+      return true;
+    } catch (error) {
+      this.#end(watch, { cancel_reason: reasonOf(error) });
+      return false;
+    }
+  }
+
   #take(request: WatchRequest): void {
+    if (this.#isClosed) return;
     const { create_request: create, cancel_request: cancel } = request;
     if (create) return this.#create(create);
     if (cancel) return this.#cancel(bigintOf(cancel.watch_id));
@@ -251,9 +284,11 @@ export class WatchStream implements CallerStream {
       this.#calls.serve("Watch/Create", request, this.#call.caller, (call) => {
         if (id === undefined) throw unfit("duplicate watch ID provided on the WatchStream");
         if (watch.isEmpty) throw unfit("watcher range is empty");
-        const isFull = this.watches.size >= watchesMax || this.#account?.refuseWatch();
-        if (isFull) throw refusal("tooManyRequests");
-        watch.permit = this.#calls.permitOf(call);
+        if (this.#account?.refuseWatch() || !this.#holding.take(watch.bytes))
+          throw refusal("tooManyRequests");
+        const kept = { ...call.request, message: watch };
+        watch.permit = this.#calls.permitOf({ caller: call.caller, request: kept });
+        watch.authority = this.#calls.authority;
       });
     } catch (error) {
       const refused = { created: true, canceled: true, cancel_reason: reasonOf(error) };
@@ -265,7 +300,7 @@ export class WatchStream implements CallerStream {
     if (!this.#hasBegun(watch)) this.#ahead.add(watch);
     this.#send({ watch_id: watch.id, created: true }, now - 1);
     this.#leaveBehind(watch, watch.next);
-    this.#resume();
+    this.resume();
   }
 
   #isLevel(watch: OpenWatch): boolean {
@@ -290,21 +325,19 @@ export class WatchStream implements CallerStream {
     const earlier = told.filter(({ kv }) => kv.mod_revision < event.kv.mod_revision);
     if (earlier.length > 0) this.#tellEvents(watch, earlier, revision - 1);
     // This audits the denial, unless the key is gone or visible again.
-    this.confirmPermit(watch);
-    if (this.watches.has(watch.id))
+    if (this.#confirm(watch))
       this.#end(watch, { cancel_reason: reasonOf(refusal("permissionDenied")) });
   }
 
   /** Ends a watch that the client has not cancelled. */
   #end(watch: OpenWatch, why: Pick<Reply, "compact_revision" | "cancel_reason">): void {
     this.#drop(watch);
-    const [oldest] = this.#ended.add(watch.id).size > endedMax ? this.#ended : [];
-    if (oldest !== undefined) this.#ended.delete(oldest);
+    if (!this.#isClosed) this.#ended.add(watch.id);
     this.#send({ watch_id: watch.id, canceled: true, ...why });
   }
 
   #drop(watch: OpenWatch): void {
-    this.watches.delete(watch.id);
+    if (this.watches.delete(watch.id)) this.#holding.give(watch.bytes);
     this.#behind.delete(watch);
     this.#due?.delete(watch);
     this.#feed.index.delete(watch);
@@ -314,6 +347,12 @@ export class WatchStream implements CallerStream {
   #leaveBehind(watch: OpenWatch, first: number): void {
     watch.next = Math.max(watch.next, first);
     if (watch.next < this.#feed.next) this.#behind.add(watch);
+  }
+
+  /** Like `#inSteps`, for work that all streams begin together. */
+  #inTurns(visit: (watch: OpenWatch) => void): void {
+    if (this.watches.size === 0) return;
+    this.#call.caller.flow.run(requestCost, () => this.#inSteps(visit));
   }
 
   /** Visits all watches in steps, letting the node run other work in between. */
@@ -379,11 +418,11 @@ export class WatchStream implements CallerStream {
     if (!this.#isBlocked) return;
     this.#isBlocked = false;
     keepOnly(this.#call.caller, []);
-    this.#resume();
+    this.resume();
   }
 
   /** Catches up the unsynced watches, reading one part of the history per step. */
-  #resume(): void {
+  resume(): void {
     if (this.#isCatchingUp || this.isBlocked) return;
     if (this.#behind.size === 0) return this.settle();
     this.#isCatchingUp = true;
@@ -407,21 +446,31 @@ export class WatchStream implements CallerStream {
       if (this.isBlocked) this.#due = undefined;
       memory.hold(this.#isBlocked ? this.#replayedBytes : 0);
       this.#isCatchingUp = false;
-      if (!this.#call.caller.signal.aborted) this.#resume();
+      if (!this.#call.caller.signal.aborted) this.resume();
     } catch (error) {
       this.close(error as Error);
     }
   }
 
   #tellMissed(watch: OpenWatch): void {
-    const due = this.#due?.get(watch);
-    if (due === undefined) this.#feed.catchUp(watch, this.#behind);
-    else this.tell(watch, ...due);
+    if (this.#due?.has(watch) !== true) return this.#feed.catchUp(watch, this.#behind);
+    let left = stepEvents;
+    for (const [next, [events, upTo]] of this.#due) {
+      this.tell(next, events, upTo);
+      left -= events.length;
+      if (left <= 0 || this.isBlocked) return;
+    }
   }
 }
 
-function hasLargeRevision(events: readonly KeyEvent[]): boolean {
-  return events.some(({ revision }, at) => revision === events[at + liveEventsMax]?.revision);
+/** The size of a response with these events, without the large values that watches share. */
+function copiedBytesOf(events: readonly KeyEvent[]): number {
+  let bytes = 0;
+  for (const { event } of events) {
+    const valueBytes = event.kv.value?.byteLength ?? 0;
+    bytes += 64 + event.kv.key.byteLength + (valueBytes < largeMessageBytes ? valueBytes : 0);
+  }
+  return bytes;
 }
 
 function unfit(why: string): EtcdError {

@@ -1,11 +1,13 @@
-import { hasKey, type Key } from "@meridian/tree";
-import { keyOf } from "../protocol/key-bytes.ts";
+import { hasKey, isOneKey, type Key } from "@meridian/tree";
+import { bytesOf, keyOf } from "../protocol/key-bytes.ts";
 import type { Permit } from "../calls/calls.ts";
 import { numberOf } from "../protocol/integers.ts";
 import type { WatchCreateRequest, WatchEvent } from "../protocol/messages.ts";
 import type { KeyEvent } from "./events.ts";
 
 const [noPut, noDelete] = [0, 1];
+/** The heap that a watch takes apart from its keys, with its permit and its place in the index. */
+const watchBytes = 800;
 
 /** A single watch on a stream. */
 export class Watch<Stream> {
@@ -26,8 +28,11 @@ export class Watch<Stream> {
    */
   readonly start: number;
   permit: Permit | undefined;
+  /** The `EtcdCalls.authority` under which the permit was last confirmed. */
+  authority: unknown;
   readonly #withBefore: boolean;
-  readonly #filters: readonly number[];
+  readonly #skipsPuts: boolean;
+  readonly #skipsDeletions: boolean;
 
   constructor(stream: Stream, id: bigint, request: WatchCreateRequest, next: number) {
     const { key, range_end: rangeEnd } = request;
@@ -41,12 +46,27 @@ export class Watch<Stream> {
     this.wantsProgress = request.progress_notify === true;
     this.wantsFragments = request.fragment === true;
     this.#withBefore = request.prev_kv === true;
-    this.#filters = request.filters ?? [];
+    this.#skipsPuts = request.filters?.includes(noPut) === true;
+    this.#skipsDeletions = request.filters?.includes(noDelete) === true;
   }
 
   /** The requested start revision, or 0 to start now. */
   static startOf(request: WatchCreateRequest): number {
     return numberOf(request.start_revision);
+  }
+
+  /** The memory that the watch keeps alive. The index has a part of its first key. */
+  get bytes(): number {
+    return watchBytes + 2 * this.from.length + (this.to?.length ?? 0);
+  }
+
+  /** The keys as a request has them. The request itself would keep a socket's buffer alive. */
+  get key(): Buffer {
+    return bytesOf(this.from);
+  }
+
+  get range_end(): Buffer {
+    return bytesOf(isOneKey(this) ? "" : (this.to ?? "\0"));
   }
 
   /** Whether the range is empty. */
@@ -65,7 +85,7 @@ export class Watch<Stream> {
   }: KeyEvent): WatchEvent | "denied" | undefined {
     if (revision < this.next || !hasKey(this, key)) return undefined;
     if (event.kv.mod_revision < this.start) return undefined;
-    if (this.#filters.includes(isDeletion ? noDelete : noPut)) return undefined;
+    if (isDeletion ? this.#skipsDeletions : this.#skipsPuts) return undefined;
     if (hidden === "event" || (hidden === "before" && this.#withBefore)) return "denied";
     return this.#withBefore ? { ...event, prev_kv: before() } : event;
   }
