@@ -12,6 +12,7 @@ import {
   serve,
 } from "@meridian/transport";
 import { afterEach, expect, test } from "vitest";
+import { seats } from "../../transport/test/seats.ts";
 import { once } from "node:events";
 import { connect, type AddressInfo } from "node:net";
 import { createAuthority, issueCertificate, watchCertificates } from "../src/index.ts";
@@ -108,7 +109,10 @@ test.each(pairs)("a node %s takes no client's room at one %s", async (from, to) 
     execute: () => ({ response: { create: { path: "/a" } } }),
     watch: () => ({ onClose: () => undefined }),
   };
-  const settings = { coordination, limits: { connectionsMax: 1 }, tls: await steps[to]("n1") };
+  const settings = {
+    coordination: { ...coordination, admission: seats(1) },
+    tls: await steps[to]("n1"),
+  };
   const server = await serve({ listen: "127.0.0.1:0", ...settings });
   closing.push(() => server.close());
   const tls = await steps[from]("n2");

@@ -8,11 +8,6 @@ export interface ServerLimits {
   readonly streamsPerConnectionMax: number;
   /** Maximum number of streams and of calls that may wait for another client, on one connection. */
   readonly lastingPerConnectionMax: number;
-  /**
-   * Maximum number of clients' connections. Nodes and operators are accepted beyond this limit. The
-   * effective limit is lower if the process cannot open that many files.
-   */
-  readonly connectionsMax: number;
   /** Maximum number of TLS handshakes in progress. Beyond this, the oldest is aborted. */
   readonly handshakesMax: number;
   /** Timeout for a TLS handshake. */
@@ -36,7 +31,6 @@ export const SERVER_LIMITS: ServerLimits = {
   messageBytesMax: 4 << 20,
   streamsPerConnectionMax: 1000,
   lastingPerConnectionMax: 10_000,
-  connectionsMax: 20_000,
   handshakesMax: 500,
   handshakeMs: 10_000,
   connectionMemoryMiB: 64,

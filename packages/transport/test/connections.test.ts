@@ -2,16 +2,21 @@ import { once } from "node:events";
 import http2, { type ClientHttp2Session, type ClientHttp2Stream } from "node:http2";
 import { AdminService, CoordinationService, PeerService } from "@meridian/wire";
 import { afterEach, expect, test } from "vitest";
-import { openChannel, serve, type FrameStream, type Server } from "../src/index.ts";
+import { admitAll, openChannel, serve, type FrameStream, type Server } from "../src/index.ts";
 import { Recorder, codeOf, echo, rejection } from "./networks.ts";
+import { seats } from "./seats.ts";
 
 const closing: (() => unknown)[] = [];
 afterEach(async () => {
   for (const close of closing.splice(0).toReversed()) await close();
 });
 
-async function start(limits: object, session = echo.session): Promise<Server> {
-  const coordination = { ...echo, session };
+async function start(
+  limits: object,
+  session = echo.session,
+  admission = admitAll,
+): Promise<Server> {
+  const coordination = { ...echo, session, admission };
   const listen = "127.0.0.1:0";
   const server = await serve({ listen, coordination, limits: { graceMs: 20, ...limits } });
   closing.push(() => server.close());
@@ -54,7 +59,7 @@ function outcome(stream: ClientHttp2Stream): Promise<string> {
 }
 
 test("a connection above the limit is closed until another ends; the others work", async () => {
-  const { address } = await start({ connectionsMax: 2 });
+  const { address } = await start({}, echo.session, seats(2));
   const [first, second] = [connected(address), connected(address)];
   await Promise.all([greeted(first), greeted(second)]);
   const third = connected(address);
@@ -74,7 +79,7 @@ test("a connection above the limit is closed until another ends; the others work
 });
 
 test("a peer is accepted where clients no longer are", async () => {
-  const { address } = await start({ connectionsMax: 1 });
+  const { address } = await start({}, echo.session, seats(1));
   await greeted(connected(address));
   const peer = connected(address);
   // No group exists here: the test only needs the request to arrive.
@@ -83,7 +88,7 @@ test("a peer is accepted where clients no longer are", async () => {
 });
 
 test("another node's channel and an operator's call pass where a client's does not", async () => {
-  const { address } = await start({ connectionsMax: 1 });
+  const { address } = await start({}, echo.session, seats(1));
   await greeted(connected(address));
   const channel = openChannel(address, { isNode: true });
   closing.push(() => channel.close());
@@ -96,7 +101,7 @@ test("another node's channel and an operator's call pass where a client's does n
 });
 
 test("idle connections above the limit are closed soon, and keep no peer out", async () => {
-  const { address } = await start({ connectionsMax: 1 });
+  const { address } = await start({}, echo.session, seats(1));
   await greeted(connected(address));
   const silent = Array.from({ length: 80 }, () => connected(address));
   await Promise.race(silent.map(closed));

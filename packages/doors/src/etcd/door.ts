@@ -113,7 +113,8 @@ export class EtcdDoor {
    * @throws if the address cannot be bound. Nothing has changed then.
    */
   async change({ host, port, advertise, security }: Entrance): Promise<void> {
-    const listened = await this.#port.listen(host, port);
+    const { pipeline, root } = this.#options;
+    const listened = await this.#port.listen(host, port, admissionOf(pipeline.admission, root));
     this.#port.secure(security);
     this.#address = advertise ?? formatAddress(host, listened);
     const [before, way] = [this.#url, this.#way];

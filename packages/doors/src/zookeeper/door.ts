@@ -146,7 +146,7 @@ export class ZookeeperDoor {
    * @throws if the address cannot be bound. Nothing has changed then.
    */
   async change({ host, port, security, accounts = {} }: Entrance): Promise<void> {
-    await this.#port.listen(host, port);
+    await this.#port.listen(host, port, this.#admission);
     this.#port.secure(security);
     this.#facts.place = { ...this.#options, host, port };
     const { passwordOf, superUser, superDigest } = accounts;

@@ -1,6 +1,7 @@
 import type { Configuration, VoterGroup } from "@meridian/consensus";
 import { memberLimits } from "@meridian/replica";
 import type { TopologyNode } from "@meridian/serving";
+import { connectionAccount } from "@meridian/transport";
 import { globalCluster } from "@meridian/tree";
 
 import type { Member, NodeConfig } from "../config/node-config.ts";
@@ -74,7 +75,11 @@ export function limitsOf({ limits, timeouts, backend = [] }: NodeConfig): typeof
     keptEntries: limits.keptEntries ?? memberLimits.keptEntries,
     verifyPauseMs: memberLimits.verifyPauseMs,
     callers: limits.callers,
-    admission: { ...limits.admission, ...clientBudgets() },
+    admission: {
+      ...limits.admission,
+      ...clientBudgets(),
+      connectionsMax: () => connectionAccount.clientsMax,
+    },
   };
 }
 

@@ -23,6 +23,8 @@ import { priorities, type QueueCounts, WorkQueues } from "./work-queues.ts";
 const tickMs = 100;
 /** After a longer wait, a slice grows by half of the excess, and by at most this much. */
 const starvedMs = 100;
+/** The memory that is set aside for a socket, before a protocol has taken it over. */
+const socketBytes = 8 * 1024;
 /** Flow control lets one honest connection have 16 MiB of unfinished messages. */
 const uploadBytesMin = 24 << 20;
 
@@ -69,6 +71,8 @@ export class AdmissionController implements AdmissionControl {
       defer: (callback) => clock.defer(callback),
       storeAt,
     });
+    const socketsMax = limits.heldBytes / socketBytes;
+    this.ledger.provide("connections", () => Math.min(socketsMax, limits.connectionsMax()));
     this.ledger.provide("memory", () => limits.heldBytes);
     this.ledger.provide("requests", () => limits.bufferBytes);
     this.ledger.provide("output", () => limits.bufferBytes);

@@ -25,10 +25,14 @@ export interface AdmissionLimits {
   readonly heldBytes: number;
   /** Memory for open requests, and as much for unread output. A server derives it too. */
   readonly bufferBytes: number;
+  /** Returns the number of clients for which the process's descriptors suffice. */
+  readonly connectionsMax: () => number;
 }
 
 /** The admission settings that a configuration overrides. */
-export type GivenAdmissionLimits = { readonly [Key in keyof AdmissionLimits]?: number | undefined };
+export type GivenAdmissionLimits = {
+  readonly [Key in keyof AdmissionLimits]?: AdmissionLimits[Key] | undefined;
+};
 
 /** Fills in defaults for omitted settings. */
 export function admissionLimits({
@@ -40,6 +44,7 @@ export function admissionLimits({
   answerBytes = 512 * 1024 * 1024,
   heldBytes = 1024 * 1024 * 1024,
   bufferBytes = 256 * 1024 * 1024,
+  connectionsMax = () => Infinity,
 }: GivenAdmissionLimits = {}): AdmissionLimits {
   return {
     sliceMs,
@@ -50,5 +55,6 @@ export function admissionLimits({
     answerBytes,
     heldBytes,
     bufferBytes,
+    connectionsMax,
   };
 }

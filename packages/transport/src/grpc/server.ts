@@ -133,8 +133,8 @@ export async function serve(options: ServeOptions): Promise<Server> {
     const forwarded = options.coordination?.forwardedCount;
     calls.watch(session, flow, unread, { streamsMax, lastingMax, mayGrow, forwarded });
   });
-  const rules = { clientsMax: limits.connectionsMax, takesGuests: true };
-  for (const each of http2Servers(server)) guardPort(each, rules);
+  const rules = { clientsMax: Infinity, takesGuests: true };
+  for (const each of http2Servers(server)) guardPort(each, rules, options.coordination?.admission);
   const leave = options.peers && options.neighbours?.serve(`${host}:${port}`, options.peers);
   let closing: Promise<void> | undefined;
   return {

@@ -1,3 +1,5 @@
+import type { Flow } from "../flow.ts";
+import type { Holding } from "../ledger/resources.ts";
 import type { TransportClock } from "../clock.ts";
 
 /** The file descriptors of a process. */
@@ -42,6 +44,8 @@ export interface ConnectionCounts {
 interface Entry {
   readonly port: PortRules;
   readonly close: () => void;
+  /** What the caller's store is charged while it is a client. */
+  readonly holding: Holding;
   cancelStay?: () => void;
 }
 
@@ -68,7 +72,7 @@ const refusedMs = 10_000;
  * Suppose the limit is 1024, and files and connections with other nodes take 60. Then 128 stay
  * free for more of those, 64 are for guests, and 772 are for clients. The next caller is a guest:
  * it stays if it turns out to be a node or an operator. A new guest displaces the oldest, so a
- * crowd of silent connections cannot lock the others out.
+ * crowd of silent connections cannot lock the others out. The ledger divides the clients' part.
  */
 export class ConnectionAccount {
   readonly #descriptors: Descriptors;
@@ -93,13 +97,14 @@ export class ConnectionAccount {
    * Enters a new connection. The account calls `close` when it needs the descriptor, and does so
    * at once if it returns undefined.
    */
-  admit(port: PortRules, close: () => void): Seat | undefined {
+  admit(port: PortRules, flow: Pick<Flow, "hold">, close: () => void): Seat | undefined {
     this.#measure();
-    const entry: Entry = { port, close };
-    if (this.#hasRoom(port)) this.#addClient(entry);
-    else if (port.takesGuests) this.#addGuest(entry, guestMs);
-    else {
-      this.#turnAway(entry);
+    const holding = flow.hold("connections", () => this.#turnAway(entry));
+    const entry: Entry = { port, close, holding };
+    if (port.takesGuests && !(holding.hasRoom(1) && this.#hasRoom(port))) {
+      this.#addGuest(entry, guestMs);
+    } else if (!this.#settle(entry)) {
+      close();
       return undefined;
     }
     return {
@@ -113,12 +118,20 @@ export class ConnectionAccount {
   /** Adapts to the current limit, and returns the state. Call it about once a second. */
   look(): ConnectionCounts {
     this.#measure();
-    const [clients, clientsMax] = [this.#clients.size, this.#clientsMax];
-    const shares = [...this.#clientsByPort].map(([port, count]) => count / port.clientsMax);
-    const share = Math.max(clients / Math.max(1, clientsMax), ...shares);
+    const [clients, clientsMax, share] = [this.#clients.size, this.clientsMax, this.#share];
     const isFull = share >= 1 || this.#clock.nowMs() - this.#refusedAtMs < refusedMs;
     const room = isFull ? "full" : share >= lowShare ? "low" : "ample";
     return { clients, clientsMax, refused: this.#refused, room };
+  }
+
+  /** The number of clients for which descriptors suffice, as last measured. */
+  get clientsMax(): number {
+    return Math.max(0, this.#limit - this.#own - this.#spare - this.#guestsMax);
+  }
+
+  get #share(): number {
+    const shares = [...this.#clientsByPort].map(([port, count]) => count / port.clientsMax);
+    return Math.max(this.#clients.size / Math.max(1, this.clientsMax), ...shares);
   }
 
   get #spare(): number {
@@ -129,13 +142,9 @@ export class ConnectionAccount {
     return Math.min(guestsMax, Math.ceil(this.#limit / 8));
   }
 
-  get #clientsMax(): number {
-    return Math.max(0, this.#limit - this.#own - this.#spare - this.#guestsMax);
-  }
-
   #hasRoom(port: PortRules): boolean {
     const onPort = this.#clientsByPort.get(port) ?? 0;
-    return this.#clients.size < this.#clientsMax && onPort < port.clientsMax;
+    return this.#clients.size < this.clientsMax && onPort < port.clientsMax;
   }
 
   #measure(): void {
@@ -154,8 +163,8 @@ export class ConnectionAccount {
     this.#own = Math.max(0, open - callers);
     // The limit was lowered, or the process has used up half of the spare descriptors. The newest
     // clients go: they are likely the leak, and only their descriptors lie above a lowered limit.
-    if (this.#clients.size <= this.#clientsMax + this.#spare / 2) return;
-    for (const entry of [...this.#clients].slice(this.#clientsMax)) this.#turnAway(entry);
+    if (this.#clients.size <= this.clientsMax + this.#spare / 2) return;
+    for (const entry of [...this.#clients].slice(this.clientsMax)) this.#turnAway(entry);
   }
 
   #addClient(entry: Entry): void {
@@ -175,30 +184,36 @@ export class ConnectionAccount {
     });
   }
 
-  /** Makes a guest a client if there is room by now, and counts it as refused otherwise. */
+  /** Makes a caller a client if there is room, and counts it as refused otherwise. */
   #settle(entry: Entry): boolean {
     this.#remove(entry);
-    const hasRoom = this.#hasRoom(entry.port);
-    if (hasRoom) this.#addClient(entry);
-    else this.#countRefusal();
-    return hasRoom;
+    // The ledger comes first, so that a store beyond its share yields even if nothing is free.
+    if (entry.holding.take(1) && this.#hasRoom(entry.port)) {
+      this.#addClient(entry);
+      return true;
+    }
+    entry.holding.release();
+    this.#countRefusal();
+    return false;
   }
 
   #turnAway(entry: Entry): void {
-    this.#remove(entry);
     this.#countRefusal();
+    this.#remove(entry);
     entry.close();
   }
 
   #countRefusal(): void {
     this.#refused += 1;
-    this.#refusedAtMs = this.#clock.nowMs();
+    // A store that is refused at its own cap says nothing about the process.
+    if (this.clientsMax === 0 || this.#share >= lowShare) this.#refusedAtMs = this.#clock.nowMs();
   }
 
   /** Returns whether the entry was in the account. */
   #remove(entry: Entry): boolean {
     entry.cancelStay?.();
     if (!this.#clients.delete(entry)) return this.#guests.delete(entry);
+    entry.holding.release();
     const left = (this.#clientsByPort.get(entry.port) ?? 0) - 1;
     if (left > 0) this.#clientsByPort.set(entry.port, left);
     else this.#clientsByPort.delete(entry.port);

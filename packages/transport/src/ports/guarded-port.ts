@@ -1,5 +1,6 @@
 import type { Server, Socket } from "node:net";
 import { machineClock } from "../clock.ts";
+import { type AdmissionControl, admitAll, type Flow } from "../flow.ts";
 import { ConnectionAccount, type PortRules, type Seat } from "./connection-account.ts";
 import { openFiles, openFilesMax } from "./open-files.ts";
 import { keepAlive } from "./tcp-keepalive.ts";
@@ -15,19 +16,27 @@ export const httpPortRules: PortRules = { clientsMax: 256, takesGuests: true };
 
 /** A property and no WeakMap, because an HTTP/2 session exposes only a proxy of its socket. */
 const seatKey = Symbol("seat");
-type SeatedSocket = Socket & { [seatKey]?: Seat };
+const flowKey = Symbol("flow");
+type SeatedSocket = Socket & { [seatKey]?: Seat; [flowKey]?: Flow };
 
 /**
  * Enters a server's connections in the process's account, and turns on TCP keepalive for them.
- * The listeners that the server has at this point never see a refused connection.
+ * The listeners that the server has at this point never see a refused connection. A connection is
+ * charged to its host, because it has proved no identity yet.
  */
-export function guardPort(server: Server, rules: PortRules): void {
+export function guardPort(
+  server: Server,
+  rules: PortRules,
+  admission: AdmissionControl = admitAll,
+): void {
   const port = { ...rules };
   const listeners = server.listeners("connection") as ((socket: Socket) => void)[];
   server.removeAllListeners("connection");
   server.on("connection", (socket: SeatedSocket) => {
+    const address = `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;
     // A TLS port passes its plaintext connections on to a second server.
-    const seat = socket[seatKey] ?? connectionAccount.admit(port, () => socket.destroy());
+    const flow = (socket[flowKey] ??= admission.flow({ address, identities: [] }));
+    const seat = socket[seatKey] ?? connectionAccount.admit(port, flow, () => socket.destroy());
     if (seat === undefined) return;
     socket[seatKey] = seat;
     keepAlive(socket).once("close", () => seat.leave());
@@ -38,4 +47,11 @@ export function guardPort(server: Server, rules: PortRules): void {
 /** The account's entry for a TCP socket, or undefined if no guarded port accepted the socket. */
 export function seatOf(socket: Socket): Seat | undefined {
   return (socket as SeatedSocket)[seatKey];
+}
+
+/** Runs work for a TCP socket in its store's turn, unless it has closed by then. */
+export function inTurnOf(socket: Socket, cost: number, work: () => void): void {
+  const flow = (socket as SeatedSocket)[flowKey];
+  if (flow === undefined) return work();
+  flow.run(cost, () => socket.destroyed || work());
 }

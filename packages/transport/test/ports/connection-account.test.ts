@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { admitAll } from "../../src/flow.ts";
+import { Ledger } from "../../src/ledger/ledger.ts";
 import {
   ConnectionAccount,
   type PortRules,
@@ -23,15 +25,22 @@ function scene(limit = 1024) {
     { max: () => system.limit, open: () => (used() < system.limit ? used() : undefined) },
     clock,
   );
-  const call = (port: PortRules): Caller => {
+  const ledger = new Ledger({ nowMs: () => clock.nowMs(), defer: (run) => clock.after(0, run) });
+  ledger.provide("connections", () => account.clientsMax);
+  const call = (port: PortRules, store?: string): Caller => {
     const caller: Caller = {};
-    caller.seat = account.admit(port, () => open.delete(caller));
+    const flow: Parameters<typeof account.admit>[1] =
+      store === undefined
+        ? admitAll.flow({ address: "", identities: [] })
+        : { hold: (...given) => ledger.hold(() => ({ store, caller: "host" }), ...given) };
+    caller.seat = account.admit(port, flow, () => open.delete(caller));
     if (caller.seat !== undefined) open.add(caller);
     return caller;
   };
   const hangUp = (caller: Caller): void => void (open.delete(caller) && caller.seat?.leave());
-  const crowd = (port: PortRules, count: number) => Array.from({ length: count }, () => call(port));
-  return { clock, open, system, account, used, call, hangUp, crowd };
+  const crowd = (port: PortRules, count: number, store?: string) =>
+    Array.from({ length: count }, () => call(port, store));
+  return { clock, ledger, open, system, account, used, call, hangUp, crowd };
 }
 
 test("the callers of all ports together leave the spare descriptors free", () => {
@@ -106,4 +115,29 @@ test("the room is low before it is full, and ample ten seconds after the last re
   expect(account.look().room).toBe("full");
   clock.advance(10_000);
   expect(account.look().room).toBe("ample");
+});
+
+test("a store that leaks connections yields its newest to a neighbour, and keeps its oldest", () => {
+  const { clock, ledger, account, open, call, crowd, hangUp } = scene();
+  const leaked = crowd(door, 10_000, "leaky").filter(({ seat }) => seat !== undefined);
+  expect(leaked).toHaveLength(675);
+  expect(account.look().room).toBe("full");
+  for (let count = 0; count < 200; count += 1) {
+    expect(call(door, "quiet").seat).toBeDefined();
+    clock.advance(1);
+  }
+  const kept = leaked.filter((caller) => open.has(caller));
+  expect(kept).toEqual(leaked.slice(0, 543));
+  for (const caller of open) hangUp(caller);
+  expect(ledger.sizeOf("connections")).toBe(0);
+});
+
+test("a member's connection is charged to no store, even from the host of a leak", () => {
+  const { clock, ledger, open, call, crowd } = scene();
+  crowd(grpc, 10_000, "");
+  const member = call(grpc, "");
+  member.seat?.asMember();
+  clock.advance(600_000);
+  expect(open.has(member)).toBe(true);
+  expect(ledger.sizeOf("connections")).toBe(open.size - 1);
 });

@@ -1,6 +1,6 @@
 import type net from "node:net";
 import type { Clock } from "@meridian/serving";
-import { DoorPort, type PortSecurity } from "@meridian/transport";
+import { type AdmissionControl, DoorPort, type PortSecurity } from "@meridian/transport";
 import { clientOf } from "./client.ts";
 import type { Connection } from "./protocols.ts";
 
@@ -38,8 +38,8 @@ export class Port {
   }
 
   /** Returns the bound port. See `DoorPort.listen`. */
-  async listen(host: string, port: number): Promise<number> {
-    await this.#port.listen(host, port);
+  async listen(host: string, port: number, admission?: AdmissionControl): Promise<number> {
+    await this.#port.listen(host, port, admission);
     return this.#port.number;
   }
 

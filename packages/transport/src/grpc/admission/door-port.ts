@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { TLSSocket } from "node:tls";
+import type { AdmissionControl } from "../../flow.ts";
 import { guardPort } from "../../ports/guarded-port.ts";
 import { socketBelow } from "../internals.ts";
 import {
@@ -40,13 +41,14 @@ export class DoorPort {
   }
 
   /**
-   * Listens on a port, and then leaves the previous one, whose connections go on.
+   * Listens on a port, and then leaves the previous one, whose connections go on. `admission`
+   * charges the connections.
    * @throws if the address cannot be bound. Nothing has changed then.
    */
-  async listen(host: string, port: number): Promise<void> {
+  async listen(host: string, port: number, admission?: AdmissionControl): Promise<void> {
     if (port !== 0 && port === this.number) return;
     const listener = createServer({ noDelay: true }, (socket) => this.#accept(socket));
-    guardPort(listener, { clientsMax: Infinity, takesGuests: false });
+    guardPort(listener, { clientsMax: Infinity, takesGuests: false }, admission);
     await once(listener.listen(port, host), "listening");
     this.#listener?.close();
     this.#listener = listener;

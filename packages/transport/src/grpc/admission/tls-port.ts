@@ -1,12 +1,15 @@
 import type { Server, Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import type { ServerLimits } from "../../limits.ts";
+import { inTurnOf } from "../../ports/guarded-port.ts";
 import { socketBelow, takeListeners } from "../internals.ts";
 import type { Explainer } from "./explainer.ts";
 import type { OnRefusal } from "./refusal.ts";
 
 /** The first byte of every TLS connection: a handshake record. */
 const tlsHandshake = 0x16;
+/** A handshake's signatures take about as long as a request of this size. */
+const handshakeCost = 64 * 1024;
 
 type HandshakeLimits = Pick<ServerLimits, "handshakesMax" | "handshakeMs">;
 
@@ -84,9 +87,8 @@ export class TlsPort {
       const first = socket.read() as Buffer | null;
       if (first === null) return;
       socket.off("readable", look);
-      socket.off("error", ignore);
       socket.unshift(first);
-      if (first[0] === tlsHandshake) return accept();
+      if (first[0] === tlsHandshake) return inTurnOf(socket, handshakeCost, accept);
       unfinished.delete(socket);
       if (this.#onPlain !== undefined) {
         clearTimeout(timer);
