@@ -32,9 +32,15 @@ export interface Codec<T> {
    * Decodes a message. Absent scalars and lists have their default values, and absent messages are
    * undefined. Unknown fields are dropped. Fields of type `bytes` are views into the input. Keeping
    * such a field retains the whole frame, so the caller should copy it if the frame is large.
-   * @throws {WireError} MALFORMED or BAD_INTEGER.
+   * @throws {WireError} MALFORMED or BAD_INTEGER; TOO_MANY_PARTS beyond `budget`.
    */
-  decode(bytes: Uint8Array): T;
+  decode(bytes: Uint8Array, budget?: PartsBudget): T;
+}
+
+/** Limits the nested messages of one `decode`. Two bytes on the wire can take 400 in the heap. */
+export interface PartsBudget {
+  /** `decode` subtracts one for each nested message. */
+  left: number;
 }
 
 /** A method of a service, with the parts that the transport needs. */
@@ -61,7 +67,7 @@ export function codec<T>(
     encode: (message: Encodable<T>) => written(message, write).take(),
     encodeParts: (message: Encodable<T>, roomBytes = 0) =>
       written(message, write).takeParts(roomBytes),
-    decode: (bytes: Uint8Array) => decode(name, bytes, read),
+    decode: (bytes: Uint8Array, budget?: PartsBudget) => decode(name, bytes, read, budget),
   });
 }
 
@@ -84,7 +90,16 @@ function written<T>(
   return writer;
 }
 
-function decode<T>(name: string, bytes: Uint8Array, read: (reader: Reader) => T): T {
+/** The budget of the `decode` that is running. Decoding is synchronous and never nested. */
+let partsBudget: PartsBudget | undefined;
+
+function decode<T>(
+  name: string,
+  bytes: Uint8Array,
+  read: (reader: Reader) => T,
+  budget: PartsBudget | undefined,
+): T {
+  partsBudget = budget;
   const buffer = Buffer.isBuffer(bytes)
     ? bytes
     : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -101,6 +116,8 @@ export function readNested<T>(reader: Reader, read: (reader: Reader) => T): T {
   const end = reader.size() + reader.pos;
   const outer = reader.len;
   if (end > outer) throw new WireError("MALFORMED", "a message is truncated");
+  if (partsBudget !== undefined && (partsBudget.left -= 1) < 0)
+    throw new WireError("TOO_MANY_PARTS", "the message has too many parts: send it in several");
   reader.len = end;
   const message = read(reader);
   if (reader.pos !== end)

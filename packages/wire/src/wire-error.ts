@@ -5,7 +5,9 @@ export type WireErrorCode =
    */
   | "MALFORMED"
   /** A number that a field cannot hold: not an integer, negative, or above 2^53 - 1. */
-  | "BAD_INTEGER";
+  | "BAD_INTEGER"
+  /** The message has more nested messages than its reader allows. */
+  | "TOO_MANY_PARTS";
 
 /**
  * Thrown if encoding or decoding fails: the caller's fault in `encode`, the sender's in `decode`.

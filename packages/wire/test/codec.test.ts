@@ -73,3 +73,12 @@ describe("generated codecs", () => {
     expect(wire.SeedRemote.decode(wire.SeedRemote.encode(good)).nodes[0]?.path).toBe("/a");
   });
 });
+
+test("decoding stops at a budget of nested messages, which binds no later call", () => {
+  const bytes = wire.ClientFrame.encode({ requests: [{ get: {} }, {}] });
+  const budget = { left: 10 };
+  wire.ClientFrame.decode(bytes, budget);
+  expect(budget.left).toBe(7);
+  expect(() => wire.ClientFrame.decode(bytes, { left: 2 })).toThrow("TOO_MANY_PARTS");
+  expect(wire.ClientFrame.decode(bytes).requests).toHaveLength(2);
+});
