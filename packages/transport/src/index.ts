@@ -36,6 +36,8 @@ export {
   isIdentityPart,
   parseIdentity,
 } from "./identity/identity.ts";
+export { runForwarded } from "./forwarded-call.ts";
+export { overloadOf } from "./grpc/call-charge.ts";
 export { InputAccount, type UnfinishedMessage } from "./input-account.ts";
 export { SERVER_LIMITS, type ServerLimits } from "./limits.ts";
 export { ListenError } from "./listen-error.ts";

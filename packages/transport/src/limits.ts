@@ -6,8 +6,6 @@ export interface ServerLimits {
   readonly messageBytesMax: number;
   /** Maximum number of short calls on one connection. Further ones wait in the client. */
   readonly streamsPerConnectionMax: number;
-  /** Maximum number of streams and of calls that may wait for another client, on one connection. */
-  readonly lastingPerConnectionMax: number;
   /** Maximum number of TLS handshakes in progress. Beyond this, the oldest is aborted. */
   readonly handshakesMax: number;
   /** Timeout for a TLS handshake. */
@@ -30,7 +28,6 @@ export interface ServerLimits {
 export const SERVER_LIMITS: ServerLimits = {
   messageBytesMax: 4 << 20,
   streamsPerConnectionMax: 1000,
-  lastingPerConnectionMax: 10_000,
   handshakesMax: 500,
   handshakeMs: 10_000,
   connectionMemoryMiB: 64,

@@ -75,13 +75,18 @@ export class TokenBook implements TokenVerifier {
     return book;
   }
 
-  async verify(token: string): Promise<readonly string[]> {
+  async verify(
+    token: string,
+    inTurn?: Parameters<TokenVerifier["verify"]>[1],
+  ): Promise<readonly string[]> {
     const nowMs = this.#surroundings.wallMs();
     if (isSecretToken(token)) {
       return this.#withRole(identitiesOfSecret(token, this.#secrets, nowMs));
     }
     const known = this.#known.get(token);
     if (known !== undefined && nowMs < known.untilMs) return known.identities;
+    // Another call may have proved the token by the time that the turn comes.
+    if (inTurn !== undefined) return await inTurn(() => this.verify(token));
     this.#known.delete(token);
     const { identities, untilMs } = await this.#signed.prove(token);
     const all = this.#withRole(identities);

@@ -26,7 +26,7 @@ export function unaryCall<Request, Response>(
   return {
     path,
     async answer(bytes, bytesMax, caller) {
-      const message = decodeBounded(bytes, request, bytesMax);
+      const message = decodeBounded(bytes, request, bytesMax, caller);
       const answer = await handle(message, caller);
       return isLarge?.(answer) === true ? response.encodeParts(answer) : response.encode(answer);
     },

@@ -1,13 +1,20 @@
 import { MeridianError } from "@meridian/wire";
+import { type Flow, freeHolding } from "../flow.ts";
+import { overloadOf } from "../grpc/call-charge.ts";
+import type { Holding } from "../ledger/resources.ts";
 import type { ByteStream } from "../streams/byte-stream.ts";
 
 /** Maximum bytes that wait for either side. It exceeds the credit of a change stream. */
 const bufferedBytesMax = 16 * 1024 * 1024;
+/** The heap of a message that waits, apart from its bytes. */
+const messageBytes = 128;
 
 /** Joins a caller's stream to that of the member which serves it. */
 export class DetourPipe {
   readonly #near: ByteStream;
   readonly #refuse: () => MeridianError | undefined;
+  /** What waits for either side. */
+  readonly #output: Holding;
   #far: ByteStream | undefined;
   /** The caller's messages from before `join`. */
   #early: Buffer[] = [];
@@ -15,17 +22,20 @@ export class DetourPipe {
   #hasEnded = false;
   #isOver = false;
 
-  /** `refuse` is asked before each message whether the pipe must end. */
-  constructor(near: ByteStream, refuse: () => MeridianError | undefined) {
+  /** `refuse` is asked before each message whether the pipe must end. A node has no `flow`. */
+  constructor(near: ByteStream, refuse: () => MeridianError | undefined, flow?: Flow) {
+    this.#output = flow?.hold("output", () => this.abort(overloadOf(this.#output))) ?? freeHolding;
     this.#near = near;
     this.#refuse = refuse;
     near.listen({
       received: (message) => {
         if (this.#far !== undefined) return this.#pass(message, this.#far);
         this.#early.push(message);
-        this.#earlyBytes += message.byteLength;
+        this.#earlyBytes += message.byteLength + messageBytes;
+        this.#count();
         if (this.#earlyBytes > bufferedBytesMax) this.abort(tooSlow());
       },
+      drained: () => this.#count(),
       ended: (error) => {
         this.#hasEnded = true;
         if (error !== undefined) this.abort(error);
@@ -39,14 +49,16 @@ export class DetourPipe {
     return new Promise((resolve) => {
       far.listen({
         received: (message) => this.#pass(message, this.#near),
+        drained: () => this.#count(),
         ended: (error) => {
           if (error !== undefined) this.abort(error);
           else if (!this.#isOver) this.#near.end();
           this.#isOver = true;
+          this.#output.release();
           resolve();
         },
       });
-      this.#far = far;
+      [this.#far, this.#earlyBytes] = [far, 0];
       if (this.#isOver) return far.abort(tooSlow());
       for (const message of this.#early.splice(0)) this.#pass(message, far);
       if (this.#hasEnded) far.end();
@@ -58,6 +70,7 @@ export class DetourPipe {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#early = [];
+    this.#output.release();
     this.#near.abort(error);
     this.#far?.abort(error);
   }
@@ -68,6 +81,11 @@ export class DetourPipe {
     if (refusal === undefined) to.write(message);
     else
       this.abort(new MeridianError("REGION_UNAVAILABLE", `detour ended: ${refusal.description}`));
+    this.#count();
+  }
+
+  #count(): void {
+    this.#output.set(this.#near.bufferedBytes + (this.#far?.bufferedBytes ?? this.#earlyBytes));
   }
 }
 

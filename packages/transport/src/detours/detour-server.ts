@@ -79,9 +79,13 @@ export class DetourServer {
     if (!isHere && !this.#detours.mayPass(cluster)) return withheld(cluster);
     if (caller === undefined) return { cluster, path, caller: sender };
     const { certified, ...proved } = caller;
-    const { signal, deadlineMs } = sender;
+    const { signal, deadlineMs, requestBytes } = sender;
     const identity = parseIdentity(certified);
-    return { cluster, path, caller: { ...proved, identity, signal, deadlineMs, isPassedOn: true } };
+    return {
+      cluster,
+      path,
+      caller: { ...proved, identity, signal, deadlineMs, requestBytes, isPassedOn: true },
+    };
   }
 
   async #answer({ cluster, path, caller }: Route, request: Buffer): Promise<Buffer> {
@@ -101,7 +105,7 @@ export class DetourServer {
 
   #pipe({ cluster, path, caller }: Route, near: ByteStream): void {
     const refuse = () => (this.#detours.mayPass(cluster) ? undefined : withheld(cluster));
-    const pipe = new DetourPipe(near, refuse);
+    const pipe = new DetourPipe(near, refuse, caller.flow);
     this.#through(cluster, caller, (member) => {
       return pipe.join(member.passOn(cluster, caller).open(path));
     }).catch((error: MeridianError) => pipe.abort(error));

@@ -3,6 +3,7 @@ import type { Identity } from "../identity/identity.ts";
 import { provedBy } from "../identity/proved-identities.ts";
 import type { Caller } from "../streams/stream.ts";
 import { identitiesOfToken } from "./admission/token-gate.ts";
+import { chargeOf } from "./call-charge.ts";
 import { identityOfCall } from "./guarded-handlers.ts";
 import { serverInternals } from "./internals.ts";
 
@@ -17,6 +18,7 @@ interface Call {
 /** A caller over gRPC. Its signal is created on first use, because most handlers never need it. */
 export class GrpcCaller implements Caller {
   readonly memory: Caller["memory"];
+  requestBytes: number | undefined;
   readonly #call: Call;
   readonly #deadline: number;
   #controller: AbortController | undefined;
@@ -34,6 +36,15 @@ export class GrpcCaller implements Caller {
 
   get address(): string {
     return this.#call.getPeer();
+  }
+
+  get flow(): Caller["flow"] {
+    return chargeOf(this.#call)?.flow;
+  }
+
+  keep(requestBytes: number): void {
+    chargeOf(this.#call)?.receive(requestBytes);
+    this.requestBytes = requestBytes;
   }
 
   get identity(): Identity | undefined {

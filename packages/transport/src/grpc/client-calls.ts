@@ -4,81 +4,71 @@ import {
   type ServerHttp2Session,
   type ServerHttp2Stream,
 } from "node:http2";
-import {
-  CoordinationService,
-  MeridianError,
-  type Method,
-  PeerService,
-  RecipesService,
-} from "@meridian/wire";
+import { CoordinationService, PeerService } from "@meridian/wire";
 import { machineClock } from "../clock.ts";
-import {
-  type AdmissionControl,
-  admitAll,
-  type AnswerMemory,
-  type Flow,
-  requestCost,
-} from "../flow.ts";
+import { type AdmissionControl, admitAll, type AnswerMemory, requestCost } from "../flow.ts";
 import { provedBy } from "../identity/proved-identities.ts";
 import type { ServerLimits } from "../limits.ts";
+import type { Caller } from "../streams/stream.ts";
 import { proofOf } from "./admission/proof.ts";
 import { refuseStream } from "./admission/refuse-stream.ts";
+import { CallCharge, overloadOf } from "./call-charge.ts";
+import { kindOf } from "./call-kinds.ts";
+import { ConnectionCharge } from "./connection-charge.ts";
+import { isCallOfNode } from "./connection-gate.ts";
 import type { ConnectionInput } from "./input/connection-input.ts";
 import { resetCall, serverInternals, takeListeners } from "./internals.ts";
 import { LargeAnswers } from "./large-answers.ts";
 import { dropEndlessTimeout, renewWornOut } from "./long-lives.ts";
 import { OpenStreams, type StreamBounds } from "./open-streams.ts";
 
-/** Lock, Campaign and Leader may wait for another client, and are therefore not brief. */
-const waiting: readonly unknown[] = [
-  RecipesService.lock,
-  RecipesService.campaign,
-  RecipesService.leader,
-];
+/**
+ * The refused calls that may be open on a port. A refusal waits for its caller's turn, which slows
+ * a client that retries at once. Beyond this number, the client's connection is closed.
+ */
+const refusedMax = 4_096;
 
-/** The paths of operations without a session, each of which uses its own stream. */
-const briefPaths: ReadonlySet<string> = new Set(
-  [
-    ...Object.values<Method<unknown, unknown>>({ ...CoordinationService, ...RecipesService }),
-    PeerService.forward,
-  ]
-    .filter((method) => !method.responseStream && !waiting.includes(method))
-    .map(({ path }) => path),
-);
-
-/** The calls that may return a list. A recipe's reads never wait for memory. */
+/** The calls that may return a list, or a value that another node has sent. */
 const listingPaths: ReadonlySet<string> = new Set(
-  [CoordinationService.execute, CoordinationService.children, PeerService.forward].map(
-    ({ path }) => path,
-  ),
+  [
+    CoordinationService.execute,
+    CoordinationService.children,
+    CoordinationService.get,
+    PeerService.forward,
+  ].map(({ path }) => path),
 );
 const closedFlow = admitAll.flow({ address: "", identities: [] });
 
-type StreamEvent = [stream: ServerHttp2Stream, headers: IncomingHttpHeaders, ...rest: unknown[]];
+type StreamEvent = [
+  stream: ServerHttp2Stream,
+  headers: IncomingHttpHeaders,
+  flags: number,
+  rawHeaders: string[],
+];
 
 /**
- * Admits calls without a session, and the large responses to them. A call waits before grpc-js sees
- * it, because grpc-js accounts for most of its cost. Peer streams never wait, and a session stream
- * has its own flow.
+ * Admits and charges the calls of a port, and the large responses to them. A call waits before
+ * grpc-js sees it, because grpc-js accounts for most of its cost. The streams of nodes never wait.
  */
 export class ClientCalls {
   readonly #answers = new WeakMap<object, LargeAnswers>();
   readonly #admission: AdmissionControl;
   readonly #unsentBytesMax: number;
+  readonly #unpaid = new Set<ConnectionCharge>();
+  #refused = 0;
 
   constructor(admission: AdmissionControl, { connectionMemoryMiB }: ServerLimits) {
     this.#unsentBytesMax = (connectionMemoryMiB * 1024 * 1024) / 2;
     this.#admission = admission;
   }
 
-  /** Opens the flow of a new connection. */
-  flowOf(session: ServerHttp2Session): Flow {
+  /** Charges a new connection. */
+  open(session: ServerHttp2Session): ConnectionCharge {
     const { from, identity } = proofOf(session);
     const address = `${from}:${session.socket.remotePort ?? 0}`;
     const flow = this.#admission.flow({ address, identities: provedBy(identity) });
     this.#answers.set(session, new LargeAnswers(flow, this.#unsentBytesMax));
-    session.once("close", () => flow.close());
-    return flow;
+    return new ConnectionCharge(session, flow, this.#unpaid);
   }
 
   /**
@@ -86,41 +76,63 @@ export class ClientCalls {
    */
   watch(
     session: ServerHttp2Session,
-    flow: Flow,
+    connection: ConnectionCharge,
     input: ConnectionInput,
     bounds: StreamBounds,
   ): void {
     const streams = new OpenStreams(session, bounds, () => machineClock.nowMs());
     const pass = takeListeners(session, "stream");
     session.on("stream", (...event: StreamEvent) => {
-      const [stream, headers] = event;
+      const [stream, headers, , rawHeaders] = event;
       const { ":path": path = "" } = headers;
       renewWornOut(session, stream);
       dropEndlessTimeout(headers);
-      const isBrief = briefPaths.has(path);
-      const isWatch = path === CoordinationService.watch.path;
-      if (isBrief) streams.count(stream, false);
-      if (path === PeerService.forward.path && mayForward(session)) streams.grantAll();
+      const kind = kindOf(path);
+      if (!connection.isOfNode && isCallOfNode(session, headers)) connection.asNode();
+      const charge = connection.isOfNode
+        ? undefined
+        : new CallCharge(stream, kind, connection.flow);
+      if (charge !== undefined && !connection.admit(charge, kind, metadataBytesOf(rawHeaders))) {
+        return this.#refuse(stream, charge, connection);
+      }
+      if (!kind.isLasting) streams.count(stream, false);
+      if (path === PeerService.forward.path && connection.isOfNode) streams.grantAll();
       const begin = (): void => {
-        if (stream.destroyed || stream.closed) return void stream.destroy();
-        if (!isBrief && streams.isFull) return refuseLasting(stream, bounds);
-        if (isWatch) streams.countGradually(stream);
-        else if (!isBrief) streams.count(stream, true);
-        pass(event);
+        if (charge?.isOver ?? (stream.destroyed || stream.closed)) {
+          if (stream.closed) stream.destroy();
+        } else {
+          if (path === CoordinationService.watch.path) streams.countGradually(stream);
+          else if (kind.isLasting) streams.count(stream, true);
+          pass(event);
+        }
+        charge?.leave();
       };
-      if (!isBrief && !isWatch) begin();
-      else if (!flow.run(requestCost, begin)) input.watchUnread(stream.on("error", ignore));
+      if (charge === undefined && kind.isLasting) return begin();
+      const hasBegun = charge?.enter(requestCost, begin) ?? connection.flow.run(requestCost, begin);
+      if (!hasBegun) input.watchUnread(stream.on("error", ignore));
+    });
+  }
+
+  #refuse(stream: ServerHttp2Stream, charge: CallCharge, connection: ConnectionCharge): void {
+    stream.on("error", ignore).resume();
+    if (this.#refused >= refusedMax) return connection.cut();
+    this.#refused += 1;
+    charge.onEnd = () => void (this.#refused -= 1);
+    charge.enter(requestCost, () => {
+      refuseStream(stream, overloadOf(charge.holding));
+      charge.leave();
     });
   }
 
   /** See `Caller.memory`. */
-  memoryOf(call: object, path: string): (() => AnswerMemory) | undefined {
+  memoryOf(call: object, path: string): Caller["memory"] {
     if (!listingPaths.has(path)) return undefined;
     let memory: AnswerMemory | undefined;
-    return () => {
+    return (given) => {
       if (memory !== undefined) return memory;
       const { stream } = serverInternals(call);
-      const flow = (stream.session && this.#answers.get(stream.session)?.flow) ?? closedFlow;
+      const own = stream.session && this.#answers.get(stream.session)?.flow;
+      const flow = own === undefined ? closedFlow : (given ?? own);
       stream.once("close", () => memory?.release());
       return (memory = flow.answer(() => resetCall(call, constants.NGHTTP2_ENHANCE_YOUR_CALM)));
     };
@@ -135,16 +147,11 @@ export class ClientCalls {
   }
 }
 
-/** Whether a connection is a node's. Without certificates, any caller may be one. */
-function mayForward(session: ServerHttp2Session): boolean {
-  return (proofOf(session).identity?.role ?? "node") === "node";
-}
-
-function refuseLasting(stream: ServerHttp2Stream, { lastingMax }: StreamBounds): void {
-  const message =
-    `a connection may have ${lastingMax} watches, sessions and waiting calls: ` +
-    "end some, or open another connection";
-  refuseStream(stream.on("error", ignore), new MeridianError("OVERLOADED", message));
+/** The memory of a call's metadata, of which Node.js and grpc-js each keep a copy. */
+function metadataBytesOf(rawHeaders: readonly string[]): number {
+  let bytes = 0;
+  for (const text of rawHeaders) bytes += 2 * text.length + 32;
+  return bytes;
 }
 
 /**

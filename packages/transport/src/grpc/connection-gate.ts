@@ -16,6 +16,13 @@ const operatorPaths: ReadonlySet<string> = new Set(
   [...Object.values(AdminService), ...Object.values(HealthService)].map(({ path }) => path),
 );
 
+/** Whether a call is a node's. Without certificates that have roles, any caller may claim so. */
+export function isCallOfNode(session: ServerHttp2Session, headers: IncomingHttpHeaders): boolean {
+  if (!(nodeKey in headers) && !peerPaths.has(headers[":path"] ?? "")) return false;
+  const { identity, fault } = proofOf(session);
+  return fault === undefined && (identity?.role ?? "node") === "node";
+}
+
 /**
  * Tells the connection account whether a caller is a node, an operator or a client, judging by its
  * calls. Closes the connection of a client for which there is no room.
@@ -23,11 +30,9 @@ const operatorPaths: ReadonlySet<string> = new Set(
 export function gateConnection(session: ServerHttp2Session): void {
   const seat = seatOf(socketBelow(session.socket));
   if (seat === undefined) return;
-  const { identity, fault } = proofOf(session);
-  const mayBeNode = fault === undefined && (identity?.role ?? "node") === "node";
   const onStream = (_stream: unknown, headers: IncomingHttpHeaders): void => {
     const { ":path": path = "" } = headers;
-    const isNode = mayBeNode && (peerPaths.has(path) || nodeKey in headers);
+    const isNode = isCallOfNode(session, headers);
     // Clients also begin with an Admin call, for the topology, so it settles nothing.
     if (!isNode && operatorPaths.has(path)) return seat.asOperator();
     session.off("stream", onStream);

@@ -47,6 +47,8 @@ export class Health {
 
   #watch(call: ServerWritableStream<Buffer, Buffer>): void {
     const known = this.#services.has(HealthCheckRequest.decode(call.request).service);
+    // The stream must not keep a large request alive.
+    call.request = Buffer.alloc(0);
     const tell = (): void => {
       const status = known ? this.#status() : ServingStatus.SERVICE_UNKNOWN;
       call.write(HealthCheckResponse.encode({ status }));

@@ -1,15 +1,16 @@
 import type { EventEmitter } from "node:events";
-import type {
-  ClientHttp2Stream,
-  Http2Server,
-  Http2Session,
-  Http2Stream,
-  ServerHttp2Session,
-  ServerHttp2Stream,
-  Settings,
+import {
+  type ClientHttp2Stream,
+  constants,
+  type Http2Server,
+  type Http2Session,
+  type Http2Stream,
+  type ServerHttp2Session,
+  type ServerHttp2Stream,
+  type Settings,
 } from "node:http2";
 import type { Socket } from "node:net";
-import type { ChannelCredentials, experimental, Server } from "@grpc/grpc-js";
+import type { ChannelCredentials, experimental, Server, StatusObject } from "@grpc/grpc-js";
 
 /**
  * Types of the grpc-js internals that this package uses. The public interface of grpc-js cannot
@@ -32,9 +33,13 @@ export interface ServerCallInternals {
   readonly stream: ServerHttp2Stream;
   /** The compression that the client declared. */
   readonly incomingEncoding: string;
+  /** Whether the call has ended, also by its deadline. */
+  readonly cancelled: boolean;
+  /** Returns the content of a message with its prefix, or rejects with a status. */
+  decompressMessage(framed: Buffer, encoding: string): Buffer | Promise<Buffer>;
   /** Sends the initial metadata, unless it has already been sent. */
   maybeSendMetadata(): void;
-  sendStatus(status: { code: number; details: string; metadata: null }): void;
+  sendStatus(status: Partial<Omit<StatusObject, "metadata">> & { metadata?: object | null }): void;
 }
 
 /** A client call at the layer that holds its HTTP/2 stream. */
@@ -175,6 +180,22 @@ export function resetCall(call: object, code: number): void {
   stream.close(code);
   // Otherwise the reset would wait behind the data for a reader that has stopped reading.
   stream.destroy();
+}
+
+/** Time in which a client can take the status of a dismissed call. */
+const lingerMs = 1_000;
+
+/** Ends a call with a status. Nothing more is read, and it is reset if the client keeps it open. */
+export function dismissCall(
+  call: object,
+  status: Parameters<ServerCallInternals["sendStatus"]>[0],
+): void {
+  const internals = serverInternals(call);
+  removeReader(internals.stream);
+  internals.sendStatus(status);
+  if (internals.stream.destroyed) return;
+  const timer = setTimeout(() => resetCall(call, constants.NGHTTP2_CANCEL), lingerMs).unref();
+  internals.stream.once("close", () => clearTimeout(timer));
 }
 
 type Connect = experimental.SecureConnector["connect"];

@@ -11,6 +11,8 @@ export const prefixBytes = 5;
 /** Callbacks for a message stream's events. */
 export interface MessageEvents {
   received(bytes: Buffer): void;
+  /** Receives a compressed message. Without this, such a message is refused. */
+  readonly compressed?: ((bytes: Buffer) => void) | undefined;
   /**
    * Called when part of a message has arrived. `messageBytes` is the full length of the message.
    */
@@ -111,7 +113,8 @@ export class MessageStream {
     while (bytes.byteLength - at >= prefixBytes) {
       wanted = prefixBytes + bytes.readUInt32BE(at + 1);
       if (wanted - prefixBytes > this.#bytesMax) return this.#refuse("too-large");
-      if (bytes[at] !== 0) return this.#refuse("compressed");
+      const isPlain = bytes[at] === 0;
+      if (!isPlain && this.#events.compressed === undefined) return this.#refuse("compressed");
       if (bytes.byteLength - at < wanted) break;
       let message = bytes.subarray(at + prefixBytes, at + wanted);
       // Received bytes are part of a larger buffer, which a message must not keep alive.
@@ -122,7 +125,8 @@ export class MessageStream {
       }
       at += wanted;
       wanted = prefixBytes;
-      this.#events.received(message);
+      if (isPlain) this.#events.received(message);
+      else this.#events.compressed?.(message);
     }
     if (at === bytes.byteLength) return;
     this.#begun.begin(bytes.subarray(at), wanted);

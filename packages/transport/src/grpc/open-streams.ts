@@ -20,8 +20,6 @@ const gradual = { streams: 32, freeMin: 64 };
 export interface StreamBounds {
   /** The number of streams up to which the limit grows for short calls. */
   readonly streamsMax: number;
-  /** Maximum number of long-lived calls. They have streams of their own. */
-  readonly lastingMax: number;
   /** Returns whether the limit may grow for short calls, which a distant client needs. */
   readonly mayGrow: () => boolean;
   /**
@@ -60,14 +58,6 @@ export class OpenStreams {
     this.#nowMs = nowMs;
     this.#limit = Math.min(streamsAtFirst, bounds.streamsMax);
     this.#raisedAtMs = nowMs();
-  }
-
-  /**
-   * Whether another long-lived call must be refused. If it waited in the client instead, so would
-   * the renewals behind it.
-   */
-  get isFull(): boolean {
-    return this.#lasting >= this.#bounds.lastingMax;
   }
 
   /**
@@ -117,8 +107,7 @@ export class OpenStreams {
     stream.on("close", () => (this.#lasting -= 1));
   }
 
-  #raise(wanted: number): void {
-    const limit = Math.min(wanted, this.#bounds.lastingMax + this.#bounds.streamsMax);
+  #raise(limit: number): void {
     if (limit <= this.#limit || this.#session.destroyed) return;
     this.#limit = limit;
     this.#raisedAtMs = this.#nowMs();

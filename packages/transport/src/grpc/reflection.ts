@@ -5,9 +5,19 @@ import type {
   ServiceDefinition,
   UntypedServiceImplementation,
 } from "@grpc/grpc-js";
+import { MeridianError } from "@meridian/wire";
+import { requestCost } from "../flow.ts";
+import { chargeOf } from "./call-charge.ts";
 import { definitionOf } from "./definition.ts";
+import { ServerBytes } from "./server-bytes.ts";
 
-const PATHS = [
+/** A request names one file or symbol. */
+const requestBytesMax = 4_096;
+/** The heap of a request that waits. */
+const waitingBytes = 128;
+
+/** The paths of the reflection service, in both of its versions. */
+export const reflectionPaths: readonly string[] = [
   "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
   "/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo",
 ];
@@ -30,7 +40,7 @@ export function addReflection(
   services: readonly string[],
 ): void {
   let loading: Promise<ReadonlyMap<string, Reflection>> | undefined;
-  for (const path of PATHS) {
+  for (const path of reflectionPaths) {
     const handle = (call: Call): void => {
       loading ??= load(services);
       loading.then(
@@ -69,13 +79,44 @@ function answer(call: Call, reflection: Reflection | undefined): void {
     call.emit("error", new Error("not known to the reflection library"));
     return;
   }
+  if (call.cancelled) return;
   const { requestDeserialize, responseSerialize } = reflection.definition;
+  const [bytes, charge] = [new ServerBytes(call, requestBytesMax), chargeOf(call)];
+  const listeners = new Map<string, (request?: object) => void>();
   reflection.handle({
-    on: (event: string, listener: (argument?: object) => void) => {
-      if (event !== "data") return call.on(event, listener);
-      return call.on("data", (bytes: Buffer) => listener(requestDeserialize(bytes)));
+    on: (event: string, listener: (request?: object) => void) => listeners.set(event, listener),
+    write: (response: object) => bytes.write(responseSerialize(response)),
+  });
+  /** Requests that wait for their turn, or for the client to read the last answer. */
+  const requests: Buffer[] = [];
+  let [isBusy, hasEnded] = [false, false];
+  const step = (): void => {
+    const request = charge?.isOver === true ? undefined : requests.shift();
+    if (request === undefined) return;
+    try {
+      listeners.get("data")?.(requestDeserialize(request));
+    } catch {
+      bytes.abort(new MeridianError("BAD_ARGUMENTS", "expected a ServerReflectionRequest"));
+    }
+    charge?.setOutput(bytes.bufferedBytes + requests.length * waitingBytes);
+  };
+  const next = (): void => {
+    isBusy = requests.length > 0;
+    bytes.hold(isBusy);
+    if (!isBusy) return hasEnded ? bytes.end() : charge?.setOutput(0);
+    if (charge === undefined) step();
+    else charge.flow.run(requestCost, step);
+  };
+  bytes.listen({
+    received(request) {
+      requests.push(request);
+      charge?.setOutput(bytes.bufferedBytes + requests.length * waitingBytes);
+      if (!isBusy) next();
     },
-    write: (response: object) => call.write(responseSerialize(response)),
-    end: () => call.end(),
+    drained: next,
+    ended(error) {
+      hasEnded = error === undefined;
+      if (hasEnded && !isBusy) bytes.end();
+    },
   });
 }

@@ -1,8 +1,11 @@
 import { constants } from "node:http2";
 import type { ServerDuplexStream, ServerWritableStream } from "@grpc/grpc-js";
 import { MeridianError } from "@meridian/wire";
+import { requestCost } from "../flow.ts";
 import type { ByteStream, ByteStreamEvents } from "../streams/byte-stream.ts";
+import { chargeOf } from "./call-charge.ts";
 import { resetCall, serverInternals, type ServerCallInternals } from "./internals.ts";
+import { decompress } from "./input/compressed-input.ts";
 import { holdInput } from "./input/held-input.ts";
 import { MessageStream } from "./message-stream.ts";
 import { faultStatus, statusOf } from "./status.ts";
@@ -20,6 +23,10 @@ export class ServerBytes implements ByteStream {
   #events: ByteStreamEvents | undefined;
   #linger: NodeJS.Timeout | undefined;
   #over = false;
+  #isHeld = false;
+  /** A compressed message and all that has arrived behind it. Nothing is read meanwhile. */
+  readonly #backlog: (() => void)[] = [];
+  #isQueued = false;
 
   constructor(
     call: ServerDuplexStream<Buffer, Buffer> | ServerWritableStream<Buffer, Buffer>,
@@ -29,7 +36,12 @@ export class ServerBytes implements ByteStream {
     this.#internals = serverInternals(call);
     this.#messages = new MessageStream(this.#internals.stream, messageBytesMax, {
       received: (bytes) => {
-        if (!this.#over) this.#events?.received(bytes);
+        if (this.#backlog.length > 0) this.#backlog.push(() => this.#events?.received(bytes));
+        else if (!this.#over) this.#events?.received(bytes);
+      },
+      compressed: (bytes) => {
+        this.#backlog.push(() => this.#decompress(bytes, messageBytesMax));
+        this.#readOn();
       },
       moved: (messageBytes) => {
         if (!this.#over) this.#events?.moved?.(messageBytes);
@@ -55,19 +67,39 @@ export class ServerBytes implements ByteStream {
 
   listen(events: ByteStreamEvents): void {
     this.#events = events;
-    const call = this.#call;
-    if (!("read" in call)) return;
-    const { stream, incomingEncoding } = this.#internals;
+    if (!("read" in this.#call)) return;
     // A client that cancels first signals the end of its messages, just as it would on success.
-    if (incomingEncoding === "identity") {
-      stream.once("end", () => this.#end(undefined));
-      this.#messages.read();
-      return;
-    }
-    call.once("end", () => this.#end(undefined));
-    call.on("data", (bytes: Buffer) => {
-      if (!this.#over) events.received(bytes);
+    this.#internals.stream.once("end", () => {
+      if (this.#backlog.length > 0) this.#backlog.push(() => this.#end(undefined));
+      else this.#end(undefined);
     });
+    this.#messages.read();
+  }
+
+  #decompress(bytes: Buffer, bytesMax: number): void {
+    let message: Buffer;
+    try {
+      message = decompress(bytes, this.#internals.incomingEncoding, bytesMax);
+    } catch (error) {
+      this.#end(error as MeridianError);
+      return this.abort(error as MeridianError);
+    }
+    this.#events?.received(message);
+  }
+
+  /** Works off the backlog, one message in each of the caller's turns, and then reads again. */
+  #readOn(): void {
+    if (this.#over) this.#backlog.length = 0;
+    holdInput(this.#internals.stream, this.#isHeld || this.#backlog.length > 0);
+    if (this.#isHeld || this.#isQueued || this.#backlog.length === 0) return;
+    this.#isQueued = true;
+    const step = (): void => {
+      this.#isQueued = false;
+      if (!this.#over) this.#backlog.shift()?.();
+      this.#readOn();
+    };
+    const flow = chargeOf(this.#call)?.flow;
+    queueMicrotask(() => (flow === undefined ? step() : flow.run(requestCost, step)));
   }
 
   write(bytes: Buffer): void {
@@ -119,12 +151,8 @@ export class ServerBytes implements ByteStream {
   }
 
   hold(isHeld: boolean): void {
-    const call = this.#call;
-    const { stream, incomingEncoding } = this.#internals;
-    if (incomingEncoding === "identity") holdInput(stream, isHeld);
-    else if (!("read" in call)) return;
-    else if (isHeld) call.pause();
-    else call.resume();
+    this.#isHeld = isHeld;
+    this.#readOn();
   }
 
   defer(task: () => void): void {

@@ -22,15 +22,17 @@ import type { TokenVerifier } from "../identity/token-verifier.ts";
 import { Admission } from "./admission/admission.ts";
 import type { OnRefusal } from "./admission/refusal.ts";
 import { type RenewedTls, serverCredentials, type Tls } from "./credentials/certificates.ts";
+import { adoptCall } from "./call-charge.ts";
 import { ClientCalls } from "./client-calls.ts";
 import { WINDOW_BYTES } from "./client-options.ts";
 import { gateConnection, peerPaths } from "./connection-gate.ts";
 import { Health } from "./health.ts";
-import { Connections, addSettings, http2Servers } from "./internals.ts";
+import { Connections, addSettings, http2Servers, type ServerCallInternals } from "./internals.ts";
+import { decompressInTurn } from "./input/compressed-input.ts";
 import { narrowWindowBytes } from "./input/stream-window.ts";
 import { streamsAtFirst } from "./open-streams.ts";
 import { ofOwnPlatform } from "./admission/platform-guard.ts";
-import { addReflection } from "./reflection.ts";
+import { addReflection, reflectionPaths } from "./reflection.ts";
 import { servedServices } from "./services.ts";
 import { SignsOfLife } from "./signs-of-life.ts";
 import { type StreamKinds, UnfinishedInput } from "./input/unfinished-input.ts";
@@ -125,13 +127,13 @@ export async function serve(options: ServeOptions): Promise<Server> {
     admission.admit(session);
     gateConnection(session);
     const signs = new SignsOfLife(session, limits, WINDOW_BYTES).begin();
-    const flow = calls.flowOf(session);
-    const unread = unfinished.watch(session, flow, signs);
+    const connection = calls.open(session);
+    const unread = unfinished.watch(session, connection.flow, signs);
     // Each additional stream from a client with large requests would hold a window in memory.
     const mayGrow = (): boolean => unread.bytes < narrowWindowBytes;
-    const { streamsPerConnectionMax: streamsMax, lastingPerConnectionMax: lastingMax } = limits;
+    const { streamsPerConnectionMax: streamsMax } = limits;
     const forwarded = options.coordination?.forwardedCount;
-    calls.watch(session, flow, unread, { streamsMax, lastingMax, mayGrow, forwarded });
+    calls.watch(session, connection, unread, { streamsMax, mayGrow, forwarded });
   });
   const rules = { clientsMax: Infinity, takesGuests: true };
   for (const each of http2Servers(server)) guardPort(each, rules, options.coordination?.admission);
@@ -156,7 +158,8 @@ const streamingPaths: ReadonlySet<string> = new Set(
   [CoordinationService, ChangesService, PeerService, DetourService]
     .flatMap((methods) => Object.values<Method<unknown, unknown>>(methods))
     .filter(({ requestStream }) => requestStream)
-    .map(({ path }) => path),
+    .map(({ path }) => path)
+    .concat(reflectionPaths),
 );
 
 const streamKinds: StreamKinds = {
@@ -169,7 +172,13 @@ function warn(error: unknown): void {
 }
 
 function serverOptions(limits: ServerLimits): ServerOptions {
+  const adopt = (call: ServerCallInternals): void => {
+    const charge = adoptCall(call);
+    if (charge !== undefined && call.incomingEncoding !== "identity")
+      decompressInTurn(call, charge, 2 * limits.messageBytesMax);
+  };
   return {
+    interceptors: [(_, call) => (adopt(call as unknown as ServerCallInternals), call as never)],
     // Accept up to twice the limit, so that most oversized messages get Meridian's own error. Peers
     // limit their messages when they create them, but may also exceed the limit slightly.
     "grpc.max_receive_message_length": 2 * limits.messageBytesMax,

@@ -24,6 +24,7 @@ import { adminCalls, platformCalls } from "../calls/admin-calls.ts";
 import { coordinationCalls, forwardedCalls } from "../calls/coordination-calls.ts";
 import { recipeCalls } from "../calls/recipe-calls.ts";
 import { type ByteAcceptor, DetourServer } from "../detours/detour-server.ts";
+import { largeAnswerBytes } from "../flow.ts";
 import { FramedStream, type FrameShape, decodeBounded } from "../streams/framed-stream.ts";
 import { internalError, refusalOf } from "../refusal.ts";
 import type { CoordinationHandlers, Services } from "../service.ts";
@@ -31,6 +32,7 @@ import type { Acceptor } from "../streams/stream.ts";
 import { peerCalls } from "../peers/peer-calls.ts";
 import type { Answer, UnaryCall } from "../calls/unary-call.ts";
 import { reportForeignPeer } from "./admission/foreign-peers.ts";
+import { chargeOf } from "./call-charge.ts";
 import type { ClientCalls } from "./client-calls.ts";
 import { serverInternals } from "./internals.ts";
 import { framedParts } from "./message-stream.ts";
@@ -150,10 +152,12 @@ async function answer(
   { messageBytesMax, onFault, onRefusal }: Serving,
   paced: ClientCalls | undefined,
 ): Promise<void> {
+  const charge = chargeOf(call);
+  const caller = new GrpcCaller(call, paced?.memoryOf(call, unary.path));
+  const handle = (): Promise<Answer> => unary.answer(call.request, messageBytesMax, caller);
   let bytes: Answer;
   try {
-    const caller = new GrpcCaller(call, paced?.memoryOf(call, unary.path));
-    bytes = await unary.answer(call.request, messageBytesMax, caller);
+    bytes = await (charge?.handle(call.request.byteLength, handle) ?? handle());
   } catch (error) {
     const refusal = refusalOf(error);
     if (refusal === undefined) onFault(error);
@@ -161,9 +165,14 @@ async function answer(
     callback(statusOf(refusal ?? internalError()));
     return;
   }
-  if (Buffer.isBuffer(bytes)) return callback(null, bytes);
+  if (Buffer.isBuffer(bytes)) {
+    charge?.setOutput(bytes.byteLength);
+    return callback(null, bytes);
+  }
   const parts = framedParts(bytes);
   const length = parts.reduce((sum, { byteLength }) => sum + byteLength, 0);
+  if (length < largeAnswerBytes) charge?.setOutput(length);
+  else if (!caller.memory?.().bytes()) charge?.setSharedOutput(length);
   if (paced === undefined) sendParts(call, parts);
   else paced.later(call, () => sendParts(call, parts), length);
 }
@@ -184,9 +193,10 @@ function watching(handlers: CoordinationHandlers, { messageBytesMax, onFault }: 
   return (call: ServerWritableStream<Buffer, Buffer>): void => {
     const stream = new FramedStream(new ServerBytes(call, 2 * messageBytesMax), shape);
     try {
-      const { watch, options } = decodeBounded(call.request, incoming, messageBytesMax);
+      const caller = new GrpcCaller(call);
+      const { watch, options } = decodeBounded(call.request, incoming, messageBytesMax, caller);
       if (watch === undefined) throw new MeridianError("BAD_ARGUMENTS", "the request has no watch");
-      const handler = handlers.watch(watch, stream, new GrpcCaller(call), options);
+      const handler = handlers.watch(watch, stream, caller, options);
       stream.receive({
         onFrame: () => undefined,
         onDrain: () => handler.onDrain?.(),

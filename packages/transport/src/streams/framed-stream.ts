@@ -1,10 +1,11 @@
+import { getHeapStatistics } from "node:v8";
 import { MeridianError, type Codec, type Encodable } from "@meridian/wire";
 import { largeAnswerBytes } from "../flow.ts";
 import { framed } from "../grpc/message-stream.ts";
 import { checkInvariant } from "../invariant.ts";
 import type { ByteStream } from "./byte-stream.ts";
 import { internalError, refusalOf } from "../refusal.ts";
-import type { AcceptedStream, FrameHandler } from "./stream.ts";
+import type { AcceptedStream, Caller, FrameHandler } from "./stream.ts";
 
 /** The message types and limits of a stream, as seen from one side. */
 export interface FrameShape<In, Out> {
@@ -138,7 +139,13 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
     if (this.#closed) return;
     let frame: In;
     try {
-      frame = decodeBounded(bytes, this.#shape.incoming, this.#shape.messageBytesMax);
+      const { incoming, messageBytesMax, side } = this.#shape;
+      frame = decodeBounded(
+        bytes,
+        incoming,
+        messageBytesMax,
+        side === "server" ? noCaller : undefined,
+      );
     } catch (error) {
       const refusal = refusalOf(error);
       if (refusal === undefined) throw error;
@@ -156,15 +163,30 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
   }
 }
 
+/** The nested messages of a request take 192 bytes each, and about a twentieth of the heap at most. */
+const parts = { bytes: 192, countMax: Math.floor(getHeapStatistics().heap_size_limit / 4_096) };
+/** The handler of a stream charges its frames itself. */
+const noCaller = {};
+
 /**
- * Decodes a message, subject to a size limit.
- * @throws {MeridianError} TOO_LARGE if it is longer than `bytesMax`.
- * @throws {WireError} if it is malformed.
+ * Decodes a message, subject to a size limit. The parts of a request are limited too, and are
+ * charged to its `caller`.
+ * @throws {MeridianError} TOO_LARGE if it is longer than `bytesMax`; OVERLOADED.
+ * @throws {WireError} if it is malformed, or has too many parts.
  */
-export function decodeBounded<T>(bytes: Buffer, codec: Codec<T>, bytesMax: number): T {
+export function decodeBounded<T>(
+  bytes: Buffer,
+  codec: Codec<T>,
+  bytesMax: number,
+  caller?: Pick<Caller, "keep">,
+): T {
   const error = tooLarge(bytes, codec.name, bytesMax);
   if (error !== undefined) throw error;
-  return codec.decode(bytes);
+  if (caller === undefined || bytes.byteLength < parts.bytes) return codec.decode(bytes);
+  const budget = { left: parts.countMax };
+  const message = codec.decode(bytes, budget);
+  caller.keep?.(bytes.byteLength + (parts.countMax - budget.left) * parts.bytes);
+  return message;
 }
 
 /** The error for a message that exceeds the size limit, or undefined if it does not. */

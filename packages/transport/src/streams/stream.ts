@@ -1,4 +1,4 @@
-import type { AnswerMemory } from "../flow.ts";
+import type { AnswerMemory, Flow } from "../flow.ts";
 import type { Identity } from "../identity/identity.ts";
 
 /**
@@ -73,8 +73,20 @@ export interface Caller {
   readonly address: string;
   /** The identity in the caller's certificate. Undefined without certificates. */
   readonly identity?: Identity | undefined;
-  /** Returns the memory for the answer, which the port releases. Absent if it does not count. */
-  readonly memory?: (() => AnswerMemory) | undefined;
+  /**
+   * Returns the memory for the answer, which the port releases. Absent if it does not count. A
+   * forwarded call passes the flow of its real caller.
+   */
+  readonly memory?: ((flow?: Flow) => AnswerMemory) | undefined;
+  /** The flow of a client's connection to a gRPC port. Absent for nodes. */
+  readonly flow?: Flow | undefined;
+  /** The memory of the call's single request, once it is decoded. Absent if it is small. */
+  readonly requestBytes?: number | undefined;
+  /**
+   * Sets `requestBytes`, and charges them.
+   * @throws {MeridianError} OVERLOADED if they do not fit.
+   */
+  keep?(requestBytes: number): void;
   /** Set by a door, which admits its clients' work itself. Absent for callers on a gRPC port. */
   readonly door?: "zookeeper";
   /**

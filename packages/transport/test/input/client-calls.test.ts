@@ -69,7 +69,8 @@ test("a burst of calls is admitted in order", async () => {
   const paths = upTo(600).map((at) => `/${at}`);
   await Promise.all(paths.map((path) => channel.execute({ exists: { path } })));
   expect(started).toEqual(paths);
-  expect(asked.runs).toBe(600);
+  // One turn opens a call, and another handles it.
+  expect(asked.runs).toBe(2 * 600);
 });
 
 test("a client writes and reads more large values at once than its connection holds", async () => {
@@ -241,10 +242,10 @@ test("hundreds of watches without a session share a connection", async () => {
 });
 
 test.each(["watch", "session"] as const)(
-  "each %s beyond a connection's limit is refused, and the calls behind it go on",
+  "each %s beyond a caller's share is refused, and the calls behind it go on",
   async (method) => {
-    const limits = { streamsPerConnectionMax: 10, lastingPerConnectionMax: 100 };
-    const { address } = await contended({}, limits);
+    const base = ledgered({ memory: 1_280_000 });
+    const { address } = await contended({}, { streamsPerConnectionMax: 10 }, base);
     const session = http2.connect(`http://${address}`).on("error", () => undefined);
     await once(session, "remoteSettings");
     const open = (path: string) => {
@@ -262,7 +263,11 @@ test.each(["watch", "session"] as const)(
     const behind = open(get.path).end(framed(get.request.encode({ get: { path: "/a" } })));
     const [answer] = await once(behind.resume(), "response");
     expect(answer).toMatchObject({ "grpc-message": encodeURI("there is no /a") });
-    await expect.poll(() => refusals, { timeout: 30_000 }).toEqual(upTo(50).map(() => "8"));
+    const admitted = base.ledger.uses().find((it) => it.resource === "streams")?.count ?? 0;
+    expect(admitted).toBeGreaterThan(90);
+    const refused = upTo(150 - admitted).map(() => "8");
+    await expect.poll(() => refusals, { timeout: 30_000 }).toEqual(refused);
+    expect(refused.length).toBeGreaterThan(40);
   },
 );
 

@@ -22,7 +22,7 @@ export interface PortBounds {
  * Each stream may buffer 64 KiB of unread input, so the stream limit is raised for short calls
  * only where they wait for a distant cluster.
  */
-const bounds = { streamsMax: streamsAtFirst, lastingMax: 100_000, mayGrow: () => false };
+const bounds = { streamsMax: streamsAtFirst, mayGrow: () => false };
 const farStreamsMax = 2_000;
 
 /** One HTTP/2 connection of an etcd client. */

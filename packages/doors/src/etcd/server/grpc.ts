@@ -11,7 +11,7 @@ import {
 } from "@meridian/transport";
 import { encode, encodeInSteps, encodeParts } from "../protocol/encode.ts";
 import type { Method } from "../protocol/protocol.ts";
-import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
+import { EtcdError, StatusCode } from "../protocol/status.ts";
 import {
   type Caller,
   Encoded,
@@ -119,7 +119,6 @@ export class GrpcServer {
     if (connection === undefined) return;
     const unary = this.#handlers.unary.get(path);
     const isLasting = unary === undefined || waitingMethods.has(path);
-    if (isLasting && connection.streams.isFull) return fail(stream, refusal("tooManyRequests"));
     connection.streams.count(stream, isLasting);
     if (!type.startsWith("application/grpc")) return this.#others(stream, head, connection);
     const method = this.#methods.get(path);

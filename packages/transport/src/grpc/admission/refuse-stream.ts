@@ -8,7 +8,7 @@ import { statusOf } from "../status.ts";
  * the response has not begun. Any later output from grpc-js or the call's handler is dropped.
  */
 export function refuseStream(stream: ServerHttp2Stream, error: MeridianError): void {
-  if (stream.destroyed) return;
+  if (stream.destroyed || stream.closed) return void stream.destroy();
   // grpc-js would also respond once the message or the stream ends, and Node.js would throw.
   removeReader(stream);
   stream.removeAllListeners("end");

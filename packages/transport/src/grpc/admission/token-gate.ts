@@ -1,14 +1,15 @@
-import { constants } from "node:http2";
+import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import type { Metadata } from "@grpc/grpc-js";
 import { grpcStatusOf, MeridianError } from "@meridian/wire";
 import type { TokenVerifier } from "../../identity/token-verifier.ts";
-import { removeReader, resetCall, serverInternals } from "../internals.ts";
+import { chargeOf, overloadOf } from "../call-charge.ts";
+import { dismissCall, serverInternals } from "../internals.ts";
 
 /** Interval at which the tokens of open streams are checked for expiry and revocation. */
 const checkMs = 2_000;
-/** Time in which a client can take the status of a dismissed stream. */
-const lingerMs = 1_000;
+/** A check that takes longer is waiting for its issuer's keys, and must not hold up logins. */
+const turnMsMax = 20;
 
 /** The identities authenticated by each call's token. */
 const proved = new WeakMap<object, readonly string[]>();
@@ -44,12 +45,14 @@ export class TokenGate {
   /**
    * Verifies a call's token and returns its identities.
    * @throws {MeridianError} UNAUTHENTICATED with the reason, if the token is invalid.
+   * @throws {MeridianError} OVERLOADED if the caller has too many checks waiting.
    */
   async prove(call: object, token: string, isStream: boolean): Promise<readonly string[]> {
     let identities: readonly string[];
     try {
-      identities = await this.#verifier.verify(token);
+      identities = await this.#verifier.verify(token, (check) => inTurn(call, check));
     } catch (error) {
+      if (error instanceof MeridianError && error.code === "OVERLOADED") throw error;
       const { message: cause } = error as Error;
       const message = `the caller's token was rejected: ${cause}; present a valid token`;
       throw new MeridianError("UNAUTHENTICATED", message);
@@ -60,6 +63,7 @@ export class TokenGate {
   }
 
   #watch(call: object, token: string): void {
+    if (serverInternals(call).stream.destroyed) return;
     const streams = this.#streams.get(token) ?? new Set();
     this.#streams.set(token, streams.add(call));
     serverInternals(call).stream.once("close", () => {
@@ -87,14 +91,24 @@ export class TokenGate {
   }
 }
 
-/**
- * Ends a stream with a status after which clients call again, with their current token. Nothing
- * more is read from it, and it is reset if the client does not take the status.
- */
+/** Ends a stream with a status after which clients call again, with their current token. */
 function dismiss(call: object): void {
-  const internals = serverInternals(call);
   const details = "the caller's token has expired or changed; call again with a current one";
-  removeReader(internals.stream);
-  internals.sendStatus({ code: grpcStatusOf("REGION_UNAVAILABLE"), details, metadata: null });
-  setTimeout(() => resetCall(call, constants.NGHTTP2_CANCEL), lingerMs).unref();
+  dismissCall(call, { code: grpcStatusOf("REGION_UNAVAILABLE"), details, metadata: null });
+}
+
+/** Checks a signature in the turn of a call's caller, unless the call ends first. */
+async function inTurn<T>(call: object, check: () => Promise<T>): Promise<T> {
+  const charge = chargeOf(call);
+  if (charge === undefined) return await check();
+  const gone = new AbortController();
+  if (charge.isOver) gone.abort();
+  serverInternals(call).stream.once("close", () => gone.abort());
+  const begun = await charge.flow.hash(gone.signal, async () => {
+    const result = check();
+    await Promise.race([result.catch(() => undefined), sleep(turnMsMax, 0, { ref: false })]);
+    return { result };
+  });
+  if (begun === undefined) throw overloadOf(charge.flow.hold("logins"));
+  return await begun.result;
 }
