@@ -1,5 +1,5 @@
 import { systemClock } from "@meridian/serving";
-import type { FrameHandler } from "@meridian/transport";
+import { type FrameHandler, freeHolding } from "@meridian/transport";
 import { type IWatchResponse, MeridianError, Watch, WatchResponse } from "@meridian/wire";
 import { expect, test, vi } from "vitest";
 import { ForwardedWatch } from "../src/router/forwarded-watch.ts";
@@ -23,7 +23,7 @@ function opened() {
     clusters: ["eu"],
     principal: { identities: [] },
     stream,
-    flow: { answer: () => memory },
+    flow: { answer: () => memory, hold: () => freeHolding },
     onEnd() {},
   };
   const directory = { zones: { policyOf: () => ({ consistency: "regional", home: "eu" }) } };

@@ -3,8 +3,8 @@ import type { IMembersRequest } from "@meridian/wire";
 import type { Replica } from "../replica.ts";
 import type { RecentLeader } from "./recent-leader.ts";
 
-/** Beyond these bounds a probe is answered at once, and its sender polls. */
-const held = { countMax: 4_096, msMax: 5_000 };
+/** A probe is held for at most this long. The port charges it to its sender meanwhile. */
+const heldMsMax = 5_000;
 
 /** Pushes a change of leader to other processes: it holds their probes until there is one. */
 export class LeaderNews {
@@ -28,20 +28,25 @@ export class LeaderNews {
   }
 
   /** Resolves with the time for which a probe was held, once its sender has something to learn. */
-  hold({ term, hasLeader, waitMs = 0 }: Partial<IMembersRequest>): Promise<number> {
+  hold(
+    { term, hasLeader, waitMs = 0 }: Partial<IMembersRequest>,
+    signal?: AbortSignal,
+  ): Promise<number> {
     const sinceMs = this.#clock.nowMs();
     const isSameTerm = !hasLeader || term === this.#replica.soft.term;
     const isKnown = isSameTerm && hasLeader === (this.#leader.node !== undefined);
-    if (!isKnown || waitMs === 0 || this.#held.size >= held.countMax) return Promise.resolve(0);
+    if (!isKnown || waitMs === 0) return Promise.resolve(0);
     return new Promise((resolve) => {
       const release = (): void => {
         cancel();
+        signal?.removeEventListener("abort", release);
         this.#held.delete(release);
         // If this process was late, the sender should see that as a delay.
         resolve(Math.min(waitMs, Math.floor(this.#clock.nowMs() - sinceMs)));
       };
-      const cancel = this.#clock.after(Math.min(waitMs, held.msMax), release);
+      const cancel = this.#clock.after(Math.min(waitMs, heldMsMax), release);
       this.#held.add(release);
+      signal?.addEventListener("abort", release);
     });
   }
 

@@ -107,8 +107,8 @@ export class Membership implements MembershipHandlers {
     return all.filter((node) => !members.includes(node));
   }
 
-  async members(_?: Caller, known?: IMembersRequest): Promise<Encodable<IMembersResponse>> {
-    const heldMs = await this.#news.hold(this.#isRetired ? {} : (known ?? {}));
+  async members(caller?: Caller, known?: IMembersRequest): Promise<Encodable<IMembersResponse>> {
+    const heldMs = await this.#news.hold(this.#isRetired ? {} : (known ?? {}), caller?.signal);
     // Probes come often, and listing the members is most of the work.
     const own = known?.waitMs ? this.#leadership() : this.#membership();
     const retired = this.#isRetired && { leader: "", leaderlessMs: silentMs };

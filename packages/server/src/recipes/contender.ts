@@ -118,7 +118,8 @@ export class Contender {
       if (hasLeft && tryOnly) return { held: false };
     } else {
       // The place itself disappears when the session ends.
-      await this.#call.changed([queue.pathOf(blocker), queue.pathOf(place)], queue.position);
+      // An `await` here would keep the queue alive in every waiting call.
+      return this.#call.changed([queue.pathOf(blocker), queue.pathOf(place)], queue.position);
     }
     return undefined;
   }

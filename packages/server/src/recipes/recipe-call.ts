@@ -1,11 +1,19 @@
 import { type Clock, sleep } from "@meridian/serving";
-import { answerCall, type Caller, type CoordinationHandlers } from "@meridian/transport";
+import {
+  admitAll,
+  type AnswerMemory,
+  answerCall,
+  type Caller,
+  type CoordinationHandlers,
+  type Flow,
+} from "@meridian/transport";
 import {
   CallOptions,
   Consistency,
   type Encodable,
   ExecuteResponse,
   type ICallOptions,
+  type IExecuteResponse,
   type IPosition,
   type IRequest,
   type IResponse,
@@ -28,6 +36,8 @@ const stepMs = 10_000;
 /** How long steps may keep failing before the caller is sent to another node. */
 const patienceMs = 5_000;
 const pauseMs = 200;
+/** The cost of a listing's turn. It limits how many of a queue's waiters read it at once. */
+const listingBytes = 32 * 1024;
 const noOptions = CallOptions.decode(new Uint8Array(0));
 
 /**
@@ -38,6 +48,7 @@ export class RecipeCall {
   /** Covers the caller's token and every step so far. */
   token: string;
   readonly caller: Caller;
+  readonly flow: Flow;
   readonly #handlers: CoordinationHandlers;
   readonly #options: ICallOptions;
   readonly #clock: Clock;
@@ -46,6 +57,8 @@ export class RecipeCall {
     this.#handlers = handlers;
     this.#clock = clock;
     this.caller = caller;
+    const { address, identities = [] } = caller;
+    this.flow = (handlers.admission ?? admitAll).flow({ address, identities });
     this.#options = given ?? noOptions;
     this.token = this.#options.token;
   }
@@ -112,7 +125,7 @@ export class RecipeCall {
   }
 
   /** Resolves when one of the nodes, or its set of children, may have changed since a position. */
-  async changed(paths: readonly string[], since: IPosition): Promise<void> {
+  async changed(paths: readonly string[], since: IPosition): Promise<undefined> {
     const { signal } = this.caller;
     signal.throwIfAborted();
     const ends: (() => void)[] = [];
@@ -156,18 +169,46 @@ export class RecipeCall {
     caller: Caller,
   ): Promise<Answer> {
     const request = Request.decode(Request.encode(operation));
-    const given = await answerCall(
-      this.#handlers,
-      request,
-      { ...options, token: this.token },
-      caller,
-    );
-    const { response, servedBy, token } = ExecuteResponse.decode(ExecuteResponse.encode(given));
+    const own = { ...options, token: this.token };
+    const { response, servedBy, token } =
+      request.children === undefined
+        ? decoded(await answerCall(this.#handlers, request, own, caller))
+        : await this.#list(request, own, caller);
     if (response === undefined) throw new MeridianError("UNKNOWN", "the answer has no response");
     this.token = token;
     const { cluster = "", incarnation = 0 } = servedBy ?? {};
     return { response, position: { cluster, incarnation, index: response.index } };
   }
+
+  /** Lists children in the caller's turns, with memory for the list until it is decoded. */
+  async #list(request: IRequest, options: ICallOptions, caller: Caller): Promise<IExecuteResponse> {
+    const { signal, deadlineMs } = caller;
+    const inTurn = <T>(cost: number, work: () => T | Promise<T>): Promise<T> => {
+      return new Promise((resolve) => {
+        // The executor turns a throw into a rejection.
+        const run = (): Promise<T> =>
+          new Promise((done) => (signal.throwIfAborted(), done(work())));
+        this.flow.run(cost, () => resolve(run()));
+      });
+    };
+    const memory: AnswerMemory = this.flow.answer(() => undefined);
+    const release = (): void => memory.release();
+    const { needsOwner = false } = caller;
+    const reader = { ...withBounds(caller, signal, deadlineMs), needsOwner, memory: () => memory };
+    signal.addEventListener("abort", release);
+    try {
+      const ask = () => answerCall(this.#handlers, request, options, reader);
+      const given = await inTurn(listingBytes, ask);
+      return memory.bytes() === 0 ? decoded(given) : await inTurn(0, () => decoded(given));
+    } finally {
+      signal.removeEventListener("abort", release);
+      release();
+    }
+  }
+}
+
+function decoded(answer: Encodable<IExecuteResponse>): IExecuteResponse {
+  return ExecuteResponse.decode(ExecuteResponse.encode(answer));
 }
 
 /** Whether an error is a refusal with one of the codes. */

@@ -10,7 +10,7 @@ import {
   sessionNonceBytes,
   sessionString,
 } from "@meridian/serving";
-import type { Caller, RecipeHandlers, Services } from "@meridian/transport";
+import { type Caller, type RecipeHandlers, runForwarded, type Services } from "@meridian/transport";
 import { validatePath } from "@meridian/tree";
 import {
   type Encodable,
@@ -52,20 +52,24 @@ export function withRecipes(services: Services, means: RecipeMeans): Services {
   if (coordination === undefined || node === undefined) return services;
   const served = <In extends { readonly options: ICallOptions | undefined }, Out>(
     handle: (call: RecipeCall, request: In) => Promise<Out>,
+    isVital = false,
   ) => {
     return async (request: In, caller: Caller) => {
       const call = new RecipeCall(coordination, clock, caller, request.options);
-      return { ...(await handle(call, request)), token: call.token };
+      const work = (): Promise<Out> => handle(call, request);
+      const answer = caller.isPassedOn ? runForwarded(call.flow, caller, isVital, work) : work();
+      return { ...(await answer), token: call.token };
     };
   };
   const queued = <In extends ILeaderRequest | IUnlockRequest | ILockRequest, Out>(
     handle: (call: RecipeCall, request: In) => Promise<Out>,
+    isVital = false,
   ) => {
     return served((call, request: In) => {
       const refusal = refuseEventual(node.tree, request.path);
       if (refusal !== undefined) throw new MeridianError(refusal.code, refusal.message);
       return handle(call, request);
-    });
+    }, isVital);
   };
   const owners = means.ways && new OwnerCalls(node, means.ways);
   const locking = queued((call, request: ILockRequest) => {
@@ -77,7 +81,7 @@ export function withRecipes(services: Services, means: RecipeMeans): Services {
       (await owners?.take(RecipesService.unlock, call, request)) ??
       unlock(call, request, { node, log })
     );
-  });
+  }, true);
   const recipes: RecipeHandlers = {
     openSession: served(async (call, { path, timeoutMs }) => {
       const fault = validatePath(path);
@@ -195,8 +199,8 @@ function leader(call: RecipeCall, request: ILeaderRequest): Promise<Encodable<IL
     const node = first === undefined ? path : queue.pathOf(first);
     if (wait && fencingToken === knownFencingToken) {
       // Watching only the leader's node, the call does not wake for other candidates.
-      await call.changed([node], queue.position);
-      return undefined;
+      // An `await` here would keep the queue alive in every waiting call.
+      return call.changed([node], queue.position);
     }
     if (first === undefined) return {};
     try {

@@ -10,8 +10,10 @@ import {
 import {
   type AnswerMemory,
   type Flow,
+  type Holding,
   isSilence,
   largeAnswerBytes,
+  overloadOf,
   type WatchStream,
 } from "@meridian/transport";
 import { type IWatch, type IWatchResponse, MeridianError } from "@meridian/wire";
@@ -30,7 +32,7 @@ export interface WatchRoute {
   readonly clusters: readonly string[];
   readonly principal: Principal;
   readonly stream: WatchStream;
-  readonly flow: Pick<Flow, "answer">;
+  readonly flow: Pick<Flow, "answer" | "hold">;
   /** Runs once, when the watch has ended. */
   readonly onEnd: () => void;
 }
@@ -39,6 +41,8 @@ export interface WatchRoute {
 const openingMs = 10_000;
 /** Maximum bytes of events that the caller may leave unread. */
 const bufferedBytesMax = 8 * 1024 * 1024;
+/** The memory of the stream to the serving member, and of what follows that member. */
+const watchBytes = 16 * 1024;
 
 const unread: Refusal = {
   code: "OVERLOADED",
@@ -56,6 +60,9 @@ export class ForwardedWatch implements LoneWatch {
   readonly #over = new AbortController();
   /** Counts the events that the caller has not read. Undefined while they have been few. */
   #memory: AnswerMemory | undefined;
+  readonly #watch: Holding;
+  /** Counts the events that the caller has not read, while they are few. */
+  readonly #output: Holding;
   /** The last cluster with a member whose release takes no forwarded calls. */
   #older: string | undefined;
 
@@ -63,9 +70,13 @@ export class ForwardedWatch implements LoneWatch {
     this.#route = route;
     this.#view = view;
     this.#ways = ways;
+    this.#watch = route.flow.hold("watches", () => this.#finish(overloadOf(this.#watch)));
+    this.#output = route.flow.hold("output", () => this.close(unread));
   }
 
   open(watch: IWatch): Refusal | undefined {
+    if (!this.#watch.take(watchBytes + 2 * watch.path.length))
+      return { code: "OVERLOADED", message: this.#watch.refusal(), retryAfterMs: 1_000 };
     const refusal = this.#refuse();
     if (refusal === undefined) this.#find(watch).catch((error: Error) => this.#finish(error));
     return refusal;
@@ -86,6 +97,7 @@ export class ForwardedWatch implements LoneWatch {
   }
 
   onDrain(): void {
+    this.#output.set(0);
     this.#memory?.hold(this.#route.stream.bufferedBytes);
   }
 
@@ -93,6 +105,8 @@ export class ForwardedWatch implements LoneWatch {
     if (this.#over.signal.aborted) return;
     this.#over.abort();
     this.#memory?.release();
+    this.#watch.release();
+    this.#output.release();
     this.#route.onEnd();
   }
 
@@ -186,6 +200,7 @@ export class ForwardedWatch implements LoneWatch {
     if (refusal !== undefined) return this.close(refusal);
     stream.send(frame);
     const { bufferedBytes } = stream;
+    this.#output.set(bufferedBytes < largeAnswerBytes ? bufferedBytes : 0);
     if (bufferedBytes < largeAnswerBytes || this.#over.signal.aborted) return;
     this.#memory ??= flow.answer(() => this.close(unread));
     if (bufferedBytes > bufferedBytesMax || !this.#memory.ask(bufferedBytes)) this.close(unread);

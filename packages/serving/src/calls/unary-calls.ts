@@ -1,4 +1,10 @@
-import { type Caller, type Executed, largeAnswerBytes } from "@meridian/transport";
+import {
+  type Caller,
+  type Executed,
+  type Flow,
+  largeAnswerBytes,
+  runForwarded,
+} from "@meridian/transport";
 import type { Operation } from "@meridian/tree";
 import {
   type Encodable,
@@ -8,6 +14,7 @@ import {
   type IResponse,
   type IWriteTicket,
   MeridianError,
+  SessionStep,
 } from "@meridian/wire";
 import { identitiesOf, mayBringVisitors } from "../access/identities.ts";
 import type { Clock } from "../clock.ts";
@@ -105,7 +112,7 @@ export class UnaryCalls {
     if (call.refusal !== undefined) routed = this.refused(call.refusal);
     else if (request.keepSessions !== undefined) routed = await this.#keep(request, caller);
     else routed = await (route === undefined ? this.carryOut(operation) : route(operation, caller));
-    if (!hasMemory(routed, caller)) routed = this.refused(noAnswerMemory);
+    if (!hasMemory(routed, caller, this.#member.place.node)) routed = this.refused(noAnswerMemory);
     const { isAudited, ...executed } = routed;
     call.end(executed.response);
     if (!isAudited) this.#audit(operation, executed.response);
@@ -118,7 +125,8 @@ export class UnaryCalls {
     const principal = this.principalOf(call, sender);
     if (request === undefined && ticket !== undefined) return await this.#fateOf(ticket);
     if (request === undefined) throw new MeridianError("BAD_ARGUMENTS", "no operation was given");
-    const { traceparent } = request;
+    const [{ traceparent }, { memory }] = [request, sender];
+    const flow = this.#pipeline.admission.flow(principal);
     const deadlineAtMs = this.#deadlineOf(sender);
     const operation = {
       request,
@@ -126,13 +134,28 @@ export class UnaryCalls {
       principal,
       traceparent,
       deadlineAtMs,
-      memory: sender.memory,
+      memory: memory && (() => memory(flow)),
       ticket,
     };
     const outdated = this.#pipeline.refuseOutdated(principal);
     const { response, servedBy } =
-      outdated === undefined ? await this.carryOut(operation) : this.refused(outdated);
+      outdated === undefined
+        ? await this.#carryOutIn(flow, operation, sender)
+        : this.refused(outdated);
     return { response, servedBy };
+  }
+
+  /** Carries out a forwarded operation in its real caller's turn, and at that caller's cost. */
+  async #carryOutIn(flow: Flow, operation: UnaryOperation, sender: Caller): Promise<Routed> {
+    const step = operation.request.sessionCall?.step;
+    const isVital = step === SessionStep.RENEW || step === SessionStep.CLOSE;
+    try {
+      return await runForwarded(flow, sender, isVital, () => this.carryOut(operation));
+    } catch (error) {
+      if (!(error instanceof MeridianError)) throw error;
+      const { code, description: message, retryAfterMs } = error;
+      return this.refused({ code, message, retryAfterMs });
+    }
   }
 
   /**
@@ -214,9 +237,10 @@ export class UnaryCalls {
   }
 }
 
-/** Whether this node can keep a list until its client reads it. Another node may have made it. */
-function hasMemory({ response }: Routed, { memory }: Caller): boolean {
-  const bytes = response.children === undefined ? 0 : responseBytes(response);
+/** Whether a node can keep a list, or another node's value, until its client reads it. */
+function hasMemory({ response, servedBy }: Routed, { memory }: Caller, node: string): boolean {
+  const copied = response.children ?? (servedBy.node === node ? undefined : response.node?.data);
+  const bytes = copied === undefined ? 0 : responseBytes(response);
   return bytes < largeAnswerBytes || memory === undefined || memory().ask(bytes);
 }
 

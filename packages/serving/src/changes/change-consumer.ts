@@ -1,4 +1,4 @@
-import type { Caller, FrameHandler, FrameStream } from "@meridian/transport";
+import type { AdmissionControl, Caller, FrameHandler, FrameStream } from "@meridian/transport";
 import {
   type EdgeConsumer,
   type HistoryEntry,
@@ -27,6 +27,7 @@ import type { ChangePacker, FrameContent } from "./change-packer.ts";
 import { type Clock, inTurn } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { Bookmarks } from "./bookmarks.ts";
+import { ConsumerCharge } from "./consumer-charge.ts";
 import { copyNotice } from "./copy-notice.ts";
 import { edgeOf, withinEdge } from "./edge-filter.ts";
 import { costOf, frameBytesMax, isApart } from "./frame-sizes.ts";
@@ -89,6 +90,7 @@ export interface Feed {
   readonly audit: CallAudit | undefined;
   readonly accounts: CallerAccounts | undefined;
   readonly settlement: Settlement | undefined;
+  readonly admission: AdmissionControl;
   readonly windowBytes: number;
   block(consumer: Consumer, isBlocked: boolean): void;
   forget(consumer: Consumer): void;
@@ -125,6 +127,8 @@ export class Consumer implements FrameHandler<IFollowFrame> {
   #settledTold = "[]";
   readonly #caller: Partial<Caller>;
   #account: CallerAccount | undefined;
+  /** Undefined for the platform's own nodes, and before the request. */
+  #charge: ConsumerCharge | undefined;
   /** This stream's entry in the caller's account. */
   readonly #use = { watchCount: 1 };
   #open: IOpenChanges | undefined;
@@ -168,7 +172,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     this.#bookmarks = new Bookmarks(member, clock);
   }
 
-  onFrame(frame: IFollowFrame): void {
+  onFrame(frame: IFollowFrame, byteLength: number = 0): void {
     if (this.#ended) return;
     this.#credit = Math.min(this.#credit + frame.creditBytes, creditBytesMax);
     if (this.#open?.chooses === true) {
@@ -176,21 +180,29 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     }
     if (frame.releasesCopy && !this.#isSeeding) this.#leaveCopy(true);
     if (frame.sentAtMs > 0) this.#bookmarks.echo(frame.sentAtMs);
-    if (this.#open === undefined) {
-      if (frame.open === undefined) return this.cut();
-      this.#access = new StreamAccess(this.#caller, frame.open);
-      this.#open = { ...frame.open, region: this.#access.region };
-      this.#edge = edgeOf(this.#open);
-      const { selection } = frame.open;
-      this.#selected = selection && { has: selectedBy(selection), key: JSON.stringify(selection) };
-      if (frame.open.takesInventory || !frame.open.unpacks)
-        this.#inventory = new Inventory(this.#member, this.#access, frame.open);
-      this.#begin(this.#open, this.#access);
-    }
+    if (this.#open === undefined && frame.open !== undefined) this.#accept(frame.open, byteLength);
+    if (this.#open === undefined) return this.cut();
     if (frame.ranges.length > 0) this.#askRanges(this.#open, frame);
     if (frame.committed !== undefined) this.#onCommitted(this.#open, frame.committed);
     // The next periodic bookmark carries the echo for this probe.
-    this.pump(frame.open !== undefined);
+    this.wake(frame.open !== undefined);
+  }
+
+  #accept(open: IOpenChanges, byteLength: number): void {
+    const access = (this.#access = new StreamAccess(this.#caller, open));
+    this.#open = { ...open, region: access.region };
+    if (!access.identities.includes("super:node")) {
+      const flow = this.#feed.admission.flow(access);
+      const pump = (isDue: boolean): number => (this.#pump(isDue), this.#stream.bufferedBytes);
+      this.#charge = new ConsumerCharge(flow, pump, (error) => this.#end(error));
+      if (!this.#charge.open(byteLength)) return;
+    }
+    this.#edge = edgeOf(this.#open);
+    const { selection } = open;
+    this.#selected = selection && { has: selectedBy(selection), key: JSON.stringify(selection) };
+    if (open.takesInventory || !open.unpacks)
+      this.#inventory = new Inventory(this.#member, access, open);
+    this.#begin(this.#open, access);
   }
 
   #onCommitted(open: IOpenChanges, mark: ISettleMark): void {
@@ -225,11 +237,12 @@ export class Consumer implements FrameHandler<IFollowFrame> {
   }
 
   onDrain(): void {
-    this.pump(false);
+    this.wake(false);
   }
 
   onClose(): void {
     this.#ended = true;
+    this.#charge?.release();
     this.#account?.leave(this.#use);
     this.#leaveCopy(false);
     this.#feed.forget(this);
@@ -247,12 +260,18 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     this.#end(undefined);
   }
 
+  /** Sends what is due: at once to a node, and to a client in its turn. */
+  wake(bookmark: boolean): void {
+    if (this.#charge === undefined) this.#pump(bookmark);
+    else this.#charge.wake(bookmark);
+  }
+
   /**
    * Sends one frame if there is credit, and more in later turns, so a consumer that reconnects
    * after a long time does not delay clients. With `bookmark`, sends at least the producer's
    * position.
    */
-  pump(bookmark: boolean): void {
+  #pump(bookmark: boolean): void {
     if (this.#ended) return;
     if (this.#isStuck()) return this.cut();
     const access = this.#access;
@@ -323,7 +342,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     const restMs = isGentle ? Math.min((nowMs - startedMs) * restsPerFrame, restMsMax) : 0;
     const goOn = (): void => {
       this.#isScheduled = false;
-      this.pump(false);
+      this.wake(false);
     };
     this.#isScheduled = true;
     if (restMs < 1) inTurn(this.#clock, goOn);

@@ -1,10 +1,11 @@
-import type { Caller, FrameHandler, FrameStream } from "@meridian/transport";
 import {
-  type Encodable,
-  type IChangeFrame,
-  type IFollowFrame,
-  MeridianError,
-} from "@meridian/wire";
+  type AdmissionControl,
+  admitAll,
+  type Caller,
+  type FrameHandler,
+  type FrameStream,
+} from "@meridian/transport";
+import type { Encodable, IChangeFrame, IFollowFrame } from "@meridian/wire";
 import type { CallAudit } from "../access/call-audit.ts";
 import type { CallerAccounts } from "../callers/caller-accounts.ts";
 import { type Clock, inStep } from "../clock.ts";
@@ -18,8 +19,6 @@ import type { Settlement } from "../settlement/settlement.ts";
 
 /** Interval between bookmarks. Consumers treat a much longer silence as an error. */
 const bookmarkPeriodMs = 200;
-/** Maximum number of consumers per node. */
-const consumersMax = 1_000;
 /**
  * Limits on the bytes in flight to one consumer. Credit is the amount that the consumer has
  * requested; the window is the amount that its connection accepts.
@@ -31,6 +30,8 @@ const budgetBytes = 32 * 1024 * 1024;
 
 /** Optional observers of change streams. */
 export interface FeedWitnesses {
+  /** Charges the streams of clients. By default, they are free. */
+  readonly admission?: AdmissionControl | undefined;
   /** Records refusals. */
   readonly audit?: CallAudit | undefined;
   /** Tracks usage by caller. */
@@ -61,15 +62,17 @@ export class ChangeFeed implements Feed {
   /** Usage by caller; undefined when there are no per-caller limits. */
   readonly accounts: CallerAccounts | undefined;
   readonly settlement: Settlement | undefined;
+  readonly admission: AdmissionControl;
 
   constructor(
     member: ServingNode,
     clock: Clock,
-    { audit, accounts, settlement }: FeedWitnesses = {},
+    { audit, accounts, settlement, admission = admitAll }: FeedWitnesses = {},
   ) {
     this.settlement = settlement;
     if (settlement) settlement.onSettled = () => this.#consumers.forEach((it) => it.tellSettled());
     this.accounts = accounts;
+    this.admission = admission;
     this.audit = audit;
     this.#member = member;
     this.#clock = clock;
@@ -77,7 +80,7 @@ export class ChangeFeed implements Feed {
     this.copies = new OutgoingCopies(member, clock);
     this.popularity = new Popularity(clock);
     this.#cancel = inStep(clock, bookmarkPeriodMs, () => {
-      for (const consumer of this.#consumers) consumer.pump(true);
+      for (const consumer of this.#consumers) consumer.wake(true);
       this.packer.forget();
       this.copies.sweep(false);
     });
@@ -94,14 +97,7 @@ export class ChangeFeed implements Feed {
     caller: Partial<Caller> = {},
   ): FrameHandler<IFollowFrame> {
     const consumer = new Consumer(this, this.#member, this.#clock, stream, caller);
-    if (this.#consumers.size >= consumersMax) {
-      const message =
-        `this node has reached its limit of ${consumersMax} change consumers: ` +
-        "try another node";
-      stream.close(new MeridianError("OVERLOADED", message, { retryAfterMs: 1_000 }));
-    } else {
-      this.#consumers.add(consumer);
-    }
+    this.#consumers.add(consumer);
     return consumer;
   }
 
@@ -125,7 +121,7 @@ export class ChangeFeed implements Feed {
 
   /** Sends the entries that the node has just applied. */
   onTurnEnd(): void {
-    for (const consumer of this.#consumers) consumer.pump(false);
+    for (const consumer of this.#consumers) consumer.wake(false);
   }
 
   /** Ends the streams of zones that the node has ceased to store. */

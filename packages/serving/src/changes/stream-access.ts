@@ -23,6 +23,7 @@ import { regionOf } from "../residency.ts";
  * it is complete: it either delivers every znode allowed in its region or ends with a refusal.
  */
 export class StreamAccess implements Reader {
+  readonly address: string;
   readonly identities: readonly string[];
   readonly region: string;
   readonly isExempt: boolean;
@@ -33,6 +34,7 @@ export class StreamAccess implements Reader {
   readonly #skipsSecrets: boolean;
 
   constructor(caller: Partial<Caller>, open: IOpenChanges) {
+    this.address = caller.address ?? "";
     // Only the platform's own nodes accept compressed frames.
     this.identities = identitiesOf(caller, open.unpacks);
     this.region = regionOf(caller, open.region);

@@ -1,4 +1,4 @@
-import { ChangeFeed, type ServingNode } from "@meridian/serving";
+import { admissionLimits, ChangeFeed, type ServingNode } from "@meridian/serving";
 import { type Change, type Position, type Transaction, Tree } from "@meridian/tree";
 import {
   ChangeFrame,
@@ -10,6 +10,7 @@ import {
 } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { unpack } from "@meridian/transport";
+import { AdmissionController } from "../../src/admission/admission-controller.ts";
 import { NodeClock, VirtualClock, zones } from "../harness/index.ts";
 
 const own = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1 };
@@ -24,7 +25,7 @@ class Producer {
   incarnation = 1;
   takesPart = true;
 
-  constructor(table: Uint8Array = zones) {
+  constructor(table: Uint8Array = zones, heldBytes?: number) {
     const incarnation = (): number => this.incarnation;
     const takesPart = (): boolean => this.takesPart;
     const { tree } = this;
@@ -47,7 +48,12 @@ class Producer {
       barrier: () => {},
       touch: () => {},
     };
-    this.feed = new ChangeFeed(member, this.clock);
+    this.feed = new ChangeFeed(member, this.clock, {
+      admission:
+        heldBytes === undefined
+          ? undefined
+          : new AdmissionController(this.clock, admissionLimits({ heldBytes })),
+    });
     this.apply({
       kind: "bootstrap",
       cluster: "us-west",
@@ -636,4 +642,18 @@ test("an edge begins anew to copy more, and one of an older release to copy less
   await producer.time.run(1);
   expect(again.outcome).toBe(OpenOutcome.COMPACTED);
   expect(pathsSentTo(again)).toContain(`${root}/vault/old`);
+});
+
+test("clients that fill their share with change streams keep no mirror out", () => {
+  const producer = new Producer(zones, 1_000_000);
+  const opened = (rest: object): Consumer => {
+    const consumer = new Consumer(producer);
+    consumer.open(1, 1_000, rest);
+    return consumer;
+  };
+  const clients = Array.from({ length: 1_100 }, () => opened({}));
+  expect(clients.at(-1)?.error).toMatchObject({ code: "OVERLOADED" });
+  expect(opened({ unpacks: true, region: "eu-west" }).closed).toBe(false);
+  clients[0]?.hangUp();
+  expect(opened({}).closed).toBe(false);
 });
