@@ -4,8 +4,18 @@ import type { IWriteTicket } from "@meridian/wire";
 
 /** Bounds of the results that are kept. A sender asks within seconds of a failover. */
 const kept = { ms: 15_000, bytes: 16 * 1024 * 1024, changeBytes: 512 };
+/** Results of this size have half of the bytes, so that they cannot push out the others. */
+const largeBytes = 4 * 1024;
 /** Bounds of the questions that wait. If no later term comes, only a connection has broken. */
 const waiting = { ms: 3_000, countMax: 65_536 };
+
+/** A write that was applied. Without `applied`, only that is still known. */
+interface Kept {
+  applied: Applied | undefined;
+  bytes: number;
+  readonly index: number;
+  readonly atMs: number;
+}
 
 /**
  * Remembers the recent writes with a ticket, so that any member can answer for a lost one.
@@ -18,7 +28,10 @@ const waiting = { ms: 3_000, countMax: 65_536 };
 export class TicketBook {
   readonly #clock: Clock;
   readonly #incarnation: number;
-  readonly #results = new Map<number, { applied: Applied; atMs: number; bytes: number }>();
+  readonly #results = new Map<number, Kept>();
+  /** The large ones among them, oldest first, and their size. */
+  readonly #large = new Set<Kept>();
+  #largeBytes = 0;
   readonly #questions = new Set<() => void>();
   #bytes = 0;
   /** Writes up to this index may have been applied without being remembered. */
@@ -40,8 +53,11 @@ export class TicketBook {
     if (sequence <= ticketBase || session !== 0 || applied.result.kind === "failed") return;
     let bytes = commandBytes + kept.changeBytes;
     for (const { changes } of applied.transactions) bytes += changes.length * kept.changeBytes;
-    this.#bytes += bytes - (this.#results.get(sequence)?.bytes ?? 0);
-    this.#results.set(sequence, { applied, atMs: this.#clock.nowMs(), bytes });
+    const result = { applied, index: applied.index, atMs: this.#clock.nowMs(), bytes };
+    this.#forget(sequence);
+    this.#results.set(sequence, result);
+    this.#bytes += bytes;
+    if (bytes >= largeBytes) this.#addLarge(result);
     if (this.#bytes > kept.bytes) this.#forgetOld();
   }
 
@@ -84,17 +100,37 @@ export class TicketBook {
   }
 
   #fateNow({ number, incarnation, term, index }: IWriteTicket): Fate | undefined {
-    if (this.#results.has(number)) return "applied";
+    const result = this.#results.get(number);
+    if (result !== undefined) return result.applied ? "applied" : "unknown";
     if (incarnation !== this.#incarnation || index < this.#forgottenIndex) return "unknown";
     return this.#appliedTerm > term ? "lost" : undefined;
   }
 
   #forgetOld(): void {
-    for (const [number, { applied, atMs, bytes }] of this.#results) {
+    for (const [number, { index, atMs }] of this.#results) {
       if (this.#bytes <= kept.bytes * 0.9 && this.#clock.nowMs() - atMs < kept.ms) return;
-      this.#results.delete(number);
-      this.#bytes -= bytes;
-      this.skipped(applied.index);
+      this.#forget(number);
+      this.skipped(index);
     }
+  }
+
+  #addLarge(result: Kept): void {
+    this.#large.add(result);
+    this.#largeBytes += result.bytes;
+    for (const oldest of this.#large) {
+      if (this.#largeBytes <= kept.bytes / 2) return;
+      this.#large.delete(oldest);
+      this.#largeBytes -= oldest.bytes;
+      this.#bytes -= oldest.bytes - kept.changeBytes;
+      [oldest.applied, oldest.bytes] = [undefined, kept.changeBytes];
+    }
+  }
+
+  #forget(number: number): void {
+    const result = this.#results.get(number);
+    if (result === undefined) return;
+    this.#results.delete(number);
+    this.#bytes -= result.bytes;
+    if (this.#large.delete(result)) this.#largeBytes -= result.bytes;
   }
 }

@@ -51,8 +51,7 @@ test("a write that the tree refused may be sent again", async () => {
 const gaps: Record<string, (parts: ReturnType<typeof open>) => unknown> = {
   "an eviction by age": ({ apply, pass }) => (apply(), pass(15_000)),
   "an eviction by size": ({ apply }) => {
-    apply({ bytes: 10_000_000 });
-    apply({ bytes: 10_000_000, sequence: ticket.number + 1, index: 12 });
+    for (let at = 0; at < 5_000; at += 1) apply({ bytes: 3_000, sequence: ticket.number + at });
   },
   "a snapshot": ({ book }) => book.skipped(11),
 };
@@ -74,4 +73,17 @@ test.each([
   const { book } = open(member);
   book.reached(8);
   expect(await book.fateOf({ ...ticket, incarnation })).toBe("unknown");
+});
+
+test("one store's large writes push out their own results, and not a neighbour's", async () => {
+  const { book, apply } = open();
+  const small = apply();
+  for (let at = 1; at <= 1_000; at += 1)
+    apply({ bytes: 1_000_000, sequence: ticket.number + at, index: 11 + at });
+  book.reached(8);
+  const fates = [0, 1, 1_000, 1_001].map((at) =>
+    book.fateOf({ ...ticket, number: ticket.number + at }),
+  );
+  expect(await Promise.all(fates)).toEqual(["applied", "unknown", "applied", "lost"]);
+  expect(book.resultOf(ticket)).toBe(small);
 });
