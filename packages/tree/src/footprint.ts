@@ -2,6 +2,7 @@ import { tablesPath } from "@meridian/zones";
 import type { NodeOperation, Operation } from "./command.ts";
 import { heapBytesOf } from "./nodes/access-list.ts";
 import type { NodeStore } from "./nodes/node-store.ts";
+import type { SessionUse } from "./sessions/session-table.ts";
 import type { Incoming } from "./stores/incoming.ts";
 import type { ValueOperation } from "./values/operation.ts";
 
@@ -23,7 +24,7 @@ export interface Footprint {
 /** These constants were measured as docs/operating/sizing.md describes, and rounded up. */
 export const heapBytesPerNode = 320;
 /** The heap of a session or a lease. */
-export const heapBytesPerSession = 1_000;
+const heapBytesPerSession = 1_000;
 /** The heap of a node of a store's next content, with its own Stat and buffer. */
 export const heapBytesPerIncoming: number = 2 * heapBytesPerNode;
 const snapshotBytesPerNode = 64;
@@ -31,7 +32,7 @@ const snapshotBytesPerNode = 64;
 /** The parts of a tree's state that take memory. */
 interface Measured {
   readonly nodes: NodeStore;
-  readonly sessions: { readonly size: number };
+  readonly sessions: Readonly<SessionUse>;
   readonly requests: { readonly bytes: number };
   readonly stores: { readonly incoming: ReadonlyMap<string, Incoming> };
 }
@@ -46,11 +47,16 @@ export function footprintOf({ nodes, sessions, requests, stores }: Measured): Fo
     nodeBytes += (nodeCount + leases.size) * heapBytesPerIncoming;
   }
   return {
-    heapBytes: nodeBytes + sessions.size * heapBytesPerSession + requests.bytes,
+    heapBytes: nodeBytes + heapOfSessions(sessions) + requests.bytes,
     dataBytes,
     snapshotBytes:
       size * snapshotBytesPerNode + pathLength + dataBytes + (accessBytes + requests.bytes) / 4,
   };
+}
+
+/** The heap of some sessions or leases, with their cached responses. */
+export function heapOfSessions({ size, answerBytes }: Readonly<SessionUse>): number {
+  return size * heapBytesPerSession + answerBytes;
 }
 
 /** Maximum size of the path, data and access control list of a lock's or an election's node. */

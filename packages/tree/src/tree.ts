@@ -87,7 +87,7 @@ export class Tree {
   readonly copies: Readonly<Pick<Copies, "all" | "hasTorn" | "tornAt" | "mixedAt">>;
   readonly ranges: TreeRanges;
   readonly stores: Stores;
-  readonly requests: Pick<State["requests"], "get" | "isDue">;
+  readonly requests: Pick<State["requests"], "get" | "isDue" | "bytes">;
   readonly formerHomes: Pick<State["formerHomes"], "at" | "all">;
   readonly handovers: Pick<
     State["handovers"],

@@ -48,8 +48,9 @@ test("a server with crowded ports raises an alarm, and goes on storing", async (
   const others = [base + 1, base + 2, Number(server.address.split(":")[1])];
   const silent = others.flatMap((port) => Array.from({ length: crowd }, () => leaked(port)));
   crowded.push(...silent);
+  // The other ports get their share of the room from the etcd door.
   await until("silent callers are turned away", 30_000, () => {
-    return silent.filter(({ closed }) => closed).length > silent.length - 50 || undefined;
+    return silent.filter(({ closed }) => !closed).length < openFiles / 3 || undefined;
   });
   const text = "local-1 has no room for connections";
   expect(server.output).toContain(text);

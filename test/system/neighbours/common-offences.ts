@@ -1,5 +1,8 @@
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
+import { connect as connectSdk } from "@meridian/client";
+import { openSession } from "../stores/zookeeper-client.ts";
+import { call, dial } from "./neighbours.ts";
 import { caps, type Offence, type Offences, type Scene } from "./offence.ts";
 
 /** Opens connections that stay silent, or send a greeting first. */
@@ -25,9 +28,113 @@ function leaking(protocol: Offence["protocol"], greeting: string): Offence {
   };
 }
 
+/** Repeats a call in each of many lanes for a time, and reports what it throws. */
+async function repeat(
+  { refused }: Scene,
+  { lanes, forMs, isEndedByRefusal }: { lanes: number; forMs: number; isEndedByRefusal?: boolean },
+  once: (count: number, lane: number) => Promise<unknown>,
+): Promise<void> {
+  let [untilMs, count] = [performance.now() + forMs, 0];
+  const run = async (_: unknown, lane: number): Promise<void> => {
+    while (performance.now() < untilMs) {
+      await once((count += 1), lane).catch(({ message }: Error) => {
+        refused(message);
+        // It goes on for a while, as a program that ignores errors does.
+        if (isEndedByRefusal) untilMs = Math.min(untilMs, performance.now() + 2_000);
+      });
+    }
+  };
+  await Promise.all(Array.from({ length: lanes }, run));
+}
+
+const untilFull = { forMs: 80_000, isEndedByRefusal: true };
+const allKeys = { key: "/k", range_end: "/l" };
+
+/** Puts a hundred keys in one transaction. */
+function putMany(line: ReturnType<typeof dial>, count: number, more: object = {}) {
+  const success = Array.from({ length: 100 }, (_, at) => {
+    return { request_put: { key: `/k${count}-${at}`, value: "", ...more } };
+  });
+  return call(line, "Txn", { success });
+}
+
+function floodingWrites(lanes: number, bytes: number): Offence {
+  return {
+    protocol: "etcd",
+    resources: ["writes"],
+    async misbehave(scene) {
+      const lines = Array.from({ length: Math.ceil(lanes / 100) }, () => dial(scene.address));
+      const put = { key: "/k", value: "x".repeat(bytes) };
+      await repeat(scene, { lanes, forMs: 5_000 }, (_, lane) => {
+        return call(lines[lane % lines.length]!, "Put", put);
+      });
+    },
+  };
+}
+
+async function mustAsk(...[session, ...asked]: Asked): Promise<void> {
+  const result = await session.ask(...asked);
+  if (!Array.isArray(result)) throw new Error(`error ${String(result)}`);
+}
+type Session = Awaited<ReturnType<typeof openSession>>;
+type Asked = [Session, ...Parameters<Session["ask"]>];
+
 /** Offences against what all ports share: descriptors, the log and the tree. */
 export const commonOffences: Offences = {
   "leaks connections to an etcd door": leaking("etcd", http2Greeting),
   "leaks connections to a ZooKeeper door": leaking("zookeeper", ""),
   "leaks connections to the native port": leaking("native", http2Greeting),
+  "floods the log with small writes": floodingWrites(5_000, 100),
+  "floods the log with large writes": floodingWrites(1_000, 15_000),
+  "fills the tree with keys, and deletes them in one call": {
+    protocol: "etcd",
+    resources: ["data"],
+    refusal: /space exceeded/,
+    only: "leader",
+    async misbehave(scene) {
+      const line = dial(scene.address);
+      await repeat(scene, { lanes: 4, ...untilFull }, (count) => putMany(line, count));
+      await call(line, "DeleteRange", allKeys);
+    },
+  },
+  "fills the tree with the keys of one lease, and revokes it": {
+    protocol: "etcd",
+    resources: ["data"],
+    refusal: /space exceeded/,
+    only: "forwarder",
+    async misbehave(scene) {
+      const line = dial(scene.address);
+      const { ID } = await call(line, "LeaseGrant", { TTL: 600 });
+      await repeat(scene, { lanes: 4, ...untilFull }, (at) => putMany(line, at, { lease: ID }));
+      await call(line, "LeaseRevoke", { ID });
+    },
+  },
+  "fills the tree with access control lists": {
+    protocol: "zookeeper",
+    resources: ["data"],
+    refusal: /error -125/,
+    only: "leader",
+    async misbehave(scene) {
+      const session = await openSession(scene.address);
+      const acl = Array.from({ length: 100 }, (_, at) => [31, "digest", `${at}:${"x".repeat(99)}`]);
+      await repeat(scene, { lanes: 1, ...untilFull }, (count) => {
+        return mustAsk(session, "create", `/k${count}`, "", acl, 1);
+      });
+      await session.ask("closeSession");
+    },
+  },
+  "fills the tree outside of stores": {
+    protocol: "native",
+    resources: ["data"],
+    refusal: /outside of stores/,
+    only: "leader",
+    async misbehave(scene) {
+      await using client = await connectSdk({ endpoints: [scene.address], region: "eu" });
+      await repeat(scene, { lanes: 100, ...untilFull }, (count) => {
+        return client.create(`/global/offender/${count}${"x".repeat(900)}`, "", {
+          ephemeral: true,
+        });
+      });
+    },
+  },
 };

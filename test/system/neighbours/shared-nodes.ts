@@ -29,7 +29,12 @@ export class SharedNodes implements AsyncDisposable {
 
   static async start(): Promise<SharedNodes> {
     const platform = await StorePlatform.start({
-      global: { primary: site("eu"), secondary: site("us"), tertiary: site("ap") },
+      global: {
+        primary: site("eu"),
+        secondary: site("us"),
+        tertiary: site("ap"),
+        failback: { dwellMs: 1_000 },
+      },
       regions: { eu: { voters: 1 } },
       processes: Object.fromEntries(names.map((name) => [name, [name]])),
       hasMetrics: true,
@@ -59,10 +64,13 @@ export class SharedNodes implements AsyncDisposable {
     return store === "" ? (native ?? "") : `${host}:${this.#ports.get(store)}`;
   }
 
-  /** The term of the stores' home. */
+  /** The term of the stores' home, once its primary leads. */
   async term(): Promise<unknown> {
     const door = new Gateway(this.addressOf("etcd", nodeOf.leader));
-    return (await until("a status", 10_000, () => door.must("maintenance/status")))["raftTerm"];
+    return await until("the primary leads", 10_000, async () => {
+      const { header, leader, raftTerm } = await door.must("maintenance/status");
+      return leader === (header as { member_id?: string }).member_id ? raftTerm : undefined;
+    });
   }
 
   /** A store's series of a metric that are not 0, at all nodes. The native port is "". */

@@ -26,6 +26,10 @@ export class PendingWrite {
   settled = false;
   /** When the queue accepted the write. */
   takenAtMs = 0;
+  /** See `OfferedWrite`. */
+  charge: OfferedWrite["charge"];
+  /** What the ledger has charged for it. */
+  holding: { release(): void } | undefined = undefined;
 
   // Copy the fields one by one, because spreading this many creates a 1,500-byte object.
   constructor(write: OfferedWrite) {
@@ -38,6 +42,7 @@ export class PendingWrite {
     this.deadlineAtMs = write.deadlineAtMs;
     this.done = write.done;
     this.ticket = write.ticket;
+    this.charge = write.charge;
   }
 }
 
@@ -55,6 +60,12 @@ export interface WriteQueueLimits {
 const defaultWaitMaxMs = 500;
 /** Number of writes that are accepted regardless of the cluster's throughput. */
 const writesMin = 1_024;
+/** The ledger gives one caller 7/8 of a pool. */
+const reserveFactor = 8 / 7;
+/** The limits leave room for what the ledger lends. See `Pool.lends`. */
+const overdraftFactor = 2.5;
+/** Below this part of its capacity, the queue is no contested resource, and charges nothing. */
+const unchargedShare = 1 / 32;
 /** Retry delay while the cluster's throughput is unknown. */
 const retryMs = 50;
 const retryMaxMs = 1_000;
@@ -185,7 +196,6 @@ export class WriteQueue {
       return true;
     }
     if (!this.#hasRoomFor(write, issued)) return false;
-    if (this.#bytes + write.bytes.byteLength > this.#limits.writeBytesMax) return false;
     if (issued === undefined) {
       issued = { attachment, writes: this.#spare.pop() ?? new OpenRequests() };
       this.#sessions.set(write.session, issued);
@@ -318,25 +328,34 @@ export class WriteQueue {
   }
 
   /**
-   * Whether the queue has room for a write. A write that would wait too long is refused
-   * immediately, so that the client backs off and the queue does not grow. A session below its fair
-   * share is still admitted, up to twice the total limit, so that heavy clients cannot starve light
-   * ones. Session opens and closes are always admitted, so that idle clients do not lose their
-   * sessions under overload.
+   * Whether the queue has room for a write. The ledger divides what the cluster completes in
+   * `waitMaxMs` among the clients, so a flood is refused at once and the queue stays short. It
+   * lends more to small users. The platform's own writes, which open and close sessions,
+   * are admitted beyond that, so that idle clients do not lose their sessions under overload.
    */
-  #hasRoomFor({ session, repeatable, bytes }: PendingWrite, issued: Issued | undefined): boolean {
-    const { writesMax, waitMaxMs } = this.#limits;
-    const { size } = this;
-    if (size >= writesMax) return false;
-    const { perMs } = this.#rate;
-    const isOfSession = session === 0 && repeatable;
-    const isWide = this.#bytes + bytes.byteLength > this.#narrowBytes;
-    if (isWide && !isOfSession && (size > 0 || this.#isReclaiming)) return false;
-    if (perMs === undefined || isOfSession) return true;
-    const wanted = Math.max(writesMin, perMs * waitMaxMs);
-    if (size < wanted) return true;
-    const own = issued?.writes.size ?? 0;
-    return size < 2 * wanted && own < wanted / (this.#sessions.size + 1);
+  #hasRoomFor(write: PendingWrite, issued: Issued | undefined): boolean {
+    const { writesMax, writeBytesMax, waitMaxMs } = this.#limits;
+    const [{ size }, { session, charge, bytes }] = [this, write];
+    const allBytes = this.#bytes + bytes.byteLength;
+    if (size >= writesMax || allBytes > writeBytesMax) return false;
+    if (allBytes > this.#narrowBytes && this.#isTooWide(write)) return false;
+    if (charge === undefined) return true;
+    const wanted = Math.max(writesMin, (this.#rate.perMs ?? Infinity) * waitMaxMs);
+    const capacity = Math.min(reserveFactor * wanted, writesMax / overdraftFactor);
+    const capacityBytes = Math.min(writeBytesMax, this.#narrowBytes) / overdraftFactor;
+    if (size < unchargedShare * capacity && this.#bytes < unchargedShare * capacityBytes)
+      return true;
+    const holding = charge(capacity);
+    write.holding = holding;
+    const isSmall =
+      session !== 0 && (issued?.writes.size ?? 0) < wanted / (this.#sessions.size + 1);
+    return holding.borrow(1 + Math.floor((bytes.byteLength * capacity) / capacityBytes), isSmall);
+  }
+
+  /** Whether a write beyond `narrow` is refused. The ledger judges a client's. */
+  #isTooWide({ session, repeatable, charge }: PendingWrite): boolean {
+    if (session === 0 && repeatable) return false;
+    return this.#isReclaiming || (charge === undefined && this.size > 0);
   }
 
   /**
@@ -370,6 +389,8 @@ export class WriteQueue {
     // The queue keeps settled writes for a while, but releases their data.
     write.bytes = nothing;
     write.done = ignore;
+    write.holding?.release();
+    write.holding = write.charge = undefined;
     done(outcome);
   }
 

@@ -1,4 +1,5 @@
 import type { WriteOutcome } from "@meridian/serving";
+import { Ledger } from "@meridian/transport";
 import type { Applied, Command } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { type PendingWrite, WriteQueue } from "../../src/forwarding/write-queue.ts";
@@ -33,6 +34,18 @@ function applied(queue: WriteQueue, session: number, sequence: number): void {
     endedSessions: [],
   };
   queue.applied(command, outcome);
+}
+
+/** Returns a function that makes the writes of a store's caller, which share one ledger. */
+function tenants() {
+  const ledger = new Ledger({ nowMs: () => 0, defer: () => undefined });
+  const of = (store: string, caller = "host"): Pick<PendingWrite, "charge"> => ({
+    charge(capacity) {
+      ledger.provide("writes", () => capacity);
+      return ledger.hold(() => ({ store, caller }), "writes");
+    },
+  });
+  return Object.assign(of, { ledger });
 }
 
 const sequences = (writes: readonly PendingWrite[]): readonly number[] =>
@@ -130,6 +143,7 @@ test("a queue takes no more writes and bytes than it may", () => {
 test("writes that would wait too long are refused at once", () => {
   let nowMs = 0;
   const limits = { writesMax: 100_000, writeBytesMax: 1e9, waitMaxMs: 500 };
+  const client = tenants()("");
   const queue = new WriteQueue(limits, () => nowMs);
   let [shortestMs, longestMs] = [Infinity, 0];
   let [first, next, refused] = [1, 1, 0];
@@ -137,7 +151,7 @@ test("writes that would wait too long are refused at once", () => {
   // Every millisecond, 30 writes arrive and 10 complete.
   for (; nowMs < 20_000; nowMs += 1) {
     for (let offered = 0; offered < 30; offered += 1) {
-      if (queue.add(write(1, next).pending)) takenAtMs.set(next++, nowMs);
+      if (queue.add(write(1, next, client).pending)) takenAtMs.set(next++, nowMs);
       else refused += 1;
     }
     for (let done = 0; done < 10 && first < next; done += 1, first += 1) {
@@ -154,24 +168,25 @@ test("writes that would wait too long are refused at once", () => {
   expect(queue.retryAfterMs).toBeGreaterThan(200);
   expect(queue.retryAfterMs).toBeLessThan(300);
   // Sessions can still be opened and closed when the queue is full.
-  while (queue.add(write(1, next).pending)) next += 1;
+  while (queue.add(write(1, next, client).pending)) next += 1;
   expect(queue.add(write(0, 1).pending)).toBe(true);
-  expect(queue.add(write(1, next).pending)).toBe(false);
+  expect(queue.add(write(1, next, client).pending)).toBe(false);
 });
 
 test("sessions with few writes are admitted while others overload the queue", () => {
   let nowMs = 0;
   const limits = { writesMax: 100_000, writeBytesMax: 1e9, waitMaxMs: 500 };
+  const client = tenants()("");
   const queue = new WriteQueue(limits, () => nowMs);
   const order: [session: number, sequence: number][] = [];
   const counts = { greedy: 1, modest: 1, refusedGreedy: 0, refusedModest: 0 };
   // Every millisecond, one session offers 30 writes, another offers 1, and 10 complete.
   for (; nowMs < 10_000; nowMs += 1) {
     for (let offered = 0; offered < 30; offered += 1) {
-      if (queue.add(write(1, counts.greedy).pending)) order.push([1, counts.greedy++]);
+      if (queue.add(write(1, counts.greedy, client).pending)) order.push([1, counts.greedy++]);
       else counts.refusedGreedy += 1;
     }
-    if (queue.add(write(2, counts.modest).pending)) order.push([2, counts.modest++]);
+    if (queue.add(write(2, counts.modest, client).pending)) order.push([2, counts.modest++]);
     else counts.refusedModest += 1;
     for (const [session, sequence] of order.splice(0, 10)) applied(queue, session, sequence);
   }
@@ -183,12 +198,15 @@ test("sessions with few writes are admitted while others overload the queue", ()
 test("a burst is taken whole by a queue in which nothing had to wait", () => {
   let nowMs = 0;
   const limits = { writesMax: 100_000, writeBytesMax: 1e9, waitMaxMs: 500 };
+  const client = tenants()("");
   const queue = new WriteQueue(limits, () => nowMs);
   for (let sequence = 1; sequence <= 3_000; sequence += 1, nowMs += 1) {
     queue.add(write(1, sequence).pending);
     if (sequence > 5) applied(queue, 1, sequence - 5);
   }
-  const burst = Array.from({ length: 50_000 }, (_, at) => queue.add(write(2, at + 1).pending));
+  const burst = Array.from({ length: 50_000 }, (_, at) =>
+    queue.add(write(2, at + 1, client).pending),
+  );
   expect(burst.every(Boolean)).toBe(true);
 });
 
@@ -211,4 +229,32 @@ test("places stay right while thousands of writes come and go", () => {
   }
   while (queue.hasUnsent) taken.push(...sequences(queue.takeUnsent(20)));
   expect(taken).toEqual(Array.from({ length: 10_000 }, (_, place) => place + 1));
+});
+
+test.each([
+  ["small writes", 10, 1],
+  ["large writes", 100_000, 1],
+  ["the writes of many hosts", 10, 300],
+  ["large writes from many hosts", 1_000_000, 300],
+])("a store that floods the queue with %s leaves room for a neighbour", (_, size, hosts) => {
+  let [nowMs, next] = [0, 1];
+  const queue = new WriteQueue({ writesMax: 65_536, writeBytesMax: 64 << 20 }, () => nowMs);
+  queue.narrow(5_000_000, false);
+  const [of, order, refused] = [tenants(), [] as number[], new Set<string>()];
+  const offer = (store: string, host: number, bytes: Buffer): void => {
+    const change = { ...of(store, `${host}`), bytes, repeatable: false };
+    if (queue.add(write(0, next, change).pending)) order.push(next++);
+    else refused.add(store);
+  };
+  const [own, small, large] = [Buffer.alloc(size), Buffer.alloc(10), Buffer.alloc(1_500_000)];
+  for (; nowMs < 4_000; nowMs += 1) {
+    for (let count = 0; count < 10; count += 1) offer("flood", (10 * nowMs + count) % hosts, own);
+    if (nowMs % 10 === 0) offer("quiet", 0, small);
+    if (nowMs === 3_000) offer("bulky", 0, large);
+    for (const sequence of order.splice(0, 1)) applied(queue, 0, sequence);
+  }
+  expect([...refused]).toEqual(["flood"]);
+  expect(queue.size).toBeLessThan(2_000);
+  for (const sequence of order) applied(queue, 0, sequence);
+  expect(of.ledger.sizeOf("writes")).toBe(0);
 });

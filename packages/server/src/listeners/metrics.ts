@@ -63,7 +63,7 @@ export async function openMetrics(
         return { isReady: isReady && node.isReady(), problems: findings.map(({ text }) => text) };
       },
       acceptor: metrics.certificates === "required" ? acceptorOf(node) : undefined,
-      guard: (server) => guardPort(server, httpPortRules),
+      guard: (server) => guardPort(server, httpPortRules, node.pipeline.admission),
       families: async () => {
         const status = await statusOf(node);
         const usage = await node.services.admin?.usage?.(ownCaller());
@@ -106,9 +106,9 @@ function healthOf(status: IStatusResponse, node: MeasuredNode): ProcessFacts["he
 }
 
 /** Returns an acceptor that requires a client certificate. */
-function acceptorOf({ tls, onRefusal }: MeasuredNode) {
-  return (onSocket: (socket: Socket) => void) =>
-    createSocketServer({ tls, onSocket, onRefusal, takesHttp2: false, rules: httpPortRules });
+function acceptorOf({ tls, onRefusal, pipeline: { admission } }: MeasuredNode) {
+  const port = { tls, onRefusal, admission, takesHttp2: false, rules: httpPortRules };
+  return (onSocket: (socket: Socket) => void) => createSocketServer({ ...port, onSocket });
 }
 
 function factsOf(config: NodeConfig, { tls, doors, journal, growth }: MeasuredNode): ProcessFacts {

@@ -94,7 +94,11 @@ export class PlainSessions {
 
   async #open({ id: session, secret }: SessionName, askedMs: number): Promise<number | Refusal> {
     const timeoutMs = this.#grant(askedMs);
-    return (await this.#submit({ kind: "open-session", session, secret, timeoutMs })) ?? timeoutMs;
+    return (
+      this.#writes.refuseRemembering("", "sessions") ??
+      (await this.#submit({ kind: "open-session", session, secret, timeoutMs })) ??
+      timeoutMs
+    );
   }
 
   /**

@@ -157,7 +157,9 @@ export class PlainWrites {
           (await this.#sessions.ownerFor(writtenPaths(operation), write)));
     if (typeof owner === "object") return { kind: "refused", refusal: owner };
     const proposed = { operation, identities, region, traceparent, owner, request, ticket };
-    return await new Promise((done) => this.#writes.propose(proposed, deadlineAtMs, done));
+    return await new Promise((done) => {
+      this.#writes.propose({ ...proposed, client: principal }, deadlineAtMs, done);
+    });
   }
 
   /**

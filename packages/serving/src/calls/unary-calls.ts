@@ -185,7 +185,8 @@ export class UnaryCalls {
       if (operation === undefined)
         return reads.execute(request, principal, deadlineAtMs, resolve, given);
       const { identities, region } = principal;
-      writes.execute({ operation, identities, region, traceparent, ticket }, deadlineAtMs, resolve);
+      const write = { operation, identities, region, traceparent, ticket, client: principal };
+      writes.execute(write, deadlineAtMs, resolve);
     });
     const isAudited = operation !== undefined;
     if (isAudited) this.#audit(given, response);

@@ -69,7 +69,7 @@ export class Pipeline implements CallRecorders {
     this.#member = member;
     this.admission = new AdmissionController(clock, admissionLimits(admission), this.storeAt);
     this.reads = new Reads(member, clock);
-    this.writes = new Writes(member, clock, random);
+    this.writes = new Writes(member, clock, random, this.admission.ledger);
     this.settlement = new Settlement(member, clock);
     this.meter = meter;
     this.traces = traces;

@@ -238,6 +238,8 @@ export class SessionOpening {
 
   #create(stream: SessionStream, hello: IHello): void {
     if (this.#isOfOtherTenant(hello, stream.peer)) return stream.farewell(wrongSecret(hello));
+    const crowded = this.#writes.refuseRemembering(hello.store, "sessions");
+    if (crowded !== undefined) return stream.farewell(crowded);
     const operation: Operation = {
       kind: "open-session",
       session: hello.sessionId,

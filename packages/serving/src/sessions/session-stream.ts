@@ -146,6 +146,11 @@ export class SessionStream
     return this.#principal.identities;
   }
 
+  /** See `WritingStream`. */
+  get client(): FlowOwner {
+    return this;
+  }
+
   /** The session id; 0 for a stream without a session. */
   get session(): number {
     return this.#hello?.sessionId ?? 0;

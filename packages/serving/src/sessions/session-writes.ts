@@ -1,3 +1,4 @@
+import type { FlowOwner } from "@meridian/transport";
 import { type Command, lackingFor, type Operation } from "@meridian/tree";
 import { type Encodable, ErrorCode, type IRequest, type IResponse } from "@meridian/wire";
 import type { MeridianCall } from "../pipeline/meridian-protocol.ts";
@@ -6,7 +7,7 @@ import { encodeCommand, operationOf } from "../codec/command-codec.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { Reads } from "../reads/reads.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
-import type { WriteOutcome } from "../writes/offered-write.ts";
+import type { WriteCharge, WriteOutcome } from "../writes/offered-write.ts";
 import type { WriteGate } from "../writes/write-gate.ts";
 import { encodeWriteRefusal, type WriteRefusal } from "../writes/write-check.ts";
 import { defaultDeadlineMs, queueFull, refuseSize, type Writes } from "../writes/writes.ts";
@@ -24,6 +25,8 @@ export interface WritingNode {
 export interface WritingStream {
   readonly session: number;
   readonly attachment: number;
+  /** Who is charged for the writes. */
+  readonly client: FlowOwner;
 }
 
 const unknownWrite: Refusal = {
@@ -44,6 +47,7 @@ export class SessionWrites {
   readonly #gate: WriteGate;
   /** Created with the first MOVED. */
   #moved: MovedWrites | undefined;
+  #charge: WriteCharge | undefined;
   #acknowledged = 0;
   /** Sequence number of the first temporarily refused write; Infinity if there is none. */
   #refusedFrom = Infinity;
@@ -111,7 +115,13 @@ export class SessionWrites {
     if (full !== undefined && (isNew || this.#node.member.lacking?.has("growth-refusals"))) {
       return this.#refuseGrowth(call, full, isNew);
     }
-    const { session, attachment } = this.#stream;
+    const { session, attachment, client } = this.#stream;
+    const isAhead = sequence > this.#acknowledged + 1;
+    const crowded = isAhead && this.#node.writes.refuseRemembering(client.store ?? "", "sessions");
+    if (crowded) {
+      this.noteRefused(request);
+      return this.#settle(call, { error: encodeRefusal(crowded) });
+    }
     // List the fields explicitly, because an object spread costs as much as all the write's checks.
     const command: Command = {
       session,
@@ -235,6 +245,7 @@ export class SessionWrites {
       repeatable: true,
       bytes,
       traceparent,
+      charge: (this.#charge ??= this.#node.writes.chargeOf(this.#stream.client)),
       deadlineAtMs: reads.deadlineAtMs(request, defaultDeadlineMs),
       done: (outcome) => {
         this.#onOutcome(call, command, ticket, outcome);

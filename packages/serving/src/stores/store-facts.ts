@@ -10,13 +10,15 @@ export function storeFacts(tree: Tree, { root, withPaths }: IStoreFactsRequest):
     );
     return paths.length > 0 || isOf(session, root) ? { session: session.id, paths } : [];
   });
+  const { nodes, bytes } = tree.stores.sizeOf(root);
   const incoming = tree.stores.incoming.get(root);
   const isSwitching = tree.stores.switchingAt(root) !== undefined;
   return {
     isSwitching,
     isTorn: isSwitching && tree.stores.at(root)?.state === "serving",
     incomingNodes: incoming?.nodeCount ?? 0,
-    ...tree.stores.sizeOf(root),
+    nodes,
+    bytes,
     revision: shownAt(tree.jumps, tree.appliedIndex),
     sessions: owners.length,
     ephemerals: owners.reduce((sum, { paths }) => sum + paths.length, 0),

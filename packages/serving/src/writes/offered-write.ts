@@ -1,3 +1,4 @@
+import type { Charge } from "@meridian/transport";
 import type { Applied } from "@meridian/tree";
 import type { IWriteTicket } from "@meridian/wire";
 
@@ -17,6 +18,9 @@ export type WriteOutcome =
   | { readonly kind: "unavailable" }
   /** The write left this node and timed out, so it may still be applied. */
   | { readonly kind: "unknown" };
+
+/** Opens the ledger's entry for a client's write, given the number that the queue has room for. */
+export type WriteCharge = (capacity: number) => Pick<Charge, "borrow" | "release">;
 
 /** A write that is being submitted to the log. */
 export interface OfferedWrite {
@@ -38,6 +42,8 @@ export interface OfferedWrite {
    * `isApplied`, the write only gets the result that it already has.
    */
   readonly ticket?: IWriteTicket | undefined;
+  /** Absent for the platform's own writes. */
+  readonly charge?: WriteCharge | undefined;
   /** Called exactly once, with the outcome. */
   readonly done: (outcome: WriteOutcome) => void;
 }

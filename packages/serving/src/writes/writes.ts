@@ -1,3 +1,4 @@
+import type { FlowOwner, Ledger, Resource } from "@meridian/transport";
 import { defaultLimits } from "@meridian/consensus";
 import {
   type Command,
@@ -8,6 +9,7 @@ import {
   writtenPaths,
 } from "@meridian/tree";
 import { Consistency, type Encodable, type IResponse, type IWriteTicket } from "@meridian/wire";
+import { isOfNode, payerOf } from "../admission/payer.ts";
 import type { Clock } from "../clock.ts";
 import { appliedResponse, encodeResult } from "../codec/answer-codec.ts";
 import { encodeCommand } from "../codec/command-codec.ts";
@@ -15,7 +17,7 @@ import type { ServingNode } from "../serving-node.ts";
 import { noLeader, notAdmitted } from "../redirect.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import { refuseOutside } from "../residency.ts";
-import type { WriteOutcome } from "./offered-write.ts";
+import type { WriteCharge, WriteOutcome } from "./offered-write.ts";
 import { WriteGate } from "./write-gate.ts";
 import { checkWrite, encodeWriteRefusal, type WriteRefusal } from "./write-check.ts";
 import { ticketBase } from "../platform/write-tickets.ts";
@@ -25,6 +27,11 @@ export const defaultDeadlineMs = 30_000;
 
 /** The part of its memory that a tree may exceed for locks. See `Level` in `@meridian/replica`. */
 const reserveShare = 0.125;
+
+/** Sessions or request ids that take this part of a tree are a cause of its lack of memory. */
+const causeShare = 1 / 16;
+
+const freeCharge: ReturnType<WriteCharge> = { borrow: () => true, release: () => undefined };
 
 /** A write without a session, and the caller's region. */
 export interface UnnumberedWrite extends Pick<
@@ -38,6 +45,8 @@ export interface UnnumberedWrite extends Pick<
   readonly ticket?: IWriteTicket | undefined;
   /** The trace context of the write. Defaults to "", which means that it is not traced. */
   readonly traceparent?: string | undefined;
+  /** The client that is charged for it. Absent for the platform's own writes. */
+  readonly client?: FlowOwner | undefined;
 }
 
 /** The outcome of a write without a session, which may be refused before it is proposed. */
@@ -52,8 +61,13 @@ export class Writes {
   readonly #member: ServingNode;
   readonly #clock: Clock;
   readonly #random: () => number;
+  readonly #ledger: Ledger;
+  /** The number of writes that the queue last had room for. */
+  #capacity = Infinity;
 
-  constructor(member: ServingNode, clock: Clock, random: () => number) {
+  constructor(member: ServingNode, clock: Clock, random: () => number, ledger: Ledger) {
+    ledger.provide("writes", () => this.#capacity);
+    this.#ledger = ledger;
     this.#member = member;
     this.#clock = clock;
     this.#random = random;
@@ -97,6 +111,8 @@ export class Writes {
     if (message === undefined || !tree.isGrowth(operation)) return undefined;
     const hasRoom = writtenPaths(operation).every((path) => this.hasRoomForLocks(path));
     if (hasRoom && !tree.isGrowth(operation, true)) return undefined;
+    const root = tree.stores.sharingAt(writtenPaths(operation)[0] ?? "/");
+    if (root !== undefined && growthRefusal === undefined) this.#countRefusal(root, "data");
     return { code: "QUOTA_EXCEEDED", message, hint: "full" };
   }
 
@@ -115,14 +131,44 @@ export class Writes {
 
   /**
    * Why the store at a path may not grow. Once memory is low, no store may take more than is left,
-   * so the largest stops first and the others go on (Choudhury and Hahne, 1998).
+   * so the largest stops first and the others go on (Choudhury and Hahne, 1998). The data outside
+   * of stores counts as one more store.
    */
   refuseStoreGrowth(path: string, usedMax: number = 1): string | undefined {
     const { lowMemoryShare: used, tree, place } = this.#member;
     const root = used === undefined ? undefined : tree.stores.sharingAt(path);
     if (used === undefined || root === undefined) return undefined;
-    if (used * tree.stores.shareOf(root) <= usedMax - used) return undefined;
-    return `the store at ${root} takes more memory than ${place.node} has left: delete data`;
+    if (used * tree.stores.shareOf(root).all <= usedMax - used) return undefined;
+    const whose = root === "" ? "the data outside of stores" : `the store at ${root}`;
+    return `${whose} takes more memory than ${place.node} has left: delete data`;
+  }
+
+  /**
+   * Refuses more sessions, or more remembered results, if they are a cause of the lack of memory of
+   * the store at `root`, or of the native port for "". A store that is full of data can still be
+   * connected to and emptied.
+   */
+  refuseRemembering(root: string, what: "sessions" | "requests"): Refusal | undefined {
+    const { lowMemoryShare: used, tree, place } = this.#member;
+    if (used === undefined || (used < 1 && !this.refuseStoreGrowth(root || "/"))) return undefined;
+    const { heapBytes, dataBytes } = tree.footprint;
+    const share =
+      what === "sessions"
+        ? tree.stores.shareOf(root).sessions
+        : tree.requests.bytes / (heapBytes + dataBytes);
+    if (share < causeShare) return undefined;
+    this.#countRefusal(root, what);
+    const cause = what === "sessions" ? "sessions and their unacknowledged writes" : "request ids";
+    const message = `${cause} fill the memory of ${place.node}: slow down, or look for a leak`;
+    return { code: "OVERLOADED", message, retryAfterMs: 1_000 };
+  }
+
+  /** Charges a client's writes while they wait for the log. */
+  chargeOf(client: FlowOwner): WriteCharge {
+    return (capacity) => {
+      this.#capacity = capacity;
+      return isOfNode(client) ? freeCharge : this.#ledger.hold(() => payerOf(client), "writes");
+    };
   }
 
   /** Creates a gate that rejects writes early when their quota is full. */
@@ -183,7 +229,10 @@ export class Writes {
   ): void {
     const { operation, ticket } = write;
     if (ticket?.isApplied === true) return this.enter(write, deadlineAtMs, done);
-    const unfit = this.check(operation, write) ?? this.refuseGrowth(operation);
+    const unfit =
+      this.check(operation, write) ??
+      this.refuseGrowth(operation) ??
+      (write.request && this.refuseRemembering("", "requests"));
     if (unfit !== undefined) return done({ kind: "refused", refusal: unfit });
     // Writes without a session are unordered, so each gets its own gate.
     const gate = this.gate();
@@ -221,6 +270,10 @@ export class Writes {
       done({ kind: "unavailable" });
   }
 
+  #countRefusal(store: string, resource: Resource): void {
+    this.#ledger.hold(() => ({ store, caller: "" }), resource).countRefusal();
+  }
+
   #commandOf(write: Omit<UnnumberedWrite, "region">, sequence: number): Command {
     const { operation, identities = [], owner, request } = write;
     const timeMs = this.wallMs();
@@ -232,7 +285,7 @@ export class Writes {
     deadlineAtMs: number,
     done: (outcome: WriteOutcome) => void,
   ): Refusal | undefined {
-    const { operation, traceparent = "", ticket } = given;
+    const { operation, traceparent = "", ticket, client } = given;
     const sequence = ticket?.number ?? this.drawNumber();
     const bytes = encodeCommand(this.#commandOf(given, sequence), this.#member.lacking);
     const refused = refuseSize(bytes);
@@ -247,6 +300,7 @@ export class Writes {
       deadlineAtMs,
       done,
       ticket,
+      charge: client && this.chargeOf(client),
     };
     return this.#member.submit(write) ? undefined : queueFull(this.#member);
   }

@@ -52,6 +52,16 @@ export class Charge implements Holding, Revocable {
     return !this.#isCapped(0, count) && this.#pool.makeRoom(this.#own(), size);
   }
 
+  /** Like `take`, for a pool that may be overdrawn. See `Pool.lends`. */
+  borrow(size: number, isSmall: boolean): boolean {
+    const [pool, account] = [this.#pool, this.#own()];
+    const hasRoom =
+      !this.#isCapped(0, 1) && (pool.fits(account, size) || pool.lends(account, isSmall));
+    if (hasRoom) this.#change(size, 1);
+    else this.countRefusal();
+    return hasRoom;
+  }
+
   /** Whether `more` fits without revoking anything. */
   fits(more: number): boolean {
     return !this.#isCapped(this.size, 0) && this.#pool.fits(this.#own(), more);

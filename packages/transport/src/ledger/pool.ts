@@ -6,6 +6,8 @@ const callerFactor = 7;
 const storeFactor = 15;
 /** Only a user this many times as large yields to another, so that two do not evict each other. */
 const yieldFactor = 2;
+/** The capacities up to which the small callers and sessions of a store may overdraw. */
+const overdraftFactor = 7 / 4;
 
 /** A holding that the ledger may end. */
 export interface Revocable {
@@ -88,6 +90,19 @@ export class Pool {
     return caps?.percentMax !== undefined && size >= (this.capacity() * caps.percentMax) / 100;
   }
 
+  /**
+   * Whether a user that does not fit may overdraw a pool whose holdings cannot be revoked. A store
+   * may below an equal share of the pool, and a caller below an equal share of its store's.
+   * `isSmall` says the same of one session of the caller.
+   */
+  lends(account: Account, isSmall: boolean): boolean {
+    const [{ store }, capacity] = [account, this.capacity()];
+    const share = capacity / (1 + countOthers(this.stores.values(), store));
+    if (store.size < share) return true;
+    if (store.size > overdraftFactor * capacity) return false;
+    return isSmall || account.size < share / (1 + countOthers(store.callers.values(), account));
+  }
+
   /** Revokes holdings of much larger users until `more` fits, and returns whether it does. */
   makeRoom(account: Account, more: number): boolean {
     const { store } = account;
@@ -120,6 +135,12 @@ export function largest<Item extends { readonly size: number }>(
   let found: Item | undefined;
   for (const item of items) if (item.size >= (found?.size ?? 0) && passes(item)) found = item;
   return found;
+}
+
+function countOthers(users: Iterable<{ readonly size: number }>, own: object): number {
+  let count = 0;
+  for (const user of users) if (user !== own && user.size > 0) count += 1;
+  return count;
 }
 
 function forgetIdle(store: StoreAccount): void {

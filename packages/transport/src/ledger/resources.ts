@@ -23,6 +23,8 @@ export const poolOf = {
   answers: "answers",
   /** Small answers and events that the client has not read. */
   output: "output",
+  /** The tree's memory. It is replicated, so `Writes` divides it, and only counts refusals here. */
+  data: "data",
   /** The event loop. It is not held: stores take turns. */
   time: "time",
 } as const;
@@ -30,7 +32,7 @@ export const poolOf = {
 /** See `poolOf`. */
 export type Resource = keyof typeof poolOf;
 
-/** A capacity of a node. `connections` is a number, and the others are bytes. */
+/** A capacity of a node. `connections` and `writes` are numbers, and the others are bytes. */
 export type PoolName = (typeof poolOf)[Resource];
 
 /** Whom the ledger charges. */

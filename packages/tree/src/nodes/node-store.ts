@@ -147,7 +147,7 @@ export class NodeStore {
     if (node.owner !== undefined) this.#own(node, node.owner);
     const { acl } = node;
     if (acl === undefined) return;
-    this.accessBytes += heapBytesOf(acl);
+    this.#countAccess(node, heapBytesOf(acl));
     this.isGuarded ||= restricts(acl);
   }
 
@@ -181,7 +181,7 @@ export class NodeStore {
     if (node === this.#latest) this.#latest = undefined;
     this.#dataBytes -= node.dataLength;
     this.pathLength -= node.path.length;
-    if (node.acl !== undefined) this.accessBytes -= heapBytesOf(node.acl);
+    if (node.acl !== undefined) this.#countAccess(node, -heapBytesOf(node.acl));
     this.#slabs.leave(node);
     if (owner !== undefined) this.#disown(node, owner);
     if (parent === undefined) return;
@@ -234,7 +234,7 @@ export class NodeStore {
 
   /** Replaces the access control list of a node. The caller must call `touch` first. */
   setAccess(node: Znode, acl: AccessList | undefined): void {
-    this.accessBytes += heapBytesOf(acl) - heapBytesOf(node.acl);
+    this.#countAccess(node, heapBytesOf(acl) - heapBytesOf(node.acl));
     node.acl = acl;
     this.isGuarded ||= restricts(acl);
   }
@@ -322,6 +322,11 @@ export class NodeStore {
     node.touched = this.#moment;
     if (!this.quotas.isEmpty) this.quotas.note(node, 1);
     if (!this.sizes.isEmpty) this.sizes.note(path, 1, path.length + node.dataLength);
+  }
+
+  #countAccess({ path }: Znode, bytes: number): void {
+    this.accessBytes += bytes;
+    if (!this.sizes.isEmpty) this.sizes.note(path, 0, 0, bytes);
   }
 
   /** Looks up a path by descending from the root. */

@@ -87,6 +87,12 @@ const answerBytesMax = 4 * 1024 * 1024;
 const allAnswersBytesMax = 256 * 1024 * 1024;
 const crowdedBytesMax = 64 * 1024;
 
+/** A number of sessions, and the size of their cached responses. */
+export interface SessionUse {
+  size: number;
+  answerBytes: number;
+}
+
 const noBranches: readonly string[] = [];
 
 /** Finds the paths of a session's ephemeral nodes. */
@@ -99,8 +105,8 @@ export class SessionTable {
   /** Whether a session has satisfied `hasHashedId` since the table was loaded. Not replicated. */
   hasHashedLeases = false;
   readonly #sessions = new Map<number, Entry>();
-  /** Number of sessions by the root of their store. */
-  readonly #counts = new Map<string, number>();
+  /** The sessions of each store, by its root. */
+  readonly #uses = new Map<string, SessionUse>();
   /** Ended sessions that still have ephemeral nodes, in the order in which they ended. */
   readonly #ending = new Set<number>();
   /** Sum of the hashes of all entries that are not in `#unhashed`. */
@@ -111,7 +117,6 @@ export class SessionTable {
    */
   readonly #unhashed = new Set<Entry>();
   readonly #findEphemerals: FindEphemerals;
-  /** Approximate total size of all sessions' cached responses, in bytes. */
   #answerBytes = 0;
 
   constructor(findEphemerals: FindEphemerals) {
@@ -122,9 +127,14 @@ export class SessionTable {
     return this.#sessions.size;
   }
 
-  /** Number of sessions that belong to the store at a root. */
-  countIn(store: string): number {
-    return this.#counts.get(store) ?? 0;
+  /** Approximate total size of all sessions' cached responses, in bytes. */
+  get answerBytes(): number {
+    return this.#answerBytes;
+  }
+
+  /** The sessions that belong to the store at a root. */
+  useOf(store: string): Readonly<SessionUse> {
+    return this.#uses.get(store) ?? { size: 0, answerBytes: 0 };
   }
 
   get(id: number): Session | undefined {
@@ -145,7 +155,6 @@ export class SessionTable {
     if (entry === undefined) return;
     this.#change(entry);
     this.#unhashed.delete(entry);
-    this.#answerBytes -= entry.bytes;
     this.#sessions.delete(id);
     this.#count(entry, -1);
   }
@@ -232,10 +241,10 @@ export class SessionTable {
     if (entry === undefined) return;
     const isCrowded = this.#answerBytes > allAnswersBytesMax;
     this.#change(entry);
-    this.#answerBytes -= entry.bytes;
+    const { bytes } = entry;
     entry.add(answer);
     entry.forget(acknowledged, isCrowded ? crowdedBytesMax : answerBytesMax);
-    this.#answerBytes += entry.bytes;
+    if (entry.bytes !== bytes) this.#count(entry, 0, entry.bytes - bytes);
   }
 
   /** Drops the matching cached responses. A client that retries such a write gets UNKNOWN. */
@@ -243,9 +252,9 @@ export class SessionTable {
     for (const entry of this.#sessions.values()) {
       if (!entry.answers().some(isForgotten)) continue;
       this.#change(entry);
-      this.#answerBytes -= entry.bytes;
+      this.#count(entry, -1);
       entry.drop(isForgotten);
-      this.#answerBytes += entry.bytes;
+      this.#count(entry, 1);
     }
   }
 
@@ -279,7 +288,6 @@ export class SessionTable {
     entry.isOusted = record.isOusted ?? false;
     entry.store = record.store ?? "";
     this.#add(entry);
-    this.#count(entry, 1);
   }
 
   /**
@@ -294,17 +302,20 @@ export class SessionTable {
     return this.#sum;
   }
 
-  #count({ store }: Entry, change: number): void {
-    if (store === "") return;
-    const count = this.countIn(store) + change;
-    if (count === 0) this.#counts.delete(store);
-    else this.#counts.set(store, count);
+  #count(entry: Entry, change: number, answerBytes: number = change * entry.bytes): void {
+    this.#answerBytes += answerBytes;
+    if (entry.store === "") return;
+    const use = this.#uses.get(entry.store) ?? { size: 0, answerBytes: 0 };
+    use.size += change;
+    use.answerBytes += answerBytes;
+    if (use.size === 0) this.#uses.delete(entry.store);
+    else this.#uses.set(entry.store, use);
   }
 
   #add(entry: Entry): void {
     this.#sessions.set(entry.id, entry);
     this.hasHashedLeases ||= hasHashedId(entry);
-    this.#answerBytes += entry.bytes;
+    this.#count(entry, 1);
     addHash(this.#sum, entry.hash());
   }
 

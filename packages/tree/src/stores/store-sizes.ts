@@ -1,3 +1,4 @@
+import { heapBytesOf } from "../nodes/access-list.ts";
 import { visitBelow } from "../nodes/subtree-walk.ts";
 import type { Znode } from "../nodes/znode.ts";
 import { RootMap } from "./root-map.ts";
@@ -6,6 +7,8 @@ import { RootMap } from "./root-map.ts";
 export interface StoreSize {
   nodes: number;
   bytes: number;
+  /** The heap of its access control lists. */
+  accessBytes: number;
 }
 
 /** Measures the stores that were asked about. The first question visits a store's nodes. */
@@ -18,10 +21,11 @@ export class StoreSizes {
   of(root: string, top: Znode | undefined): Readonly<StoreSize> {
     const known = this.#sizes.get(root);
     if (known !== undefined) return known;
-    const size = { nodes: 0, bytes: 0 };
+    const size = { nodes: 0, bytes: 0, accessBytes: 0 };
     const count = (node: Znode): boolean => {
       size.nodes += 1;
       size.bytes += node.path.length + node.dataLength;
+      size.accessBytes += heapBytesOf(node.acl);
       return true;
     };
     if (top !== undefined && count(top)) visitBelow(top, count);
@@ -31,10 +35,11 @@ export class StoreSizes {
   }
 
   /** Adds to the size of every store that contains a path. */
-  note(path: string, nodes: number, bytes: number): void {
+  note(path: string, nodes: number, bytes: number, accessBytes: number = 0): void {
     this.#sizes.find(path, (size) => {
       size.nodes += nodes;
       size.bytes += bytes;
+      size.accessBytes += accessBytes;
       return false;
     });
   }

@@ -1,7 +1,12 @@
 import { utf8Text } from "@meridian/merge";
 import { isWithin, joinPath, parentOf } from "@meridian/zones";
 import { StoreGuard } from "../access/store-guard.ts";
-import { heapBytesPerIncoming, heapBytesPerNode, heapBytesPerSession } from "../footprint.ts";
+import {
+  heapBytesPerIncoming,
+  heapBytesPerNode,
+  footprintOf,
+  heapOfSessions,
+} from "../footprint.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { Session } from "../sessions/session-table.ts";
 import type { AccessRules } from "../access/access-rules.ts";
@@ -21,7 +26,8 @@ import { contentIdOf, refusesWrites, type StoreRecord } from "./store-record.ts"
 import { parseStores, storesPath } from "./store-table.ts";
 
 /** The parts of a tree's state that `Stores` reads. */
-type State = MoveState & { readonly rules: AccessRules | undefined };
+type State = MoveState &
+  Parameters<typeof footprintOf>[0] & { readonly rules: AccessRules | undefined };
 
 const compactionEnds = [`/${compactionMark}`, `/${compactionMark}-at`];
 
@@ -160,11 +166,15 @@ export class Stores {
     return this.#state.nodes.versioned.roots;
   }
 
-  /** The root of the store that contains a path, unless that store has the cluster to itself. */
+  /**
+   * The tenant whose memory a path takes: the root of its store, or "" outside of all stores.
+   * Undefined if that tenant has the cluster to itself.
+   */
   sharingAt(path: string): string | undefined {
     const { versioned } = this.#state.nodes;
     const recorded = this.records.length > 0 ? this.#byRoot.find(path) : undefined;
-    return recorded ?? (versioned.count > 1 ? versioned.rootOf(path) : undefined);
+    const root = recorded ?? (versioned.count > 1 ? versioned.rootOf(path) : undefined);
+    return root ?? (this.records.some((it) => this.#state.owns(it.root)) ? "" : undefined);
   }
 
   sizeOf(root: string): Readonly<StoreSize> {
@@ -172,16 +182,23 @@ export class Stores {
     return nodes.sizes.of(root, nodes.get(root));
   }
 
-  /** A store's part of the tree's memory, with its leases or sessions, from 0 to 1. */
-  shareOf(root: string): number {
-    const { size, pathLength, dataBytes } = this.#state.nodes;
-    const { nodes, bytes } = this.sizeOf(root);
-    const { sessions } = this.#state;
-    const own = nodes * heapBytesPerNode + sessions.countIn(root) * heapBytesPerSession;
-    const all = size * heapBytesPerNode + sessions.size * heapBytesPerSession;
-    const { bytes: nextBytes = 0, nodeCount = 0 } = this.incoming.get(root) ?? {};
-    const next = nextBytes + nodeCount * heapBytesPerIncoming;
-    return (own + bytes + next) / (all + pathLength + dataBytes + next);
+  /** A tenant's part of the tree's memory, from 0 to 1, and the part that its sessions take. */
+  shareOf(root: string): { readonly all: number; readonly sessions: number } {
+    const { heapBytes, dataBytes } = footprintOf(this.#state);
+    const [{ sessions, nodes }, wholeBytes] = [this.#state, heapBytes + dataBytes];
+    const roots = root === "" ? this.records.map((it) => it.root) : [root];
+    let [bytes, sessionBytes] = [0, 0];
+    for (const each of roots) {
+      const [size, next] = [this.sizeOf(each), this.incoming.get(each)];
+      sessionBytes += heapOfSessions(sessions.useOf(each));
+      bytes += size.nodes * heapBytesPerNode + size.bytes + size.accessBytes;
+      if (next) bytes += next.bytes + (next.nodeCount + next.leases.size) * heapBytesPerIncoming;
+    }
+    // The footprint counts paths twice, and a store's size once.
+    const allBytes = wholeBytes - nodes.pathLength;
+    const [all, own] = [(bytes + sessionBytes) / allBytes, sessionBytes / allBytes];
+    if (root !== "") return { all, sessions: own };
+    return { all: 1 - all, sessions: heapOfSessions(sessions) / allBytes - own };
   }
 
   sessionsOf(root: string): readonly Session[] {

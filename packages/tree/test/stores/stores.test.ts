@@ -50,9 +50,34 @@ test("a store's size follows its own writes, whenever it was first measured", ()
     put(cluster, "/global/a/gone", "x");
     put(cluster, "/global/ab/k", "a neighbour's");
     cluster.apply({ kind: "delete", path: "/global/a/gone", version: -1 });
-    const size = { nodes: 2, bytes: "/global/a/global/a/kshort".length };
+    const size = { nodes: 2, accessBytes: 0, bytes: "/global/a/global/a/kshort".length };
     expect(cluster.tree.stores.sizeOf(first.root)).toEqual(size);
   }
+});
+
+test("access control lists and sessions count for their store, and the rest for none", () => {
+  const cluster = new Cluster("global");
+  const { stores } = cluster.tree;
+  put(cluster, storesPath, JSON.stringify([first, next]));
+  put(cluster, "/global/ab/k", "");
+  const shares = () => [next.root, ""].map((root) => stores.shareOf(root).all.toFixed(1));
+  const setAccess = (id: string) => {
+    const acl = [{ permissions: 31, scheme: "world", id }];
+    cluster.apply({ kind: "set-acl", path: "/global/ab/k", acl, version: -1 });
+  };
+  expect(stores.sharingAt("/global/other")).toBe("");
+  put(cluster, "/global/other", "x".repeat(100_000));
+  expect(shares()).toEqual(["0.0", "1.0"]);
+  setAccess("x".repeat(50_000));
+  expect(shares()).toEqual(["0.5", "0.5"]);
+  setAccess("anyone");
+  expect(shares()).toEqual(["0.0", "1.0"]);
+  for (let session = 1; session <= 100; session += 1) {
+    const secret = new Uint8Array(16);
+    cluster.apply({ kind: "open-session", session, secret, timeoutMs: 9_000, store: next.root });
+  }
+  expect(stores.shareOf(next.root).sessions).toBeCloseTo(0.5, 1);
+  expect(stores.shareOf("").sessions).toBeCloseTo(0);
 });
 
 test("a busy store loses its own history, and not its neighbour's", () => {

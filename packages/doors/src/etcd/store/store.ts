@@ -489,7 +489,8 @@ export class Store {
   #enter({ operation, identities, call }: Write, untilMs: number): Promise<Applied> {
     const { region } = this.node.place;
     const ticket = call?.request.caller.ticket;
-    const write = { operation, identities, region, traceparent: call?.traceparent, ticket };
+    const client = call && { store: this.root, identities, address: call.request.caller.address };
+    const write = { operation, identities, region, traceparent: call?.traceparent, ticket, client };
     return new Promise((resolve, reject) => {
       this.pipeline.writes.propose(write, untilMs, (outcome) => {
         const applied = appliedOf(outcome, this.revision);

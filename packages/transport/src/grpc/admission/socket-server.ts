@@ -7,6 +7,7 @@ import { otherPlatform } from "../../identity/method-guard.ts";
 import { provedBy } from "../../identity/proved-identities.ts";
 import { SERVER_LIMITS } from "../../limits.ts";
 import type { PortRules } from "../../ports/connection-account.ts";
+import type { AdmissionControl } from "../../flow.ts";
 import { guardPort } from "../../ports/guarded-port.ts";
 import type { RenewedTls, Tls } from "../credentials/certificates.ts";
 import { CertificateTerms } from "./certificate-terms.ts";
@@ -38,15 +39,21 @@ export interface SocketServerOptions {
   readonly takesHttp2?: boolean;
   /** The port's share of the connection account. By default, it serves clients only. */
   readonly rules?: PortRules;
+  /** Charges the connections. By default, they are free. */
+  readonly admission?: AdmissionControl;
 }
 
 /** Who may connect to a port, and a callback for rejected callers. */
-export type PortSecurity = Omit<SocketServerOptions, "onSocket" | "rules">;
+export type PortSecurity = Omit<SocketServerOptions, "onSocket" | "rules" | "admission">;
 
 /** Creates a plaintext or TLS server for protocols other than Meridian's own. */
 export function createSocketServer(options: SocketServerOptions): Server {
   const server = unguardedServer(options);
-  guardPort(server, options.rules ?? { clientsMax: Infinity, takesGuests: false });
+  guardPort(
+    server,
+    options.rules ?? { clientsMax: Infinity, takesGuests: false },
+    options.admission,
+  );
   return server;
 }
 
