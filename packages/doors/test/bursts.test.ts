@@ -171,7 +171,7 @@ test("thousands of watches in one request to the gateway are created in order", 
   expect(created).toEqual(ids);
 });
 
-test("the gateway answers pipelined requests in order, and refuses too many", async () => {
+test("the gateway answers pipelined requests in order", async () => {
   const { address } = await etcd();
   const { hostname, port } = new URL(`http://${address}`);
   const socket = connect(Number(port), hostname);
@@ -184,7 +184,7 @@ test("the gateway answers pipelined requests in order, and refuses too many", as
   socket.on("data", (bytes) => (answers += bytes.toString())).write(requests.join(""));
   const statuses = (): string[] => answers.match(/(?<=HTTP\/1.1 )\d+/g) ?? [];
   await vi.waitFor(() => expect(statuses()).toHaveLength(100), 60_000);
-  expect(statuses()).toEqual(upTo(100).map((at) => (at < 65 ? "200" : "429")));
+  expect(statuses()).toEqual(upTo(100).map(() => "200"));
   const before = answers.match(/(?<="value":")[^"]+/g)?.map(atob);
-  expect(before).toEqual(upTo(64).map(String));
+  expect(before).toEqual(upTo(99).map(String));
 });

@@ -32,6 +32,8 @@ export interface ServiceParts {
   readonly leaderStreams: LeaderStreams;
   /** Aborted when the store has moved away. */
   readonly left: AbortSignal;
+  /** Aborted when the service ends, for whatever reason. */
+  readonly ended: AbortSignal;
   readonly random: () => number;
   readonly wallMs: () => number;
   /** Called with the client's address at the start of each call. */
@@ -46,6 +48,7 @@ export function handlersOf(parts: ServiceParts): Handlers {
   const guard = new Guard(book, new RuleGuard(store), withheld, wallMs);
   const calls = new EtcdCalls(store, guard);
   parts.left.addEventListener("abort", () => (calls.turnedBack = moved()));
+  parts.ended.addEventListener("abort", () => guard.close());
   // Waiters and observers confirm their permission whenever they wake.
   store.waits.dependOn(() => calls.authority);
   const current = new CurrentAccounts(store, guard);

@@ -107,6 +107,7 @@ export class EtcdService {
       members,
       leaderStreams,
       left,
+      ended: this.#isOpen.signal,
       random,
       wallMs,
       onCall,

@@ -84,3 +84,41 @@ test("missed large values come in fragments of one response, to one unread strea
   for (const { counts } of [first, second]) expect(counts.reduce((a, b) => a + b)).toBe(20);
   expect(second.counts[1]).toBeGreaterThanOrEqual(10);
 });
+
+test.each([
+  ["few", 1],
+  ["many", 120],
+])("a write of %s keys reaches 3,000 watches in turns, and before progress", async (_, keys) => {
+  const plan = { cluster: "us-west", voters: 1 };
+  const scene = new Scene(1, [plan]);
+  const group = await scene.group(plan);
+  const { store, kv, call } = servicesAt(group, await group.led());
+  const hub = new WatchHub(store);
+  const turns: (() => void)[] = [];
+  const own = callerAt("10.0.0.1:1");
+  const run = (_cost: number, work: () => void): boolean => turns.push(work) < 0;
+  const caller = { ...own, flow: { ...own.flow, run } };
+  let listener: StreamListener<WatchRequest> | undefined;
+  let [told, toldAtProgress] = [0, 0];
+  const send = ({ events, watch_id: id }: WatchResponse): boolean => {
+    told += events?.length ?? 0;
+    if (numberOf(id) < 0) toldAtProgress = told;
+    return true;
+  };
+  hub.accept({ caller, send, end() {}, listen: (it) => void (listener = it) }, callsOf(store));
+  const create_request = { key: Buffer.from("/"), range_end: Buffer.from("0") };
+  for (let count = 0; count < 3_000; count += 1) listener?.onMessage({ create_request });
+  const success = Array.from({ length: keys }, (_key, at) => {
+    return { request_put: { key: Buffer.from(`/${at}`), value: Buffer.of() } };
+  });
+  await scene.clock.settled(kv.txn({ compare: [], success, failure: [] }, call));
+  hub.onTurnEnd();
+  listener?.onMessage({ progress_request: {} });
+  expect(told).toBeLessThanOrEqual(1_000);
+  for (const turn of turns) {
+    const before = told;
+    turn();
+    expect(told - before).toBeLessThanOrEqual(1_000 + keys);
+  }
+  expect([told, toldAtProgress]).toEqual([3_000 * keys, 3_000 * keys]);
+});

@@ -1,3 +1,4 @@
+import { Ledger, type Resource } from "@meridian/transport";
 import { expect, test } from "vitest";
 import { settledStream } from "../../src/etcd/calls/settled-answers.ts";
 
@@ -7,8 +8,11 @@ function opened() {
   let last: Promise<void> | undefined;
   const pipeline = { settlement: { isPending: true, wait: () => last } };
   const tree = { ownership: () => ({ zone: {} }) };
+  const ledger = new Ledger({ nowMs: () => 0, defer: queueMicrotask });
+  ledger.provide("output", () => 1024 * 1024);
+  const flow = { hold: (it: Resource) => ledger.hold(() => ({ store: "/", caller: "" }), it) };
   const stream = settledStream({ pipeline, tree, root: "/" } as never, {
-    caller: { signal: new AbortController().signal } as never,
+    caller: { flow, signal: new AbortController().signal } as never,
     send: (message) => sent.push(message) > 0,
     end: (error) => void endings.push(error?.message),
     listen: () => undefined,
@@ -37,6 +41,7 @@ test("a held stream reports a full buffer, and ends if its replies pile up", () 
   const { stream, sent, endings, write } = opened();
   write();
   expect(stream.send({ events: [] })).toBe(false);
-  for (let count = 0; count < 100_000; count += 1) stream.send({ created: true });
+  for (let count = 0; count < 100_000 && endings.length === 0; count += 1)
+    stream.send({ created: true });
   expect([sent, endings]).toEqual([[], [expect.stringContaining("too many requests")]]);
 });

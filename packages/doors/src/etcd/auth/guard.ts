@@ -73,6 +73,11 @@ export class Guard {
     return this.#book.present;
   }
 
+  /** Returns the memory of the tokens. */
+  close(): void {
+    this.#tokens.clear();
+  }
+
   /** Identifies a caller by its token or, without one, by its certificate's common name. */
   authenticate(caller: Caller): Login {
     const { identities } = caller;

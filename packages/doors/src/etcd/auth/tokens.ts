@@ -1,11 +1,12 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
+import type { Holding } from "@meridian/transport";
 import type { Caller } from "../server/call.ts";
 import type { Accounts } from "./accounts.ts";
 
 /** How long a token lasts after it was issued, or after its last use at a door. */
 const lifeMs = 60 * 60_000;
-/** Maximum number of tokens whose last use a door remembers. */
-const usedMax = 50_000;
+/** The memory of a token whose last use a door remembers. */
+const usedBytes = 160;
 
 /** Signs a token that every door accepts, until the user's password is set again. */
 export function makeToken(user: string, nowMs: number, accounts: Accounts): string {
@@ -22,6 +23,8 @@ export class Tokens {
   /** The time at which each used token ends, by signature, earliest first. */
   readonly #renewed = new Map<string, number>();
   readonly #admitted = new WeakSet<Caller>();
+  /** Charged to the first caller that needs it. */
+  #holding: Holding | undefined;
 
   constructor(wallMs: () => number) {
     this.#wallMs = wallMs;
@@ -35,22 +38,35 @@ export class Tokens {
     const signature = signatureOf(claim, user, accounts);
     if (accounts.users[user] === undefined || !isSame(given, signature)) return undefined;
     const nowMs = this.#wallMs();
-    if (Math.max(untilMs, this.#renewed.get(signature) ?? 0) > nowMs) {
-      this.#renew(signature, nowMs);
+    const endMs = Math.max(untilMs, this.#renewed.get(signature) ?? 0);
+    if (endMs > nowMs) {
+      // Once a second is enough, and spares a busy client the reordering.
+      if (endMs <= nowMs + lifeMs - 1_000) this.#renew(signature, nowMs, caller);
       this.#admitted.add(caller);
     }
     return this.#admitted.has(caller) ? user : undefined;
   }
 
-  #renew(signature: string, nowMs: number): void {
-    // Once a second is enough, and spares a busy client the reordering.
-    if ((this.#renewed.get(signature) ?? 0) > nowMs + lifeMs - 1_000) return;
-    this.#renewed.delete(signature);
-    this.#renewed.set(signature, nowMs + lifeMs);
+  /** Forgets all uses. Each token then ends when it would have without them. */
+  clear(): void {
+    this.#holding?.release();
+    this.#holding = undefined;
+    this.#renewed.clear();
+  }
+
+  /** Without memory, a token takes the place of the one that has been unused the longest. */
+  #renew(signature: string, nowMs: number, { flow }: Caller): void {
+    const holding = (this.#holding ??= flow.hold("sessions", () => this.clear()));
     for (const [oldest, untilMs] of this.#renewed) {
-      if (untilMs > nowMs && this.#renewed.size <= usedMax) return;
+      if (untilMs > nowMs) break;
       this.#renewed.delete(oldest);
+      holding.give(usedBytes, 0);
     }
+    if (!this.#renewed.delete(signature) && !holding.take(usedBytes, 0)) {
+      const [oldest = ""] = this.#renewed.keys();
+      if (!this.#renewed.delete(oldest)) return;
+    }
+    this.#renewed.set(signature, nowMs + lifeMs);
   }
 }
 

@@ -1,11 +1,12 @@
 import { depths, every, HeldOutput } from "@meridian/serving";
 import type { Header } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
+import { Backlog } from "../server/backlog.ts";
 import type { StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 
-/** Maximum number of held messages of a stream. Replies to its requests ignore a full buffer. */
-const heldMax = 100_000;
+/** The memory of a held message. Its events are the history's. */
+const heldBytes = 512;
 /** A fraction of the shortest TTL. */
 const renewalMs = 500;
 
@@ -36,6 +37,8 @@ export function settledStream(
   const { settlement } = store.pipeline;
   let onDrain: (() => void) | undefined;
   let held: HeldOutput | undefined;
+  let backlog: Backlog | undefined;
+  const refuse = (): void => call.end(refusal("tooManyRequests"));
   let header: Header | undefined;
   let hasRoom = true;
   const drain = (): void => {
@@ -51,11 +54,14 @@ export function settledStream(
     held ??= new HeldOutput(drain);
     const isRenewal = Boolean(message.TTL) && (isHolding || header !== undefined);
     if (!isRenewal) held.until(wait);
-    if (held.bytes >= heldMax) {
-      call.end(refusal("tooManyRequests"));
+    // Replies to a stream's requests ignore a full buffer.
+    backlog ??= new Backlog(call.caller.flow, "output", refuse);
+    if (!backlog.add(heldBytes)) {
+      refuse();
       return false;
     }
     held.add(1, () => {
+      backlog?.remove(heldBytes);
       if (!isRenewal) ({ header } = message);
       hasRoom = call.send(isRenewal ? { ...message, header } : message);
     });

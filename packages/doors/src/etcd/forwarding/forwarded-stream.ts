@@ -1,6 +1,7 @@
 import { largeAnswerBytes } from "@meridian/transport";
 import { type Encodable, type IRelayedCaller, MeridianError } from "@meridian/wire";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
+import { Backlog, unsentBytesOf } from "../server/backlog.ts";
 import { Encoded, keepOnly, lengthOf, memoryOf, type StreamCall } from "../server/call.ts";
 import type { CallLine } from "./call-line.ts";
 import type { Errand, OwnerLines } from "./owner-lines.ts";
@@ -8,8 +9,8 @@ import type { Resumption, StreamEnds } from "./resumption.ts";
 
 /** Smaller amounts of credit are not worth a message. See `streamWindowBytes`. */
 const creditBytesMin = 128 * 1024;
-/** Maximum bytes that may wait for the network before a stream that adds to them is ended. */
-const lineBytesMax = 32 * 1024 * 1024;
+/** While more than this waits for the network, a stream is charged for what it adds. */
+const congestedBytes = 1024 * 1024;
 
 /** A client's stream, served by one member after another. */
 export class ForwardedStream implements StreamEnds {
@@ -24,6 +25,9 @@ export class ForwardedStream implements StreamEnds {
   #takenBytes = 0;
   /** Bytes received since the client stopped reading. */
   #unreadBytes = 0;
+  /** The requests since the line was last seen to be free, and their size. */
+  readonly #unsent: Backlog;
+  #unsentBytes = 0;
 
   constructor(
     call: StreamCall<never, unknown>,
@@ -33,6 +37,7 @@ export class ForwardedStream implements StreamEnds {
     this.#call = call;
     this.#caller = caller;
     this.#resumption = resumption;
+    this.#unsent = new Backlog(call.caller.flow, "requests", () => this.#refuse());
   }
 
   /** Serves the stream until it ends, at the mirror for as long as that can. */
@@ -65,14 +70,19 @@ export class ForwardedStream implements StreamEnds {
       call.end(error as Error);
     }
     this.#over.abort();
+    this.#unsent.release();
     resumption.close?.();
   }
 
   toMember(message: Uint8Array): void {
     if (this.#served === undefined) return;
     const { line, call } = this.#served;
-    if (line.bufferedBytes > lineBytesMax) this.end(refusal("tooManyRequests"));
-    else line.send({ call, message, hasMessage: true });
+    if (this.#isCongested()) {
+      const bytes = unsentBytesOf(0) + message.byteLength;
+      if (!this.#unsent.add(bytes)) return this.#refuse();
+      this.#unsentBytes += bytes;
+    }
+    line.send({ call, message, hasMessage: true });
   }
 
   toClient(parts: readonly Buffer[]): void {
@@ -81,6 +91,7 @@ export class ForwardedStream implements StreamEnds {
 
   received(bytes: number): void {
     this.#takenBytes += bytes;
+    if (this.#unsentBytes > 0) this.#isCongested();
     // A client that reads nothing would keep a whole window of the member's output here.
     const { caller } = this.#call;
     this.#unreadBytes = this.#isBlocked ? this.#unreadBytes + bytes : 0;
@@ -98,6 +109,18 @@ export class ForwardedStream implements StreamEnds {
   end(error: Error): void {
     this.#call.end(error);
     this.#over.abort();
+  }
+
+  #refuse(): void {
+    this.end(refusal("tooManyRequests"));
+  }
+
+  /** Ends the charge for earlier requests, unless the line is congested. */
+  #isCongested(): boolean {
+    if ((this.#served?.line.bufferedBytes ?? 0) > congestedBytes) return true;
+    this.#unsent.remove(this.#unsentBytes);
+    this.#unsentBytes = 0;
+    return false;
   }
 
   #serve(line: CallLine, signal: AbortSignal): Promise<void> {

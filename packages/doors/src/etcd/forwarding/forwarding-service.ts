@@ -38,8 +38,6 @@ export type ForwardingOptions = OwnerOptions &
     readonly mirror?: (share: LineShare) => MirrorMember;
   };
 
-/** Maximum total size of the requests that wait for an answer. Each counts as at least 1 KiB. */
-const openBytesMax = 128 * 1024 * 1024;
 /** Methods that report on the member that serves them, and so need no leader. */
 const ofMember = /\.(?:Maintenance\/Status|Cluster\/MemberList|Health\/Check)$/;
 /** Other methods that may be repeated. A contender finds its own key again. */
@@ -67,7 +65,6 @@ export class ForwardingService {
   readonly #uses = new Map<string, { requests: number; readonly streams: Set<ResumedWatches> }>();
   /** Whether all keys of the store have one home, and so one log. */
   readonly #isOneZone: () => boolean;
-  #openBytes = 0;
 
   constructor(options: ForwardingOptions) {
     this.#options = options;
@@ -147,8 +144,6 @@ export class ForwardingService {
   ): Promise<Encoded> {
     this.#count(caller);
     const bytes = encode(type, message);
-    const cost = Math.max(bytes.byteLength, 1_024);
-    if (this.#openBytes + cost > openBytesMax) throw refusal("tooManyRequests");
     const name = path.replace(/^\/(?:etcdserverpb\.)?/, "");
     const isLocal = ofMember.test(path) || (message as RangeRequest).serializable === true;
     const isRepeatable = isLocal || repeatable.test(path) || isRead({ name, message, caller });
@@ -167,12 +162,7 @@ export class ForwardingService {
       signal,
       mirror,
     } as const;
-    this.#openBytes += cost;
-    try {
-      return kept(caller, await this.#ask(errand, callerOf(path, caller), bytes), isRepeatable);
-    } finally {
-      this.#openBytes -= cost;
-    }
+    return kept(caller, await this.#ask(errand, callerOf(path, caller), bytes), isRepeatable);
   }
 
   /** The way to the mirror for a linearizable read, in a zone with local strict reads. */
@@ -227,7 +217,8 @@ export class ForwardingService {
           ? new ResumedWatches(method, this.#watches, this.#clock, caller.flow)
           : undefined;
       const resumption =
-        watches ?? (name === "LeaseKeepAlive" ? new Renewals(method) : new Single(method));
+        watches ??
+        (name === "LeaseKeepAlive" ? new Renewals(method, caller.flow) : new Single(method));
       if (watches !== undefined) streams?.add(watches);
       void new ForwardedStream(call, callerOf(method.path, caller), resumption)
         .run(this.#lines, watches && (() => this.#mirror?.lineOf("watches", false)))

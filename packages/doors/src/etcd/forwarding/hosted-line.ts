@@ -1,23 +1,23 @@
 import type { Clock } from "@meridian/serving";
-import {
-  type AdmissionControl,
-  type Flow,
-  type FrameStream,
-  requestCost,
-} from "@meridian/transport";
+import type { AdmissionControl, Flow, FrameStream } from "@meridian/transport";
 import type { Encodable, IRelayedCaller, IRelayedRequest, IRelayFrame } from "@meridian/wire";
 import { encodeInSteps } from "../protocol/encode.ts";
 import type { Header } from "../protocol/messages.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, meridianCodeOf, refusal, StatusCode } from "../protocol/status.ts";
+import { Backlog } from "../server/backlog.ts";
 import {
   admitted,
   type Caller,
   keepOnly,
+  lengthOf,
   type StreamCall,
   type StreamListener,
+  uncounted,
 } from "../server/call.ts";
 import { statusOf } from "../server/grpc.ts";
+import { kindOf, type OpenCall, OpenCalls } from "../server/open-calls.ts";
+import { StreamInput } from "../server/stream-input.ts";
 import { inTurns } from "../server/turns.ts";
 import type { EtcdService } from "../service.ts";
 import { LineOutbox } from "./line-outbox.ts";
@@ -35,11 +35,21 @@ export interface HostParts {
   readonly node: string;
 }
 
+/** A client of the door that has calls in progress. */
+interface HostedClient {
+  readonly flow: Flow;
+  readonly charges: OpenCalls;
+  readonly calls: Set<number>;
+}
+
 /** A call in progress. */
 interface Hosted {
+  readonly client: HostedClient;
+  readonly charge: OpenCall;
   readonly caller: HostedCaller;
-  /** For a stream: its method, and the handler of its requests. */
+  /** For a stream: its method, its waiting requests, and their handler. */
   method?: Method;
+  input?: StreamInput;
   listener?: StreamListener<object>;
   /** Bytes that the door has not passed on to its client yet. */
   untakenBytes: number;
@@ -60,8 +70,8 @@ export class HostedLine {
   readonly #calls = new Map<number, Hosted>();
   /** The streams that were told to pause. */
   readonly #paused = new Set<Hosted>();
-  /** The flow of each client that has calls, and their number. */
-  readonly #flows = new Map<string, { readonly flow: Flow; calls: number }>();
+  /** By address. */
+  readonly #clients = new Map<string, HostedClient>();
   /** The frames that wait for this member to catch up. */
   #behind: IRelayFrame[] | undefined;
   #awaited = 0;
@@ -105,6 +115,7 @@ export class HostedLine {
     this.#isLeaving = true;
     this.#behind = undefined;
     for (const call of this.#calls.keys()) this.#forget(call);
+    this.#outbox.clear();
   }
 
   /** Answers the open unary calls, and sends all others back. The door then closes the line. */
@@ -122,69 +133,103 @@ export class HostedLine {
     if (request.isCancelled) return this.#forget(call);
     hosted.untakenBytes -= request.takenBytes;
     if (request.takenBytes > 0) this.#resume([hosted]);
-    const {
-      method,
-      caller: { flow },
-    } = hosted;
+    const { method, input } = hosted;
     if (method === undefined || !(request.hasMessage || request.isEnd)) return;
     const deliver = (): void => {
       if (!this.#calls.has(call)) return;
       try {
+        if (!method.isRequestStream) hosted.charge.keep(message.byteLength);
         if (request.isEnd) hosted.listener?.onEnd();
         else hosted.listener?.onMessage(method.request.decode(message));
       } catch (error) {
         this.#end(call, error);
       }
     };
-    const priority = method.path.endsWith("/LeaseKeepAlive") ? "heartbeat" : "request";
-    flow.run(requestCost + message.byteLength, deliver, priority);
+    input?.add(message.byteLength, deliver);
   }
 
   #begin(call: number, given: IRelayedCaller, message: Uint8Array): void {
     if (this.#isLeaving) return this.#outbox.end({ call, isUndone: true, error: "it is stopping" });
-    const { service, methods, admission } = this.#parts;
-    const client = this.#flows.get(given.address) ?? { flow: admission.flow(given), calls: 0 };
-    this.#flows.set(given.address, client);
-    client.calls += 1;
+    const { service, methods } = this.#parts;
+    const { path, address, token, traceparent } = given;
+    const [method, stream] = [methods.get(path), service.handlers.streams.get(path)];
+    const client = this.#clientOf(given);
+    const kind = stream === undefined ? kindOf(path) : "streams";
+    const charge = client.charges.begin(kind, path, token.length + traceparent.length);
+    if (charge === undefined) {
+      const { code, message: error } = refusalOf(given);
+      return this.#outbox.end({ call, code, error });
+    }
+    client.calls.add(call);
+    this.#clients.set(address, client);
     // The call may have written, so its outcome is left open.
     const cut = (): void => this.#end(call, refusal("timeout"));
-    const hosted: Hosted = { caller: new HostedCaller(given, client.flow, cut), untakenBytes: 0 };
+    const caller = new HostedCaller(given, client.flow, cut);
+    const hosted: Hosted = { client, charge, caller, untakenBytes: 0 };
     this.#calls.set(call, hosted);
-    const [method, stream] = [methods.get(given.path), service.handlers.streams.get(given.path)];
-    if (method !== undefined && stream !== undefined) {
-      hosted.method = method;
-      return stream(this.#streamOf(call, hosted, method) as never);
-    }
-    this.#answer(given.path, message, hosted.caller).then(
-      (parts) => {
-        if (!this.#calls.has(call)) return;
-        keepOnly(hosted.caller, parts);
-        hosted.drop = this.#outbox.answer(call, parts, () => this.#forget(call));
-      },
-      (error: unknown) => this.#end(call, error),
-    );
+    if (method === undefined || stream === undefined)
+      return void this.#serve(call, hosted, given, message);
+    const served = this.#streamOf(call, hosted, method);
+    [hosted.method, hosted.input] = [method, new StreamInput(served, method)];
+    stream(served as never);
   }
 
-  async #answer(path: string, message: Uint8Array, caller: Caller): Promise<readonly Buffer[]> {
+  #clientOf(given: IRelayedCaller): HostedClient {
+    const known = this.#clients.get(given.address);
+    if (known !== undefined) return known;
+    const [flow, calls] = [this.#parts.admission.flow(given), new Set<number>()];
+    const charges = new OpenCalls(flow, () => {
+      if (this.#clients.get(given.address)?.calls === calls) this.#clients.delete(given.address);
+      for (const call of calls) {
+        const isStream = this.#calls.get(call)?.method !== undefined;
+        this.#end(call, refusal(isStream ? "tooManyRequests" : "timeout"));
+      }
+    });
+    return { flow, charges, calls };
+  }
+
+  async #serve(call: number, hosted: Hosted, given: IRelayedCaller, message: Uint8Array) {
+    const { caller, charge } = hosted;
+    try {
+      charge.beginWork(message.byteLength);
+    } catch {
+      return this.#end(call, refusalOf(given));
+    }
+    try {
+      const parts = await this.#answer(call, given.path, message, caller);
+      if (!this.#calls.has(call)) return;
+      keepOnly(caller, parts);
+      charge.answer(given.path, uncounted(caller, lengthOf(parts)));
+      hosted.drop = this.#outbox.answer(call, parts, () => this.#forget(call));
+    } catch (error) {
+      this.#end(call, error);
+    } finally {
+      charge.release();
+    }
+  }
+
+  async #answer(call: number, path: string, message: Uint8Array, caller: Caller) {
     const { service, methods } = this.#parts;
     const [method, handler] = [methods.get(path), service.handlers.unary.get(path)];
-    if (method !== undefined && handler !== undefined) {
-      const answer = await admitted(caller, message.byteLength, () => {
+    const answer = await admitted(caller, message.byteLength, () => {
+      if (!this.#calls.has(call)) throw refusal("timeout");
+      if (method && handler)
         return handler(method.request.decode(message) as never, caller) as object;
-      });
-      return await inTurns(caller, encodeInSteps(method.response, this.#ofDoor(answer)));
-    }
-    const page = await service.pages[path]?.(new URLSearchParams(Buffer.from(message).toString()));
-    if (page !== undefined) return [Buffer.from(JSON.stringify(page))];
-    throw new EtcdError(StatusCode.UNIMPLEMENTED, `${path} is not supported by this door`);
+      return service.pages[path]?.(new URLSearchParams(Buffer.from(message).toString()));
+    });
+    if (answer === undefined)
+      throw new EtcdError(StatusCode.UNIMPLEMENTED, `${path} is not supported by this door`);
+    if (method === undefined) return [Buffer.from(JSON.stringify(answer))];
+    return await inTurns(caller, encodeInSteps(method.response, this.#ofDoor(answer)));
   }
 
   #streamOf(call: number, hosted: Hosted, method: Method): StreamCall<object, object> {
+    const unsent = new Backlog(hosted.caller.flow, "output", hosted.caller.cut);
     return {
       caller: hosted.caller,
       send: (message) => {
         if (!this.#calls.has(call)) return true;
-        hosted.untakenBytes += this.#outbox.send(call, method, this.#ofDoor(message));
+        hosted.untakenBytes += this.#outbox.send(call, method, this.#ofDoor(message), unsent);
         if (this.#hasRoom(hosted)) return true;
         this.#paused.add(hosted);
         return false;
@@ -229,13 +274,19 @@ export class HostedLine {
     queueMicrotask(() => {
       hosted.caller.onGone();
       hosted.listener?.onClose();
-      const { address, flow } = hosted.caller;
-      const client = this.#flows.get(address);
-      if (client === undefined || (client.calls -= 1) > 0) return;
-      this.#flows.delete(address);
-      flow.close();
+      hosted.charge.release();
+      const { client, caller } = hosted;
+      client.calls.delete(call);
+      if (client.calls.size > 0) return;
+      if (this.#clients.get(caller.address) === client) this.#clients.delete(caller.address);
+      client.flow.close();
     });
   }
+}
+
+/** The error for a call that finds no memory. Its write may be applied already. */
+function refusalOf({ ticket }: IRelayedCaller): EtcdError {
+  return refusal(ticket?.isApplied === true ? "timeout" : "tooManyRequests");
 }
 
 /** The caller of a forwarded call. Most calls never read its signal. */

@@ -5,6 +5,7 @@ import { encodeParts } from "../protocol/encode.ts";
 import { numberOf } from "../protocol/integers.ts";
 import type { WatchResponse } from "../protocol/messages.ts";
 import type { Method } from "../protocol/protocol.ts";
+import { type Backlog, unsentBytesOf } from "../server/backlog.ts";
 import { lengthOf } from "../server/call.ts";
 import { runsOfIds } from "./id-runs.ts";
 
@@ -85,12 +86,13 @@ export class LineOutbox {
     this.#add({ last: { ...last, isEnd: true }, parts: [] }, "inOrder");
   }
 
-  /** Queues a message of a stream, and returns its size. */
-  send(call: number, { response: type }: Method, message: object): number {
+  /** Queues a message of a stream, and returns its size. It counts in `unsent` until it leaves. */
+  send(call: number, { response: type }: Method, message: object, unsent: Backlog): number {
     const watch = type.name === "WatchResponse" ? numberOf((message as WatchResponse).watch_id) : 0;
-    if (watch > 0) return this.#share(call, type, message as WatchResponse, watch);
+    if (watch > 0) return this.#share(call, type, message as WatchResponse, unsent);
     const parts = encodeParts(type, message);
-    this.#add({ last: { call, hasMessage: true }, parts: parts.toReversed() }, "inOrder");
+    const onSent = counted(unsent, parts);
+    this.#add({ last: { call, hasMessage: true }, parts: parts.toReversed(), onSent }, "inOrder");
     this.#lastOrder.set(call, this.#count);
     return lengthOf(parts);
   }
@@ -110,7 +112,15 @@ export class LineOutbox {
     if (!this.isFull) this.#onRoom();
   }
 
-  #share(call: number, type: Method["response"], response: WatchResponse, watch: number): number {
+  /** Drops everything, for a line that has closed. */
+  clear(): void {
+    for (const queue of Object.values(this.#queues)) {
+      for (const { onSent } of queue) onSent?.();
+      queue.clear();
+    }
+  }
+
+  #share(call: number, type: Method["response"], response: WatchResponse, unsent: Backlog): number {
     const key = response.events?.[0]?.kv ?? response;
     const known = this.#joinable.get(key) ?? [];
     const order = this.#lastOrder.get(call) ?? 0;
@@ -118,11 +128,12 @@ export class LineOutbox {
     if (shared === undefined || shared.watches.length === watchesPerResponseMax) {
       const parts = encodeParts(type, { ...response, watch_id: undefined });
       const watches: number[] = [];
-      this.#add({ last: { hasMessage: true }, parts: parts.toReversed(), watches }, "inOrder");
+      const item = { last: { hasMessage: true }, parts: parts.toReversed(), watches };
+      this.#add({ ...item, onSent: counted(unsent, parts) }, "inOrder");
       shared = { response, watches, order: this.#count, bytes: lengthOf(parts) };
       this.#joinable.set(key, [...known.slice(-8), shared]);
     }
-    shared.watches.push(watch);
+    shared.watches.push(numberOf(response.watch_id));
     this.#lastOrder.set(call, shared.order);
     return shared.bytes;
   }
@@ -155,6 +166,13 @@ export class LineOutbox {
       if (roomBytes <= 0) return;
     }
   }
+}
+
+/** Charges a message, and returns a function that ends the charge. */
+function counted(unsent: Backlog, parts: readonly Buffer[]): () => void {
+  const bytes = unsentBytesOf(lengthOf(parts));
+  unsent.force(bytes);
+  return () => unsent.remove(bytes);
 }
 
 /** Removes up to `bytesMax` from parts that are in reverse order. */

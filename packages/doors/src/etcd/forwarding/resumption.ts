@@ -1,6 +1,8 @@
+import type { Flow } from "@meridian/transport";
 import { encode } from "../protocol/encode.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { refusal } from "../protocol/status.ts";
+import { Backlog } from "../server/backlog.ts";
 import type { Lane } from "./owner-lines.ts";
 
 /** The two sides of a forwarded stream. */
@@ -20,7 +22,7 @@ export interface Resumption {
   readonly lane: Lane;
   /** Called once, before anything else. */
   attach(ends: StreamEnds): void;
-  /** @throws {EtcdError} if too many requests are unanswered. */
+  /** @throws {EtcdError} if the node has no memory for the request. */
   onRequest(request: never): void;
   onResponse(parts: readonly Buffer[]): void;
   /** The requests that bring another member to this point; undefined if none would. */
@@ -28,17 +30,23 @@ export interface Resumption {
   close?(): void;
 }
 
-/** Maximum number of unanswered requests on one stream. */
-export const unansweredMax = 100_000;
+/** The memory of an unanswered renewal. */
+const renewalBytes = 128;
 
 /** A stream of renewals. Each has one response, in order, and may be repeated. */
 export class Renewals implements Resumption {
   readonly lane: Lane = "renewals";
   readonly #method: Method;
-  readonly #unanswered: Uint8Array[] = [];
+  /** By their numbers. */
+  readonly #unanswered = new Map<number, Uint8Array>();
+  readonly #backlog: Backlog;
+  #answered = 0;
   #ends: StreamEnds | undefined;
 
-  constructor(method: Method) {
+  constructor(method: Method, flow: Flow) {
+    this.#backlog = new Backlog(flow, "requests", () =>
+      this.#ends?.end(refusal("tooManyRequests")),
+    );
     this.#method = method;
   }
 
@@ -48,17 +56,25 @@ export class Renewals implements Resumption {
 
   onRequest(request: object): void {
     const bytes = encode(this.#method.request, request);
-    if (this.#unanswered.push(bytes) > unansweredMax) throw refusal("tooManyRequests");
+    if (!this.#backlog.add(renewalBytes)) throw refusal("tooManyRequests");
+    this.#unanswered.set(this.#answered + this.#unanswered.size, bytes);
     this.#ends?.toMember(bytes);
   }
 
   onResponse(parts: readonly Buffer[]): void {
-    this.#unanswered.shift();
+    if (this.#unanswered.delete(this.#answered)) {
+      this.#answered += 1;
+      this.#backlog.remove(renewalBytes);
+    }
     this.#ends?.toClient(parts);
   }
 
   replay(): readonly Uint8Array[] {
-    return this.#unanswered;
+    return [...this.#unanswered.values()];
+  }
+
+  close(): void {
+    this.#backlog.release();
   }
 }
 

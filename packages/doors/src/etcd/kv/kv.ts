@@ -23,7 +23,7 @@ import { makeRoomForDeleted, returningDeletes, returnsRange } from "./deleted-va
 import { changesBy, deletionOf } from "./deletion.ts";
 import { checkOrder, checkRange, overlap, rangeOfRequest, readRange } from "./range.ts";
 import { leasesOf, putOf } from "./request.ts";
-import { branchOf, isSerializable, rangesOf, TxnDraft } from "./txn.ts";
+import { branchOf, checkCompared, isSerializable, rangesOf, TxnDraft } from "./txn.ts";
 import { TxnAnswer, type TxnOutcome } from "./txn-answer.ts";
 import { checkDelete, checkPut, checkTxn } from "./txn-check.ts";
 import { TxnQueues } from "./txn-queues.ts";
@@ -101,6 +101,7 @@ export class KeyValueService {
     checkTxn(request);
     const result = this.#store.resultOf(call);
     if (result !== undefined) return await this.#answer(request, await result, undefined, call);
+    checkCompared(this.#store, request);
     const leases = leasesOf(request);
     if (leases.length > 0) await this.#leases.check(leases, call.request.caller);
     const deletes = returningDeletes(request);

@@ -15,6 +15,8 @@ import { checkRange, onlyKey } from "./range.ts";
  * transaction has what those around it leave.
  */
 const operationsMax = 128;
+/** Maximum product of the puts and deletes in nested transactions. Each pair is compared. */
+const pairsMax = 1_000_000;
 /** Maximum size of a put: etcd's default for `--max-request-bytes`. */
 const putBytesMax = 1536 * 1024;
 
@@ -40,21 +42,29 @@ export function checkDelete({ key }: DeleteRangeRequest): void {
 
 /** Checks that a transaction writes each key at most once. @throws {EtcdError} */
 export function checkTxn(request: TxnRequest): void {
-  checkOperations(request, operationsMax);
+  const counts = { puts: 0, deletes: 0 };
+  checkOperations(request, operationsMax, counts);
+  if (counts.puts * counts.deletes > pairsMax) throw refusal("tooManyOperations");
   checkWrites(request.success);
   checkWrites(request.failure);
 }
 
-function checkOperations({ compare, success, failure }: TxnRequest, left: number): void {
+function checkOperations(
+  { compare, success, failure }: TxnRequest,
+  left: number,
+  counts: { puts: number; deletes: number },
+): void {
   const most = Math.max(compare.length, success.length, failure.length);
   if (most > left) throw refusal("tooManyOperations");
   for (const { key } of compare) if (key.byteLength === 0) throw refusal("emptyKey");
   for (const operation of [...success, ...failure]) {
     const { request_range: range, request_put: put, request_delete_range: remove } = operation;
+    if (put) counts.puts += 1;
+    else if (remove) counts.deletes += 1;
     if (range) checkRange(range);
     else if (put) checkPut(put);
     else if (remove) checkDelete(remove);
-    else if (operation.request_txn) checkOperations(operation.request_txn, left - most);
+    else if (operation.request_txn) checkOperations(operation.request_txn, left - most, counts);
     else throw refusal("keyNotFound");
   }
 }

@@ -18,6 +18,9 @@ import { deletionOf, expectationsOf } from "./deletion.ts";
 import { checkOrder, onlyKey, rangeOfRequest } from "./range.ts";
 import { putOf } from "./request.ts";
 
+/** Maximum number of keys that a transaction compares, apart from its largest range. */
+const comparedKeysMax = 50_000;
+
 /** The branch that a transaction takes, including the branches of nested transactions. */
 export interface Branch {
   readonly succeeded: boolean;
@@ -168,6 +171,30 @@ export function branchOf({ success, failure }: TxnRequest, passed: Iterator<bool
 /** The operations of a branch and of its nested branches, in order. */
 function stepsOf({ operations }: Branch): readonly RequestOperation[] {
   return operations.flatMap(({ operation, branch }) => (branch ? stepsOf(branch) : [operation]));
+}
+
+/**
+ * Rejects a transaction that compares too many keys. Compares run in one step, at every member if
+ * the transaction writes. Any one range is allowed, as it is for a delete.
+ * @throws {EtcdError}
+ */
+export function checkCompared(store: Store, request: TxnRequest): void {
+  const ranges = comparedRanges(request);
+  if (ranges.length < 2) return;
+  let [sum, most] = [0, 0];
+  for (const range of ranges) {
+    const { length } = readNow(store, range, comparedKeysMax + 1);
+    [sum, most] = [sum + length, Math.max(most, length)];
+    if (sum - most > comparedKeysMax) throw refusal("tooManyOperations");
+  }
+}
+
+function comparedRanges({ compare, success, failure }: TxnRequest): readonly KeyRange[] {
+  const ranges: KeyRange[] = [];
+  for (const one of compare) if (one.range_end.byteLength > 0) ranges.push(rangeOfRequest(one));
+  for (const { request_txn: txn } of [...success, ...failure])
+    if (txn) for (const range of comparedRanges(txn)) ranges.push(range);
+  return ranges;
 }
 
 /** All key ranges that a transaction may touch, in either branch. */

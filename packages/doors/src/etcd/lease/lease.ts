@@ -3,6 +3,7 @@ import { MeridianError } from "@meridian/wire";
 import { chosenSessionOf, leaseOf, secretOf, sessionOf, ticketBase } from "@meridian/serving";
 import type { Guard } from "../auth/guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
+import { Backlog } from "../server/backlog.ts";
 import type { Caller, StreamCall } from "../server/call.ts";
 import { bigintOf, bitsOf, type LongBits, numberOf } from "../protocol/integers.ts";
 import type {
@@ -35,6 +36,8 @@ const ttlSecondsMin = 2;
 const renewalMs = 1_000;
 /** Maximum time to delay a renewal's response until the leader has received the renewal. */
 const reportMs = 250;
+/** The memory of a renewal that waits for the leader. */
+const renewalBytes = 1024;
 /** Timeout for each leader response during the renewal of a long lease. */
 const clearingMs = 3_000;
 
@@ -132,12 +135,15 @@ export class LeaseService {
     const inOrder = (respond: () => unknown): void => {
       answered = answered.then(respond).catch((error: unknown) => call.end(error as Error));
     };
+    const endRefused = (): void => call.end(refusal("tooManyRequests"));
+    const backlog = new Backlog(call.caller.flow, "requests", endRefused);
     call.listen({
       onMessage: (request) => {
+        if (!backlog.add(renewalBytes)) return endRefused();
         const renewal = this.#renew(bigintOf(request.ID), call.caller);
         // A failure ends the stream in its turn.
         renewal.catch(() => undefined);
-        inOrder(async () => call.send(await renewal));
+        inOrder(async () => call.send(await renewal.finally(() => backlog.remove(renewalBytes))));
       },
       onEnd: () => inOrder(() => call.end()),
       onClose: () => undefined,

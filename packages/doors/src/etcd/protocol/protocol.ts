@@ -9,6 +9,7 @@ export interface Method {
   readonly httpPath: string;
   readonly request: protobuf.Type;
   readonly response: protobuf.Type;
+  readonly isRequestStream: boolean;
   readonly isResponseStream: boolean;
 }
 
@@ -41,6 +42,7 @@ export function loadMethods(): ReadonlyMap<string, Method> {
         httpPath: String(method.options?.[httpOption] ?? ""),
         request,
         response,
+        isRequestStream: method.requestStream === true,
         isResponseStream: method.responseStream === true,
       });
     }

@@ -4,7 +4,7 @@ import { onlyKey } from "../kv/range.ts";
 import { keyOf } from "../protocol/key-bytes.ts";
 import type { KeyValue } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
-import type { StreamCall } from "../server/call.ts";
+import { admitted, type StreamCall } from "../server/call.ts";
 import { inTurns, type Steps } from "../server/turns.ts";
 import { PastKeys } from "../store/past-keys.ts";
 import type { Entry } from "../store/present-keys.ts";
@@ -50,8 +50,7 @@ export class Observer {
     while (!signal.aborted) {
       const isLevel = this.#through === store.tree.appliedIndex;
       // oxlint-disable-next-line no-await-in-loop -- changes are reported in order
-      await (this.#drained ??
-        (isLevel ? this.#sleep(signal) : inTurns(this.#call.caller, this.#catchUp())));
+      await (this.#drained ?? (isLevel ? this.#sleep(signal) : this.#tellMissed()));
     }
   }
 
@@ -64,6 +63,12 @@ export class Observer {
   /** The keys whose next change matters to the client. */
   get #watched(): KeyRange {
     return this.#leader === undefined ? this.#queue.range : onlyKey(keyOf(this.#leader.key));
+  }
+
+  /** One write wakes all observers of an election, so each waits for its store's turn. */
+  #tellMissed(): Promise<void> {
+    const { caller } = this.#call;
+    return admitted(caller, 0, () => inTurns(caller, this.#catchUp()));
   }
 
   async #sleep(signal: AbortSignal): Promise<void> {

@@ -8,6 +8,7 @@ import { onlyKey } from "../kv/range.ts";
 import { bigintOf, type Int64, numberOf } from "../protocol/integers.ts";
 import type { TxnResponse } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
+import { admitted } from "../server/call.ts";
 import { ownIdentities, type Store } from "../store/store.ts";
 
 const nothing = new Uint8Array(0);
@@ -155,12 +156,13 @@ export class TurnQueue {
     guard: Guard,
   ): Promise<"at once" | "later" | "tied"> {
     const store = this.#store;
-    const { signal } = this.#call.request.caller;
+    const { caller } = this.#call.request;
     const isWhole = (): boolean => tornBy(store, this.range) === undefined;
     let ahead: Entry | undefined;
-    for (let hasWaited = !isWhole(); ; hasWaited = true) {
-      // oxlint-disable-next-line no-await-in-loop -- the queue is read again after each wait
-      while (!isWhole()) await store.conditions.until(isWhole, signal);
+    let hasWaited = false;
+    const look = (): "at once" | "later" | "tied" | Promise<unknown> => {
+      if (hasWaited && caller.signal.aborted) throw refusal("timeout");
+      if (!isWhole()) return store.conditions.until(isWhole, caller.signal);
       guard.confirm(this.#call.request);
       if (this.#createdAt(own) !== created) throw refusal("leaseNotFound");
       if (ahead === undefined || this.#createdAt(ahead.key) !== this.#createdOf(ahead)) {
@@ -168,8 +170,12 @@ export class TurnQueue {
       }
       if (ahead === undefined) return hasWaited ? "later" : "at once";
       if (this.#createdOf(ahead) === created) return "tied";
-      // oxlint-disable-next-line no-await-in-loop -- as above
-      await store.waits.changeOf([onlyKey(ahead.key), onlyKey(own)], signal);
+      return store.waits.changeOf([onlyKey(ahead.key), onlyKey(own)], caller.signal);
+    };
+    for (; ; hasWaited = true) {
+      // oxlint-disable-next-line no-await-in-loop -- the queue is read again after each wait
+      const turn = await admitted(caller, 0, look);
+      if (turn === "at once" || turn === "later" || turn === "tied") return turn;
     }
   }
 

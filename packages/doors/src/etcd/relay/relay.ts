@@ -1,6 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { type Attempt, sleep } from "@meridian/serving";
 import { type Encodable, type IRelayOpening, MeridianError } from "@meridian/wire";
+import { admissionOf } from "../../store-admission.ts";
 import type { ForwardingOptions } from "../forwarding/forwarding-service.ts";
 import { errorOfRefusal, EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import type { Connection, Protocols } from "../server/protocols.ts";
@@ -13,6 +14,8 @@ export interface RelayOptions extends ForwardingOptions {
   readonly onUnsupported?: () => void;
 }
 
+/** The memory of a relayed connection, with the buffers of its two pipes. */
+const relayedBytes = 64 * 1024;
 /** Timeout for a member to accept a connection. */
 const acceptMs = 2_000;
 /**
@@ -39,13 +42,18 @@ export class Relay {
     const reason = (isPatient = false): Error => errorOf(this.#failure?.reason, isPatient);
     this.#refusing = refusing(reason, {
       clock: options.clock,
-      admission: pipeline.admission,
+      admission: admissionOf(pipeline.admission, options.root),
     });
     void this.#announce([]);
   }
 
   adopt(connection: Connection): void {
     const { stream, isHttp2, client } = connection;
+    const { pipeline, root } = this.#options;
+    const flow = admissionOf(pipeline.admission, root).flow(client);
+    const holding = flow.hold("sessions", () => stream.destroy());
+    if (stream.destroyed || !holding.take(relayedBytes)) return void stream.destroy();
+    stream.once("close", () => holding.release());
     void this.#open({ ...client, isHttp2 }).then((bytes) => {
       if (stream.destroyed) return void bytes?.destroy();
       if (bytes === undefined) {

@@ -1,4 +1,4 @@
-import { type AnswerMemory, type Flow, requestCost } from "@meridian/transport";
+import { type AnswerMemory, type Flow, largeAnswerBytes, requestCost } from "@meridian/transport";
 import type { IWriteTicket } from "@meridian/wire";
 import type { Client } from "./client.ts";
 
@@ -38,6 +38,11 @@ export function memoryOf(caller: Caller): AnswerMemory {
 export function keepOnly(caller: Caller, parts: readonly Buffer[]): void {
   const memory = memories.get(caller);
   memory?.hold(Math.min(memory.bytes(), lengthOf(parts)));
+}
+
+/** The part of an answer of this size that the call's memory does not count. */
+export function uncounted(caller: Caller, bytes: number): number {
+  return bytes < largeAnswerBytes ? bytes : bytes - (memories.get(caller)?.bytes() ?? 0);
 }
 
 /** The size of a message in parts. */

@@ -1,4 +1,4 @@
-import type { Http2Session } from "node:http2";
+import { constants, type Http2Session } from "node:http2";
 import type { Clock } from "@meridian/serving";
 import {
   type AdmissionControl,
@@ -9,6 +9,7 @@ import {
   streamsAtFirst,
 } from "@meridian/transport";
 import type { Client } from "./client.ts";
+import { OpenCalls } from "./open-calls.ts";
 
 /** The state that all ports of a node share. */
 export interface PortBounds {
@@ -24,6 +25,8 @@ export interface PortBounds {
  */
 const bounds = { streamsMax: streamsAtFirst, mayGrow: () => false };
 const farStreamsMax = 2_000;
+/** The memory of an HTTP/2 session, most of it outside the heap. */
+const sessionBytes = 24 * 1024;
 
 /** One HTTP/2 connection of an etcd client. */
 export class ClientConnection implements FlowOwner, Client {
@@ -35,6 +38,9 @@ export class ClientConnection implements FlowOwner, Client {
   readonly account: InputAccount;
   readonly flow: Flow;
   readonly streams: OpenStreams;
+  readonly calls: OpenCalls;
+  /** Closes the connection for lack of memory. The outcomes of its calls stay open. */
+  readonly cut: () => void;
 
   constructor(session: Http2Session, client: Client, port: PortBounds) {
     const { admission, isFar, clock } = port;
@@ -46,6 +52,14 @@ export class ClientConnection implements FlowOwner, Client {
     const mayGrow = (): boolean => this.account.bytes === 0;
     const far = { ...bounds, streamsMax: farStreamsMax, mayGrow, forwarded: () => Infinity };
     this.streams = new OpenStreams(session, isFar ? far : bounds, () => clock.nowMs());
-    session.once("close", () => this.flow.close());
+    this.cut = () => session.destroy(undefined, constants.NGHTTP2_ENHANCE_YOUR_CALM);
+    this.calls = new OpenCalls(this.flow, this.cut);
+    // A client that has leaked loses its largest holding, and not its way in.
+    const own = this.calls.holdingOf("sessions");
+    own.set(sessionBytes);
+    session.once("close", () => {
+      own.release();
+      this.flow.close();
+    });
   }
 }

@@ -11,6 +11,7 @@ import {
 import { type Int64, numberOf } from "../protocol/integers.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
+import { Backlog, unsentBytesOf } from "./backlog.ts";
 import {
   admitted,
   type Caller,
@@ -19,12 +20,14 @@ import {
   memoryOf,
   type StreamCall,
   type StreamListener,
+  uncounted,
 } from "./call.ts";
 import type { Client } from "./client.ts";
 import type { PortBounds } from "./client-connection.ts";
 import { requestBytesMax, statusOf } from "./grpc.ts";
 import { allFromJson, fromJson, toJson, toJsonPieces } from "./json.ts";
 import { keyCostBytes, keyHeapBytes, largeBytesOf } from "./large-values.ts";
+import { headBytesOf, kindOf, type OpenCall, OpenCalls } from "./open-calls.ts";
 import { StreamInput } from "./stream-input.ts";
 import { UnreadInput } from "./unread-input.ts";
 
@@ -48,8 +51,6 @@ export type Pages = Readonly<Record<string, Page>>;
 const prefix = /^\/v3(?:beta|alpha)?\/(?:kv\/(?=lease\/))?/;
 const json = "application/json";
 const text = "text/plain; charset=utf-8";
-/** Maximum pipelined requests per connection. Node.js itself imposes no limit. */
-const pipelinedMax = 64;
 /** Number of characters generated per step of a large response. */
 const stepLength = 64 * 1024;
 
@@ -63,6 +64,7 @@ interface Exchange {
   readonly method: Method;
   readonly caller: Caller;
   readonly unread: UnreadInput;
+  readonly charge: OpenCall;
 }
 
 /** The HTTP status for a gRPC code, as etcd's gateway maps it; 500 for other codes. */
@@ -87,8 +89,8 @@ export class Gateway {
   readonly #pages: Pages;
   readonly #server: http.Server;
   readonly #bounds: PortBounds;
-  /** Number of pipelined requests waiting on each connection. */
-  readonly #pipelined = new WeakMap<object, number>();
+  /** The responses on each connection that wait behind an earlier one. */
+  readonly #pipelined = new WeakMap<object, Set<http.ServerResponse>>();
   /** The clients, by connection or by HTTP/2 stream. */
   readonly #clients = new WeakMap<object, Client>();
   /** The HTTP/2 server, used only for streams passed to `adoptStream`. */
@@ -134,75 +136,95 @@ export class Gateway {
   #accept(request: http.IncomingMessage, response: http.ServerResponse, carrier: object): void {
     const client = this.#clients.get(carrier);
     if (client === undefined) return void response.destroy();
-    const { url = "" } = request;
+    const { url = "", headers } = request;
     const [path = ""] = url.split("?", 1);
-    const page = this.#pages[path];
-    if (page !== undefined) {
-      const query = new URLSearchParams(url.slice(path.length));
-      return void this.#show(page, query, { request, response }).catch((error) =>
-        fail(response, error),
-      );
-    }
     const method = this.#methods.get(path.replace(prefix, "/v3/"));
+    const kind = method?.isResponseStream === true ? "streams" : kindOf(method?.path ?? "");
+    const caller = new HttpCaller(request, response, client, this.#bounds.admission);
+    // The answer to a pipelined request waits for the earlier ones, so only a close frees it.
+    const isPipelined = response.socket === null;
+    const cut = (): void => void (isPipelined ? request.socket : response).destroy();
+    const bytes = url.length + 2 * headBytesOf(headers);
+    const charge = new OpenCalls(caller.flow, cut).begin(kind, method?.path ?? "", bytes);
+    if (charge === undefined)
+      return isPipelined ? cut() : fail(response, refusal("tooManyRequests"));
+    response.once("close", () => charge.release());
+    const serve = (): void => this.#serve(path, method, { request, response, caller, charge });
+    if (isPipelined) this.#behindOthers(request.socket, response, serve);
+    else serve();
+  }
+
+  #serve(path: string, method: Method | undefined, given: Omit<Exchange, "method" | "unread">) {
+    const { request, response, caller } = given;
+    const page = this.#pages[path];
+    if (page !== undefined) return void show(page, path, given).catch((it) => fail(response, it));
     if (method === undefined) return send(response, 404, text, "404 page not found\n");
     if (request.method !== "POST") return send(response, 405, text, "Method Not Allowed\n");
     const stream = this.#handlers.streams.get(method.path);
-    const caller = new HttpCaller(request, response, client, this.#bounds.admission);
     const unread = new UnreadInput(request, new InputAccount(caller.flow));
-    const exchange = { request, response, method, caller, unread };
+    const exchange = { ...given, method, unread };
     if (stream !== undefined) return stream(new HttpStream(exchange) as never);
     this.#answer(exchange).catch((error) => fail(response, error));
   }
 
-  async #show(
-    page: Page,
-    query: URLSearchParams,
-    exchange: Pick<Exchange, "request" | "response">,
-  ): Promise<void> {
-    const { response } = exchange;
-    if (response.socket === null) await this.#behindOthers(exchange);
-    const { status, type, text: body } = await page(query);
-    send(response, status, type, body);
-  }
-
   async #answer(exchange: Exchange): Promise<void> {
-    const { response, method, caller } = exchange;
+    const { response, method, caller, charge } = exchange;
     const handler = this.#handlers.unary.get(method.path);
     if (handler === undefined) {
       throw new EtcdError(StatusCode.UNIMPLEMENTED, `${method.path} is not supported by this door`);
     }
-    if (response.socket === null) await this.#behindOthers(exchange);
     const body = await bodyOf(exchange);
-    const given = await admitted(caller, body.byteLength, () => {
+    const given = await charged(exchange, body.byteLength, () => {
       const message = fromJson(method.request, body.toString() || "{}");
       return handler(message as never, caller) as object;
     });
     const answer = decoded(method, given);
-    const isSmall = largeBytesOf(answer, keyCostBytes) < largeMessageBytes;
-    if (isSmall) return send(response, 200, json, toJson(method.response, answer));
+    if (largeBytesOf(answer, keyCostBytes) < largeMessageBytes) {
+      const small = toJson(method.response, answer);
+      charge.answer(method.path, uncounted(caller, small.length));
+      return send(response, 200, json, small);
+    }
     if (given instanceof Encoded) {
       const memory = memoryOf(caller);
       memory.hold(memory.bytes() + largeBytesOf(answer, keyHeapBytes));
     }
+    charge.answer(method.path, uncounted(caller, 2 * stepLength));
     download(exchange, toJsonPieces(method.response, answer));
   }
 
-  /**
-   * Resolves once all earlier requests on the connection are answered, as in etcd. Never settles if
-   * the connection closes first.
-   * @throws {EtcdError} if too many requests are waiting.
-   */
-  async #behindOthers({
-    request,
-    response,
-  }: Pick<Exchange, "request" | "response">): Promise<void> {
-    const { socket } = request;
-    const waiting = (): number => this.#pipelined.get(socket) ?? 0;
-    if (waiting() >= pipelinedMax) throw refusal("tooManyRequests");
-    this.#pipelined.set(socket, waiting() + 1);
-    await new Promise((resolve) => response.once("socket", resolve));
-    this.#pipelined.set(socket, waiting() - 1);
+  /** Serves a request once all earlier ones on its connection are answered, as in etcd. */
+  #behindOthers(socket: Duplex, response: http.ServerResponse, serve: () => void): void {
+    const waiting = this.#pipelined.get(socket) ?? new Set();
+    // Node.js tells only the response that has the socket of its end.
+    if (!this.#pipelined.has(socket))
+      socket.once("close", () => waiting.forEach((each) => each.emit("close")));
+    this.#pipelined.set(socket, waiting.add(response));
+    response.once("socket", () => waiting.delete(response) && queueMicrotask(serve));
   }
+}
+
+/** Runs a request's work in its store's turn, unless its client has left by then. */
+async function charged<T>(
+  { response, caller, charge }: Pick<Exchange, "response" | "caller" | "charge">,
+  bytes: number,
+  work: () => T,
+): Promise<Awaited<T>> {
+  charge.beginWork(bytes);
+  try {
+    return await admitted(caller, bytes, () => {
+      if (response.destroyed) throw refusal("timeout");
+      return work();
+    });
+  } finally {
+    charge.release();
+  }
+}
+
+async function show(page: Page, path: string, given: Omit<Exchange, "method" | "unread">) {
+  const query = new URLSearchParams(given.request.url?.slice(path.length));
+  const { status, type, text: body } = await charged(given, 0, () => page(query));
+  given.charge.answer(path, body.length);
+  send(given.response, status, type, body);
 }
 
 /** Reads the body of a request. Never settles if the client disconnects before it is complete. */
@@ -255,23 +277,28 @@ class HttpStream implements StreamCall<object, object> {
   readonly #method: Method;
   readonly #counted: UnreadInput;
   readonly #input: StreamInput;
+  readonly #unsent: Backlog;
+  readonly #charge: OpenCall;
   #unread = "";
   #isClosed = false;
   #delivered = 0;
 
-  constructor({ request, response, method, caller, unread }: Exchange) {
+  constructor({ request, response, method, caller, unread, charge }: Exchange) {
+    this.#charge = charge;
     this.#counted = unread;
-    this.#input = new StreamInput(caller.flow, request, method, () => false);
+    this.caller = caller;
+    this.#input = new StreamInput(this, method, { stream: request, isFull: () => false });
+    this.#unsent = new Backlog(caller.flow, "output", () => caller.cut());
     this.#request = request;
     this.#response = response;
     this.#method = method;
-    this.caller = caller;
   }
 
   listen(listener: StreamListener<object>): void {
     const request = this.#request;
     request.setEncoding("utf8");
     request.on("data", (chunk: string) => {
+      if (this.#response.writableEnded) return;
       this.#unread += chunk;
       this.#take(listener, false);
       this.#counted.keep(this.#unread.length);
@@ -284,6 +311,7 @@ class HttpStream implements StreamCall<object, object> {
     this.#response.on("drain", () => listener.onDrain?.());
     this.#response.on("close", () => {
       this.#isClosed = true;
+      this.#unsent.release();
       listener.onClose();
     });
   }
@@ -298,7 +326,12 @@ class HttpStream implements StreamCall<object, object> {
     const result = isLarge
       ? [...toJsonPieces(response, message)].join("")
       : toJson(response, message);
-    const hasRoom = this.#response.write(`{"result":${result}}\n`);
+    // Node.js queues a chunk's length and its end as writes of their own.
+    const bytes = 256 + unsentBytesOf(result.length);
+    this.#unsent.force(bytes);
+    const hasRoom = this.#response.write(`{"result":${result}}\n`, () =>
+      this.#unsent.remove(bytes),
+    );
     // Patroni overlooks the compaction of its only watch, and would wait for ever.
     const { compact_revision: compacted } = message as { readonly compact_revision?: Int64 };
     if (this.#delivered === 1 && numberOf(compacted) > 0) this.end();
@@ -322,11 +355,12 @@ class HttpStream implements StreamCall<object, object> {
 
   /** Processes the complete requests. */
   #take(listener: StreamListener<object>, isAll: boolean): void {
+    const { length } = this.#unread;
     const requests =
-      this.#whole(this.#unread.length, isAll) ??
-      this.#whole(this.#unread.lastIndexOf("\n") + 1, false) ??
-      [];
-    for (const request of requests) this.#input.add(0, () => this.#deliver(listener, request));
+      this.#whole(length, isAll) ?? this.#whole(this.#unread.lastIndexOf("\n") + 1, false) ?? [];
+    const bytes = Math.ceil((length - this.#unread.length) / requests.length);
+    for (const request of requests)
+      this.#input.add(bytes, () => this.#deliver(listener, request, bytes));
   }
 
   /**
@@ -346,10 +380,11 @@ class HttpStream implements StreamCall<object, object> {
     }
   }
 
-  #deliver(listener: StreamListener<object>, request: () => object): void {
+  #deliver(listener: StreamListener<object>, request: () => object, bytes: number): void {
     if (this.#isClosed || this.#response.writableEnded) return;
     this.#delivered += 1;
     try {
+      if (!this.#method.isRequestStream) this.#charge.keep(bytes);
       listener.onMessage(request());
     } catch (error) {
       this.#fail(error);

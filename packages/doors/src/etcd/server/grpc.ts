@@ -11,7 +11,8 @@ import {
 } from "@meridian/transport";
 import { encode, encodeInSteps, encodeParts } from "../protocol/encode.ts";
 import type { Method } from "../protocol/protocol.ts";
-import { EtcdError, StatusCode } from "../protocol/status.ts";
+import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
+import { Backlog, unsentBytesOf } from "./backlog.ts";
 import {
   type Caller,
   Encoded,
@@ -21,12 +22,14 @@ import {
   type StreamCall,
   type StreamListener,
   type UnaryHandler,
+  uncounted,
 } from "./call.ts";
 import type { CallMeter } from "./call-meter.ts";
 import type { Client } from "./client.ts";
 import { ClientConnection, type PortBounds } from "./client-connection.ts";
 import { FrameReader } from "./frames.ts";
 import { keyCostBytes, largeBytesOf } from "./large-values.ts";
+import { callBytes, headBytesOf, kindOf, type OpenCall } from "./open-calls.ts";
 import { StreamInput } from "./stream-input.ts";
 import { inTurns } from "./turns.ts";
 import { UnreadInput } from "./unread-input.ts";
@@ -41,11 +44,6 @@ const unsentBytesMax = 4 * 1024 * 1024;
  * whenever its last watch ends. Node.js before 22.10 ignores these, and allows 1,000 and 33.
  */
 const resetsMax = { streamResetBurst: 10_000, streamResetRate: 1_000 };
-/** Unary methods that may block until another client acts. */
-const waitingMethods: ReadonlySet<string> = new Set([
-  "/v3lockpb.Lock/Lock",
-  "/v3electionpb.Election/Campaign",
-]);
 
 const headers = { ":status": 200, "content-type": "application/grpc" };
 /** The date header is omitted, as gRPC servers omit it. */
@@ -66,6 +64,7 @@ interface Call {
   readonly method: Method;
   readonly unread: UnreadInput;
   readonly connection: ClientConnection;
+  readonly charge: OpenCall;
 }
 
 /** Serves gRPC on HTTP/2 connections. */
@@ -118,16 +117,22 @@ export class GrpcServer {
     const connection = stream.session && this.#sessions.get(stream.session);
     if (connection === undefined) return;
     const unary = this.#handlers.unary.get(path);
-    const isLasting = unary === undefined || waitingMethods.has(path);
-    connection.streams.count(stream, isLasting);
-    if (!type.startsWith("application/grpc")) return this.#others(stream, head, connection);
+    const kind = unary === undefined ? "streams" : kindOf(path);
+    if (!type.startsWith("application/grpc")) {
+      connection.streams.count(stream, true);
+      return this.#others(stream, head, connection);
+    }
+    const charge = connection.calls.begin(kind, path, headBytesOf(head));
+    if (charge === undefined) return turnAway(stream, connection);
+    stream.on("close", () => charge.release());
+    connection.streams.count(stream, kind !== "requests");
     const method = this.#methods.get(path);
     if (method === undefined) return fail(stream, this.#unknown(path));
     if (this.#bounds.meter?.isRead === true) this.#bounds.meter.watch(stream, method);
     const unread = new UnreadInput(stream, connection.account, () => {
       stream.close(http2.constants.NGHTTP2_ENHANCE_YOUR_CALM);
     });
-    const call = { stream, head, method, unread, connection };
+    const call = { stream, head, method, unread, connection, charge };
     if (unary !== undefined) return receive(call, unary);
     const handler = this.#handlers.streams.get(path);
     if (handler !== undefined) return handler(new GrpcStream(call) as never);
@@ -144,6 +149,14 @@ export class GrpcServer {
     const what = isKnown ? `unknown method ${name} for service` : "unknown service";
     return new EtcdError(StatusCode.UNIMPLEMENTED, `${what} ${service}`);
   }
+}
+
+/** Refuses a call. Its stream lasts until the client has read that, so it is charged too. */
+function turnAway(stream: http2.ServerHttp2Stream, { calls, cut }: ClientConnection): void {
+  const output = calls.holdingOf("output");
+  if (!output.take(callBytes.requests)) return cut();
+  stream.on("close", () => output.give(callBytes.requests));
+  fail(stream, refusal("tooManyRequests"));
 }
 
 /** Reads the request of a unary call, and responds once the call is admitted. */
@@ -164,6 +177,7 @@ function receive(call: Call, handler: UnaryHandler): void {
       }
       if (message === undefined) return;
       isReceived = true;
+      call.charge.beginWork(message.byteLength);
       connection.flow.run(requestCost + message.byteLength, () => answer(call, handler, message));
     } catch (error) {
       isReceived = true;
@@ -177,16 +191,26 @@ function receive(call: Call, handler: UnaryHandler): void {
 }
 
 function answer(call: Call, handler: UnaryHandler, message: Buffer): void {
-  const { stream, method } = call;
-  if (stream.destroyed || stream.aborted) return;
+  const { stream, method, charge } = call;
   try {
+    if (stream.destroyed || stream.aborted) return charge.release();
     const caller = new GrpcCaller(call);
     const value = handler(requestOf(method, message) as never, caller);
-    if (!(value instanceof Promise)) return reply(call, caller, value as object);
-    value.then((later: object) => reply(call, caller, later)).catch((error) => fail(stream, error));
+    if (value instanceof Promise) return void replyLater(call, caller, value as Promise<object>);
+    reply(call, caller, value as object);
   } catch (error) {
     fail(stream, error);
   }
+  charge.release();
+}
+
+async function replyLater(call: Call, caller: Caller, value: Promise<object>): Promise<void> {
+  try {
+    reply(call, caller, await value);
+  } catch (error) {
+    fail(call.stream, error);
+  }
+  call.charge.release();
 }
 
 /** A gRPC stream of requests and responses. */
@@ -197,18 +221,22 @@ class GrpcStream implements StreamCall<object, object> {
   readonly #reader: FrameReader;
   readonly #unread: UnreadInput;
   readonly #input: StreamInput;
+  readonly #unsent: Backlog;
+  readonly #charge: OpenCall;
   #listener: StreamListener<object> | undefined;
   #isOver = false;
 
   constructor(call: Call) {
     const { stream, head, method, unread, connection } = call;
+    this.caller = new GrpcCaller(call);
+    this.#unsent = new Backlog(connection.flow, "output", () => this.caller.cut());
     const isFull = (): boolean => !this.#isOver && stream.writableLength > unsentBytesMax;
-    this.#input = new StreamInput(connection.flow, stream, method, isFull);
+    this.#input = new StreamInput(this, method, { stream, isFull });
     this.#stream = stream;
     this.#reader = readerOf(head);
     this.#unread = unread;
+    this.#charge = call.charge;
     this.#method = method;
-    this.caller = new GrpcCaller(call);
     stream.respond(headers, trailing);
   }
 
@@ -224,6 +252,7 @@ class GrpcStream implements StreamCall<object, object> {
     });
     stream.on("close", () => {
       this.#isOver = true;
+      this.#unsent.release();
       listener.onClose();
     });
   }
@@ -232,17 +261,30 @@ class GrpcStream implements StreamCall<object, object> {
     if (this.#isOver || this.#stream.destroyed) return true;
     const { response } = this.#method;
     const isEncoded = message instanceof Encoded;
-    if (!isEncoded && largeBytesOf(message) === 0)
-      return this.#stream.write(frameOf(encode(response, message)));
+    const sharedBytes = isEncoded ? 0 : largeBytesOf(message);
+    if (!isEncoded && sharedBytes === 0) {
+      const frame = frameOf(encode(response, message));
+      return this.#write(frame, frame.byteLength);
+    }
     const parts = isEncoded ? message.parts : encodeParts(response, message);
-    for (const part of joinedIfSmall(framedParts(parts))) this.#stream.write(part);
-    return !this.#stream.writableNeedDrain;
+    const [bytes, all] = [lengthOf(parts), joinedIfSmall(framedParts(parts))];
+    for (const part of all.slice(0, -1)) this.#stream.write(part);
+    // `ForwardedStream` counts the large messages that it passes on.
+    const ownBytes = isEncoded ? Math.min(bytes, largeMessageBytes) : bytes - sharedBytes;
+    return this.#write(all.at(-1) as Buffer, ownBytes);
   }
 
   end(error?: Error): void {
     if (this.#isOver) return;
     this.#isOver = true;
     finish(this.#stream, statusOf(error));
+  }
+
+  /** Writes the last part of a message, which counts until the socket has taken it. */
+  #write(part: Buffer, ownBytes: number): boolean {
+    const bytes = unsentBytesOf(ownBytes);
+    this.#unsent.force(bytes);
+    return this.#stream.write(part, () => this.#unsent.remove(bytes));
   }
 
   #take(chunk: Buffer): void {
@@ -260,6 +302,7 @@ class GrpcStream implements StreamCall<object, object> {
   #deliver(message: Buffer): void {
     if (this.#isOver) return;
     try {
+      if (!this.#method.isRequestStream) this.#charge.keep(message.byteLength);
       this.#listener?.onMessage(requestOf(this.#method, message));
     } catch (error) {
       this.end(error as Error);
@@ -281,9 +324,10 @@ function requestOf({ request }: Method, bytes: Buffer): object {
 }
 
 function reply(call: Call, caller: Caller, value: object): void {
-  const { stream, method, connection } = call;
-  if (stream.destroyed) return;
+  const { stream, method, connection, charge } = call;
+  if (stream.destroyed || stream.closed) return;
   if (value instanceof Encoded) {
+    charge.answer(method.path, uncounted(caller, lengthOf(value.parts)));
     const [first, ...others] = joinedIfSmall(framedParts(value.parts));
     stream.respond(headers, trailing);
     if (others.length > 0) for (const part of [first, ...others]) stream.write(part);
@@ -292,6 +336,7 @@ function reply(call: Call, caller: Caller, value: object): void {
   const largeBytes = largeBytesOf(value, keyCostBytes);
   if (largeBytes < largeMessageBytes) {
     const frame = frameOf(encode(method.response, value));
+    charge.answer(method.path, uncounted(caller, frame.byteLength));
     stream.respond(headers, trailing);
     return finish(stream, okay, frame);
   }
@@ -336,7 +381,8 @@ function fail(stream: http2.ServerHttp2Stream, error: unknown): void {
 }
 
 function refuse(stream: http2.ServerHttp2Stream, code: number, message: string): void {
-  if (stream.destroyed || stream.headersSent) return;
+  // Node.js throws on a response to a stream that its client has reset.
+  if (stream.destroyed || stream.closed || stream.headersSent) return;
   const status = { "grpc-status": code, "grpc-message": encoded(message) };
   stream.respond({ ...headers, ...status }, only);
 }

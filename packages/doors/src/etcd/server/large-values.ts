@@ -10,6 +10,7 @@ export const keyCostBytes = 16;
 interface Valued {
   readonly kvs?: readonly KeyValue[];
   readonly prev_kvs?: readonly KeyValue[];
+  readonly kv?: KeyValue;
   readonly events?: readonly WatchEvent[];
   readonly responses?: readonly Readonly<Record<string, Valued | undefined>>[];
 }
@@ -19,10 +20,11 @@ interface Valued {
  * value share its memory.
  */
 export function largeBytesOf(answer: Valued, keyBytes: number = 0): number {
-  const { kvs, prev_kvs, events, responses = [] } = answer;
+  const { kvs, prev_kvs, kv, events, responses = [] } = answer;
+  const changed = events?.flatMap((event) => [event.kv, event.prev_kv]);
   let bytes = 0;
-  for (const { value } of kvs ?? prev_kvs ?? events?.map(({ kv }) => kv) ?? []) {
-    const valueBytes = value?.byteLength ?? 0;
+  for (const each of kvs ?? prev_kvs ?? changed ?? (kv ? [kv] : [])) {
+    const valueBytes = each?.value?.byteLength ?? 0;
     bytes += keyBytes + (valueBytes >= largeMessageBytes ? valueBytes : 0);
   }
   for (const response of responses) {

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { isWithin } from "@meridian/tree";
 import { leaseOf } from "@meridian/serving";
+import type { Holding } from "@meridian/transport";
 import type { AccountBook } from "../auth/accounts.ts";
 import { chunksOf, type ReadPage, sendAll } from "../kv/range-stream.ts";
 import type { KeyValue } from "../protocol/messages.ts";
@@ -17,9 +18,9 @@ interface Blob {
 }
 
 const blobBytes = 256 * 1024;
-/** Each snapshot holds an entry for every key in memory. */
-const snapshotsMax = 2;
-/** A client that reads nothing for this long gives its place up. */
+/** The memory of a key's entry, apart from its bytes. A snapshot holds one for every key. */
+const entryBytes = 512;
+/** A client that reads nothing for this long gives its memory up. */
 const patienceMs = 30_000;
 const everything = { key: Buffer.of(0), range_end: Buffer.of(0) };
 
@@ -28,7 +29,6 @@ export class Snapshots {
   readonly #store: Store;
   readonly #book: AccountBook;
   readonly #read: ReadPage;
-  #count = 0;
 
   /** `read` checks the caller's right to the keys, so a snapshot has all of them or fails. */
   constructor(store: Store, book: AccountBook, read: ReadPage) {
@@ -42,10 +42,11 @@ export class Snapshots {
   }
 
   async *#blobs(caller: Caller): AsyncGenerator<Blob, void, void> {
-    if (this.#count >= snapshotsMax) throw refusal("tooManyRequests");
-    this.#count += 1;
+    const holding = caller.flow.hold("streams", () => caller.cut());
     try {
-      const { bytes, pages } = boltFile(etcdBuckets(await this.#state(caller)));
+      if (!holding.take(2 * blobBytes, 0)) throw refusal("tooManyRequests");
+      const state = await this.#state(caller, holding);
+      const { bytes, pages } = await admitted(caller, 0, () => boltFile(etcdBuckets(state)));
       const [hash, unsent] = [createHash("sha256"), pages[Symbol.iterator]()];
       for (let left = bytes; left > 0;) {
         // oxlint-disable-next-line no-await-in-loop -- other clients are served between two blobs
@@ -56,17 +57,22 @@ export class Snapshots {
       }
       yield { remaining_bytes: 0, blob: hash.digest() };
     } finally {
-      this.#count -= 1;
+      holding.release();
     }
   }
 
-  async #state(caller: Caller): Promise<StoreState> {
+  async #state(caller: Caller, holding: Holding): Promise<StoreState> {
     const store = this.#store;
     await store.catchUpWith(() => [{ from: "", to: undefined }]);
     const [{ revision }, leases, accounts] = [store.header(), this.#leases(), this.#book.present];
     const keys: KeyValue[] = [];
     const request = { ...everything, revision, serializable: true };
-    for await (const { kvs = [] } of chunksOf(request, caller, this.#read)) keys.push(...kvs);
+    for await (const { kvs = [] } of chunksOf(request, caller, this.#read)) {
+      if (caller.signal.aborted) throw refusal("timeout");
+      const bytes = kvs.reduce((sum, { key }) => sum + entryBytes + key.byteLength, 0);
+      if (!holding.take(bytes, 0)) throw refusal("tooManyRequests");
+      keys.push(...kvs);
+    }
     keepOnly(caller, []);
     return { revision, keys, leases, accounts };
   }

@@ -14,7 +14,7 @@ import type {
   WatchResponse,
 } from "../protocol/messages.ts";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
-import { keepOnly, memoryOf, type StreamCall } from "../server/call.ts";
+import { type Caller, keepOnly, memoryOf, type StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import { EndedWatches } from "./ended-watches.ts";
 import type { KeyEvent } from "./events.ts";
@@ -160,7 +160,7 @@ export class WatchStream implements CallerStream {
     if (this.#behind.has(watch) || this.watches.get(watch.id) !== watch) return true;
     const upTo = this.#feed.next - 1;
     const isDue = events !== undefined && !this.isBlocked;
-    if (isDue && mayGo && copiedBytesOf(events) < largeAnswerBytes) {
+    if (isDue && mayGo && isSmall(watch, events, this.#call.caller)) {
       this.tell(watch, events, upTo);
       return true;
     }
@@ -463,14 +463,21 @@ export class WatchStream implements CallerStream {
   }
 }
 
-/** The size of a response with these events, without the large values that watches share. */
-function copiedBytesOf(events: readonly KeyEvent[]): number {
+/** Whether a response with these events is small. Only JSON makes a copy of a large value. */
+function isSmall(
+  { wantsBefore }: OpenWatch,
+  events: readonly KeyEvent[],
+  { way }: Caller,
+): boolean {
+  const sharedBytesMin = way === "etcd-json" ? Infinity : largeMessageBytes;
   let bytes = 0;
-  for (const { event } of events) {
-    const valueBytes = event.kv.value?.byteLength ?? 0;
-    bytes += 64 + event.kv.key.byteLength + (valueBytes < largeMessageBytes ? valueBytes : 0);
+  for (const { event, before } of events) {
+    const own = event.kv.value?.byteLength ?? 0;
+    const former = wantsBefore ? (before()?.value.byteLength ?? 0) : 0;
+    bytes += 64 + event.kv.key.byteLength;
+    bytes += (own < sharedBytesMin ? own : 0) + (former < sharedBytesMin ? former : 0);
   }
-  return bytes;
+  return bytes < largeAnswerBytes;
 }
 
 function unfit(why: string): EtcdError {

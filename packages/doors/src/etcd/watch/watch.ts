@@ -18,6 +18,7 @@ export class Watch<Stream> {
   readonly to: Key | undefined;
   readonly wantsProgress: boolean;
   readonly wantsFragments: boolean;
+  readonly wantsBefore: boolean;
   /**
    * The first revision that the watch accepts. For an unsynced watch, the first revision it missed.
    */
@@ -30,7 +31,6 @@ export class Watch<Stream> {
   permit: Permit | undefined;
   /** The `EtcdCalls.authority` under which the permit was last confirmed. */
   authority: unknown;
-  readonly #withBefore: boolean;
   readonly #skipsPuts: boolean;
   readonly #skipsDeletions: boolean;
 
@@ -45,7 +45,7 @@ export class Watch<Stream> {
     this.start = Watch.startOf(request);
     this.wantsProgress = request.progress_notify === true;
     this.wantsFragments = request.fragment === true;
-    this.#withBefore = request.prev_kv === true;
+    this.wantsBefore = request.prev_kv === true;
     this.#skipsPuts = request.filters?.includes(noPut) === true;
     this.#skipsDeletions = request.filters?.includes(noDelete) === true;
   }
@@ -86,7 +86,7 @@ export class Watch<Stream> {
     if (revision < this.next || !hasKey(this, key)) return undefined;
     if (event.kv.mod_revision < this.start) return undefined;
     if (isDeletion ? this.#skipsDeletions : this.#skipsPuts) return undefined;
-    if (hidden === "event" || (hidden === "before" && this.#withBefore)) return "denied";
-    return this.#withBefore ? { ...event, prev_kv: before() } : event;
+    if (hidden === "event" || (hidden === "before" && this.wantsBefore)) return "denied";
+    return this.wantsBefore ? { ...event, prev_kv: before() } : event;
   }
 }
