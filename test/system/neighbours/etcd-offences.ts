@@ -119,6 +119,14 @@ export const etcdOffences: Offences = {
       ...times(200, () => line.call("KV/Range", frame(...everything, [9, 1]))),
     ]);
   }),
+  "sends etcd requests of a million fields": row(["requests"], undefined, async (scene) => {
+    // Each operation is an empty nested transaction.
+    const request = Buffer.concat([frame(), Buffer.alloc(2_000_000, Buffer.of(0x12, 2, 0x22, 0))]);
+    request.writeUInt32BE(2_000_000, 1);
+    const line = new Line(scene);
+    times(10, () => dial(scene, post("kv/txn", `{"compare":[${"{},".repeat(1_300_000)}{}]}`)));
+    await Promise.all(times(20, () => line.call("KV/Txn", request)));
+  }),
   "leaks watches at etcd's gateway": row(["watches", "requests"], tooMany, async (scene) => {
     const watches = times(2_000, (at) => jsonWatchOf(`/${at}`)).join("");
     for (let count = 0; count < 150; count += 1) {

@@ -28,7 +28,17 @@ async function started() {
   const wallMs = (): number => clock.wallMs();
   const [members, leaderStreams] = [new Members(store), new LeaderStreams(store.node)];
   const [onCall, left] = [(): void => undefined, new AbortController().signal];
-  const handlers = handlersOf({ store, hub, members, leaderStreams, left, random, wallMs, onCall });
+  const handlers = handlersOf({
+    store,
+    hub,
+    members,
+    leaderStreams,
+    left,
+    ended: left,
+    random,
+    wallMs,
+    onCall,
+  });
   /** Makes a call and returns the reason that it was rejected, or "" on success. */
   const call = async (caller: Caller, name: string, request: object): Promise<string> => {
     const handler = handlers.unary.get(`/etcdserverpb.${name}`);

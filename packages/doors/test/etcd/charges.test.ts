@@ -128,6 +128,9 @@ test("a transaction may not compare or pair so many keys that the node stalls", 
   expect(await client.call("KV/Txn", { compare: compare(20) })).toMatchObject({ ok: true });
   const tooMany = { text: "etcdserver: too many operations in txn request" };
   expect(await client.call("KV/Txn", { compare: compare(128) })).toMatchObject(tooMany);
+  const empty = { compare: each(200_000, () => ({})) };
+  const tooLarge = { text: "etcdserver: request is too large" };
+  expect(await client.call("KV/Txn", empty)).toMatchObject(tooLarge);
   const success = [...puts, ...nested("b", "request_delete_range")];
   expect(await client.call("KV/Txn", { success })).toMatchObject(tooMany);
 });

@@ -37,7 +37,10 @@ class Renewals {
       end: (error) => (this.error = error),
       listen: (listener) => (this.#listener = listener),
     };
-    leasesAt(group, member).keepAlive(call as StreamCall<LeaseRequest, object>);
+    leasesAt(group, member).keepAlive({ ...call, caller: callAs([]).request.caller } as StreamCall<
+      LeaseRequest,
+      object
+    >);
   }
 
   /** Whether the stream is still open. It breaks when its node goes down. */
@@ -222,6 +225,7 @@ test("the renewals of a stream are answered in their order", async () => {
   await scene.clock.settled(leases.grant({ ID: 2, TTL: 5 }, callAs([])));
   const heard: unknown[] = [];
   leases.keepAlive({
+    caller: callAs([]).caller,
     send: ({ TTL }: { TTL: number }) => heard.push(TTL) > 0,
     end: (error?: Error) => heard.push(error ?? "end"),
     listen(listener: StreamListener<LeaseRequest>) {

@@ -17,6 +17,7 @@ import {
 } from "../server/call.ts";
 import { statusOf } from "../server/grpc.ts";
 import { kindOf, type OpenCall, OpenCalls } from "../server/open-calls.ts";
+import { decodeRequest } from "../server/request-fields.ts";
 import { StreamInput } from "../server/stream-input.ts";
 import { inTurns } from "../server/turns.ts";
 import type { EtcdService } from "../service.ts";
@@ -196,25 +197,25 @@ export class HostedLine {
       return this.#end(call, refusalOf(given));
     }
     try {
-      const parts = await this.#answer(call, given.path, message, caller);
+      const parts = await this.#answer(call, given.path, message, hosted);
       if (!this.#calls.has(call)) return;
       keepOnly(caller, parts);
       charge.answer(given.path, uncounted(caller, lengthOf(parts)));
       hosted.drop = this.#outbox.answer(call, parts, () => this.#forget(call));
     } catch (error) {
-      this.#end(call, error);
+      this.#end(call, meridianCodeOf(error) === "OVERLOADED" ? refusalOf(given) : error);
     } finally {
       charge.release();
     }
   }
 
-  async #answer(call: number, path: string, message: Uint8Array, caller: Caller) {
+  async #answer(call: number, path: string, message: Uint8Array, { caller, charge }: Hosted) {
     const { service, methods } = this.#parts;
     const [method, handler] = [methods.get(path), service.handlers.unary.get(path)];
     const answer = await admitted(caller, message.byteLength, () => {
       if (!this.#calls.has(call)) throw refusal("timeout");
       if (method && handler)
-        return handler(method.request.decode(message) as never, caller) as object;
+        return handler(decodeRequest(method.request, message, charge) as never, caller) as object;
       return service.pages[path]?.(new URLSearchParams(Buffer.from(message).toString()));
     });
     if (answer === undefined)

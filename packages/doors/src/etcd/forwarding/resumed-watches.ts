@@ -153,7 +153,9 @@ export class ResumedWatches implements Resumption {
     for (const known of [this.#all, this.#creating, this.#byId, this.#ended]) known.clear();
   }
 
-  #create(asked: WatchCreateRequest): void {
+  #create(given: WatchCreateRequest): void {
+    // A client may repeat a filter a million times, and only two exist.
+    const asked = { ...given, filters: [0, 1].filter((it) => given.filters?.includes(it)) };
     const request = keyOf(encode(this.#method.request, { create_request: asked }));
     let id = bigintOf(asked.watch_id);
     if (id === 0n) {

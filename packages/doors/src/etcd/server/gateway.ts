@@ -28,6 +28,7 @@ import { requestBytesMax, statusOf } from "./grpc.ts";
 import { allFromJson, fromJson, toJson, toJsonPieces } from "./json.ts";
 import { keyCostBytes, keyHeapBytes, largeBytesOf } from "./large-values.ts";
 import { headBytesOf, kindOf, type OpenCall, OpenCalls } from "./open-calls.ts";
+import { countJson } from "./request-fields.ts";
 import { StreamInput } from "./stream-input.ts";
 import { UnreadInput } from "./unread-input.ts";
 
@@ -175,7 +176,9 @@ export class Gateway {
     }
     const body = await bodyOf(exchange);
     const given = await charged(exchange, body.byteLength, () => {
-      const message = fromJson(method.request, body.toString() || "{}");
+      const sent = body.toString() || "{}";
+      countJson(sent, charge);
+      const message = fromJson(method.request, sent);
       return handler(message as never, caller) as object;
     });
     const answer = decoded(method, given);
@@ -370,6 +373,7 @@ class HttpStream implements StreamCall<object, object> {
   #whole(length: number, isAll: boolean): readonly (() => object)[] | undefined {
     const head = this.#unread.slice(0, length);
     try {
+      countJson(head);
       const requests = head.trim() === "" ? [] : allFromJson(this.#method.request, head);
       this.#unread = this.#unread.slice(length);
       return requests;

@@ -30,6 +30,7 @@ import { ClientConnection, type PortBounds } from "./client-connection.ts";
 import { FrameReader } from "./frames.ts";
 import { keyCostBytes, largeBytesOf } from "./large-values.ts";
 import { callBytes, headBytesOf, kindOf, type OpenCall } from "./open-calls.ts";
+import { decodeRequest } from "./request-fields.ts";
 import { StreamInput } from "./stream-input.ts";
 import { inTurns } from "./turns.ts";
 import { UnreadInput } from "./unread-input.ts";
@@ -195,7 +196,7 @@ function answer(call: Call, handler: UnaryHandler, message: Buffer): void {
   try {
     if (stream.destroyed || stream.aborted) return charge.release();
     const caller = new GrpcCaller(call);
-    const value = handler(requestOf(method, message) as never, caller);
+    const value = handler(requestOf(method, message, charge) as never, caller);
     if (value instanceof Promise) return void replyLater(call, caller, value as Promise<object>);
     reply(call, caller, value as object);
   } catch (error) {
@@ -314,10 +315,11 @@ function readerOf(head: http2.IncomingHttpHeaders): FrameReader {
   return new FrameReader(requestBytesMax, head["grpc-encoding"] as string | undefined);
 }
 
-function requestOf({ request }: Method, bytes: Buffer): object {
+function requestOf({ request }: Method, bytes: Buffer, charge?: OpenCall): object {
   try {
-    return request.decode(bytes);
+    return decodeRequest(request, bytes, charge);
   } catch (error) {
+    if (error instanceof EtcdError) throw error;
     const message = "grpc: error unmarshalling request: unexpected EOF";
     throw new EtcdError(StatusCode.INTERNAL, message, { cause: error });
   }
