@@ -43,7 +43,7 @@ async function leakWatches(scene: Scene, perStep: number, keyBytes: number): Pro
   const stream = line.open("Watch/Watch");
   await line.untilRefused(300, (step) => {
     const keys = times(perStep, (at) => `/${step}/${at}`.padEnd(keyBytes, "x"));
-    stream?.write(Buffer.concat(keys.map(watchOf)));
+    return new Promise((resolve) => stream?.write(Buffer.concat(keys.map(watchOf)), resolve));
   });
 }
 

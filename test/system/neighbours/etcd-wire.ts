@@ -71,9 +71,9 @@ export class Line {
   }
 
   /** Takes up to `count` steps, and stops soon after the first refusal. */
-  async untilRefused(count: number, step: (index: number) => void): Promise<void> {
+  async untilRefused(count: number, step: (index: number) => unknown): Promise<void> {
     for (let index = 0; index < count && !this.isRefused; index += 1) {
-      step(index);
+      await step(index);
       await sleep(50);
     }
     for (let waits = 0; waits < 400 && !this.isRefused; waits += 1) await sleep(50);
