@@ -16,7 +16,7 @@ import { TicketBook } from "./forwarding/ticket-book.ts";
 
 /** The parts of a replica that an `Applier` depends on. */
 interface ApplierParts {
-  readonly replica: { readonly isLeader: boolean };
+  readonly replica: { readonly isLeader: boolean; wake(): void };
   readonly raft: Raft;
   readonly listeners: ReplicaListeners;
   readonly contact: LeaderContact;
@@ -30,6 +30,11 @@ interface ApplierParts {
   readonly onRestored: () => void;
   readonly onFailure: (error: unknown) => void;
 }
+
+/** Changes that take about 20 ms. After so many, or before a command with more, Raft has a turn. */
+const stepChanges = 5_000;
+/** Time for the messages that wait to be handed to the network. */
+const pauseMs = 5;
 
 /**
  * Keeps the tree of a member: applies committed entries, takes snapshots, and restores the leader's
@@ -48,6 +53,10 @@ export class Applier {
   appliedTerm = 0;
   restoring = false;
   #committed: Entry[] = [];
+  /** Whether entries wait in `#committed` for the end of a pause, or for the turn after it. */
+  #pause: "running" | "over" | undefined;
+  /** The index of the command before which the last pause came. */
+  #pausedIndex = 0;
   #stopped = false;
 
   constructor(options: ReplicaOptions, parts: ApplierParts) {
@@ -64,29 +73,52 @@ export class Applier {
     };
   }
 
-  /** Applies committed entries, or keeps them until the snapshot is restored. */
+  /** Applies committed entries, or keeps them until a pause is over or the snapshot restored. */
   apply(entries: readonly Entry[]): void {
-    if (this.restoring) return void this.#committed.push(...entries);
+    const { queue, replica } = this.#parts;
+    if (this.restoring || this.#pause) this.#committed.push(...entries);
+    else this.#applySome(entries);
+    if (queue.resendLost(this.appliedTerm)) replica.wake();
+  }
+
+  /** Applies the entries that have waited for a pause, once that is over. */
+  goOn(): void {
+    if (this.#pause !== "over" || this.restoring) return;
+    // A snapshot that has replaced them is about to be restored.
+    if (this.#parts.raft.termAt(this.tree.appliedIndex + 1) === undefined) return;
+    this.#pause = undefined;
+    this.#parts.listeners.hasNews = true;
+    this.apply(this.#committed.splice(0));
+  }
+
+  #applySome(entries: readonly Entry[]): void {
     const { replica, raft, listeners, contact, queue, expiry, traced } = this.#parts;
-    let index = 0;
-    let bytes = 0;
+    let index = this.tree.appliedIndex;
+    let [bytes, changes] = [0, 0];
     listeners.isUnusual ||= this.tree.cluster === "";
     for (const entry of entries) {
+      invariant(entry.index === index + 1, "entries are applied in order, without gaps");
+      const isRead = entry.kind === "command" && !this.#options.witness;
+      const command = isRead ? decodeCommand(entry.data) : undefined;
+      const isLong = command && this.tree.values.mayDeleteMore(command.operation, stepChanges);
+      if ((isLong || changes > stepChanges) && this.#pausedIndex !== entry.index) {
+        this.#pauseBefore(entries.slice(entries.indexOf(entry)));
+        break;
+      }
       index = entry.index;
-      invariant(index === this.tree.appliedIndex + 1, "entries are applied in order, without gaps");
       bytes += entry.data.byteLength;
       this.appliedTerm = entry.term;
       if (entry.kind === "configuration") checkReadable(configurationCodec.decode(entry.data));
-      if (entry.kind !== "command" || this.#options.witness) {
+      if (command === undefined) {
         this.tree.skip(index);
         if (entry.kind !== "command") this.#parts.configure(index);
         continue;
       }
-      const command = decodeCommand(entry.data);
       const applied =
         traced?.apply(entry, replica.isLeader, this.tree, command) ??
         this.tree.apply(index, entry.term, command);
       for (const session of applied.endedSessions) contact.liveness.forget(session);
+      changes += applied.transactions[0]?.changes.length ?? 0;
       listeners.applied(index, applied);
       this.tickets.applied(command, applied, entry.data.byteLength);
       queue.applied(command, applied);
@@ -97,6 +129,24 @@ export class Applier {
     this.tickets.reached(this.appliedTerm);
     expiry.applied(index);
     this.snapshots.consider(this.#applied, contact.safeIndex, bytes);
+  }
+
+  /**
+   * Suppose east leads, and a range delete takes three seconds. If east applied it at once, the
+   * others would hear nothing and elect another leader. So east first tells them of the commit. All
+   * are then busy at the same time, and a member does not count its own stall as silence.
+   */
+  #pauseBefore(entries: Entry[]): void {
+    [this.#committed, this.#pause, this.#pausedIndex] = [
+      entries,
+      "running",
+      entries[0]?.index ?? 0,
+    ];
+    this.#options.clock.after(pauseMs, () => {
+      if (this.#pause === undefined || this.#stopped) return;
+      this.#pause = "over";
+      this.#parts.replica.wake();
+    });
   }
 
   /** Restores the tree from a snapshot that was installed from the leader. */
@@ -118,10 +168,10 @@ export class Applier {
     log.info({ index: mark.index, term: mark.term }, "snapshot installed");
     raft.applied(mark.index);
     const committed = this.#committed.filter((entry) => entry.index > mark.index);
-    this.#committed = [];
+    [this.#committed, this.#pause] = [[], undefined];
     exchange.restored();
     for (const listener of listeners.all) listener.onRestored?.();
-    if (committed.length > 0) this.apply(committed);
+    if (committed.length > 0) this.#applySome(committed);
     // Some pending writes may be included in the snapshot without this member seeing them applied,
     // so fail them and let the clients retry. Resending them all could fill the log and make this
     // member fall behind repeatedly.

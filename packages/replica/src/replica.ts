@@ -542,6 +542,7 @@ export class Replica implements PeerHandler {
       const nowMs = this.#options.clock.nowMs();
       this.#writes.route(this.#soft, nowMs);
       this.#barriers.flush(nowMs, (id) => this.#raft.readIndex(id, this.contact.lease.nowMs()));
+      this.#applier.goOn();
     }
     let ready = this.#raft.ready();
     // Most ticks and acknowledgements only update counters; sweeps handle what is overdue.
@@ -583,9 +584,7 @@ export class Replica implements PeerHandler {
     if (persist !== undefined) this.#persister.push(persist);
     for (const read of reads) this.#barriers.answer(read);
     this.traced?.committed(committed.at(-1)?.index ?? 0);
-    if (committed.length === 0) return;
-    this.#applier.apply(committed);
-    if (this.#queue.resendLost(this.#applier.appliedTerm)) this.wake();
+    if (committed.length > 0) this.#applier.apply(committed);
   }
 
   /** Whether the group has committed entries, and this member none. It must win no election. */

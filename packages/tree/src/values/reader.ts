@@ -1,3 +1,4 @@
+import type { Operation } from "../command.ts";
 import { joinPath, nameOf } from "@meridian/zones";
 import type { Failure } from "../failure.ts";
 import type { Key } from "../keys/key-path.ts";
@@ -40,6 +41,22 @@ export class ValueReader {
   /** Whether a session owns a node with a matching path, in this cluster's zones or its mirrors. */
   ownsSome(session: number, matches: (path: string) => boolean): boolean {
     return !this.#state.nodes.ownedBy(session).visit(undefined, ({ path }) => !matches(path));
+  }
+
+  /** Whether an operation may delete more than `count` keys or ephemeral nodes in one step. */
+  mayDeleteMore(operation: Operation, count: number): boolean {
+    const { nodes } = this.#state;
+    let left = count;
+    if (operation.kind === "close-session") return nodes.ownedBy(operation.session).size > count;
+    if (operation.kind === "expire-sessions")
+      return operation.sessions.some((session) => nodes.ownedBy(session).size > count);
+    if (operation.kind !== "values") return false;
+    for (const step of operation.operations) {
+      if (step.kind === "clear-keys")
+        visitKeys(nodes, step.root, step.range, () => (left -= 1) >= 0);
+      if (left < 0) return true;
+    }
+    return false;
   }
 
   /** Lists up to `limit` children of a node in code unit order, starting at the name `from`. */
