@@ -31,6 +31,7 @@ const behaviours: Readonly<Record<string, string>> = {
   "doors.etcd.advertise": "its `listen`",
   "backend.root": "where `meridian import` would put the data",
   "limits.treeBytes": "derived from the heap limit and the available memory",
+  "limits.streamsMax": "unlimited",
   "limits.mirrorBytes": "unlimited",
   "limits.callers": "unlimited",
 };
@@ -46,6 +47,7 @@ export function runtimeDefaults(): Readonly<Record<string, string>> {
     timeoutMaxMs,
     leaderlessMaxMs,
     verifyPauseMs: _,
+    streamsMax: _streams,
     admission: _given,
     ...limits
   } = limitsOf(config);

@@ -151,7 +151,7 @@ export interface MemberLimits extends SessionLimits {
 export const memberLimits: MemberLimits = {
   timeoutMinMs: 2_000,
   timeoutMaxMs: 120_000,
-  streamsMax: 50_000,
+  streamsMax: Infinity,
   writesMax: 65_536,
   writeBytesMax: 64 * 1024 * 1024,
   snapshotEntries: 50_000,

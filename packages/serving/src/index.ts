@@ -29,6 +29,7 @@ export { ageMaxMs, Freshness } from "./staleness/freshness.ts";
 export { durationBoundsSeconds, OperationMeter, type OperationName } from "./operation-meter.ts";
 export { encodeRefusal, type Refusal } from "./refusal.ts";
 export { ReaderBalance } from "./sessions/reader-balance.ts";
+export { RunningCharge, unchargedBytes } from "./streams/running-charge.ts";
 export { SessionRoster } from "./sessions/session-roster.ts";
 export { type SessionLimits, SessionService } from "./sessions/session-service.ts";
 export {

@@ -1,3 +1,4 @@
+import type { Holding } from "@meridian/transport";
 import {
   type Encodable,
   errorCodeNumber,
@@ -18,6 +19,11 @@ export interface Refusal {
    */
   readonly hint?: string;
   readonly retryAfterMs?: number;
+}
+
+/** The refusal of a client whose holding in the ledger cannot grow, or has been revoked. */
+export function overloaded(holding: Pick<Holding, "refusal">, retryAfterMs = 1_000): Refusal {
+  return { code: "OVERLOADED", message: holding.refusal(), retryAfterMs };
 }
 
 /** Encodes a refusal as the error of a response or a farewell. */

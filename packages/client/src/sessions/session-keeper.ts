@@ -258,5 +258,6 @@ const noSecret = new Uint8Array(0);
 export function sessionlessHello(region: string): IHello {
   const session = { sessionId: 0, secret: noSecret, timeoutMs: 0, create: false, attachment: 0 };
   const flags = { awaitsAttachment: false, takesOver: false, knowsGroups: true };
-  return { ...session, ...flags, region, visitor: undefined, store: "", storeId: "", cluster: "" };
+  const door = { visitor: undefined, store: "", storeId: "", doorRoot: "" };
+  return { ...session, ...flags, ...door, region, cluster: "" };
 }

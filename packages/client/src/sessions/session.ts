@@ -93,6 +93,7 @@ export class ClusterSession {
       visitor: undefined,
       store: "",
       storeId: "",
+      doorRoot: "",
       cluster: "",
       awaitsAttachment: false,
       takesOver: false,

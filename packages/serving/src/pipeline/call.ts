@@ -46,6 +46,12 @@ export interface CallRecorders {
   readonly audit: CallAudit | undefined;
 }
 
+/** The requests of one frame. Any of them may keep all of the frame's bytes alive. */
+export interface RequestBatch {
+  readonly bytes: number;
+  open: number;
+}
+
 /** One client request, from admission to response. Created by `Pipeline.begin`. */
 export class Call<Request, Response> {
   readonly caller: Principal;
@@ -57,6 +63,8 @@ export class Call<Request, Response> {
    * `end`.
    */
   refusal: Refusal | undefined;
+  /** What the port has charged for the request; undefined if it is free. */
+  batch: RequestBatch | undefined;
   readonly #recorders: CallRecorders;
   readonly #protocol: Protocol<Request, Response>;
   readonly #timed: (() => void) | undefined;

@@ -6,6 +6,8 @@ interface Waiter {
   readonly index: number;
   readonly sinceMs: number;
   readonly deadlineAtMs: number;
+  /** Whether the caller has left. The wait then ends as "late". */
+  readonly isGone?: (() => boolean) | undefined;
   readonly done: (end: WaitEnd) => void;
 }
 
@@ -15,15 +17,11 @@ interface Waiter {
  */
 export type WaitEnd = "reached" | "late" | "unheard";
 
-/**
- * Maximum number of waiters. Any more indicate an attack or an outage, and are rejected
- * immediately.
- */
-const waitersMax = 100_000;
-
 /** Tracks the reads that are waiting for a position, by cluster. */
 export class PositionWaiters {
   readonly #clusters = new Map<string, Waiter[]>();
+  /** No read waits for a lower index of a cluster, so most turns need not look at any. */
+  readonly #lowest = new Map<string, number>();
   #count = 0;
 
   /** Whether no reads are waiting. */
@@ -31,12 +29,9 @@ export class PositionWaiters {
     return this.#count === 0;
   }
 
-  /**
-   * Calls `done` when the wait ends. If too many reads are waiting, calls it immediately with
-   * "late".
-   */
+  /** Calls `done` when the wait ends. The caller charges the read in the ledger until then. */
   wait(cluster: string, waiter: Waiter): void {
-    if (this.#count >= waitersMax) return waiter.done("late");
+    this.#lowest.set(cluster, Math.min(waiter.index, this.#lowest.get(cluster) ?? Infinity));
     const waiters = this.#clusters.get(cluster) ?? [];
     this.#clusters.set(cluster, waiters);
     waiters.push(waiter);
@@ -45,7 +40,7 @@ export class PositionWaiters {
 
   /** Wakes the reads that are waiting for a cluster to reach `index` or an earlier index. */
   settle(cluster: string, index: number): void {
-    if (!this.#clusters.has(cluster)) return;
+    if (index < (this.#lowest.get(cluster) ?? Infinity)) return;
     this.#release(cluster, (waiter) => waiter.index <= index, "reached");
   }
 
@@ -55,7 +50,7 @@ export class PositionWaiters {
    */
   expire(nowMs: number, proofOf: (cluster: string) => Proof | undefined): void {
     for (const cluster of this.#clusters.keys()) {
-      this.#release(cluster, (waiter) => waiter.deadlineAtMs <= nowMs, "late");
+      this.#release(cluster, (it) => it.deadlineAtMs <= nowMs || it.isGone?.() === true, "late");
       const { index, asOfMs } = proofOf(cluster) ?? { index: Infinity, asOfMs: 0 };
       const isVain = (waiter: Waiter): boolean => waiter.index > index && waiter.sinceMs < asOfMs;
       this.#release(cluster, isVain, "unheard");
@@ -63,13 +58,24 @@ export class PositionWaiters {
   }
 
   #release(cluster: string, due: (waiter: Waiter) => boolean, end: WaitEnd): void {
-    const waiters = this.#clusters.get(cluster) ?? [];
-    const kept = waiters.filter((waiter) => !due(waiter));
-    if (kept.length === waiters.length) return;
-    if (kept.length === 0) this.#clusters.delete(cluster);
-    else this.#clusters.set(cluster, kept);
-    this.#count -= waiters.length - kept.length;
+    const [kept, ended]: [Waiter[], Waiter[]] = [[], []];
+    let lowest = Infinity;
+    for (const waiter of this.#clusters.get(cluster) ?? []) {
+      if (due(waiter)) ended.push(waiter);
+      else {
+        kept.push(waiter);
+        lowest = Math.min(lowest, waiter.index);
+      }
+    }
+    if (kept.length === 0) {
+      this.#clusters.delete(cluster);
+      this.#lowest.delete(cluster);
+    } else {
+      this.#clusters.set(cluster, kept);
+      this.#lowest.set(cluster, lowest);
+    }
+    this.#count -= ended.length;
     invariant(this.isEmpty === (this.#clusters.size === 0), "every waiting read is counted once");
-    for (const waiter of waiters) if (due(waiter)) waiter.done(end);
+    for (const waiter of ended) waiter.done(end);
   }
 }

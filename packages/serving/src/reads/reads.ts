@@ -56,6 +56,8 @@ export interface ReadOutlet {
   readonly paced?: PacedReads | undefined;
   /** Returns the memory for a large answer. Without it, the answer does not count. */
   readonly memory?: (() => Pick<AnswerMemory, "ask">) | undefined;
+  /** Whether the caller has left, so that the read need not wait any longer. */
+  readonly isGone?: (() => boolean) | undefined;
 }
 
 /** A read in progress. */
@@ -90,10 +92,10 @@ export class Reads {
     reader: Reader,
     deadlineAtMs: number,
     respond: Respond,
-    { paced, memory }: ReadOutlet = {},
+    { paced, memory, isGone }: ReadOutlet = {},
     early?: EarlyBarrier,
   ): void {
-    const open = { request, reader, deadlineAtMs, respond, paced, memory, early };
+    const open = { request, reader, deadlineAtMs, respond, paced, memory, isGone, early };
     if ((request.losses ?? request.receipts ?? request.fitZones) !== undefined) {
       return this.#report(open);
     }
@@ -176,7 +178,7 @@ export class Reads {
     const { request } = open;
     const done = (passed: boolean, message?: string): void => {
       if (message !== undefined) refuse(request, open.respond, { code: "STALE", message });
-      else if (!passed) refuse(request, open.respond, this.#unconfirmed());
+      else if (!passed || open.isGone?.()) refuse(request, open.respond, this.#unconfirmed());
       else if (open.paced?.isHolding !== true) this.#confirmed(open);
       else open.paced.add(() => this.#confirmed(open));
     };
@@ -199,7 +201,7 @@ export class Reads {
     const nowMs = this.#clock.nowMs();
     const parts = request.multiRead?.parts ?? [{ path: pathOf(request) }];
     if (!parts.some(({ path }) => mayHaveLeft(this.#member, path, nowMs - sinceMs))) return false;
-    if (nowMs + sealedPollMs >= deadlineAtMs) {
+    if (nowMs + sealedPollMs >= deadlineAtMs || open.isGone?.() === true) {
       const message = "the zone is moving, and its old home cannot reach the zone table";
       refuse(request, respond, { code: "STALE", message });
       return true;
@@ -264,13 +266,13 @@ export class Reads {
   /**
    * Computes the digest of this cluster's copy of a zone, once the requested positions are reached.
    */
-  #digest({ request, reader, deadlineAtMs, respond }: OpenRead): void {
+  #digest({ request, reader, deadlineAtMs, respond, isGone }: OpenRead): void {
     this.#member.barrier(deadlineAtMs, (passed) => {
       if (!passed) return refuse(request, respond, this.#unconfirmed());
       this.#await(
         request.after,
         () => true,
-        deadlineAtMs,
+        { deadlineAtMs, isGone },
         (late) => {
           const refusal =
             late ??
@@ -346,15 +348,21 @@ export class Reads {
     after: readonly IPosition[],
     deadlineAtMs: number,
     done: (refusal: Refusal | undefined) => void,
+    isGone?: () => boolean,
   ): void {
     const { cluster: owner } = this.#member.tree.ownership(path);
     const concerns = (cluster: string): boolean =>
       owner === undefined ? !this.#member.tree.isGroup(cluster) : cluster === owner;
-    this.#await(after, concerns, deadlineAtMs, done);
+    this.#await(after, concerns, { deadlineAtMs, isGone }, done);
   }
 
   /** Calls `onUnheard` if any position refers to an index that this cluster never reached. */
-  doubt(path: string, positions: readonly IPosition[], onUnheard: () => void): void {
+  doubt(
+    path: string,
+    positions: readonly IPosition[],
+    onUnheard: () => void,
+    isGone: () => boolean,
+  ): void {
     const { tree, place } = this.#member;
     const { cluster: owner = place.cluster } = tree.ownership(path);
     const position = positions.find(({ cluster }) => cluster === place.cluster);
@@ -365,11 +373,12 @@ export class Reads {
     };
     const sinceMs = this.#clock.nowMs();
     const deadlineAtMs = sinceMs + doubtMs;
-    this.#waiters.wait(place.cluster, { index: position.index, sinceMs, deadlineAtMs, done });
+    const { index } = position;
+    this.#waiters.wait(place.cluster, { index, sinceMs, deadlineAtMs, isGone, done });
   }
 
   #awaitPositions(open: OpenRead, plan: Serve): void {
-    const { request, deadlineAtMs, respond, paced } = open;
+    const { request, respond, paced } = open;
     // Positions of clusters that this read does not touch must not delay it.
     const concerns = (cluster: string): boolean =>
       plan.eventual
@@ -380,7 +389,7 @@ export class Reads {
     const after = positionsAfterMove(this.#member, pathOf(request), request.after);
     const answer = this.#answerLater(open, plan);
     let hasWaited = false;
-    this.#await(after, concerns, deadlineAtMs, (refusal) => {
+    this.#await(after, concerns, open, (refusal) => {
       if (refusal !== undefined) refuse(request, respond, refusal);
       else if (hasWaited && paced?.isHolding) paced.add(answer);
       else answer();
@@ -411,7 +420,7 @@ export class Reads {
   #await(
     after: readonly IPosition[],
     concerns: (cluster: string) => boolean,
-    deadlineAtMs: number,
+    bounds: Pick<OpenRead, "deadlineAtMs" | "isGone">,
     done: (refusal: Refusal | undefined) => void,
   ): void {
     for (const position of after) {
@@ -426,12 +435,12 @@ export class Reads {
       if (reached === "behind") {
         const { cluster, index } = position;
         const onEnd = (end: WaitEnd): void => {
-          if (end === "reached") this.#await(after, concerns, deadlineAtMs, done);
+          if (end === "reached") this.#await(after, concerns, bounds, done);
           else if (end === "late") done(behind(this.#member.place.node, position));
           else done(unheardOf(position, this.#member.tree.appliedIndex));
         };
-        const sinceMs = this.#clock.nowMs();
-        return this.#waiters.wait(cluster, { index, sinceMs, deadlineAtMs, done: onEnd });
+        const [sinceMs, { deadlineAtMs, isGone }] = [this.#clock.nowMs(), bounds];
+        return this.#waiters.wait(cluster, { index, sinceMs, deadlineAtMs, isGone, done: onEnd });
       }
     }
     done(undefined);

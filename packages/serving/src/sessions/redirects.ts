@@ -11,8 +11,6 @@ export interface OpeningStream {
   farewell(refusal: Refusal): void;
 }
 
-/** Maximum number of parked streams. Further clients are asked to retry later. */
-const parkedMax = 5_000;
 /** Maximum number of redirects per second. Other streams are parked. */
 const refusalsPerSecond = 100;
 /** Minimum delay before a parked stream is retried; the maximum is twice as long. */
@@ -66,7 +64,7 @@ export class Redirects {
     }
     const parkedAtMs = this.#parkedAtMs.get(stream) ?? nowMs;
     const maxMs = Math.min(parkedMaxMs, timeoutMs * parkedTimeoutsMax);
-    if (nowMs - parkedAtMs >= maxMs || this.#parked.size >= parkedMax) {
+    if (nowMs - parkedAtMs >= maxMs) {
       return stream.farewell({ ...refusal, retryAfterMs: this.#returnMs });
     }
     this.#parkedAtMs.set(stream, parkedAtMs);

@@ -1,14 +1,31 @@
-import { type Flow, largeMessageBytes, requestCost, type Ticket } from "@meridian/transport";
+import {
+  type Flow,
+  freeHolding,
+  type Holding,
+  largeMessageBytes,
+  requestCost,
+  type Ticket,
+} from "@meridian/transport";
 import type { IClientFrame, IRequest } from "@meridian/wire";
 import type { Clock } from "../clock.ts";
 import { invariant } from "../invariant.ts";
+import type { RequestBatch } from "../pipeline/call.ts";
+import { overloaded, type Refusal } from "../refusal.ts";
+import { unchargedBytes } from "../streams/running-charge.ts";
 
 /** The stream that owns a `SessionInput`. */
 export interface InputOwner {
   /** Pauses or resumes reading from the client. */
   holdInput(isHeld: boolean): void;
   /** Starts some of a frame's requests. `isEnd` is true for the last batch. */
-  start(frame: IClientFrame, requests: readonly IRequest[], isEnd: boolean): void;
+  start(
+    frame: IClientFrame,
+    requests: readonly IRequest[],
+    isEnd: boolean,
+    batch?: RequestBatch,
+  ): void;
+  /** Ends the stream. */
+  farewell(refusal: Refusal): void;
   /** Calls `run` once all started writes have completed. */
   afterWrites(run: () => void): void;
 }
@@ -18,9 +35,12 @@ interface WaitingFrame {
   readonly frame: IClientFrame;
   readonly bytes: number;
   readonly ticket: Ticket | undefined;
+  readonly batch: RequestBatch;
   started: number;
 }
 
+/** The heap of a decoded request, of an operation of a multi, or of a position. */
+const partBytes = 192;
 /** Maximum number of requests started per step. */
 const stepRequests = 16;
 /** The node stops reading from the client while this many requests or bytes are queued. */
@@ -41,8 +61,11 @@ export class SessionInput {
   readonly #owner: InputOwner;
   #frames: WaitingFrame[] = [];
   /** Number of frames and requests that have not started. */
-  size = 0;
+  #size = 0;
   #bytes = 0;
+  /** The memory of the queued frames, as they are decoded. */
+  #heldBytes = 0;
+  #holding: Holding | undefined;
   /** The memory ticket of the frame being received, and the most recent ticket of any frame. */
   #upload: Ticket | undefined;
   #latest: Ticket | undefined;
@@ -86,6 +109,8 @@ export class SessionInput {
   close(): void {
     this.#isOpen = false;
     this.#frames = [];
+    this.#holding?.release();
+    this.#holding = freeHolding;
     this.#flow.close();
   }
 
@@ -103,10 +128,15 @@ export class SessionInput {
     this.#upload = undefined;
     this.#uploadBytes = 0;
     ticket?.arrived();
-    if (this.#isOpen && ticket === undefined && isHeartbeat(frame)) this.#addHeartbeat(frame);
-    else {
-      this.#frames.push({ frame, bytes, ticket, started: 0 });
-      this.size += 1 + frame.requests.length;
+    let parts = frame.requests.length;
+    if (bytes > partBytes) parts += partsOf(frame);
+    const heldBytes = bytes + parts * partBytes;
+    this.#heldBytes += heldBytes;
+    if (this.#isOpen && ticket === undefined && isHeartbeat(frame)) {
+      this.#addHeartbeat(frame, heldBytes);
+    } else {
+      this.#frames.push({ frame, bytes, ticket, batch: { bytes: heldBytes, open: 0 }, started: 0 });
+      this.#size += 1 + frame.requests.length;
       this.#bytes += bytes;
     }
     this.#advance();
@@ -118,13 +148,14 @@ export class SessionInput {
     return this.#latest;
   }
 
-  #addHeartbeat(frame: IClientFrame): void {
+  #addHeartbeat(frame: IClientFrame, heldBytes: number): void {
     const start = (): void => {
-      this.size -= 1;
+      this.#size -= 1;
+      this.#heldBytes -= heldBytes;
       if (this.#isOpen) this.#owner.start(frame, frame.requests, true);
       this.#advance();
     };
-    this.size += 1;
+    this.#size += 1;
     this.#flow.run(requestCost, start, "heartbeat");
   }
 
@@ -139,29 +170,46 @@ export class SessionInput {
     }
     const isUngranted =
       this.#latest?.isGranted === false && this.#bytes + this.#uploadBytes > ungrantedBytesMax;
-    const isFull = this.size >= waitingMax || this.#bytes > waitingBytesMax;
+    const isFull = this.#size >= waitingMax || this.#bytes > waitingBytesMax;
     this.#owner.holdInput(isFull || isUngranted);
+    if (this.#heldBytes > unchargedBytes || this.#holding !== undefined) this.#charge();
+  }
+
+  #charge(): void {
+    const onRevoked = (): void => this.#owner.farewell(overloaded(holding));
+    const holding: Holding = (this.#holding ??= this.#flow.hold("requests", onRevoked));
+    holding.set(this.#heldBytes > unchargedBytes ? this.#heldBytes : 0);
   }
 
   readonly #step = (): void => {
     const first = this.#frames[0];
     if (first === undefined) return;
-    const { frame, ticket, started } = first;
+    const { frame, ticket, batch, started } = first;
     const requests = frame.requests.slice(started, started + stepRequests);
     first.started += requests.length;
-    this.size -= requests.length;
+    this.#size -= requests.length;
     const isEnd = first.started === frame.requests.length;
     if (isEnd) {
       this.#frames.shift();
-      this.size -= 1;
+      this.#size -= 1;
       this.#bytes -= first.bytes;
+      this.#heldBytes -= batch.bytes;
     }
-    invariant(this.size >= 0 && this.#bytes >= 0, "a request starts once");
-    this.#owner.start(frame, requests, isEnd);
+    invariant(this.#size >= 0 && this.#bytes >= 0, "a request starts once");
+    this.#owner.start(frame, requests, isEnd, batch);
     if (isEnd && ticket !== undefined) this.#owner.afterWrites(() => ticket.release());
     this.#isQueued = false;
     this.#advance();
   };
+}
+
+/** The number of items in the lists of a frame's requests. */
+function partsOf({ requests }: IClientFrame): number {
+  let parts = 0;
+  for (const { multi, multiRead, watch, after } of requests) {
+    parts += ((multi?.operations ?? multiRead?.parts ?? watch?.from)?.length ?? 0) + after.length;
+  }
+  return parts;
 }
 
 /** Whether a frame holds a ping and no other request. */

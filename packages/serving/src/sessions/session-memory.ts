@@ -27,6 +27,11 @@ export class SessionMemory {
     return this.#answers.isWaiting();
   }
 
+  /** The size that counts. */
+  get bytes(): number {
+    return Math.max(this.#answers.bytes(), this.#replay.bytes());
+  }
+
   /** Asks for the memory of one more answer. See `AnswerMemory.ask`. */
   ask(bytes: number, onTurn?: (isGranted: boolean) => void): boolean {
     return this.#answers.ask(this.#owner.unreadBytes() + bytes, (isGranted) => {

@@ -3,7 +3,6 @@ import {
   admitAll,
   type Caller,
   type Flow,
-  type FlowOwner,
   type FrameHandler,
   largeMessageBytes,
 } from "@meridian/transport";
@@ -21,7 +20,7 @@ import {
 } from "@meridian/wire";
 import { mayBringVisitors } from "../access/identities.ts";
 import { invariant } from "../invariant.ts";
-import type { Principal } from "../pipeline/call.ts";
+import type { Principal, RequestBatch } from "../pipeline/call.ts";
 import { type MeridianCall, meridianProtocol } from "../pipeline/meridian-protocol.ts";
 import { noAnswerMemory } from "../reads/answer-size.ts";
 import { PacedReads } from "../reads/paced-reads.ts";
@@ -32,28 +31,21 @@ import { encodeRefusal, type Refusal } from "../refusal.ts";
 import { regionOf } from "../residency.ts";
 import { FramePacker } from "../streams/frame-packer.ts";
 import type { ScheduledStream } from "../streams/stream-scheduler.ts";
-import { stuckMs } from "../streams/stuck.ts";
+import { unchargedBytes } from "../streams/running-charge.ts";
+import { ReaderProgress } from "../streams/stuck.ts";
 import { SessionWatches, tooSlow } from "../watches/session-watches.ts";
 import type { Progress } from "../watches/watch-origins.ts";
 import { defaultDeadlineMs } from "../writes/writes.ts";
+import { InputTimes } from "./input-times.ts";
 import type { ReadingStream } from "./reader-balance.ts";
 import { type InputOwner, isHeartbeat, isWrite, SessionInput } from "./session-input.ts";
 import { SessionMemory } from "./session-memory.ts";
 import { SessionOrder } from "./session-order.ts";
 import { SessionWrites } from "./session-writes.ts";
+import { StreamCharges } from "./stream-charges.ts";
 import type { HostOf } from "./stream-host.ts";
 import { refuseGroupRead, refuseStrandedSession, withoutGroups } from "../earlier-clients.ts";
-import {
-  bufferedBytesMax,
-  reportsMax,
-  pacedBytesMin,
-  loadedBytesMin,
-  catchUpsMax,
-  noticeMs,
-  silenceMs,
-  openRequestsMax,
-  tooManyOpen,
-} from "./stream-limits.ts";
+import * as limits from "./stream-limits.ts";
 import { HeldResponses } from "../settlement/held-responses.ts";
 import { waitForResponse } from "../settlement/sights.ts";
 import { sessionEnds } from "../settlement/unsettled-writes.ts";
@@ -67,11 +59,16 @@ export type StreamHost = HostOf<SessionStream>;
  * are applied in the order in which the client issued them, and its reads wait for earlier writes.
  */
 export class SessionStream
-  implements FrameHandler<IClientFrame>, ScheduledStream, FlowOwner, InputOwner, ReadingStream
+  implements FrameHandler<IClientFrame>, ScheduledStream, InputOwner, ReadingStream
 {
   /** The client's host:port. */
   readonly address: string;
+  /** A door in this process has admitted and charged its requests itself. */
   readonly flow: Flow;
+  /** See `FlowOwner.store`. */
+  store: string | undefined;
+  /** Whom the stream is charged to, and what it holds. */
+  readonly client: StreamCharges;
   /** The peer at the other end of the stream, which may be acting on behalf of a door's client. */
   readonly peer: Partial<Caller>;
   /** Whether the session was opened for this stream. */
@@ -91,12 +88,7 @@ export class SessionStream
   #hello: IHello | undefined;
   #principal: Principal;
   readonly #input: SessionInput;
-  readonly #openedAtMs: number;
-  /** The id of the latest request that was read, and when it was read. */
-  #readId = 0;
-  #readAtMs = 0;
-  /** When the client was last notified that its input is delayed. */
-  #noticedAtMs = -Infinity;
+  readonly #times: InputTimes;
   /** Undefined until the welcome is queued. Nothing is announced until the input is open. */
   #announce: Announcements | undefined;
   /** Undefined until output first waits for writes to settle. */
@@ -110,15 +102,15 @@ export class SessionStream
    * Reads whose read index or position has been reached, and that are now waiting for the client.
    */
   readonly #ready = new PacedReads(() => this.#holdsReads);
-  readonly #outlet = { paced: this.#ready, memory: () => this.#openMemory() };
+  readonly #isGone = (): boolean => this.#closed;
+  readonly #outlet = { paced: this.#ready, memory: () => this.#openMemory(), isGone: this.#isGone };
   /** Undefined until the first large answer or replay. */
   #memory: SessionMemory | undefined;
   /** A door's requests behind a read that waits for memory, which must not see later writes. */
   #behind: PacedReads | undefined;
   #closed = false;
-  /** The last observed number of unsent bytes, while the client is not reading. */
-  #stuckBytes = 0;
-  #stuckSinceMs = 0;
+  /** Undefined unless a sweep has found the client behind with its reading. */
+  #reader: ReaderProgress | undefined;
 
   constructor(
     host: StreamHost,
@@ -132,10 +124,13 @@ export class SessionStream
     const way = caller.door ?? "session";
     this.#principal = { way, identities, address, region: "", account: undefined };
     this.#stream = stream;
-    this.#openedAtMs = host.clock.nowMs();
-    this.flow = (caller.door === undefined ? host.pipeline.admission : admitAll).flow(this);
+    this.#times = new InputTimes(host.clock.nowMs());
+    const charges = new StreamCharges(host.pipeline.admission, this, this.#principal);
+    this.client = charges;
+    this.flow = caller.door === undefined ? charges.flow : admitAll.flow(charges);
     this.#input = new SessionInput(this.flow, this);
-    this.#watches = new SessionWatches(host, this.#packer, (wait) => this.#flushSoon(wait), this);
+    const [onReport, hold] = [this.#onReport.bind(this), () => charges.hold("watches")];
+    this.#watches = new SessionWatches(host, this.#packer, onReport, this, hold);
     this.#writes = new SessionWrites(host, this, this.#order, (call, response) =>
       this.#settle(call, response),
     );
@@ -144,11 +139,6 @@ export class SessionStream
   /** The client's identities, as `scheme:id`. The list may grow while the stream is open. */
   get identities(): readonly string[] {
     return this.#principal.identities;
-  }
-
-  /** See `WritingStream`. */
-  get client(): FlowOwner {
-    return this;
   }
 
   /** The session id; 0 for a stream without a session. */
@@ -182,7 +172,7 @@ export class SessionStream
   }
 
   get isLoaded(): boolean {
-    return this.#packer.bytes > loadedBytesMin;
+    return this.#packer.bytes > limits.loadedBytesMin;
   }
 
   /** Whether the stream has ended. */
@@ -192,11 +182,14 @@ export class SessionStream
 
   onFrame(frame: IClientFrame, byteLength = 0): void {
     if (this.#closed) return;
-    const wasSilent = this.#noteRead(frame) >= silenceMs && this.#input.isOpen;
+    const isNews = frame.requests.length > 0 || this.#hello === undefined;
+    const wasSilent =
+      isNews && this.#times.noteRead(frame, this.#host.clock.nowMs()) && this.#input.isOpen;
     if (this.#hello === undefined) this.#greet(frame.hello);
     if (this.#closed) return;
     if (frame.visitor !== undefined && mayBringVisitors(this.peer)) {
       this.#principal = { ...this.#principal, identities: frame.visitor.identities };
+      this.client.setIdentities(frame.visitor.identities);
     }
     // Answering a rare heartbeat costs less than queueing it and telling the client that it waits.
     if (wasSilent && isHeartbeat(frame) && byteLength < largeMessageBytes) {
@@ -204,36 +197,24 @@ export class SessionStream
     }
     if (wasSilent && frame.requests.some(isWrite)) this.#input.lookAhead(this.#host.clock);
     this.#input.add(frame, byteLength);
-    if (this.#input.isOpen || this.#input.size <= openRequestsMax) return;
-    this.farewell({
-      code: "OVERLOADED",
-      message: "too many requests were sent before the session handshake completed",
-      retryAfterMs: 100,
-    });
   }
 
-  /** Records the arrival of a hello or of requests. Returns the length of the silence it ends. */
-  #noteRead({ requests }: IClientFrame): number {
-    const last = requests.at(-1);
-    if (last === undefined && this.#hello !== undefined) return 0;
-    const beforeMs = this.#readAtMs;
-    this.#readId = last?.id ?? 0;
-    this.#readAtMs = this.#host.clock.nowMs();
-    return this.#readAtMs - beforeMs;
-  }
-
-  #greet(hello: IHello | undefined): void {
-    if (hello === undefined) {
+  #greet(given: IHello | undefined): void {
+    if (given === undefined) {
       const message = "the first frame of a session stream must be a hello";
       return this.farewell({ code: "BAD_ARGUMENTS", message });
     }
+    // The secret is a view of the frame, which may be large.
+    const hello = { ...given, secret: new Uint8Array(given.secret) };
     this.#hello = hello;
     this.attachment = hello.attachment;
     const { way, identities, address } = this.#principal;
     const visitor = mayBringVisitors(this.peer) ? hello.visitor : undefined;
     const [own, region] = [visitor?.identities ?? identities, regionOf(this.peer, hello.region)];
     this.#principal = this.#host.pipeline.identify(way, own, address, region);
-    const refused = this.#principal.account?.enter(this);
+    const isDoor = (this.peer.door ?? visitor) !== undefined;
+    const refused = this.#principal.account?.enter(this) ?? this.client.enter(hello, own, isDoor);
+    this.store = this.client.store;
     if (refused === undefined) this.#host.open(this, hello);
     else this.farewell(refused);
   }
@@ -246,8 +227,7 @@ export class SessionStream
 
   /** After a failover thousands of hellos wait, and each notice delays their welcomes. */
   onDelayed(): void {
-    const sinceMs = Math.max(this.#openedAtMs, this.#noticedAtMs);
-    if (this.#input.isOpen || this.#host.clock.nowMs() - sinceMs >= silenceMs) this.#notify();
+    if (this.#input.isOpen || this.#times.isNeglected(this.#host.clock.nowMs())) this.#notify();
   }
 
   /**
@@ -257,14 +237,11 @@ export class SessionStream
    */
   #notify(): void {
     const { clock, member } = this.#host;
-    const nowMs = clock.nowMs();
-    if (this.#closed || nowMs - this.#noticedAtMs < noticeMs || !member.vouches) return;
-    this.#noticedAtMs = nowMs;
+    const renewal = this.#closed || !member.vouches ? undefined : this.#times.notice(clock.nowMs());
+    if (renewal === undefined) return;
     // The client has proved that it owns the session only if it has been sent a welcome.
     const isRenewed = this.#input.isOpen && this.session !== 0;
     if (isRenewed) member.touch(this.session);
-    const [afterMs, atMs] = [nowMs - this.#readAtMs, nowMs - this.#openedAtMs];
-    const renewal = { request: this.#readId, afterMs: Math.floor(afterMs), atMs: Math.floor(atMs) };
     if (this.#isBlocked) return;
     if (this.#input.isOpen) this.#announce?.zones();
     this.#stream.send(isRenewed ? { renewal } : {});
@@ -289,6 +266,7 @@ export class SessionStream
     this.#behind?.clear();
     this.#memory?.release();
     this.#input.close();
+    this.client.release();
     for (const call of this.#traced ?? []) call.abandon();
     this.#traced = undefined;
     this.#host.forget(this);
@@ -372,22 +350,20 @@ export class SessionStream
   /** Sends as much of the collected output as the client accepts. */
   flush(): void {
     if (this.#closed) return;
-    const { scheduler } = this.#host;
     this.#admit();
     if (!this.#mayAnswer) {
       if (!this.#packer.isEmpty) this.#host.awaitLeader(this);
-      return;
+      return this.#chargeOutput();
     }
     this.#send();
     for (let part = 0; this.#watches.isCatchingUp && !this.#isBlocked; part += 1) {
-      if (part === catchUpsMax) {
+      if (part === limits.catchUpsMax) {
         this.#flushSoon();
         break;
       }
       if (!this.#catchUp()) break;
       this.#send();
     }
-    scheduler.block(this, !this.#packer.isEmpty);
     this.#bound();
     this.#ready.resume();
     this.#paced.resume();
@@ -396,21 +372,21 @@ export class SessionStream
 
   /** Queues the next missed events. Returns false if they wait for memory. */
   #catchUp(): boolean {
-    const step = (): void => this.#watches.catchUp(this.#host.scheduler.windowBytes);
+    const step = (): void => this.#watches.catchUp(this.#host.scheduler.windowBytes(this.store));
     return this.#openMemory().replay(step, (isNow) => (isNow ? this.flush() : this.#flushSoon()));
   }
 
   #openMemory(): SessionMemory {
     if (this.#memory !== undefined) return this.#memory;
-    const isDoor = (this.peer.door ?? this.#hello?.visitor) !== undefined;
-    const memory = new SessionMemory(this.#host.pipeline.admission.flow(this), {
+    const isDoor = this.#isDoor;
+    const memory = new SessionMemory(this.client.flow, {
       unreadBytes: () => this.#packer.bytes + this.#stream.bufferedBytes,
       onTurn: (isGranted, answer) => {
         // A door would repeat the read out of order. ZooKeeper's clients reconnect instead.
         if (isDoor && !isGranted) this.farewell(noAnswerMemory);
         answer();
       },
-      cut: () => this.#reset(),
+      cut: () => this.reset(),
     });
     if (isDoor) this.#behind = new PacedReads(() => memory.isWaiting);
     if (this.#closed) memory.release();
@@ -419,14 +395,8 @@ export class SessionStream
 
   /** Resets a stream whose client has stopped reading, and bounds the output queued for it. */
   onBlocked(nowMs: number): void {
-    const { bufferedBytes } = this.#stream;
-    // A client that has read everything is not stuck: the next part is in flight.
-    if (bufferedBytes !== this.#stuckBytes || bufferedBytes === 0) {
-      this.#stuckBytes = bufferedBytes;
-      this.#stuckSinceMs = nowMs;
-    } else if (nowMs - this.#stuckSinceMs > stuckMs(bufferedBytes)) {
-      return this.#reset();
-    }
+    this.#reader ??= new ReaderProgress(nowMs);
+    if (this.#reader.isStuck(this.#stream.bufferedBytes, nowMs)) return this.reset();
     this.#bound();
   }
 
@@ -446,6 +416,16 @@ export class SessionStream
   progress(progress: Progress): void {
     // Progress reports would only accumulate for a client that is not reading.
     if (this.#watches.size > 0 && this.#packer.reports === 0) this.#watches.progress(progress);
+  }
+
+  get #isDoor(): boolean {
+    return (this.peer.door ?? this.#hello?.visitor) !== undefined;
+  }
+
+  /** One turn may apply thousands of writes, so their reports are charged before it ends. */
+  #onReport(wait: Promise<unknown> | undefined): void {
+    this.#flushSoon(wait);
+    if (this.#packer.size % 64 === 0) this.#chargeOutput();
   }
 
   get #holding(): HeldResponses {
@@ -478,9 +458,8 @@ export class SessionStream
 
   /** Whether the send window is full. It stays full until the client reads. */
   get #isBlocked(): boolean {
-    return (
-      this.#stream.bufferedBytes + (this.#held?.bytes ?? 0) >= this.#host.scheduler.windowBytes
-    );
+    const windowBytes = this.#host.scheduler.windowBytes(this.store);
+    return this.#stream.bufferedBytes + (this.#held?.bytes ?? 0) >= windowBytes;
   }
 
   #send(): void {
@@ -490,7 +469,8 @@ export class SessionStream
       announce?.zones();
       announce?.jumps();
       announce?.leader();
-      scheduler.sent(this.#sendFrame(scheduler.windowBytes - this.#stream.bufferedBytes));
+      const roomBytes = scheduler.windowBytes(this.store) - this.#stream.bufferedBytes;
+      scheduler.sent(this.#sendFrame(roomBytes));
     }
   }
 
@@ -507,38 +487,71 @@ export class SessionStream
 
   /** Ends the watches of a client that is not reading, and eventually its stream. */
   #bound(): void {
-    if (this.#closed || this.#packer.isEmpty || !this.#isBlocked) return;
-    const { reports, reportBytes } = this.#packer;
-    if (reports > reportsMax || reportBytes > this.#host.scheduler.backlogBytes)
-      this.#watches.cut();
-    if (this.#packer.unboundedBytes > bufferedBytesMax) this.#reset();
+    if (this.#closed) return;
+    const [{ scheduler }, isWaiting] = [this.#host, !this.#packer.isEmpty];
+    const hasUnread = this.#stream.bufferedBytes > unchargedBytes;
+    scheduler.block(this, isWaiting, hasUnread);
+    if (!isWaiting && !hasUnread) this.#reader = undefined;
+    if (isWaiting && this.#isBlocked) {
+      const { reports, reportBytes } = this.#packer;
+      const isLong =
+        reports > limits.reportsMax || reportBytes > scheduler.backlogBytes(this.store);
+      if (isLong) this.#watches.cut();
+    }
+    this.#chargeOutput();
+  }
+
+  /** Large answers and replayed events count as `SessionMemory`, and not twice. */
+  #chargeOutput(): void {
+    let bytes = this.#packer.size * limits.itemBytes;
+    if (this.#reader?.isSlow === true) {
+      const sentBytes = this.#stream.bufferedBytes + (this.#held?.bytes ?? 0);
+      bytes += Math.max(0, this.#packer.responseBytes + sentBytes - (this.#memory?.bytes ?? 0));
+    }
+    if (!this.#closed) this.client.update(bytes);
   }
 
   /** Ends the stream and drops the output that the client has not read. */
-  #reset(): void {
-    const { code, message } = tooSlow();
+  reset({ code, message }: Refusal = tooSlow()): void {
+    if (this.#closed) return;
     this.#stream.close(new MeridianError(code, message));
     this.onClose();
   }
 
-  start(frame: IClientFrame, requests: readonly IRequest[], isEnd: boolean): void {
+  start(
+    frame: IClientFrame,
+    requests: readonly IRequest[],
+    isEnd: boolean,
+    batch?: RequestBatch,
+  ): void {
     if (this.session !== 0) this.#host.member.touch(this.session);
     this.#writes.acknowledge(frame.acknowledged);
     const nowMs = this.#host.clock.nowMs();
-    for (const request of requests) this.#accept(request, nowMs);
+    for (const request of requests) this.#accept(request, nowMs, batch);
     if (isEnd && frame.goodbye) this.#host.endSession(this);
   }
 
-  #accept(request: IRequest, nowMs: number): void {
+  #accept(request: IRequest, nowMs: number, batch: RequestBatch | undefined): void {
+    if (this.#closed) return;
     const { pipeline } = this.#host;
     const call = pipeline.begin(meridianProtocol, this.#principal, request, request.traceparent);
     if (call.isTraced) (this.#traced ??= new Set()).add(call);
-    const refusal = call.refusal ?? (this.#open >= openRequestsMax ? tooManyOpen : undefined);
     this.#open += 1;
-    if (refusal !== undefined) return this.#refuse(call, refusal);
+    if (call.refusal !== undefined) return this.#refuse(call, call.refusal);
+    const isFree = batch === undefined || (this.peer.door ?? request.ping) !== undefined;
+    const full = isFree ? undefined : this.client.begin(call, batch);
+    if (full !== undefined) return this.#turnAway(call, full);
     if (this.#behind?.isHolding === true && request.ping === undefined) {
       this.#behind.add(this.#execute.bind(this, call, nowMs));
     } else this.#execute(call, nowMs);
+  }
+
+  /** Answers a request that the ledger has no room for. A door would repeat it out of order. */
+  #turnAway(call: MeridianCall, refusal: Refusal): void {
+    const { unwatch } = call.request;
+    if (unwatch !== undefined && this.#watches.has(unwatch.watch)) return this.#read(call, 0);
+    if (this.#isDoor) this.farewell(refusal);
+    this.#refuse(call, refusal);
   }
 
   #execute(call: MeridianCall, nowMs: number): void {
@@ -551,22 +564,11 @@ export class SessionStream
       if (!request.ping.withBranches) return this.#settle(call, {});
       return this.#settle(call, { branches: this.#host.member.tree.branchesOf(this.session) });
     }
-    if (request.addBranch !== undefined) return this.#addBranch(call, request.addBranch.cluster);
+    if (request.addBranch !== undefined) return this.#writes.addBranch(call, request.addBranch);
     this.reads += 1;
     const deadlineAtMs = this.#host.reads.deadlineAtMs(request, defaultDeadlineMs, nowMs);
     if (this.#order.isSettled && !this.#paced.isHolding) this.#read(call, deadlineAtMs);
     else this.#readLater(call, deadlineAtMs);
-  }
-
-  #addBranch(call: MeridianCall, branch: string): void {
-    const { member, writes } = this.#host;
-    if (!member.tree.isGroup(branch) && !member.tree.regions.includes(branch)) {
-      return this.#refuse(call, { code: "BAD_ARGUMENTS", message: "there is no such cluster" });
-    }
-    const { session, attachment } = this;
-    writes.submit({ kind: "attach-session", session, attachment, ticket: 0, branch }, (outcome) => {
-      this.#settle(call, writes.responseOf(outcome, call.request.id));
-    });
   }
 
   #refuse(call: MeridianCall, refusal: Refusal): void {
@@ -591,14 +593,13 @@ export class SessionStream
     });
   }
 
-  /**
-   * Whether reads must wait, because missed events must be sent first or the client is reading
-   * slowly.
-   */
+  /** Whether reads must wait, for missed events or for a client that is reading slowly. */
   get #holdsReads(): boolean {
     if (this.#watches.isCatchingUp || this.#packer.hasLongAnswer) return true;
     if (this.#memory?.isWaiting === true) return true;
-    return this.#packer.bytes + this.#stream.bufferedBytes > pacedBytesMin;
+    // A count takes long and its answer is small. A door sends one at a time.
+    if (this.#packer.hasCount && !this.#isDoor) return true;
+    return this.#packer.bytes + this.#stream.bufferedBytes > limits.pacedBytesMin;
   }
 
   #read(call: MeridianCall, deadlineAtMs: number, early?: EarlyBarrier): void {
@@ -621,13 +622,14 @@ export class SessionStream
     }
     const refused = this.#watches.refuse(watch) ?? call.caller.account?.refuseWatch();
     if (refused !== undefined) return this.#refuse(call, refused);
-    reads.reach(watch.path, after, deadlineAtMs, (refusal) => {
+    const open = (refusal: Refusal | undefined): void => {
       if (this.#closed) return;
       if (refusal !== undefined) this.#refuse(call, refusal);
       // Another watch may have been opened while this one waited for a position.
       else if (this.#watches.isCatchingUp) this.#paced.add(() => this.#openWatch(call, watch));
       else this.#openWatch(call, watch);
-    });
+    };
+    reads.reach(watch.path, after, deadlineAtMs, open, this.#isGone);
   }
 
   /** Responds to a read. Its watch starts from the state that the response reflects. */
@@ -648,7 +650,9 @@ export class SessionStream
     if (refusal !== undefined) return this.#refuse(call, refusal);
     this.#settle(call, { index: member.tree.appliedIndex });
     if (this.#watches.isCatchingUp) this.#catchUp();
-    reads.doubt(watch.path, watch.from, () => this.#watches.fork(id, watch.path));
+    const { path, from } = watch;
+    const isGone = (): boolean => !this.#watches.has(id);
+    reads.doubt(path, from, () => this.#watches.fork(id, path), isGone);
   }
 
   #settle(
@@ -657,11 +661,11 @@ export class SessionStream
     rest?: LaterParts,
     isFree = false,
   ): void {
-    const { settlement } = this.#host;
-    if (settlement.isInUse && !isFree) return this.#settleLater(call, response, rest);
+    if (this.#host.settlement.isInUse && !isFree) return this.#settleLater(call, response, rest);
     this.#open -= 1;
     invariant(this.#open >= 0, "a request has one response");
     this.#traced?.delete(call);
+    this.client.end(call);
     call.end(response);
     if (this.#closed) return;
     const { id } = call.request;
@@ -680,7 +684,7 @@ export class SessionStream
   #settleLater(call: MeridianCall, response: Encodable<IResponse>, rest?: LaterParts): void {
     const wait = waitForResponse(this.#host.settlement, call.request, response);
     const respond = (): void => this.#settle(call, response, rest, true);
-    const isOrdered = (this.peer.door ?? this.#hello?.visitor ?? rest) !== undefined;
+    const isOrdered = this.#isDoor || rest !== undefined;
     if (wait === undefined) respond();
     else this.#holding.delay(wait, { request: call.request, response, isOrdered }, respond);
   }

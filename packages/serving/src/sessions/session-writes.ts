@@ -137,6 +137,19 @@ export class SessionWrites {
     else this.#submit(call, command, ticket);
   }
 
+  /** Records in the log that the session has a branch in another cluster. */
+  addBranch(call: MeridianCall, { cluster: branch }: { readonly cluster: string }): void {
+    const { member, writes } = this.#node;
+    if (!member.tree.isGroup(branch) && !member.tree.regions.includes(branch)) {
+      const error = encodeRefusal({ code: "BAD_ARGUMENTS", message: "there is no such cluster" });
+      return this.#settle(call, { error });
+    }
+    const { session, attachment } = this.#stream;
+    writes.submit({ kind: "attach-session", session, attachment, ticket: 0, branch }, (outcome) => {
+      this.#settle(call, writes.responseOf(outcome, call.request.id));
+    });
+  }
+
   /**
    * The operation to log. A refusal stands in for a write that must not be applied now, and gets
    * the cached response if the write was applied before. A seal may be lifted before the log

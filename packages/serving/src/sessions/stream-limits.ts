@@ -1,10 +1,5 @@
-import type { Refusal } from "../refusal.ts";
-
-/**
- * Maximum bytes that the client may leave unread. Beyond this, the stream is reset and the client
- * must resume.
- */
-export const bufferedBytesMax: number = 8 * 1024 * 1024;
+/** The heap of a response or a report that is queued, apart from values, which are shared. */
+export const itemBytes = 256;
 /** Maximum reports queued for a client that is not reading; beyond this, the watches are ended. */
 export const reportsMax = 1_000;
 /** Further reads are delayed while the client has this many unread bytes. */
@@ -20,12 +15,3 @@ export const catchUpsMax = 4;
 export const noticeMs = 500;
 /** Silence after which a client may have left for another region. */
 export const silenceMs = 1_000;
-/** Maximum number of outstanding requests per stream. */
-export const openRequestsMax = 16_384;
-
-/** The refusal of a request beyond `openRequestsMax`. */
-export const tooManyOpen: Refusal = {
-  code: "OVERLOADED",
-  message: `more than ${openRequestsMax} operations are open on this stream`,
-  retryAfterMs: 50,
-};

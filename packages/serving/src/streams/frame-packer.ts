@@ -16,6 +16,8 @@ const largeBytesMin = 64 * 1024;
  * Responses and reports are sent in the order in which they were created.
  */
 export class FramePacker {
+  /** Whether a count is among the items since the packer was last empty. */
+  hasCount = false;
   #welcome: Encodable<IWelcome> | undefined;
   #items: FrameItem[] = [];
   /** Approximate size of each item in bytes. */
@@ -32,11 +34,14 @@ export class FramePacker {
     return this.#bytes;
   }
 
-  /**
-   * Like `bytes`, but excluding each watch's final report. Those are bounded by the watch limit.
-   */
-  get unboundedBytes(): number {
-    return this.#bytes - this.#lastBytes;
+  /** Number of waiting items. */
+  get size(): number {
+    return this.#items.length;
+  }
+
+  /** Like `bytes`, but without the reports, whose content is shared. */
+  get responseBytes(): number {
+    return this.#bytes - this.#lastBytes - this.#reportBytes;
   }
 
   /** Whether a multi-part response is queued. */
@@ -64,6 +69,7 @@ export class FramePacker {
 
   respond(response: Encodable<IResponse>, rest?: LaterParts): void {
     if (rest !== undefined) (this.#rests ??= new Map()).set(response, rest);
+    this.hasCount ||= response.count !== undefined;
     this.#add(response, responseBytes(response));
   }
 
@@ -180,6 +186,7 @@ export class FramePacker {
     const items = this.#items.splice(0, count);
     this.#sizes.splice(0, count);
     this.#bytes -= bytes;
+    this.hasCount &&= this.#items.length > 0;
     for (const one of items) {
       if (!(one instanceof AddressedReport)) continue;
       if (one.isLast) this.#lastBytes -= one.report.bytes;
@@ -200,6 +207,7 @@ export class FramePacker {
     this.#reports = 0;
     this.#reportBytes = 0;
     this.#lastBytes = 0;
+    this.hasCount = false;
   }
 }
 
@@ -212,14 +220,27 @@ export function responseBytes({
   children,
   multi,
   reads,
+  paths,
+  access,
   error,
 }: Encodable<IResponse>): number {
   let bytes = baseBytes + (error?.message?.length ?? 0);
   if (node !== undefined) bytes += nodeBytes(node);
   if (children !== undefined) bytes += childrenBytes(children);
-  for (const part of multi?.parts ?? []) bytes += baseBytes + nodeBytes(part.node ?? {});
+  if (multi !== undefined) bytes += multiBytes(multi);
   for (const part of reads?.parts ?? []) bytes += responseBytes(part);
+  return (paths ?? access) ? bytes + listBytes({ paths, access }) : bytes;
+}
+
+function multiBytes({ parts = [] }: NonNullable<Encodable<IResponse>["multi"]>): number {
+  let bytes = 0;
+  for (const part of parts) bytes += baseBytes + nodeBytes(part.node ?? {});
   return bytes;
+}
+
+function listBytes({ paths, access }: Encodable<IResponse>): number {
+  const names = paths?.paths ?? access?.access?.entries?.map(({ id = "" }) => id);
+  return childrenBytes({ names });
 }
 
 function childrenBytes({ children = [], names = [] }: Encodable<IChildrenResult>): number {

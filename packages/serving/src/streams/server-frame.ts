@@ -13,10 +13,7 @@ export class AddressedReport {
   /** Id of the request that opened the watch. */
   readonly watch: number;
   readonly report: WatchReport;
-  /**
-   * Whether this is the watch's final report. Final reports are small, and bounded by the watch
-   * limit.
-   */
+  /** Whether this is the watch's final report. Those are small, and no reason to end a watch. */
   readonly isLast: boolean;
 
   constructor(watch: number, report: WatchReport, isLast: boolean = false) {

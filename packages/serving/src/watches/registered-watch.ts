@@ -36,6 +36,8 @@ export interface RegisteredWatch extends WatchSubject {
    * catches up with the watcher. Undefined if every event is new to the watcher.
    */
   seen: ResumeFilter | undefined;
+  /** The heap that the watch takes. */
+  readonly bytes: number;
   /** The watch's index in the group of watches that share its reports. */
   place: number;
 }

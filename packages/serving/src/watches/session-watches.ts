@@ -1,3 +1,4 @@
+import type { Holding } from "@meridian/transport";
 import { type Position, validatePath } from "@meridian/tree";
 import type { IWatch } from "@meridian/wire";
 import type { AuditedCaller, CallAudit } from "../access/call-audit.ts";
@@ -6,14 +7,14 @@ import { type Clock, inTurn } from "../clock.ts";
 import type { FramePacker } from "../streams/frame-packer.ts";
 import type { StreamScheduler } from "../streams/stream-scheduler.ts";
 import { type ServingNode, positionOf } from "../serving-node.ts";
-import type { Refusal } from "../refusal.ts";
+import { overloaded, type Refusal } from "../refusal.ts";
 import { refuseElsewhere } from "../residency.ts";
 import type { RegisteredWatch, WatchSink } from "./registered-watch.ts";
 import { elsewhereFirst, refuseOpening, refuseUnheard, refuseUnordered } from "./unheard-watch.ts";
 import { WatchAccess } from "./watch-access.ts";
 import { isKnownKind, isOnce } from "./watch-events.ts";
 import type { Progress } from "./watch-origins.ts";
-import { type WatchRegistry, watchesPerStreamMax, watchOf } from "./watch-registry.ts";
+import { bytesOfWatch, type WatchRegistry, watchOf } from "./watch-registry.ts";
 import { lost, type WatchResume } from "./watch-resume.ts";
 import { WatchReport } from "./watch-report.ts";
 import type { Settlement } from "../settlement/settlement.ts";
@@ -47,14 +48,21 @@ export class SessionWatches implements WatchSink {
   /** The watches that were promised one history. */
   #strict: WeakSet<RegisteredWatch> | undefined;
   #isCleared = false;
+  readonly #hold: () => Holding;
+  #holding: Holding | undefined;
 
-  /** `onReport` runs whenever a report is queued in the packer, with what it must wait for. */
+  /**
+   * `onReport` runs whenever a report is queued in the packer, with what it must wait for. `hold`
+   * opens the holding for the watches.
+   */
   constructor(
     source: WatchSource,
     packer: FramePacker,
     onReport: (wait?: Promise<unknown>) => void,
     caller: Reader & AuditedCaller,
+    hold: () => Holding,
   ) {
+    this.#hold = hold;
     this.access = new WatchAccess(source, caller);
     this.#source = source;
     this.#packer = packer;
@@ -98,10 +106,13 @@ export class SessionWatches implements WatchSink {
   open(id: number, watch: IWatch, isStrict: boolean = false): Refusal | undefined {
     const { watches, member } = this.#source;
     const unordered = isStrict ? refuseUnordered(member, watch) : undefined;
-    const refusal = this.access.refuse(watch) ?? unordered ?? this.#refuseOneMore(id);
+    const refusal = this.access.refuse(watch) ?? unordered ?? this.#charge(id, watch);
     if (refusal !== undefined) return refusal;
     const outcome = watches.open(id, watch, member.tree, positionOf(this.#source.member), this);
-    if (!outcome.ok) return elsewhereFirst(outcome.refusal, this.#source, watch);
+    if (!outcome.ok) {
+      this.#holding?.give(bytesOfWatch(watch));
+      return elsewhereFirst(outcome.refusal, this.#source, watch);
+    }
     this.#watches.set(id, outcome.watch);
     this.access.noteOmitted(outcome.watch);
     if (isStrict) (this.#strict ??= new WeakSet()).add(outcome.watch);
@@ -111,7 +122,8 @@ export class SessionWatches implements WatchSink {
 
   /** Opens a watch at the current state of the tree, without an initial progress notification. */
   openNow(id: number, request: IWatch): Refusal | undefined {
-    const refusal = this.refuse(request) ?? this.access.refuse(request) ?? this.#refuseOneMore(id);
+    const refusal =
+      this.refuse(request) ?? this.access.refuse(request) ?? this.#charge(id, request);
     if (refusal !== undefined) return refusal;
     const watch = watchOf(id, request, this);
     this.#watches.set(id, watch);
@@ -120,13 +132,13 @@ export class SessionWatches implements WatchSink {
     return undefined;
   }
 
-  #refuseOneMore(id: number): Refusal | undefined {
+  #charge(id: number, request: IWatch): Refusal | undefined {
     if (this.#watches.has(id)) {
       return { code: "BAD_ARGUMENTS", message: `watch ${id} already exists on this stream` };
     }
-    if (this.#watches.size < watchesPerStreamMax) return undefined;
-    const message = `a stream may have at most ${watchesPerStreamMax} watches`;
-    return { code: "QUOTA_EXCEEDED", message };
+    const holding = (this.#holding ??= this.#hold());
+    if (holding.take(bytesOfWatch(request))) return undefined;
+    return { ...overloaded(holding), hint: "watchesMax" };
   }
 
   /** Sends about `roomBytes` of the events that the most recently opened watch has missed. */
@@ -138,7 +150,7 @@ export class SessionWatches implements WatchSink {
     if (outcome === "more") return;
     this.#catchUp = undefined;
     if (outcome === "done") return;
-    this.#watches.delete(catchUp.watch.id);
+    this.#forget(catchUp.watch);
     this.#tell(catchUp.watch.id, WatchReport.ofEnd(outcome, []));
   }
 
@@ -147,7 +159,7 @@ export class SessionWatches implements WatchSink {
     const refusal = this.#unchecked && this.#refuseNow(watch);
     if (refusal !== undefined && !this.isLate(watch.id)) return this.fail(watch, refusal);
     const isLast = report.hasEvents && isOnce(watch.kind);
-    if (isLast) this.#watches.delete(watch.id);
+    if (isLast) this.#forget(watch);
     this.#tell(watch.id, this.access.marked(watch, report), isLast && !watch.withData);
   }
 
@@ -169,11 +181,15 @@ export class SessionWatches implements WatchSink {
     return this.#catchUp?.watch.id === id;
   }
 
+  has(id: number): boolean {
+    return this.#watches.has(id);
+  }
+
   /** Ends a watch at the client's request. */
   end(id: number): void {
     const watch = this.#watches.get(id);
     if (watch === undefined) return;
-    this.#watches.delete(id);
+    this.#forget(watch);
     if (this.isLate(id)) this.#catchUp = undefined;
     else this.#source.watches.remove(watch);
   }
@@ -231,12 +247,17 @@ export class SessionWatches implements WatchSink {
   /** Ends all watches permanently. They are removed from the registry in batches. */
   clear(): void {
     this.#isCleared = true;
+    this.#holding?.release();
     this.#unchecked = undefined;
     const ids = this.#watches.keys();
     const goOn = (): void => {
       if (step(ids, (id) => this.end(id))) inTurn(this.#source.clock, goOn);
     };
     goOn();
+  }
+
+  #forget({ id, bytes }: RegisteredWatch): void {
+    if (this.#watches.delete(id)) this.#holding?.give(bytes);
   }
 
   #tell(id: number, report: WatchReport, isLast: boolean = false): void {

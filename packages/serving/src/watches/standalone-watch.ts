@@ -1,6 +1,8 @@
 import {
   type AdmissionControl,
   type AnswerMemory,
+  type Flow,
+  type Holding,
   largeAnswerBytes,
   type WatchHandler,
   type WatchStream,
@@ -13,15 +15,17 @@ import {
   WatchResponse,
 } from "@meridian/wire";
 import type { ScheduledStream } from "../streams/stream-scheduler.ts";
+import { unchargedBytes } from "../streams/running-charge.ts";
 import type { Principal } from "../pipeline/call.ts";
 import { positionOf } from "../serving-node.ts";
-import { encodeRefusal, type Refusal } from "../refusal.ts";
+import { encodeRefusal, overloaded, type Refusal } from "../refusal.ts";
 import { refuseElsewhere } from "../residency.ts";
 import type { RegisteredWatch, WatchSink } from "./registered-watch.ts";
 import { tooSlow, type WatchSource } from "./session-watches.ts";
 import { WatchAccess } from "./watch-access.ts";
 import { isOnce } from "./watch-events.ts";
 import type { Progress } from "./watch-origins.ts";
+import { bytesOfWatch } from "./watch-registry.ts";
 import type { WatchResume } from "./watch-resume.ts";
 import type { WatchReport } from "./watch-report.ts";
 import { spansZones } from "./watch-span.ts";
@@ -30,8 +34,11 @@ import { HeldStream } from "../settlement/held-output.ts";
 import { waitForReport } from "../settlement/sights.ts";
 import { depths } from "../settlement/unsettled-writes.ts";
 
-/** Maximum bytes of events that the client may leave unread. Beyond this, the stream is closed. */
-const bufferedBytesMax = 1024 * 1024;
+/** A client that is further behind than this resumes from the history, which all watches share. */
+const backlogBytesMax = 1024 * 1024;
+/** The heap of this class, and that of a message which waits in its stream. */
+const ownBytes = 1_024;
+const messageBytes = 384;
 /** Catching up pauses while this many bytes are in flight. */
 const windowBytes = 128 * 1024;
 /** Maximum number of history parts read in one turn. */
@@ -62,7 +69,11 @@ type LoneSource = WatchSource & { readonly pipeline: { readonly admission: Admis
 export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
   readonly access: WatchAccess;
   readonly #source: LoneSource;
-  readonly #principal: Principal;
+  readonly #flow: Flow;
+  readonly #holding: Holding;
+  #output: Holding | undefined;
+  /** Number of messages sent since the client last had nothing to read. */
+  #unread = 0;
   #stream: WatchStream;
   #held: HeldStream<Encodable<IWatchResponse>> | undefined;
   readonly #onEnd: () => void;
@@ -75,7 +86,8 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
   /** `onEnd` runs once, when the stream has ended. */
   constructor(source: LoneSource, stream: WatchStream, principal: Principal, onEnd: () => void) {
     this.#source = source;
-    this.#principal = principal;
+    this.#flow = source.pipeline.admission.flow(principal);
+    this.#holding = this.#flow.hold("watches", () => this.close(overloaded(this.#holding)));
     this.#stream = stream;
     this.access = new WatchAccess(source, principal);
     this.#onEnd = onEnd;
@@ -88,6 +100,9 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
       refuseOpening(member, request) ??
       this.access.refuse(request);
     if (refused !== undefined) return refused;
+    if (!this.#holding.take(ownBytes + bytesOfWatch(request))) {
+      return { ...overloaded(this.#holding), hint: "watchesMax" };
+    }
     if (settlement.isPending) this.#hold(settlement.wait([[request.path, depths.subtree]]));
     const own = positionOf(this.#source.member);
     const outcome = watches.open(watchId, request, member.tree, own, this);
@@ -114,8 +129,7 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
   /** Catches up as fast as the client reads the events. */
   flush(): void {
     if (this.#catchUp !== undefined) {
-      const { admission } = this.#source.pipeline;
-      this.#memory ??= admission.flow(this.#principal).answer(() => this.close(tooSlow()));
+      this.#memory ??= this.#flow.answer(() => this.close(tooSlow()));
       const onTurn = (isGranted: boolean): void =>
         isGranted ? this.flush() : this.#source.scheduler.soon(this);
       if (this.#memory.ask(largeAnswerBytes, onTurn)) this.#replay();
@@ -145,12 +159,24 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
   deliver(watch: RegisteredWatch, report: WatchReport): void {
     if (this.#isOver) return;
     // A single report may exceed the limit, so only earlier ones count. Catching up paces itself.
-    const isSlow = this.#catchUp === undefined && this.#stream.bufferedBytes > bufferedBytesMax;
+    const isSlow = this.#catchUp === undefined && this.#stream.bufferedBytes > backlogBytesMax;
     if (isSlow) return this.close(tooSlow());
+    if (this.#catchUp === undefined) this.#chargeUnread();
     const { settlement } = this.#source;
     if (settlement.isPending) this.#hold(waitForReport(settlement, report));
     this.#stream.send({ events: { watch: watchId, ...this.access.marked(watch, report).content } });
     if (report.hasEvents && isOnce(watch.kind)) this.#finish(undefined);
+  }
+
+  #chargeUnread(): void {
+    const { bufferedBytes } = this.#stream;
+    // A message has at least 32 bytes.
+    this.#unread = Math.min(this.#unread + 1, Math.ceil(bufferedBytes / 32));
+    const bytes = bufferedBytes + this.#unread * messageBytes - (this.#memory?.bytes() ?? 0);
+    if (bytes <= unchargedBytes) return this.#output?.set(0);
+    const close = (): void => this.close(overloaded(output));
+    const output: Holding = (this.#output ??= this.#flow.hold("output", close));
+    output.set(bytes);
   }
 
   #hold(wait: Promise<unknown> | undefined): void {
@@ -195,6 +221,7 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
   }
 
   onDrain(): void {
+    this.#output?.set(0);
     this.flush();
   }
 
@@ -203,6 +230,8 @@ export class StandaloneWatch implements WatchSink, LoneWatch, ScheduledStream {
     this.#isOver = true;
     this.#catchUp = undefined;
     this.#memory?.release();
+    this.#holding.release();
+    this.#output?.release();
     if (this.#watch !== undefined) this.#source.watches.remove(this.#watch);
     this.#onEnd();
   }

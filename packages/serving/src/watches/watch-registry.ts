@@ -16,8 +16,9 @@ import { isOnce, isRecursive, type WatchSubject } from "./watch-events.ts";
 import { isInLack, lost, WatchResume } from "./watch-resume.ts";
 import { writesWithin } from "./wide-starts.ts";
 
-/** Maximum number of watches per stream. */
-export const watchesPerStreamMax = 1_000_000;
+/** The heap of a watch on a path of its own, and that of a position from which it resumes. */
+const watchBytes = 384;
+const positionBytes = 1_024;
 
 /** The result of opening a watch: a watch that `WatchResume.run` starts, or a refusal. */
 export type Registration =
@@ -220,7 +221,15 @@ export class WatchRegistry {
 /** Creates a watch that is not live yet. */
 export function watchOf(id: number, request: IWatch, sink: WatchSink): RegisteredWatch {
   const { path, kind, withData, hidden, isUnresumable } = request;
-  return { id, path, kind, withData, hidden, isUnresumable, sink, seen: undefined, place: 0 };
+  const [bytes, seen] = [bytesOfWatch(request), undefined];
+  return { id, path, kind, withData, hidden, isUnresumable, sink, seen, bytes, place: 0 };
+}
+
+/** The heap that a watch takes. */
+export function bytesOfWatch({ path, from }: IWatch): number {
+  let bytes = watchBytes + 2 * path.length;
+  for (const { cluster } of from) bytes += positionBytes + 2 * cluster.length;
+  return bytes;
 }
 
 function createsRoots({ changes }: Transaction): boolean {

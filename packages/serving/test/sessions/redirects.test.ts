@@ -75,12 +75,13 @@ test("waiting streams are opened as soon as there is a leader", async () => {
   expect(opened).toBeGreaterThan(800);
 });
 
-test("when too many are parked, further clients are told to come back at different times", () => {
+test("a crowd of any size is told to come back at different times", async () => {
   const node = new Node();
   node.hasLeader = false;
-  const refused = node.come(6_100).filter(({ closed }) => closed);
-  expect(refused).toHaveLength(1_100);
-  expect(new Set(refused.map((client) => client.refusal?.retryAfterMs)).size).toBeGreaterThan(500);
+  const crowd = node.come(6_100);
+  await node.time.run(5_000);
+  expect(crowd.every(({ closed }) => closed)).toBe(true);
+  expect(new Set(crowd.map((client) => client.refusal?.retryAfterMs)).size).toBeGreaterThan(500);
 });
 
 test("a client that has left is not tried again, and nothing is left after the end", async () => {

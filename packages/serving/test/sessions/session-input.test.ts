@@ -5,7 +5,8 @@ import { admissionLimits } from "../../src/admission/admission-limits.ts";
 import { SessionInput } from "../../src/sessions/session-input.ts";
 import { VirtualClock } from "../harness/index.ts";
 
-const frameOf = (request: object) => ({ requests: [request] }) as unknown as IClientFrame;
+const frameOf = (request: object) =>
+  ({ requests: [{ after: [], ...request }] }) as unknown as IClientFrame;
 
 /** Sets up a stream's input on a node whose memory is in use by another client. */
 function scene() {
@@ -22,6 +23,7 @@ function scene() {
   const input = new SessionInput(flow("b:1"), {
     holdInput: (isHeld) => (seen.isHeld = isHeld),
     start: (_, requests) => seen.started.push(...requests.map(({ id }) => id)),
+    farewell: () => undefined,
     afterWrites: (run) => run(),
   });
   input.open();

@@ -30,7 +30,8 @@ function scene() {
     writes: { gate: () => ({ clear: () => undefined }) },
     settlement: { isInUse: false },
     scheduler: {
-      windowBytes: 1_000,
+      windowBytes: () => 1_000,
+      backlogBytes: () => 1_000,
       soon: () => undefined,
       sent: () => undefined,
       block: () => undefined,
@@ -69,7 +70,9 @@ function scene() {
   };
   /** Stops the client from reading, and returns how long the node takes to notice. */
   const noticeStuck = (bytes: number): number => {
+    admit();
     stream.bufferedBytes = bytes;
+    ping();
     const sinceMs = clock.nowMs();
     while (!isClosed) {
       own.onBlocked(clock.nowMs());

@@ -98,13 +98,27 @@ test("the bytes that wait for slow readers are bounded, however many readers the
   const { all } = streams(10_000, new SlowClock(), 0);
   let boundBytes = 0;
   for (const [at, stream] of all.entries()) {
-    boundBytes = Math.max(boundBytes, (flow.windowBytes + flow.backlogBytes) * (at + 1));
+    boundBytes = Math.max(boundBytes, (flow.windowBytes() + flow.backlogBytes()) * (at + 1));
     flow.block(stream, true);
   }
   // Windows have a minimum size, so that every stream makes progress.
   expect(boundBytes).toBeLessThan(200 * 1024 * 1024);
   for (const stream of all.slice(0, 9_950)) flow.forget(stream);
-  expect((flow.windowBytes + flow.backlogBytes) * 50).toBeLessThan(32 * 1024 * 1024);
+  expect((flow.windowBytes() + flow.backlogBytes()) * 50).toBeLessThan(32 * 1024 * 1024);
   for (const stream of all) flow.block(stream, false);
-  expect([flow.windowBytes, flow.backlogBytes]).toEqual([128 * 1024, 1024 * 1024]);
+  expect([flow.windowBytes(), flow.backlogBytes()]).toEqual([128 * 1024, 1024 * 1024]);
+});
+
+test("a store's slow readers and its large fan-out leave another store's streams alone", () => {
+  const clock = new SlowClock();
+  const flow = new StreamScheduler(clock);
+  const { all, sent } = streams(10_001, clock, 1);
+  const [other, ...crowd] = all.map((it, at) => ({ ...it, store: at === 0 ? "/b" : "/a" }));
+  for (const stream of crowd) flow.soon(stream);
+  flow.soon(other!);
+  clock.turn();
+  clock.turn();
+  expect(sent).toContain(0);
+  for (const stream of crowd) flow.block(stream, true);
+  expect([flow.windowBytes("/a"), flow.windowBytes("/b")]).toEqual([16 * 1024, 128 * 1024]);
 });

@@ -284,6 +284,11 @@ export interface IHello {
   readonly cluster: string;
   /** ID of the store whose door sends this, or empty. It is refused once that store is removed. */
   readonly storeId: string;
+  /**
+   * Root of the door, also where `store` is empty. The node charges the stream to that store.
+   * Ignored without `visitor`.
+   */
+  readonly doorRoot: string;
 }
 /** Codec of Hello. */
 export const Hello: Codec<IHello> = codec("Hello", writeHello, readHello);
@@ -330,6 +335,9 @@ export function writeHello(m: Encodable<IHello>, w: Writer): void {
   if (m.storeId !== undefined && m.storeId !== "") {
     w.string(106, m.storeId);
   }
+  if (m.doorRoot !== undefined && m.doorRoot !== "") {
+    w.string(114, m.doorRoot);
+  }
 }
 
 export function readHello(r: Reader): IHello {
@@ -346,6 +354,7 @@ export function readHello(r: Reader): IHello {
   let storeValue = "";
   let clusterValue = "";
   let storeIdValue = "";
+  let doorRootValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -388,6 +397,9 @@ export function readHello(r: Reader): IHello {
       case 106:
         storeIdValue = readString(r);
         break;
+      case 114:
+        doorRootValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -406,6 +418,7 @@ export function readHello(r: Reader): IHello {
     store: storeValue,
     cluster: clusterValue,
     storeId: storeIdValue,
+    doorRoot: doorRootValue,
   };
 }
 

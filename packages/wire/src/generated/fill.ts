@@ -198,6 +198,7 @@ function fillHello(m: Encodable<IHello>): IHello {
     store: m.store ?? "",
     cluster: m.cluster ?? "",
     storeId: m.storeId ?? "",
+    doorRoot: m.doorRoot ?? "",
   };
 }
 

@@ -1098,6 +1098,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 store: { type: "string", id: 11 },
                 cluster: { type: "string", id: 12 },
                 storeId: { type: "string", id: 13, protoName: "store_id" },
+                doorRoot: { type: "string", id: 14, protoName: "door_root" },
               },
             },
             Visitor: { fields: { identities: { rule: "repeated", type: "string", id: 1 } } },

@@ -105,7 +105,7 @@ class ClientFrame(_message.Message):
     def __init__(self, hello: _Optional[_Union[Hello, _Mapping]] = ..., requests: _Optional[_Iterable[_Union[Request, _Mapping]]] = ..., acknowledged: _Optional[int] = ..., goodbye: _Optional[bool] = ..., visitor: _Optional[_Union[Visitor, _Mapping]] = ...) -> None: ...
 
 class Hello(_message.Message):
-    __slots__ = ("session_id", "secret", "timeout_ms", "create", "region", "attachment", "visitor", "awaits_attachment", "takes_over", "knows_groups", "store", "cluster", "store_id")
+    __slots__ = ("session_id", "secret", "timeout_ms", "create", "region", "attachment", "visitor", "awaits_attachment", "takes_over", "knows_groups", "store", "cluster", "store_id", "door_root")
     SESSION_ID_FIELD_NUMBER: _ClassVar[int]
     SECRET_FIELD_NUMBER: _ClassVar[int]
     TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
@@ -119,6 +119,7 @@ class Hello(_message.Message):
     STORE_FIELD_NUMBER: _ClassVar[int]
     CLUSTER_FIELD_NUMBER: _ClassVar[int]
     STORE_ID_FIELD_NUMBER: _ClassVar[int]
+    DOOR_ROOT_FIELD_NUMBER: _ClassVar[int]
     session_id: int
     secret: bytes
     timeout_ms: int
@@ -132,7 +133,8 @@ class Hello(_message.Message):
     store: str
     cluster: str
     store_id: str
-    def __init__(self, session_id: _Optional[int] = ..., secret: _Optional[bytes] = ..., timeout_ms: _Optional[int] = ..., create: _Optional[bool] = ..., region: _Optional[str] = ..., attachment: _Optional[int] = ..., visitor: _Optional[_Union[Visitor, _Mapping]] = ..., awaits_attachment: _Optional[bool] = ..., takes_over: _Optional[bool] = ..., knows_groups: _Optional[bool] = ..., store: _Optional[str] = ..., cluster: _Optional[str] = ..., store_id: _Optional[str] = ...) -> None: ...
+    door_root: str
+    def __init__(self, session_id: _Optional[int] = ..., secret: _Optional[bytes] = ..., timeout_ms: _Optional[int] = ..., create: _Optional[bool] = ..., region: _Optional[str] = ..., attachment: _Optional[int] = ..., visitor: _Optional[_Union[Visitor, _Mapping]] = ..., awaits_attachment: _Optional[bool] = ..., takes_over: _Optional[bool] = ..., knows_groups: _Optional[bool] = ..., store: _Optional[str] = ..., cluster: _Optional[str] = ..., store_id: _Optional[str] = ..., door_root: _Optional[str] = ...) -> None: ...
 
 class Visitor(_message.Message):
     __slots__ = ("identities",)
