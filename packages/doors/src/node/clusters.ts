@@ -184,14 +184,19 @@ export class Clusters {
 
   /** The way to a cluster. For the door's own cluster, it leads straight to the door's node. */
   wayTo(cluster: string): Way {
-    return cluster === this.own ? (open) => open(this.#own) : wayTo(this.#platform, cluster);
+    if (cluster === this.own) return (open) => open(this.#own);
+    return wayTo(this.#platform, cluster, `sessions ${this.root}`);
   }
 }
 
-/** The way to another cluster. Without `lineTo`, streams share the node's own connections. */
+/**
+ * The way to another cluster. Without `lineTo`, streams share the node's own connections. With it,
+ * each store has its `lane`, so that a member which pauses a flood pauses no other store.
+ */
 export function wayTo(
   from: Pick<PlatformView, "others" | "region"> & Partial<Pick<PlatformView, "lineTo">>,
   cluster: string,
+  lane: string = "sessions",
 ): Way {
   // A hello can be repeated, and each stream bounds its own wait.
   const options = { deadlineAtMs: Infinity, isRepeatable: true };
@@ -199,7 +204,7 @@ export function wayTo(
     const attempt: Attempt<void> = (member, { signal }) => {
       const { address, channel, region } = member;
       const shared = { channel, release: () => undefined };
-      const line = () => from.lineTo?.(address, isAlone ? "alone" : "sessions") ?? shared;
+      const line = () => from.lineTo?.(address, isAlone ? "alone" : lane) ?? shared;
       const attend: ClusterMember["attend"] = (vigil) => member.attend(vigil);
       const isRoundabout = (leader: string): boolean => {
         const [best] = from.others.membersOf(cluster);

@@ -180,7 +180,7 @@ export class SessionLink {
       way,
       responseTimeoutMs,
       visitor: this.#visitor,
-      hello: { ...hello, storeId: this.#ways.storeId },
+      hello: { ...hello, storeId: this.#ways.storeId, doorRoot: clusters.root },
       nextId,
       mayResume,
       isAlone,

@@ -4,6 +4,7 @@ import type { Socket } from "node:net";
 import { hostname } from "node:os";
 import type { Clock } from "@meridian/serving";
 import { type DoorFacts, isServing, modeOf, type NodeState, versionOf } from "./door-facts.ts";
+import type { Inspector, Pace } from "./inspections.ts";
 
 /** Maximum time for a caller to send its request and read the response. */
 const callMaxMs = 10_000;
@@ -37,7 +38,7 @@ const inspecting: ReadonlySet<string> = new Set([
 const streamsMax = 16;
 
 type Answer = Readonly<Record<string, unknown>>;
-type Command = (status: NodeState, showsClients: boolean) => Answer;
+type Command = (status: NodeState, showsClients: boolean, pace: Pace) => Answer | Promise<Answer>;
 
 /** An HTTP/1.1 or HTTP/2 response. */
 interface Page {
@@ -57,6 +58,8 @@ export class AdminPages {
   readonly #server: http.Server;
   readonly #http2Server: http2.Http2Server;
   readonly #sockets = new Set<Socket>();
+  /** The connections that have not sent their HTTP/1.1 request yet. Later requests are ignored. */
+  readonly #unasked = new WeakMap<Socket, Inspector>();
   readonly #answers: Readonly<Record<string, Command>> = {
     ruok: () => ({}),
     is_read_only: (status) => ({ read_only: !isServing(status) }),
@@ -79,10 +82,14 @@ export class AdminPages {
       session_id_to_ephemeral_paths:
         status.store && Object.fromEntries(this.#facts.ephemerals(status)),
     }),
-    watches: () => ({ session_id_to_watched_paths: Object.fromEntries(this.#facts.watched()) }),
-    watches_by_path: () => ({ path_to_session_ids: Object.fromEntries(this.#facts.watchers()) }),
-    watch_summary: () => {
-      const { sessions, paths, watches } = this.#facts.watchSummary();
+    watches: async (_status, _shows, pace) => ({
+      session_id_to_watched_paths: Object.fromEntries(await this.#facts.watched(pace)),
+    }),
+    watches_by_path: async (_status, _shows, pace) => ({
+      path_to_session_ids: Object.fromEntries(await this.#facts.watchers(pace)),
+    }),
+    watch_summary: async (_status, _shows, pace) => {
+      const { sessions, paths, watches } = await this.#facts.watchSummary(pace);
       return { num_connections: sessions, num_paths: paths, num_total_watches: watches };
     },
     stat_reset: () => {
@@ -99,8 +106,12 @@ export class AdminPages {
     this.#clock = clock;
     this.#facts = facts;
     this.#server = http.createServer((request, response) => {
-      this.#answer(request.url ?? "", request.socket).then(
+      const inspector = this.#unasked.get(request.socket);
+      if (inspector === undefined) return void request.socket.pause();
+      this.#unasked.delete(request.socket);
+      this.#answer(request.url ?? "", inspector).then(
         (page) =>
+          page &&
           response
             .writeHead(page.status, { ...headersOf(page), connection: "close" })
             .end(page.text),
@@ -111,7 +122,8 @@ export class AdminPages {
   }
 
   /** Serves a connection whose first bytes have not been consumed yet. */
-  adopt(socket: Socket, isHttp2: boolean): void {
+  adopt(inspector: Inspector, isHttp2: boolean): void {
+    const { socket } = inspector;
     this.#sockets.add(socket);
     const stopTimer = this.#clock.after(callMaxMs, () => socket.destroy());
     socket.once("close", () => {
@@ -120,7 +132,8 @@ export class AdminPages {
     });
     // TLS may be in the middle of delivering records. A session started now would receive the next
     // record before the bytes buffered in the socket.
-    if (isHttp2) return this.#clock.defer(() => this.#adoptHttp2(socket));
+    if (isHttp2) return this.#clock.defer(() => this.#adoptHttp2(inspector));
+    this.#unasked.set(socket, inspector);
     this.#server.emit("connection", socket);
     // An explicitly paused socket does not resume automatically.
     socket.resume();
@@ -131,22 +144,26 @@ export class AdminPages {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  #adoptHttp2(socket: Socket): void {
+  #adoptHttp2(inspector: Inspector): void {
+    const { socket } = inspector;
     if (socket.destroyed) return;
+    // Each request listens for the end of the connection.
+    socket.setMaxListeners(4 * streamsMax);
     // `session.socket` is only a proxy, so the session's socket is recorded here.
-    const serve = (session: http2.ServerHttp2Session): void => this.#serveHttp2(session, socket);
+    const serve = (session: http2.ServerHttp2Session): void => this.#serveHttp2(session, inspector);
     this.#http2Server.on("session", serve);
     this.#http2Server.emit("connection", socket);
     this.#http2Server.off("session", serve);
   }
 
-  #serveHttp2(session: http2.ServerHttp2Session, socket: Socket): void {
+  #serveHttp2(session: http2.ServerHttp2Session, inspector: Inspector): void {
     session.on("stream", (stream, { ":method": method, ":path": url = "" }) => {
       stream.on("error", () => stream.destroy());
       session.close();
       if (method !== "GET") return stream.close(http2.constants.NGHTTP2_CANCEL);
-      this.#answer(url, socket)
+      this.#answer(url, inspector)
         .then((page) => {
+          if (page === undefined) return;
           stream.respond({ ":status": page.status, ...headersOf(page) });
           stream.resume().end(page.text);
         })
@@ -154,11 +171,19 @@ export class AdminPages {
     });
   }
 
-  async #answer(url: string, socket: Socket): Promise<Page> {
+  #answer(url: string, inspector: Inspector): Promise<Page | undefined> {
     const [path = ""] = url.split("?", 1);
-    const [, command] = /^\/commands\/([^/]+)$/.exec(path) ?? [];
-    if (command !== undefined) {
-      const answer = await this.#run(shortNames[command] ?? command, socket);
+    const [, name = ""] = /^\/commands\/([^/]+)$/.exec(path) ?? [];
+    const command = shortNames[name] ?? name;
+    const isListing = inspecting.has(command) || command === "watch_summary";
+    return this.#facts.inspections.run(inspector, isListing, (pace) => {
+      return this.#page(path, command, inspector.socket, pace);
+    });
+  }
+
+  async #page(path: string, command: string, socket: Socket, pace: Pace): Promise<Page> {
+    if (command !== "") {
+      const answer = await this.#run(command, socket, pace);
       return {
         status: 200,
         type: "application/json",
@@ -180,7 +205,7 @@ export class AdminPages {
   }
 
   /** As in ZooKeeper, errors are reported in the response body. */
-  async #run(command: string, socket: Socket): Promise<Answer> {
+  async #run(command: string, socket: Socket, pace: Pace): Promise<Answer> {
     const answer = Object.hasOwn(this.#answers, command) ? this.#answers[command] : undefined;
     if (answer === undefined) return { command, error: `Unknown command: ${command}` };
     const showsClients = this.#facts.showsClientsTo(socket);
@@ -188,7 +213,7 @@ export class AdminPages {
       return { command, error: "access rules are enabled: only admins can list clients and paths" };
     }
     return {
-      ...answer(await this.#facts.place.status(command === "dump"), showsClients),
+      ...(await answer(await this.#facts.place.status(command === "dump"), showsClients, pace)),
       command,
       error: null,
     };

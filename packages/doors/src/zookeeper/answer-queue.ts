@@ -3,12 +3,17 @@ import type { Ticket } from "@meridian/transport";
 import type { Packet } from "./jute/writer.ts";
 import type { Traffic } from "./traffic.ts";
 
+/** The memory of a buffer apart from its content. */
+const bufferBytes = 384;
+
 /** A slot for one response in a connection's response order. */
 export interface Place {
   /** The response packets; undefined until the response is ready. */
   answer: readonly Packet[] | undefined;
   /** Events that must not overtake the response. */
   after: Buffer[] | undefined;
+  /** The memory of `answer` and `after`, if they wait for an earlier response. */
+  waitingBytes: number;
   /** The request's position in its connection's request order. */
   readonly order: number;
   readonly openedMs: number;
@@ -24,6 +29,8 @@ export interface Place {
  * watch, so that a client has registered its watch before it receives the event.
  */
 export class AnswerQueue {
+  /** The memory of the responses and events that wait for an earlier response. */
+  waitingBytes = 0;
   readonly #write: (packet: Packet) => void;
   readonly #traffic: Traffic;
   readonly #clock: Clock;
@@ -58,6 +65,7 @@ export class AnswerQueue {
     const place: Place = {
       answer: undefined,
       after: undefined,
+      waitingBytes: 0,
       order: (this.#count += 1),
       openedMs: this.#clock.nowMs(),
       bytes,
@@ -76,7 +84,8 @@ export class AnswerQueue {
     place.ticket?.release();
     this.#traffic.note(this.#clock.nowMs() - place.openedMs);
     if (isWatch && place.order > (this.#latest?.order ?? 0)) this.#latest = place;
-    this.#send();
+    if (place === this.#places[this.#first]) return this.#send();
+    for (const part of answer.flat()) this.#note(place, part);
   }
 
   /** Sends an event. */
@@ -85,6 +94,12 @@ export class AnswerQueue {
     invariant(this.#latest.answer !== undefined, "an event waits only behind a ready response");
     this.#latest.after ??= [];
     this.#latest.after.push(event);
+    this.#note(this.#latest, event);
+  }
+
+  #note(place: Place, { byteLength }: Uint8Array): void {
+    place.waitingBytes += bufferBytes + byteLength;
+    this.waitingBytes += bufferBytes + byteLength;
   }
 
   #send(): void {
@@ -92,6 +107,7 @@ export class AnswerQueue {
       this.#places[this.#first] = undefined;
       this.#first += 1;
       this.#bytes -= place.bytes;
+      this.waitingBytes -= place.waitingBytes;
       for (const packet of place.answer) this.#write(packet);
       for (const event of place.after ?? []) this.#write(event);
       if (place === this.#latest) this.#latest = undefined;

@@ -9,6 +9,13 @@ import { type LoginStep, SaslLogin, type ZookeeperAccounts } from "./sasl/login.
 /** The superuser identity, which bypasses all ACLs and access rules. */
 const superIdentity = "super:zookeeper";
 
+/** The most that a client's identities may take. Each of its writes carries them into the log. */
+const identitiesBytesMax = 256 * 1024;
+/** The heap of an identity, apart from its text. */
+const identityBytes = 64;
+/** More entries than a packet can name. Only `auth` expands to these. */
+const entriesMax = 100_000;
+
 /** All permissions that an ACL can grant. */
 const everything = 31;
 const openToAll: Access = { permissions: everything, scheme: "world", id: "anyone" };
@@ -20,6 +27,8 @@ export class ClientIdentities {
    * authenticates.
    */
   readonly proved: string[] = [];
+  /** The heap of the identities that the client has added. */
+  bytes = 0;
   readonly #accounts: ZookeeperAccounts;
   readonly #login: SaslLogin;
 
@@ -45,7 +54,7 @@ export class ClientIdentities {
     return proved.includes(superIdentity) && !proved.some((it) => supers.includes(it));
   }
 
-  /** Authenticates and adds an identity. Returns false if the door cannot verify it. */
+  /** Adds an identity. Returns false if the door cannot verify it, or the client has too many. */
   add(scheme: string, proof: Uint8Array): boolean {
     // The `ip` scheme requires no credentials.
     if (scheme === "ip") return true;
@@ -54,6 +63,7 @@ export class ClientIdentities {
     const user = text.split(":", 1)[0] ?? "";
     const digest = createHash("sha1").update(text).digest("base64");
     this.#prove(`digest:${user}:${digest}`);
+    if (this.bytes > identitiesBytesMax) return false;
     if (`${user}:${digest}` === this.#accounts.superDigest) this.#prove(superIdentity);
     return true;
   }
@@ -84,17 +94,22 @@ export class ClientIdentities {
    * Returns undefined if the ACL is invalid.
    */
   listOf(acl: readonly Access[]): { readonly entries: readonly Access[] } | undefined {
-    const entries: Access[] = [];
+    const entries = new Map<string, Access>();
+    let count = 0;
     for (const entry of acl) {
       const meant = entry.scheme === "auth" ? this.#own(entry.permissions) : [entry];
-      if (meant.length === 0 || !meant.every(isValid)) return undefined;
-      for (const one of meant) if (!entries.some((known) => isSame(known, one))) entries.push(one);
+      count += meant.length;
+      if (meant.length === 0 || count > entriesMax || !meant.every(isValid)) return undefined;
+      if (acl.length === 1) return { entries: meant };
+      for (const one of meant) entries.set(`${one.permissions} ${one.scheme} ${one.id}`, one);
     }
-    return entries.length === 0 ? undefined : { entries };
+    return entries.size === 0 ? undefined : { entries: [...entries.values()] };
   }
 
   #prove(identity: string): void {
-    if (!this.proved.includes(identity)) this.proved.push(identity);
+    if (this.proved.includes(identity)) return;
+    this.proved.push(identity);
+    this.bytes += identityBytes + 2 * identity.length;
   }
 
   #own(permissions: number): readonly Access[] {

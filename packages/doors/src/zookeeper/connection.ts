@@ -14,12 +14,14 @@ import {
 import { ForwardedAnswers } from "./forwarded-answers.ts";
 import type { SessionWays } from "../node/session-link.ts";
 import { ClientIdentities } from "./client-identities.ts";
+import { ConnectionCharges, requestBytes } from "./connection-charges.ts";
 import { expired, type Greeting, readGreeting } from "./handshake.ts";
+import type { Inspector } from "./inspections.ts";
 import { JuteError } from "./jute/reader.ts";
 import type { Packet } from "./jute/writer.ts";
 import type { Traffic } from "./traffic.ts";
 import { PacketReader, type Received } from "./packet-reader.ts";
-import { isClose } from "./protocol/opcode.ts";
+import { isClose, opcode } from "./protocol/opcode.ts";
 import type { ReadOnlySessions } from "./read-only-sessions.ts";
 import type { RootedPaths } from "./rooted-paths.ts";
 import type { ZookeeperAccounts } from "./sasl/login.ts";
@@ -51,9 +53,12 @@ export interface ConnectionOptions {
   /** Maximum packet size; ZooKeeper calls it `jute.maxbuffer`. */
   readonly packetBytesMax: number;
   /** The response to a four-letter word; undefined if the word is unknown. */
-  readonly answerWord: (word: string) => Promise<string> | undefined;
+  readonly answerWord: (
+    word: string,
+    inspector: Inspector,
+  ) => Promise<string | undefined> | undefined;
   /** Takes over an HTTP connection whose first bytes have not been consumed yet. */
-  readonly serveHttp: (socket: Socket, isHttp2: boolean) => void;
+  readonly serveHttp: (inspector: Inspector, isHttp2: boolean) => void;
   readonly onEnd: (reason: string) => void;
   /** Called on an internal error in the door, as opposed to a client error. */
   readonly onFault: (error: unknown) => void;
@@ -95,12 +100,14 @@ export class ZookeeperConnection implements FlowOwner {
   /** The memory reserved for the next packet, if it is large. */
   #ticket: Ticket | undefined;
   #forwarded: ForwardedAnswers | undefined;
+  /** Undefined until the client has asked for a session. */
+  #charges: ConnectionCharges | undefined;
   readonly #account: InputAccount;
   readonly #unread = {
     bytes: 0,
     isHeld: false,
     refuse: ({ message }: Error): void => {
-      this.end(message);
+      this.#close(message);
       this.#socket.destroy();
       this.#packets.clear();
     },
@@ -145,6 +152,7 @@ export class ZookeeperConnection implements FlowOwner {
   end(reason: string): void {
     if (this.#isOver) return;
     this.#close(reason);
+    this.#charges?.onEnding();
     this.#socket.end();
     this.#hold(false);
     // A client that stops reading must not hold the socket open.
@@ -186,6 +194,7 @@ export class ZookeeperConnection implements FlowOwner {
     this.#account.set(this.#unread, 0);
     this.#flow.close();
     this.#forwarded?.release();
+    this.#charges?.release();
     this.session?.close();
     this.#options.onEnd(reason);
   }
@@ -249,7 +258,7 @@ export class ZookeeperConnection implements FlowOwner {
     socket.removeAllListeners("timeout");
     socket.pause();
     socket.unshift(this.#packets.takeAll());
-    this.#options.serveHttp(socket, isHttp2);
+    this.#options.serveHttp({ socket, flow: this.#flow }, isHttp2);
   }
 
   /**
@@ -264,11 +273,13 @@ export class ZookeeperConnection implements FlowOwner {
       this.#handOver(word === "PRI ");
       return false;
     }
-    const answer = wordPattern.test(word) ? this.#options.answerWord(word) : undefined;
+    const inspector = { socket: this.#socket, flow: this.#flow };
+    const answer = wordPattern.test(word) ? this.#options.answerWord(word, inspector) : undefined;
     if (answer !== undefined) {
       this.#isAnswering = true;
       answer.then(
         (text) => {
+          if (text === undefined) return;
           this.#socket.write(text);
           this.end(`served the four-letter command ${word}`);
         },
@@ -298,6 +309,10 @@ export class ZookeeperConnection implements FlowOwner {
     }
     const socket = this.#socket;
     const { ways, paths, system, readers } = this.#options;
+    const cut = (reason: string): void => this.#unread.refuse(new Error(reason));
+    const charges = (this.#charges = new ConnectionCharges(this.#flow, socket, cut));
+    const refusal = charges.enter();
+    if (refusal !== undefined) return this.end(refusal);
     const identities = new ClientIdentities(
       socket.remoteAddress ?? "",
       ownerOfSocket(socket),
@@ -311,6 +326,7 @@ export class ZookeeperConnection implements FlowOwner {
       readers,
       greeting,
       identities,
+      charges,
       traffic: this.#options.traffic,
       visitor: {
         address: this.address,
@@ -325,6 +341,7 @@ export class ZookeeperConnection implements FlowOwner {
       },
       outlet: {
         write: (packet) => this.#write(packet),
+        resume: () => void (this.#unread.isHeld && this.#advance()),
         silenceMs: () => this.#clock.nowMs() - this.#writtenAtMs,
         idleMs: () => (this.#unread.isHeld ? 0 : this.#clock.nowMs() - this.#heardAtMs),
         end: (reason) => this.end(reason),
@@ -341,22 +358,40 @@ export class ZookeeperConnection implements FlowOwner {
 
   /** Starts a batch of fully received requests, unless too many are outstanding. */
   #read(): void {
-    const { session } = this;
-    if (session === undefined) return;
-    let hasMore = true;
+    const [session, charges] = [this.session, this.#charges];
+    if (session === undefined || charges === undefined) return;
     this.#cost = 0;
-    for (let count = 0; count < stepRequests && !this.#isFull() && this.#hasMemory(); count += 1) {
-      const next = this.#packets.next();
-      hasMore = next !== undefined;
-      if (next === undefined) break;
-      this.#start(session, next);
-      if (this.#isOver) return;
-    }
+    const rest = this.#startSome(session, charges);
     this.#cost ||= requestCost;
+    if (!this.#isOver) charges.setRequests(session.heldBytes);
+    if (this.#isOver) return;
     session.flush();
-    if (this.#ticket !== undefined) session.keepAlive();
-    this.#hold(hasMore);
-    if (hasMore && !this.#isFull() && this.#ticket?.isGranted !== false) this.#advance();
+    if (this.#ticket !== undefined || rest === "waits") session.keepAlive();
+    this.#hold(rest !== "none");
+    if (rest === "more" && !this.#isFull() && this.#ticket?.isGranted !== false) this.#advance();
+  }
+
+  /** Returns whether requests are left, and whether they wait for an open one to be answered. */
+  #startSome(session: ZookeeperSession, charges: ConnectionCharges): "none" | "more" | "waits" {
+    for (let count = 0; count < stepRequests && !this.#isFull() && this.#hasMemory(); count += 1) {
+      if (this.#packets.unreadBytes > 0 && !this.#hasRoom(session, charges)) return "waits";
+      const next = this.#packets.next();
+      if (next === undefined) return "none";
+      this.#start(session, next);
+      if (this.#isOver) return "none";
+    }
+    return "more";
+  }
+
+  /**
+   * Whether the next request may start before the open ones are answered. A count visits a whole
+   * subtree. Behind a write, it would do so when that is applied, and not in its store's turn.
+   */
+  #hasRoom({ heldBytes }: ZookeeperSession, charges: ConnectionCharges): boolean {
+    if (heldBytes === 0) return true;
+    const { nextLength, nextType } = this.#packets;
+    if (nextType === opcode.getAllChildrenNumber) return false;
+    return charges.hasRoomFor(heldBytes + requestBytes + 2 * nextLength);
   }
 
   /** Whether the next packet may be read. A large packet requires a memory ticket. */
@@ -385,14 +420,19 @@ export class ZookeeperConnection implements FlowOwner {
     if (!this.#isCorked) {
       this.#isCorked = true;
       this.#writtenAtMs = this.#clock.nowMs();
+      const wasBehind = this.#socket.writableLength > 0;
       this.#socket.cork();
       process.nextTick(() => {
         this.#isCorked = false;
         this.#socket.uncork();
+        if (this.#isOver) return;
+        this.#charges?.onTurnEnd(wasBehind);
+        this.#charges?.setRequests(this.session?.heldBytes ?? 0);
         if (this.#unread.isHeld && !this.#isFull()) this.#advance();
       });
     }
     if (!this.#socket.writable) return;
+    this.#charges?.onWrite(packet);
     if (Buffer.isBuffer(packet)) this.#socket.write(packet);
     else for (const part of packet) this.#socket.write(part);
   }

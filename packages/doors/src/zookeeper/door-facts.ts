@@ -4,6 +4,7 @@ import { openFilesMax, ownerOfSocket } from "@meridian/transport";
 import type { IStoreFacts } from "@meridian/wire";
 import { ClientIdentities } from "./client-identities.ts";
 import type { ZookeeperConnection } from "./connection.ts";
+import { Inspections, type Pace } from "./inspections.ts";
 import { RootedPaths } from "./rooted-paths.ts";
 import type { Traffic } from "./traffic.ts";
 
@@ -33,11 +34,14 @@ export interface DoorPlace {
 
 /** The ZooKeeper version that the door emulates, in the format that monitoring tools expect. */
 const zookeeperVersion = "3.9.5";
+/** Number of watches that a listing visits in one turn. */
+const stepWatches = 5_000;
 
 /** Provides the door's status to monitoring tools, independent of the protocol they use. */
 export class DoorFacts {
   readonly connections: ReadonlySet<ZookeeperConnection>;
   readonly traffic: Traffic;
+  readonly inspections: Inspections = new Inspections();
   place: DoorPlace;
 
   constructor(connections: ReadonlySet<ZookeeperConnection>, traffic: Traffic, place: DoorPlace) {
@@ -97,29 +101,43 @@ export class DoorFacts {
   }
 
   /** Watched paths, by session. */
-  watched(): ReadonlyMap<number, readonly string[]> {
-    const found = new Map<number, readonly string[]>();
-    for (const { session } of this.connections) {
-      if (session === undefined || session.watches.size === 0) continue;
-      found.set(session.welcome?.sessionId ?? 0, [...session.watchedPaths()]);
-    }
-    return found;
+  async watched(pace: Pace): Promise<ReadonlyMap<number, readonly string[]>> {
+    const found = new Map<number, Set<string>>();
+    await this.#eachWatch(pace, (id, path) =>
+      found.set(id, (found.get(id) ?? new Set()).add(path)),
+    );
+    return new Map([...found].map(([id, paths]) => [id, [...paths]]));
   }
 
   /** Watching sessions, by path. */
-  watchers(): ReadonlyMap<string, readonly number[]> {
+  async watchers(pace: Pace): Promise<ReadonlyMap<string, readonly number[]>> {
     const found = new Map<string, number[]>();
-    for (const [id, paths] of this.watched()) {
-      for (const path of paths) found.set(path, [...(found.get(path) ?? []), id]);
-    }
+    await this.#eachWatch(pace, (id, path) => {
+      const ids = found.get(path);
+      if (ids === undefined) found.set(path, [id]);
+      else if (ids.at(-1) !== id) ids.push(id);
+    });
     return found;
   }
 
   /** Counts of watching sessions, watched paths and watches. */
-  watchSummary(): { readonly sessions: number; readonly paths: number; readonly watches: number } {
-    const watched = this.watched();
-    const paths = new Set([...watched.values()].flat());
-    return { sessions: watched.size, paths: paths.size, watches: this.totals().watches };
+  async watchSummary(pace: Pace): Promise<Record<"sessions" | "paths" | "watches", number>> {
+    const [sessions, paths] = [new Set<number>(), new Set<string>()];
+    await this.#eachWatch(pace, (id, path) => sessions.add(id) && paths.add(path));
+    return { sessions: sessions.size, paths: paths.size, watches: this.totals().watches };
+  }
+
+  async #eachWatch(pace: Pace, visit: (session: number, path: string) => unknown): Promise<void> {
+    const rooted = new RootedPaths(this.place.root);
+    let count = 0;
+    for (const { session } of this.connections) {
+      for (const { path } of session?.watches.entries() ?? []) {
+        visit(session?.welcome?.sessionId ?? 0, rooted.toClient(path));
+        count += 1;
+        // oxlint-disable-next-line no-await-in-loop -- other clients get the time between steps
+        if (count % stepWatches === 0) await pace();
+      }
+    }
   }
 
   /** Counts of outstanding requests and of watches, across all connections. */

@@ -206,8 +206,8 @@ export class ZookeeperDoor {
       admission: this.#admission,
       accounts: this.#accounts,
       packetBytesMax,
-      answerWord: (word) => this.#words.answer(word, socket),
-      serveHttp: (http, isHttp2) => this.#pages.adopt(http, isHttp2),
+      answerWord: (word, inspector) => this.#words.answer(word, inspector),
+      serveHttp: (inspector, isHttp2) => this.#pages.adopt(inspector, isHttp2),
       onFault: (error) => {
         const cause = error instanceof Error ? error.stack : String(error);
         log.error(

@@ -1,12 +1,14 @@
-import type { Socket } from "node:net";
 import { hostname } from "node:os";
 import type { IStoreFacts } from "@meridian/wire";
 import { type DoorFacts, isServing, modeOf, type NodeState, versionOf } from "./door-facts.ts";
+import type { Inspector, Pace } from "./inspections.ts";
 
 /** ZooKeeper's answer without a quorum. */
 const notServing = "This ZooKeeper instance is not currently serving requests\n";
 /** Four-letter words that list clients, or the paths that clients own or watch. */
 const inspecting: ReadonlySet<string> = new Set(["cons", "dump", "wchc", "wchp"]);
+
+type Word = (showsClients: boolean, pace: Pace) => Promise<string> | string;
 
 /**
  * ZooKeeper's monitoring commands, sent as four letters in place of the first packet. None of them
@@ -15,64 +17,65 @@ const inspecting: ReadonlySet<string> = new Set(["cons", "dump", "wchc", "wchp"]
  */
 export class FourLetterWords {
   readonly #facts: DoorFacts;
-  readonly #answers: Readonly<Record<string, (showsClients: boolean) => Promise<string> | string>> =
-    {
-      ruok: () => "imok",
-      isro: async () => (isServing(await this.#status()) ? "rw" : "ro"),
-      srvr: async () => {
-        const status = await this.#status();
-        if (status.store === undefined) return notServing;
-        return `Zookeeper version: ${versionOf(status)}\n${this.#server(status, status.store)}`;
-      },
-      stat: async (showsClients) => {
-        const status = await this.#status();
-        if (status.store === undefined) return notServing;
-        const clients = `Clients:\n${showsClients ? this.#clients(false) : ""}\n`;
-        const server = this.#server(status, status.store);
-        return `Zookeeper version: ${versionOf(status)}\n${clients}${server}`;
-      },
-      mntr: async () => {
-        const metrics = Object.entries(this.#facts.metrics(await this.#status()));
-        return metrics.map(([name, value]) => `zk_${name}\t${value}\n`).join("");
-      },
-      conf: () => this.#configuration(),
-      envi: async () => this.#environment(await this.#status()),
-      dump: async () => this.#dump(await this.#facts.place.status(true)),
-      cons: () => `${this.#clients(true)}\n`,
-      wchs: () => this.#watchSummary(),
-      wchc: () => {
-        const all = [...this.#facts.watched()];
-        return all.map(([id, paths]) => `${hex(id)}\n\t${paths.join("\n\t")}\n`).join("");
-      },
-      wchp: () => {
-        const all = [...this.#facts.watchers()];
-        return all.map(([path, ids]) => `${path}\n\t${ids.map(hex).join("\n\t")}\n`).join("");
-      },
-      srst: () => {
-        this.#facts.traffic.reset();
-        return "Server stats reset.\n";
-      },
-      crst: () => {
-        this.#facts.resetConnections();
-        return "Connection stats reset.\n";
-      },
-    };
+  readonly #answers: Readonly<Record<string, Word>> = {
+    isro: async () => (isServing(await this.#status()) ? "rw" : "ro"),
+    srvr: async () => {
+      const status = await this.#status();
+      if (status.store === undefined) return notServing;
+      return `Zookeeper version: ${versionOf(status)}\n${this.#server(status, status.store)}`;
+    },
+    stat: async (showsClients) => {
+      const status = await this.#status();
+      if (status.store === undefined) return notServing;
+      const clients = `Clients:\n${showsClients ? this.#clients(false) : ""}\n`;
+      const server = this.#server(status, status.store);
+      return `Zookeeper version: ${versionOf(status)}\n${clients}${server}`;
+    },
+    mntr: async () => {
+      const metrics = Object.entries(this.#facts.metrics(await this.#status()));
+      return metrics.map(([name, value]) => `zk_${name}\t${value}\n`).join("");
+    },
+    conf: () => this.#configuration(),
+    envi: async () => this.#environment(await this.#status()),
+    dump: async () => this.#dump(await this.#facts.place.status(true)),
+    cons: () => `${this.#clients(true)}\n`,
+    wchs: (_, pace) => this.#watchSummary(pace),
+    wchc: async (_, pace) => {
+      const all = [...(await this.#facts.watched(pace))];
+      return all.map(([id, paths]) => `${hex(id)}\n\t${paths.join("\n\t")}\n`).join("");
+    },
+    wchp: async (_, pace) => {
+      const all = [...(await this.#facts.watchers(pace))];
+      return all.map(([path, ids]) => `${path}\n\t${ids.map(hex).join("\n\t")}\n`).join("");
+    },
+    srst: () => {
+      this.#facts.traffic.reset();
+      return "Server stats reset.\n";
+    },
+    crst: () => {
+      this.#facts.resetConnections();
+      return "Connection stats reset.\n";
+    },
+  };
 
   constructor(facts: DoorFacts) {
     this.#facts = facts;
   }
 
-  /**
-   * The response to a word from the caller on `socket`; undefined if it is not a four-letter word.
-   */
-  answer(word: string, socket: Socket): Promise<string> | undefined {
+  /** The response to a word, as from `Inspections.run`; undefined if there is no such word. */
+  answer(word: string, inspector: Inspector): Promise<string | undefined> | undefined {
+    if (word === "ruok") return Promise.resolve("imok");
     if (!Object.hasOwn(this.#answers, word)) return undefined;
-    const showsClients = this.#facts.showsClientsTo(socket);
+    const showsClients = this.#facts.showsClientsTo(inspector.socket);
     if (inspecting.has(word) && !showsClients) {
       // This is ZooKeeper's exact message, which some programs match on.
       return Promise.resolve(`${word} is not executed because it is not in the whitelist.\n`);
     }
-    return Promise.resolve(this.#answers[word]?.(showsClients) ?? "");
+    const build = async (pace: Pace) => ({
+      text: (await this.#answers[word]?.(showsClients, pace)) ?? "",
+    });
+    const isListing = inspecting.has(word) || word === "wchs";
+    return this.#facts.inspections.run(inspector, isListing, build).then((page) => page?.text);
   }
 
   #status(): Promise<NodeState> {
@@ -136,8 +139,8 @@ export class FourLetterWords {
     return `${[tracker, "ephemeral nodes dump:", heading, ...lines].join("\n")}\n`;
   }
 
-  #watchSummary(): string {
-    const { sessions, paths, watches } = this.#facts.watchSummary();
+  async #watchSummary(pace: Pace): Promise<string> {
+    const { sessions, paths, watches } = await this.#facts.watchSummary(pace);
     return `${sessions} connections watching ${paths} paths\nTotal watches:${watches}\n`;
   }
 }

@@ -61,6 +61,11 @@ export class PacketReader {
     return this.#rest.length < 4 || this.isTooLong ? 0 : this.#rest.readInt32BE(0);
   }
 
+  /** The opcode of the next packet; undefined until its header has arrived. */
+  get nextType(): number | undefined {
+    return this.#rest.length < 4 + headBytes ? undefined : this.#rest.readInt32BE(headBytes);
+  }
+
   /** Whether the next packet is invalid, judging by its length alone. */
   get isTooLong(): boolean {
     const length = this.#rest.length < 4 ? 0 : this.#rest.readInt32BE(0);

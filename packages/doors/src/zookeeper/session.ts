@@ -17,6 +17,7 @@ import { isRefused } from "../node/cluster-stream.ts";
 import { SessionLink, type SessionWays } from "../node/session-link.ts";
 import { AnswerQueue, type Place } from "./answer-queue.ts";
 import type { ClientIdentities } from "./client-identities.ts";
+import { type ConnectionCharges, requestBytes } from "./connection-charges.ts";
 import type { Traffic } from "./traffic.ts";
 import { accepted, expired, type Greeting } from "./handshake.ts";
 import { JuteError, JuteReader } from "./jute/reader.ts";
@@ -41,6 +42,8 @@ const catchUpMs = 5_000;
 /** The connection that carries a session. */
 export interface SessionOutlet {
   write(packet: Packet): void;
+  /** Reads on, if the connection has waited for open requests. A write does so too. */
+  resume(): void;
   /** Time since the last packet was written. */
   silenceMs(): number;
   /** How long the client has been idle while the door was reading from it. */
@@ -59,6 +62,7 @@ export interface SessionOptions {
   readonly readers: ReadOnlySessions;
   readonly visitor: Visitor;
   readonly identities: ClientIdentities;
+  readonly charges: ConnectionCharges;
   readonly greeting: Greeting;
   readonly outlet: SessionOutlet;
   readonly traffic: Traffic;
@@ -82,6 +86,13 @@ export class ZookeeperSession implements ReadOnlySession {
   readonly #greeting: Greeting;
   readonly #outlet: SessionOutlet;
   readonly #translator: Translator;
+  readonly #charges: ConnectionCharges;
+  /** The size of the identities that has been charged. */
+  #identityBytes = 0;
+  /** The sum of `Plan.heldBytes` over the plans that are under way. */
+  #planBytes = 0;
+  /** Number of open pings that bypass the order of responses. */
+  #pings = 0;
   #welcome: IWelcome | undefined;
   /** Whether the session has been confirmed to the client. */
   #isAccepted = false;
@@ -102,6 +113,7 @@ export class ZookeeperSession implements ReadOnlySession {
     this.#clusters = ways.clusters;
     this.#greeting = greeting;
     this.#outlet = outlet;
+    this.#charges = options.charges;
     this.#answers = new AnswerQueue((packet) => outlet.write(packet), traffic, ways.clock);
     this.#connect = (hello) =>
       new SessionLink(ways, visitor, hello, {
@@ -116,7 +128,7 @@ export class ZookeeperSession implements ReadOnlySession {
       this.#link.submit(request, () => {});
       this.#flushSoon();
     };
-    this.watches = new WatchBook(() => this.#link.nextId(), send);
+    this.watches = new WatchBook(() => this.#link.nextId(), send, options.charges.watches);
     const arrivalOf = (path: string): number => ways.clusters.arrivalOf(path);
     const indexOf = (zxid: number): number => indexUpTo(this.#link.jumps, zxid);
     const movedStat = (stat: IStat): IStat | undefined =>
@@ -137,7 +149,7 @@ export class ZookeeperSession implements ReadOnlySession {
 
   /** Number of outstanding requests. */
   get openRequests(): number {
-    return this.#answers.size + this.#held.length;
+    return this.#answers.size + this.#held.length + this.#pings;
   }
 
   /** Total size of the outstanding requests. */
@@ -145,10 +157,11 @@ export class ZookeeperSession implements ReadOnlySession {
     return this.#answers.bytes + this.#heldBytes;
   }
 
-  /** The paths that the client watches, relative to the door's root. */
-  watchedPaths(): ReadonlySet<string> {
-    const { paths } = this.#translator;
-    return new Set([...this.watches.entries()].map(({ path }) => paths.toClient(path)));
+  /** The memory of the outstanding requests. A packet exists also in its decoded form. */
+  get heldBytes(): number {
+    const { size, bytes, waitingBytes } = this.#answers;
+    const open = (size + this.#held.length + this.#pings) * requestBytes;
+    return open + 2 * (bytes + this.#heldBytes) + waitingBytes + this.#planBytes;
   }
 
   /** Handles a client request. Call `flush` after the last request of a turn. */
@@ -189,8 +202,10 @@ export class ZookeeperSession implements ReadOnlySession {
 
   /** Pings the node, and tells a client that has by then heard nothing for `silenceMs`. */
   #pingOutOfTurn(silenceMs: number): void {
+    this.#pings += 1;
     this.#link.submit({ ping: {} }, ({ error }) => {
-      if (error !== undefined || this.#outlet.silenceMs() < silenceMs) return;
+      this.#pings -= 1;
+      if (error !== undefined || this.#outlet.silenceMs() < silenceMs) return this.#outlet.resume();
       const to = new JuteWriter();
       replyHeader.write(to, { xid: xid.ping, zxid: this.lastZxid, error: 0 });
       this.#outlet.write(to.packet());
@@ -288,15 +303,22 @@ export class ZookeeperSession implements ReadOnlySession {
       if (!(error instanceof JuteError)) throw error;
       return this.#reply(place, id, { error: errorCode.marshallingError });
     }
+    const { bytes: identityBytes } = this.#translator.identities;
+    if (identityBytes > this.#identityBytes) this.#charges.setIdentities(identityBytes);
+    this.#identityBytes = identityBytes;
     if (plan.isFence === true) this.#fence = place;
     this.#follow(plan, place, id);
   }
 
   /** Sends a plan's requests to the node, and responds to the client once all have completed. */
-  #follow({ requests, reply, take }: Plan, place: Place, id: number): void {
+  #follow({ requests, reply, take, heldBytes = 0 }: Plan, place: Place, id: number): void {
     const answers: IResponse[] = [];
     let left = requests.length;
+    this.#planBytes += heldBytes;
+    // A request whose connection is cut here is never sent.
+    if (heldBytes > 0) this.#charges.setRequests(this.heldBytes);
     const finish = (): void => {
+      this.#planBytes -= heldBytes;
       const made = this.#unlessUnanswerable(() => reply(answers));
       if (made === undefined) return;
       if ("error" in made) this.#reply(place, id, made);
@@ -359,6 +381,7 @@ export class ZookeeperSession implements ReadOnlySession {
     const events = this.watches.take(told);
     if ("message" in events) return this.#outlet.end(`a watch has ended: ${events.message}`);
     for (const event of events) this.#answers.tell(this.#packetOf(event));
+    if (this.#answers.waitingBytes > 0) this.#charges.setRequests(this.heldBytes);
   }
 
   #packetOf({ type, path, position }: ClientEvent): Buffer {

@@ -1,3 +1,4 @@
+import { freeHolding, type Holding } from "@meridian/transport";
 import {
   type Encodable,
   EventKind,
@@ -28,8 +29,11 @@ export interface NewWatch {
   /** Id of the request that sets the watch. */
   readonly id: number;
   readonly watch: Encodable<IWatch>;
-  /** Call this once the node has set the watch. Until then, its events are ignored. */
-  readonly keep: () => void;
+  /**
+   * Call this once the node has set the watch. Until then, its events are ignored. Returns false,
+   * and drops the watch, if the ledger refuses it.
+   */
+  readonly keep: () => boolean;
   /** Call this if the node has set the watch but the client does not need it. */
   readonly drop: () => void;
 }
@@ -41,6 +45,9 @@ const kinds: Readonly<Record<WatchSort, WatchKind>> = {
   persistent: WatchKind.PERSISTENT,
   recursive: WatchKind.PERSISTENT_RECURSIVE,
 };
+
+/** The heap of an entry, apart from its path. */
+const entryBytes = 224;
 
 const childrenChanged = 4;
 const eventTypes: Readonly<Partial<Record<number, number>>> = {
@@ -76,6 +83,7 @@ interface PlacedEvent extends ClientEvent {
 export class WatchBook {
   readonly #nextId: () => number;
   readonly #send: (request: Encodable<IRequest>) => void;
+  readonly #holding: Holding;
   readonly #byPath: Readonly<Record<WatchSort, Map<string, Entry>>> = {
     data: new Map(),
     child: new Map(),
@@ -88,7 +96,12 @@ export class WatchBook {
   readonly #told = new Set<string>();
 
   /** `nextId` numbers requests to the node; `send` sends those whose responses are ignored. */
-  constructor(nextId: () => number, send: (request: Encodable<IRequest>) => void) {
+  constructor(
+    nextId: () => number,
+    send: (request: Encodable<IRequest>) => void,
+    holding: Holding = freeHolding,
+  ) {
+    this.#holding = holding;
     this.#nextId = nextId;
     this.#send = send;
   }
@@ -112,11 +125,16 @@ export class WatchBook {
     // ZooKeeper's protocol cannot notify a client that an ACL has cancelled its watch.
     const watch = { path, kind: kinds[sort], hidden: HiddenNodes.SKIP, isUnresumable: true };
     const drop = (): void => this.#send({ unwatch: { watch: id } });
-    const keep = (): void => {
-      if (this.has(sort, path)) return drop();
+    const keep = (): boolean => {
+      const isKnown = this.has(sort, path);
+      if (isKnown || !this.#holding.take(entryBytes + 2 * path.length, 0)) {
+        drop();
+        return isKnown;
+      }
       const entry = { id, sort, path };
       this.#byId.set(id, entry);
       this.#byPath[sort].set(path, entry);
+      return true;
     };
     return { id, watch, keep, drop };
   }
@@ -168,6 +186,7 @@ export class WatchBook {
   }
 
   #forget({ id, sort, path }: Entry): void {
+    this.#holding.give(entryBytes + 2 * path.length, 0);
     this.#byId.delete(id);
     this.#byPath[sort].delete(path);
   }

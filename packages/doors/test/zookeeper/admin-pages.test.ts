@@ -1,6 +1,7 @@
 import net from "node:net";
 import { text } from "node:stream/consumers";
 import { systemClock } from "@meridian/serving";
+import { admitAll } from "@meridian/transport";
 import { expect, onTestFinished, test } from "vitest";
 import { AdminPages } from "../../src/zookeeper/admin-pages.ts";
 import { DoorFacts } from "../../src/zookeeper/door-facts.ts";
@@ -43,7 +44,8 @@ test("the pages list no clients or paths for a caller that may not inspect", asy
   const status = () => Promise.resolve({ ...state, uptimeMs: 0, followers: undefined });
   const place = { host: "127.0.0.1", port: 2181, root: "/", status, mayInspect: () => false };
   const pages = new AdminPages(new DoorFacts(new Set(), new Traffic(), place), systemClock);
-  const server = net.createServer((socket) => pages.adopt(socket, false));
+  const flow = admitAll.flow({ address: "", identities: [] });
+  const server = net.createServer((socket) => pages.adopt({ socket, flow }, false));
   await new Promise<void>((resolve) => void server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as net.AddressInfo;
   for (const command of ["cons", "dump", "watches", "wchp"]) {

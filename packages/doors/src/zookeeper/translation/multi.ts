@@ -52,14 +52,25 @@ const createReaders: Readonly<Record<number, typeof readCreate>> = {
   [opcode.createContainer]: readContainer,
   [opcode.createTtl]: readCreateTtl,
 };
+/** The heap of an operation and of a read or an ACL's entry, at the door and at its node. */
+const operationBytes = 512;
+const readBytes = 128;
+/** More entries of ACLs than this exceed the size of a multi. `auth` stands for many of them. */
+const entriesMax = 200_000;
 const lastPart = { type: opcode.error, isLast: true, error: -1 };
 
 /** Translates `multi`, which applies all of its operations or none. */
 export function multi(from: JuteReader, translator: Translator): Plan {
   const parts: Part[] = [];
+  let entries = 0;
   for (let header = partHeader.read(from); !header.isLast; header = partHeader.read(from)) {
     const part = readPart(header.type, from, translator);
-    if (part === undefined) return answered({ error: errorCode.marshallingError });
+    if (typeof part?.operation === "object") {
+      entries += part.operation.create?.access?.entries?.length ?? 0;
+    }
+    if (part === undefined || entries > entriesMax) {
+      return answered({ error: errorCode.marshallingError });
+    }
     parts.push(part);
   }
   const wrong = parts.findIndex(
@@ -74,6 +85,7 @@ export function multi(from: JuteReader, translator: Translator): Plan {
   }
   return {
     requests: [{ multi: { operations } }],
+    heldBytes: parts.length * operationBytes + entries * readBytes,
     reply: ([answer]) => replyMulti(parts, answer),
   };
 }
@@ -91,6 +103,7 @@ export function multiRead(from: JuteReader, { paths }: Translator): Plan {
   if (parts.length === 0) return answered(replyAll([]));
   return {
     requests: [{ consistency: Consistency.EVENTUAL, multiRead: { parts, inParts: true } }],
+    heldBytes: parts.length * readBytes,
     reply: ([answer]) => {
       const error = codeOf(answer);
       if (error !== 0) return { error };

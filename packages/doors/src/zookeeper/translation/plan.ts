@@ -32,6 +32,8 @@ export interface Plan {
   readonly requests: readonly Encodable<IRequest>[];
   /** Whether the client's later requests must wait for this one, so that they see its effect. */
   readonly isFence?: boolean;
+  /** The heap of the plan's lists, which may be many times the size of its packet. */
+  readonly heldBytes?: number;
   /** Watch events to send before a follow-up plan starts. */
   readonly events?: readonly ClientEvent[];
   /**

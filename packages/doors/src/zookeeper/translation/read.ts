@@ -126,7 +126,7 @@ function watched(
     reply: ([answer]) => {
       const error = codeOfLimit(answer);
       if (error !== 0) return { error };
-      if (answer?.error === undefined) keep();
+      if (answer?.error === undefined && !keep()) return { error: errorCode.systemError };
       return { ...reply(answer), isWatch: true };
     },
   };

@@ -15,8 +15,16 @@ import {
   setWatchesRequest,
   watchesRequest,
 } from "../protocol/record.ts";
-import type { ClientEvent, WatchSort } from "../watch-book.ts";
-import { answered, codeOf, codeOfLimit, done, type Plan, type Translator } from "./plan.ts";
+import type { ClientEvent, NewWatch, WatchSort } from "../watch-book.ts";
+import {
+  answered,
+  codeOf,
+  codeOfLimit,
+  done,
+  type Plan,
+  type Translator,
+  Unanswerable,
+} from "./plan.ts";
 
 /** ZooKeeper's `AddWatchMode`. */
 const addModes: readonly WatchSort[] = ["persistent", "recursive"];
@@ -41,7 +49,7 @@ export function addWatch(from: JuteReader, { paths, watches }: Translator): Plan
     reply: ([answer]) => {
       const error = codeOfLimit(answer) || codeOf(answer);
       if (error !== 0) return { error };
-      keep();
+      if (!keep()) return { error: errorCode.systemError };
       // This is the only response whose body repeats the error code.
       return { ...done(errorOnly, { error }), isWatch: true };
     },
@@ -115,12 +123,16 @@ interface Named {
 
 /** Number of watches restored per turn of the node. */
 const portionWatches = 500;
+/** The heap of a watch that is being restored, and that of one which waits for its batch. */
+const restoringBytes = 1_536;
+const namedBytes = 96;
 
 /**
  * Restores watches in batches. As in ZooKeeper, a one-shot watch fires immediately if its node
  * changed after the client's last zxid, and a persistent watch resumes from the current state. A
  * denied watch fires too, because the protocol has no error for it: the client reads again, and
- * that read is denied.
+ * that read is denied. A client does not set a persistent watch again, so a limit that refuses one
+ * ends the connection.
  */
 function resume(translator: Translator, once: Once, lasting: Lasting): Plan {
   const { paths, watches, arrivalOf, indexOf } = translator;
@@ -142,20 +154,34 @@ function resume(translator: Translator, once: Once, lasting: Lasting): Plan {
     const take = (answer: IResponse, at: number): void => {
       const restored = portion[at];
       if (restored === undefined) return;
-      const { list, path, keep, drop } = restored;
-      const isSet = (codeOfLimit(answer) || codeOf(answer)) === 0;
+      const { list, path } = restored;
       // Writes from the zone's former home have that cluster's zxids, which may be lower.
       const moved = answer.exists?.stat && translator.movedStat?.(answer.exists.stat);
       const since = moved ? once.relativeZxid : seen < arrivalOf(path) ? -1 : seen;
-      const type = isSet ? missedBy(list, answer, since, moved) : changeOf(list);
+      const type = settle(restored, answer, missedBy(list, answer, since, moved));
       if (type !== undefined) missed.push({ type, path });
-      if (isSet) (type === undefined ? keep : drop)();
     };
     const next = first + portionWatches;
     const reply = () => (next < named.length ? planFrom(next, missed) : { ...ok, events: missed });
-    return { requests, events, take, reply, isFence: true };
+    const heldBytes = named.length * namedBytes + portion.length * restoringBytes;
+    return { requests, events, take, reply, heldBytes, isFence: true };
   };
   return planFrom(0, []);
+}
+
+/** Keeps a restored watch, or returns the type of the event with which it fires at once. */
+function settle(
+  { list, keep, drop }: Named & NewWatch,
+  answer: IResponse,
+  missed: number | undefined,
+): number | undefined {
+  if (codeOfLimit(answer) === 0) {
+    if (codeOf(answer) !== 0) return changeOf(list);
+    if (missed !== undefined) drop();
+    if (missed !== undefined || keep()) return missed;
+  }
+  if (list !== "persistent" && list !== "recursive") return changeOf(list);
+  throw new Unanswerable(answer.error?.message ?? "the door has no room for more watches");
 }
 
 /** The type of the event that a watch has missed since an index, or since a zxid of `stat`. */
