@@ -44,6 +44,8 @@ export interface UnaryOperation {
   readonly traceparent: string;
   readonly deadlineAtMs: number;
   readonly memory?: Caller["memory"];
+  /** Whether the caller has left, so that nothing need wait for a position. */
+  readonly isGone?: (() => boolean) | undefined;
   readonly ticket?: IWriteTicket | undefined;
 }
 
@@ -107,6 +109,7 @@ export class UnaryCalls {
       traceparent: call.traceparent,
       deadlineAtMs,
       memory: caller.memory,
+      isGone: () => caller.isGone ?? caller.signal.aborted,
     };
     let routed: Routed;
     if (call.refusal !== undefined) routed = this.refused(call.refusal);
@@ -135,6 +138,7 @@ export class UnaryCalls {
       traceparent,
       deadlineAtMs,
       memory: memory && (() => memory(flow)),
+      isGone: () => sender.isGone ?? sender.signal.aborted,
       ticket,
     };
     const outdated = this.#pipeline.refuseOutdated(principal);

@@ -19,17 +19,17 @@ interface Call {
 export class GrpcCaller implements Caller {
   readonly memory: Caller["memory"];
   requestBytes: number | undefined;
+  isGone = false;
   readonly #call: Call;
   readonly #deadline: number;
   #controller: AbortController | undefined;
-  #gone = false;
 
   constructor(call: Call, memory?: Caller["memory"]) {
     this.memory = memory;
     this.#call = call;
     this.#deadline = Number(call.getDeadline());
     call.once("cancelled", () => {
-      this.#gone = true;
+      this.isGone = true;
       this.#controller?.abort(gone());
     });
   }
@@ -68,7 +68,7 @@ export class GrpcCaller implements Caller {
   get signal(): AbortSignal {
     if (this.#controller === undefined) {
       this.#controller = new AbortController();
-      if (this.#gone) this.#controller.abort(gone());
+      if (this.isGone) this.#controller.abort(gone());
     }
     return this.#controller.signal;
   }

@@ -109,6 +109,8 @@ export interface Caller {
   readonly traceparent?: string;
   /** Aborted when the caller disconnects or its deadline passes. */
   readonly signal: AbortSignal;
+  /** Like `signal.aborted`, from a caller that creates its signal on first use. */
+  readonly isGone?: boolean;
   /** Milliseconds until the caller's deadline, or undefined if it set none. */
   readonly deadlineMs: number | undefined;
 }
