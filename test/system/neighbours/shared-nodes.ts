@@ -81,7 +81,7 @@ export class SharedNodes implements AsyncDisposable {
       return page.split("\n").flatMap((line) => {
         const labelOf = (name: string) => new RegExp(`[{,]${name}="(.*?)"`).exec(line)?.[1] ?? "";
         const value = Number(line.split(" ").at(-1));
-        const isOwn = line.startsWith(`${metric}{`) && labelOf("store") === store;
+        const isOwn = line.startsWith(`${metric}{`) && labelOf("store") === (store || "(native)");
         return isOwn && value > 0 ? [{ node, resource: labelOf("resource"), value }] : [];
       });
     });
