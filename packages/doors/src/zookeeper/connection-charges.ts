@@ -4,7 +4,7 @@ import type { Flow, Holding } from "@meridian/transport";
 import type { Packet } from "./jute/writer.ts";
 
 /** The door's heap for an idle session, with its stream to a node. */
-const sessionBytes = 10 * 1024;
+const sessionBytes = 14 * 1024;
 /** The heap of an open request at the door and at its node, apart from the packet. */
 export const requestBytes: number = 3 * 1024;
 /** The memory of a packet that waits in a socket, apart from its content. */

@@ -8,6 +8,8 @@ import { RunningCharge, unchargedBytes } from "../streams/running-charge.ts";
 /** The heap of an idle stream, and that of an identity apart from its text. */
 const sessionBytes = 8 * 1024;
 const identityBytes = 64;
+/** The call that carries a forwarded stream. The port charges none on a node's connection. */
+const callBytes = 10 * 1024;
 /** The heap of a request that waits for a write, a read index or a position. */
 const requestBytes = 1_536;
 
@@ -59,6 +61,7 @@ export class StreamCharges implements FlowOwner {
     const { secret, store, storeId, doorRoot, cluster, region, visitor } = hello;
     const texts = [store, storeId, doorRoot, cluster, region, ...(visitor?.identities ?? [])];
     this.#helloBytes = sessionBytes + secret.byteLength + bytesOfTexts(texts);
+    if (visitor !== undefined) this.#helloBytes += callBytes;
     const session = this.hold("sessions");
     this.#session = session;
     return session.take(this.#helloBytes) ? undefined : overloaded(session);

@@ -17,7 +17,7 @@ import { isInLack, lost, WatchResume } from "./watch-resume.ts";
 import { writesWithin } from "./wide-starts.ts";
 
 /** The heap of a watch on a path of its own, and that of a position from which it resumes. */
-const watchBytes = 384;
+const watchBytes = 448;
 const positionBytes = 1_024;
 
 /** The result of opening a watch: a watch that `WatchResume.run` starts, or a refusal. */
