@@ -70,6 +70,8 @@ export class ResumedWatches implements Resumption {
   readonly #asking = { door: false, client: false };
   #ends: StreamEnds | undefined;
   #header: Header | undefined;
+  /** The revision of the last progress of the whole stream; 0 if a watch is newer. */
+  #progress = 0;
   #lastId = -1n;
   #isInFragment = false;
 
@@ -100,7 +102,10 @@ export class ResumedWatches implements Resumption {
   onResponse(parts: readonly Buffer[]): void {
     const { created, header } = this.decode(Buffer.concat(parts));
     if (created === true) return this.#onRefused(parts);
-    for (const watch of this.#all) if (watch.isCreated) advance(watch, header.revision);
+    // A client may ask for progress much more often than the revision rises.
+    if (numberOf(header.revision) !== this.#progress)
+      for (const watch of this.#all) if (watch.isCreated) advance(watch, header.revision);
+    this.#progress = numberOf(header.revision);
     if (this.#asking.client) this.#ends?.toClient(parts);
     // The answer to the door's request may be older than the client's request.
     this.#asking.client &&= this.#asking.door;
@@ -116,6 +121,7 @@ export class ResumedWatches implements Resumption {
     if (created === true) {
       this.#creating.delete(watch);
       watch.isCreated = true;
+      this.#progress = 0;
       watch.next ||= numberOf(header.revision) + 1;
     } else if (canceled === true) this.#onEnded(watch);
     else if (!fragment) advance(watch, events.at(-1)?.kv.mod_revision ?? header.revision);

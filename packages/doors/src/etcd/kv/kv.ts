@@ -23,7 +23,14 @@ import { makeRoomForDeleted, returningDeletes, returnsRange } from "./deleted-va
 import { changesBy, deletionOf } from "./deletion.ts";
 import { checkOrder, checkRange, overlap, rangeOfRequest, readRange } from "./range.ts";
 import { leasesOf, putOf } from "./request.ts";
-import { branchOf, checkCompared, isSerializable, rangesOf, TxnDraft } from "./txn.ts";
+import {
+  branchOf,
+  checkCompared,
+  comparedRanges,
+  isSerializable,
+  rangesOf,
+  TxnDraft,
+} from "./txn.ts";
 import { TxnAnswer, type TxnOutcome } from "./txn-answer.ts";
 import { checkDelete, checkPut, checkTxn } from "./txn-check.ts";
 import { TxnQueues } from "./txn-queues.ts";
@@ -116,12 +123,14 @@ export class KeyValueService {
     let isCurrent = isSerializable(request);
     const { caller } = call.request;
     let mayLog = true;
+    // The call may have waited since its turn, together with many others.
+    const isCheap = comparedRanges(request).length === 0;
     const attempt = () => this.#attempt(request, { isCurrent, mayLog }, call);
     const retry = () => admitted(caller, 0, attempt);
     const queued = () => (caller.signal.aborted ? Promise.reject(refusal("timeout")) : retry());
     let isContended = this.#queues.isContended(request);
     for (let tries = 0; tries < triesMax; tries += 1) {
-      const alone = tries === 0 ? attempt : retry;
+      const alone = tries === 0 && isCheap ? attempt : retry;
       // oxlint-disable-next-line no-await-in-loop -- each attempt depends on the last
       const outcome = await (isContended ? this.#queues.run(request, queued) : alone());
       if (typeof outcome === "object") return outcome;

@@ -189,7 +189,8 @@ export function checkCompared(store: Store, request: TxnRequest): void {
   }
 }
 
-function comparedRanges({ compare, success, failure }: TxnRequest): readonly KeyRange[] {
+/** The ranges that a transaction compares in any branch, without single keys. */
+export function comparedRanges({ compare, success, failure }: TxnRequest): readonly KeyRange[] {
   const ranges: KeyRange[] = [];
   for (const one of compare) if (one.range_end.byteLength > 0) ranges.push(rangeOfRequest(one));
   for (const { request_txn: txn } of [...success, ...failure])

@@ -4,7 +4,7 @@ import { chosenSessionOf, leaseOf, secretOf, sessionOf, ticketBase } from "@meri
 import type { Guard } from "../auth/guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
 import { Backlog } from "../server/backlog.ts";
-import type { Caller, StreamCall } from "../server/call.ts";
+import { admitted, type Caller, type StreamCall } from "../server/call.ts";
 import { bigintOf, bitsOf, type LongBits, numberOf } from "../protocol/integers.ts";
 import type {
   Header,
@@ -159,6 +159,11 @@ export class LeaseService {
       this.#store.catchUp(),
     ]);
     if (silenceMs === undefined) throw refusal("timeout");
+    return await admitted(call.request.caller, 0, () => this.#timeLeft(request, silenceMs, call));
+  }
+
+  #timeLeft(request: LeaseTimeToLiveRequest, silenceMs: number, call: EtcdCall): object {
+    const id = bigintOf(request.ID);
     const found = this.#store.lease(id);
     const header = this.#store.header();
     if (found === undefined) return { header, ID: bitsOf(id), TTL: -1 };
@@ -178,6 +183,10 @@ export class LeaseService {
   /** Lists the store's leases. As in etcd, a user needs permission to read all of their keys. */
   async leases(_request: object, { request: { caller } }: EtcdCall): Promise<object> {
     await this.#store.catchUp();
+    return await admitted(caller, 0, () => this.#list(caller));
+  }
+
+  #list(caller: Caller): object {
     const sessions = [...this.#store.tree.sessions()].filter((session) => {
       const lease = leaseOf(session);
       return lease !== undefined && this.#store.lease(lease.id)?.session === session;

@@ -150,6 +150,13 @@ const byStatus = new Map<number, MeridianErrorCode>([
 
 /** Creates one of etcd's predefined errors. */
 export function refusal(reason: RefusalReason): EtcdError {
+  return reason === "tooManyRequests" ? tooManyRequests : errorFor(reason);
+}
+
+/** A flood gets thousands of these a second, and a new stack trace costs more than a request. */
+const tooManyRequests = errorFor("tooManyRequests");
+
+function errorFor(reason: RefusalReason): EtcdError {
   const [code, text] = texts[reason];
   const [meridianCode] = reasons.find(([, known]) => known === reason) ?? [];
   return new EtcdError(code, `etcdserver: ${text}`, { meridianCode });

@@ -6,7 +6,7 @@ import type { KeyValueService } from "../kv/kv.ts";
 import type { LeaseService } from "../lease/lease.ts";
 import { type Int64, numberOf } from "../protocol/integers.ts";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
-import type { StreamCall } from "../server/call.ts";
+import { admitted, type StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import { leaseFor } from "./lock.ts";
 import { Observer } from "./observer.ts";
@@ -76,9 +76,11 @@ export class ElectionService {
 
   async leader({ name }: { readonly name: Uint8Array }, call: EtcdCall): Promise<object> {
     await this.#store.catchUpWith(() => [{ from: `${keyOf(name)}/`, to: `${keyOf(name)}0` }]);
-    const first = this.#queue(name, call).first();
-    if (first === undefined) throw noLeader();
-    return { header: this.#store.header(), kv: this.#store.keyValue(first.key, first.value) };
+    return await admitted(call.request.caller, 0, () => {
+      const first = this.#queue(name, call).first();
+      if (first === undefined) throw noLeader();
+      return { header: this.#store.header(), kv: this.#store.keyValue(first.key, first.value) };
+    });
   }
 
   async resign(

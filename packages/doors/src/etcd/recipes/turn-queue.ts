@@ -1,3 +1,4 @@
+import { sleep } from "@meridian/serving";
 import type { Key, KeyRange } from "@meridian/tree";
 import { bytesOf, keyOf } from "../protocol/key-bytes.ts";
 import type { Guard } from "../auth/guard.ts";
@@ -7,11 +8,13 @@ import type { KeyValueService } from "../kv/kv.ts";
 import { onlyKey } from "../kv/range.ts";
 import { bigintOf, type Int64, numberOf } from "../protocol/integers.ts";
 import type { TxnResponse } from "../protocol/messages.ts";
-import { refusal } from "../protocol/status.ts";
+import { meridianCodeOf, refusal } from "../protocol/status.ts";
 import { admitted } from "../server/call.ts";
 import { ownIdentities, type Store } from "../store/store.ts";
 
 const nothing = new Uint8Array(0);
+/** How often, and at what interval, a withdrawal is tried while the node refuses writes. */
+const withdrawal = { triesMax: 100, pauseMs: 200 };
 /** A compare with result EQUAL and target CREATE. */
 const createdAt = { result: 0, target: 1, range_end: nothing };
 /** A compare with result EQUAL and target MOD. */
@@ -132,18 +135,23 @@ export class TurnQueue {
    * a client loses door A, repeats its call at door B, and gets the lock. When A notices the loss,
    * it must not delete the holder's key.
    */
-  async #withdraw(key: Uint8Array, mod_revision: number): Promise<void> {
+  async #withdraw(key: Uint8Array, mod_revision: number, tries: number = 1): Promise<void> {
     const { caller, request, traceparent } = this.#call;
     // The caller may have no permission to delete, but its key must not block the queue.
     const node = { ...caller, identities: ownIdentities };
-    await this.#kv.txn(
-      {
-        compare: [{ ...modifiedAt, key, target_union: "mod_revision", mod_revision }],
-        success: [{ request_delete_range: { key, range_end: nothing } }],
-        failure: [],
-      },
-      { caller: node, request, traceparent },
-    );
+    const deletion = {
+      compare: [{ ...modifiedAt, key, target_union: "mod_revision", mod_revision } as const],
+      success: [{ request_delete_range: { key, range_end: nothing } }],
+      failure: [],
+    };
+    try {
+      await this.#kv.txn(deletion, { caller: node, request, traceparent });
+    } catch (error) {
+      // All waiters of a lost connection withdraw at once, which may exceed their share of the log.
+      if (meridianCodeOf(error) !== "OVERLOADED" || tries === withdrawal.triesMax) throw error;
+      await sleep(this.#store.clock, withdrawal.pauseMs);
+      await this.#withdraw(key, mod_revision, tries + 1);
+    }
   }
 
   /**

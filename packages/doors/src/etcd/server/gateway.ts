@@ -52,6 +52,8 @@ export type Pages = Readonly<Record<string, Page>>;
 const prefix = /^\/v3(?:beta|alpha)?\/(?:kv\/(?=lease\/))?/;
 const json = "application/json";
 const text = "text/plain; charset=utf-8";
+/** The memory that a request takes here beyond that of a gRPC call. */
+const exchangeBytes = 4 * 1024;
 /** Number of characters generated per step of a large response. */
 const stepLength = 64 * 1024;
 
@@ -145,7 +147,7 @@ export class Gateway {
     // The answer to a pipelined request waits for the earlier ones, so only a close frees it.
     const isPipelined = response.socket === null;
     const cut = (): void => void (isPipelined ? request.socket : response).destroy();
-    const bytes = url.length + 2 * headBytesOf(headers);
+    const bytes = exchangeBytes + url.length + 2 * headBytesOf(headers);
     const charge = new OpenCalls(caller.flow, cut).begin(kind, method?.path ?? "", bytes);
     if (charge === undefined)
       return isPipelined ? cut() : fail(response, refusal("tooManyRequests"));

@@ -7,8 +7,8 @@ export type CallKind = Extract<Resource, "requests" | "streams" | "waits">;
 /** The memory that a call keeps alive, apart from its metadata and its request. */
 export const callBytes: Readonly<Record<CallKind, number>> = {
   requests: 6 * 1024,
-  streams: 10 * 1024,
-  waits: 12 * 1024,
+  streams: 11 * 1024,
+  waits: 20 * 1024,
 };
 /** `callBytes` covers an answer of this size. */
 const includedBytes = 1024;

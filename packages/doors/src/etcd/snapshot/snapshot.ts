@@ -64,7 +64,9 @@ export class Snapshots {
   async #state(caller: Caller, holding: Holding): Promise<StoreState> {
     const store = this.#store;
     await store.catchUpWith(() => [{ from: "", to: undefined }]);
-    const [{ revision }, leases, accounts] = [store.header(), this.#leases(), this.#book.present];
+    const [{ revision }, leases, accounts] = await admitted(caller, 0, () => {
+      return [store.header(), this.#leases(), this.#book.present] as const;
+    });
     const keys: KeyValue[] = [];
     const request = { ...everything, revision, serializable: true };
     for await (const { kvs = [] } of chunksOf(request, caller, this.#read)) {
