@@ -117,7 +117,9 @@ export class StorePlatform implements AsyncDisposable {
     if (caps === undefined)
       return void this.#children.set(name, spawn(process.execPath, args, options));
     const script = `ulimit -n ${caps.descriptors} && exec "$0" "$@"`;
-    const capped = [process.execPath, `--max-old-space-size=${caps.heapMiB}`, ...args];
+    // V8 collects the whole heap each time unless its free part could take the young generation.
+    const heap = [`--max-old-space-size=${caps.heapMiB}`, "--max-semi-space-size=8"];
+    const capped = [process.execPath, ...heap, ...args];
     this.#children.set(name, spawn("sh", ["-c", script, ...capped], options));
   }
 
