@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
-import { setPriority } from "node:os";
+import { getPriority, setPriority } from "node:os";
 import { fileURLToPath } from "node:url";
 import { cleanEnvironment } from "../support/program.ts";
 
@@ -17,7 +17,7 @@ export class Offender implements AsyncDisposable {
     const execArgv = ["--import", "tsx"];
     this.#child = fork(main, [name, address], { execArgv, env: cleanEnvironment() });
     // A real offender has a machine of its own.
-    setPriority(this.#child.pid ?? NaN, 5);
+    setPriority(this.#child.pid ?? NaN, Math.min(19, getPriority() + 5));
     this.done = new Promise((resolve, reject) => {
       this.#child.on("message", ({ refusal }: { refusal?: string }) => {
         if (refusal === undefined) resolve();
