@@ -1,6 +1,6 @@
 import { MeridianError } from "@meridian/wire";
 import { type Flow, requestCost } from "./flow.ts";
-import { overloadOf } from "./grpc/call-charge.ts";
+import { overloadOf } from "./grpc/charges/call-charge.ts";
 import type { Caller } from "./streams/stream.ts";
 
 /** The memory of a call that another node has forwarded, apart from its request. */

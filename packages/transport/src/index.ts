@@ -37,7 +37,7 @@ export {
   parseIdentity,
 } from "./identity/identity.ts";
 export { runForwarded } from "./forwarded-call.ts";
-export { overloadOf } from "./grpc/call-charge.ts";
+export { overloadOf } from "./grpc/charges/call-charge.ts";
 export { InputAccount, type UnfinishedMessage } from "./input-account.ts";
 export { SERVER_LIMITS, type ServerLimits } from "./limits.ts";
 export { ListenError } from "./listen-error.ts";

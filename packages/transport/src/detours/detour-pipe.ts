@@ -1,6 +1,6 @@
 import { MeridianError } from "@meridian/wire";
 import { type Flow, freeHolding } from "../flow.ts";
-import { overloadOf } from "../grpc/call-charge.ts";
+import { overloadOf } from "../grpc/charges/call-charge.ts";
 import type { Holding } from "../ledger/resources.ts";
 import type { ByteStream } from "../streams/byte-stream.ts";
 

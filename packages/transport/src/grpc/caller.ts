@@ -3,7 +3,7 @@ import type { Identity } from "../identity/identity.ts";
 import { provedBy } from "../identity/proved-identities.ts";
 import type { Caller } from "../streams/stream.ts";
 import { identitiesOfToken } from "./admission/token-gate.ts";
-import { chargeOf } from "./call-charge.ts";
+import { chargeOf } from "./charges/call-charge.ts";
 import { identityOfCall } from "./guarded-handlers.ts";
 import { serverInternals } from "./internals.ts";
 

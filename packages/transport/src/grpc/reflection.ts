@@ -7,7 +7,7 @@ import type {
 } from "@grpc/grpc-js";
 import { MeridianError } from "@meridian/wire";
 import { requestCost } from "../flow.ts";
-import { chargeOf } from "./call-charge.ts";
+import { chargeOf } from "./charges/call-charge.ts";
 import { definitionOf } from "./definition.ts";
 import { ServerBytes } from "./server-bytes.ts";
 

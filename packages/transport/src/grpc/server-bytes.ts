@@ -3,7 +3,7 @@ import type { ServerDuplexStream, ServerWritableStream } from "@grpc/grpc-js";
 import { MeridianError } from "@meridian/wire";
 import { requestCost } from "../flow.ts";
 import type { ByteStream, ByteStreamEvents } from "../streams/byte-stream.ts";
-import { chargeOf } from "./call-charge.ts";
+import { chargeOf } from "./charges/call-charge.ts";
 import { resetCall, serverInternals, type ServerCallInternals } from "./internals.ts";
 import { decompress } from "./input/compressed-input.ts";
 import { holdInput } from "./input/held-input.ts";

@@ -22,7 +22,7 @@ import type { TokenVerifier } from "../identity/token-verifier.ts";
 import { Admission } from "./admission/admission.ts";
 import type { OnRefusal } from "./admission/refusal.ts";
 import { type RenewedTls, serverCredentials, type Tls } from "./credentials/certificates.ts";
-import { adoptCall } from "./call-charge.ts";
+import { adoptCall } from "./charges/call-charge.ts";
 import { ClientCalls } from "./client-calls.ts";
 import { WINDOW_BYTES } from "./client-options.ts";
 import { gateConnection, peerPaths } from "./connection-gate.ts";

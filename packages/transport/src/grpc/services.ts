@@ -32,7 +32,7 @@ import type { Acceptor } from "../streams/stream.ts";
 import { peerCalls } from "../peers/peer-calls.ts";
 import type { Answer, UnaryCall } from "../calls/unary-call.ts";
 import { reportForeignPeer } from "./admission/foreign-peers.ts";
-import { chargeOf } from "./call-charge.ts";
+import { chargeOf } from "./charges/call-charge.ts";
 import type { ClientCalls } from "./client-calls.ts";
 import { serverInternals } from "./internals.ts";
 import { framedParts } from "./message-stream.ts";

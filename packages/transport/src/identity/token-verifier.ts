@@ -3,8 +3,8 @@ export interface TokenVerifier {
   /**
    * Verifies a token and returns its identities as `scheme:id`, such as `user:ann` or `group:ops`.
    * `role:admin` means that the owner may change the fleet. This is called again every few seconds
-   * while the owner has open streams, so cache the results. Work on other threads, such as the check
-   * of a signature, must go through `inTurn`.
+   * while the owner has open streams, so cache the results. Work on other threads, such as the
+   * check of a signature, must go through `inTurn`.
    * @throws {Error} with the reason why the token is invalid or has expired.
    */
   verify(

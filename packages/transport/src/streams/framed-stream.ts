@@ -163,7 +163,7 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
   }
 }
 
-/** The nested messages of a request take 192 bytes each, and about a twentieth of the heap at most. */
+/** The heap of a nested message. Those of one request may take a twentieth of the heap. */
 const parts = { bytes: 192, countMax: Math.floor(getHeapStatistics().heap_size_limit / 4_096) };
 /** The handler of a stream charges its frames itself. */
 const noCaller = {};

@@ -11,7 +11,7 @@ import {
   type ServeOptions,
   serve,
 } from "../../src/index.ts";
-import { ledgered } from "../ledgered.ts";
+import { ledgered } from "./ledgered.ts";
 import { echo } from "../networks.ts";
 
 const { get, set, multi, session: sessionMethod } = CoordinationService;

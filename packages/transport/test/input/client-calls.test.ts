@@ -12,7 +12,7 @@ import {
   openChannel,
   serve,
 } from "../../src/index.ts";
-import { ledgered } from "../ledgered.ts";
+import { ledgered } from "./ledgered.ts";
 import { echo, Recorder } from "../networks.ts";
 
 const upTo = (length: number): number[] => Array.from({ length }, (_, at) => at);

@@ -1,7 +1,7 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { InputAccount } from "../../src/index.ts";
-import { ledgered } from "../ledgered.ts";
+import { ledgered } from "./ledgered.ts";
 
 function node() {
   const admission = ledgered({ uploads: 8_000 });

@@ -2,7 +2,7 @@ import http2 from "node:http2";
 import { CoordinationService, type IServerFrame } from "@meridian/wire";
 import { afterEach, expect, test } from "vitest";
 import { openChannel, type ServerLimits, serve } from "../../src/index.ts";
-import { ledgered } from "../ledgered.ts";
+import { ledgered } from "./ledgered.ts";
 import { Recorder, echo } from "../networks.ts";
 
 const closing: (() => unknown)[] = [];

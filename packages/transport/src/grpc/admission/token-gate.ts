@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Metadata } from "@grpc/grpc-js";
 import { grpcStatusOf, MeridianError } from "@meridian/wire";
 import type { TokenVerifier } from "../../identity/token-verifier.ts";
-import { chargeOf, overloadOf } from "../call-charge.ts";
+import { chargeOf, overloadOf } from "../charges/call-charge.ts";
 import { dismissCall, serverInternals } from "../internals.ts";
 
 /** Interval at which the tokens of open streams are checked for expiry and revocation. */

@@ -1,7 +1,7 @@
 import { gunzipSync, inflateSync } from "node:zlib";
 import { MeridianError } from "@meridian/wire";
 import { requestCost } from "../../flow.ts";
-import type { CallCharge } from "../call-charge.ts";
+import type { CallCharge } from "../charges/call-charge.ts";
 import type { ServerCallInternals } from "../internals.ts";
 import { prefixBytes } from "../message-stream.ts";
 import { statusOf } from "../status.ts";

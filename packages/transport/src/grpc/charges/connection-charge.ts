@@ -1,6 +1,6 @@
 import { constants, type ServerHttp2Session } from "node:http2";
-import { type Flow, freeHolding } from "../flow.ts";
-import type { Holding } from "../ledger/resources.ts";
+import { type Flow, freeHolding } from "../../flow.ts";
+import type { Holding } from "../../ledger/resources.ts";
 import type { CallCharge } from "./call-charge.ts";
 import type { CallKind } from "./call-kinds.ts";
 
@@ -40,7 +40,7 @@ export class ConnectionCharge {
     });
   }
 
-  /** Frees the connection and its later calls. Forwarded calls are charged to their real callers. */
+  /** Frees the connection and its later calls. A forwarded call is charged to its caller. */
   asNode(): void {
     this.isOfNode = true;
     this.#release();

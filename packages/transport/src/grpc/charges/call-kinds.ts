@@ -8,8 +8,8 @@ import {
   PeerService,
   RecipesService,
 } from "@meridian/wire";
-import { requestCost } from "../flow.ts";
-import type { Resource } from "../ledger/resources.ts";
+import { requestCost } from "../../flow.ts";
+import type { Resource } from "../../ledger/resources.ts";
 
 /** How the calls of a method are admitted and charged. */
 export interface CallKind {

@@ -1,6 +1,6 @@
-import { type AdmissionControl, admitAll, Ledger, type PoolName } from "../src/index.ts";
+import { type AdmissionControl, admitAll, Ledger, type PoolName } from "../../src/index.ts";
 
-/** Runs all work at once, and charges holdings to pools of these sizes. Each address is a caller. */
+/** Runs all work at once, with a ledger whose pools have these sizes. Each address is a caller. */
 export function ledgered(
   capacities: Partial<Record<PoolName, number>>,
 ): AdmissionControl & { readonly ledger: Ledger } {

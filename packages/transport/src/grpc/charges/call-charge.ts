@@ -1,11 +1,11 @@
 import { constants, type ServerHttp2Stream } from "node:http2";
 import { MeridianError } from "@meridian/wire";
-import type { Flow } from "../flow.ts";
-import type { Holding } from "../ledger/resources.ts";
-import { refuseStream } from "./admission/refuse-stream.ts";
+import type { Flow } from "../../flow.ts";
+import type { Holding } from "../../ledger/resources.ts";
+import { refuseStream } from "../admission/refuse-stream.ts";
 import type { CallKind } from "./call-kinds.ts";
-import { dismissCall, resetCall, type ServerCallInternals, serverInternals } from "./internals.ts";
-import { statusOf } from "./status.ts";
+import { dismissCall, resetCall, type ServerCallInternals, serverInternals } from "../internals.ts";
+import { statusOf } from "../status.ts";
 
 /** The size of a call includes a request and an answer of this size. */
 const includedBytes = 1_024;
