@@ -45,7 +45,7 @@ export class BcryptThread {
       this.#waiting -= 1;
       if (isMatch === undefined) this.#stop();
       // The node's next login comes only once this one has ended.
-      else setImmediate(() => this.#waiting === 0 && this.#stop());
+      else process.nextTick(() => this.#waiting === 0 && this.#stop());
     }
   }
 
