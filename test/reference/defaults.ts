@@ -51,7 +51,8 @@ export function runtimeDefaults(): Readonly<Record<string, string>> {
     admission: _given,
     ...limits
   } = limitsOf(config);
-  const { answerBytes: _a, heldBytes: _h, bufferBytes: _b, ...admission } = admissionLimits();
+  // A server derives the other limits from its size.
+  const { sliceMs, sliceBytes, inFlightBytes, uploadMs, answerMs } = admissionLimits();
   const { tickMs, heartbeatTicks } = timingOf(config);
   return {
     ...behaviours,
@@ -70,7 +71,7 @@ export function runtimeDefaults(): Readonly<Record<string, string>> {
       reserveBytes: constant("storage/src/level/level-storage.ts", "reserveBytesDefault"),
       historyBytes: pageBytesDefault,
     }),
-    ...below("limits.admission", admission),
+    ...below("limits.admission", { sliceMs, sliceBytes, inFlightBytes, uploadMs, answerMs }),
     ...below("backendPolicy", defaultFailover),
     ...below("doors.etcd", {
       progressMs: constant("doors/src/etcd/service.ts", "defaultProgressMs"),
