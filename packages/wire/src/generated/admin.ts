@@ -5798,7 +5798,7 @@ export interface IResourceUse {
   readonly store: string;
   /**
    * One of connections, sessions, streams, watches, waits, uploads, requests, writes, logins,
-   * answers, output and time.
+   * answers, output, data and time.
    */
   readonly resource: string;
   /** Number of items held. For time, the mean number of waiting requests. */
