@@ -9,7 +9,7 @@ const sessionBytes = 14 * 1024;
 export const requestBytes: number = 3 * 1024;
 /** The memory of a packet that waits in a socket, apart from its content. */
 const packetBytes = 384;
-/** Of a larger packet, the rest counts as an answer where it is built. */
+/** The rest of a larger packet counts as an answer where it is built. */
 const countedBytesMax = 64 * 1024;
 const nothing = Buffer.alloc(0);
 

@@ -30,7 +30,7 @@ test("a watch beyond the store's share is refused until another is removed", asy
   expect((await add(paths.at(-1)))?.error).toBe(0);
 });
 
-test("a persistent watch that cannot be restored ends the connection, not the session", async () => {
+test("a refused persistent watch in setWatches ends the connection, not the session", async () => {
   const { live, client } = await connected();
   const once = bodyOf(record.setWatchesRequest, {
     relativeZxid: 0,

@@ -178,7 +178,8 @@ export class Reads {
     const { request } = open;
     const done = (passed: boolean, message?: string): void => {
       if (message !== undefined) refuse(request, open.respond, { code: "STALE", message });
-      else if (!passed || (open.paced && open.isGone?.())) refuse(request, open.respond, this.#unconfirmed());
+      else if (!passed || (open.paced && open.isGone?.()))
+        refuse(request, open.respond, this.#unconfirmed());
       else if (open.paced?.isHolding !== true) this.#confirmed(open);
       else open.paced.add(() => this.#confirmed(open));
     };

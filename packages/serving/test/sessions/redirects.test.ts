@@ -75,7 +75,7 @@ test("waiting streams are opened as soon as there is a leader", async () => {
   expect(opened).toBeGreaterThan(800);
 });
 
-test("a crowd of any size is told to come back at different times", async () => {
+test("the clients of a crowd of any size come back at different times", async () => {
   const node = new Node();
   node.hasLeader = false;
   const crowd = node.come(6_100);

@@ -100,7 +100,7 @@ test("leaked streams are refused, and another caller gets in", async () => {
   expect((await open("b:1")).seen.isClosed).toBe(false);
 });
 
-test("waiting reads are refused, but no heartbeat or cancel, and end with their stream", async () => {
+test("waiting reads are refused, unlike pings and cancels, and end with the stream", async () => {
   const { node, time, open, held } = scene();
   const client = await open("a:1");
   await client.ask([watch, ...times(2_000, waiting)]);
