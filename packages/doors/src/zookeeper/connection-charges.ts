@@ -50,13 +50,13 @@ export class ConnectionCharges {
 
   /** Whether open requests of this size fit. If not, the door waits for an earlier answer. */
   hasRoomFor(openBytes: number): boolean {
-    return this.#requests.add(openBytes - this.#requests.bytes, true);
+    return this.#requests.add(openBytes - this.#requests.bytes, "can-wait");
   }
 
   /** Charges the open requests, or cuts the connection. */
   setRequests(openBytes: number): void {
     const requests = this.#requests;
-    if (!requests.add(openBytes - requests.bytes)) this.#cut(requests.refusal());
+    if (!requests.add(openBytes - requests.bytes, "exists")) this.#cut(requests.refusal());
     else if (requests.paidBytes > unchargedBytes) requests.trim();
   }
 

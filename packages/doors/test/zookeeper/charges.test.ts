@@ -44,12 +44,16 @@ test("a refused persistent watch in setWatches ends the connection, not the sess
   await expect.poll(() => live.watches()).toBe(0);
 });
 
-test("requests beyond the store's share wait, and are answered in order", async () => {
-  const { client } = await connected(100_000);
-  const ids = Array.from({ length: 1_000 }, (_, at) => at + 1);
-  const body = bodyOf(record.pathWatch, { path: "/", watch: false });
-  client.send(Buffer.concat(ids.map((id) => request(id, opcode.exists, body))));
-  for (const id of ids) expect((await client.reply())?.xid).toBe(id);
+test("requests beyond the store's share wait in order, and no client is cut", async () => {
+  const { live, client } = await connected(3_000_000);
+  const clients = [client, ...paths.slice(0, 7).map(() => new RawClient(live.addresses))];
+  onTestFinished(() => clients.forEach((it) => it.close()));
+  await Promise.all(clients.slice(1).map((it) => it.greet()));
+  const ids = Array.from({ length: 400 }, (_, at) => at + 1);
+  const body = bodyOf(record.pathWatch, { path: paths[0] ?? "", watch: false });
+  for (const it of clients)
+    it.send(Buffer.concat(ids.map((id) => request(id, opcode.exists, body))));
+  for (const it of clients) for (const id of ids) expect((await it.reply())?.xid).toBe(id);
 });
 
 test("a client's identities are bounded, and so is what `auth` expands to", () => {

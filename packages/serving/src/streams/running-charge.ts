@@ -4,6 +4,8 @@ import type { Flow, Holding, Resource } from "@meridian/transport";
 export const unchargedBytes: number = 4 * 1024;
 /** The least size of a step. Later steps are a quarter of the charge. */
 const stepBytesMin = 32 * 1024;
+/** The room that items which can wait leave in their caller's share. */
+const spareBytes = 2 * 1024 * 1024;
 
 /**
  * Charges many small items of one stream in a few steps, because a call to the ledger would cost
@@ -20,12 +22,16 @@ export class RunningCharge {
     this.#holding = flow.hold(resource, onRevoked);
   }
 
-  /** Adds an item, or returns false. With `mayWait`, that counts as no refusal. */
-  add(bytes: number, mayWait: boolean = false): boolean {
+  /**
+   * Adds an item, or returns false. An item that can wait leaves room for those that cannot, and
+   * counts as no refusal. One that exists already is charged exactly, so that it most likely fits.
+   */
+  add(bytes: number, item: "new" | "can-wait" | "exists" = "new"): boolean {
     const missing = this.bytes + bytes - this.paidBytes;
     if (missing > 0) {
-      const step = Math.max(missing, stepBytesMin, Math.floor(this.paidBytes / 4));
-      if (mayWait && !this.#holding.hasRoom(step)) return false;
+      const usual = Math.max(stepBytesMin, Math.floor(this.paidBytes / 4));
+      const step = item === "exists" ? missing : Math.max(missing, usual);
+      if (item === "can-wait" && !this.#holding.hasRoom(step + spareBytes)) return false;
       if (!this.#holding.take(step, Number(this.paidBytes === unchargedBytes))) return false;
       this.paidBytes += step;
     }
