@@ -18,6 +18,13 @@ function write(to: JuteWriter, field: Field): void {
   else for (const each of [field.length, ...field.flat()]) write(to, each);
 }
 
+/** Encodes fields as one packet. */
+export function packetOf(...fields: readonly Field[]): Buffer {
+  const to = new JuteWriter();
+  for (const field of fields) write(to, field);
+  return to.packet();
+}
+
 const text = (from: JuteReader) => from.text();
 const int = (from: JuteReader) => from.int();
 const idOf = (from: JuteReader) => (BigInt(from.int()) << 32n) + BigInt(from.int() >>> 0);
@@ -73,9 +80,7 @@ export async function openSession(
   });
   for (const name of ["data", "close"]) socket.on(name, () => socket.emit("news"));
   const exchange = async (...fields: readonly Field[]) => {
-    const to = new JuteWriter();
-    for (const field of fields) write(to, field);
-    socket.write(to.packet());
+    socket.write(packetOf(...fields));
     const signal = AbortSignal.timeout(Math.round(patienceMs(20_000)));
     while (replies.length === 0 && !socket.destroyed) await once(socket, "news", { signal });
     return replies.shift();
