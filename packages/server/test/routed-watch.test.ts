@@ -1,6 +1,6 @@
 import { systemClock } from "@meridian/serving";
 import type { WatchStream } from "@meridian/transport";
-import { type IWatchResponse, Watch } from "@meridian/wire";
+import { type IWatchResponse, MeridianError, Watch } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { routedWatch } from "../src/router/routed-watch.ts";
 
@@ -28,4 +28,18 @@ test.each([
   const events = [...first, ...again].flatMap((frame) => frame.events?.events ?? []);
   expect(events.map(({ maybeSeen }) => maybeSeen)).toEqual([undefined, true, undefined]);
   expect(again.at(-1)?.token).toBe(received("", [write(7)])[0]?.token);
+});
+
+test("a watch that has lost its member opens again in its caller's turn", async () => {
+  const [streams, turns]: [WatchStream[], (() => void)[]] = [[], []];
+  const sessions = { watch: (_: unknown, stream: WatchStream) => streams.push(stream) };
+  const serve = routedWatch(sessions as never, {} as never, { clock: systemClock } as never);
+  const caller = { flow: { run: (_: number, work: () => void) => turns.push(work) < 0 } };
+  serve(Watch.decode(Buffer.alloc(0)), { send() {} } as never, caller as never, undefined);
+  streams[0]?.send({});
+  streams[0]?.close(new MeridianError("MOVED", "the member has left"));
+  await expect.poll(() => turns.length).toBe(1);
+  expect(streams).toHaveLength(1);
+  turns[0]?.();
+  expect(streams).toHaveLength(2);
 });

@@ -187,7 +187,9 @@ function servicesOf(
   const others = (member ?? tier).others ?? crash("a node is a member or an edge");
   disposers.defer(() => others.close());
   channels.suspicionsOf = (address) => others.view.suspicionsOf(address);
-  const ways = { others, topology, lineTo: channels.lineTo, clock: systemClock };
+  // A node closes a connection with too many resets, so the doors' clients must not share it.
+  const lineTo = (address: string, lane = "") => channels.lineTo(address, `native ${lane}`);
+  const ways = { others, topology, lineTo, clock: systemClock };
   let services = withRouting(tier.services(), (member ?? tier).sessions, ways);
   const means = { node: (member ?? tier).sessions?.member, clock: systemClock, randomBytes };
   services = withRecipes(services, { ...means, ways, log: context.log });

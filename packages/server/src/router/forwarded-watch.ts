@@ -42,7 +42,7 @@ const openingMs = 10_000;
 /** Maximum bytes of events that the caller may leave unread. */
 const bufferedBytesMax = 8 * 1024 * 1024;
 /** The memory of the stream to the serving member, and of what follows that member. */
-const watchBytes = 16 * 1024;
+const watchBytes = 24 * 1024;
 
 const unread: Refusal = {
   code: "OVERLOADED",

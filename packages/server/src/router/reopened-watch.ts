@@ -1,9 +1,9 @@
 import { hasCode } from "@meridian/input";
 import type { WatchHandler, WatchStream } from "@meridian/transport";
 import { MeridianError } from "@meridian/wire";
-import type { RouterWays } from "./forwarder.ts";
 
-type Clock = RouterWays["clock"];
+/** Runs work later, and returns a function that cancels it. */
+export type Later = (work: () => void) => () => void;
 
 /** How one attempt to serve a watch has ended. */
 interface Attempt {
@@ -16,9 +16,9 @@ interface Attempt {
 export function followingMoves(
   out: WatchStream,
   open: (stream: WatchStream) => WatchHandler,
-  clock: Clock,
+  later: Later,
 ): WatchHandler {
-  return reopening(out, open, clock, ({ error, hasStarted }) => {
+  return reopening(out, open, later, ({ error, hasStarted }) => {
     return hasStarted && hasCode(error, "MOVED") ? "again" : error;
   });
 }
@@ -30,11 +30,11 @@ export function followingMoves(
 export function orAtOwner(
   out: WatchStream,
   open: (stream: WatchStream, isAtOwner: boolean) => WatchHandler,
-  clock: Clock,
+  later: Later,
 ): WatchHandler {
   let compacted: Error | undefined;
   const openNext = (stream: WatchStream): WatchHandler => open(stream, compacted !== undefined);
-  return reopening(out, openNext, clock, ({ error, hasStarted, hasEvents }) => {
+  return reopening(out, openNext, later, ({ error, hasStarted, hasEvents }) => {
     if (compacted !== undefined) return hasStarted ? error : compacted;
     if (hasEvents || !hasCode(error, "COMPACTED")) return error;
     compacted = error;
@@ -46,7 +46,7 @@ export function orAtOwner(
 function reopening(
   out: WatchStream,
   open: (stream: WatchStream) => WatchHandler,
-  clock: Clock,
+  later: Later,
   judge: (attempt: Attempt) => Error | undefined | "again",
 ): WatchHandler {
   let [hasStarted, hasEvents] = [false, false];
@@ -71,7 +71,7 @@ function reopening(
     },
     close(error) {
       const verdict = judge({ error, hasStarted, hasEvents });
-      if (verdict === "again") cancel = clock.after(0, reopen);
+      if (verdict === "again") cancel = later(reopen);
       else out.close(verdict);
     },
   };

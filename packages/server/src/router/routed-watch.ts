@@ -14,6 +14,7 @@ import {
   type SessionService,
 } from "@meridian/serving";
 import type {
+  Caller,
   CoordinationHandlers,
   ForwardedHandlers,
   WatchHandler,
@@ -25,7 +26,10 @@ import { ForwardedWatch } from "./forwarded-watch.ts";
 import type { RouterWays } from "./forwarder.ts";
 import type { NodeView } from "./node-view.ts";
 import { checkLevel } from "./operation.ts";
-import { followingMoves, orAtOwner } from "./reopened-watch.ts";
+import { followingMoves, type Later, orAtOwner } from "./reopened-watch.ts";
+
+/** The cost of the turn in which a watch opens again. Most of that work follows the turn. */
+const reopeningBytes = 128 * 1024;
 
 /** Serves `Watch` for any path: from this node's copy if it has one, or else from a cluster's. */
 export function routedWatch(
@@ -67,7 +71,7 @@ export function routedWatch(
           },
         });
       },
-      ways.clock,
+      inTurnOf(caller, ways),
     );
   };
   return (watch, out, caller, options) => {
@@ -79,8 +83,21 @@ export function routedWatch(
     return orAtOwner(
       out,
       (stream, isAtOwner) => serve(watch, stream, caller, isAtOwner ? strict : options),
-      ways.clock,
+      inTurnOf(caller, ways),
     );
+  };
+}
+
+/** The loss of one member may end thousands of watches, which must not all open again at once. */
+function inTurnOf(caller: Caller, { clock }: RouterWays): Later {
+  return (work) => {
+    let isCancelled = false;
+    const run = (): void => (isCancelled ? undefined : work());
+    const stop = clock.after(0, () => caller.flow?.run(reopeningBytes, run) ?? run());
+    return () => {
+      isCancelled = true;
+      stop();
+    };
   };
 }
 

@@ -108,7 +108,7 @@ export class ClientCalls {
         charge?.leave();
       };
       if (charge === undefined && kind.isLasting) return begin();
-      const hasBegun = charge?.enter(requestCost, begin) ?? connection.flow.run(requestCost, begin);
+      const hasBegun = charge?.enter(kind.cost, begin) ?? connection.flow.run(requestCost, begin);
       if (!hasBegun) input.watchUnread(stream.on("error", ignore));
     });
   }

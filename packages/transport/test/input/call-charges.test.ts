@@ -91,7 +91,7 @@ test.each([
 ])("for a small neighbour, %s", async (_, path, request, expected) => {
   const { connect, admission } = await node({ requests: 500_000 }, { execute: never });
   const session = await connect();
-  const streams = upTo(20).map(() => open(session, path));
+  const streams = upTo(17).map(() => open(session, path));
   const ends = streams.map((stream) => statusOf(request ? stream.end(request) : stream));
   await statusOf(open(session, HealthService.check.path).end(framed(Buffer.alloc(0))));
   const neighbour = admission.flow({ address: "neighbour", identities: [] }).hold("requests");

@@ -1,6 +1,5 @@
 import {
   AdminService,
-  ChangesService,
   CoordinationService,
   DetourService,
   HealthService,
@@ -23,14 +22,14 @@ export interface CallKind {
   /** Whether a caller at its limit, or an operator on its host, needs the call to recover. */
   readonly isVital: boolean;
   readonly priority: "heartbeat" | "request";
-  /** The cost of the handler's turn, in bytes. */
+  /** The cost of each of the call's turns, in bytes. */
   readonly cost: number;
 }
 
 /** Its size includes that of the call with which the router may forward it. */
 const write: CallKind = {
   resource: "requests",
-  bytes: 20 * 1024,
+  bytes: 24 * 1024,
   isLasting: false,
   mayWrite: true,
   isVital: false,
@@ -54,9 +53,10 @@ const rows: readonly (readonly [CallKind, readonly { readonly path: string }[]])
   [read, [get, exists, children, sync, RecipesService.getCounter]],
   [{ ...write, isVital: true }, [keepAlive, closeSession, unlock, resign]],
   [wait, [lock, campaign, leader]],
-  [stream, [watch, ChangesService.follow]],
+  // A watch is opened, and perhaps forwarded, after its turn.
+  [{ ...stream, cost: 128 * requestCost }, [watch]],
   [{ ...stream, priority: "heartbeat" }, [session]],
-  [{ ...stream, bytes: 2 * stream.bytes }, [DetourService.open]],
+  [{ ...stream, bytes: 3 * stream.bytes, cost: 128 * requestCost }, [DetourService.open]],
   [admin, [...Object.values(AdminService), ...Object.values(LocalPlatformService)]],
   [{ ...admin, cost: 8 * requestCost }, [AdminService.topology, DetourService.call]],
   [probe, [AdminService.members, HealthService.check]],
