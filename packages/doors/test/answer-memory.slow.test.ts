@@ -26,9 +26,9 @@ const count = 2_500;
 const range = { key: btoa("/k/"), range_end: btoa("/k0") };
 const soon = (check: () => unknown) => vi.waitFor(check, { timeout: 30_000, interval: 10 });
 
-/** Takes all memory. Returns the function that gives it back. */
-function fill(admission: AdmissionControl) {
-  const flow = admission.flow({ address: "10.0.0.1:1", identities: [] });
+/** Takes all memory as the same caller, so that none yields. Returns what gives it back. */
+function fill(admission: AdmissionControl, store: string) {
+  const flow = admission.flow({ address: "127.0.0.1:1", identities: [], store });
   const taken = [0, 1].map(() => flow.answer(() => undefined));
   for (const memory of taken) memory.hold(2 ** 30);
   return () => taken.forEach((memory) => memory.release());
@@ -62,7 +62,7 @@ async function started() {
     replay: { create_request: { ...range, start_revision: from.index + 1 } },
     untilWaiting: () => soon(() => expect(waiting()).toBe(1)),
     heldBytes: () => admission.counts().answerBytes,
-    fill: () => fill(admission),
+    fill: () => fill(admission, root),
     async zookeeper() {
       const [log, status] = [{ info() {}, error() {} }, () => crash("no test asks for the status")];
       const opened = await ZookeeperDoor.open({
@@ -226,7 +226,7 @@ test("a distant home's refusal reaches a ZooKeeper client, whose session stays",
   const door = await platform.door("global", prefix);
   const client = await PlainClient.at(door, 40_000);
   await Promise.all(Array.from({ length: count }, (_, at) => client.create(`/${at}`)));
-  const free = fill(platform.group("eu").members[0]!.sessions.pipeline.admission);
+  const free = fill(platform.group("eu").members[0]!.sessions.pipeline.admission, prefix);
   await expect(client.children("/")).rejects.toThrow(/connection/);
   free();
   expect(await client.connect(door)).toBe("open");
