@@ -48,8 +48,13 @@ async function leakWatches(scene: Scene, perStep: number, keyBytes: number): Pro
 }
 
 export const etcdOffences: Offences = {
-  "leaks etcd watches": row(["watches"], tooMany, (scene) => leakWatches(scene, 1_000, 10)),
-  "leaks etcd watches of long keys": row(["watches"], tooMany, (it) => leakWatches(it, 10, 1e5)),
+  // Forwarded requests may arrive faster than the member creates their watches.
+  "leaks etcd watches": row(["watches", "requests"], tooMany, (scene) =>
+    leakWatches(scene, 1_000, 10),
+  ),
+  "leaks etcd watches of long keys": row(["watches", "requests"], tooMany, (it) =>
+    leakWatches(it, 10, 1e5),
+  ),
   "leaks etcd streams": row(["streams"], tooMany, async (scene) => {
     const line = new Line(scene);
     const names = ["Watch/Watch", "KV/RangeStream", "v3electionpb.Election/Observe"];
@@ -97,9 +102,9 @@ export const etcdOffences: Offences = {
     await sleep(2_000);
     await rewrite(scene, 100, 10);
   }),
-  "reads no etcd snapshots": row(["streams"], cutOff, async (scene) => {
+  "asks for many etcd snapshots": row(["streams"], tooMany, async (scene) => {
     await fill(scene);
-    const line = new Line(scene, 0);
+    const line = new Line(scene);
     times(60, () => line.call("Maintenance/Snapshot", frame()));
     await sleep(5_000);
   }),

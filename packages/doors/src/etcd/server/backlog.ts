@@ -24,6 +24,11 @@ export class Backlog {
     this.#onRevoked = onRevoked;
   }
 
+  /** The memory of the waiting messages. */
+  get bytes(): number {
+    return this.#excessBytes + includedBytes;
+  }
+
   /** Adds a message. On false, the node has refused it, and the stream must end. */
   add(bytes: number): boolean {
     const [before, after] = [this.#excessBytes, this.#excessBytes + bytes];

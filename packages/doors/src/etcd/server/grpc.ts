@@ -5,6 +5,7 @@ import {
   type Flow,
   framedParts,
   frameOf,
+  largeAnswerBytes,
   largeMessageBytes,
   requestCost,
   streamsAtFirst,
@@ -226,6 +227,8 @@ class GrpcStream implements StreamCall<object, object> {
   readonly #charge: OpenCall;
   #listener: StreamListener<object> | undefined;
   #isOver = false;
+  /** Whether the sender must pause for many small messages, until all of them have left. */
+  #isCrowded = false;
 
   constructor(call: Call) {
     const { stream, head, method, unread, connection } = call;
@@ -285,7 +288,17 @@ class GrpcStream implements StreamCall<object, object> {
   #write(part: Buffer, ownBytes: number): boolean {
     const bytes = unsentBytesOf(ownBytes);
     this.#unsent.force(bytes);
-    return this.#stream.write(part, () => this.#unsent.remove(bytes));
+    const hasRoom = this.#stream.write(part, () => this.#onWritten(bytes));
+    // Node.js counts only bytes, and a small message takes several times its size.
+    this.#isCrowded ||= hasRoom && this.#unsent.bytes > largeAnswerBytes;
+    return hasRoom && !this.#isCrowded;
+  }
+
+  #onWritten(bytes: number): void {
+    this.#unsent.remove(bytes);
+    if (!this.#isCrowded || this.#unsent.bytes > 0 || this.#isOver) return;
+    this.#isCrowded = false;
+    this.#listener?.onDrain?.();
   }
 
   #take(chunk: Buffer): void {

@@ -11,7 +11,7 @@ const refused = "etcdserver: too many requests";
 const patience = { timeout: 30_000 };
 const watchOf = (key: string) => ({ create_request: { key: btoa(key) } });
 
-const atDoors = test.each(["its own", "a forwarding"]);
+const kinds = ["its own", "a forwarding"];
 
 /** A door whose node has 256 KiB of one pool. */
 async function opened(kind: string, pool?: "memory" | "requests" | "output") {
@@ -30,7 +30,7 @@ async function opened(kind: string, pool?: "memory" | "requests" | "output") {
   return { address, client, ledger, use, emptied };
 }
 
-atDoors("a leak keeps its old watches, and can write, at %s door", async (kind) => {
+test.each(kinds)("a leak keeps its old watches, and can write, at %s door", async (kind) => {
   const { client, emptied } = await opened(kind, "memory");
   const stream = client.exchange("Watch/Watch");
   for (let count = 1; stream.messages.at(-1)?.["cancel_reason"] !== refused; count += 1) {
@@ -45,7 +45,7 @@ atDoors("a leak keeps its old watches, and can write, at %s door", async (kind) 
   await emptied();
 });
 
-atDoors("watches yield to another store, at %s door", async (kind) => {
+test.each(kinds)("watches yield to another store, at %s door", async (kind) => {
   const { client, ledger, use } = await opened(kind, "memory");
   const stream = client.exchange("Watch/Watch");
   for (let count = 0; count < 7; count += 1) stream.send(watchOf("/".padEnd(5_000, "x")));
@@ -59,7 +59,7 @@ atDoors("watches yield to another store, at %s door", async (kind) => {
   await vi.waitFor(() => expect(use("watches")?.size).toBe(0), patience);
 });
 
-atDoors("a lock with too many waiters can be unlocked, at %s door", async (kind) => {
+test.each(kinds)("a lock with too many waiters can be unlocked, at %s door", async (kind) => {
   const { client, use, emptied } = await opened(kind, "memory");
   const lock = () => client.call("v3lockpb.Lock/Lock", { name: btoa("/lock") });
   const first = await lock();
@@ -78,7 +78,7 @@ atDoors("a lock with too many waiters can be unlocked, at %s door", async (kind)
   await emptied();
 });
 
-atDoors("stalled calls let a lease be revoked, at %s door", async (kind) => {
+test.each(kinds)("stalled calls let a lease be revoked, at %s door", async (kind) => {
   const { client, emptied } = await opened(kind, "requests");
   await client.call("Lease/LeaseGrant", { ID: 7, TTL: 60 });
   const calls = Array.from({ length: 60 }, () => client.exchange("KV/Range"));
@@ -88,7 +88,7 @@ atDoors("stalled calls let a lease be revoked, at %s door", async (kind) => {
   await emptied();
 });
 
-atDoors("a call may be reset before its request, at %s door", async (kind) => {
+test.each(kinds)("a call may be reset before its request, at %s door", async (kind) => {
   const { address, client, use, emptied } = await opened(kind);
   const session = http2.connect(`http://${address}`);
   const head = { ":method": "POST", "content-type": "application/grpc" };
@@ -99,7 +99,7 @@ atDoors("a call may be reset before its request, at %s door", async (kind) => {
   await emptied();
 });
 
-atDoors("pipelined requests count until they close, at %s door", async (kind) => {
+test.each(kinds)("pipelined requests count until they close, at %s door", async (kind) => {
   const { address, use, emptied, client } = await opened(kind);
   const body = JSON.stringify(watchOf("/k"));
   const head = `POST /v3/watch HTTP/1.1\r\nhost: door\r\ncontent-length: ${body.length}\r\n\r\n`;
