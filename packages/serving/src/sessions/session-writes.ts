@@ -115,13 +115,9 @@ export class SessionWrites {
     if (full !== undefined && (isNew || this.#node.member.lacking?.has("growth-refusals"))) {
       return this.#refuseGrowth(call, full, isNew);
     }
-    const { session, attachment, client } = this.#stream;
-    const isAhead = sequence > this.#acknowledged + 1;
-    const crowded = isAhead && this.#node.writes.refuseRemembering(client.store ?? "", "sessions");
-    if (crowded) {
-      this.noteRefused(request);
-      return this.#settle(call, { error: encodeRefusal(crowded) });
-    }
+    const crowded = this.#refuseCrowding(request);
+    if (crowded !== undefined) return this.#settle(call, { error: encodeRefusal(crowded) });
+    const { session, attachment } = this.#stream;
     // List the fields explicitly, because an object spread costs as much as all the write's checks.
     const command: Command = {
       session,
@@ -135,6 +131,17 @@ export class SessionWrites {
     const ticket = this.#order.begin();
     if (this.#gate.concerns(command)) this.#offer(call, command, ticket, isNew);
     else this.#submit(call, command, ticket);
+  }
+
+  /** Refuses a write behind unacknowledged ones, if their remembered results fill the tree. */
+  #refuseCrowding(request: IRequest): Refusal | undefined {
+    if (request.sequence <= this.#acknowledged + 1) return undefined;
+    const refusal = this.#node.writes.refuseRemembering(
+      this.#stream.client.store ?? "",
+      "sessions",
+    );
+    if (refusal !== undefined) this.noteRefused(request);
+    return refusal;
   }
 
   /** Records in the log that the session has a branch in another cluster. */

@@ -31,6 +31,8 @@ function scene({ isResumed = false } = {}) {
       check: ({ path }: { path: string }) =>
         home.isSealed && path[1] === "z" ? sealed : undefined,
       refuseGrowth: () => undefined,
+      refuseRemembering: () => undefined,
+      chargeOf: () => undefined,
       wallMs: () => home.nowMs,
       responseOf: ({ response }: { response: unknown }) => response,
     },
@@ -38,7 +40,8 @@ function scene({ isResumed = false } = {}) {
   const settle = ({ request }: MeridianCall, { error }: Encodable<IResponse>): void => {
     codes.set(request.sequence, error === undefined ? "" : errorCodeName(error.code ?? 0));
   };
-  const writes = new SessionWrites(node, { session: 7, attachment: 1 }, new SessionOrder(), settle);
+  const stream = { session: 7, attachment: 1, client: { address: "", identities: [] } };
+  const writes = new SessionWrites(node, stream, new SessionOrder(), settle);
   if (!isResumed) writes.onOpened();
   const write = (sequence: number, path: string): void => {
     const request: IRequest = Request.decode(Request.encode({ sequence, set: { path } }));
