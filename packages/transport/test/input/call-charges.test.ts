@@ -71,7 +71,8 @@ test("calls that never send a request are refused, and leave nothing behind", as
 });
 
 test("a call that is reset counts until its handler ends", async () => {
-  const { promise, reject } = Promise.withResolvers<never>();
+  let reject = (_: Error): void => undefined;
+  const promise = new Promise<never>((_, fail) => (reject = fail));
   const execute = vi.fn<() => Promise<never>>(() => promise);
   const { connect, countOf } = await node({}, { execute });
   const session = await connect();

@@ -252,7 +252,7 @@ test.each(["watch", "session"] as const)(
       const head = { ":method": "POST", ":path": path, "content-type": "application/grpc" };
       return session.request(head).on("error", () => undefined);
     };
-    const framed = (message: Uint8Array) => Buffer.concat(framedParts([message]));
+    const framed = (message: Buffer) => Buffer.concat(framedParts([message]));
     const { watch, get } = CoordinationService;
     const refusals: unknown[] = [];
     for (const _ of upTo(150)) {

@@ -1,4 +1,5 @@
-import { type AdmissionControl, admitAll, Ledger, type PoolName } from "../../src/index.ts";
+import { type AdmissionControl, admitAll, Ledger } from "../../src/index.ts";
+import type { PoolName } from "../../src/ledger/resources.ts";
 
 /** Runs all work at once, with a ledger whose pools have these sizes. Each address is a caller. */
 export function ledgered(
