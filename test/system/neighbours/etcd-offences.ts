@@ -86,7 +86,7 @@ export const etcdOffences: Offences = {
   "reads no etcd answers": row(["output", "requests"], cutOff, async (scene) => {
     await rewrite(scene, 1, 15_000);
     for (const line of times(100, () => new Line(scene, 0)))
-      times(100, () => line.call("KV/Range", frame([1, "/k"])));
+      void times(100, () => line.call("KV/Range", frame([1, "/k"])));
     await sleep(4_000);
   }),
   "reads no etcd events": row(["output"], cutOff, async (scene) => {
@@ -105,7 +105,7 @@ export const etcdOffences: Offences = {
   "asks for many etcd snapshots": row(["streams"], tooMany, async (scene) => {
     await fill(scene);
     const line = new Line(scene);
-    times(60, () => line.call("Maintenance/Snapshot", frame()));
+    void times(60, () => line.call("Maintenance/Snapshot", frame()));
     await sleep(5_000);
   }),
   "compares and counts all etcd keys": row(["time"], undefined, async (scene) => {
