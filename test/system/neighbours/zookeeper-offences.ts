@@ -170,8 +170,14 @@ function onStreams(
 
 const streamOffences: Offences = {
   "leaks session streams": onStreams(["sessions", "streams"], "leader", (scene) => {
-    const channels = times(40, () => openChannel(scene.address));
-    return briefly(channels.flatMap((it) => times(500, () => stream(scene, it, []))));
+    // All at once would stop the offender itself until its connections time out.
+    const leak = async (): Promise<void> => {
+      for (let count = 0; count < 80; count += 1) {
+        const channel = openChannel(scene.address);
+        await Promise.all(times(250, () => stream(scene, channel, [])));
+      }
+    };
+    return Promise.race([leak(), sleep(20_000)]);
   }),
   "leaks watches in a session": onStreams(["watches"], "leader", (scene, channel) => {
     const watch = (at: number) => ({ path: `${path}/${at}${long}`, kind: WatchKind.EXISTS });
