@@ -1,5 +1,5 @@
 import type { FlowOwner, ResourceUse } from "@meridian/transport";
-import { payerOf } from "./payer.ts";
+import { isOfNode, payerOf } from "./payer.ts";
 
 /** The period over which shares are measured. */
 const periodMs = 2_000;
@@ -22,8 +22,9 @@ export class TimeShares {
   #sinceMs = 0;
   #uses: readonly ResourceUse[] = [];
 
-  /** Records a work item that has just ended. */
+  /** Records a work item that has just ended. Other nodes' own work is no tenant's. */
   record(owner: FlowOwner, waitedMs: number, tookMs: number, nowMs: number): void {
+    if (isOfNode(owner)) return;
     const { store = "" } = owner;
     this.uses(nowMs);
     this.busyMs.set(store, (this.busyMs.get(store) ?? 0) + tookMs);

@@ -56,11 +56,11 @@ export class StoreUses {
     const countMax =
       (resource === "watches" && record?.watchesMax) ||
       (resource === "connections" && record?.connectionsMax);
-    const isCapped = countMax || (resource !== "time" && record?.percentMax);
+    const isCapped = countMax || (resource !== "time" && resource !== "data" && record?.percentMax);
     const text =
       `the ${resource} of ${record ? `store ${record.name}` : door}` +
       (caller === "" ? "" : `, whose largest caller is ${caller}`) +
-      ": look for a leak or a flood, or " +
+      (resource === "data" ? ": delete some, or " : ": look for a leak or a flood, or ") +
       (isCapped ? "raise the cap with `meridian store set`" : "use more or larger nodes");
     return alarmOf("store-limited", node, text);
   }
