@@ -84,6 +84,27 @@ export const commonOffences: Offences = {
   "leaks connections to an etcd door": leaking("etcd", http2Greeting),
   "leaks connections to a ZooKeeper door": leaking("zookeeper", ""),
   "leaks connections to the native port": leaking("native", http2Greeting),
+  "guesses passwords": {
+    protocol: "etcd",
+    resources: ["logins"],
+    async undo(address) {
+      using line = dial(address);
+      const { token } = await call(line, "Authenticate", { name: "root", password: "example" });
+      await call(line, "AuthDisable", {}, String(token));
+    },
+    refusal: /too many requests/,
+    async misbehave(scene) {
+      const admin = dial(scene.address);
+      await call(admin, "UserAdd", { name: "root", password: "example" });
+      await call(admin, "RoleAdd", { name: "root" });
+      await call(admin, "UserGrantRole", { user: "root", role: "root" });
+      await call(admin, "AuthEnable", {});
+      const lines = Array.from({ length: 100 }, () => dial(scene.address));
+      await repeat(scene, { lanes: 10_000, forMs: 3_000 }, (count, lane) => {
+        return call(lines[lane % 100]!, "Authenticate", { name: "root", password: `${count}` });
+      });
+    },
+  },
   "floods the log with small writes": floodingWrites(5_000, 100),
   "floods the log with large writes": floodingWrites(1_000, 15_000),
   "fills the tree with keys, and deletes them in one call": {

@@ -40,9 +40,10 @@ for (const [number, { name, place, offence }] of rows.entries()) {
 async function trial(
   nodes: SharedNodes,
   name: string,
-  { protocol, resources, refusal }: Offence,
+  offence: Offence,
   { store, node }: { readonly store: string; readonly node: string },
 ): Promise<string> {
+  const { protocol, resources, refusal } = offence;
   const refusedCount = async (): Promise<number> => {
     const all = await nodes.samples("meridian_store_refused_total", store);
     const own = all.filter(({ resource }) => resources.some((it) => it === resource));
@@ -71,6 +72,7 @@ async function trial(
     }
   }
   const stoppedAtMs = performance.now();
+  await offence.undo?.(address);
   await until("the offender is served again", 20_000, async () => {
     if (protocol === "native") return await nodes.platform.must("set", "/global/offender", "");
     await (await Neighbour.start(protocol, address)).stop();

@@ -60,8 +60,8 @@ export class Neighbour implements Disposable {
 }
 
 /** Makes one call, and throws its refusal. */
-export async function call(line: ClientHttp2Session, name: string, request: object) {
-  const open = openCall(line, name);
+export async function call(line: ClientHttp2Session, name: string, request: object, token = "") {
+  const open = openCall(line, name, token);
   open.send(request);
   const messages = await open.end();
   const { error } = messages.find((it) => "error" in it) ?? {};

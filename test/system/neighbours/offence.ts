@@ -23,6 +23,8 @@ export interface Offence {
    * what it has got, and goes on with what it has not awaited, until it is killed.
    */
   misbehave(scene: Scene): Promise<void>;
+  /** Puts the store's settings back, in the test's process. */
+  undo?(address: string): Promise<void>;
 }
 
 /** Offences by name. A name continues the words "a tenant that". */
