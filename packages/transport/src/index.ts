@@ -27,6 +27,8 @@ export { poolOf } from "./ledger/resources.ts";
 export type { Holding, Payer, Resource, ResourceUse } from "./ledger/resources.ts";
 export type { ConnectionAccount } from "./ports/connection-account.ts";
 export { connectionAccount, guardPort, httpPortRules } from "./ports/guarded-port.ts";
+export { type Reader, ReadGate } from "./ports/read-gate.ts";
+export { readerOf } from "./grpc/internals.ts";
 export { openFilesMax } from "./ports/open-files.ts";
 export {
   type Identity,

@@ -17,9 +17,10 @@ import { kindOf } from "./charges/call-kinds.ts";
 import { ConnectionCharge } from "./charges/connection-charge.ts";
 import { isCallOfNode } from "./connection-gate.ts";
 import type { ConnectionInput } from "./input/connection-input.ts";
-import { resetCall, serverInternals, takeListeners } from "./internals.ts";
+import { resetCall, readerOf, serverInternals, takeListeners } from "./internals.ts";
 import { LargeAnswers } from "./large-answers.ts";
 import { dropEndlessTimeout, renewWornOut } from "./long-lives.ts";
+import { ReadGate } from "../ports/read-gate.ts";
 import { OpenStreams, type StreamBounds } from "./open-streams.ts";
 
 /**
@@ -54,6 +55,8 @@ export class ClientCalls {
   readonly #answers = new WeakMap<object, LargeAnswers>();
   readonly #admission: AdmissionControl;
   readonly #unsentBytesMax: number;
+  /** Paces the reading of the clients' connections. */
+  readonly gate: ReadGate = new ReadGate({ nowMs: () => performance.now(), defer: setImmediate });
   readonly #unpaid = new Set<ConnectionCharge>();
   #refused = 0;
 
@@ -82,13 +85,20 @@ export class ClientCalls {
   ): void {
     const streams = new OpenStreams(session, bounds, () => machineClock.nowMs());
     const pass = takeListeners(session, "stream");
+    const reader = readerOf(session);
+    this.gate.add(reader);
+    session.once("close", () => this.gate.delete(reader));
     session.on("stream", (...event: StreamEvent) => {
       const [stream, headers, , rawHeaders] = event;
       const { ":path": path = "" } = headers;
       renewWornOut(session, stream);
       dropEndlessTimeout(headers);
       const kind = kindOf(path);
-      if (!connection.isOfNode && isCallOfNode(session, headers)) connection.asNode();
+      if (!connection.isOfNode && isCallOfNode(session, headers)) {
+        connection.asNode();
+        this.gate.delete(reader);
+      }
+      if (!connection.isOfNode) this.gate.note(requestCost);
       const charge = connection.isOfNode
         ? undefined
         : new CallCharge(stream, kind, connection.flow);

@@ -1,3 +1,4 @@
+import type { Reader } from "../ports/read-gate.ts";
 import type { EventEmitter } from "node:events";
 import {
   type ClientHttp2Stream,
@@ -83,6 +84,29 @@ interface SocketHandle {
   readonly writeQueueSize: number;
   /** The underlying handle of a TLS socket. */
   readonly _parent?: SocketHandle;
+  readStop?(): void;
+  readStart?(): void;
+}
+
+/**
+ * Stops and starts reading an HTTP/2 connection. Node.js reads it from the socket's handle, so
+ * `pause` would have no effect. A connection over a stream of JavaScript is always read.
+ */
+export function readerOf(session: Http2Session): Reader {
+  const handleOf = (): SocketHandle | undefined => {
+    if (session.destroyed) return undefined;
+    const { _handle: handle } = session.socket as { readonly _handle?: SocketHandle | null };
+    const below = handle?._parent ?? handle;
+    return below && "fd" in below ? below : undefined;
+  };
+  return {
+    stop: () => handleOf()?.readStop?.(),
+    start() {
+      const handle = handleOf();
+      // Node.js itself reads nothing while a write is pending, and starts again after it.
+      if (handle?.writeQueueSize === 0) handle.readStart?.();
+    },
+  };
 }
 
 /**

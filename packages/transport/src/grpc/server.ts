@@ -128,7 +128,7 @@ export async function serve(options: ServeOptions): Promise<Server> {
     gateConnection(session);
     const signs = new SignsOfLife(session, limits, WINDOW_BYTES).begin();
     const connection = calls.open(session);
-    const unread = unfinished.watch(session, connection.flow, signs);
+    const unread = unfinished.watch(session, connection.flow, signs, calls.gate);
     // Each additional stream from a client with large requests would hold a window in memory.
     const mayGrow = (): boolean => unread.bytes < narrowWindowBytes;
     const { streamsPerConnectionMax: streamsMax } = limits;

@@ -176,7 +176,7 @@ export class ConnectionAccount {
     this.#remove(entry);
     for (const oldest of this.#guests) {
       if (this.#guests.size < this.#guestsMax) break;
-      this.#turnAway(oldest);
+      if (!this.#settle(oldest)) oldest.close();
     }
     this.#guests.add(entry);
     entry.cancelStay = this.#clock.after(stayMs, () => {

@@ -6,6 +6,8 @@ import {
   type FlowOwner,
   InputAccount,
   OpenStreams,
+  readerOf,
+  type ReadGate,
   streamsAtFirst,
 } from "@meridian/transport";
 import type { Client } from "./client.ts";
@@ -18,6 +20,9 @@ export interface PortBounds {
   /** Whether calls wait for a distant cluster, so that a client needs more of them at once. */
   readonly isFar?: boolean;
 }
+
+/** The same, with the gate of one port. */
+export type GatedBounds = PortBounds & { readonly gate: ReadGate };
 
 /**
  * Each stream may buffer 64 KiB of unread input, so the stream limit is raised for short calls
@@ -39,11 +44,15 @@ export class ClientConnection implements FlowOwner, Client {
   readonly flow: Flow;
   readonly streams: OpenStreams;
   readonly calls: OpenCalls;
+  readonly gate: ReadGate;
   /** Closes the connection for lack of memory. The outcomes of its calls stay open. */
   readonly cut: () => void;
 
-  constructor(session: Http2Session, client: Client, port: PortBounds) {
-    const { admission, isFar, clock } = port;
+  constructor(session: Http2Session, client: Client, port: GatedBounds) {
+    const { admission, isFar, clock, gate } = port;
+    const reader = readerOf(session);
+    gate.add(reader);
+    this.gate = gate;
     this.address = client.address;
     this.certified = client.certified;
     this.identities = client.identities;
@@ -59,6 +68,7 @@ export class ClientConnection implements FlowOwner, Client {
     own.set(sessionBytes);
     session.once("close", () => {
       own.release();
+      gate.delete(reader);
       this.flow.close();
     });
   }

@@ -7,6 +7,8 @@ import {
   type Flow,
   InputAccount,
   largeMessageBytes,
+  type ReadGate,
+  requestCost,
 } from "@meridian/transport";
 import { type Int64, numberOf } from "../protocol/integers.ts";
 import type { Method } from "../protocol/protocol.ts";
@@ -23,7 +25,7 @@ import {
   uncounted,
 } from "./call.ts";
 import type { Client } from "./client.ts";
-import type { PortBounds } from "./client-connection.ts";
+import type { GatedBounds } from "./client-connection.ts";
 import { requestBytesMax, statusOf } from "./grpc.ts";
 import { allFromJson, fromJson, toJson, toJsonPieces } from "./json.ts";
 import { keyCostBytes, keyHeapBytes, largeBytesOf } from "./large-values.ts";
@@ -91,7 +93,7 @@ export class Gateway {
   readonly #handlers: Handlers;
   readonly #pages: Pages;
   readonly #server: http.Server;
-  readonly #bounds: PortBounds;
+  readonly #bounds: GatedBounds;
   /** The responses on each connection that wait behind an earlier one. */
   readonly #pipelined = new WeakMap<object, Set<http.ServerResponse>>();
   /** The clients, by connection or by HTTP/2 stream. */
@@ -102,7 +104,7 @@ export class Gateway {
   constructor(
     methods: ReadonlyMap<string, Method>,
     handlers: Handlers,
-    bounds: PortBounds,
+    bounds: GatedBounds,
     pages: Pages,
   ) {
     this.#bounds = bounds;
@@ -134,11 +136,16 @@ export class Gateway {
   adopt(stream: Duplex, client: Client): void {
     this.#clients.set(stream, client);
     this.#server.emit("connection", stream);
+    const { gate } = this.#bounds;
+    const reader = { stop: () => stream.pause(), start: () => stream.resume() };
+    gate.add(reader);
+    stream.once("close", () => gate.delete(reader));
   }
 
   #accept(request: http.IncomingMessage, response: http.ServerResponse, carrier: object): void {
     const client = this.#clients.get(carrier);
     if (client === undefined) return void response.destroy();
+    this.#bounds.gate.note(requestCost);
     const { url = "", headers } = request;
     const [path = ""] = url.split("?", 1);
     const method = this.#methods.get(path.replace(prefix, "/v3/"));
@@ -166,7 +173,7 @@ export class Gateway {
     const stream = this.#handlers.streams.get(method.path);
     const unread = new UnreadInput(request, new InputAccount(caller.flow));
     const exchange = { ...given, method, unread };
-    if (stream !== undefined) return stream(new HttpStream(exchange) as never);
+    if (stream !== undefined) return stream(new HttpStream(exchange, this.#bounds.gate) as never);
     this.#answer(exchange).catch((error) => fail(response, error));
   }
 
@@ -284,11 +291,13 @@ class HttpStream implements StreamCall<object, object> {
   readonly #input: StreamInput;
   readonly #unsent: Backlog;
   readonly #charge: OpenCall;
+  readonly #gate: ReadGate;
   #unread = "";
   #isClosed = false;
   #delivered = 0;
 
-  constructor({ request, response, method, caller, unread, charge }: Exchange) {
+  constructor({ request, response, method, caller, unread, charge }: Exchange, gate: ReadGate) {
+    this.#gate = gate;
     this.#charge = charge;
     this.#counted = unread;
     this.caller = caller;
@@ -364,6 +373,7 @@ class HttpStream implements StreamCall<object, object> {
     const requests =
       this.#whole(length, isAll) ?? this.#whole(this.#unread.lastIndexOf("\n") + 1, false) ?? [];
     const bytes = Math.ceil((length - this.#unread.length) / requests.length);
+    this.#gate.note(requests.length * requestCost);
     for (const request of requests)
       this.#input.add(bytes, () => this.#deliver(listener, request, bytes));
   }

@@ -27,7 +27,7 @@ import {
 } from "./call.ts";
 import type { CallMeter } from "./call-meter.ts";
 import type { Client } from "./client.ts";
-import { ClientConnection, type PortBounds } from "./client-connection.ts";
+import { ClientConnection, type GatedBounds } from "./client-connection.ts";
 import { FrameReader } from "./frames.ts";
 import { keyCostBytes, largeBytesOf } from "./large-values.ts";
 import { callBytes, headBytesOf, kindOf, type OpenCall } from "./open-calls.ts";
@@ -74,7 +74,7 @@ export class GrpcServer {
   readonly #methods: ReadonlyMap<string, Method>;
   readonly #handlers: Handlers;
   readonly #others: StreamTaker;
-  readonly #bounds: PortBounds & { readonly meter?: CallMeter };
+  readonly #bounds: GatedBounds & { readonly meter?: CallMeter };
   readonly #server: http2.Http2Server;
   readonly #sessions = new Map<http2.Http2Session, ClientConnection>();
 
@@ -82,7 +82,7 @@ export class GrpcServer {
   constructor(
     methods: ReadonlyMap<string, Method>,
     handlers: Handlers,
-    bounds: PortBounds & { readonly meter?: CallMeter },
+    bounds: GatedBounds & { readonly meter?: CallMeter },
     others: StreamTaker,
   ) {
     this.#others = others;
@@ -118,6 +118,7 @@ export class GrpcServer {
     const { "content-type": type = "", ":path": path = "" } = head;
     const connection = stream.session && this.#sessions.get(stream.session);
     if (connection === undefined) return;
+    connection.gate.note(requestCost);
     const unary = this.#handlers.unary.get(path);
     const kind = unary === undefined ? "streams" : kindOf(path);
     if (!type.startsWith("application/grpc")) {
@@ -225,6 +226,7 @@ class GrpcStream implements StreamCall<object, object> {
   readonly #input: StreamInput;
   readonly #unsent: Backlog;
   readonly #charge: OpenCall;
+  readonly #gate: GatedBounds["gate"];
   #listener: StreamListener<object> | undefined;
   #isOver = false;
   /** Whether the sender must pause for many small messages, until all of them have left. */
@@ -240,6 +242,7 @@ class GrpcStream implements StreamCall<object, object> {
     this.#reader = readerOf(head);
     this.#unread = unread;
     this.#charge = call.charge;
+    this.#gate = connection.gate;
     this.#method = method;
     stream.respond(headers, trailing);
   }
@@ -257,7 +260,7 @@ class GrpcStream implements StreamCall<object, object> {
     stream.on("close", () => {
       this.#isOver = true;
       this.#unsent.release();
-      listener.onClose();
+      this.#leave();
     });
   }
 
@@ -282,6 +285,14 @@ class GrpcStream implements StreamCall<object, object> {
     if (this.#isOver) return;
     this.#isOver = true;
     finish(this.#stream, statusOf(error));
+    // The stream stays open until its client reads the end, and closes its own side.
+    queueMicrotask(() => this.#leave());
+  }
+
+  #leave(): void {
+    const listener = this.#listener;
+    this.#listener = undefined;
+    listener?.onClose();
   }
 
   /** Writes the last part of a message, which counts until the socket has taken it. */
@@ -306,6 +317,7 @@ class GrpcStream implements StreamCall<object, object> {
     try {
       const messages = this.#reader.add(chunk);
       this.#unread.keep(this.#reader.unreadBytes);
+      this.#gate.note(messages.length * requestCost);
       for (const message of messages)
         this.#input.add(message.byteLength, () => this.#deliver(message));
     } catch (error) {

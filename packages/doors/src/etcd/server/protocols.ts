@@ -1,3 +1,4 @@
+import { ReadGate } from "@meridian/transport";
 import type { Duplex } from "node:stream";
 import { loadMethods } from "../protocol/protocol.ts";
 import type { Handlers } from "./call.ts";
@@ -22,12 +23,13 @@ export class Protocols {
   constructor(handlers: Handlers, pages: Pages, bounds: PortBounds) {
     const methods = loadMethods();
     const meter = new CallMeter(methods.values(), bounds.clock);
-    const gateway = new Gateway(methods, handlers, bounds, withCalls(pages, meter));
+    const gate = new ReadGate(bounds.clock);
+    const gateway = new Gateway(methods, handlers, { ...bounds, gate }, withCalls(pages, meter));
     this.#gateway = gateway;
     this.#grpc = new GrpcServer(
       methods,
       handlers,
-      { ...bounds, meter },
+      { ...bounds, meter, gate },
       gateway.adoptStream.bind(gateway),
     );
   }

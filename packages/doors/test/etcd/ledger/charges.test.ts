@@ -134,3 +134,16 @@ test("a transaction may not compare or pair so many keys that the node stalls", 
   const success = [...puts, ...nested("b", "request_delete_range")];
   expect(await client.call("KV/Txn", { success })).toMatchObject(tooMany);
 });
+
+test.each(kinds)("an ended stream that stays open holds no watch, at %s door", async (kind) => {
+  const { address, use } = await opened(kind);
+  const session = http2.connect(`http://${address}`);
+  onTestFinished(() => session.destroy());
+  const head = { ":method": "POST", "content-type": "application/grpc" };
+  const stream = session.request({ ...head, ":path": "/etcdserverpb.Watch/Watch" }).resume();
+  stream.write(Buffer.of(0, 0, 0, 0, 5, 10, 3, 10, 1, 97));
+  await vi.waitFor(() => expect(use("watches")?.size).toBeGreaterThan(0), patience);
+  // A message beyond the limit on size ends the stream.
+  stream.write(Buffer.of(0, 127, 0, 0, 0));
+  await vi.waitFor(() => expect(use("watches")).toBeUndefined(), patience);
+});

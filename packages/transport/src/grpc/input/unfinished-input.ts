@@ -1,5 +1,6 @@
 import type { Http2Session, IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
-import type { Flow } from "../../flow.ts";
+import { type Flow, requestCost } from "../../flow.ts";
+import type { ReadGate } from "../../ports/read-gate.ts";
 import { InputAccount } from "../../input-account.ts";
 import { FAR_WINDOW_BYTES } from "../client-options.ts";
 import { keepListener } from "../internals.ts";
@@ -26,15 +27,19 @@ export class UnfinishedInput {
     this.#kinds = kinds;
   }
 
-  /** Starts counting the bytes on a new connection. `signs` receives the length of each part. */
-  watch(session: Http2Session, flow: Flow, signs: SignsOfLife): ConnectionInput {
+  /** Starts counting the bytes on a new connection. `signs` and `gate` hear of each part. */
+  watch(session: Http2Session, flow: Flow, signs: SignsOfLife, gate: ReadGate): ConnectionInput {
     const account = new InputAccount(flow, this.#unfinishedMs);
     const input = new ConnectionInput(session, account, flow, this.#senders);
     session.on("stream", (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
       const path = headers[":path"] ?? "";
-      const count = keepListener((piece) => signs.arrived(piece.byteLength));
+      const isPeers = this.#kinds.isPeers(path);
+      const count = keepListener(({ byteLength }) => {
+        signs.arrived(byteLength);
+        if (!isPeers && byteLength > requestCost) gate.note(byteLength);
+      });
       stream.on("data", count);
-      if (this.#kinds.isPeers(path)) {
+      if (isPeers) {
         input.window.widenForGood();
         signs.widen(FAR_WINDOW_BYTES);
       } else if (this.#kinds.isStreaming(path)) input.addStream(stream);
