@@ -2,6 +2,7 @@ import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect as connectSdk } from "@meridian/client";
 import { openSession } from "../stores/zookeeper-client.ts";
+import { times } from "./etcd-wire.ts";
 import { call, dial } from "./neighbours.ts";
 import { caps, type Offence, type Offences, type Scene } from "./offence.ts";
 
@@ -48,12 +49,11 @@ async function repeat(
 }
 
 const untilFull = { forMs: 80_000, isEndedByRefusal: true };
-const allKeys = { key: "/k", range_end: "/l" };
 
 /** Puts a hundred keys in one transaction. */
 function putMany(line: ReturnType<typeof dial>, count: number, more: object = {}) {
   const success = Array.from({ length: 100 }, (_, at) => {
-    return { request_put: { key: `/k${count}-${at}`, value: "", ...more } };
+    return { request_put: { key: `/k${count % 10}/${count}-${at}`, value: "", ...more } };
   });
   return call(line, "Txn", { success });
 }
@@ -110,18 +110,21 @@ export const commonOffences: Offences = {
   "fills the tree with keys, and deletes them in one call": {
     protocol: "etcd",
     resources: ["data"],
-    refusal: /space exceeded/,
+    refusal: /delete the range in parts/,
     only: "leader",
     async misbehave(scene) {
       const line = dial(scene.address);
       await repeat(scene, { lanes: 4, ...untilFull }, (count) => putMany(line, count));
-      await call(line, "DeleteRange", allKeys);
+      const remove = (key: string, end: string) =>
+        call(line, "DeleteRange", { key, range_end: end });
+      await remove("/k", "/l").catch(({ message }: Error) => scene.refused(message));
+      await Promise.all(times(10, (part) => remove(`/k${part}/`, `/k${part}0`)));
     },
   },
-  "fills the tree with the keys of one lease, and revokes it": {
+  "gives all its keys one lease, and revokes it": {
     protocol: "etcd",
     resources: ["data"],
-    refusal: /space exceeded/,
+    refusal: /one lease or session/,
     only: "forwarder",
     async misbehave(scene) {
       const line = dial(scene.address);
@@ -133,7 +136,7 @@ export const commonOffences: Offences = {
   "fills the tree with access control lists": {
     protocol: "zookeeper",
     resources: ["data"],
-    refusal: /error -125/,
+    refusal: /error -1$/,
     only: "leader",
     async misbehave(scene) {
       const session = await openSession(scene.address);
@@ -142,6 +145,31 @@ export const commonOffences: Offences = {
         return mustAsk(session, "create", `/k${count}`, "", acl, 1);
       });
       await session.ask("closeSession");
+    },
+  },
+  "gives one session all its znodes, and closes it": {
+    protocol: "zookeeper",
+    resources: ["data"],
+    refusal: /error -125/,
+    only: "leader",
+    async misbehave(scene) {
+      const session = await openSession(scene.address);
+      await repeat(scene, { lanes: 8, ...untilFull }, (count) => {
+        return mustAsk(session, "create", `/k${count}`, "", [[31, "world", "anyone"]], 1);
+      });
+      await session.ask("closeSession");
+    },
+  },
+  "leaks leases": {
+    protocol: "etcd",
+    resources: ["data"],
+    refusal: /space exceeded/,
+    only: "leader",
+    async misbehave(scene) {
+      const line = dial(scene.address);
+      await repeat(scene, { lanes: 100, ...untilFull }, () =>
+        call(line, "LeaseGrant", { TTL: 45 }),
+      );
     },
   },
   "fills the tree outside of stores": {

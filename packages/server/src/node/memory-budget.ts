@@ -21,6 +21,8 @@ const answerShare = 0.1;
 const heldShare = 0.25;
 /** The fraction for open requests, and that for unread output. Most of both is outside the heap. */
 const bufferShare = 0.1;
+/** The fraction for the tree and the changes of the command that is being applied. */
+const commandShare = 0.6;
 
 /** The memory available to this process: the container's limit, or else the machine's total. */
 export function memoryLimitBytes(): number {
@@ -40,12 +42,16 @@ export function memoryBudgetOf({ limits }: NodeConfig): MemoryBudget {
 }
 
 /** The memory that the clients of this node share. See `AdmissionLimits`. */
-export function clientBudgets(): Record<"answerBytes" | "heldBytes" | "bufferBytes", number> {
+export function clientBudgets(): Record<
+  `${"answer" | "held" | "buffer" | "command"}Bytes`,
+  number
+> {
   const bytes = Math.min(oldSpaceBytes(), memoryLimitBytes());
   return {
     answerBytes: Math.floor(answerShare * bytes),
     heldBytes: Math.floor(heldShare * bytes),
     bufferBytes: Math.floor(bufferShare * bytes),
+    commandBytes: Math.floor(commandShare * bytes),
   };
 }
 

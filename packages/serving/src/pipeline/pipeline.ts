@@ -67,9 +67,10 @@ export class Pipeline implements CallRecorders {
     { meter, traces, record }: PipelineRecorders,
   ) {
     this.#member = member;
-    this.admission = new AdmissionController(clock, admissionLimits(admission), this.storeAt);
+    const limits = admissionLimits(admission);
+    this.admission = new AdmissionController(clock, limits, this.storeAt);
     this.reads = new Reads(member, clock);
-    this.writes = new Writes(member, clock, random, this.admission.ledger);
+    this.writes = new Writes(member, clock, random, this.admission.ledger, limits.commandBytes);
     this.settlement = new Settlement(member, clock);
     this.meter = meter;
     this.traces = traces;

@@ -111,7 +111,7 @@ export class SessionWrites {
       return this.#settle(call, encodeWriteRefusal(refusal ?? unknownWrite, operation));
     }
     if (isNew) this.#newFrom = sequence + 1;
-    const full = this.#node.writes.refuseGrowth(operation);
+    const full = this.#node.writes.refuseGrowth(operation) ?? this.#refuseEphemerals(operation);
     if (full !== undefined && (isNew || this.#node.member.lacking?.has("growth-refusals"))) {
       return this.#refuseGrowth(call, full, isNew);
     }
@@ -155,6 +155,12 @@ export class SessionWrites {
     writes.submit({ kind: "attach-session", session, attachment, ticket: 0, branch }, (outcome) => {
       this.#settle(call, writes.responseOf(outcome, call.request.id));
     });
+  }
+
+  #refuseEphemerals(operation: Operation): Refusal | undefined {
+    const { client, session } = this.#stream;
+    if (client.store === undefined) return undefined;
+    return this.#node.writes.refuseEphemerals(operation, session, client);
   }
 
   /**

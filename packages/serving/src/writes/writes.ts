@@ -17,6 +17,7 @@ import type { ServingNode } from "../serving-node.ts";
 import { noLeader, notAdmitted } from "../redirect.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import { refuseOutside } from "../residency.ts";
+import { refuseLargeDelete, refuseLargeOwner } from "./large-deletes.ts";
 import type { WriteCharge, WriteOutcome } from "./offered-write.ts";
 import { WriteGate } from "./write-gate.ts";
 import { checkWrite, encodeWriteRefusal, type WriteRefusal } from "./write-check.ts";
@@ -62,10 +63,19 @@ export class Writes {
   readonly #clock: Clock;
   readonly #random: () => number;
   readonly #ledger: Ledger;
+  /** See `AdmissionLimits`. */
+  readonly #commandBytes: number;
   /** The number of writes that the queue last had room for. */
   #capacity = Infinity;
 
-  constructor(member: ServingNode, clock: Clock, random: () => number, ledger: Ledger) {
+  constructor(
+    member: ServingNode,
+    clock: Clock,
+    random: () => number,
+    ledger: Ledger,
+    commandBytes: number,
+  ) {
+    this.#commandBytes = commandBytes;
     ledger.provide("writes", () => this.#capacity);
     this.#ledger = ledger;
     this.#member = member;
@@ -109,24 +119,53 @@ export class Writes {
     const ofStores = writtenPaths(operation).map((path) => this.refuseStoreGrowth(path));
     const message = growthRefusal ?? ofStores.find((refusal) => refusal !== undefined);
     if (message === undefined || !tree.isGrowth(operation)) return undefined;
-    const hasRoom = writtenPaths(operation).every((path) => this.hasRoomForLocks(path));
+    const hasRoom = writtenPaths(operation).every((path) => this.#hasRoomForLocks(path));
     if (hasRoom && !tree.isGrowth(operation, true)) return undefined;
     const root = tree.stores.sharingAt(writtenPaths(operation)[0] ?? "/");
     if (root !== undefined && growthRefusal === undefined) this.#countRefusal(root, "data");
     return { code: "QUOTA_EXCEEDED", message, hint: "full" };
   }
 
+  /** Refuses a write of a door's session that would give it too many ephemeral znodes. */
+  refuseEphemerals(operation: Operation, session: number, client: FlowOwner): Refusal | undefined {
+    const parts = operation.kind === "multi" ? operation.operations : [operation];
+    const adds = parts.some((part) => part.kind === "create" && part.mode.startsWith("ephemeral"));
+    if (!adds) return undefined;
+    return this.#counted(client, refuseLargeOwner(this.#member.tree, session, this.#commandBytes));
+  }
+
+  /** Refuses a key-value write that leads to a command with more changes than the heap holds. */
+  #refuseLargeCommand(operation: Operation): Refusal | undefined {
+    if (operation.kind !== "values") return undefined;
+    const { tree } = this.#member;
+    let hasRange = false;
+    for (const step of operation.operations) {
+      hasRange ||= step.kind === "clear-keys";
+      if (step.kind !== "put" || !step.owner) continue;
+      const refusal = refuseLargeOwner(tree, step.owner, this.#commandBytes);
+      if (refusal && tree.values.get(step.path)?.stat.ephemeralOwner !== step.owner) return refusal;
+    }
+    return hasRange ? refuseLargeDelete(tree, operation, this.#commandBytes) : undefined;
+  }
+
   /**
    * Whether locks, elections and leases at a path may add data. They have a reserve beyond the
    * other writes. A large store's reserve ends before it can fill the tree for the other stores.
    */
-  hasRoomForLocks(path: string): boolean {
+  #hasRoomForLocks(path: string): boolean {
     const { growthRefusal, hasReserve, lowMemoryShare = 0 } = this.#member;
     if (growthRefusal !== undefined && hasReserve !== true) return false;
     return (
       lowMemoryShare < 1 - reserveShare ||
       this.refuseStoreGrowth(path, 1 + reserveShare) === undefined
     );
+  }
+
+  /** Whether the store at a root gets no further lease. */
+  refusesLease(root: string): boolean {
+    const isRefused = !this.#hasRoomForLocks(root);
+    if (isRefused && this.#member.growthRefusal === undefined) this.#countRefusal(root, "data");
+    return isRefused;
   }
 
   /**
@@ -232,6 +271,7 @@ export class Writes {
     const unfit =
       this.check(operation, write) ??
       this.refuseGrowth(operation) ??
+      this.#counted(write.client, this.#refuseLargeCommand(operation)) ??
       (write.request && this.refuseRemembering("", "requests"));
     if (unfit !== undefined) return done({ kind: "refused", refusal: unfit });
     // Writes without a session are unordered, so each gets its own gate.
@@ -268,6 +308,11 @@ export class Writes {
     const deadlineAtMs = this.#clock.nowMs() + defaultDeadlineMs;
     if (this.#submit({ operation }, deadlineAtMs, done) !== undefined)
       done({ kind: "unavailable" });
+  }
+
+  #counted(client: FlowOwner | undefined, refusal: Refusal | undefined): Refusal | undefined {
+    if (refusal !== undefined) this.#countRefusal(client?.store ?? "", "data");
+    return refusal;
   }
 
   #countRefusal(store: string, resource: Resource): void {

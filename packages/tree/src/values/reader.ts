@@ -47,6 +47,7 @@ export class ValueReader {
   mayDeleteMore(operation: Operation, count: number): boolean {
     const { nodes } = this.#state;
     let left = count;
+    if (nodes.size <= count) return false;
     if (operation.kind === "close-session") return nodes.ownedBy(operation.session).size > count;
     if (operation.kind === "expire-sessions")
       return operation.sessions.some((session) => nodes.ownedBy(session).size > count);

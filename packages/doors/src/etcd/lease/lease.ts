@@ -59,7 +59,7 @@ export class LeaseService {
     const wanted = numberOf(request.TTL);
     if (wanted > ttlSecondsMax) throw refusal("leaseTooLong");
     const { root, node, pipeline } = this.#store;
-    if (!pipeline.writes.hasRoomForLocks(root)) throw refusal("noSpace");
+    if (pipeline.writes.refusesLease(root)) throw refusal("noSpace");
     const ttlSeconds = Math.min(Math.max(wanted, ttlSecondsMin), sessionSecondsMax);
     const chosen = bigintOf(request.ID);
     // A member that answers for a lost one must arrive at the same id.

@@ -167,6 +167,12 @@ export function unsupported(what: string, remedy: string): EtcdError {
   return new EtcdError(StatusCode.UNIMPLEMENTED, `meridian: ${what} is not supported; ${remedy}`);
 }
 
+/** The error for a request that etcd would try, and that this node's heap cannot hold. */
+export function beyondHeap(message: string): EtcdError {
+  const options = { meridianCode: "TOO_LARGE" } as const;
+  return new EtcdError(StatusCode.RESOURCE_EXHAUSTED, `meridian: ${message}`, options);
+}
+
 /** Converts a node's refusal to an error, using etcd's equivalent if there is one. */
 export function errorOfRefusal({ code, message }: Pick<Refusal, "code" | "message">): EtcdError {
   const [, reason] = reasons.find(([known]) => known === code) ?? [];

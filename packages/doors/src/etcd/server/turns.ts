@@ -1,4 +1,4 @@
-import { EtcdError, meridianCodeOf, refusal, StatusCode } from "../protocol/status.ts";
+import { beyondHeap, meridianCodeOf, refusal } from "../protocol/status.ts";
 import { admitted, type Caller, memoryOf } from "./call.ts";
 
 /** The memory that an answer needs in all before its next step. */
@@ -61,8 +61,8 @@ function ask(caller: Caller, need: Need, onTurn?: (isGranted: boolean) => void):
   if (bytes < memory.bytes()) memory.hold(bytes, true);
   if (need.isBound === true || need.heapBytes <= memory.heapBytesMax)
     return memory.ask(bytes, onTurn);
-  const message =
-    "meridian: the response is too large for this node's heap; " +
-    "read in pages with `limit`, or delete without `prev_kv`";
-  throw new EtcdError(StatusCode.RESOURCE_EXHAUSTED, message, { meridianCode: "TOO_LARGE" });
+  throw beyondHeap(
+    "the response is too large for this node's heap; " +
+      "read in pages with `limit`, or delete without `prev_kv`",
+  );
 }

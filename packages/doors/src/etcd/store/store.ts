@@ -35,6 +35,7 @@ import { bitsOf, type LongBits } from "../protocol/integers.ts";
 import type { Header, KeyValue } from "../protocol/messages.ts";
 import {
   EtcdError,
+  beyondHeap,
   errorOfRefusal,
   meridianCodeOf,
   moved,
@@ -532,7 +533,7 @@ function appliedOf(outcome: UnnumberedOutcome, index: number): Applied | EtcdErr
       const { code, message, hint = "" } = outcome.refusal;
       if (code === "MOVED") return unchanged({ kind: "failed", code, message, hint, parts: [] });
       if (code === "UNSUPPORTED") return new EtcdError(StatusCode.UNIMPLEMENTED, message);
-      return errorOfRefusal(outcome.refusal);
+      return hint === "heap" ? beyondHeap(message) : errorOfRefusal(outcome.refusal);
     }
   }
 }
