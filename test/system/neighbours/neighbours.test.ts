@@ -80,7 +80,7 @@ async function trial(
   });
   const servedMs = performance.now() - stoppedAtMs;
   await Promise.all(neighbours.map((it) => it.stop()));
-  await until("the nodes hold nothing of the offender", 20_000, async () => {
+  await until("the nodes hold nothing of the offender", 5_000, async () => {
     // The test and the nodes use the native port too.
     const left = (await held()).filter(({ value }) => store !== "" || value > 16);
     if (left.length > 0) throw new Error(JSON.stringify(left));

@@ -1,6 +1,7 @@
 import type { Server, Socket } from "node:net";
 import { machineClock } from "../clock.ts";
 import { type AdmissionControl, admitAll, type Flow } from "../flow.ts";
+import { socketBelow } from "../grpc/internals.ts";
 import { ConnectionAccount, type PortRules, type Seat } from "./connection-account.ts";
 import { openFiles, openFilesMax } from "./open-files.ts";
 import { keepAlive } from "./tcp-keepalive.ts";
@@ -49,9 +50,9 @@ export function seatOf(socket: Socket): Seat | undefined {
   return (socket as SeatedSocket)[seatKey];
 }
 
-/** Runs work for a TCP socket in its store's turn, unless it has closed by then. */
+/** Runs work for a socket in its store's turn, unless it has closed by then. */
 export function inTurnOf(socket: Socket, cost: number, work: () => void): void {
-  const flow = (socket as SeatedSocket)[flowKey];
+  const flow = (socketBelow(socket) as SeatedSocket)[flowKey];
   if (flow === undefined) return work();
   flow.run(cost, () => socket.destroyed || work());
 }

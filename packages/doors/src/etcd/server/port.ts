@@ -1,6 +1,6 @@
 import type net from "node:net";
 import type { Clock } from "@meridian/serving";
-import { type AdmissionControl, DoorPort, type PortSecurity } from "@meridian/transport";
+import { type AdmissionControl, DoorPort, inTurnOf, type PortSecurity } from "@meridian/transport";
 import { clientOf } from "./client.ts";
 import type { Connection } from "./protocols.ts";
 
@@ -8,6 +8,8 @@ import type { Connection } from "./protocols.ts";
 const firstBytesMs = 30_000;
 /** The first bytes of the HTTP/2 connection preface. */
 const preface = "PRI";
+/** A connection's first bytes may hold a hundred calls, which Node.js parses in one step. */
+const firstBytesCost = 256 * 1024;
 
 /** A port that serves both gRPC and HTTP/1.1. A connection's first bytes identify its protocol. */
 export class Port {
@@ -70,7 +72,9 @@ export class Port {
       socket.setTimeout(0);
       socket.removeAllListeners("timeout");
       socket.unshift(first);
-      adopt({ stream: socket, isHttp2: start === preface, client: clientOf(socket) });
+      inTurnOf(socket, firstBytesCost, () => {
+        adopt({ stream: socket, isHttp2: start === preface, client: clientOf(socket) });
+      });
     };
     socket.on("readable", look);
   }
