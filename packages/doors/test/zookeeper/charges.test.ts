@@ -30,15 +30,18 @@ test("a watch beyond the store's share is refused until another is removed", asy
   expect((await add(paths.at(-1)))?.error).toBe(0);
 });
 
-test("a refused persistent watch in setWatches ends the connection, not the session", async () => {
+test.each(["persistent", "exist"])("a refused %s watch ends a reconnection", async (kind) => {
   const { live, client } = await connected();
   const once = bodyOf(record.setWatchesRequest, {
     relativeZxid: 0,
     data: [],
-    exist: [],
+    exist: kind === "exist" ? paths : [],
     child: [],
   });
-  const lasting = bodyOf(record.lastingWatches, { persistent: paths, recursive: [] });
+  const lasting = bodyOf(record.lastingWatches, {
+    persistent: kind === "persistent" ? paths : [],
+    recursive: [],
+  });
   expect(await client.call(opcode.setWatches2, Buffer.concat([once, lasting]))).toBeUndefined();
   expect([...live.tree.sessions()]).toHaveLength(1);
   await expect.poll(() => live.watches()).toBe(0);

@@ -12,6 +12,11 @@ export interface StoreUse extends ResourceUse {
   readonly root: string;
 }
 
+/** The parts of a node that know what its stores use. */
+type Measured = Pick<Pipeline, "admission" | "storeAt"> & {
+  readonly writes: Pick<Pipeline["writes"], "dataUses">;
+};
+
 /** Stands for the callers of the native port. It is neither a name nor a path. */
 const nativePort = "(native)";
 /** A longer name of a caller is cut, so that it cannot push the remedy out of an event. */
@@ -19,14 +24,23 @@ const callerLengthMax = 100;
 
 /** Names what the stores use of a node, for its metrics, its alarms and the admin API. */
 export class StoreUses {
-  readonly #pipeline: Pick<Pipeline, "admission" | "storeAt">;
+  readonly #pipeline: Measured;
 
-  constructor(pipeline: Pick<Pipeline, "admission" | "storeAt">) {
+  constructor(pipeline: Measured) {
     this.#pipeline = pipeline;
   }
 
   all(): readonly StoreUse[] {
-    return this.#pipeline.admission.uses().map((use) => {
+    const { admission, writes } = this.#pipeline;
+    const data = new Map(writes.dataUses().map((use) => [use.store, use]));
+    // Of the tree's data, the ledger has only the refusals.
+    const counted = admission.uses().map((use) => {
+      const own = use.resource === "data" ? data.get(use.store) : undefined;
+      if (own === undefined) return use;
+      data.delete(use.store);
+      return { ...own, refused: use.refused, isAtLimit: own.isAtLimit || use.isAtLimit };
+    });
+    return [...counted, ...data.values()].map((use) => {
       const { store: root, caller } = use;
       const cut = caller.length > callerLengthMax ? `${caller.slice(0, callerLengthMax)}…` : caller;
       return { ...use, root, store: this.#nameOf(root), caller: cut };

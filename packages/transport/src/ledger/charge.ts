@@ -1,5 +1,12 @@
 import { checkInvariant } from "../invariant.ts";
-import { type Account, type Pool, type Revocable, revokeLargest, type Tally } from "./pool.ts";
+import {
+  type Account,
+  type Pool,
+  type Revocable,
+  revokeLargest,
+  type Tally,
+  yieldFactor,
+} from "./pool.ts";
 import type { Holding, Payer, Resource, StoreCaps } from "./resources.ts";
 
 /** What a ledger needs of its node. */
@@ -16,7 +23,7 @@ export class Charge implements Holding, Revocable {
   size = 0;
   readonly #host: LedgerHost;
   readonly #pool: Pool;
-  readonly #resource: Resource;
+  readonly resource: Resource;
   readonly #payer: () => Payer;
   readonly #onRevoked: (() => void) | undefined;
   #count = 0;
@@ -32,7 +39,7 @@ export class Charge implements Holding, Revocable {
     this.#host = host;
     this.#pool = pool;
     this.#payer = payer;
-    this.#resource = resource;
+    this.resource = resource;
     this.#onRevoked = onRevoked;
   }
 
@@ -49,7 +56,15 @@ export class Charge implements Holding, Revocable {
 
   hasRoom(size: number, count: number = 1): boolean {
     if (this.#state !== "open") return false;
-    return !this.#isCapped(0, count) && this.#pool.makeRoom(this.#own(), size);
+    const account = this.#own();
+    if (this.resource === "watches") this.#noteSize(account);
+    while (this.#isCapped(0, count)) {
+      const sizeMin = yieldFactor * (account.size + size);
+      if (!this.#displace(size) && !revokeLargest(account.store, sizeMin, this.resource))
+        return false;
+    }
+    while (!this.#pool.makeRoom(account, size)) if (!this.#displace(size)) return false;
+    return true;
   }
 
   /** Like `take`, for a pool that may be overdrawn. See `Pool.lends`. */
@@ -101,9 +116,27 @@ export class Charge implements Holding, Revocable {
     const { store, caller } = this.#payer();
     const name = store === "" ? caller : `store ${this.#host.storeAt?.(store)?.name ?? store}`;
     return this.#isCapped(0, 1)
-      ? `${name} has reached its cap on ${this.#resource}: use fewer, or see \`meridian store set\``
-      : `${name} has used up its share of this node for ${this.#resource}: ` +
+      ? `${name} has reached its cap on ${this.resource}: use fewer, or see \`meridian store set\``
+      : `${name} has used up its share of this node for ${this.resource}: ` +
           "slow down, or look for a leak";
+  }
+
+  #noteSize(account: Account): void {
+    const tally = this.#tally();
+    if (this.#onRevoked !== undefined && this.size > (tally.top?.holding.size ?? 0))
+      tally.top = { holding: this, account };
+  }
+
+  /**
+   * Revokes a much larger holding of watches, unless its caller is the smaller one. A ZooKeeper
+   * client sets its watch again after each event, and a leak on its host would take that place.
+   */
+  #displace(more: number): boolean {
+    const { top } = this.#tally();
+    if (top === undefined || top.account.size < this.#own().size) return false;
+    if (top.holding.size <= yieldFactor * (this.size + more)) return false;
+    top.holding.revoke();
+    return true;
   }
 
   #isCapped(ownSize: number, moreCount: number): boolean {
@@ -111,7 +144,7 @@ export class Charge implements Holding, Revocable {
     const caps = store.root === "" ? undefined : this.#host.storeAt?.(store.root);
     if (caps === undefined) return false;
     if (this.#pool.isCapped(store.size - ownSize, caps)) return true;
-    const countMax = countMaxOf(caps, this.#resource);
+    const countMax = countMaxOf(caps, this.resource);
     return countMax < Infinity && this.#tally().count + moreCount > countMax;
   }
 
@@ -122,10 +155,10 @@ export class Charge implements Holding, Revocable {
 
   #tally(): Tally {
     const { tallies } = this.#own().store;
-    const known = tallies.get(this.#resource);
+    const known = tallies.get(this.resource);
     if (known !== undefined) return known;
-    const tally = { count: 0, size: 0, refused: 0, refusedAtMs: -Infinity };
-    tallies.set(this.#resource, tally);
+    const tally = { count: 0, size: 0, refused: 0, refusedAtMs: -Infinity, refusedCaller: "" };
+    tallies.set(this.resource, tally);
     return tally;
   }
 
@@ -141,6 +174,7 @@ export class Charge implements Holding, Revocable {
     account.store.size += size;
     this.#pool.size += size;
     if (this.#onRevoked === undefined) return;
+    if (this.size === 0 && tally.top?.holding === this) tally.top = undefined;
     if (this.size === 0) account.revocable.delete(this);
     else if (this.size === size) account.revocable.add(this);
   }
@@ -150,6 +184,7 @@ export class Charge implements Holding, Revocable {
     const tally = this.#tally();
     tally.refused += 1;
     tally.refusedAtMs = this.#host.nowMs();
+    tally.refusedCaller = this.#own().name;
   }
 }
 

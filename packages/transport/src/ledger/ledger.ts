@@ -55,11 +55,12 @@ export class Ledger {
       const { count, size, refused, refusedAtMs } = tally;
       if (size === 0 && refused === 0) return [];
       const isAtLimit =
-        (refused > 0 && count >= countMaxOf(caps, resource)) ||
+        count + Number(refused > 0) > countMaxOf(caps, resource) ||
         (isFull === true
           ? tally === cause && [...store.tallies.values()].some((it) => it.refused > 0)
           : nowMs - refusedAtMs < refusedMs);
-      const [share, caller] = [size / Math.max(1, pool.capacity()), top?.name ?? ""];
+      const share = size / Math.max(1, pool.capacity());
+      const caller = top?.name ?? (isAtLimit ? tally.refusedCaller : "");
       return { store: store.root, resource, count, size, share, caller, refused, isAtLimit };
     });
   }

@@ -5,13 +5,14 @@ const callerFactor = 7;
 /** The same for a store. Alone, it gets 15/16 of the pool. */
 const storeFactor = 15;
 /** Only a user this many times as large yields to another, so that two do not evict each other. */
-const yieldFactor = 2;
+export const yieldFactor = 2;
 /** The capacities up to which the small callers and sessions of a store may overdraw. */
 const overdraftFactor = 7 / 4;
 
 /** A holding that the ledger may end. */
 export interface Revocable {
   readonly size: number;
+  readonly resource: Resource;
   revoke(): void;
 }
 
@@ -21,6 +22,10 @@ export interface Tally {
   size: number;
   refused: number;
   refusedAtMs: number;
+  /** The caller of the latest refusal. */
+  refusedCaller: string;
+  /** For watches: the largest holding among those that have asked for more. */
+  top?: { readonly holding: Revocable; readonly account: Account } | undefined;
 }
 
 /** What a store holds of a pool. */
@@ -120,9 +125,14 @@ export class Pool {
 }
 
 /** Revokes the largest holding of a store's largest caller above `sizeMin`, if there is one. */
-export function revokeLargest({ callers }: StoreAccount, sizeMin: number): boolean {
+export function revokeLargest(
+  { callers }: StoreAccount,
+  sizeMin: number,
+  only?: Resource,
+): boolean {
   const caller = largest(callers.values(), (it) => it.size > sizeMin && it.revocable.size > 0);
-  const holding = caller && largest(caller.revocable);
+  const holding =
+    caller && largest(caller.revocable, (it) => (only ?? it.resource) === it.resource);
   holding?.revoke();
   return holding !== undefined;
 }

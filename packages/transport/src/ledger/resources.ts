@@ -81,7 +81,7 @@ export interface ResourceUse {
   readonly size: number;
   /** The fraction of the pool that this takes. */
   readonly share: number;
-  /** The store's caller that holds most of the pool, or "". */
+  /** The store's caller that holds most of the pool, or else was just refused, or "". */
   readonly caller: string;
   /** Refusals and revocations since the node started. */
   readonly refused: number;

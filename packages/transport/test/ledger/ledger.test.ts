@@ -80,3 +80,38 @@ test("a leak is named until it ends, and leaves nothing behind", () => {
   for (const holding of leaked) holding.release();
   expect([named(), ledger.sizeOf("memory")]).toEqual([[], 0]);
 });
+
+test("under a cap, a leaking host yields to another host of its store", () => {
+  const { hold, leak, told } = node({ watchesMax: 100 });
+  expect(leak("a")).toHaveLength(100);
+  const honest = Array.from({ length: 50 }, () => hold("a", "honest").take(1));
+  expect([honest.filter(Boolean).length, told().length]).toEqual([33, 33]);
+});
+
+test.each([{}, { watchesMax: 100 }])("a leaking session yields to one on its host: %j", (caps) => {
+  const { hold, told } = node(caps);
+  const [leaking, honest] = [hold("a"), hold("a")];
+  while (leaking.take(1));
+  expect(told()).toEqual([]);
+  expect([honest.take(1), leaking.size, told()]).toEqual([true, 0, ["a"]]);
+});
+
+test("many small sessions of a leak do not displace a smaller host's one large session", () => {
+  const { hold, leak } = node();
+  const honest = hold("a", "honest");
+  for (let count = 0; count < 100; count += 1) honest.take(1);
+  leak("a");
+  expect(honest.size).toBe(100);
+});
+
+test("a store above a lowered cap shows, and so does a refused caller that holds nothing", () => {
+  const caps = { watchesMax: 100 };
+  const { ledger, hold, named } = node(caps);
+  const first = hold("a");
+  first.take(50, 50);
+  caps.watchesMax = 10;
+  expect(named()).toEqual(["a watches"]);
+  first.release();
+  hold("a", "late").take(50, 50);
+  expect(ledger.uses()).toMatchObject([{ caller: "late", count: 0, isAtLimit: true }]);
+});

@@ -131,8 +131,8 @@ const namedBytes = 96;
  * Restores watches in batches. As in ZooKeeper, a one-shot watch fires immediately if its node
  * changed after the client's last zxid, and a persistent watch resumes from the current state. A
  * denied watch fires too, because the protocol has no error for it: the client reads again, and
- * that read is denied. A client does not set a persistent watch again, so a limit that refuses one
- * ends the connection.
+ * that read is denied. A limit that refuses a watch ends the connection, since an event would
+ * report a change that has not happened.
  */
 function resume(translator: Translator, once: Once, lasting: Lasting): Plan {
   const { paths, watches, arrivalOf, indexOf } = translator;
@@ -180,7 +180,6 @@ function settle(
     if (missed !== undefined) drop();
     if (missed !== undefined || keep()) return missed;
   }
-  if (list !== "persistent" && list !== "recursive") return changeOf(list);
   throw new Unanswerable(answer.error?.message ?? "the door has no room for more watches");
 }
 
