@@ -200,6 +200,10 @@ test("an answer that outgrows a heap of 3 MiB is refused unwritten, and pages pa
   expect(await etcd.call("KV/Range", range)).toMatchObject(refused);
   expect(await etcd.call("KV/DeleteRange", deletion)).toMatchObject(refused);
   expect(await etcd.call("KV/Txn", nested)).toMatchObject(refused);
+  const success = [{ request_put: { key: btoa("written") } }, { request_range: range }];
+  expect(await etcd.call("KV/Txn", { success })).toMatchObject({
+    text: expect.stringContaining("the transaction was applied") as string,
+  });
   expect(await etcd.call("KV/Range", { ...range, limit: 3 * 660 })).toMatchObject(refused);
   expect(await etcd.call("KV/Range", { ...range, limit: 3 * 650 })).toMatchObject({
     message: { count: String(count) },

@@ -14,7 +14,7 @@ import type {
   TxnRequest,
   TxnResponse,
 } from "../protocol/messages.ts";
-import { meridianCodeOf, refusal } from "../protocol/status.ts";
+import { EtcdError, meridianCodeOf, refusal, StatusCode } from "../protocol/status.ts";
 import { admitted } from "../server/call.ts";
 import { inTurns, type Steps } from "../server/turns.ts";
 import { readNow } from "../store/present-keys.ts";
@@ -203,10 +203,7 @@ export class KeyValueService {
     try {
       return await inTurns(caller, new TxnAnswer(store, outcome).build(branch));
     } catch (error) {
-      // These errors would imply that nothing was written.
-      throw ["COMPACTED", "OVERLOADED"].includes(meridianCodeOf(error))
-        ? refusal("timeout")
-        : error;
+      throw afterWrite(error);
     }
   }
 
@@ -268,6 +265,16 @@ export class KeyValueService {
       header,
     );
   }
+}
+
+/** Replaces an error that would imply that nothing was written. */
+function afterWrite(error: unknown): unknown {
+  if (["COMPACTED", "OVERLOADED"].includes(meridianCodeOf(error))) return refusal("timeout");
+  if (!(error instanceof EtcdError) || error.code !== StatusCode.RESOURCE_EXHAUSTED) return error;
+  const message =
+    "meridian: the transaction was applied, but its response is too large; " +
+    "read its ranges in pages with `limit`";
+  return new EtcdError(StatusCode.UNKNOWN, message, { meridianCode: "UNKNOWN", cause: error });
 }
 
 /** The outcome of a transaction that wrote. `draft` is undefined if the log chose the branch. */
