@@ -1,5 +1,5 @@
 import type { Entry, Raft } from "@meridian/consensus";
-import type { Tree } from "@meridian/tree";
+import type { Command, Tree } from "@meridian/tree";
 import { decodeCommand, invariant } from "@meridian/serving";
 import type { ExpiryProposer } from "./session-expiry/expiry-proposer.ts";
 import type { LeaderContact } from "./leader-contact/leader-contact.ts";
@@ -100,8 +100,7 @@ export class Applier {
       invariant(entry.index === index + 1, "entries are applied in order, without gaps");
       const isRead = entry.kind === "command" && !this.#options.witness;
       const command = isRead ? decodeCommand(entry.data) : undefined;
-      const isLong = command && this.tree.values.mayDeleteMore(command.operation, stepChanges);
-      if ((isLong || changes > stepChanges) && this.#pausedIndex !== entry.index) {
+      if (this.#mustPause(entry.index, command, changes)) {
         this.#pauseBefore(entries.slice(entries.indexOf(entry)));
         break;
       }
@@ -129,6 +128,11 @@ export class Applier {
     this.tickets.reached(this.appliedTerm);
     expiry.applied(index);
     this.snapshots.consider(this.#applied, contact.safeIndex, bytes);
+  }
+
+  #mustPause(index: number, command: Command | undefined, changes: number): boolean {
+    if (command === undefined || index === this.#pausedIndex) return false;
+    return changes > stepChanges || this.tree.values.mayDeleteMore(command.operation, stepChanges);
   }
 
   /**

@@ -232,6 +232,7 @@ export class GroupMember implements ServingNode {
     this.replica = new Replica({
       ...options,
       relays: this.#relays,
+      isStrained: () => this.sessions.pipeline.admission.isStrained,
       connect: (handler) => {
         const reported = (node: string): string | undefined => this.#heard.get(node);
         return options.connect(handler, (node) => this.#noted(node), reported);

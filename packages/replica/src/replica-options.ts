@@ -28,6 +28,8 @@ export interface ReplicaTiming extends Timing {
 
 /** The settings of a replica. */
 export interface ReplicaOptions {
+  /** Whether clients overload the node. A leader then asks its voters for more patience. */
+  readonly isStrained?: () => boolean;
   readonly node: NodeId;
   readonly cluster: string;
   readonly incarnation: number;

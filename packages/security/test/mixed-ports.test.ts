@@ -3,7 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
+  admitAll,
   connectionAccount,
+  type FlowOwner,
+  Ledger,
   createPeerTransport,
   createSocketServer,
   openChannel,
@@ -12,7 +15,6 @@ import {
   serve,
 } from "@meridian/transport";
 import { afterEach, expect, test } from "vitest";
-import { seats } from "../../transport/test/seats.ts";
 import { once } from "node:events";
 import { connect, type AddressInfo } from "node:net";
 import { createAuthority, issueCertificate, watchCertificates } from "../src/index.ts";
@@ -109,10 +111,12 @@ test.each(pairs)("a node %s takes no client's room at one %s", async (from, to) 
     execute: () => ({ response: { create: { path: "/a" } } }),
     watch: () => ({ onClose: () => undefined }),
   };
-  const settings = {
-    coordination: { ...coordination, admission: seats(1) },
-    tls: await steps[to]("n1"),
-  };
+  // The ledger keeps one of these two seats in reserve.
+  const ledger = new Ledger({ nowMs: () => 0, defer: setImmediate });
+  ledger.provide("connections", () => 2);
+  const hold = ledger.hold.bind(ledger, () => ({ store: "", caller: "host" }));
+  const admission = { flow: (owner: FlowOwner) => ({ ...admitAll.flow(owner), hold }) };
+  const settings = { coordination: { ...coordination, admission }, tls: await steps[to]("n1") };
   const server = await serve({ listen: "127.0.0.1:0", ...settings });
   closing.push(() => server.close());
   const tls = await steps[from]("n2");

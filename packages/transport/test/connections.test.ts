@@ -4,7 +4,7 @@ import { AdminService, CoordinationService, PeerService } from "@meridian/wire";
 import { afterEach, expect, test } from "vitest";
 import { admitAll, openChannel, serve, type FrameStream, type Server } from "../src/index.ts";
 import { Recorder, codeOf, echo, rejection } from "./networks.ts";
-import { seats } from "./seats.ts";
+import { seats } from "./ports/seats.ts";
 
 const closing: (() => unknown)[] = [];
 afterEach(async () => {

@@ -36,7 +36,7 @@ test("one host keeps 10,000 idle sessions and 100,000 watches at each door", asy
   const watches = new Line({ address: etcd, refused: (text) => refusals.push(text) })
     .open("Watch/Watch")
     ?.on("data", (chunk: Buffer) => (stream.text = stream.text.slice(-100) + chunk.toString()));
-  // The last watch replays a key, so it is told of that even if it is created late.
+  // The last watch replays a key, so it has an event even if it is created late.
   const revision = await new Gateway(etcd).put("/last", "the last event");
   watches?.write(Buffer.concat(times(99_999, (at) => frame([1, message([1, `/pods/${at}`])]))));
   watches?.write(frame([1, message([1, "/last"], [3, revision])]));

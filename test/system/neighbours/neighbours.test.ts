@@ -26,10 +26,13 @@ for (const [number, { name, place, offence }] of rows.entries()) {
     const store = offence.protocol === "native" ? "" : `offender-${number}`;
     try {
       if (store !== "") await nodes.create(store, offence.protocol);
+      const term = await nodes.term();
       console.log(await trial(nodes, name, offence, { store, node: nodeOf[place] }));
+      expect({ dead: nodes.platform.dead, term: await nodes.term() }).toEqual({ dead: [], term });
       if (store !== "") await nodes.remove(store);
     } catch (error) {
       const { dead } = nodes.platform;
+      console.log(nodes.lastLogLines());
       shared = undefined;
       await nodes[Symbol.asyncDispose]();
       throw dead.length > 0 ? new Error(`${dead.join(", ")} died`, { cause: error }) : error;
@@ -53,7 +56,7 @@ async function trial(
     const all = await nodes.samples("meridian_store_held", store);
     return all.filter(({ resource }) => resource !== "time");
   };
-  const [term, refusedBefore] = [await nodes.term(), await refusedCount()];
+  const refusedBefore = await refusedCount();
   const neighbours = await Promise.all(
     (["etcd", "zookeeper"] as const).flatMap((own) => {
       return Object.values(nodeOf).map((at) => Neighbour.start(own, nodes.addressOf(own, at)));
@@ -66,10 +69,12 @@ async function trial(
     expect(await settlesWithin(offender.done, patienceMs(90_000)), "the offence ends").toBe(true);
     await offender.done;
     await sleep(lingerMs);
-    if (refusal !== undefined) {
-      expect(offender.refusals).toContainEqual(expect.stringMatching(refusal));
-      expect(await refusedCount(), "counted refusals").toBeGreaterThan(refusedBefore);
-    }
+    const isRefused = offender.refusals.some((text) => refusal?.test(text));
+    const isCounted = (await refusedCount()) > refusedBefore;
+    const seen = { isRefused, isCounted };
+    expect(seen, offender.refusals.join("; ")).toMatchObject(
+      refusal === undefined ? {} : { isRefused: true, isCounted: true },
+    );
   }
   const stoppedAtMs = performance.now();
   await offence.undo?.(address);
@@ -86,7 +91,6 @@ async function trial(
     if (left.length > 0) throw new Error(JSON.stringify(left));
     return true;
   });
-  expect({ dead: nodes.platform.dead, term: await nodes.term() }).toEqual({ dead: [], term });
   const timesMs = neighbours.flatMap((it) => it.timesMs).toSorted((a, b) => a - b);
   const [p99Ms, maxMs] = [timesMs[Math.floor(0.99 * timesMs.length)], timesMs.at(-1)];
   return (

@@ -2,9 +2,20 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { getPriority, setPriority } from "node:os";
 import { fileURLToPath } from "node:url";
-import { cleanEnvironment } from "../support/program.ts";
+import { buildSync } from "esbuild";
+import { cleanEnvironment, root } from "../support/program.ts";
 
-const main = fileURLToPath(new URL("offender-main.ts", import.meta.url));
+/** A bundle starts in a fifth of the time. It lies in the checkout, to find the other modules. */
+const main = `${root}.test-results/offender.mjs`;
+buildSync({
+  entryPoints: [fileURLToPath(new URL("offender-main.ts", import.meta.url))],
+  outfile: main,
+  bundle: true,
+  format: "esm",
+  platform: "node",
+  target: "node20",
+  external: ["@grpc/*", "protobufjs", "@meridian/doors/etcd-protocol"],
+});
 
 /** A process that commits an offence until it is disposed of. */
 export class Offender implements AsyncDisposable {
@@ -14,8 +25,7 @@ export class Offender implements AsyncDisposable {
   readonly #child: ChildProcess;
 
   constructor(name: string, address: string) {
-    const execArgv = ["--import", "tsx"];
-    this.#child = fork(main, [name, address], { execArgv, env: cleanEnvironment() });
+    this.#child = fork(main, [name, address], { execArgv: [], env: cleanEnvironment() });
     // A real offender has a machine of its own.
     setPriority(this.#child.pid ?? NaN, Math.min(19, getPriority() + 5));
     this.done = new Promise((resolve, reject) => {

@@ -1,3 +1,5 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { openChannel } from "@meridian/transport";
 import type { IStore } from "@meridian/wire";
 import { Gateway } from "../stores/gateway.ts";
@@ -86,6 +88,17 @@ export class SharedNodes implements AsyncDisposable {
       });
     });
     return (await Promise.all(ofNodes)).flat();
+  }
+
+  /** The end of each node's log, without the clients that have left of their own accord. */
+  lastLogLines(): string {
+    const ends = names.flatMap((name) => {
+      const lines = readFileSync(join(this.platform.scratch.path, `${name}.log`), "utf8").split(
+        "\n",
+      );
+      return lines.filter((line) => !/"the (client|connection was lost)/.test(line)).slice(-12);
+    });
+    return ends.join("\n");
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -80,7 +80,7 @@ type Session = Awaited<ReturnType<typeof openSession>>;
 type Asked = [Session, ...Parameters<Session["ask"]>];
 
 /** Offences against what all ports share: descriptors, the log and the tree. */
-export const commonOffences: Offences = {
+export const sharedOffences: Offences = {
   "leaks connections to an etcd door": leaking("etcd", http2Greeting),
   "leaks connections to a ZooKeeper door": leaking("zookeeper", ""),
   "leaks connections to the native port": leaking("native", http2Greeting),
@@ -160,16 +160,19 @@ export const commonOffences: Offences = {
       await session.ask("closeSession");
     },
   },
-  "leaks leases": {
+  "leaks leases when its keys are refused": {
     protocol: "etcd",
     resources: ["data"],
-    refusal: /space exceeded/,
+    refusal: /LeaseGrant.*space exceeded/,
     only: "leader",
     async misbehave(scene) {
       const line = dial(scene.address);
-      await repeat(scene, { lanes: 100, ...untilFull }, () =>
-        call(line, "LeaseGrant", { TTL: 45 }),
+      await repeat(scene, { lanes: 4, ...untilFull }, (count) => putMany(line, count));
+      await repeat(scene, { lanes: 50, ...untilFull }, () =>
+        call(line, "LeaseGrant", { TTL: 600 }),
       );
+      for (let part = 0; part < 10; part += 1)
+        await call(line, "DeleteRange", { key: `/k${part}/`, range_end: `/k${part}0` });
     },
   },
   "fills the tree outside of stores": {

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 
+import { until } from "../support/condition.ts";
 import { Gateway } from "./gateway.ts";
 import { StorePlatform } from "./store-platform.ts";
 
@@ -18,5 +19,9 @@ test("a store that leaks leases is stopped, and its neighbour goes on", async ()
     await neighbour.put("/growing", "x".repeat(round));
   }
   expect(refusal).toContain("space exceeded");
+  await until("the alarm names the store", 10_000, async () => {
+    const { stdout, stderr } = await platform.command("status");
+    return /data\s+of\s+store\s+leaking/.test(stdout + stderr) || undefined;
+  });
   await neighbour.put("/new", "x".repeat(2_000), { lease: await neighbour.grant(60) });
 });

@@ -107,7 +107,9 @@ export class LeaderWatch {
     if (beats && nowMs >= this.#use.untilMs) this.#use.untilMs = 0;
     const isInUse = this.#use.untilMs > 0;
     if (!isInUse && !beats) return;
-    const paceMs = timing.tickMs * (isInUse ? 1 : timing.heartbeatTicks);
+    // Under a flood, a collection of garbage can outlast the patience for the quick pace.
+    const isQuick = isInUse && this.#options.isStrained?.() !== true;
+    const paceMs = timing.tickMs * (isQuick ? 1 : timing.heartbeatTicks);
     for (const voter of votersOf(this.#member.configuration))
       if (voter !== node) this.#outbox.pace(voter, paceMs);
   }

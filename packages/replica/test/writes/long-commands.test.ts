@@ -1,5 +1,6 @@
 import type { ValueOperation } from "@meridian/tree";
 import { expect, test } from "vitest";
+import { groupTiming } from "../harness/group.ts";
 import { Scene } from "../harness/index.ts";
 
 const plan = { cluster: "us-west", voters: 3 };
@@ -28,7 +29,7 @@ async function filled() {
   return { scene, group, replica, clear, counts };
 }
 
-test("the followers know of a large delete's commit before the leader is busy with it", async () => {
+test("the followers know of a large delete's commit before the leader applies it", async () => {
   const { scene, group, replica, clear, counts } = await filled();
   const known: number[] = [];
   replica.listen({
@@ -52,4 +53,28 @@ test("several deletes that are committed together leave the node a turn in betwe
   await scene.run(500);
   const [first = NaN, second = NaN, third = NaN] = times;
   expect([second - first, Math.round(third - second), counts()]).toEqual([0, 5, [0, 0, 0]]);
+});
+
+test.each([
+  [false, 1],
+  [true, 0],
+])("a leader that stalls for 600 ms, overloaded: %s, has %i successors", async (isBusy, count) => {
+  const scene = new Scene(1, [plan]);
+  const group = await scene.group(plan, {
+    timing: { ...groupTiming, heartbeatTicks: 6, followsLink: true },
+  });
+  const leader = await group.led();
+  const operation = { kind: "reap", paths: [] } as const;
+  leader.replica.propose({ session: 0, sequence: 0, acknowledged: 0, timeMs: 0, operation });
+  const { admission } = leader.sessions.pipeline;
+  const flow = admission.flow({ address: "flood:1", identities: [], store: root });
+  // The second item waits for the first, during which the node's timers wait too.
+  if (isBusy) flow.run(0, () => (flow.run(0, () => undefined), scene.clock.jump(60)));
+  await scene.run(1_000);
+  const [{ term }, { clock }] = [leader.replica.status(), group.life(leader.place.node)];
+  clock.pause();
+  await scene.run(600);
+  clock.resume();
+  await scene.run(1_000);
+  expect(Math.sign((await group.led()).replica.status().term - term)).toBe(count);
 });

@@ -23,6 +23,8 @@ import { priorities, type QueueCounts, WorkQueues } from "./work-queues.ts";
 const tickMs = 100;
 /** After a longer wait, a slice grows by half of the excess, and by at most this much. */
 const starvedMs = 100;
+/** A node is strained for a while after work has waited this long for its turn. */
+const strain = { waitedMs: 50, lastsMs: 3_000 };
 /** The memory that is set aside for a socket, before a protocol has taken it over. */
 const socketBytes = 8 * 1024;
 /** Flow control lets one honest connection have 16 MiB of unfinished messages. */
@@ -57,6 +59,7 @@ export class AdmissionController implements AdmissionControl {
   /** Time used so far in the current slice. */
   #spentMs = 0;
   #spentBytes = 0;
+  #strainedAtMs = -Infinity;
   #isRunning = false;
   #isScheduled = false;
   #isTicking = false;
@@ -118,6 +121,11 @@ export class AdmissionController implements AdmissionControl {
     this.#time.busyMs.delete(root);
   }
 
+  /** Whether the clients ask for more than the node can do. Its timers may then be late. */
+  get isStrained(): boolean {
+    return this.#clock.nowMs() - this.#strainedAtMs < strain.lastsMs;
+  }
+
   /** The current metrics. */
   counts(): AdmissionCounts {
     const answers = this.#answers.counts().map((counts) => ({ ...counts, queue: "answers" }));
@@ -152,8 +160,9 @@ export class AdmissionController implements AdmissionControl {
     } finally {
       this.#isRunning = false;
     }
-    const tookMs = this.#clock.nowMs() - beganMs;
-    this.#time.record(owner, beganMs - (sinceMs ?? beganMs), tookMs, beganMs + tookMs);
+    const [tookMs, waitedMs] = [this.#clock.nowMs() - beganMs, beganMs - (sinceMs ?? beganMs)];
+    if (waitedMs > strain.waitedMs) this.#strainedAtMs = beganMs;
+    this.#time.record(owner, waitedMs, tookMs, beganMs + tookMs);
     this.#spentMs += tookMs;
     this.#spentBytes += cost;
     return tookMs;

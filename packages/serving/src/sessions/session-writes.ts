@@ -111,7 +111,7 @@ export class SessionWrites {
       return this.#settle(call, encodeWriteRefusal(refusal ?? unknownWrite, operation));
     }
     if (isNew) this.#newFrom = sequence + 1;
-    const full = this.#node.writes.refuseGrowth(operation) ?? this.#refuseEphemerals(operation);
+    const full = this.#refuseFull(operation);
     if (full !== undefined && (isNew || this.#node.member.lacking?.has("growth-refusals"))) {
       return this.#refuseGrowth(call, full, isNew);
     }
@@ -157,10 +157,11 @@ export class SessionWrites {
     });
   }
 
-  #refuseEphemerals(operation: Operation): Refusal | undefined {
-    const { client, session } = this.#stream;
-    if (client.store === undefined) return undefined;
-    return this.#node.writes.refuseEphemerals(operation, session, client);
+  #refuseFull(operation: Operation): Refusal | undefined {
+    const [{ writes }, { client, session }] = [this.#node, this.#stream];
+    const full = writes.refuseGrowth(operation);
+    if (full !== undefined || client.store === undefined) return full;
+    return writes.refuseEphemerals(operation, session, client);
   }
 
   /**

@@ -1,4 +1,4 @@
-import type { FlowOwner, Ledger, Resource } from "@meridian/transport";
+import type { FlowOwner, Ledger, Resource, ResourceUse } from "@meridian/transport";
 import { defaultLimits } from "@meridian/consensus";
 import {
   type Command,
@@ -135,7 +135,7 @@ export class Writes {
   }
 
   /** Refuses a key-value write that leads to a command with more changes than the heap holds. */
-  #refuseLargeCommand(operation: Operation): Refusal | undefined {
+  #refuseLargeCommand({ operation, client }: UnnumberedWrite): Refusal | undefined {
     if (operation.kind !== "values") return undefined;
     const { tree } = this.#member;
     let hasRange = false;
@@ -143,7 +143,8 @@ export class Writes {
       hasRange ||= step.kind === "clear-keys";
       if (step.kind !== "put" || !step.owner) continue;
       const refusal = refuseLargeOwner(tree, step.owner, this.#commandBytes);
-      if (refusal && tree.values.get(step.path)?.stat.ephemeralOwner !== step.owner) return refusal;
+      if (refusal && tree.values.get(step.path)?.stat.ephemeralOwner !== step.owner)
+        return this.#counted(client, refusal);
     }
     return hasRange ? refuseLargeDelete(tree, operation, this.#commandBytes) : undefined;
   }
@@ -200,6 +201,22 @@ export class Writes {
     const cause = what === "sessions" ? "sessions and their unacknowledged writes" : "request ids";
     const message = `${cause} fill the memory of ${place.node}: slow down, or look for a leak`;
     return { code: "OVERLOADED", message, retryAfterMs: 1_000 };
+  }
+
+  /** What each store takes of the tree's bound, once memory is low. */
+  dataUses(): readonly ResourceUse[] {
+    const { lowMemoryShare: used, tree } = this.#member;
+    if (used === undefined) return [];
+    const roots = [...tree.stores.records.map(({ root }) => root), "/"].flatMap((path) => {
+      return tree.stores.sharingAt(path) ?? [];
+    });
+    return [...new Set(roots)].flatMap((store) => {
+      const share = used * tree.stores.shareOf(store).all;
+      const { nodes: count = 0, bytes: size = 0 } = store === "" ? {} : tree.stores.sizeOf(store);
+      const isAtLimit = this.refuseStoreGrowth(store || "/") !== undefined;
+      const use = { store, count, size, share, caller: "", refused: 0, isAtLimit };
+      return count > 0 || isAtLimit ? { ...use, resource: "data" as const } : [];
+    });
   }
 
   /** Charges a client's writes while they wait for the log. */
@@ -271,7 +288,7 @@ export class Writes {
     const unfit =
       this.check(operation, write) ??
       this.refuseGrowth(operation) ??
-      this.#counted(write.client, this.#refuseLargeCommand(operation)) ??
+      this.#refuseLargeCommand(write) ??
       (write.request && this.refuseRemembering("", "requests"));
     if (unfit !== undefined) return done({ kind: "refused", refusal: unfit });
     // Writes without a session are unordered, so each gets its own gate.

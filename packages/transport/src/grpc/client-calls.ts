@@ -88,17 +88,18 @@ export class ClientCalls {
     const reader = readerOf(session);
     this.gate.add(reader);
     session.once("close", () => this.gate.delete(reader));
+    const identify = (headers: IncomingHttpHeaders): void => {
+      if (!isCallOfNode(session, headers)) return this.gate.note(requestCost);
+      connection.asNode();
+      this.gate.delete(reader);
+    };
     session.on("stream", (...event: StreamEvent) => {
       const [stream, headers, , rawHeaders] = event;
       const { ":path": path = "" } = headers;
       renewWornOut(session, stream);
       dropEndlessTimeout(headers);
       const kind = kindOf(path);
-      if (!connection.isOfNode && isCallOfNode(session, headers)) {
-        connection.asNode();
-        this.gate.delete(reader);
-      }
-      if (!connection.isOfNode) this.gate.note(requestCost);
+      if (!connection.isOfNode) identify(headers);
       const charge = connection.isOfNode
         ? undefined
         : new CallCharge(stream, kind, connection.flow);

@@ -71,7 +71,7 @@ test("calls that never send a request are refused, and leave nothing behind", as
 });
 
 test("a call that is reset counts until its handler ends", async () => {
-  let reject = (_: Error): void => undefined;
+  let reject: (error: Error) => void = () => undefined;
   const promise = new Promise<never>((_, fail) => (reject = fail));
   const execute = vi.fn<() => Promise<never>>(() => promise);
   const { connect, countOf } = await node({}, { execute });

@@ -117,7 +117,7 @@ test("the room is low before it is full, and ample ten seconds after the last re
   expect(account.look().room).toBe("ample");
 });
 
-test("a store that leaks connections yields its newest to a neighbour, and keeps its oldest", () => {
+test("a store that leaks connections yields its newest to a neighbour", () => {
   const { clock, ledger, account, open, call, crowd, hangUp } = scene();
   const leaked = crowd(door, 10_000, "leaky").filter(({ seat }) => seat !== undefined);
   expect(leaked).toHaveLength(675);

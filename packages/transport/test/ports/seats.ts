@@ -1,4 +1,4 @@
-import { admitAll, type AdmissionControl, Ledger } from "../src/index.ts";
+import { admitAll, type AdmissionControl, Ledger } from "../../src/index.ts";
 
 /** Admits everything, except for connections beyond a count of at most 7. */
 export function seats(count: number): AdmissionControl {

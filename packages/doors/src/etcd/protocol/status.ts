@@ -167,7 +167,7 @@ export function unsupported(what: string, remedy: string): EtcdError {
   return new EtcdError(StatusCode.UNIMPLEMENTED, `meridian: ${what} is not supported; ${remedy}`);
 }
 
-/** The error for a request that etcd would try, and that this node's heap cannot hold. */
+/** The error for a request that etcd would try, and that is too large for this node. */
 export function beyondHeap(message: string): EtcdError {
   const options = { meridianCode: "TOO_LARGE" } as const;
   return new EtcdError(StatusCode.RESOURCE_EXHAUSTED, `meridian: ${message}`, options);

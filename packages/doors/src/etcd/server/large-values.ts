@@ -28,7 +28,7 @@ export function largeBytesOf(answer: Valued, keyBytes: number = 0): number {
     bytes += keyBytes + (valueBytes >= largeMessageBytes ? valueBytes : 0);
   }
   for (const response of responses) {
-    for (const part of Object.values(response)) bytes += largeBytesOf(part ?? {}, keyBytes);
+    for (const part of Object.values(response)) bytes += largeBytesOf({ ...part }, keyBytes);
   }
   return bytes;
 }

@@ -4,6 +4,7 @@ import type { WatchRequest, WatchResponse } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
 import type { StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
+import { CatchUpPace } from "./catch-up-pace.ts";
 import { eventsOf, type KeyEvent } from "./events.ts";
 import { WatchIndex } from "./watch-index.ts";
 import { type OpenWatch, stepEvents, type WatchFeed, WatchStream } from "./watch-stream.ts";
@@ -32,6 +33,7 @@ const stepParts = 16;
 export class WatchHub implements WatchFeed {
   /** The watches of all streams. */
   readonly index: WatchIndex<OpenWatch> = new WatchIndex();
+  readonly pace: CatchUpPace;
   readonly #store: Store;
   readonly #streams = new Set<WatchStream>();
   /** Streams that are waiting for the end of a turn. */
@@ -48,6 +50,7 @@ export class WatchHub implements WatchFeed {
 
   constructor(store: Store) {
     this.#store = store;
+    this.pace = new CatchUpPace(store.clock);
     this.#next = store.revision + 1;
   }
 
@@ -104,7 +107,9 @@ export class WatchHub implements WatchFeed {
     // After a new gap, `catchUp` decides which watches go on.
     const isGap = gaps !== this.#gaps && gaps.length > 0;
     this.#gaps = gaps;
+    const sinceMs = this.#store.clock.nowMs();
     const concerned = isGap ? undefined : this.#concerned(first, revision);
+    this.pace.ended(sinceMs);
     this.#next = revision + 1;
     if (concerned === undefined) for (const stream of this.#streams) stream.fallBehind(first);
     else this.#tellLive(concerned, first);

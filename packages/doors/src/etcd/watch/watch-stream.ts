@@ -17,6 +17,7 @@ import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import { type Caller, keepOnly, memoryOf, type StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import { EndedWatches } from "./ended-watches.ts";
+import type { CatchUpPace } from "./catch-up-pace.ts";
 import type { KeyEvent } from "./events.ts";
 import { Watch } from "./watch.ts";
 import type { WatchIndex } from "./watch-index.ts";
@@ -46,6 +47,7 @@ export interface WatchFeed {
   /** All transactions before this revision have been sent to the synced watches. */
   readonly next: number;
   readonly index: WatchIndex<OpenWatch>;
+  readonly pace: CatchUpPace;
   /** The `EtcdCalls.authority` under which a watch must be confirmed before its next event. */
   readonly authority: unknown;
   /**
@@ -432,16 +434,16 @@ export class WatchStream implements CallerStream {
   /** Sends one part of the history once there is memory. It counts until the client reads it. */
   #catchUp(): void {
     const memory = memoryOf(this.#call.caller);
-    const onTurn = (isGranted: boolean): void => {
-      // Hundreds of waits expire together, so each asks again in a turn of its own.
-      if (isGranted) this.#catchUp();
-      else this.#call.caller.flow.run(requestCost, () => this.#catchUp());
-    };
-    if (!memory.ask(largeAnswerBytes, onTurn)) return;
+    const retry = (): void => void this.#call.caller.flow.run(requestCost, () => this.#catchUp());
+    // Hundreds of waits expire together, so each asks again in a turn of its own.
+    const onTurn = (isGranted: boolean): void => (isGranted ? this.#catchUp() : retry());
+    if (this.#feed.pace.rests(retry) || !memory.ask(largeAnswerBytes, onTurn)) return;
+    const sinceMs = this.#store.clock.nowMs();
     const [watch] = this.#call.caller.signal.aborted ? [] : this.#behind;
     this.#replayedBytes = 0;
     try {
       if (watch !== undefined && !this.isBlocked) this.#tellMissed(watch);
+      this.#feed.pace.ended(sinceMs);
       // A client that reads nothing must not keep events alive. The history has them too.
       if (this.isBlocked) this.#due = undefined;
       memory.hold(this.#isBlocked ? this.#replayedBytes : 0);

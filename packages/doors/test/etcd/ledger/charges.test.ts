@@ -147,3 +147,23 @@ test.each(kinds)("an ended stream that stays open holds no watch, at %s door", a
   stream.write(Buffer.of(0, 127, 0, 0, 0));
   await vi.waitFor(() => expect(use("watches")).toBeUndefined(), patience);
 });
+
+test("a range or a lease with more keys than the heap can delete is refused", async () => {
+  const live = await openDoors(1, root, undefined, { admission: { commandBytes: 600 * 1024 } });
+  const client = new RawClient(live.doors[0]!.address);
+  onTestFinished(() => (client.close(), live.close()));
+  const put = (part: number, lease: number) => {
+    const keys = Array.from({ length: 101 }, (_, at) => btoa(`/${part}/${at}`));
+    return client.call("KV/Txn", { success: keys.map((key) => ({ request_put: { key, lease } })) });
+  };
+  const remove = (key: string, end: string) =>
+    client.call("KV/DeleteRange", { key: btoa(key), range_end: btoa(end) });
+  await client.call("Lease/LeaseGrant", { ID: 7, TTL: 600 });
+  const texts = [];
+  for (const lease of [7, 7]) texts.push(JSON.stringify(await put(0, lease)));
+  texts.push(JSON.stringify(await put(1, 7)));
+  expect(texts.map((text) => text.includes("own 100 keys"))).toEqual([false, false, true]);
+  for (const part of [1, 2, 3]) await put(part, 0);
+  expect(JSON.stringify(await remove("/", "0"))).toContain("delete the range in parts");
+  expect(await remove("/3/", "/30")).toMatchObject({ message: { deleted: "101" } });
+});

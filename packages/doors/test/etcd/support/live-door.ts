@@ -1,5 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
-import type { GroupMember } from "@meridian/replica";
+import type { GroupMember, MemberLimits } from "@meridian/replica";
 import { Scene } from "@meridian/replica/harness";
 import { crash } from "@meridian/serving";
 import type { Encodable, IChangeMembersRequest } from "@meridian/wire";
@@ -28,10 +28,11 @@ export async function openDoors(
   voters = 1,
   root = "/regions/us-west/etcd",
   security?: EtcdDoorOptions["security"],
+  limits: Partial<MemberLimits> = {},
 ): Promise<LiveDoors> {
   const plan = { cluster: "us-west", voters };
   const scene = new Scene(1, [plan]);
-  const group = await scene.group(plan);
+  const group = await scene.group(plan, { limits });
   await group.led();
   let isOpen = true;
   const running = run(scene, () => isOpen);
