@@ -153,10 +153,14 @@ export const nativeOffences: Offences = {
     open(scene, callsOf(set, { set: { path: root, version: -1 } })),
   ),
   "floods a node with status calls": opening(["requests"], callsOf(AdminService.status, {})),
-  "sends requests that swell in the heap": opening(["requests"], {
-    ...callsOf(multi, { multi: { operations: Array.from({ length: 70_000 }, () => ({})) } }),
-    count: 100,
-  }),
+  "sends requests that swell in the heap": opening(
+    ["requests"],
+    {
+      ...callsOf(multi, { multi: { operations: Array.from({ length: 70_000 }, () => ({})) } }),
+      count: 100,
+    },
+    { resources: [], refusal: /TOO_MANY_PARTS/ },
+  ),
   "sends requests that swell in gzip": opening(["requests"], {
     path: set.path,
     bytes: frameOf(gzipSync(zeros)).fill(1, 0, 1),

@@ -70,7 +70,7 @@ async function trial(
     await offender.done;
     await sleep(lingerMs);
     const isRefused = offender.refusals.some((text) => refusal?.test(text));
-    const isCounted = (await refusedCount()) > refusedBefore;
+    const isCounted = resources.length === 0 || (await refusedCount()) > refusedBefore;
     const seen = { isRefused, isCounted };
     expect(seen, offender.refusals.join("; ")).toMatchObject(
       refusal === undefined ? {} : { isRefused: true, isCounted: true },

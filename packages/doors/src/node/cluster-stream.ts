@@ -283,7 +283,8 @@ export class ClusterStream {
       if (open !== oldest?.open) oldest = open && { open, seenAtMs: nowMs };
       return oldest === undefined ? -1 : nowMs - oldest.seenAtMs;
     };
-    this.#vigil = node.attend?.({ limitMs, waitedMs, onSilent });
+    const isCostly = (): boolean => this.#isAttached && !this.#mayResume;
+    this.#vigil = node.attend?.({ limitMs, waitedMs, isCostly, onSilent });
     this.#vigil?.expect();
   }
 

@@ -362,6 +362,8 @@ export class OtherClusters {
         stop();
         signal?.removeEventListener("abort", cancel);
       };
+      // The caller may have left since its member was chosen.
+      if (signal?.aborted === true) return cancel();
       signal?.addEventListener("abort", cancel);
       const bounds = {
         deadlineMs: Math.ceil(deadlineAtMs - sinceMs),

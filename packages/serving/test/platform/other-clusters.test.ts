@@ -287,3 +287,33 @@ test("a write to a far member takes a ticket even while that has no leader", asy
   await call({ takesTicket: true });
   expect(seen.tickets).toBe(1);
 });
+
+test.each([0, 1, 2, 3, 4])("a call that is cancelled after %i steps is not sent", async (steps) => {
+  const { call, warm, seen } = platform();
+  await warm();
+  const left = new AbortController();
+  const outcome = call({ signal: left.signal });
+  for (let step = 0; step < steps; step += 1) await Promise.resolve();
+  const sent = seen.requests.length;
+  left.abort();
+  await outcome;
+  expect(seen.requests).toHaveLength(sent);
+});
+
+test("a stream that is costly to leave outlasts a short stall of its member", async () => {
+  const { others, time, warm, frozen } = platform();
+  await warm();
+  const left: boolean[] = [];
+  for (const isCostly of [false, true]) {
+    const onSilent = (): void => void left.push(isCostly);
+    others
+      .membersOf("global")[0]
+      ?.attend({ isCostly: () => isCostly, onSilent })
+      .expect();
+  }
+  frozen.add("eu1");
+  await time.run(2_500);
+  expect(left).toEqual([false]);
+  await time.run(1_000);
+  expect(left).toEqual([false, true]);
+});

@@ -17,12 +17,16 @@ export interface VigilOptions {
   readonly waitedMs?: () => number;
   /** Returns how long ago other data last held the stream up on its connection. */
   readonly unhinderedMs?: () => number;
+  /** Whether leaving the stream would cost its client an error. */
+  readonly isCostly?: () => boolean;
   /** Called once. `isOutdone` means that another member will do better. */
   readonly onSilent: (isOutdone: boolean) => void;
 }
 
 /** The part of a link's patience after which probes begin, so that their answers come in time. */
 const doubtShare = 0.6;
+/** The silence for which a costly stream waits, unless the cluster has a new leader. */
+const costlyMs = 3_000;
 
 /**
  * Watches a stream while its member owes an answer, since a cut link does not end a stream. Silence
@@ -91,6 +95,8 @@ export class Vigil {
     if (contact.way.role === "edge") return false;
     if (contact.isSilent(degree, silentMs / doubtShare))
       this.#view.doubt(contact.way.cluster, contact);
-    return isOutdone(contact, silentMs);
+    if (!isOutdone(contact, silentMs)) return false;
+    // A member that is busy with another store's large command comes back.
+    return contact.isBehind || silentMs >= costlyMs || this.#options.isCostly?.() !== true;
   }
 }
