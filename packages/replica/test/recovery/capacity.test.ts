@@ -151,6 +151,8 @@ test("access control lists count as memory", async () => {
     const entries = [anyone, ...Array.from({ length: count }, (_, at) => entry(at))];
     return { setAccess: { path: `${root}/0`, access: { entries }, version: -1 } };
   };
+  // The session remembers the result of its last write, here and at the end.
+  for (const write of [create(0), remove(0)]) await codeOfWrite(write);
   const { heapBytes } = group.member(small).tree.footprint;
   const codes = [];
   for (const write of [create(0), list(500), create(1), list(501), list(1), remove(0)]) {
