@@ -121,6 +121,20 @@ export const sharedOffences: Offences = {
       await Promise.all(times(10, (part) => remove(`/k${part}/`, `/k${part}0`)));
     },
   },
+  "guards its writes with a compare of all its keys": {
+    protocol: "etcd",
+    resources: ["time"],
+    async misbehave(scene) {
+      const line = dial(scene.address);
+      for (let count = 0; count < 300; count += 1) await putMany(line, count);
+      const compare = [{ key: "/k", range_end: "/l", target: "MOD", result: "GREATER" }];
+      const success = [{ request_put: { key: "/guarded" } }];
+      void repeat(scene, { lanes: 100, forMs: 60_000 }, () =>
+        call(line, "Txn", { compare, success }),
+      );
+      await sleep(5_000);
+    },
+  },
   "gives all its keys one lease, and revokes it": {
     protocol: "etcd",
     resources: ["data"],

@@ -25,6 +25,7 @@ import { checkOrder, checkRange, overlap, rangeOfRequest, readRange } from "./ra
 import { leasesOf, putOf } from "./request.ts";
 import {
   branchOf,
+  areWide,
   checkCompared,
   comparedRanges,
   isSerializable,
@@ -43,10 +44,11 @@ const triesMax = 200;
 export class KeyValueService {
   readonly #store: Store;
   readonly #leases: LeaseAccess;
-  readonly #queues = new TxnQueues();
+  readonly #queues: TxnQueues;
 
   constructor(store: Store, leases: LeaseAccess) {
     this.#leases = leases;
+    this.#queues = new TxnQueues(store.clock);
     this.#store = store;
   }
 
@@ -124,7 +126,8 @@ export class KeyValueService {
     const { caller } = call.request;
     let mayLog = true;
     // The call may have waited since its turn, together with many others.
-    const isCheap = comparedRanges(request).length === 0;
+    const compared = comparedRanges(request);
+    const [isCheap, isWide] = [compared.length === 0, areWide(this.#store, compared)];
     const attempt = () => this.#attempt(request, { isCurrent, mayLog }, call);
     const retry = () => admitted(caller, 0, attempt);
     const queued = () => (caller.signal.aborted ? Promise.reject(refusal("timeout")) : retry());
@@ -132,7 +135,9 @@ export class KeyValueService {
     for (let tries = 0; tries < triesMax; tries += 1) {
       const alone = tries === 0 && isCheap ? attempt : retry;
       // oxlint-disable-next-line no-await-in-loop -- each attempt depends on the last
-      const outcome = await (isContended ? this.#queues.run(request, queued) : alone());
+      const outcome = await (isContended || isWide
+        ? this.#queues.run(request, isWide, queued)
+        : alone());
       if (typeof outcome === "object") return outcome;
       isContended = outcome === "overtaken";
       mayLog &&= !isContended;

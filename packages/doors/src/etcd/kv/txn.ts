@@ -20,6 +20,8 @@ import { putOf } from "./request.ts";
 
 /** Maximum number of keys that a transaction compares, apart from its largest range. */
 const comparedKeysMax = 50_000;
+/** Comparing this many keys takes about a millisecond. */
+const wideKeys = 1_000;
 
 /** The branch that a transaction takes, including the branches of nested transactions. */
 export interface Branch {
@@ -187,6 +189,12 @@ export function checkCompared(store: Store, request: TxnRequest): void {
     [sum, most] = [sum + length, Math.max(most, length)];
     if (sum - most > comparedKeysMax) throw refusal("tooManyOperations");
   }
+}
+
+/** Whether ranges hold so many keys that comparing them takes as long as many writes. */
+export function areWide(store: Store, ranges: readonly KeyRange[]): boolean {
+  let left = wideKeys;
+  return ranges.some((range) => (left -= readNow(store, range, left).length) <= 0);
 }
 
 /** The ranges that a transaction compares in any branch, without single keys. */

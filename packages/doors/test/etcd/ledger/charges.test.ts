@@ -167,3 +167,23 @@ test("a range or a lease with more keys than the heap can delete is refused", as
   expect(JSON.stringify(await remove("/", "0"))).toContain("delete the range in parts");
   expect(await remove("/3/", "/30")).toMatchObject({ message: { deleted: "101" } });
 });
+
+test("transactions that compare many keys enter the log one at a time", async () => {
+  const live = await openDoors(1, root);
+  const client = new RawClient(live.doors[0]!.address);
+  onTestFinished(() => (client.close(), live.close()));
+  for (let part = 0; part < 10; part += 1) {
+    const keys = Array.from({ length: 100 }, (_, at) => btoa(`/${part}/${at}`));
+    await client.call("KV/Txn", { success: keys.map((key) => ({ request_put: { key } })) });
+  }
+  const [{ writes }, open] = [live.members[0]!.sessions.pipeline, { now: 0, most: 0 }];
+  const propose = writes.propose.bind(writes);
+  vi.spyOn(writes, "propose").mockImplementation((write, untilMs, done) => {
+    open.most = Math.max(open.most, (open.now += 1));
+    propose(write, untilMs, (outcome) => ((open.now -= 1), done(outcome)));
+  });
+  const compare = [{ key: btoa("/"), range_end: btoa("0"), target: "MOD", result: "GREATER" }];
+  const txn = { compare, success: [{ request_put: { key: btoa("guarded") } }] };
+  const answers = await Promise.all(Array.from({ length: 20 }, () => client.call("KV/Txn", txn)));
+  expect([answers.every(({ ok }) => ok), open.most]).toEqual([true, 1]);
+});
