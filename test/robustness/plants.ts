@@ -16,8 +16,8 @@ export const plants: readonly DoorPlant[] = [
     // A watch on a node with no data, such as a lock node, returns OK but is never set.
     name: "lost-watch",
     file: "packages/doors/src/zookeeper/translation/read.ts",
-    find: "if (answer?.error === undefined) keep();",
-    replace: "if (answer?.error === undefined && answer?.node?.data.byteLength !== 0) keep();",
+    find: "answer?.error === undefined && !keep()",
+    replace: "answer?.error === undefined && answer?.node?.data.byteLength !== 0 && !keep()",
     check: "lock",
     sign: /kazoo at the lock .* hangs/,
   },

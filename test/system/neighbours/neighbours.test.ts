@@ -71,8 +71,7 @@ async function trial(
     await sleep(lingerMs);
     const isRefused = offender.refusals.some((text) => refusal?.test(text));
     const isCounted = resources.length === 0 || (await refusedCount()) > refusedBefore;
-    const seen = { isRefused, isCounted };
-    expect(seen, offender.refusals.join("; ")).toMatchObject(
+    expect({ isRefused, isCounted, told: offender.refusals }).toMatchObject(
       refusal === undefined ? {} : { isRefused: true, isCounted: true },
     );
   }

@@ -99,7 +99,7 @@ export class OpenCall {
 }
 
 /** The error for a call that has run. Unless it surely wrote nothing, its outcome is left open. */
-export function lostAnswer(path: string): EtcdError {
+function lostAnswer(path: string): EtcdError {
   return refusal(path.endsWith("/Range") || !path.includes(".") ? "tooManyRequests" : "timeout");
 }
 
