@@ -13,8 +13,8 @@ afterEach(async () => {
 });
 
 const mebibyte = 1 << 20;
-/** Enough requests to exceed a node's buffer limits, both per connection and across all clients. */
-const manyRequests = 30;
+/** Enough requests to exceed a caller's share of the 64 MiB that a node has for uploads. */
+const manyRequests = 64;
 
 test.each(["/etcdserverpb.KV/Put", "/etcdserverpb.Watch/Watch"])(
   "etcd clients cannot begin any number of requests: %s",
