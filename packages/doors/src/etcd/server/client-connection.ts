@@ -61,7 +61,9 @@ export class ClientConnection implements FlowOwner, Client {
     const mayGrow = (): boolean => this.account.bytes === 0;
     const far = { ...bounds, streamsMax: farStreamsMax, mayGrow, forwarded: () => Infinity };
     this.streams = new OpenStreams(session, isFar ? far : bounds, () => clock.nowMs());
-    this.cut = () => session.destroy(undefined, constants.NGHTTP2_ENHANCE_YOUR_CALM);
+    // Node 20 can corrupt its memory if a session is destroyed in one of its own callbacks.
+    this.cut = () =>
+      clock.defer(() => session.destroy(undefined, constants.NGHTTP2_ENHANCE_YOUR_CALM));
     this.calls = new OpenCalls(this.flow, this.cut);
     // A client that has leaked loses its largest holding, and not its way in.
     const own = this.calls.holdingOf("sessions");

@@ -59,7 +59,8 @@ export class ConnectionCharge {
   /** Closes the connection for a lack of room. Its sessions survive. */
   cut(): void {
     this.#release();
-    this.#session.destroy(undefined, constants.NGHTTP2_ENHANCE_YOUR_CALM);
+    // Node 20 can corrupt its memory if a session is destroyed in one of its own callbacks.
+    setImmediate(() => this.#session.destroy(undefined, constants.NGHTTP2_ENHANCE_YOUR_CALM));
   }
 
   #pay(): void {
