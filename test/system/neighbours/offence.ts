@@ -12,7 +12,7 @@ export interface Scene {
 export interface Offence {
   /** The port. An offender at the native port uses the paths below `/global/offender`. */
   readonly protocol: "etcd" | "zookeeper" | "native";
-  /** The resources, of which the nodes must count a refusal for one. None for an invalid request. */
+  /** The nodes must count a refusal for one of these. Empty for an invalid request. */
   readonly resources: readonly Resource[];
   /** What the offender must be told. Absent if it is only slowed down. */
   readonly refusal?: RegExp;

@@ -11,7 +11,7 @@ import {
   type Settings,
 } from "node:http2";
 import type { Socket } from "node:net";
-import type { ChannelCredentials, experimental, Server, StatusObject } from "@grpc/grpc-js";
+import type { ChannelCredentials, Server, StatusObject } from "@grpc/grpc-js";
 
 /**
  * Types of the grpc-js internals that this package uses. The public interface of grpc-js cannot
@@ -222,7 +222,7 @@ export function dismissCall(
   internals.stream.once("close", () => clearTimeout(timer));
 }
 
-type Connect = experimental.SecureConnector["connect"];
+type Connect = ReturnType<ChannelCredentials["_createSecureConnector"]>["connect"];
 
 /** Wraps the step in which credentials turn a new TCP socket into a client's connection. */
 export function wrapConnect(

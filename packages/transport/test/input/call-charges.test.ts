@@ -65,7 +65,8 @@ test("calls that never send a request are refused, and leave nothing behind", as
   const session = await connect();
   const ends = upTo(100).map(() => statusOf(open(session, get.path)));
   expect(await Promise.race(ends)).toBe(overloaded);
-  session.destroy();
+  // Node 20 corrupts its memory if a client's session is destroyed in its own callback.
+  setImmediate(() => session.destroy());
   const held = () => admission.ledger.sizeOf("requests") + admission.ledger.sizeOf("memory");
   await expect.poll(held).toBe(0);
 });

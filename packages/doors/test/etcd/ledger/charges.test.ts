@@ -74,8 +74,6 @@ test.each(kinds)("a lock with too many waiters can be unlocked, at %s door", asy
   const key = first.ok && first.message["key"];
   expect(await client.call("v3lockpb.Lock/Unlock", { key })).toMatchObject({ ok: true });
   expect(await second).toMatchObject({ ok: true });
-  // Node 20 corrupts its memory if a session with open streams is destroyed in its own callback.
-  await new Promise(setImmediate);
   client.close();
   await emptied();
 });

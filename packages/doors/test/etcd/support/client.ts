@@ -81,7 +81,8 @@ export class RawClient {
   }
 
   close(): void {
-    this.#session.destroy();
+    // Node 20 corrupts its memory if a client's session is destroyed in its own callback.
+    setImmediate(() => this.#session.destroy());
   }
 
   #open(name: string, token: string): { method: Method; stream: http2.ClientHttp2Stream } {
