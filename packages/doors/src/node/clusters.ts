@@ -32,7 +32,7 @@ export interface PlatformView {
   /** Whether any zone has. */
   hasLocalReads?(): boolean;
   /** See `mirrorTest`. */
-  isMirrored(home: string): boolean;
+  isMirrored(home: string, ageMaxMs?: number): boolean;
   /** See `Numberings`. */
   numberingOf(cluster: string, incarnation: number): Numbering | undefined;
   readonly others: Pick<OtherClusters, "call" | "membersOf">;
@@ -173,8 +173,8 @@ export class Clusters {
   }
 
   /** See `PlatformView.isMirrored`. */
-  isMirrored(home: string): boolean {
-    return this.#platform.isMirrored(home);
+  isMirrored(home: string, ageMaxMs?: number): boolean {
+    return this.#platform.isMirrored(home, ageMaxMs);
   }
 
   /** See `Numberings`. */

@@ -5,11 +5,13 @@ import {
   type Encodable,
   type IRequest,
   type IResponse,
+  type IWatchEvents,
   type IWelcome,
 } from "@meridian/wire";
 import { nameOf, type Settle } from "./access.ts";
 import type { Opening } from "./branches.ts";
-import type { ClusterStream } from "./cluster-stream.ts";
+import type { ClusterStream, StreamEvents } from "./cluster-stream.ts";
+import { MirrorWatches } from "./mirror-watches.ts";
 import { owns, type RequestRouter } from "./request-router.ts";
 
 /** The parts of a session that a `MirrorRouter` uses. */
@@ -22,12 +24,14 @@ export interface MirrorOptions {
   /** The home's last change that any session of the door may know of. */
   readonly door: { seen: number };
   /** Whether the door's node has a young mirror of all that the home stores below the root. */
-  readonly isMirrored: () => boolean;
+  readonly isMirrored: (ageMaxMs?: number) => boolean;
   /** Whether the root's zone has local strict reads. */
   readonly isReadLocally?: () => boolean;
   /** Opens a stream without a session to the door's node. */
-  readonly connect: (opening: Opening) => ClusterStream;
-  /** Called when the mirror has watches that it can no longer serve. */
+  readonly connect: (opening: Opening & Pick<StreamEvents, "events">) => ClusterStream;
+  /** Passes watch events on to the client. */
+  readonly tell: StreamEvents["events"];
+  /** Called when the mirror has watches that it can no longer serve, and that cannot move. */
   readonly onLost: () => void;
 }
 
@@ -52,6 +56,9 @@ const unfit = new Set(["STALE", "MOVED", "CAUSALITY_LOST", "NOT_LEADER", "REGION
  * until the mirror has reached 9, so the event for a change of /a at 8 arrives first. Without
  * watches the response leaves at once, and the client's next read waits for 9 instead. So does the
  * next read of every other client of the door, as at one server of ZooKeeper.
+ *
+ * A mirror can fall behind, as when another store floods the home. The session's watches then go
+ * on at the home, from the mirror's position. Nothing is sent or answered until they are live.
  */
 export class MirrorRouter {
   /** Whether the session has created an ephemeral node. */
@@ -68,6 +75,9 @@ export class MirrorRouter {
   #reached = 0;
   /** Where the session has set watches. They stay in one place, which orders their events. */
   #watchesAt: "home" | "mirror" | undefined;
+  readonly #watches = new MirrorWatches();
+  /** Whether the watches are on their way to the home. */
+  #isMoving = false;
   #hasParts = false;
   /** Whether a sync is at the mirror. The reads behind it wait, since it may yet go to the home. */
   #isSyncing = false;
@@ -103,9 +113,20 @@ export class MirrorRouter {
     this.#options.home.flush();
   }
 
+  /** Records that the client has cancelled a watch. */
+  unwatch(id: number): void {
+    this.#watches.remove(id);
+  }
+
+  /** Handles the events on the session's stream to its home. */
+  onHomeEvents(told: readonly IWatchEvents[]): void {
+    if (!this.#isMoving) this.#options.tell(told);
+    else if (!this.#watches.keep(told)) this.#options.onLost();
+  }
+
   /** Leaves a mirror that has grown old, or has lost a zone. */
   check(): void {
-    if (this.#stream !== undefined && !this.#options.isMirrored()) this.#leave();
+    if (this.#stream !== undefined && !this.#options.isMirrored()) this.#onUnfit();
   }
 
   close(): void {
@@ -115,7 +136,7 @@ export class MirrorRouter {
 
   #send(errand: Errand): boolean {
     const { request } = errand;
-    if (this.#isSyncing) return false;
+    if (this.#isSyncing || this.#isMoving) return false;
     if (request.sync !== undefined && this.#maySync(errand)) return this.#sync(errand);
     const setsWatch = (request.thenWatch ?? request.watch) !== undefined;
     // A read behind writes is answered sooner at the home, where it need not wait for them.
@@ -146,6 +167,7 @@ export class MirrorRouter {
     this.#atMirror.add(errand);
     const sync = { sync: { path: this.#options.root }, acceptsMirror: true, deadlineMs: waitMs };
     this.#stream?.submit(sync, (response) => {
+      if (this.#isMoving) return;
       this.#isSyncing = false;
       if (response.error === undefined) return this.#fromMirror(errand, response, 0);
       this.#atMirror.delete(errand);
@@ -159,7 +181,11 @@ export class MirrorRouter {
     if (this.#stream !== undefined || this.#watchesAt === "home") return this.#stream;
     if (this.#options.clock.nowMs() - this.#failedAtMs < restMs || !this.#options.isMirrored())
       return;
-    const opening = { welcome: () => this.flush(), ended: () => this.#leave() };
+    const events = (told: readonly IWatchEvents[]): void => {
+      this.#watches.note(told);
+      this.#options.tell(told);
+    };
+    const opening = { welcome: () => this.flush(), ended: () => this.#leave(), events };
     return (this.#stream = this.#options.connect(opening));
   }
 
@@ -183,21 +209,21 @@ export class MirrorRouter {
         if (response.children?.more !== true) this.#atHome -= 1;
         settle(response);
       };
-      const index = this.#watchesAt === "mirror" ? this.#seen : 0;
-      if (this.#held.push({ index, deliver }) === 1) this.#release();
+      if (this.#held.push({ index: this.#seen, deliver }) === 1) this.#release();
     });
   }
 
   /** Delivers the held responses that the mirror has reached, and waits for the others. */
   #release(): void {
-    const late = this.#held.findIndex(({ index }) => index > this.#reached);
+    if (this.#isMoving) return;
+    const isAhead = ({ index }: { index: number }): boolean => index > this.#reached;
+    const late = this.#watchesAt === "mirror" ? this.#held.findIndex(isAhead) : -1;
     for (const { deliver } of this.#held.splice(0, late < 0 ? Infinity : late)) deliver();
     const index = this.#held[0]?.index;
     if (index === undefined) return void (this.#waiting.length > 0 && this.#flushSoon());
-    const exists = { path: this.#options.root };
-    const wait = { exists, consistency: Consistency.EVENTUAL, deadlineMs: waitMs };
+    const wait = { ...existence(this.#options.root), deadlineMs: waitMs };
     this.#stream?.submit({ ...wait, after: this.#after(index) }, (response) => {
-      if (isUnfit(response)) return this.#leave();
+      if (isUnfit(response)) return this.#onUnfit();
       this.#reached = Math.max(this.#reached, index, this.#cursorOf(response));
       this.#release();
     });
@@ -205,11 +231,14 @@ export class MirrorRouter {
   }
 
   #fromMirror(errand: Errand, response: IResponse, awaited: number): void {
-    if (isUnfit(response)) return this.#leave();
+    if (this.#isMoving || isUnfit(response)) return this.#onUnfit();
     const { request, settle } = errand;
     const cursor = this.#cursorOf(response);
     if (cursor > 0) this.#reached = Math.max(this.#reached, awaited, cursor);
-    if ((request.thenWatch ?? request.watch) && !response.error) this.#watchesAt = "mirror";
+    if ((request.thenWatch ?? request.watch) && !response.error) {
+      this.#watchesAt = "mirror";
+      this.#watches.add(request);
+    }
     this.#hasParts = response.children?.more === true;
     if (!this.#hasParts) this.#atMirror.delete(errand);
     settle({ ...response, index: cursor, positions: [] });
@@ -226,6 +255,39 @@ export class MirrorRouter {
     queueMicrotask(() => this.flush());
   }
 
+  /** Moves the watches of a mirror that is only late, and leaves any other at once. */
+  #onUnfit(): void {
+    if (this.#isMoving) return;
+    const { isMirrored, root } = this.#options;
+    if (this.#watchesAt !== "mirror" || this.#hasParts || !isMirrored(Infinity))
+      return this.#leave();
+    this.#isMoving = true;
+    // The events up to the position of this response come before it, and no later ones.
+    this.#stream?.submit({ ...existence(root), deadlineMs: waitMs }, (response) => {
+      const index = response.error ? 0 : this.#cursorOf(response);
+      if (index > 0) this.#resumeAtHome(index);
+      else this.#leave();
+    });
+    this.#stream?.flush();
+  }
+
+  #resumeAtHome(index: number): void {
+    const { home, welcome, root, tell, onLost } = this.#options;
+    const position = { cluster: welcome.cluster, incarnation: welcome.incarnation, index };
+    this.#watchesAt = "home";
+    this.#leave();
+    for (const request of this.#watches.resumptions(position))
+      home.submit(request, ({ error }) => error && onLost());
+    // A read waits until the watches before it are live.
+    home.submit(existence(root), ({ error }) => {
+      if (error !== undefined || this.#isOver) return onLost();
+      this.#isMoving = false;
+      tell(this.#watches.takeMissed());
+      this.#release();
+    });
+    home.flush();
+  }
+
   #leave(): void {
     this.#stream?.close();
     this.#stream = undefined;
@@ -236,6 +298,10 @@ export class MirrorRouter {
     this.#atMirror.clear();
     this.flush();
   }
+}
+
+function existence(path: string): Encodable<IRequest> {
+  return { exists: { path }, consistency: Consistency.EVENTUAL };
 }
 
 /** Whether any copy may serve a request, as any server of ZooKeeper does. */

@@ -69,6 +69,7 @@ export class SessionLink {
     this.#stream = this.#connect(this.#home, this.#hello, {
       welcome: (welcome) => this.#onWelcome(welcome),
       ended: (reason) => this.#onHomeLost(reason),
+      events: (told) => (this.#mirror ? this.#mirror.onHomeEvents(told) : events.events(told)),
     });
   }
 
@@ -113,7 +114,10 @@ export class SessionLink {
       router.submit(request, (own) => this.#whenWhole(() => this.#gather(request, own, settle)));
     } else if (request.ping !== undefined) branches.ping(settle);
     else if (request.unwatch === undefined) router.submit(request, settle);
-    else for (const stream of this.#streams()) stream.submit(request, settle);
+    else {
+      this.#mirror?.unwatch(request.unwatch.watch ?? 0);
+      for (const stream of this.#streams()) stream.submit(request, settle);
+    }
   }
 
   /** Sends the submitted requests. `isActive` means that the client has sent something. */
@@ -159,7 +163,11 @@ export class SessionLink {
     return [this.#stream, ...(mirror ? [mirror] : []), ...(this.#open?.branches.streams() ?? [])];
   }
 
-  #connect(cluster: string, hello: Encodable<IHello>, opening: Opening): ClusterStream {
+  #connect(
+    cluster: string,
+    hello: Encodable<IHello>,
+    opening: Opening & Partial<StreamEvents>,
+  ): ClusterStream {
     const { clusters } = this.#ways;
     const shareMs = Math.min(
       Math.max((hello.timeoutMs ?? 0) / 6, responseTimeoutMinMs),
@@ -225,7 +233,8 @@ export class SessionLink {
         home: router,
         root: clusters.root,
         door: clusters.seenIn(welcome),
-        isMirrored: () => clusters.isMirrored(this.#home),
+        isMirrored: (ageMaxMs) => clusters.isMirrored(this.#home, ageMaxMs),
+        tell: (told) => this.#events.events(told),
         isReadLocally: () => clusters.isReadLocally,
         connect: (opening) => {
           branches.onMirror();

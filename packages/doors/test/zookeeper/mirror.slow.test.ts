@@ -1,5 +1,5 @@
 /** Sessions whose home is another cluster, at a door whose node mirrors their root. */
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { opcode } from "../../src/zookeeper/protocol/opcode.ts";
 import { errorCode } from "../../src/zookeeper/protocol/error-code.ts";
 import { addWatchRequest, pathOnly } from "../../src/zookeeper/protocol/record.ts";
@@ -98,6 +98,37 @@ test("a zone that the region ceases to mirror sends its watchers to the home", a
   expect([await client.get("/a"), client.events]).toEqual(["1", ["3 /a"]]);
   expect(readsAtHome()).toBeGreaterThan(0);
 });
+
+test.each(["idle", "writing", "reading"])(
+  "the watches of a client that is %s leave a late mirror",
+  async (state) => {
+    const { platform, door, client, rival } = await started();
+    for (const path of ["/a", "/b", "/c", "/fired", "/own"]) await client.create(path);
+    for (const path of ["/a", "/b", "/fired"]) await client.get(path, true);
+    for (const path of ["/c", "/b"])
+      await client.code(opcode.addWatch, addWatchRequest, { path, mode: 0 });
+    await client.set("/c", "before");
+    await client.set("/fired", "before");
+    vi.spyOn(platform.group("us").leader!.replica, "proposeBytes").mockReturnValue(undefined);
+    for (const path of ["/c", "/b", "/fired", "/a", "/c"]) await rival.set(path, "missed");
+    const expected = ["/c", "/fired", "/c", "/b", "/a", "/c"].map((path) => `3 ${path}`);
+    if (state === "writing") expect(await client.set("/own", "")).toBe(0);
+    else if (state === "reading") {
+      await (await PlainClient.at(door)).set("/own", "theirs");
+      expect(await Promise.all([client.get("/own", true), client.get("/a")])).toEqual([
+        "theirs",
+        "missed",
+      ]);
+    } else await eventually(() => client.events.length === expected.length || !client.isConnected);
+    expect(client.events).toEqual(expected);
+    for (const path of ["/a", "/b", "/own"]) await rival.set(path, "later");
+    await client.set("/fired", "later");
+    expect(client.events.slice(expected.length)).toEqual([
+      "3 /b",
+      ...(state === "reading" ? ["3 /own"] : []),
+    ]);
+  },
+);
 
 test("writes outlive the session's member, each once and on the same connection", async () => {
   const { platform, client, delay } = await started(3);
