@@ -9,10 +9,11 @@ const topics: Readonly<Record<string, () => Promise<unknown>>> = {
   partition: () => import("./shared/partition.ts"),
   "partial cut": () => import("./shared/partial-cut.ts"),
   "region loss": () => import("./shared/region-loss.ts"),
+  // A restriction makes all 38 nodes rewrite their data at once, so it comes while there is little.
+  residency: () => import("./shared/residency.ts"),
   "home move": () => import("./shared/home-move.ts"),
   "doors of moved homes": () => import("./shared/home-move-doors.ts"),
   "strict doors": () => import("./shared/strict-doors.ts"),
-  residency: () => import("./shared/residency.ts"),
   "any node": () => import("./shared/any-node.ts"),
   "edge policy": () => import("./shared/edge-policy.ts"),
 };
