@@ -118,7 +118,13 @@ export const sharedOffences: Offences = {
       const remove = (key: string, end: string) =>
         call(line, "DeleteRange", { key, range_end: end });
       await remove("/k", "/l").catch(({ message }: Error) => scene.refused(message));
-      await Promise.all(times(10, (part) => remove(`/k${part}/`, `/k${part}0`)));
+      // The parts take turns, and one that has waited for too long is refused.
+      const removePart = (part: number): Promise<unknown> =>
+        remove(`/k${part}/`, `/k${part}0`).catch((error: Error) => {
+          if (error.message.includes("too many requests")) return removePart(part);
+          throw error;
+        });
+      await Promise.all(times(10, removePart));
     },
   },
   "guards its writes with a compare of all its keys": {

@@ -77,6 +77,15 @@ function atDoor(
   return { protocol: "zookeeper", resources, ...(refusal && { refusal }), misbehave };
 }
 
+function floodingWrites(count: number, bytes: number): Offence {
+  const data = "x".repeat(bytes);
+  const ask = (at: number): Asked =>
+    at === 0 ? ["create", "/k", "", anyone, 0] : ["setData", "/k", data, -1];
+  return atDoor(["writes"], undefined, (scene) =>
+    briefly(times(100, () => pipeline(scene, count, ask))),
+  );
+}
+
 const doorOffences: Offences = {
   "leaks ZooKeeper watches": atDoor(["watches"], /error -1$/, (scene) =>
     briefly([pipeline(scene, 20_000, (at) => ["exists", `/${at}${long}`, true])]),
@@ -95,6 +104,8 @@ const doorOffences: Offences = {
     const ask = (at: number): Asked => (at % 10 ? ["exists", "/", false] : ["sync", "/"]);
     return briefly(times(100, () => pipeline(scene, 4_000, ask)));
   }),
+  "floods the log with small znodes": floodingWrites(4_000, 100),
+  "floods the log with large znodes": floodingWrites(200, 15_000),
   "reads no ZooKeeper answers": atDoor(["output", "answers"], /closed/, (scene) => {
     const ask = (at: number): Asked => (at ? ["whoAmI"] : ["auth", 0, "digest", `${long}:`]);
     return briefly(times(10, () => pipeline(scene, 10_000, ask, { isReading: false })));

@@ -4,7 +4,7 @@ import { invariant } from "../invariant.ts";
 export interface Place<Item> {
   /** The queued item, or undefined after its removal. */
   item: Item | undefined;
-  readonly flow: object;
+  readonly flow: object | string;
   /** The item's virtual finish time. */
   readonly tag: number;
   readonly order: number;
@@ -21,7 +21,7 @@ export class FairQueue<Item> {
   /** A binary heap, ordered by tag and then by insertion order. */
   #heap: Place<Item>[] = [];
   /** The latest tag of each flow with queued items. */
-  readonly #tags = new Map<object, number>();
+  readonly #tags = new Map<object | string, number>();
   /** The tag of the most recently dequeued item. */
   #virtualTime = 0;
   #order = 0;
@@ -29,7 +29,7 @@ export class FairQueue<Item> {
   size = 0;
 
   /** Appends an item to its flow. */
-  add(flow: object, cost: number, item: Item): Place<Item> {
+  add(flow: object | string, cost: number, item: Item): Place<Item> {
     invariant(cost >= 0, "every work item has a cost");
     const tag = Math.max(this.#virtualTime, this.#tags.get(flow) ?? 0) + cost;
     this.#tags.set(flow, tag);

@@ -10,6 +10,7 @@ import {
 } from "@meridian/tree";
 import { Consistency, type Encodable, type IResponse, type IWriteTicket } from "@meridian/wire";
 import { isOfNode, payerOf } from "../admission/payer.ts";
+import { weightOf, WriteWindow } from "../admission/write-window.ts";
 import type { Clock } from "../clock.ts";
 import { appliedResponse, encodeResult } from "../codec/answer-codec.ts";
 import { encodeCommand } from "../codec/command-codec.ts";
@@ -48,6 +49,8 @@ export interface UnnumberedWrite extends Pick<
   readonly traceparent?: string | undefined;
   /** The client that is charged for it. Absent for the platform's own writes. */
   readonly client?: FlowOwner | undefined;
+  /** See `WindowWrite`. */
+  readonly isDropped?: (() => boolean) | undefined;
 }
 
 /** The outcome of a write without a session, which may be refused before it is proposed. */
@@ -67,6 +70,8 @@ export class Writes {
   readonly #commandBytes: number;
   /** The number of writes that the queue last had room for. */
   #capacity = Infinity;
+  /** By the root of a store. */
+  readonly #windows = new Map<string, WriteWindow>();
 
   constructor(
     member: ServingNode,
@@ -277,14 +282,55 @@ export class Writes {
     return outcome.kind === "failed" ? encodeResult(outcome) : this.responseOf(outcome, 0);
   }
 
-  /** Checks a write without a session from a caller in `region`, and attempts it once. */
+  /**
+   * Checks a write without a session from a caller in `region`, and attempts it once. Beside other
+   * stores, it first waits for its turn, for at most half of its time.
+   */
   propose(
     write: UnnumberedWrite,
     deadlineAtMs: number,
     done: (outcome: UnnumberedOutcome) => void,
   ): void {
-    const { operation, ticket } = write;
+    const { operation, ticket, client, isDropped } = write;
     if (ticket?.isApplied === true) return this.enter(write, deadlineAtMs, done);
+    const { store = "", address: connection = "" } = client ?? {};
+    if (store === "" || this.#member.tree.stores.served.size < 2)
+      return this.#attempt(write, deadlineAtMs, done);
+    this.#windowOf(store).offer({
+      connection,
+      weight: weightOf(operation, this.#member.tree),
+      untilMs: (this.#clock.nowMs() + deadlineAtMs) / 2,
+      isDropped,
+      start: (onEnd) => {
+        this.#attempt(write, deadlineAtMs, (outcome) => {
+          onEnd();
+          done(outcome);
+        });
+      },
+      refuse: () => {
+        if (client && isDropped?.() !== true)
+          this.#ledger.hold(() => payerOf(client), "writes").countRefusal();
+        done({ kind: "refused", refusal: queueFull(this.#member) });
+      },
+    });
+  }
+
+  #windowOf(store: string): WriteWindow {
+    let window = this.#windows.get(store);
+    if (window === undefined) {
+      for (const [root, { isIdle }] of this.#windows)
+        if (isIdle && this.#member.tree.stores.at(root) === undefined) this.#windows.delete(root);
+      this.#windows.set(store, (window = new WriteWindow(this.#clock)));
+    }
+    return window;
+  }
+
+  #attempt(
+    write: UnnumberedWrite,
+    deadlineAtMs: number,
+    done: (outcome: UnnumberedOutcome) => void,
+  ): void {
+    const { operation } = write;
     const unfit =
       this.check(operation, write) ??
       this.refuseGrowth(operation) ??

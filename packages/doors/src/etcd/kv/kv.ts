@@ -18,7 +18,7 @@ import { EtcdError, meridianCodeOf, refusal, StatusCode } from "../protocol/stat
 import { admitted } from "../server/call.ts";
 import { inTurns, type Steps } from "../server/turns.ts";
 import { readNow } from "../store/present-keys.ts";
-import { ownIdentities, refuse, type Store, type WriteCall } from "../store/store.ts";
+import { hasLeft, ownIdentities, refuse, type Store, type WriteCall } from "../store/store.ts";
 import { makeRoomForDeleted, returningDeletes, returnsRange } from "./deleted-values.ts";
 import { changesBy, deletionOf } from "./deletion.ts";
 import { checkOrder, checkRange, overlap, rangeOfRequest, readRange } from "./range.ts";
@@ -130,7 +130,7 @@ export class KeyValueService {
     const [isCheap, isWide] = [compared.length === 0, areWide(this.#store, compared)];
     const attempt = () => this.#attempt(request, { isCurrent, mayLog }, call);
     const retry = () => admitted(caller, 0, attempt);
-    const queued = () => (caller.signal.aborted ? Promise.reject(refusal("timeout")) : retry());
+    const queued = () => (hasLeft(call) ? Promise.reject(refusal("timeout")) : retry());
     let isContended = this.#queues.isContended(request);
     for (let tries = 0; tries < triesMax; tries += 1) {
       const alone = tries === 0 && isCheap ? attempt : retry;

@@ -65,6 +65,11 @@ export interface StoreOptions {
 /** The parts of a call that its writes need. */
 export type WriteCall = Pick<EtcdCall, "caller" | "request" | "traceparent">;
 
+/** Whether a call's client has left. The node's own writes, which clean up after it, go on. */
+export function hasLeft({ caller, request }: WriteCall): boolean {
+  return caller.identities !== ownIdentities && request.caller.signal.aborted;
+}
+
 /** A write, and the call on whose behalf it is made. */
 interface Write {
   readonly operation: Operation;
@@ -489,9 +494,10 @@ export class Store {
 
   #enter({ operation, identities, call }: Write, untilMs: number): Promise<Applied> {
     const { region } = this.node.place;
-    const ticket = call?.request.caller.ticket;
+    const [ticket, traceparent] = [call?.request.caller.ticket, call?.traceparent];
     const client = call && { store: this.root, identities, address: call.request.caller.address };
-    const write = { operation, identities, region, traceparent: call?.traceparent, ticket, client };
+    const isDropped = call && (() => hasLeft(call));
+    const write = { operation, identities, region, traceparent, ticket, client, isDropped };
     return new Promise((resolve, reject) => {
       this.pipeline.writes.propose(write, untilMs, (outcome) => {
         const applied = appliedOf(outcome, this.revision);
