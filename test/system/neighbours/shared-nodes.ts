@@ -96,7 +96,9 @@ export class SharedNodes implements AsyncDisposable {
       const lines = readFileSync(join(this.platform.scratch.path, `${name}.log`), "utf8").split(
         "\n",
       );
-      return lines.filter((line) => !/"the (client|connection was lost)/.test(line)).slice(-12);
+      return lines
+        .filter((line) => !/"the (client|connection was lost)|has ended"/.test(line))
+        .slice(-12);
     });
     return ends.join("\n");
   }

@@ -2,7 +2,7 @@ import { isOfRevision, isOneKey, type ValueOperation } from "@meridian/tree";
 import { numberOf } from "../protocol/integers.ts";
 import type { Compare, RequestOperation, TxnRequest } from "../protocol/messages.ts";
 import { EtcdError } from "../protocol/status.ts";
-import { readNow } from "../store/present-keys.ts";
+import { visitNow } from "../store/present-keys.ts";
 import type { Store } from "../store/store.ts";
 import { testOf } from "./compare.ts";
 import { deletionOf } from "./deletion.ts";
@@ -62,5 +62,7 @@ function isOfForeignRevisions(store: Store, step: ValueOperation): boolean {
   if (!("test" in step) || !isOfRevision(step.test)) return false;
   if (store.moved.zones.hasForeignIndexes) return true;
   if ("path" in step) return store.tree.stat(step.path)?.revisions !== undefined;
-  return readNow(store, step.range).some(({ value }) => value.stat.revisions !== undefined);
+  let isFound = false;
+  visitNow(store, step.range, (_, value) => !(isFound = value().stat.revisions !== undefined));
+  return isFound;
 }

@@ -11,7 +11,7 @@ import { numberOf } from "../protocol/integers.ts";
 import type { Compare, PutRequest, RequestOperation, TxnRequest } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
 import type { KeyVersions } from "../store/key-changes.ts";
-import { readNow } from "../store/present-keys.ts";
+import { countNow, readNow, visitNow } from "../store/present-keys.ts";
 import type { Store } from "../store/store.ts";
 import { isOrdered, testOf } from "./compare.ts";
 import { deletionOf, expectationsOf } from "./deletion.ts";
@@ -105,10 +105,13 @@ export class TxnDraft {
     const test = testOf(compare);
     if (isOfRevision(test) && isOrdered(test)) this.#store.moved.zones.refuseOrder(range);
     this.#pin(range);
-    const entries = readNow(this.#store, range);
     const { jumps } = this.#store.tree;
-    if (entries.length === 0) return passes(test, undefined, jumps);
-    return entries.every(({ value }) => passes(test, value, jumps, value.stat.revisions));
+    let holds = true;
+    const count = visitNow(this.#store, range, (_, read) => {
+      const value = read();
+      return (holds = passes(test, value, jumps, value.stat.revisions));
+    });
+    return count === 0 ? passes(test, undefined, jumps) : holds;
   }
 
   #add({ request_range: read, request_put: put, request_delete_range: remove }: RequestOperation) {
@@ -185,7 +188,7 @@ export function checkCompared(store: Store, request: TxnRequest): void {
   if (ranges.length < 2) return;
   let [sum, most] = [0, 0];
   for (const range of ranges) {
-    const { length } = readNow(store, range, comparedKeysMax + 1);
+    const length = countNow(store, range, comparedKeysMax + 1);
     [sum, most] = [sum + length, Math.max(most, length)];
     if (sum - most > comparedKeysMax) throw refusal("tooManyOperations");
   }
@@ -194,7 +197,7 @@ export function checkCompared(store: Store, request: TxnRequest): void {
 /** Whether ranges hold so many keys that comparing them takes as long as many writes. */
 export function areWide(store: Store, ranges: readonly KeyRange[]): boolean {
   let left = wideKeys;
-  return ranges.some((range) => (left -= readNow(store, range, left).length) <= 0);
+  return ranges.some((range) => (left -= countNow(store, range, left)) <= 0);
 }
 
 /** The ranges that a transaction compares in any branch, without single keys. */

@@ -52,17 +52,33 @@ export function refuseTorn(place: KeyPlace, range: KeyRange, revision?: number):
 }
 
 /**
- * The first entries of a range in the current tree, in key order.
+ * Visits the keys of a range in the current tree in order, until `visit` returns false. Returns the
+ * number of visits.
  * @throws {EtcdError} if the range is torn; see `refuseTorn`.
  */
-export function readNow(place: KeyPlace, range: KeyRange, limit: number = Infinity): Entry[] {
+export function visitNow(
+  place: KeyPlace,
+  range: KeyRange,
+  visit: (key: Key, value: () => Value, count: number) => boolean,
+): number {
   const { root, tree } = place;
   refuseTorn(place, range);
+  let count = 0;
   if (isOneKey(range)) {
     const value = tree.values.get(pathOf(root, range.from));
-    return value === undefined ? [] : [{ key: range.from, value }];
-  }
+    if (value !== undefined) visit(range.from, () => value, (count = 1));
+  } else tree.values.visitKeys(root, range, (key, value) => visit(key, value, (count += 1)));
+  return count;
+}
+
+/** The first entries of a range; see `visitNow`. */
+export function readNow(place: KeyPlace, range: KeyRange, limit: number = Infinity): Entry[] {
   const entries: Entry[] = [];
-  tree.values.visitKeys(root, range, (key, value) => entries.push({ key, value: value() }) < limit);
+  visitNow(place, range, (key, value) => entries.push({ key, value: value() }) < limit);
   return entries;
+}
+
+/** The number of keys in a range, up to a limit; see `visitNow`. */
+export function countNow(place: KeyPlace, range: KeyRange, limit: number): number {
+  return visitNow(place, range, (_key, _value, count) => count < limit);
 }
