@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { HistoryEntry, Transaction } from "../src/index.ts";
+import type { HistoryEntry, Position, Transaction } from "../src/index.ts";
 import { KeptTransactions } from "../src/history/kept-transactions.ts";
 import { TransactionPage, pageBytes } from "../src/history/transaction-page.ts";
 import { someChanges } from "./support/changes.ts";
@@ -127,4 +127,26 @@ test("a bounded list keeps the order, and reuses its pages", () => {
     kept.clear();
     expect(allFrom(kept, 0)).toEqual([]);
   }
+});
+
+test("a search passes over other paths in memory, and says how far each cluster got", () => {
+  const [random, kept] = [seeded(1), new KeptTransactions(100_000)];
+  const [change] = someChanges(random);
+  const [last, hits] = [new Map<string, Position>(), [700, 2_990]];
+  for (let place = 0; place < 3_000; place += 1) {
+    const path = hits.includes(place) ? "/quiet/key" : "/flood";
+    const changes = [{ ...change!, path, data: new Uint8Array(1_000) }];
+    const transaction = { ...someTransaction(place + 1, random), changes };
+    const { origin: cluster, index } = transaction;
+    kept.add(transaction, index, 1_000);
+    last.set(cluster, { cluster, incarnation: 1, index });
+    // What a search has learned about the open page must not hide what is added to it.
+    if (place % 50 === 0) kept.seek(0, "/other", new Map());
+  }
+  const ends = new Map<string, Position>();
+  expect([kept.seek(0, "/other", ends), ends]).toEqual([3_000, last]);
+  const found = kept.read(kept.seek(0, "/quiet", new Map()));
+  expect(found?.entries[0]?.index).toBeGreaterThan(400);
+  expect(found?.entries[0]?.index).toBeLessThanOrEqual(701);
+  expect([kept.seek(1_000, "/quiet", ends), kept.seek(0, "/", ends)]).toEqual([2_990, 0]);
 });

@@ -1,5 +1,6 @@
+import { isWithin } from "@meridian/zones";
 import { ArchivedPages, type PageRecord } from "./archived-pages.ts";
-import type { Position, Transaction } from "../change.ts";
+import type { Change, Position, Transaction } from "../change.ts";
 import { OpenedPage } from "./opened-page.ts";
 import type { PageArchive } from "./page-archive.ts";
 import {
@@ -43,6 +44,8 @@ interface PlacedPage {
   readonly page: TransactionPage;
   /** Sequence number of the page's first transaction. */
   readonly first: number;
+  /** Made by the first search, for the page's first `count` transactions. */
+  known?: { readonly count: number; readonly summary: PageSummary };
 }
 
 /**
@@ -151,12 +154,33 @@ export class KeptTransactions {
   }
 
   /**
-   * Skips archived pages as `ArchivedPages.seek` does; transactions in memory are never skipped.
+   * Skips transactions that change nothing at or below `path`, as `ArchivedPages.seek` does. So a
+   * watch of a quiet path resumes in one step, however much was written elsewhere.
    */
   seek(from: number, path: string, ends: Map<string, Position>): number {
-    const place = Math.max(from, this.first);
-    if (place >= this.#first) return place;
-    return this.#archived?.seek(place, path, ends) ?? place;
+    let place = Math.max(from, this.first);
+    if (place < this.#first) place = this.#archived?.seek(place, path, ends) ?? place;
+    if (place < this.#first || path === "/") return place;
+    while (place < this.#recentFirst) {
+      const placed = this.#pageOf(place);
+      const summary = summaryOf(placed);
+      if (summary.paths?.mayHave(path) !== false) return place;
+      for (const end of summary.ends) if (end.index > 0) ends.set(end.cluster, end);
+      place = placed.first + placed.page.count;
+    }
+    return this.#seekRecent(place, path, ends);
+  }
+
+  #seekRecent(from: number, path: string, ends: Map<string, Position>): number {
+    const isThere = (change: Change): boolean => isWithin(change.path, path);
+    for (let place = from; place < this.#end; place += 1) {
+      const { transaction } = this.#recentAt(place) ?? {};
+      if (transaction === undefined) return place;
+      const { origin: cluster, incarnation, index, changes, replaced } = transaction;
+      if (changes.some(isThere) || replaced?.some(isThere) === true) return place;
+      if (index > 0) ends.set(cluster, { cluster, incarnation, index });
+    }
+    return Math.max(from, this.#end);
   }
 
   /**
@@ -281,4 +305,11 @@ export class KeptTransactions {
     if (this.#opened.length > openedMax) this.#opened.shift();
     return opened.read(place - first);
   }
+}
+
+function summaryOf(placed: PlacedPage): PageSummary {
+  const { page } = placed;
+  if (placed.known?.count !== page.count)
+    placed.known = { count: page.count, summary: page.summary() };
+  return placed.known.summary;
 }
