@@ -15,8 +15,8 @@ const periodMs = 10_000;
 
 /** A write that asks for its turn. Exactly one of its callbacks is called. */
 export interface WindowWrite {
-  /** The connections of a store take equal turns. */
-  readonly connection: string;
+  /** The flows of a store take equal turns. See `flowOf`. */
+  readonly flow: string;
   readonly weight: number;
   /** A write that still waits after this time is refused. */
   readonly untilMs: number;
@@ -56,7 +56,7 @@ export class WriteWindow {
   /** Starts a write now, or in its turn. */
   offer(write: WindowWrite): void {
     if (this.#waiting.size === 0 && this.#hasRoom()) this.#start(write);
-    else this.#waiting.add(write.connection, write.weight, write);
+    else this.#waiting.add(write.flow, write.weight, write);
   }
 
   #hasRoom(): boolean {
@@ -101,6 +101,18 @@ export class WriteWindow {
       this.#isScheduled = false;
     });
   }
+}
+
+/**
+ * The flow of a connection's write. Its deletes have their own, so that they pass its backlog: a
+ * client that gives up on a lock deletes its key only once, and ignores a refusal.
+ */
+export function flowOf(operation: Operation, connection: string): string {
+  const isDelete =
+    operation.kind === "values"
+      ? operation.operations.every(({ kind }) => kind !== "put")
+      : operation.kind === "close-session";
+  return isDelete ? `${connection} deletes` : connection;
 }
 
 /** A whole number that grows with an operation's changes and their data. */

@@ -10,7 +10,7 @@ import {
 } from "@meridian/tree";
 import { Consistency, type Encodable, type IResponse, type IWriteTicket } from "@meridian/wire";
 import { isOfNode, payerOf } from "../admission/payer.ts";
-import { weightOf, WriteWindow } from "../admission/write-window.ts";
+import { flowOf, weightOf, WriteWindow } from "../admission/write-window.ts";
 import type { Clock } from "../clock.ts";
 import { appliedResponse, encodeResult } from "../codec/answer-codec.ts";
 import { encodeCommand } from "../codec/command-codec.ts";
@@ -293,11 +293,11 @@ export class Writes {
   ): void {
     const { operation, ticket, client, isDropped } = write;
     if (ticket?.isApplied === true) return this.enter(write, deadlineAtMs, done);
-    const { store = "", address: connection = "" } = client ?? {};
+    const { store = "", address = "" } = client ?? {};
     if (store === "" || this.#member.tree.stores.served.size < 2)
       return this.#attempt(write, deadlineAtMs, done);
     this.#windowOf(store).offer({
-      connection,
+      flow: flowOf(operation, address),
       weight: weightOf(operation, this.#member.tree),
       untilMs: (this.#clock.nowMs() + deadlineAtMs) / 2,
       isDropped,

@@ -1,5 +1,6 @@
+import type { ValueOperation } from "@meridian/tree";
 import { expect, test } from "vitest";
-import { type WindowWrite, WriteWindow } from "../../src/admission/write-window.ts";
+import { flowOf, type WindowWrite, WriteWindow } from "../../src/admission/write-window.ts";
 import { VirtualClock } from "../harness/index.ts";
 
 /** A log that commits one write in each millisecond, after a round trip. */
@@ -21,7 +22,7 @@ function cluster(roundTripMs: number) {
       });
     };
     const refuse = () => void (state.refused += 1);
-    window.offer({ connection: "flood", weight: 1, untilMs: Infinity, start, refuse, ...more });
+    window.offer({ flow: "flood", weight: 1, untilMs: Infinity, start, refuse, ...more });
   };
   const flood = (window: WriteWindow, writers: number): void => {
     const again = (): void => write(window, again);
@@ -30,7 +31,7 @@ function cluster(roundTripMs: number) {
   const timeOf = async (window: WriteWindow): Promise<number> => {
     const sinceMs = time.nowMs();
     const ended = new Promise<number>((resolve) => {
-      write(window, () => resolve(time.nowMs() - sinceMs), { connection: "other" });
+      write(window, () => resolve(time.nowMs() - sinceMs), { flow: "other" });
     });
     return await time.settled(ended);
   };
@@ -77,4 +78,16 @@ test("a write that ends at once is not taken for the usual latency", async () =>
   flood(window, 2_000);
   await time.run(5_000);
   expect(state.done).toBeGreaterThan(4_000);
+});
+
+test("a connection's delete passes its own backlog of puts", async () => {
+  const { time, write, open } = cluster(2);
+  const [window, path, untilMs] = [open(), "/lock", time.nowMs() + 500];
+  const flowFor = (step: ValueOperation) => flowOf({ kind: "values", operations: [step] }, "a");
+  const put = { flow: flowFor({ kind: "put", path, data: undefined, owner: 0 }), untilMs };
+  for (let count = 0; count < 2_000; count += 1) write(window, () => undefined, put);
+  let isDeleted = false;
+  write(window, () => (isDeleted = true), { flow: flowFor({ kind: "clear", path }), untilMs });
+  await time.run(1_000);
+  expect(isDeleted).toBe(true);
 });
