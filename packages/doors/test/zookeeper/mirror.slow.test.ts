@@ -112,14 +112,13 @@ test.each(["idle", "writing", "reading"])(
     vi.spyOn(platform.group("us").leader!.replica, "proposeBytes").mockReturnValue(undefined);
     for (const path of ["/c", "/b", "/fired", "/a", "/c"]) await rival.set(path, "missed");
     const expected = ["/c", "/fired", "/c", "/b", "/a", "/c"].map((path) => `3 ${path}`);
-    if (state === "writing") expect(await client.set("/own", "")).toBe(0);
+    let answers: readonly unknown[] = [];
+    if (state === "writing") answers = [await client.set("/own", "")];
     else if (state === "reading") {
       await (await PlainClient.at(door)).set("/own", "theirs");
-      expect(await Promise.all([client.get("/own", true), client.get("/a")])).toEqual([
-        "theirs",
-        "missed",
-      ]);
+      answers = await Promise.all([client.get("/own", true), client.get("/a")]);
     } else await eventually(() => client.events.length === expected.length || !client.isConnected);
+    expect(answers).toEqual({ idle: [], writing: [0], reading: ["theirs", "missed"] }[state]);
     expect(client.events).toEqual(expected);
     for (const path of ["/a", "/b", "/own"]) await rival.set(path, "later");
     await client.set("/fired", "later");
