@@ -40,11 +40,12 @@ test("a server with crowded ports raises an alarm, and goes on storing", async (
   onTestFinished(release);
 
   const alarms = async () => (await server.status()).alarms.map(({ kind }) => kind).join();
-  await until(
-    "the alarm",
-    30_000,
-    async () => (await alarms()) === "connections-full" || undefined,
-  );
+  await until("the alarms", 10_000, async () => {
+    const raised = await alarms();
+    // The second alarm names the door that has the connections.
+    if (raised !== "connections-full,store-limited") throw new Error(`raised: ${raised}`);
+    return true;
+  });
   const others = [base + 1, base + 2, Number(server.address.split(":")[1])];
   const silent = others.flatMap((port) => Array.from({ length: crowd }, () => leaked(port)));
   crowded.push(...silent);
