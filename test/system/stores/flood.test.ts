@@ -51,18 +51,19 @@ test("of 100 stores, one is flooded and filled, and the others get no error", as
       state.refusal = message ?? state.refusal;
     }
   });
-  const useAll = () =>
+  // A lease counts towards its store's size, so only the first rounds and the last one grant any.
+  const useAll = (isGranting: boolean) =>
     Promise.all(
       others.map(async (door) => {
-        await door.put("/own/key", "later", { lease: await door.grant(60) });
+        await door.put("/own/key", "later", isGranting ? { lease: await door.grant(60) } : {});
         expect(await door.list("/own/")).toHaveLength(1);
       }),
     );
   const neighbours = (async () => {
-    while (!state.refusal?.includes("space")) await useAll();
+    for (let round = 0; !state.refusal?.includes("space"); round += 1) await useAll(round < 5);
   })();
   await Promise.all([neighbours, ...flood]);
-  await useAll();
+  await useAll(true);
   expect(await flooded.must("maintenance/alarm")).toMatchObject({ alarms: [{ alarm: "NOSPACE" }] });
   for (const [at, door] of others.entries()) {
     expect(await door.list("/own/", { revision: firsts[at] })).toMatchObject([
