@@ -91,6 +91,12 @@ groups:
         annotations:
           summary: "{{ $labels.node }} has found damage in its files"
           description: Check its disk. Do not restart it while `meridian status` shows the alarm.
+      - alert: MeridianDataDiffers
+        expr: meridian_alarm{kind=~"data-(differs|rebuilt)"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "The data of {{ $labels.node }} has differed from another member's ({{ $labels.kind }})"
+          description: Clients may have read wrong data. `meridian status` says whether it still differs.
       - alert: MeridianConnectionsRunOut
         expr: meridian_alarm{kind=~"connections-.*"} == 1
         for: 30s

@@ -197,6 +197,20 @@ tests:
               description: Check its disk. Do not restart it while `meridian status` shows the alarm.
   - interval: 1m
     input_series:
+      - series: meridian_alarm{kind="data-rebuilt",node="apac-1"}
+        values: 1x10
+      - series: meridian_alarm{kind="data-differs",node="apac-1"}
+        values: 0x10
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: MeridianDataDiffers
+        exp_alerts:
+          - exp_labels: { node: apac-1, kind: data-rebuilt, severity: critical }
+            exp_annotations:
+              summary: The data of apac-1 has differed from another member's (data-rebuilt)
+              description: Clients may have read wrong data. `meridian status` says whether it still differs.
+  - interval: 1m
+    input_series:
       - series: meridian_failover_ready{cluster="global"}
         values: 1x10
       - series: meridian_failover_ready{cluster="europe"}

@@ -7,7 +7,7 @@ import { etcdProgram, findEtcd } from "@meridian/bench";
 
 import { Gateway } from "../system/stores/gateway.ts";
 import { etcdctl } from "../system/stores/line-program.ts";
-import { StorePlatform } from "../system/stores/store-platform.ts";
+import { StorePlatform, threeNodes } from "../system/stores/store-platform.ts";
 import { until } from "../system/support/condition.ts";
 import { claimPorts, Scratch } from "../system/support/scratch.ts";
 
@@ -61,11 +61,8 @@ async function measure({ addresses, pids }: Tenants): Promise<Record<string, num
 }
 
 async function ofStores(): Promise<Record<string, number>> {
-  const regions = ["eu", "us", "ap"];
-  const [primary, secondary, tertiary] = regions.map((region) => ({ region, voters: 1 }));
-  const processes = Object.fromEntries(regions.map((it) => [it, [`${it}-global-1`]]));
-  const plan = { global: { primary, secondary, tertiary }, regions: {}, processes };
-  await using platform = await StorePlatform.start(plan);
+  const regions = Object.keys(threeNodes.processes);
+  await using platform = await StorePlatform.start(threeNodes);
   const pids = regions.map((region) => platform.pidOf(region));
   await sleep(settleMs);
   const [emptyMiB, addresses] = [memoryMiB(pids), [] as string[][]];

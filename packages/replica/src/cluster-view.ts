@@ -32,6 +32,9 @@ export function viewOf(member: ViewedMember): ClusterView {
     get isReadable() {
       return member.takesPart && member.holdsState !== false;
     },
+    get isWithheld() {
+      return member.isWithheld === true;
+    },
     get lacking() {
       return member.lacking;
     },

@@ -39,7 +39,6 @@ import {
   type ReadLeases,
   type RecordAct,
   type ServingNode,
-  type SessionLimits,
   SessionRoster,
   SessionService,
   SteadyClock,
@@ -66,6 +65,8 @@ import { Replica } from "./replica.ts";
 import { raiseRevisions } from "./revision-raise.ts";
 import type { ReplicaTiming } from "./replica-options.ts";
 import { memberReport, memberStatus } from "./member-status.ts";
+import type { MemberLimits } from "./member-limits.ts";
+import { Comparison } from "./comparison/comparison.ts";
 import type { MemberTier } from "./member-tier.ts";
 import { joinSettlement } from "./mirrors/settling.ts";
 
@@ -132,34 +133,6 @@ export interface GroupMemberOptions extends Pick<AdmissionOptions, "rejoins" | "
 /** The services of a group member, which always include the peer and admin services. */
 export type GroupServices = Services & Required<Pick<Services, "peers" | "admin">>;
 
-/** Resource limits for a member. */
-export interface MemberLimits extends SessionLimits {
-  /** Maximum number and size of the writes that one member may queue for the leader. */
-  readonly writesMax: number;
-  readonly writeBytesMax: number;
-  /** Minimum number of entries between snapshots. Very large trees use a longer interval. */
-  readonly snapshotEntries: number;
-  /** Number of entries retained behind a snapshot, for members that are slightly behind. */
-  readonly keptEntries: number;
-  /** Time without a leader after which clients are redirected to other members. */
-  readonly leaderlessMaxMs: number;
-  /** Pause between two verifications of the member's files. */
-  readonly verifyPauseMs: number;
-}
-
-/** The default limits of a server. Most can be set in the node's configuration. */
-export const memberLimits: MemberLimits = {
-  timeoutMinMs: 2_000,
-  timeoutMaxMs: 120_000,
-  streamsMax: Infinity,
-  writesMax: 65_536,
-  writeBytesMax: 64 * 1024 * 1024,
-  snapshotEntries: 50_000,
-  keptEntries: 10_000,
-  leaderlessMaxMs: 3_000,
-  verifyPauseMs: 600_000,
-};
-
 /** Staleness above which a member is no longer a target for redirected reads. */
 const behindMs = 2_000;
 /** Maximum number of peers whose reported address is remembered. */
@@ -197,6 +170,7 @@ export class GroupMember implements ServingNode {
   readonly #admission: Admission;
   readonly #firstCatchUp: FirstCatchUp;
   readonly #files: FileCare;
+  readonly #comparison: Comparison;
   readonly #relays: Relays;
   /** Number of refused streams and calls from members of other clusters or incarnations. */
   #strangers = 0;
@@ -245,6 +219,7 @@ export class GroupMember implements ServingNode {
       keptEntries: limits.keptEntries,
     });
     this.#firstCatchUp = new FirstCatchUp(this.replica, clock);
+    this.#comparison = this.#makeComparison();
     const { rewrite } = this.replica;
     this.#files = new FileCare({ ...options, rewrite, pauseMs: limits.verifyPauseMs });
     this.sessions = new SessionService(this, clock, random, limits, options);
@@ -270,7 +245,8 @@ export class GroupMember implements ServingNode {
     this.#transfer = new LeadershipTransfer(this.replica, this.#membership, options);
     const handOver = (unfit: readonly string[]): Promise<boolean> =>
       this.#transfer.handOver(unfit, this.health.poorLeaders);
-    this.health = new MemberHealth(this.replica, { ...options, handOver }, new SitePace(this));
+    const watched = { ...options, handOver, comparison: this.#comparison };
+    this.health = new MemberHealth(this.replica, watched, new SitePace(this));
     this.#admission = this.#makeAdmission();
     this.#listen();
     this.#admission.start();
@@ -287,11 +263,23 @@ export class GroupMember implements ServingNode {
       mustJoin: incarnation > 1 && this.replica.lastIndex === 0,
       meet: (to, birth) => this.#introduce(to, birth),
       onAdmitted: () => this.replica.admit(),
-      onFailure: (error) => {
-        this.stop();
-        options.fatal(error);
-      },
+      onFailure: (error) => this.#fail(error),
     });
+  }
+
+  #makeComparison(): Comparison {
+    return new Comparison(this.replica, {
+      ...this.#options,
+      witness: this.#options.role === "witness",
+      onWithheld: () => this.#dismissReaders(),
+      retire: () => this.retire(),
+      onFailure: (error) => this.#fail(error),
+    });
+  }
+
+  #fail(error: Error): void {
+    this.stop();
+    this.#options.fatal(error);
   }
 
   #listen(): void {
@@ -372,6 +360,10 @@ export class GroupMember implements ServingNode {
     return this.health.isStalled;
   }
 
+  get isWithheld(): boolean {
+    return this.#comparison.isWithheld;
+  }
+
   get forkPoint(): ForkPoint | undefined {
     const { incarnation, sharedIndex } = forkOf(this.replica.configuration) ?? {};
     if (incarnation === undefined || sharedIndex === undefined) return undefined;
@@ -401,9 +393,8 @@ export class GroupMember implements ServingNode {
 
   get takesPart(): boolean {
     const { recovering, leader } = this.replica.soft;
-    return (
-      this.#admission.admitted && !this.replica.isRemoved && (!recovering || leader !== undefined)
-    );
+    if (this.replica.isRemoved || this.isWithheld) return false;
+    return this.#admission.admitted && (!recovering || leader !== undefined);
   }
 
   get holdsState(): boolean {
@@ -414,6 +405,7 @@ export class GroupMember implements ServingNode {
     return (
       this.#options.role !== "witness" &&
       !this.replica.isRemoved &&
+      !this.isWithheld &&
       (!this.isStalled || this.replica.isLeader) &&
       this.replica.contact.silenceMs < this.#options.limits.leaderlessMaxMs
     );
@@ -425,7 +417,7 @@ export class GroupMember implements ServingNode {
    */
   get ready(): boolean {
     if (this.leader === undefined || this.replica.isRemoved || this.isStalled) return false;
-    return this.#options.role === "witness" || this.holdsState;
+    return this.#options.role === "witness" || (this.holdsState && !this.isWithheld);
   }
 
   submit(write: OfferedWrite): boolean {
@@ -585,6 +577,7 @@ export class GroupMember implements ServingNode {
   stop(): void {
     this.#admission.stop();
     this.#files.stop();
+    this.#comparison.stop();
     this.work?.stop();
     this.others.close();
     this.#balance?.stop();
@@ -656,6 +649,10 @@ export class GroupMember implements ServingNode {
     this.#options.log.warn({ cluster, member: node }, text);
     if (this.replica.hasLeft(node)) return;
     // This member missed its removal, so its clients may be reading an abandoned history.
+    this.#dismissReaders();
+  }
+
+  #dismissReaders(): void {
     this.sessions.drain(notAdmitted(this));
     this.feed.onRestored();
   }

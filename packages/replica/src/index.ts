@@ -1,9 +1,6 @@
-export {
-  GroupMember,
-  type GroupMemberOptions,
-  type MemberLimits,
-  memberLimits,
-} from "./group-member.ts";
+export { GroupMember, type GroupMemberOptions } from "./group-member.ts";
+export { type MemberLimits, memberLimits } from "./member-limits.ts";
+export { DivergedError } from "./comparison/comparison.ts";
 export type { RecentLeader } from "./leadership/recent-leader.ts";
 export { type Fork, forkOf, withFork } from "./membership/fork-note.ts";
 export { configurationCodec } from "./raft-options.ts";

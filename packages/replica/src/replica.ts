@@ -39,10 +39,11 @@ import { DiskPace } from "./health/disk-pace.ts";
 import { checkReadable } from "./membership/abilities-note.ts";
 import { permittedCommands } from "./forwarding/permitted-commands.ts";
 import { isRoutine } from "./peers/routine-frame.ts";
-import { PeerOutbox } from "./peers/peer-outbox.ts";
+import { type LeaderNotice, PeerOutbox } from "./peers/peer-outbox.ts";
 import { type DurableBatch, Persister } from "./persister.ts";
 import { raftOptions } from "./raft-options.ts";
 import { ReadBarriers } from "./read-barriers.ts";
+import { lacksCommit } from "./recovery/outdated-log.ts";
 import { ReplicaListeners } from "./replica-listeners.ts";
 import type { Arbiter, ReplicaListener, ReplicaOptions } from "./replica-options.ts";
 import { type SnapshotAnswer, SnapshotExchange } from "./snapshots/snapshot-exchange.ts";
@@ -349,7 +350,12 @@ export class Replica implements PeerHandler {
   /** On the leader: notifies all members of how far other regions have persisted this log. */
   spreadTaken(taken: readonly TakenPosition[]): void {
     this.contact.taken = taken;
-    for (const member of this.#others) this.#outbox.taken(member, taken);
+    this.spread({ taken });
+  }
+
+  /** On the leader: sends a notice to all other members. */
+  spread(notice: LeaderNotice): void {
+    for (const member of this.#others) this.#outbox.unasked(member, notice);
     this.wake();
   }
 
@@ -491,20 +497,12 @@ export class Replica implements PeerHandler {
     if (message.type === "read-index") this.#watch?.onRead();
     if (message.type === "read-index") return this.#raft.step(message, this.contact.lease.nowMs());
     if (message.type === "append") this.contact.firstCommit ??= message.commit;
-    const isAhead = message.type === "heartbeat" && this.#lacks(message.commit, message.logTerm);
+    const isAhead = message.type === "heartbeat" && lacksCommit(this.#raft, message);
     if (!isAhead || message.to !== this.node) return this.#raft.step(message);
     const { term, recovering } = this.#raft.status();
     if (recovering || message.term < term) return this.#raft.step(message);
     this.#dormant = true;
     for (const listener of this.#listeners.all) listener.onStale?.(message.from);
-  }
-
-  /** An old copy of a disk may have a longer log, whose tail a later leader has replaced. */
-  #lacks(index: number, term: number | undefined): boolean {
-    if (index <= this.#raft.commitIndex) return false;
-    return (
-      index > this.#raft.lastIndex || (term !== undefined && this.#raft.termAt(index) !== term)
-    );
   }
 
   #tick(): void {

@@ -11,6 +11,8 @@ export const alarmKinds = [
   "connections-low",
   "connections-full",
   "files-damaged",
+  "data-differs",
+  "data-rebuilt",
   "dns-failing",
   "door-failing",
   "reader-slow",
@@ -44,6 +46,12 @@ export function alarmOf(kind: AlarmKind, node: string, names: string = "its peer
     "connections-low": `${node} is running out of room for connections: ${connections}`,
     "connections-full": `${node} has no room for connections and refuses clients: ${connections}`,
     "files-damaged": `${node} is rewriting damaged files: do not restart it, and check its disk`,
+    "data-differs":
+      `${node} holds other data than a member with the same log: ` +
+      "start any voter that is down, or replace the member that is wrong",
+    "data-rebuilt":
+      `${node} gave up data that differed from the majority's: ` +
+      "test the memory of its machine, and keep its log",
     "dns-failing": `${node} cannot resolve ${names}: check its DNS servers and their records`,
     "door-failing": `${node} cannot open or change its door of ${names}: see \`meridian store ls\``,
     "store-limited": `${node} limits ${names}`,

@@ -1,20 +1,21 @@
 import type { ServingNode } from "./serving-node.ts";
 import type { Refusal } from "./refusal.ts";
 
-type Source = Pick<ServingNode, "place" | "leader" | "isStalled">;
+type Source = Pick<ServingNode, "place" | "leader" | "isStalled" | "isWithheld">;
 
 /** Redirects a client to another member, because this one cannot reach or follow a leader. */
 export function noLeader(member: Source): Refusal {
   const { node, cluster } = member.place;
+  if (member.isWithheld === true) return notAdmitted(member);
   if (member.isStalled === true) return elsewhere(member, `${node} cannot write to its disk`);
   return elsewhere(member, `cluster ${cluster} has no leader that ${node} can reach`);
 }
 
-/**
- * Redirects a client to another member, because this one has not joined its cluster yet.
- */
+/** Redirects a client to another member, because this one lacks the state of its cluster. */
 export function notAdmitted(member: Source): Refusal {
   const { node, cluster } = member.place;
+  if (member.isWithheld === true)
+    return elsewhere(member, `the data of ${node} differs from that of cluster ${cluster}`);
   return elsewhere(member, `${node} has not joined cluster ${cluster} or copied its data yet`);
 }
 

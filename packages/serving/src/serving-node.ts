@@ -56,6 +56,8 @@ export interface ServingNode {
    * restore it from. It cannot serve clients in that state.
    */
   readonly takesPart: boolean;
+  /** Whether the node serves nothing, because its data differs from that of other members. */
+  readonly isWithheld?: boolean;
   /**
    * False until the tree first catches up with its cluster; until then, the node cannot serve local
    * reads. It stays true if the node is partitioned later. Defaults to true.

@@ -43,6 +43,7 @@ import type {
 import { isDamage, reasonOf, StorageError } from "./storage.ts";
 import type { LargeData } from "./log/large-data.ts";
 import type { LogChange, StoredLog } from "./log/stored-log.ts";
+import { checkWrite } from "./log/write-check.ts";
 import { Turns } from "./turns.ts";
 import { Watermark } from "./log/watermark.ts";
 
@@ -184,7 +185,7 @@ export class DurableStorage implements Storage {
     const { hardState, entries, reset } = write;
     const room = entries.length === 0 ? undefined : entryBytes(entries);
     return this.#change(async () => {
-      this.#checkWrite(write);
+      checkWrite(write, this.#member, this.#state.commitIndex, this.#snapshotIndex());
       // Votes are still recorded when the disk is full. This call makes room for them.
       if (room === undefined) await this.#medium.hasRoom(0);
       const promised = hardState !== undefined && this.#isNews(hardState);
@@ -280,7 +281,7 @@ export class DurableStorage implements Storage {
 
   async recovered(): Promise<void> {
     if (!this.#member.recovering) return;
-    await this.amend({ recovering: false });
+    await this.amend({ recovering: false, divergedIndex: undefined });
     this.#inBackground(this.#medium.files.discard(damagedPlace));
   }
 
@@ -290,6 +291,10 @@ export class DurableStorage implements Storage {
 
   markStale(): Promise<void> {
     return this.amend({ isStale: true });
+  }
+
+  markDiverged(divergedIndex: number): Promise<void> {
+    return this.amend({ divergedIndex });
   }
 
   recordPromise(promiseMs: number): Promise<void> {
@@ -519,22 +524,6 @@ export class DurableStorage implements Storage {
 
   #fail(error: unknown): void {
     this.#failure ??= error;
-  }
-
-  #checkWrite({ hardState, entries, reset }: Write): void {
-    const { term, vote } = this.#member;
-    const { commitIndex } = this.#state;
-    if (hardState !== undefined) {
-      invariant(hardState.term >= term, `term ${hardState.term} is not lower than ${term}`);
-      const sameVote = vote === undefined || vote === hardState.vote;
-      invariant(hardState.term > term || sameVote, `a member votes only once in term ${term}`);
-    }
-    const first = entries[0];
-    if (reset !== undefined) {
-      invariant(reset.index >= this.#snapshotIndex(), "a snapshot never replaces a newer one");
-    } else if (first !== undefined) {
-      invariant(first.index > commitIndex, `entry ${first.index} is not committed yet`);
-    }
   }
 
   /** Whether the term or vote differs from the member file. */

@@ -46,6 +46,8 @@ export interface MemberRecord {
    * `markStale`.
    */
   readonly isStale?: true | undefined;
+  /** The index at which the member's state differed from the majority's, until it has recovered. */
+  readonly divergedIndex?: number | undefined;
   /** The longest promise not to vote that the member may still owe. See `recordPromise`. */
   readonly promiseMs?: number | undefined;
   /** Set if the cluster had committed entries when it admitted this member. */
@@ -161,7 +163,7 @@ export interface Storage {
    */
   rewrite(snapshot: FreshSnapshot | undefined): Promise<void>;
   /**
-   * Records that the other members know this member. Like the next four methods, it resolves once
+   * Records that the other members know this member. Like the next five methods, it resolves once
    * the change is durable.
    */
   admit(as?: Pick<MemberRecord, "isJoiner">): Promise<void>;
@@ -174,6 +176,8 @@ export interface Storage {
   settleForced(): Promise<void>;
   /** Records that the data is a stale copy. The member must not rejoin with this data. */
   markStale(): Promise<void>;
+  /** Records that the state differed from the majority's at an index, so it must be rebuilt. */
+  markDiverged(index: number): Promise<void>;
   /** Records for how long the member must not vote after its next start. Works on a full disk. */
   recordPromise(promiseMs: number): Promise<void>;
   /**

@@ -24,10 +24,10 @@ import type { Loss } from "./zones/journal.ts";
 import { allNames, type ChildrenPage, type NamesPage, pageOfNames } from "./nodes/child-names.ts";
 import { provisionalNode } from "./provisional/provisional-commands.ts";
 import type { ProvisionalNode, ProvisionalWrites } from "./provisional/provisional-writes.ts";
-import type { PageArchive } from "./history/page-archive.ts";
+import type { TreeOptions } from "./tree-options.ts";
 import { isTight, type QuotaUsage } from "./quotas/quota-meter.ts";
 import type { PlainNode } from "./nodes/plain-node.ts";
-import { digestOf } from "./snapshot/digest.ts";
+import { beginDigest, digestOf } from "./snapshot/digest.ts";
 import { finishRestore, restorePlain, restoreRecord, sealHistory } from "./snapshot/restore.ts";
 import { rangesOf, type TreeRanges } from "./ranges/tree-ranges.ts";
 import type { Applied } from "./result.ts";
@@ -63,18 +63,6 @@ export interface TreeRestorer {
   addPlain(node: PlainNode): void;
   /** Returns the tree, usable at once; see `catchUp`. `sealed` comes from `sealHistory`. */
   finish(sealed?: string): Tree;
-}
-
-/** Options for a tree. */
-export interface TreeOptions {
-  /** The cluster's incarnation. Defaults to 1. */
-  readonly incarnation?: number | undefined;
-  readonly limits?: Partial<TreeLimits> | undefined;
-  /**
-   * Store for the part of the history that does not fit in memory. Only one tree may use it at a
-   * time.
-   */
-  readonly archive?: PageArchive | undefined;
 }
 
 /**
@@ -583,6 +571,15 @@ export class Tree {
   /** Digest of the replicated state. It is equal on all replicas at the same index. */
   digest(): string {
     return digestOf(this.#state);
+  }
+
+  /**
+   * Begins the digest at the current index, which is finished while the tree changes. Call the
+   * result between commands until it returns the digest. The next `renewed` nodes of a pass over
+   * the tree are hashed again although they have not changed.
+   */
+  beginDigest(renewed: number): () => string | undefined {
+    return beginDigest(this.#state, renewed);
   }
 
   /**

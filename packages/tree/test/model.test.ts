@@ -98,6 +98,32 @@ test("a naive follower of the changes builds the same tree", () => {
   );
 });
 
+test("a digest that is finished later is that of its beginning, whatever was applied since", () => {
+  const commands = fc.array(operation, { maxLength: 20 });
+  fc.assert(
+    fc.property(fc.array(commands, { maxLength: 4 }), fc.nat(12), (batches, renewed) => {
+      const [cluster, twin] = [new Cluster("global"), new Cluster("global")];
+      const begun = batches.map((batch) => {
+        const step = cluster.tree.beginDigest(renewed);
+        const expected = twin.tree.digest();
+        for (const asked of batch) for (const each of [cluster, twin]) each.apply(asked);
+        return { step, expected };
+      });
+      expect(begun.map(({ step }) => step())).toEqual(begun.map(({ expected }) => expected));
+      expect(cluster.tree.digest()).toBe(twin.tree.digest());
+    }),
+    { numRuns: 100 },
+  );
+});
+
+test("a step of a digest hashes about a megabyte", () => {
+  const cluster = new Cluster("global");
+  for (let at = 0; at < 8; at += 1) cluster.create(`/global/${at}`, "x".repeat(600_000));
+  const step = cluster.tree.beginDigest(1);
+  const results = [step(), step(), step(), step()];
+  expect(results).toEqual([undefined, undefined, undefined, cluster.tree.digest()]);
+});
+
 function answerOf({ result }: Applied): TwinAnswer {
   const partOf = ({ path: at, stat }: Pick<PartResult, "path" | "stat">): string =>
     `${at} ${stat?.version ?? "-"}`;

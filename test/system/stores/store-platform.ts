@@ -23,6 +23,13 @@ interface Plan {
 
 const site = (region: string) => ({ region, voters: 1 });
 
+/** The global tier alone, in the processes `eu`, `us` and `ap`. */
+export const threeNodes: Plan = {
+  global: { primary: site("eu"), secondary: site("us"), tertiary: site("ap") },
+  regions: {},
+  processes: { eu: ["eu-global-1"], us: ["us-global-1"], ap: ["ap-global-1"] },
+};
+
 /** Two regions and a group. The processes `eu` and `america` have only those homes. */
 export const threeHomes: Plan = {
   global: { primary: site("us"), secondary: site("ap"), witnesses: ["sa"] },

@@ -26,17 +26,21 @@ export interface OwnHealth {
   readonly standing: Judgement;
 }
 
+/** Alarms that impair nothing, beside those of resources that run low. */
+const warnings = ["reader-slow", "door-failing", "store-limited", "data-rebuilt"];
+
 /** Judges a node by its own status. `/readyz`, the metrics and `fleetHealth` all use this. */
 export function ownHealth(status: IStatusResponse): OwnHealth {
   const { node, role, state, alarms, appliedIndex, residue, region } = status;
   const [kind, standing] = role === "edge" ? edgeStanding(status) : memberStanding(status);
-  const isStalled = alarms.some((alarm) => alarm.kind === "disk-stalled");
+  const barring = state === "leader" ? ["disk-stalled"] : ["disk-stalled", "data-differs"];
+  const isBarred = alarms.some((alarm) => barring.includes(alarm.kind));
   const purging = `${node} is still purging data that is no longer permitted in ${region}`;
   // A node dials the last known addresses, so failing DNS is only a warning while it keeps up.
   const isWarning = (alarm: string): boolean =>
     alarm === "dns-failing"
       ? standing.verdict !== "bad"
-      : alarm.endsWith("-low") || ["reader-slow", "door-failing", "store-limited"].includes(alarm);
+      : alarm.endsWith("-low") || warnings.includes(alarm);
   const findings = [
     ...alarms.map(({ kind, text }) => (isWarning(kind) ? notice : fault)("alarm", node, text)),
     ...(standing.verdict === "bad" ? findingsOf(kind, node, standing) : []),
@@ -47,7 +51,7 @@ export function ownHealth(status: IStatusResponse): OwnHealth {
     ...(residue ? [notice("residue", node, purging)] : []),
     ...unpurgedFindings(status),
   ];
-  const isReady = role === "edge" ? appliedIndex > 0 : standing.verdict === "good" && !isStalled;
+  const isReady = role === "edge" ? appliedIndex > 0 : standing.verdict === "good" && !isBarred;
   return { isReady, findings, standing };
 }
 

@@ -26,7 +26,7 @@ import type { SitePace } from "./site-pace.ts";
  */
 const measuredBytes = 256 * 1024;
 /** Alarms that make a member a poor choice as the leader. */
-const poorLeader: readonly string[] = [...fullDisk, "disk-slow", "site-slow"];
+const poorLeader: readonly string[] = [...fullDisk, "disk-slow", "site-slow", "data-differs"];
 /** Bounds of the pause between a member's handovers for slowness. */
 const restMs = { min: 60_000, max: 3_600_000 };
 const unlimited: MemoryBudget = { heapBytes: Infinity, totalBytes: Infinity };
@@ -35,6 +35,7 @@ const unlimited: MemoryBudget = { heapBytes: Infinity, totalBytes: Infinity };
 export interface HealthOptions {
   readonly place: { readonly node: NodeId; readonly cluster: string };
   readonly storage: Pick<Storage, "space" | "damage">;
+  readonly comparison: { readonly alarm: AlarmKind | undefined };
   readonly memoryBudget?: MemoryBudget | undefined;
   readonly clock: Clock;
   readonly log: Log;
@@ -99,7 +100,7 @@ export class MemberHealth {
     return this.#kinds.includes("disk-stalled");
   }
 
-  /** On the leader: the members whose disks are slow, stalled or full, or whose sites are slow. */
+  /** On the leader: the members with a poor disk, a slow site, or data that differs. */
   get poorLeaders(): readonly NodeId[] {
     return this.#members.having(
       poorLeader,
@@ -121,6 +122,17 @@ export class MemberHealth {
     this.#measuredAtBytes = replica.appliedBytes;
     this.capacity = measure(replica.tree.footprint, storage.space(), memoryBudget, this.capacity);
     replica.fit(this.capacity);
+    const kinds = this.#present();
+    const hadAlarms = this.#kinds.length > 0;
+    if (hadAlarms || kinds.length > 0) this.#raise(kinds);
+    if (replica.isLeader) this.#decide();
+    else if (hadAlarms || kinds.length > 0) replica.report();
+    if (replica.diskPace.state === "lasting" && replica.isLeader) this.#leaveSlowDisk();
+  }
+
+  /** The kinds of alarms whose conditions hold now. */
+  #present(): readonly AlarmKind[] {
+    const [replica, { storage, comparison }] = [this.#replica, this.#options];
     const { disk, memory } = this.capacity;
     const kinds: AlarmKind[] = replica.isDiskFailing ? ["disk-stalled"] : [];
     if (replica.diskPace.state !== "sound") kinds.push("disk-slow");
@@ -128,11 +140,8 @@ export class MemberHealth {
     if (memory !== "ample") kinds.push(`memory-${memory}`);
     if (this.site.finding !== undefined) kinds.push("site-slow");
     if (storage.damage !== undefined) kinds.push("files-damaged");
-    const hadAlarms = this.#kinds.length > 0;
-    if (hadAlarms || kinds.length > 0) this.#raise(kinds);
-    if (replica.isLeader) this.#decide();
-    else if (hadAlarms || kinds.length > 0) replica.report();
-    if (replica.diskPace.state === "lasting" && replica.isLeader) this.#leaveSlowDisk();
+    const { alarm } = comparison;
+    return alarm === undefined ? kinds : [...kinds, alarm];
   }
 
   /** Hands over if a quorum has sound disks; otherwise writes would be as slow under any leader. */

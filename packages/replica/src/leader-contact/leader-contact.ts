@@ -1,6 +1,7 @@
 import type { Random } from "@meridian/consensus";
 import type { LivenessAnswer, LivenessReport, OriginAge, TakenPosition } from "@meridian/transport";
 import { ageMaxMs, type Clock, Freshness, SteadyClock, Timings } from "@meridian/serving";
+import type { IRoundDigest } from "@meridian/wire";
 import { ClusterTime, sameMs } from "./cluster-time.ts";
 import { LeaseClock } from "./lease-clock.ts";
 import { MirrorCoverage } from "./mirror-coverage.ts";
@@ -30,6 +31,13 @@ interface HealthExchange {
   onVerdict(growthRefusal: string, hasReserve: boolean): void;
   /** On the leader: see `Verdict`. */
   hasReserve(): boolean;
+}
+
+/** The digests in an exchange between the leader and a member; see `Comparison`. */
+interface DigestExchange {
+  readonly unjudged: IRoundDigest | undefined;
+  judge(member: string, digest: IRoundDigest): IRoundDigest | undefined;
+  hear(answer: LivenessAnswer): void;
 }
 
 /**
@@ -67,6 +75,8 @@ export class LeaderContact {
   onAbilities: (from: string, told: readonly string[]) => void = () => {};
   /** Exchanges alarms. Undefined until `MemberHealth` sets it. */
   health: HealthExchange | undefined;
+  /** Exchanges digests. Undefined until `Comparison` sets it. */
+  comparison: DigestExchange | undefined;
   /** The region's partition state as a number, as decided by the leader. */
   partitionState = 0;
   /** Index up to which witnesses may drop the log. */
@@ -204,7 +214,8 @@ export class LeaderContact {
     const sessions = this.liveness.report();
     const offsetMs = this.#echoOffsetMs;
     const echoMs = offsetMs === undefined ? 0 : Math.floor(this.#clock.nowMs() + offsetMs);
-    return { sessions, sentAtMs, applied, wallMs, echoMs, abilities, asked, alarms };
+    const digest = this.comparison?.unjudged;
+    return { sessions, sentAtMs, applied, wallMs, echoMs, abilities, asked, alarms, digest };
   }
 
   /**
@@ -261,6 +272,7 @@ export class LeaderContact {
       safeIndex,
       silences,
       growthRefusal,
+      digest: report.digest && this.comparison?.judge(member, report.digest),
       overdueMs: Math.max(0, Math.ceil(this.#clock.nowMs() - this.#mandateUntilMs)),
       hasReserve: growthRefusal !== "" && this.health?.hasReserve() === true,
     };
@@ -270,7 +282,9 @@ export class LeaderContact {
   /** Handles what a member has sent as a response. Of any but the leader's, only marks count. */
   take(answer: LivenessAnswer, isOfLeader: boolean): void {
     if (answer.marks?.length) this.onMarks(answer.marks);
-    if (isOfLeader) this.onAnswer(answer);
+    if (!isOfLeader) return;
+    this.comparison?.hear(answer);
+    this.onAnswer(answer);
   }
 
   /** On a follower: handles the leader's response. */

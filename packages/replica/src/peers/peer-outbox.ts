@@ -7,12 +7,14 @@ import type {
   PeerFrame,
   PeerMessage,
   PeerTransport,
-  TakenPosition,
   TracedEntry,
 } from "@meridian/transport";
 import type { Relays } from "./relays.ts";
 
-/** An unsolicited response. Receivers use only its positions. */
+/** What a leader tells its members unasked. */
+export type LeaderNotice = Pick<LivenessAnswer, "taken" | "digestRound">;
+
+/** An unsolicited response. Receivers use only what is added to it. */
 const emptyAnswer: LivenessAnswer = { sentAtMs: 0, ages: [], partitionState: 0, safeIndex: 0 };
 
 const noTraces: readonly TracedEntry[] = [];
@@ -82,16 +84,13 @@ export class PeerOutbox {
     draft.livenessAnswer = draft.livenessAnswer ? { ...draft.livenessAnswer, ...answer } : answer;
   }
 
-  /**
-   * Sends the positions that writes are waiting for. If no response is due, sends an otherwise
-   * empty one.
-   */
-  taken(to: NodeId, taken: readonly TakenPosition[]): void {
+  /** Sends what cannot wait for a report. If no response is due, sends an otherwise empty one. */
+  unasked(to: NodeId, news: LeaderNotice): void {
     const draft = this.#draft(to);
-    draft.livenessAnswer = { ...(draft.livenessAnswer ?? emptyAnswer), taken };
+    draft.livenessAnswer = { ...(draft.livenessAnswer ?? emptyAnswer), ...news };
   }
 
-  /** Like `taken`, for the marks of zones with local strict reads. */
+  /** Like `unasked`, for the marks of zones with local strict reads. */
   marks(to: NodeId, marks: NonNullable<LivenessAnswer["marks"]>): void {
     const draft = this.#draft(to);
     const answer = draft.livenessAnswer ?? emptyAnswer;

@@ -2,6 +2,7 @@ import type { Configuration } from "@meridian/consensus";
 import { type Identity, reasonOf, type Storage, StorageError } from "@meridian/storage";
 import type { Tree, TreeLimits } from "@meridian/tree";
 import { type Clock, type Log, sleep } from "@meridian/serving";
+import { DivergedError } from "../comparison/comparison.ts";
 import { checkReadable } from "../membership/abilities-note.ts";
 import { forkOf } from "../membership/fork-note.ts";
 import { restoreTree } from "../snapshots/restore-tree.ts";
@@ -59,16 +60,16 @@ export class NoBetterCopyError extends StorageError {
 const askMs = 500;
 
 /**
- * Opens the data of a member. If it is damaged and another member leads, the member starts empty
- * and recovers its data from the leader. It keeps its term and vote, and does not vote again until
- * it holds everything that it had acknowledged. Waiting for a leader delays no election, since an
- * emptied member could not vote either.
+ * Opens the data of a member. If it is damaged or has diverged, and another member leads, the
+ * member starts empty and recovers its data from the leader. It keeps its term and vote, and does
+ * not vote again until it holds everything that it had acknowledged. Waiting for a leader delays no
+ * election, since an emptied member could not vote either.
  * @throws {StorageError} if the data cannot be opened, or is damaged beyond repair.
  * @throws {NoBetterCopyError}
  */
 export async function openMemberData(options: MemberDataOptions): Promise<MemberData> {
   try {
-    return await begin(await options.open(), options);
+    return await begin(await openSound(options), options);
   } catch (error) {
     const canRepair = error instanceof StorageError && error.repairable && options.otherVoters > 0;
     if (!canRepair) throw error;
@@ -80,6 +81,15 @@ export async function openMemberData(options: MemberDataOptions): Promise<Member
     );
     return await begin(await options.rebuild(), options);
   }
+}
+
+/** Opens the stored data. A snapshot of a diverged tree has valid checksums, but is damaged too. */
+async function openSound({ open }: MemberDataOptions): Promise<Storage> {
+  const storage = await open();
+  const { divergedIndex } = storage.member;
+  if (divergedIndex === undefined) return storage;
+  await storage.close();
+  throw new StorageError("CORRUPT", new DivergedError(divergedIndex).message);
 }
 
 async function awaitLeader(

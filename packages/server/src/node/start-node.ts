@@ -38,7 +38,8 @@ export interface StartOptions {
 
 /**
  * Starts one node. When its cluster enters a new incarnation, the node migrates its data and
- * restarts its server. If startup fails, all resources are released.
+ * restarts its server. It does the same to rebuild data that has diverged. If startup fails, all
+ * resources are released.
  * @throws {StorageError | ListenError | InputError}
  */
 export async function startNode(config: NodeConfig, options: StartOptions): Promise<RunningNode> {
@@ -66,17 +67,20 @@ async function start(
   failed.catch(() => {});
   let isClosed = false;
   let restarts = Promise.resolve();
-  const onIncarnation = (change: IncarnationChange): void => {
-    const move = (storage: Storage) => moveData(config, storage, change, options.log);
-    restarts = restarts.then(() => restart(change.incarnation, move)).catch(fail);
+  const restartSoon = (...how: Parameters<typeof restart>): void => {
+    restarts = restarts.then(() => restart(...how)).catch(fail);
   };
+  const onIncarnation = (change: IncarnationChange): void =>
+    restartSoon(change.incarnation, (storage) => moveData(config, storage, change, options.log));
+  // The data is marked, so opening it again rebuilds it.
+  const onDiverged = (incarnation: number) => restartSoon(incarnation, (it) => it.close());
 
   const dependencies = await openDependencies(config, options.log, disposers);
   let onSuperseded = (): void => {};
   const superseded = new Promise<void>((resolve) => {
     onSuperseded = resolve;
   });
-  const context = { ...dependencies, fail, onIncarnation, onSuperseded };
+  const context = { ...dependencies, fail, onIncarnation, onDiverged, onSuperseded };
   const joined = async () =>
     options.incarnation ?? (await incarnationOfOthers(config, options.log));
   const first = config.data === undefined ? 0 : await storedIncarnation(config, joined);
@@ -102,9 +106,7 @@ async function start(
   const retire = (storage: Storage) => retireData(config, storage, options.log);
   superseded
     .then(() => laterIncarnation(config, first, isBlank, options.log))
-    .then((later) => {
-      if (later !== undefined) restarts = restarts.then(() => restart(later, retire)).catch(fail);
-    }, fail);
+    .then((later) => later === undefined || restartSoon(later, retire), fail);
 
   return {
     failed,

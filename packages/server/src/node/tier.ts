@@ -3,6 +3,7 @@ import { GlobalMember, type IncarnationChange } from "@meridian/global";
 import { defaultRetention, RegionalMember } from "@meridian/region";
 import {
   AdmissionError,
+  DivergedError,
   type GroupMember,
   type GroupMemberOptions,
   type MemberData,
@@ -75,6 +76,8 @@ export interface TierContext extends Dependencies {
   readonly fail: (error: Error) => void;
   /** Called when the cluster enters a new incarnation. */
   readonly onIncarnation: (change: IncarnationChange) => void;
+  /** Called when the member has stopped, because its data differs from the majority's. */
+  readonly onDiverged: (incarnation: number) => void;
   /** Called whenever a peer of a later incarnation refuses to admit the member. */
   readonly onSuperseded: () => void;
 }
@@ -151,13 +154,7 @@ export function startMember(config: NodeConfig, data: MemberData, context: TierC
     topology: topologyOf(config),
     clock: systemClock,
     random: Math.random,
-    fatal(error) {
-      const isLater = error instanceof StorageError && error.code === "LATER_FORMAT";
-      if (error instanceof AdmissionError || isLater) return fail(error);
-      // Durability can no longer be guaranteed, so exit before any client gets an acknowledgement.
-      log.error({ error: error.message }, "stopping: the storage failed");
-      process.exit(1);
-    },
+    fatal: (error) => onFatal(error, storage.identity.incarnation, context),
     limits: limitsOf(config),
     bootstrap() {
       const zones = founding.table;
@@ -173,6 +170,16 @@ export function startMember(config: NodeConfig, data: MemberData, context: TierC
   const retention = { awayMs, deletionsMax };
   const { backendPolicy: failover } = config;
   return new RegionalMember({ ...options, follow, retention, backends, failover });
+}
+
+/** Handles the error that has ended a member. */
+function onFatal(error: Error, incarnation: number, { log, fail, onDiverged }: TierContext): void {
+  if (error instanceof DivergedError) return onDiverged(incarnation);
+  const isLater = error instanceof StorageError && error.code === "LATER_FORMAT";
+  if (error instanceof AdmissionError || isLater) return fail(error);
+  // Durability can no longer be guaranteed, so exit before any client gets an acknowledgement.
+  log.error({ error: error.message }, "stopping: the storage failed");
+  process.exit(1);
 }
 
 /** The dependencies of a member's connections to its peers. */

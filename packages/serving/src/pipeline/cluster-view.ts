@@ -22,6 +22,8 @@ export interface ClusterView extends Pick<ServingNode, Shared> {
   readonly ready: boolean;
   /** Whether the node participates in its cluster and holds its state. A leader is not required. */
   readonly isReadable: boolean;
+  /** See `ServingNode`. */
+  readonly isWithheld?: boolean;
   readonly topology: readonly TopologyNode[];
   readonly others: OtherClusters;
   /** Log formats that some member may be unable to read. */

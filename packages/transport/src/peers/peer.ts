@@ -5,6 +5,8 @@ import type {
   IMeetResponse,
   IRefoundRequest,
   IRefoundResponse,
+  IDigestRound,
+  IRoundDigest,
   ISettleMark,
 } from "@meridian/wire";
 
@@ -85,6 +87,8 @@ export interface LivenessReport {
   readonly asked?: readonly number[];
   /** The kinds of the follower's active alarms. */
   readonly alarms?: readonly string[];
+  /** The follower's digest in a round of comparison, until the leader has judged it. */
+  readonly digest?: IRoundDigest | undefined;
 }
 
 /** The leader's response to a follower, with the ages of the mirrors. */
@@ -114,6 +118,10 @@ export interface LivenessAnswer {
   readonly overdueMs?: number;
   /** The leader's term, if writes forwarded for it take effect only as its entries; otherwise 0. */
   readonly boundTerm?: number;
+  /** Begins a round of comparison. The leader sends it unasked. */
+  readonly digestRound?: IDigestRound | undefined;
+  /** The report's digest with its verdict, once there is one. */
+  readonly digest?: IRoundDigest | undefined;
 }
 
 /** How far another region has persisted this cluster's log. */

@@ -23,6 +23,14 @@ const unhashedMax = 16_384;
 const broughtUp = 1_024;
 /** Maximum number of tallies, each of which sees every change. */
 const talliesMax = 8;
+/** Bytes of data that take as long to hash as the other fields of a node. */
+const bytesPerNode = 1_024;
+
+/** The sum at one moment, while the hashes that were outdated then are being added to it. */
+interface Frozen {
+  readonly sum: Hash;
+  readonly lacking: Set<Znode>;
+}
 
 /**
  * Maintains the sum of all node hashes. The same nodes give the same sum, regardless of insertion
@@ -33,9 +41,11 @@ export class NodeDigest {
   readonly #unhashed = new Set<Znode>();
   readonly #sum: Hash = { low: 0, high: 0 };
   readonly #tallies = new Map<string, NodeTally>();
+  #frozen: Frozen | undefined;
 
   /** Marks a node's hash as outdated. Must be called before a node changes. */
   change(node: Znode): void {
+    if (this.#frozen?.lacking.has(node) === true) this.catchUp(node);
     if (node.unhashed) return;
     if (this.#tallies.size > 0) for (const tally of this.#tallies.values()) tally.subtract(node);
     this.add(node);
@@ -55,7 +65,7 @@ export class NodeDigest {
     node.unhashed = true;
   }
 
-  /** Hashes a deferred node, unless that has already happened. */
+  /** Hashes a deferred or outdated node, unless that has already happened. */
   catchUp(node: Znode): void {
     if (!node.unhashed) return;
     this.#unhashed.delete(node);
@@ -91,6 +101,25 @@ export class NodeDigest {
   }
 
   /**
+   * Begins the sum of this moment. Each call of the result does about a millisecond of work, and
+   * the last returns the sum. Nodes may change in between: one that the sum lacks is hashed first.
+   */
+  freeze(): () => Hash | undefined {
+    for (const node of this.#frozen?.lacking ?? []) this.catchUp(node);
+    const frozen = { sum: { ...this.#sum }, lacking: new Set(this.#unhashed) };
+    this.#frozen = frozen.lacking.size > 0 ? frozen : undefined;
+    return () => {
+      let left = broughtUp;
+      for (const node of frozen.lacking) {
+        if (left <= 0) return undefined;
+        left -= 1 + node.dataLength / bytesPerNode;
+        this.catchUp(node);
+      }
+      return frozen.sum;
+    };
+  }
+
+  /**
    * Returns a tally, which `count` makes unless it is kept. It is kept until that has cost more
    * than counting again. All hashes must be current.
    */
@@ -119,6 +148,10 @@ export class NodeDigest {
     node.hashHigh = hash.high;
     node.unhashed = false;
     addHash(this.#sum, hash);
+    if (this.#frozen?.lacking.delete(node) === true) {
+      addHash(this.#frozen.sum, hash);
+      if (this.#frozen.lacking.size === 0) this.#frozen = undefined;
+    }
     if (this.#tallies.size === 0) return;
     for (const [name, tally] of this.#tallies) {
       tally.add(node);

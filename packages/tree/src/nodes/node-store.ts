@@ -72,6 +72,8 @@ export class NodeStore {
   #lastParent: Znode | undefined;
   /** The most recently added node, unless it has been removed. */
   #latest: Znode | undefined;
+  /** The last path whose hash `freezeHash` has renewed in the current pass. */
+  #renewedTo: string | undefined;
 
   constructor(keptMax: number = viewKeptMax) {
     this.#views = new ViewTable(keptMax);
@@ -296,6 +298,22 @@ export class NodeStore {
   hash(): Hash {
     this.catchUp(Infinity);
     return this.#digest.sum();
+  }
+
+  /**
+   * Like `hash`, in steps; see `NodeDigest.freeze`. A cached hash hides damage to a node's memory,
+   * so the next `renewed` nodes in tree order are hashed again.
+   */
+  freezeHash(renewed: number): () => Hash | undefined {
+    this.catchUp(Infinity);
+    let left = renewed;
+    const isPassOver = this.walk(this.#renewedTo, (node) => {
+      this.#digest.change(node);
+      this.#renewedTo = node.path;
+      return (left -= 1) > 0;
+    });
+    if (isPassOver) this.#renewedTo = undefined;
+    return this.#digest.freeze();
   }
 
   /** See `NodeDigest.tally`. */

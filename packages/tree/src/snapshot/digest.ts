@@ -12,6 +12,20 @@ import type { State } from "../state.ts";
 
 /** Digest of everything that a snapshot contains. It is equal on all replicas at the same index. */
 export function digestOf(state: State): string {
+  return withoutNodes(state)(state.nodes.hash());
+}
+
+/** See `Tree.beginDigest`. */
+export function beginDigest(state: State, renewed: number): () => string | undefined {
+  const [finish, step] = [withoutNodes(state), state.nodes.freezeHash(renewed)];
+  return () => {
+    const nodes = step();
+    return nodes && finish(nodes);
+  };
+}
+
+/** Hashes all but the nodes. The result makes the digest of this moment from the nodes' hash. */
+function withoutNodes(state: State): (ofNodes: Hash) => string {
   const { nodes, sessions, eventual, cursors, cluster, appliedIndex, incarnation } = state;
   const hash = newHash();
   hashText(hash, cluster);
@@ -29,12 +43,16 @@ export function digestOf(state: State): string {
   addHash(merged, state.lacks.hash());
   addHash(merged, state.requests.hash());
   for (const incoming of state.stores.incoming.values()) incoming.addTo(merged);
-  for (const part of [nodes.hash(), sessions.hash(), merged, hashOf(cursors), quotas]) {
-    hashNumber(hash, part.low);
-    hashNumber(hash, part.high);
-  }
-  finishHash(hash);
-  return hexOf(hash);
+  const parts = [{ ...sessions.hash() }, merged, hashOf(cursors), quotas];
+  return (ofNodes) => {
+    const whole = { ...hash };
+    for (const part of [ofNodes, ...parts]) {
+      hashNumber(whole, part.low);
+      hashNumber(whole, part.high);
+    }
+    finishHash(whole);
+    return hexOf(whole);
+  };
 }
 
 function hashOf(cursors: ReadonlyMap<string, Position>): Hash {

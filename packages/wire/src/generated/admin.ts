@@ -646,8 +646,8 @@ export function readStatusResponse(r: Reader): IStatusResponse {
 export interface IAlarm {
   /**
    * Kind of alarm: disk-low, disk-full, disk-exhausted, disk-stalled, disk-slow, memory-low,
-   * memory-full, memory-exhausted, connections-low, connections-full, files-damaged, dns-failing,
-   * door-failing, reader-slow, site-slow or store-limited.
+   * memory-full, memory-exhausted, connections-low, connections-full, files-damaged, data-differs,
+   * data-rebuilt, dns-failing, door-failing, reader-slow, site-slow or store-limited.
    */
   readonly kind: string;
   /** One sentence that names the node, the cause and the remedy. */

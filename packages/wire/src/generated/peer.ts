@@ -852,6 +852,8 @@ export interface ILivenessReport {
    * leader learns from it how old `wall_ms` can be.
    */
   readonly echoMs: number;
+  /** The sender's digest for a round of comparison. It is repeated until the leader has judged it. */
+  readonly digest: IRoundDigest | undefined;
 }
 /** Codec of LivenessReport. */
 export const LivenessReport: Codec<ILivenessReport> = codec(
@@ -887,6 +889,11 @@ export function writeLivenessReport(m: Encodable<ILivenessReport>, w: Writer): v
   if (m.echoMs !== undefined && m.echoMs !== 0) {
     w.uint64(160, m.echoMs);
   }
+  if (m.digest !== undefined) {
+    const start = w.begin(170);
+    writeRoundDigest(m.digest, w);
+    w.end(start);
+  }
 }
 
 export function readLivenessReport(r: Reader): ILivenessReport {
@@ -898,6 +905,7 @@ export function readLivenessReport(r: Reader): ILivenessReport {
   const askedValue: number[] = [];
   const alarmsValue: string[] = [];
   let echoMsValue = 0;
+  let digestValue: IRoundDigest | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -931,6 +939,9 @@ export function readLivenessReport(r: Reader): ILivenessReport {
       case 160:
         echoMsValue = readUint64(r);
         break;
+      case 170:
+        digestValue = readNested(r, readRoundDigest);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -944,7 +955,110 @@ export function readLivenessReport(r: Reader): ILivenessReport {
     asked: askedValue,
     alarms: alarmsValue,
     echoMs: echoMsValue,
+    digest: digestValue,
   };
+}
+
+/** The leader's request that all members take the digest of their state at one index. */
+export interface IDigestRound {
+  /** Counts the leader's rounds. Those of an idle cluster have the same index. */
+  readonly number: number;
+  /** The log index. */
+  readonly index: number;
+}
+/** Codec of DigestRound. */
+export const DigestRound: Codec<IDigestRound> = codec(
+  "DigestRound",
+  writeDigestRound,
+  readDigestRound,
+);
+
+export function writeDigestRound(m: Encodable<IDigestRound>, w: Writer): void {
+  if (m.number !== undefined && m.number !== 0) {
+    w.uint64(8, m.number);
+  }
+  if (m.index !== undefined && m.index !== 0) {
+    w.uint64(16, m.index);
+  }
+}
+
+export function readDigestRound(r: Reader): IDigestRound {
+  let numberValue = 0;
+  let indexValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        numberValue = readUint64(r);
+        break;
+      case 16:
+        indexValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { number: numberValue, index: indexValue };
+}
+
+/** A member's digest in a round. */
+export interface IRoundDigest {
+  /** The round's number. */
+  readonly number: number;
+  /** The round's index. */
+  readonly index: number;
+  /** The digest, or empty from a witness. */
+  readonly digest: string;
+  /** From the leader: agreed, outvoted or disputed. */
+  readonly verdict: string;
+}
+/** Codec of RoundDigest. */
+export const RoundDigest: Codec<IRoundDigest> = codec(
+  "RoundDigest",
+  writeRoundDigest,
+  readRoundDigest,
+);
+
+export function writeRoundDigest(m: Encodable<IRoundDigest>, w: Writer): void {
+  if (m.number !== undefined && m.number !== 0) {
+    w.uint64(8, m.number);
+  }
+  if (m.index !== undefined && m.index !== 0) {
+    w.uint64(16, m.index);
+  }
+  if (m.digest !== undefined && m.digest !== "") {
+    w.string(26, m.digest);
+  }
+  if (m.verdict !== undefined && m.verdict !== "") {
+    w.string(34, m.verdict);
+  }
+}
+
+export function readRoundDigest(r: Reader): IRoundDigest {
+  let numberValue = 0;
+  let indexValue = 0;
+  let digestValue = "";
+  let verdictValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        numberValue = readUint64(r);
+        break;
+      case 16:
+        indexValue = readUint64(r);
+        break;
+      case 26:
+        digestValue = readString(r);
+        break;
+      case 34:
+        verdictValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { number: numberValue, index: indexValue, digest: digestValue, verdict: verdictValue };
 }
 
 /** The leader's response to a liveness report. */
@@ -989,6 +1103,10 @@ export interface ILivenessAnswer {
   readonly answeredAtMs: number;
   /** Marks that the sender has from another cluster. Any member may send these, unasked. */
   readonly marks: readonly ISettleMark[];
+  /** Begins a round of comparison. The leader sends it unasked. */
+  readonly digestRound: IDigestRound | undefined;
+  /** The report's digest with its verdict, once there is one. */
+  readonly digest: IRoundDigest | undefined;
 }
 /** Codec of LivenessAnswer. */
 export const LivenessAnswer: Codec<ILivenessAnswer> = codec(
@@ -1052,6 +1170,16 @@ export function writeLivenessAnswer(m: Encodable<ILivenessAnswer>, w: Writer): v
       writeSettleMark(item, w);
       w.end(start);
     }
+  if (m.digestRound !== undefined) {
+    const start = w.begin(186);
+    writeDigestRound(m.digestRound, w);
+    w.end(start);
+  }
+  if (m.digest !== undefined) {
+    const start = w.begin(194);
+    writeRoundDigest(m.digest, w);
+    w.end(start);
+  }
 }
 
 export function readLivenessAnswer(r: Reader): ILivenessAnswer {
@@ -1069,6 +1197,8 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
   let hasReserveValue = false;
   let answeredAtMsValue = 0;
   const marksValue: ISettleMark[] = [];
+  let digestRoundValue: IDigestRound | undefined;
+  let digestValue: IRoundDigest | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1114,6 +1244,12 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
       case 178:
         marksValue.push(readNested(r, readSettleMark));
         break;
+      case 186:
+        digestRoundValue = readNested(r, readDigestRound);
+        break;
+      case 194:
+        digestValue = readNested(r, readRoundDigest);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1133,6 +1269,8 @@ export function readLivenessAnswer(r: Reader): ILivenessAnswer {
     hasReserve: hasReserveValue,
     answeredAtMs: answeredAtMsValue,
     marks: marksValue,
+    digestRound: digestRoundValue,
+    digest: digestValue,
   };
 }
 

@@ -2777,6 +2777,18 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 asked: { rule: "repeated", type: "uint64", id: 5 },
                 alarms: { rule: "repeated", type: "string", id: 6 },
                 echoMs: { type: "uint64", id: 20, protoName: "echo_ms" },
+                digest: { type: "RoundDigest", id: 21 },
+              },
+            },
+            DigestRound: {
+              fields: { number: { type: "uint64", id: 1 }, index: { type: "uint64", id: 2 } },
+            },
+            RoundDigest: {
+              fields: {
+                number: { type: "uint64", id: 1 },
+                index: { type: "uint64", id: 2 },
+                digest: { type: "string", id: 3 },
+                verdict: { type: "string", id: 4 },
               },
             },
             LivenessAnswer: {
@@ -2795,6 +2807,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 hasReserve: { type: "bool", id: 21, protoName: "has_reserve" },
                 answeredAtMs: { type: "uint64", id: 20, protoName: "answered_at_ms" },
                 marks: { rule: "repeated", type: "SettleMark", id: 22 },
+                digestRound: { type: "DigestRound", id: 23, protoName: "digest_round" },
+                digest: { type: "RoundDigest", id: 24 },
               },
             },
             SessionSilence: {

@@ -1,0 +1,187 @@
+import { membersOf, type NodeId } from "@meridian/consensus";
+import type { AlarmKind, Clock, Log } from "@meridian/serving";
+import type { Storage } from "@meridian/storage";
+import type { LivenessAnswer } from "@meridian/transport";
+import type { IDigestRound, IRoundDigest } from "@meridian/wire";
+import type { Replica } from "../replica.ts";
+import { yieldTurn } from "../snapshots/restore-tree.ts";
+import { roundMs, Rounds, roundsMax } from "./rounds.ts";
+import type { Verdict } from "./verdict.ts";
+
+/** The dependencies of `Comparison`. */
+export interface ComparisonOptions {
+  readonly witness: boolean;
+  readonly storage: Pick<Storage, "member" | "markDiverged">;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Called when the member stops serving. Its clients and followers must go elsewhere. */
+  readonly onWithheld: () => void;
+  /** Passes the lead and the callers to other members. */
+  readonly retire: () => Promise<void>;
+  /** Ends the member, with a `DivergedError` or a `StorageError`. */
+  readonly onFailure: (error: Error) => void;
+}
+
+/** Ends a member whose state differs from the majority's. Its next start rebuilds it. */
+export class DivergedError extends Error {
+  override readonly name = "DivergedError";
+
+  constructor(index: number) {
+    super(`the member's data differed from the majority's at index ${index}`);
+  }
+}
+
+/** The time in which every unchanged znode is hashed again, and the fewest in a round. */
+const renewal = { passMs: 600_000, nodesMin: 256 };
+/** How long the warning about a rebuild lasts. A rebuild may be over between two scrapes. */
+const warningMs = 600_000;
+
+/**
+ * Compares a member's state with the others', and keeps one that differs from being served.
+ *
+ * Suppose east leads, and its log ends at 70. It asks for the digest at 70, which no member can
+ * have passed. Each takes it when it gets there, and repeats it in its reports until east answers
+ * with a verdict. A member that misses the request sits the round out.
+ */
+export class Comparison {
+  /** This member's latest digest, until it has a verdict. */
+  unjudged: IRoundDigest | undefined;
+  readonly #replica: Replica;
+  readonly #options: ComparisonOptions;
+  readonly #rounds: Rounds;
+  readonly #warnsUntilMs: number;
+  /** The rounds whose index this member has yet to reach, in order. */
+  #awaited: IDigestRound[] = [];
+  #verdict: Verdict = "agreed";
+  /** Whether the member was rebuilt, and has not agreed with the others since. */
+  #isOnProbation: boolean;
+  #wasWithheld = false;
+  #isHashing = false;
+  #isEnding = false;
+  #isStopped = false;
+
+  constructor(replica: Replica, options: ComparisonOptions) {
+    const nowMs = options.clock.nowMs();
+    this.#replica = replica;
+    this.#options = options;
+    this.#rounds = new Rounds(replica.node, nowMs);
+    this.#isOnProbation = options.storage.member.divergedIndex !== undefined;
+    this.#warnsUntilMs = this.#isOnProbation ? nowMs + warningMs : -Infinity;
+    replica.contact.comparison = this;
+    replica.listen({
+      onApplied: (index) => {
+        if (index >= (this.#awaited[0]?.index ?? Infinity)) this.#reach();
+      },
+      onRestored: () => (this.unjudged = undefined),
+      onSweep: () => this.#sweep(),
+    });
+  }
+
+  /** Whether the member must not serve. In a dispute the leader does, so clients see one state. */
+  get isWithheld(): boolean {
+    return this.#verdict === "disputed" ? !this.#replica.isLeader : this.#verdict === "outvoted";
+  }
+
+  get alarm(): AlarmKind | undefined {
+    if (this.#verdict !== "agreed") return "data-differs";
+    return this.#options.clock.nowMs() < this.#warnsUntilMs ? "data-rebuilt" : undefined;
+  }
+
+  /** On the leader: records a member's digest, and returns it with its verdict if it has one. */
+  judge(member: NodeId, digest: IRoundDigest): IRoundDigest | undefined {
+    const [{ configuration }, nowMs] = [this.#replica, this.#options.clock.nowMs()];
+    const verdict = this.#rounds.judge(member, digest, configuration, nowMs);
+    return verdict && { ...digest, verdict };
+  }
+
+  /** Takes the leader's request or verdict. */
+  hear({ digestRound, digest }: Pick<LivenessAnswer, "digestRound" | "digest">): void {
+    if (this.#isEnding) return;
+    if (digest !== undefined) this.#accept(digest);
+    if (digestRound === undefined) return;
+    // The log of a new leader may end before the index that its predecessor asked for.
+    const earlier = this.#awaited.filter(({ index }) => index < digestRound.index);
+    this.#awaited = [...earlier, digestRound].slice(-roundsMax);
+    this.#reach();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  #sweep(): void {
+    this.#reach();
+    if (this.#replica.isLeader && !this.#options.witness) this.#lead();
+    const { isWithheld } = this;
+    if (isWithheld && !this.#wasWithheld) this.#options.onWithheld();
+    this.#wasWithheld = isWithheld;
+    // A second copy would differ as the first did, so such a member only votes, until it leads.
+    const mayRebuild = !this.#isOnProbation || this.#replica.isLeader;
+    if (this.#verdict === "outvoted" && mayRebuild && !this.#isEnding) void this.#end();
+  }
+
+  #lead(): void {
+    const { node, lastIndex, configuration, lacking } = this.#replica;
+    if (this.unjudged !== undefined) this.hear({ digest: this.judge(node, this.unjudged) });
+    const digestRound = this.#rounds.begin(lastIndex, this.#options.clock.nowMs());
+    // Members of different releases need not have the same digest.
+    if (digestRound === undefined || lacking().size > 0) return;
+    if (membersOf(configuration).length === 1) this.#verdict = "agreed";
+    else {
+      this.#replica.spread({ digestRound });
+      this.hear({ digestRound });
+    }
+  }
+
+  /** Begins the digest if the tree is at an awaited index, and forgets those that it has passed. */
+  #reach(): void {
+    if (this.#awaited.length === 0) return;
+    const { appliedIndex, isSettled } = this.#replica.tree;
+    const reached = this.#awaited.findLast(({ index }) => index <= appliedIndex);
+    if (reached === undefined) return;
+    this.#awaited = this.#awaited.filter(({ index }) => index > appliedIndex);
+    if (this.#options.witness) this.unjudged = { ...reached, digest: "", verdict: "" };
+    else if (reached.index === appliedIndex && isSettled && !this.#isHashing)
+      void this.#hash(reached);
+  }
+
+  async #hash(round: IDigestRound): Promise<void> {
+    const { tree } = this.#replica;
+    const share = Math.ceil((tree.nodeCount * roundMs) / renewal.passMs);
+    const step = tree.beginDigest(Math.max(renewal.nodesMin, share));
+    this.#isHashing = true;
+    while (tree === this.#replica.tree && !this.#isStopped) {
+      const digest = step();
+      if (digest !== undefined) {
+        this.unjudged = { ...round, digest, verdict: "" };
+        break;
+      }
+      await yieldTurn(this.#options.clock);
+    }
+    this.#isHashing = false;
+  }
+
+  #accept({ index, digest, verdict }: IRoundDigest): void {
+    // The verdict may be on a tree that has been replaced since. A digest covers its index.
+    if (digest !== this.unjudged?.digest) return;
+    if (verdict !== "agreed" && verdict !== "outvoted" && verdict !== "disputed") return;
+    if (verdict === "agreed") this.#isOnProbation = false;
+    else if (verdict !== this.#verdict)
+      this.#options.log.error({ index, digest, verdict }, "the data differs from another member's");
+    [this.unjudged, this.#verdict] = [undefined, verdict];
+  }
+
+  async #end(): Promise<void> {
+    const { storage, retire, onFailure } = this.#options;
+    const { appliedIndex } = this.#replica.tree;
+    this.#isEnding = true;
+    const cause = await storage
+      .markDiverged(appliedIndex)
+      .then(retire)
+      .then(
+        () => new DivergedError(appliedIndex),
+        (error: unknown) => error as Error,
+      );
+    if (!this.#isStopped) onFailure(cause);
+  }
+}

@@ -1,0 +1,148 @@
+/** Members compare their digests as they run. */
+import { DivergedError, type GroupMember, NoBetterCopyError } from "@meridian/replica";
+import { expect, test } from "vitest";
+import { verdictOn } from "../../src/comparison/verdict.ts";
+import { codeOf, type GroupPlan, Scene, SessionClient } from "../harness/index.ts";
+import { configurationOf, globalPlan, membersOf } from "../harness/plan.ts";
+
+const region = { cluster: "us-west", voters: 3, observers: 1 };
+const pair = {
+  ...globalPlan,
+  groups: globalPlan.groups.map((it) => Object.assign({}, it, { voters: 1 })),
+};
+
+async function started(plan: GroupPlan) {
+  const scene = new Scene(1, [plan]);
+  const group = await scene.group(plan, { limits: { snapshotEntries: 20, keptEntries: 5 } });
+  const client = new SessionClient(scene, "client", 7, 120_000);
+  await client.open((await group.led()).place.node);
+  const root = plan.cluster === "global" ? "/global" : "/regions/us-west";
+  let written = 0;
+  const send = (count: number) => {
+    const data = Buffer.from("right");
+    const create = () => ({ create: { path: `${root}/${(written += 1)}`, data } });
+    return client.writeAll(Array.from({ length: count }, create));
+  };
+  const write = async (count: number): Promise<void> => {
+    const writes = send(count);
+    await scene.answered(...writes);
+    expect(new Set(writes.map(codeOf))).toEqual(new Set([""]));
+    await group.level();
+  };
+  const dataAt = ({ tree }: GroupMember) => tree.get(`${root}/1`)?.data ?? Buffer.of();
+  // So many writes move the first one's data out of the log's buffers, which members share here.
+  await write(1_100);
+  await scene.run(11_000);
+  return {
+    scene,
+    group,
+    send,
+    write,
+    flip: (member: GroupMember) => void dataAt(member).set(Buffer.from("m")),
+    textAt: (name: string) => Buffer.from(dataAt(group.member(name))).toString(),
+    ended: (name: string) => scene.until(`${name} ends`, () => group.fatal.has(name), 70_000),
+  };
+}
+
+const alarmsOf = ({ health }: GroupMember) => health.alarms.map(({ kind }) => kind);
+
+test.each(["leader", "follower", "observer"] as const)(
+  "a flipped bit ends the %s, and it is rebuilt although its snapshot has the bit",
+  async (role) => {
+    const { scene, group, write, flip, textAt, ended } = await started(region);
+    const [follower, , observer] = group.followers;
+    const odd = { leader: group.leader, follower, observer }[role] as GroupMember;
+    const { node } = odd.place;
+    flip(odd);
+    await write(30);
+    await ended(node);
+    expect([...group.fatal]).toEqual([[node, expect.any(DivergedError)]]);
+    group.crash(node);
+    group.fatal.clear();
+    await group.led();
+    await group.boot(node);
+    await scene.run(25_000);
+    expect(group.names.map(textAt)).toEqual(["right", "right", "right", "right"]);
+    expect([group.fatal.size, group.members.flatMap(alarmsOf)]).toEqual([0, ["data-rebuilt"]]);
+    expect(group.life(node).storage.member.divergedIndex).toBeUndefined();
+  },
+);
+
+test("members compare their states although writes never pause, also behind a relay", async () => {
+  const { scene, group, send, flip } = await started(globalPlan);
+  const odd = group.leader?.place.node.startsWith("primary") ? "secondary-3" : "primary-3";
+  flip(group.member(odd));
+  // A write is under way whenever a round begins.
+  group.leader?.replica.listen({ onSweep: () => void send(1) });
+  for (const name of group.names) group.trouble(name, { delayMs: 150 });
+  await scene.until("one ends", () => group.fatal.size > 0, 70_000);
+  expect([...group.fatal.keys()]).toEqual([odd]);
+});
+
+test("a diverged member keeps its data, and does not start, without a leader", async () => {
+  const { group, flip, ended } = await started(region);
+  const odd = group.followers[0] as GroupMember;
+  flip(odd);
+  await ended(odd.place.node);
+  for (const name of group.names) group.crash(name);
+  await expect(group.boot(odd.place.node)).rejects.toThrow(NoBetterCopyError);
+});
+
+test("of two copies that differ, none is given up, and only the leader's is served", async () => {
+  const { scene, group, flip, write } = await started(pair);
+  const [leader, other] = [group.leader, group.followers[0]] as [GroupMember, GroupMember];
+  flip(other);
+  await scene.run(60_000);
+  expect([leader, other].map(alarmsOf)).toEqual([["data-differs"], ["data-differs"]]);
+  expect([other.takesPart, other.serving, other.ready]).toEqual([false, false, false]);
+  group.crash("witness-1");
+  await write(1);
+  expect(group.fatal.size).toBe(0);
+});
+
+test("a voter that returns settles a dispute, also against the leader", async () => {
+  const { scene, group, flip, ended } = await started({ ...region, observers: 0 });
+  const [leader, [sound, away]] = [group.leader as GroupMember, group.followers];
+  group.crash(away?.place.node ?? "");
+  flip(leader);
+  await scene.until("a dispute", () => sound?.isWithheld === true, 70_000);
+  await group.boot(away?.place.node ?? "");
+  await ended(leader.place.node);
+  await scene.until("the sound member serves", () => sound?.ready === true, 25_000);
+  expect(group.fatal.size).toBe(1);
+});
+
+test("a member that differs again right after its rebuild only votes", async () => {
+  const { scene, group, flip, ended } = await started(region);
+  const { node } = (group.followers[0] as GroupMember).place;
+  flip(group.member(node));
+  await ended(node);
+  group.crash(node);
+  group.fatal.clear();
+  await group.boot(node);
+  await group.led();
+  flip(group.member(node));
+  await scene.run(25_000);
+  expect([group.fatal.size, group.member(node).isWithheld]).toEqual([0, true]);
+});
+
+// A letter is a digest, `w` a witness's report, and `-` none. The first member leads.
+test.each([
+  [region, "aab-", false, "aao-"],
+  [region, "baab", false, "oaao"],
+  [region, "ab-b", false, "----"],
+  [region, "ab-b", true, "dd-d"],
+  [region, "abca", true, "ddda"],
+  [region, "-ab-", true, "----"],
+  [{ ...region, voters: 1 }, "ab", true, "dd"],
+  [pair, "abw", true, "dda"],
+  [globalPlan, "aaabbbw", true, "daaddda"],
+  [globalPlan, "aaaabbw", true, "aaaaooa"],
+  [globalPlan, "aaaabb-", true, "aaaadd-"],
+] as const)("verdicts %#", (plan, reports, isClosed, expected) => {
+  const names = membersOf(plan);
+  const all = names.map((name, at) => [name, reports.charAt(at).replace("w", "")] as const);
+  const digests = new Map(all.filter(([, digest]) => digest !== "-"));
+  const poll = { digests, configuration: configurationOf(plan), leader: names[0] ?? "", isClosed };
+  expect(names.map((name) => verdictOn(name, poll)?.[0] ?? "-").join("")).toBe(expected);
+});
