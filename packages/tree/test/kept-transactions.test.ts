@@ -150,3 +150,33 @@ test("a search passes over other paths in memory, and says how far each cluster 
   expect(found?.entries[0]?.index).toBeLessThanOrEqual(701);
   expect([kept.seek(1_000, "/quiet", ends), kept.seek(0, "/", ends)]).toEqual([2_990, 0]);
 });
+
+test.each(["memory", "the archive"])("a large delete from %s is not kept decoded", (where) => {
+  const kept = new KeptTransactions(4, new MemoryArchive());
+  const change = changeOf("");
+  const add = (length: number): void => {
+    const changes = Array.from({ length }, () => change);
+    kept.add({ ...someTransaction(kept.end, seeded(1)), changes }, kept.end, 200 * length);
+  };
+  for (const length of [1, 8_000, 8_000]) add(length);
+  if (where === "the archive") while (kept.archive() !== undefined);
+  const read = (place: number) => kept.read(place)?.entries[0];
+  const [small, first] = [read(0), read(1)];
+  const isShared = read(1) === first;
+  read(2);
+  const second = read(1);
+  add(1);
+  const outlasts = { page: second === first, write: read(1) === second };
+  expect([isShared, outlasts, read(0) === small]).toEqual([
+    true,
+    { page: false, write: false },
+    true,
+  ]);
+});
+
+test("long paths fill a page, although they take no room in its buffer", () => {
+  const page = new TransactionPage();
+  const changes = [{ ...changeOf(""), path: "/".padEnd(30_000, "x") }];
+  while (page.add({ ...someTransaction(1, seeded(1)), changes }, 1, 30_256));
+  expect(page.count).toBe(35);
+});

@@ -1,19 +1,8 @@
 import type { Position } from "../change.ts";
 import type { PageArchive } from "./page-archive.ts";
+import type { PageCache } from "./page-cache.ts";
 import { OpenedPage } from "./opened-page.ts";
 import { type HistoryEntry, type PageSummary, TransactionPage } from "./transaction-page.ts";
-
-/**
- * Maximum number of reopened pages to cache. Reconnecting watchers resume from about the same point
- * but read at different speeds.
- */
-const openedMax = 4;
-
-/** An archived page that has been read. */
-interface Opened {
-  readonly of: Archived;
-  readonly opened: OpenedPage;
-}
 
 /** A page in the archive. */
 interface Archived {
@@ -42,11 +31,11 @@ export class ArchivedPages {
    * lists them.
    */
   #readableFrom = 0;
-  /** The most recently read pages, newest last. */
-  #opened: Opened[] = [];
+  readonly #opened: PageCache;
 
   /** Creates a list that starts with the pages left by an earlier process, at sequence number 0. */
-  constructor(archive: PageArchive, earlier: readonly PageRecord[] = []) {
+  constructor(archive: PageArchive, opened: PageCache, earlier: readonly PageRecord[] = []) {
+    this.#opened = opened;
     this.#archive = archive;
     for (const [number, count, firstIndex, lastIndex] of earlier) {
       const summary = { firstIndex, lastIndex, bytes: 0, ends: [], paths: undefined };
@@ -92,7 +81,7 @@ export class ArchivedPages {
   /** Drops the oldest page. */
   drop(): PageSummary | undefined {
     const dropped = this.#pages.shift();
-    if (dropped !== undefined) this.#opened = this.#opened.filter(({ of }) => of !== dropped);
+    if (dropped !== undefined) this.#opened.delete(dropped);
     return dropped?.summary;
   }
 
@@ -141,7 +130,6 @@ export class ArchivedPages {
 
   clear(): void {
     this.#pages = [];
-    this.#opened = [];
   }
 
   /** The first page that satisfies a condition. Every page after it must satisfy it too. */
@@ -161,16 +149,10 @@ export class ArchivedPages {
   }
 
   #open(page: Archived): OpenedPage | undefined {
-    const at = this.#opened.findIndex(({ of }) => of === page);
-    const [known] = at === -1 ? [] : this.#opened.splice(at, 1);
-    const opened = known ?? this.#fetch(page);
-    if (opened === undefined) return undefined;
-    this.#opened.push(opened);
-    if (this.#opened.length > openedMax) this.#opened.shift();
-    return opened.opened;
+    return this.#opened.get(page, () => this.#fetch(page));
   }
 
-  #fetch(of: Archived): Opened | undefined {
+  #fetch(of: Archived): OpenedPage | undefined {
     const page = this.#archive.read(of.number);
     if (page === undefined) {
       this.#readableFrom = of.number + 1;
@@ -178,6 +160,6 @@ export class ArchivedPages {
     }
     const restored = TransactionPage.restored(page);
     if (of.summary.paths === undefined) of.summary = restored.summary();
-    return { of, opened: new OpenedPage(restored) };
+    return new OpenedPage(restored);
   }
 }

@@ -4,6 +4,7 @@ import type { Change, Position, Transaction } from "../change.ts";
 import { HistoryMarks } from "./history-marks.ts";
 import { KeptTransactions } from "./kept-transactions.ts";
 import type { PageArchive } from "./page-archive.ts";
+import { PageCache } from "./page-cache.ts";
 import { StoreHistories } from "./store-histories.ts";
 import type { HistoryEntry, HistoryPart, PageSummary } from "./transaction-page.ts";
 
@@ -64,6 +65,7 @@ export class History {
   readonly stores: StoreHistories = new StoreHistories();
   readonly #limits: HistoryLimits;
   readonly #kept: KeptTransactions;
+  readonly #opened = new PageCache();
   readonly #marks = new HistoryMarks();
   readonly #archive: PageArchive | undefined;
   /**
@@ -91,7 +93,7 @@ export class History {
   constructor(limits: HistoryLimits, archive?: PageArchive) {
     this.#limits = limits;
     this.#archive = archive;
-    this.#kept = new KeptTransactions(limits.historyTransactionsMax, archive);
+    this.#kept = new KeptTransactions(limits.historyTransactionsMax, archive, [], this.#opened);
   }
 
   add(index: number, transaction: Transaction): void {
@@ -185,7 +187,11 @@ export class History {
   reset(index: number, positions: Iterable<Position>, earlier?: SealedHistory): void {
     const { floor = index, pages = [] } = earlier ?? {};
     if (pages.length === 0) this.#archive?.clear();
-    this.#earlier = { kept: new KeptTransactions(1, this.#archive, pages), floor, end: index };
+    this.#earlier = {
+      kept: new KeptTransactions(1, this.#archive, pages, this.#opened),
+      floor,
+      end: index,
+    };
     this.#kept.clear();
     this.stores.clear();
     this.#marks.clear();

@@ -2,6 +2,7 @@ import { isWithin } from "@meridian/zones";
 import { ArchivedPages, type PageRecord } from "./archived-pages.ts";
 import type { Change, Position, Transaction } from "../change.ts";
 import { OpenedPage } from "./opened-page.ts";
+import { PageCache } from "./page-cache.ts";
 import type { PageArchive } from "./page-archive.ts";
 import {
   type HistoryEntry,
@@ -37,8 +38,6 @@ export interface KeptPart {
 const stepBytes = 64 * 1024;
 /** Maximum size of a page that is kept for reuse. */
 const freeBytesMax = 4 * 1024 * 1024;
-/** Maximum number of decoded pages to cache. */
-const openedMax = 4;
 
 interface PlacedPage {
   readonly page: TransactionPage;
@@ -69,11 +68,7 @@ export class KeptTransactions {
   /** Sequence number of the oldest transaction in memory. */
   #first = 0;
   #end = 0;
-  /**
-   * The most recently decoded pages, newest last. Consumers that resume after a failure start from
-   * about the same point but read at different speeds.
-   */
-  #opened: OpenedPage[] = [];
+  readonly #opened: PageCache;
 
   /** Whether any transaction has had replaced values. */
   #hasVersions = false;
@@ -82,8 +77,14 @@ export class KeptTransactions {
    * Creates a list that holds at most `transactionsMax` transactions in memory. Initially it
    * contains only the `earlier` archived pages.
    */
-  constructor(transactionsMax: number, archive?: PageArchive, earlier?: readonly PageRecord[]) {
-    this.#archived = archive && new ArchivedPages(archive, earlier);
+  constructor(
+    transactionsMax: number,
+    archive?: PageArchive,
+    earlier?: readonly PageRecord[],
+    opened: PageCache = new PageCache(),
+  ) {
+    this.#opened = opened;
+    this.#archived = archive && new ArchivedPages(archive, this.#opened, earlier);
     this.#first = this.#recentFirst = this.#end = this.#archived?.end ?? 0;
     // Even a short history is mostly encoded, so that it behaves like a long one.
     const recentMax = Math.min(recentTransactionsMax, Math.ceil(transactionsMax / 4));
@@ -119,6 +120,7 @@ export class KeptTransactions {
 
   /** Adds a transaction whose accounted size is `bytes`. */
   add(transaction: Transaction, index: number, bytes: number): void {
+    this.#opened.shed();
     if (this.#end - this.#recentFirst === this.#recent.length) this.#writeDown();
     this.#recent[this.#end % this.#recent.length] = { transaction, index, bytes };
     this.#end += 1;
@@ -243,7 +245,7 @@ export class KeptTransactions {
     this.#recentBytes = 0;
     this.#first = this.#end;
     this.#pages = [];
-    this.#opened = [];
+    this.#opened.clear();
     this.#archived?.clear();
   }
 
@@ -277,7 +279,7 @@ export class KeptTransactions {
 
   /** Removes the first page, whose transactions have all been dropped, and keeps it for reuse. */
   #recycle(page: TransactionPage): void {
-    this.#opened = this.#opened.filter((opened) => opened.page !== page);
+    this.#opened.delete(page);
     this.#pages.shift();
     page.clear();
     if (page.capacityBytes <= freeBytesMax) this.#free = page;
@@ -299,11 +301,7 @@ export class KeptTransactions {
   /** Decodes the next transactions in the page that contains `place`. */
   #open(place: number): readonly HistoryEntry[] {
     const { page, first } = this.#pageOf(place);
-    const at = this.#opened.findIndex((each) => each.page === page);
-    const [opened = new OpenedPage(page)] = at === -1 ? [] : this.#opened.splice(at, 1);
-    this.#opened.push(opened);
-    if (this.#opened.length > openedMax) this.#opened.shift();
-    return opened.read(place - first);
+    return this.#opened.get(page, () => new OpenedPage(page)).read(place - first);
   }
 }
 

@@ -15,6 +15,11 @@ export interface HistoryPart {
 
 /** Size of a page. A larger transaction gets a page of its own. */
 export const pageBytes: number = 256 * 1024;
+/**
+ * The size in the history, without data, at which a page is full. Paths and access control lists
+ * take no room in its buffer, but a reader has all of them in the heap.
+ */
+const heapBytesMax = 1024 * 1024;
 
 /**
  * Number of numeric fields in a transaction's header. The fields of its changes follow the header.
@@ -120,6 +125,8 @@ export class TransactionPage {
   readonly #starts: number[] = [];
   #numbersEnd = 0;
   #bytesStart: number;
+  /** The sum of the transactions' sizes in the history. */
+  #accountedBytes = 0;
   /** Whether the page accepts no more transactions. */
   #isFixed = false;
 
@@ -192,6 +199,11 @@ export class TransactionPage {
     return archive.add([numbers, data], JSON.stringify(lists), isDear);
   }
 
+  /** Whether the page takes more of the heap than a usual one, once it is decoded. */
+  get isHeavy(): boolean {
+    return this.#accountedBytes - (this.#bytes.byteLength - this.#bytesStart) > heapBytesMax;
+  }
+
   /** Size of the buffer, including the part that is still free. */
   get capacityBytes(): number {
     return this.#bytes.byteLength;
@@ -203,7 +215,8 @@ export class TransactionPage {
    */
   add(transaction: Transaction, localIndex: number, bytes: number): boolean {
     const room = this.#bytesStart - this.#numbersEnd * 8;
-    if (TransactionPage.roomOf(transaction) > room) return false;
+    if (TransactionPage.roomOf(transaction) > room || this.isHeavy) return false;
+    this.#accountedBytes += bytes;
     const { index, origin, incarnation, timeMs, changes, replaced = noChanges } = transaction;
     this.#starts.push(this.#numbersEnd, this.#texts.length, this.#traits.length);
     const numbers = this.#numbers;
@@ -288,7 +301,6 @@ export class TransactionPage {
 
   /** Summarises a full page. */
   summary(): PageSummary {
-    let bytes = 0;
     const ends: { cluster: string; incarnation: number; index: number }[] = [];
     const paths = new PathFilter();
     // Nearly all transactions come from the same cluster as the one before.
@@ -306,13 +318,12 @@ export class TransactionPage {
       }
       // Snapshot parts have index 0, since they have no position in their origin's history.
       end.index = Math.max(end.index, this.#number(at));
-      bytes += this.#number(at + 5);
     }
     // The strings include cluster names. These are harmless in the filter, since no search looks
     // for them.
     for (const text of this.#texts) paths.add(text);
     const lastIndex = this.localIndex(this.count - 1);
-    return { firstIndex: this.localIndex(0), lastIndex, bytes, ends, paths };
+    return { firstIndex: this.localIndex(0), lastIndex, bytes: this.#accountedBytes, ends, paths };
   }
 
   /**
@@ -335,6 +346,7 @@ export class TransactionPage {
     this.#traits.length = 0;
     this.#starts.length = 0;
     this.#numbersEnd = 0;
+    this.#accountedBytes = 0;
     this.#bytesStart = this.#bytes.byteLength;
   }
 
@@ -344,6 +356,7 @@ export class TransactionPage {
     while (text < this.#texts.length) {
       this.#starts.push(at, text, trait);
       const count = this.#number(at + 4);
+      this.#accountedBytes += this.#number(at + 5);
       at += headLength;
       for (let each = 0; each < count; each += 1) {
         trait += this.#number(at) % 2;
