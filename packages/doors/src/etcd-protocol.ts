@@ -15,3 +15,4 @@ export type {
   WatchResponse,
 } from "./etcd/protocol/messages.ts";
 export { loadMethods, type Method } from "./etcd/protocol/protocol.ts";
+export { FrameReader } from "./etcd/server/frames.ts";

@@ -95,6 +95,12 @@ export const etcdOffences: Offences = {
     await rewrite(scene, 300, 500);
     await sleep(2_000);
   }),
+  "reads no large etcd events": row(["answers", "output"], undefined, async (scene) => {
+    for (const line of times(10, () => new Line(scene, 0)))
+      times(100, () => line.open("Watch/Watch")?.write(watchOf("/k")));
+    await sleep(2_000);
+    await rewrite(scene, 10, 1_000_000);
+  }),
   "writes to an etcd key with 20,000 watches": row(["time"], undefined, async (scene) => {
     const watches = Buffer.concat(times(200, () => watchOf("/k")));
     const line = new Line(scene);
@@ -150,8 +156,18 @@ export const etcdOffences: Offences = {
       socket.on("data", () => socket.write(page));
     await sleep(4_000);
   }),
+  "reads no large revisions at etcd's gateway": row(["answers"], undefined, async (scene) => {
+    const watch = JSON.stringify({ create_request: { key: btoa("/"), range_end: btoa("0") } });
+    times(600, () => dial(scene, post("watch", watch)).pause());
+    await sleep(3_000);
+    const putOf = (at: number) => message([2, message([1, `/${at}`], [2, "x".repeat(10_000)])]);
+    const [line, puts] = [new Line(scene), times(100, (at) => [2, putOf(at)] as const)];
+    for (let count = 0; count < 10; count += 1) await line.call("KV/Txn", frame(...puts));
+  }),
   "reads no events at etcd's gateway": row(["answers", "output"], undefined, async (scene) => {
-    times(200, () => dial(scene, post("watch", jsonWatchOf("/k"))).pause());
+    times(600, () => dial(scene, post("watch", jsonWatchOf("/k"))).pause());
+    // All watches must exist when the first event comes.
+    await sleep(2_000);
     await rewrite(scene, 10, 1_000_000);
     await sleep(2_000);
   }),

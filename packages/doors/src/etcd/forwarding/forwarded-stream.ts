@@ -6,6 +6,7 @@ import { Encoded, keepOnly, lengthOf, memoryOf, type StreamCall } from "../serve
 import type { CallLine } from "./call-line.ts";
 import type { Errand, OwnerLines } from "./owner-lines.ts";
 import type { Resumption, StreamEnds } from "./resumption.ts";
+import type { SharedMessage } from "./shared-message.ts";
 
 /** Smaller amounts of credit are not worth a message. See `streamWindowBytes`. */
 const creditBytesMin = 128 * 1024;
@@ -23,8 +24,9 @@ export class ForwardedStream implements StreamEnds {
   #isBlocked = false;
   /** Bytes received for which the member has no credit yet. */
   #takenBytes = 0;
-  /** Bytes received since the client stopped reading. */
+  /** Bytes received since the client stopped reading, and the shared messages beside them. */
   #unreadBytes = 0;
+  readonly #unread = new Set<SharedMessage>();
   /** The requests since the line was last seen to be free, and their size. */
   readonly #unsent: Backlog;
   #unsentBytes = 0;
@@ -55,9 +57,13 @@ export class ForwardedStream implements StreamEnds {
       onDrain: () => {
         this.#isBlocked = false;
         keepOnly(call.caller, []);
+        this.#releaseUnread();
         this.received(0);
       },
-      onClose: () => this.#over.abort(),
+      onClose: () => {
+        this.#over.abort();
+        this.#releaseUnread();
+      },
     });
     const { requiresLeader } = call.caller;
     const kind = { lane: resumption.lane, isRepeatable: true, isStream: true, mirror };
@@ -89,12 +95,17 @@ export class ForwardedStream implements StreamEnds {
     if (!this.#call.send(new Encoded(parts))) this.#isBlocked = true;
   }
 
-  received(bytes: number): void {
+  received(bytes: number, shared?: SharedMessage): void {
     this.#takenBytes += bytes;
     if (this.#unsentBytes > 0) this.#isCongested();
     // A client that reads nothing would keep a whole window of the member's output here.
     const { caller } = this.#call;
-    this.#unreadBytes = this.#isBlocked ? this.#unreadBytes + bytes : 0;
+    if (!this.#isBlocked) this.#unreadBytes = 0;
+    else if (shared === undefined) this.#unreadBytes += bytes;
+    else {
+      this.#unread.add(shared);
+      shared.keepFor(caller);
+    }
     const isHolding = this.#unreadBytes >= largeAnswerBytes;
     if (isHolding && !memoryOf(caller).ask(this.#unreadBytes)) return caller.cut();
     if (this.#isBlocked || this.#takenBytes < creditBytesMin) return;
@@ -109,6 +120,11 @@ export class ForwardedStream implements StreamEnds {
   end(error: Error): void {
     this.#call.end(error);
     this.#over.abort();
+  }
+
+  #releaseUnread(): void {
+    for (const message of this.#unread) message.releaseFor(this.#call.caller);
+    this.#unread.clear();
   }
 
   #refuse(): void {

@@ -1,5 +1,5 @@
 import { type Clock, every } from "@meridian/serving";
-import type { Flow, Holding } from "@meridian/transport";
+import { type Flow, type Holding, largeMessageBytes } from "@meridian/transport";
 import { encode } from "../protocol/encode.ts";
 import { bigintOf, bitsOf, numberOf } from "../protocol/integers.ts";
 import { bytesOf, keyOf } from "../protocol/key-bytes.ts";
@@ -15,6 +15,7 @@ import { EndedWatches } from "../watch/ended-watches.ts";
 import type { LineShare } from "./call-line.ts";
 import type { Lane } from "./owner-lines.ts";
 import type { Resumption, StreamEnds } from "./resumption.ts";
+import { SharedMessage } from "./shared-message.ts";
 
 /** One watch of a client. */
 interface Watch {
@@ -44,12 +45,15 @@ export class SharedWatches implements LineShare {
 
   onShared(line: object, parts: readonly Buffer[], numbers: Iterable<number>): void {
     const body = Buffer.concat(parts);
+    const all = [...numbers];
+    const isShared = all.length > 1 && body.length >= largeMessageBytes;
+    const shared = isShared ? new SharedMessage(body.length) : undefined;
     let response: WatchResponse | undefined;
-    for (const number of numbers) {
+    for (const number of all) {
       const watch = this.byNumber.get(number);
       if (watch === undefined) continue;
       response ??= watch.stream.decode(body);
-      watch.stream.onShared(line, watch, response, body);
+      watch.stream.onShared(line, watch, response, body, shared);
     }
   }
 }
@@ -113,7 +117,13 @@ export class ResumedWatches implements Resumption {
   }
 
   /** Handles a response for one watch. `body` lacks only the watch's id. */
-  onShared(line: object, watch: Watch, response: WatchResponse, body: Buffer): void {
+  onShared(
+    line: object,
+    watch: Watch,
+    response: WatchResponse,
+    body: Buffer,
+    shared?: SharedMessage,
+  ): void {
     if (this.#ends?.isOn(line) !== true) return;
     const { header, created, canceled, fragment = false, events = [] } = response;
     const isRepeated = created === true && watch.isCreated;
@@ -127,7 +137,7 @@ export class ResumedWatches implements Resumption {
     else if (!fragment) advance(watch, events.at(-1)?.kv.mod_revision ?? header.revision);
     this.#isInFragment = fragment;
     if (!isRepeated) this.#ends.toClient([body, this.#encode({ watch_id: bitsOf(watch.id) })]);
-    this.#ends.received(body.byteLength);
+    this.#ends.received(body.byteLength, shared);
   }
 
   decode(body: Buffer): WatchResponse {

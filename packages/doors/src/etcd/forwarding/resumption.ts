@@ -4,14 +4,15 @@ import type { Method } from "../protocol/protocol.ts";
 import { refusal } from "../protocol/status.ts";
 import { Backlog } from "../server/backlog.ts";
 import type { Lane } from "./owner-lines.ts";
+import type { SharedMessage } from "./shared-message.ts";
 
 /** The two sides of a forwarded stream. */
 export interface StreamEnds {
   /** Sends a request to the member that serves the stream now, if there is one. */
   toMember(request: Uint8Array): void;
   toClient(parts: readonly Buffer[]): void;
-  /** Reports that the member has sent this many bytes for the stream. */
-  received(bytes: number): void;
+  /** Reports that the member has sent this many bytes for the stream, alone or `shared`. */
+  received(bytes: number, shared?: SharedMessage): void;
   /** Whether a line is the one that serves the stream now. */
   isOn(line: object): boolean;
   end(error: Error): void;

@@ -13,12 +13,12 @@ import {
 import { type Int64, numberOf } from "../protocol/integers.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
-import { Backlog, unsentBytesOf } from "./backlog.ts";
 import {
   admitted,
   type Caller,
   Encoded,
   type Handlers,
+  lengthOf,
   memoryOf,
   type StreamCall,
   type StreamListener,
@@ -28,9 +28,10 @@ import type { Client } from "./client.ts";
 import type { GatedBounds } from "./client-connection.ts";
 import { requestBytesMax, statusOf } from "./grpc.ts";
 import { allFromJson, fromJson, toJson, toJsonPieces } from "./json.ts";
-import { keyCostBytes, keyHeapBytes, largeBytesOf } from "./large-values.ts";
+import { keyCostBytes, keyHeapBytes, largeBytesOf, sizeOfAnswer } from "./large-values.ts";
 import { headBytesOf, kindOf, type OpenCall, OpenCalls } from "./open-calls.ts";
 import { countJson } from "./request-fields.ts";
+import { ResponseLines } from "./response-lines.ts";
 import { StreamInput } from "./stream-input.ts";
 import { UnreadInput } from "./unread-input.ts";
 
@@ -289,11 +290,10 @@ class HttpStream implements StreamCall<object, object> {
   readonly #method: Method;
   readonly #counted: UnreadInput;
   readonly #input: StreamInput;
-  readonly #unsent: Backlog;
+  readonly #lines: ResponseLines;
   readonly #charge: OpenCall;
   readonly #gate: ReadGate;
   #unread = "";
-  #isClosed = false;
   #delivered = 0;
 
   constructor({ request, response, method, caller, unread, charge }: Exchange, gate: ReadGate) {
@@ -302,7 +302,7 @@ class HttpStream implements StreamCall<object, object> {
     this.#counted = unread;
     this.caller = caller;
     this.#input = new StreamInput(this, method, { stream: request, isFull: () => false });
-    this.#unsent = new Backlog(caller.flow, "output", () => caller.cut());
+    this.#lines = new ResponseLines(response, caller);
     this.#request = request;
     this.#response = response;
     this.#method = method;
@@ -312,7 +312,7 @@ class HttpStream implements StreamCall<object, object> {
     const request = this.#request;
     request.setEncoding("utf8");
     request.on("data", (chunk: string) => {
-      if (this.#response.writableEnded) return;
+      if (this.#lines.isEnded) return;
       this.#unread += chunk;
       this.#take(listener, false);
       this.#counted.keep(this.#unread.length);
@@ -322,30 +322,22 @@ class HttpStream implements StreamCall<object, object> {
       // Queue the end of the stream behind the requests that are awaiting admission.
       this.#input.add(0, () => listener.onEnd());
     });
-    this.#response.on("drain", () => listener.onDrain?.());
-    this.#response.on("close", () => {
-      this.#isClosed = true;
-      this.#unsent.release();
-      listener.onClose();
-    });
+    this.#lines.onDrain = () => listener.onDrain?.();
+    this.#response.on("close", () => listener.onClose());
   }
 
   send(given: object): boolean {
     // A write after the response has ended would cause an uncaught error.
-    if (this.#response.writableEnded) return true;
+    if (this.#lines.isEnded) return true;
     this.#begin();
-    const { response } = this.#method;
-    const message = decoded(this.#method, given);
-    const isLarge = largeBytesOf(message) > 0;
-    const result = isLarge
-      ? [...toJsonPieces(response, message)].join("")
-      : toJson(response, message);
-    // Node.js queues a chunk's length and its end as writes of their own.
-    const bytes = 256 + unsentBytesOf(result.length);
-    this.#unsent.force(bytes);
-    const hasRoom = this.#response.write(`{"result":${result}}\n`, () =>
-      this.#unsent.remove(bytes),
-    );
+    const method = this.#method;
+    const bytes = given instanceof Encoded ? lengthOf(given.parts) : sizeOfAnswer(given);
+    if (bytes >= largeMessageBytes) {
+      return this.#lines.add({ bytes, text: () => lineOf(method, decoded(method, given)) });
+    }
+    const message = decoded(method, given);
+    const line = lineOf(method, message);
+    const hasRoom = this.#lines.add({ bytes: line.length, text: () => line });
     // Patroni overlooks the compaction of its only watch, and would wait for ever.
     const { compact_revision: compacted } = message as { readonly compact_revision?: Int64 };
     if (this.#delivered === 1 && numberOf(compacted) > 0) this.end();
@@ -353,14 +345,14 @@ class HttpStream implements StreamCall<object, object> {
   }
 
   end(error?: Error): void {
-    if (this.#response.writableEnded) return;
+    if (this.#lines.isEnded) return;
     if (error !== undefined && !this.#response.headersSent) return fail(this.#response, error);
     this.#begin();
-    if (error === undefined) return void this.#response.end();
+    if (error === undefined) return this.#lines.end("");
     const { code, message } = statusOf(error);
     const status = httpStatus.get(code) ?? 500;
     const told = { grpc_code: code, http_code: status, message, http_status: nameOf(status) };
-    this.#response.end(`${JSON.stringify({ error: told })}\n`);
+    this.#lines.end(`${JSON.stringify({ error: told })}\n`);
   }
 
   #begin(): void {
@@ -397,7 +389,7 @@ class HttpStream implements StreamCall<object, object> {
   }
 
   #deliver(listener: StreamListener<object>, request: () => object, bytes: number): void {
-    if (this.#isClosed || this.#response.writableEnded) return;
+    if (this.#lines.isEnded) return;
     this.#delivered += 1;
     try {
       if (!this.#method.isRequestStream) this.#charge.keep(bytes);
@@ -456,6 +448,14 @@ class HttpCaller implements Caller {
     if (this.#isGone) this.#gone.abort();
     return this.#gone.signal;
   }
+}
+
+function lineOf({ response }: Method, message: object): string {
+  const isLarge = largeBytesOf(message) > 0;
+  const result = isLarge
+    ? [...toJsonPieces(response, message)].join("")
+    : toJson(response, message);
+  return `{"result":${result}}\n`;
 }
 
 function decoded({ response }: Method, answer: object): object {

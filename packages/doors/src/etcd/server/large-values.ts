@@ -11,6 +11,7 @@ interface Valued {
   readonly kvs?: readonly KeyValue[];
   readonly prev_kvs?: readonly KeyValue[];
   readonly kv?: KeyValue;
+  readonly blob?: Uint8Array;
   readonly events?: readonly WatchEvent[];
   readonly responses?: readonly Readonly<Record<string, Valued | undefined>>[];
 }
@@ -20,15 +21,28 @@ interface Valued {
  * value share its memory.
  */
 export function largeBytesOf(answer: Valued, keyBytes: number = 0): number {
+  return sumOf(answer, keyBytes, true);
+}
+
+/** About the encoded size of a response. Many small values make a large one too. */
+export function sizeOfAnswer(answer: Valued): number {
+  return sumOf(answer, keyCostBytes, false) + (answer.blob?.byteLength ?? 0);
+}
+
+function sumOf(answer: Valued, keyBytes: number, isLargeOnly: boolean): number {
   const { kvs, prev_kvs, kv, events, responses = [] } = answer;
   const changed = events?.flatMap((event) => [event.kv, event.prev_kv]);
   let bytes = 0;
-  for (const each of kvs ?? prev_kvs ?? changed ?? (kv ? [kv] : [])) {
-    const valueBytes = each?.value?.byteLength ?? 0;
-    bytes += keyBytes + (valueBytes >= largeMessageBytes ? valueBytes : 0);
-  }
+  for (const each of kvs ?? prev_kvs ?? changed ?? (kv ? [kv] : []))
+    bytes += keyBytes + (each ? bytesOf(each, isLargeOnly) : 0);
   for (const response of responses) {
-    for (const part of Object.values(response)) bytes += largeBytesOf({ ...part }, keyBytes);
+    for (const part of Object.values(response)) bytes += sumOf({ ...part }, keyBytes, isLargeOnly);
   }
   return bytes;
+}
+
+function bytesOf({ key, value }: Partial<KeyValue>, isLargeOnly: boolean): number {
+  const valueBytes = value?.byteLength ?? 0;
+  if (isLargeOnly) return valueBytes >= largeMessageBytes ? valueBytes : 0;
+  return valueBytes + (key?.byteLength ?? 0);
 }

@@ -45,6 +45,31 @@ test.each(kinds)("a leak keeps its old watches, and can write, at %s door", asyn
   await emptied();
 });
 
+test.each(kinds)("many watchers of a large value all get it, at %s door", async (kind) => {
+  const { address, client, ledger, emptied } = await opened(kind);
+  // That is less than a copy for each watcher.
+  for (const pool of ["answers", "output"] as const) ledger.provide(pool, () => 2 * 1024 * 1024);
+  const left = new AbortController();
+  const request = { method: "POST", body: JSON.stringify(watchOf("/k")), signal: left.signal };
+  const streams = Array.from({ length: 12 }, () => client.exchange("Watch/Watch"));
+  for (const stream of streams) stream.send(watchOf("/k"));
+  const bodies = await Promise.all(streams.map(() => fetch(`http://${address}/v3/watch`, request)));
+  await vi.waitFor(() => expect(streams.flatMap((it) => it.messages)).toHaveLength(12), patience);
+  const value = btoa("x".repeat(300_000));
+  await client.call("KV/Put", { key: btoa("/k"), value });
+  const found = bodies.map(async ({ body }) => {
+    let text = "";
+    for await (const chunk of body ?? [])
+      if ((text += Buffer.from(chunk as Uint8Array).toString()).includes(value)) return true;
+    return false;
+  });
+  expect(new Set(await Promise.all(found))).toEqual(new Set([true]));
+  await vi.waitFor(() => expect(streams.flatMap((it) => it.messages)).toHaveLength(24), patience);
+  left.abort();
+  client.close();
+  await emptied();
+});
+
 test.each(kinds)("watches yield to another store, at %s door", async (kind) => {
   const { client, ledger, use } = await opened(kind, "memory");
   const stream = client.exchange("Watch/Watch");
