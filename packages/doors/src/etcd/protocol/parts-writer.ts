@@ -1,8 +1,11 @@
 import { Buffer } from "node:buffer";
 import protobuf from "protobufjs";
 
-/** Values smaller than this are copied, because a separate part would be no cheaper. */
-const valueBytesMin = 16 * 1024;
+/**
+ * Smaller values are copied, because the tree keeps them in shared buffers. Copies are dear: V8
+ * collects the whole heap for each 64 MiB of new buffers.
+ */
+const valueBytesMin = 4 * 1024 + 1;
 
 /**
  * Writes a message without copying its large values. The length of a nested message is known only

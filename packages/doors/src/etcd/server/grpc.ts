@@ -29,7 +29,7 @@ import type { CallMeter } from "./call-meter.ts";
 import type { Client } from "./client.ts";
 import { ClientConnection, type GatedBounds } from "./client-connection.ts";
 import { FrameReader } from "./frames.ts";
-import { keyCostBytes, largeBytesOf } from "./large-values.ts";
+import { keyCostBytes, largeBytesOf, sizeOfAnswer } from "./large-values.ts";
 import { callBytes, headBytesOf, kindOf, type OpenCall } from "./open-calls.ts";
 import { decodeRequest } from "./request-fields.ts";
 import { StreamInput } from "./stream-input.ts";
@@ -268,8 +268,7 @@ class GrpcStream implements StreamCall<object, object> {
     if (this.#isOver || this.#stream.destroyed) return true;
     const { response } = this.#method;
     const isEncoded = message instanceof Encoded;
-    const sharedBytes = isEncoded ? 0 : largeBytesOf(message);
-    if (!isEncoded && sharedBytes === 0) {
+    if (!isEncoded && sizeOfAnswer(message) < largeMessageBytes) {
       const frame = frameOf(encode(response, message));
       return this.#write(frame, frame.byteLength);
     }
@@ -277,7 +276,7 @@ class GrpcStream implements StreamCall<object, object> {
     const [bytes, all] = [lengthOf(parts), joinedIfSmall(framedParts(parts))];
     for (const part of all.slice(0, -1)) this.#stream.write(part);
     // `ForwardedStream` counts the large messages that it passes on.
-    const ownBytes = isEncoded ? Math.min(bytes, largeMessageBytes) : bytes - sharedBytes;
+    const ownBytes = isEncoded ? Math.min(bytes, largeMessageBytes) : bytes - largeBytesOf(message);
     return this.#write(all.at(-1) as Buffer, ownBytes);
   }
 
@@ -353,20 +352,16 @@ function requestOf({ request }: Method, bytes: Buffer, charge?: OpenCall): objec
 function reply(call: Call, caller: Caller, value: object): void {
   const { stream, method, connection, charge } = call;
   if (stream.destroyed || stream.closed) return;
-  if (value instanceof Encoded) {
-    charge.answer(method.path, uncounted(caller, lengthOf(value.parts)));
-    const [first, ...others] = joinedIfSmall(framedParts(value.parts));
-    stream.respond(headers, trailing);
-    if (others.length > 0) for (const part of [first, ...others]) stream.write(part);
-    return finish(stream, okay, others.length > 0 ? undefined : first);
-  }
-  const largeBytes = largeBytesOf(value, keyCostBytes);
-  if (largeBytes < largeMessageBytes) {
+  if (value instanceof Encoded) return replyInParts(call, caller, value.parts);
+  if (sizeOfAnswer(value) < largeMessageBytes) {
     const frame = frameOf(encode(method.response, value));
     charge.answer(method.path, uncounted(caller, frame.byteLength));
     stream.respond(headers, trailing);
     return finish(stream, okay, frame);
   }
+  const largeBytes = largeBytesOf(value, keyCostBytes);
+  if (largeBytes < largeMessageBytes)
+    return replyInParts(call, caller, encodeParts(method.response, value));
   const send = (parts: readonly Buffer[]): void => {
     keepOnly(caller, parts);
     connection.flow.run(largeBytes, () => {
@@ -379,6 +374,14 @@ function reply(call: Call, caller: Caller, value: object): void {
   const encoded = inTurns(caller, encodeInSteps(method.response, value));
   if (encoded instanceof Promise) encoded.then(send).catch((error) => fail(stream, error));
   else send(encoded);
+}
+
+function replyInParts({ stream, method, charge }: Call, caller: Caller, parts: readonly Buffer[]) {
+  charge.answer(method.path, uncounted(caller, lengthOf(parts)));
+  const all = joinedIfSmall(framedParts(parts));
+  stream.respond(headers, trailing);
+  if (all.length > 1) for (const part of all) stream.write(part);
+  finish(stream, okay, all.length > 1 ? undefined : all[0]);
 }
 
 function joinedIfSmall(parts: readonly Buffer[]): readonly Buffer[] {

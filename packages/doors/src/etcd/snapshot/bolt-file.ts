@@ -1,13 +1,13 @@
 import { batchesOf } from "@meridian/tree";
 
-/** A key of a bucket. Its value is made only when its page is. */
+/** A key of a bucket. The parts of its value are made only when its page is. */
 export interface BoltEntry {
   readonly key: Uint8Array;
   readonly valueBytes: number;
-  readonly value: () => Uint8Array;
+  readonly value: () => readonly Uint8Array[];
 }
 
-/** A file's size, and its content in order. */
+/** A file's size, and its content in order, in runs of whole pages. */
 export interface BoltFile {
   readonly bytes: number;
   readonly pages: Iterable<Buffer>;
@@ -17,8 +17,13 @@ export interface BoltFile {
 interface Node {
   readonly id: number;
   readonly firstKey: Uint8Array;
-  readonly write: () => Buffer;
+  readonly bytes: number;
+  /** Fills a zeroed buffer of that size. */
+  readonly write: (page: Buffer) => void;
 }
+
+/** The size of a run of pages, unless one value is larger. */
+export const runBytes: number = 256 * 1024;
 
 const pageBytes = 4_096;
 /** A page has a header, then one header for each element, then the keys and values. */
@@ -42,16 +47,22 @@ export function boltFile(buckets: Readonly<Record<string, readonly BoltEntry[]>>
   });
   const root = layout.tree(roots, true);
   function* pages(): Generator<Buffer> {
-    for (const id of [0, 1]) yield metaPage(id, root, layout.end);
-    yield newPage(freelistPage, pageKind.freelist, 0, 0);
-    for (const { write } of layout.nodes) yield write();
+    const freelist = beginPage(Buffer.alloc(pageBytes), freelistPage, pageKind.freelist, 0);
+    yield Buffer.concat([...[0, 1].map((id) => metaPage(id, root, layout.end)), freelist]);
+    const bounds = { countMax: Infinity, bytesMax: runBytes, bytesOf: (it: Node) => it.bytes };
+    for (const nodes of batchesOf(layout.nodes, bounds)) {
+      const run = Buffer.alloc(nodes.reduce((sum, { bytes }) => sum + bytes, 0));
+      let at = 0;
+      for (const { bytes, write } of nodes) write(run.subarray(at, (at += bytes)));
+      yield run;
+    }
   }
   return { bytes: layout.end * pageBytes, pages: pages() };
 }
 
 /** An entry whose value exists already. */
 export function boltEntry(key: string | Uint8Array, value: Uint8Array): BoltEntry {
-  return { key: Buffer.from(key), valueBytes: value.byteLength, value: () => value };
+  return { key: Buffer.from(key), valueBytes: value.byteLength, value: () => [value] };
 }
 
 /** Gives the nodes of trees their page numbers. */
@@ -83,9 +94,12 @@ class Layout {
       ] as BoltEntry;
       const fields = [Number(holdsBuckets), at - element, key.byteLength, valueBytes];
       for (const [place, field] of fields.entries()) page.writeUInt32LE(field, element + 4 * place);
-      page.set(key, at);
-      page.set(value(), at + key.byteLength);
-      return key.byteLength + valueBytes;
+      let end = at;
+      for (const part of [key, ...value()]) {
+        page.set(part, end);
+        end += part.byteLength;
+      }
+      return end - at;
     });
   }
 
@@ -111,14 +125,13 @@ class Layout {
     put: (page: Buffer, element: number, at: number) => number,
   ): Node {
     const [id, length] = [this.end, Math.ceil((headerBytes + bytes) / pageBytes)];
-    const write = (): Buffer => {
-      const page = newPage(id, kind, count, length - 1);
+    const write = (page: Buffer): void => {
+      beginPage(page, id, kind, count);
       let at = headerBytes + count * elementBytes;
       for (let place = 0; place < count; place += 1)
         at += put(page, headerBytes + place * elementBytes, at);
-      return page;
     };
-    const node = { id, firstKey: firstKey ?? new Uint8Array(0), write };
+    const node = { id, firstKey: firstKey ?? new Uint8Array(0), bytes: length * pageBytes, write };
     this.end += length;
     this.nodes.push(node);
     return node;
@@ -129,8 +142,8 @@ function sizeOf({ key, valueBytes }: BoltEntry): number {
   return elementBytes + key.byteLength + valueBytes;
 }
 
-function newPage(id: number, kind: number, count: number, overflow: number): Buffer {
-  const page = Buffer.alloc((1 + overflow) * pageBytes);
+function beginPage(page: Buffer, id: number, kind: number, count: number): Buffer {
+  const overflow = page.length / pageBytes - 1;
   page.writeBigUInt64LE(BigInt(id));
   page.writeUInt16LE(kind, 8);
   page.writeUInt16LE(count, 10);
@@ -140,7 +153,7 @@ function newPage(id: number, kind: number, count: number, overflow: number): Buf
 
 /** The magic number, version, page size and flags; then five numbers, and their FNV-1a checksum. */
 function metaPage(id: number, root: number, end: number): Buffer {
-  const page = newPage(id, pageKind.meta, 0, 0);
+  const page = beginPage(Buffer.alloc(pageBytes), id, pageKind.meta, 0);
   const meta = page.subarray(headerBytes);
   for (const [at, field] of [0xed0cdaed, 2, pageBytes, 0].entries())
     meta.writeUInt32LE(field, 4 * at);

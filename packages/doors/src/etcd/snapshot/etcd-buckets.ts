@@ -85,13 +85,16 @@ function versionsOf(keys: readonly KeyValue[]): readonly BoltEntry[] {
       return {
         key: revisionKey(last, place),
         valueBytes,
-        value: () => Buffer.concat([head(), value]),
+        value: () => [head(), value],
       };
     });
 }
 
 function revisionKey(revision: number, place: number): Buffer {
-  return Buffer.concat([bigEndian(BigInt(revision)), Buffer.from("_"), bigEndian(BigInt(place))]);
+  const key = Buffer.allocUnsafe(17).fill("_");
+  key.writeBigInt64BE(BigInt(revision));
+  key.writeBigInt64BE(BigInt(place), 9);
+  return key;
 }
 
 function bigEndian(value: bigint): Buffer {
@@ -108,6 +111,7 @@ function writerOf(fields: readonly Field[]): protobuf.Writer {
   const writer = protobuf.Writer.create();
   for (const [number, value] of fields) {
     if (value instanceof Uint8Array) writer.uint32(tagOf(number, true)).bytes(value);
+    else if (typeof value === "number") writer.uint32(tagOf(number, false)).int64(value);
     else if (value !== undefined)
       writer.uint32(tagOf(number, false)).int64(bitsOf(bigintOf(value)) as protobuf.Long);
   }

@@ -8,7 +8,7 @@ import type { KeyValue } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
 import { admitted, type Caller, keepOnly, type StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
-import { boltFile } from "./bolt-file.ts";
+import { boltFile, runBytes } from "./bolt-file.ts";
 import { etcdBuckets, type StoreState } from "./etcd-buckets.ts";
 
 /** A part of the file. The last one is its SHA-256. */
@@ -17,7 +17,6 @@ interface Blob {
   readonly blob: Uint8Array;
 }
 
-const blobBytes = 256 * 1024;
 /** The memory of a key's entry, apart from its bytes. A snapshot holds one for every key. */
 const entryBytes = 512;
 /** A client that reads nothing for this long gives its memory up. */
@@ -44,13 +43,13 @@ export class Snapshots {
   async *#blobs(caller: Caller): AsyncGenerator<Blob, void, void> {
     const holding = caller.flow.hold("streams", () => caller.cut());
     try {
-      if (!holding.take(2 * blobBytes, 0)) throw refusal("tooManyRequests");
+      if (!holding.take(2 * runBytes, 0)) throw refusal("tooManyRequests");
       const state = await this.#state(caller, holding);
       const { bytes, pages } = await admitted(caller, 0, () => boltFile(etcdBuckets(state)));
       const [hash, unsent] = [createHash("sha256"), pages[Symbol.iterator]()];
       for (let left = bytes; left > 0;) {
         // oxlint-disable-next-line no-await-in-loop -- other clients are served between two blobs
-        const some = await admitted(caller, blobBytes, () => nextPages(unsent));
+        const some = await admitted(caller, runBytes, () => unsent.next().value as Buffer);
         hash.update(some);
         left -= some.byteLength;
         yield { remaining_bytes: left, blob: some };
@@ -91,15 +90,4 @@ export class Snapshots {
       return { id, ttlSeconds: Math.ceil(timeoutMs / 1_000), leftSeconds };
     });
   }
-}
-
-function nextPages(pages: Iterator<Buffer>): Buffer {
-  const some: Buffer[] = [];
-  for (let bytes = 0; bytes < blobBytes;) {
-    const next = pages.next();
-    if (next.done === true) break;
-    some.push(next.value);
-    bytes += next.value.byteLength;
-  }
-  return Buffer.concat(some);
 }
