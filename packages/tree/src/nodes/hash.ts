@@ -6,6 +6,9 @@ export interface Hash {
   high: number;
 }
 
+/** The size from which a view of the bytes repays its making. */
+const viewedBytesMin = 512;
+
 /** Creates a hash in its initial state. */
 export function newHash(): Hash {
   return { low: 0x9747b28c | 0, high: 0x5bd1e995 | 0 };
@@ -38,6 +41,10 @@ export function hashBytes(
   mix(hash, length);
   const to = from + length;
   let place = from;
+  if (length >= viewedBytesMin) {
+    mixWords(hash, new DataView(bytes.buffer, bytes.byteOffset + from, length));
+    place = to - (length % 4);
+  }
   for (; place + 4 <= to; place += 4) {
     const word =
       (bytes[place] ?? 0) |
@@ -74,13 +81,30 @@ export function hexOf(hash: Hash): string {
 }
 
 function mix(hash: Hash, word: number): void {
-  let low = Math.imul(word, 0xcc9e2d51);
-  low = (low << 15) | (low >>> 17);
-  hash.low ^= Math.imul(low, 0x1b873593);
-  hash.low = (hash.low << 13) | (hash.low >>> 19);
-  hash.low = (Math.imul(hash.low, 5) + 0xe6546b64) | 0;
-  hash.high = Math.imul(hash.high ^ word, 0x01000193);
-  hash.high = (hash.high << 7) | (hash.high >>> 25);
+  hash.low = mixLow(hash.low, word);
+  hash.high = mixHigh(hash.high, word);
+}
+
+/** Like `mix` for each whole word, with the lanes in registers. */
+function mixWords(hash: Hash, view: DataView): void {
+  let [low, high] = [hash.low | 0, hash.high | 0];
+  for (let place = 0, last = view.byteLength - 4; place <= last; place += 4) {
+    const word = view.getInt32(place, true);
+    low = mixLow(low, word);
+    high = mixHigh(high, word);
+  }
+  [hash.low, hash.high] = [low, high];
+}
+
+function mixLow(lane: number, word: number): number {
+  const spread = Math.imul(word, 0xcc9e2d51);
+  const mixed = lane ^ Math.imul((spread << 15) | (spread >>> 17), 0x1b873593);
+  return (Math.imul((mixed << 13) | (mixed >>> 19), 5) + 0xe6546b64) | 0;
+}
+
+function mixHigh(lane: number, word: number): number {
+  const mixed = Math.imul(lane ^ word, 0x01000193);
+  return (mixed << 7) | (mixed >>> 25);
 }
 
 function finish(lane: number): number {
