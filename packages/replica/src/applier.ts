@@ -131,6 +131,8 @@ export class Applier {
   }
 
   #mustPause(index: number, command: Command | undefined, changes: number): boolean {
+    // A replay is faster than the disk that takes its history, which would drop the stores' past.
+    if (this.#options.storage.pages?.isBehind === true) return true;
     if (command === undefined || index === this.#pausedIndex) return false;
     return changes > stepChanges || this.tree.values.mayDeleteMore(command.operation, stepChanges);
   }
@@ -171,6 +173,7 @@ export class Applier {
     if (this.#stopped) return;
     log.info({ index: mark.index, term: mark.term }, "snapshot installed");
     raft.applied(mark.index);
+    this.snapshots.onInstalled();
     const committed = this.#committed.filter((entry) => entry.index > mark.index);
     [this.#committed, this.#pause] = [[], undefined];
     exchange.restored();

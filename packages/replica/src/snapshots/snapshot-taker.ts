@@ -42,6 +42,11 @@ const keptBytesMin = 256 * 1024 * 1024;
  */
 const entryBytesPerDataByte = 4;
 /**
+ * The data that `snapshotEntries` entries pay for, however small they are. With the default, that
+ * is about 1 KiB for each, which a write that comes alone takes on disk anyway.
+ */
+const paidBytes = 64 * 1024 * 1024;
+/**
  * A large tree is snapshotted early if at most `entriesMax` entries arrive within `ms`. Doing so
  * while idle delays no clients and speeds up restarts, since replaying an entry takes several times
  * longer than reading a node.
@@ -161,6 +166,11 @@ export class SnapshotTaker {
     else this.#awaitQuiet(applied);
   }
 
+  /** Called when the leader's snapshot has replaced the tree and the log. */
+  onInstalled(): void {
+    this.#savedBytes = this.#tree().footprint.snapshotBytes;
+  }
+
   /**
    * Writes all of the member's files anew, with a snapshot of the tree in memory; see
    * `Storage.rewrite`. Callers share a rewrite that has not ended yet. If it rejects while the
@@ -270,9 +280,22 @@ export class SnapshotTaker {
     return this.#tree().appliedIndex - (storage.log.snapshot()?.index ?? 0);
   }
 
-  /** Whether a snapshot of a small tree is due. */
+  /**
+   * Whether enough was written to pay for writing all data again. Entries that only add data pay
+   * little: a restart would read as much from the new snapshot as from the old one and the log.
+   */
+  #isPaid(): boolean {
+    const { dataBytes, footprint } = this.#tree();
+    const obsoleteBytes = Math.max(
+      0,
+      this.#savedBytes + this.#entryBytes - footprint.snapshotBytes,
+    );
+    return obsoleteBytes + (paidBytes * this.#grown()) / this.#options.snapshotEntries >= dataBytes;
+  }
+
+  /** Whether a snapshot of a tree with few nodes is due. */
   #isDue(): boolean {
-    if (this.#grown() >= this.#options.snapshotEntries) return true;
+    if (this.#grown() >= this.#options.snapshotEntries && this.#isPaid()) return true;
     const enoughBytes = this.#tree().dataBytes * entryBytesPerDataByte;
     const largeBytes = this.#options.storage.largeBytes - this.#largeBytesBefore;
     const smallBytes = this.#entryBytes - largeBytes;

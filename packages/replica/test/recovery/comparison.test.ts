@@ -38,7 +38,7 @@ async function started(plan: GroupPlan) {
     group,
     send,
     write,
-    flip: (member: GroupMember) => void dataAt(member).set(Buffer.from("m")),
+    flip: (member: GroupMember) => dataAt(member).set(Buffer.from("m")),
     textAt: (name: string) => Buffer.from(dataAt(group.member(name))).toString(),
     ended: (name: string) => scene.until(`${name} ends`, () => group.fatal.has(name), 70_000),
   };

@@ -76,6 +76,27 @@ test("a write to a tree with much data pays for a part of its snapshot", () => {
   expect(attempts).toBe(1);
 });
 
+test.each([
+  ["small writes", 50_000, 5, 0, 0],
+  ["very many small writes", 800_000, 80, 0, 1],
+  ["writes that have made the data", 150_000, 1_000, 1_000, 0],
+  ["writes that have replaced the data", 150_000, 1_000, 0, 1],
+])("beside 1,000 MiB of data, %s pay by their size", (_, entries, written, added, expected) => {
+  attempts = 0;
+  const MiB = 1024 * 1024;
+  const footprint = { snapshotBytes: (1_000 - added) * MiB };
+  const tree = Object.assign(lostTree(2, entries), { dataBytes: 1_000 * MiB, footprint });
+  const usual = { ...options(), snapshotEntries: 50_000 };
+  const taker = new SnapshotTaker(
+    usual,
+    () => tree,
+    () => expect.unreachable(),
+  );
+  footprint.snapshotBytes += added * MiB;
+  taker.consider(appliedLog(1), 0, written * MiB);
+  expect(attempts).toBe(expected);
+});
+
 test("a snapshot of a large tree waits until enough was written to pay for it", () => {
   attempts = 0;
   const take = (nodeCount: number): void => {

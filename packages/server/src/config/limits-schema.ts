@@ -70,7 +70,8 @@ export const limitsSchema: z.ZodType<Limits> = z.strictObject({
   writesMax: positive.describe("Maximum writes on this node waiting for the leader."),
   writeBytesMax: positive.describe("Maximum total size of the writes waiting for the leader."),
   snapshotEntries: positive.describe(
-    "Log entries between snapshots. The interval is longer for a very large tree.",
+    "Log entries between snapshots. The interval is longer for a tree with very many znodes, " +
+      "or with more than 64 MiB of data.",
   ),
   keptEntries: positive.describe(
     "Log entries retained behind a snapshot, so that slow followers can catch up from the log.",

@@ -15,10 +15,7 @@ const filesMax = 16;
  * are dropped. The largest page is not counted, so that a page of any size can be stored.
  */
 const waitingBytesMax = 8 * 1024 * 1024;
-/**
- * Like `waitingBytesMax`, for high-priority pages. It is large enough for replaying a log of large
- * values at startup.
- */
+/** Like `waitingBytesMax`, for high-priority pages. From half of it on, the writer pauses. */
 const dearBytesMax = 128 * 1024 * 1024;
 /** Buffer sizes are multiples of this, so that a buffer can be reused for pages of similar size. */
 const bufferBytes = 64 * 1024;
@@ -120,6 +117,10 @@ export class PageFiles implements Pages {
 
   get end(): number {
     return this.#next;
+  }
+
+  get isBehind(): boolean {
+    return this.#waiting.length > 1 && this.#waitingBytes > dearBytesMax / 2;
   }
 
   add(bytes: readonly Uint8Array[], text: string, isDear: boolean = false): number {

@@ -17,6 +17,8 @@ export interface Pages {
   readonly first: number;
   /** Number that the next page gets. */
   readonly end: number;
+  /** Whether so many dear pages wait for the disk that the caller should pause. */
+  readonly isBehind?: boolean;
   /**
    * Adds a page and returns its number. The parts of `bytes` are concatenated. With `isDear`, more
    * pages may wait in memory for a slow disk before any is dropped.
