@@ -43,6 +43,7 @@ export class StoreDoors {
   #records: readonly StoreRecord[] | undefined;
   #retryAtMs = Infinity;
   #work: Promise<void> | undefined;
+  #hasOpened = false;
 
   /** `onClosed` is called with the root of each etcd door that the table no longer has. */
   constructor(config: NodeConfig, node: DoorNode, onClosed: (root: string) => void) {
@@ -50,6 +51,12 @@ export class StoreDoors {
     this.#node = node;
     this.#onClosed = onClosed;
     this.#stop = inStep(node.member.clock, lookMs, () => this.#look());
+  }
+
+  /** Whether each store that the starting member has caught up with has its door, or a fault. */
+  get hasOpened(): boolean {
+    const isTried = ({ name }: StoreRecord): boolean => this.#entries.has(name);
+    return (this.#hasOpened ||= this.#node.member.holdsState && this.wanted.every(isTried));
   }
 
   get open(): readonly OpenDoor[] {

@@ -18,6 +18,7 @@ import { placeOf } from "./tier-options.ts";
 
 const changeMs = 30_000;
 const retryMs = 1_000;
+const readyPollMs = 100;
 /**
  * How long to wait for this node's name to go inactive. A member that is still active by then must
  * be another process with the same name.
@@ -38,6 +39,7 @@ export async function startReturning(
   return {
     failed: member.failed,
     hasLeader: () => member.hasLeader(),
+    isReady: () => member.isReady(),
     retire: (leaving) => member.retire(leaving),
     close: () => member.close(),
   };
@@ -71,6 +73,10 @@ class ReturningMember {
 
   hasLeader(): boolean {
     return this.#node?.hasLeader() === true;
+  }
+
+  isReady(): boolean {
+    return this.#node?.isReady() === true;
   }
 
   async retire(leaving: readonly string[]): Promise<void> {
@@ -167,7 +173,15 @@ class ReturningMember {
     if (remove.length === 0 && (own.standing !== "learner" || !isVoter)) return;
     const promote = isVoter ? [{ node: name, group }] : [];
     await this.#withRetries((operator) => operator.change({ promote, remove }));
-    this.#log.warn({ name, removed: remove }, "replaced the lost member");
+    void this.#announce({ name, removed: remove });
+  }
+
+  /** Logs a replacement once the node serves. It votes earlier, while it still applies the log. */
+  async #announce(facts: object): Promise<void> {
+    const node = this.#node;
+    for (; !this.#closed && node === this.#node; await pause(readyPollMs)) {
+      if (this.isReady()) return this.#log.warn(facts, "replaced the lost member");
+    }
   }
 
   /** Retries a request on transient errors. Returns undefined if the node closes first. */

@@ -47,6 +47,8 @@ export interface Server {
   readonly storage: MemberData["storage"] | undefined;
   /** Whether the node's cluster has a known leader. */
   hasLeader(): boolean;
+  /** Whether the tier and the doors serve clients. */
+  isReady(): boolean;
   /** Marks the node as not serving, and transfers leadership to a node that is not in `leaving`. */
   retire(leaving: readonly string[]): Promise<void>;
   /** Stops the listeners and the tier. The storage stays open. */
@@ -113,22 +115,19 @@ export async function startServer(
   if (member && hasData) await doors.open({ ...ways, services, pipeline, member, platformId });
 
   let isRetired = false;
-  const isReady = (): boolean => tier.ready && !isRetired;
+  const isReady = (): boolean => tier.ready && !isRetired && doors.stores?.hasOpened !== false;
   const metrics = await openMetrics(config, { ...parts, services, pipeline, isReady, member });
   disposers.defer(() => metrics.close());
 
   tier.greet?.();
   disposers.defer(inStep(systemClock, readyPollMs, () => grpc.setServing(isReady())));
-  return {
-    storage: data?.storage,
-    stop,
-    hasLeader: () => member?.leader !== undefined,
-    async retire(leaving) {
-      isRetired = true;
-      grpc.setServing(false);
-      await member?.retire(leaving);
-    },
+  const retire: Server["retire"] = async (leaving) => {
+    isRetired = true;
+    grpc.setServing(false);
+    await member?.retire(leaving);
   };
+  const hasLeader = (): boolean => member?.leader !== undefined;
+  return { storage: data?.storage, stop, isReady, hasLeader, retire };
 }
 
 /** Starts the alarms for connections, DNS, doors and stores. The result reports them. */

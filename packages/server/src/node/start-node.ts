@@ -18,6 +18,8 @@ export interface RunningNode {
   readonly failed: Promise<never>;
   /** Whether the node's cluster has a known leader. */
   hasLeader(): boolean;
+  /** Whether the node and its doors serve clients. */
+  isReady(): boolean;
   /**
    * Redirects new clients and transfers leadership, so that shutdown does not interrupt clients.
    * `leaving` lists the nodes that are shutting down at the same time.
@@ -111,10 +113,8 @@ async function start(
   return {
     failed,
     hasLeader: () => server.hasLeader(),
-    async retire(leaving) {
-      await restarts;
-      await server.retire(leaving);
-    },
+    isReady: () => server.isReady(),
+    retire: (leaving) => restarts.then(() => server.retire(leaving)),
     async close() {
       isClosed = true;
       await restarts;
