@@ -14,3 +14,12 @@ test("a connection to a node that was suspected serves its streams, and takes no
   old.release();
   expect(close).toHaveBeenCalledOnce();
 });
+
+test("lone streams that have to share a connection share it within their lane", () => {
+  const channels = new Channels(undefined);
+  onTestFinished(() => channels.close());
+  const lone = (lane: string) => channels.lineTo("127.0.0.1:1", lane, true).channel;
+  const flooded = new Set(Array.from({ length: 200 }, () => lone("jobs")));
+  const quiet = lone("payments");
+  expect([flooded.size, flooded.has(quiet), lone("jobs") === quiet]).toEqual([64, false, false]);
+});

@@ -93,3 +93,4 @@ export { type LeaseHolder, ReadLeases } from "./settlement/read-leases.ts";
 export { type Settlement, settleMs } from "./settlement/settlement.ts";
 export { depths } from "./settlement/unsettled-writes.ts";
 export { type Fate, ticketBase } from "./platform/write-tickets.ts";
+export { weightOfChanges, WriteWindow } from "./admission/write-window.ts";

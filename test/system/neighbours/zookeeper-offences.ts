@@ -77,12 +77,12 @@ function atDoor(
   return { protocol: "zookeeper", resources, ...(refusal && { refusal }), misbehave };
 }
 
-function floodingWrites(count: number, bytes: number): Offence {
+function floodingWrites(count: number, bytes: number, clients = 100): Offence {
   const data = "x".repeat(bytes);
   const ask = (at: number): Asked =>
     at === 0 ? ["create", "/k", "", anyone, 0] : ["setData", "/k", data, -1];
   return atDoor(["writes"], undefined, (scene) =>
-    briefly(times(100, () => pipeline(scene, count, ask))),
+    briefly(times(clients, () => pipeline(scene, count, ask))),
   );
 }
 
@@ -105,6 +105,7 @@ const doorOffences: Offences = {
     return briefly(times(100, () => pipeline(scene, 4_000, ask)));
   }),
   "floods the log with small znodes": floodingWrites(4_000, 100),
+  "floods the log from many ZooKeeper clients": floodingWrites(1_000, 10, 400),
   "floods the log with large znodes": floodingWrites(200, 15_000),
   "reads no ZooKeeper answers": atDoor(["output", "answers"], /closed/, (scene) => {
     const ask = (at: number): Asked => (at ? ["whoAmI"] : ["auth", 0, "digest", `${long}:`]);

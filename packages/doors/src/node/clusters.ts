@@ -31,6 +31,8 @@ export interface PlatformView {
   isReadLocally?(path: string): boolean;
   /** Whether any zone has. */
   hasLocalReads?(): boolean;
+  /** Whether the platform has more than one store. */
+  hasNeighbours?(): boolean;
   /** See `mirrorTest`. */
   isMirrored(home: string, ageMaxMs?: number): boolean;
   /** See `Numberings`. */
@@ -38,10 +40,11 @@ export interface PlatformView {
   readonly others: Pick<OtherClusters, "call" | "membersOf">;
   /** Watches a stream to the door's own node. */
   readonly attend?: ClusterMember["attend"];
-  /** Takes room for a stream on a connection. In the lane "alone", it shares that with no other. */
+  /** Takes room for a stream on a connection. With `isAlone`, it shares that with no other. */
   lineTo(
     address: string,
     lane: string,
+    isAlone?: boolean,
   ): { readonly channel: Pick<Channel, "session">; release(): void };
 }
 
@@ -204,7 +207,7 @@ export function wayTo(
     const attempt: Attempt<void> = (member, { signal }) => {
       const { address, channel, region } = member;
       const shared = { channel, release: () => undefined };
-      const line = () => from.lineTo?.(address, isAlone ? "alone" : lane) ?? shared;
+      const line = () => from.lineTo?.(address, lane, isAlone) ?? shared;
       const attend: ClusterMember["attend"] = (vigil) => member.attend(vigil);
       const isRoundabout = (leader: string): boolean => {
         const [best] = from.others.membersOf(cluster);

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import type { Clock } from "@meridian/serving";
+import type { Clock, WriteWindow } from "@meridian/serving";
 import {
   type AdmissionControl,
   type Flow,
@@ -48,6 +48,8 @@ export interface ConnectionOptions {
   readonly system: SystemNodes;
   readonly readers: ReadOnlySessions;
   readonly traffic: Traffic;
+  /** See `SessionOptions`. */
+  readonly window: () => WriteWindow | undefined;
   readonly accounts: ZookeeperAccounts | undefined;
   readonly admission: AdmissionControl;
   /** Maximum packet size; ZooKeeper calls it `jute.maxbuffer`. */
@@ -328,6 +330,7 @@ export class ZookeeperConnection implements FlowOwner {
       identities,
       charges,
       traffic: this.#options.traffic,
+      window: this.#options.window,
       visitor: {
         address: this.address,
         identities: identities.proved,
@@ -387,10 +390,11 @@ export class ZookeeperConnection implements FlowOwner {
    * Whether the next request may start before the open ones are answered. A count visits a whole
    * subtree. Behind a write, it would do so when that is applied, and not in its store's turn.
    */
-  #hasRoom({ heldBytes }: ZookeeperSession, charges: ConnectionCharges): boolean {
+  #hasRoom(session: ZookeeperSession, charges: ConnectionCharges): boolean {
+    const { heldBytes } = session;
     if (heldBytes === 0) return true;
     const { nextLength, nextType } = this.#packets;
-    if (nextType === opcode.getAllChildrenNumber) return false;
+    if (nextType === opcode.getAllChildrenNumber || !session.mayPipeline(nextType)) return false;
     return charges.hasRoomFor(heldBytes + requestBytes + 2 * nextLength);
   }
 

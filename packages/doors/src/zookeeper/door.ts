@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { inStep } from "@meridian/serving";
+import { inStep, WriteWindow } from "@meridian/serving";
 import { type AdmissionControl, DoorPort, type PortSecurity } from "@meridian/transport";
 import { formatAddress } from "@meridian/transport/address";
 import { AbsentClusters } from "../node/absent-clusters.ts";
@@ -95,6 +95,7 @@ export class ZookeeperDoor {
   readonly #pages: AdminPages;
   readonly #admission: AdmissionControl;
   readonly #connections = new Set<ZookeeperConnection>();
+  readonly #window: () => WriteWindow | undefined;
   #zones: unknown;
   #isMirrored = false;
   #stopZoneChecks: (() => void) | undefined;
@@ -111,6 +112,8 @@ export class ZookeeperDoor {
     );
     const clusters = new Clusters(options.node, options.root, options.platform);
     const { clock, random } = options.runtime ?? systemRuntime;
+    const window = options.storeId === undefined ? undefined : new WriteWindow(clock);
+    this.#window = () => (window && options.platform?.hasNeighbours?.() ? window : undefined);
     this.#readers = new ReadOnlySessions(clock);
     this.#ways = {
       clock,
@@ -203,6 +206,7 @@ export class ZookeeperDoor {
       system: this.#system,
       readers: this.#readers,
       traffic: this.#traffic,
+      window: this.#window,
       admission: this.#admission,
       accounts: this.#accounts,
       packetBytesMax,

@@ -1,4 +1,4 @@
-import type { Clock } from "@meridian/serving";
+import { type Clock, weightOfChanges, type WriteWindow } from "@meridian/serving";
 import type { Ticket } from "@meridian/transport";
 import { indexUpTo, shownAt } from "@meridian/tree";
 import {
@@ -24,7 +24,7 @@ import { JuteError, JuteReader } from "./jute/reader.ts";
 import { JuteWriter, type Packet } from "./jute/writer.ts";
 import type { Received } from "./packet-reader.ts";
 import { errorCode } from "./protocol/error-code.ts";
-import { isClose, isPing, opcode, writes, xid } from "./protocol/opcode.ts";
+import { isClose, isLogged, isPing, opcode, writes, xid } from "./protocol/opcode.ts";
 import { replyHeader, requestHeader, watchEvent } from "./protocol/record.ts";
 import type { ReadOnlySession, ReadOnlySessions } from "./read-only-sessions.ts";
 import type { RootedPaths } from "./rooted-paths.ts";
@@ -66,6 +66,8 @@ export interface SessionOptions {
   readonly greeting: Greeting;
   readonly outlet: SessionOutlet;
   readonly traffic: Traffic;
+  /** Returns the window for the store's writes at this door, while the store has neighbours. */
+  readonly window: () => WriteWindow | undefined;
 }
 
 /** A ZooKeeper client connection, backed by a session on the node. */
@@ -87,6 +89,9 @@ export class ZookeeperSession implements ReadOnlySession {
   readonly #outlet: SessionOutlet;
   readonly #translator: Translator;
   readonly #charges: ConnectionCharges;
+  #window: SessionOptions["window"];
+  /** The writes that count in the window, each with the function that ends that. */
+  #entered: Map<Place, (hasPassed: boolean) => void> | undefined;
   /** The size of the identities that has been charged. */
   #identityBytes = 0;
   /** The sum of `Plan.heldBytes` over the plans that are under way. */
@@ -114,6 +119,7 @@ export class ZookeeperSession implements ReadOnlySession {
     this.#greeting = greeting;
     this.#outlet = outlet;
     this.#charges = options.charges;
+    this.#window = options.window;
     this.#answers = new AnswerQueue((packet) => outlet.write(packet), traffic, ways.clock);
     this.#connect = (hello) =>
       new SessionLink(ways, visitor, hello, {
@@ -164,15 +170,32 @@ export class ZookeeperSession implements ReadOnlySession {
     return open + 2 * (bytes + this.#heldBytes) + waitingBytes + this.#planBytes;
   }
 
+  /**
+   * Whether a request may start while earlier ones are open. Beyond the store's window, a write
+   * waits in its socket, and not in the log ahead of the neighbours' writes.
+   */
+  mayPipeline(type: number | undefined): boolean {
+    const window = isLogged(type) ? this.#window() : undefined;
+    return window === undefined || (this.#held.length === 0 && window.admits());
+  }
+
   /** Handles a client request. Call `flush` after the last request of a turn. */
   take(request: Received, ticket: Ticket | undefined): void {
     if (this.isClosing) return ticket?.release();
     this.isClosing = request.kind === "packet" && isClose(request.bytes);
-    // An answer may wait for a write to settle for longer than a client waits for its heartbeat.
-    const mayWait = isPing(request.bytes) && this.#answers.size > 0 && this.#clusters.hasLocalReads;
+    const mayWait = isPing(request.bytes) && this.#answers.size > 0 && this.#mayAnswerLate;
     if (!mayWait) return this.#enqueue(request, ticket);
     ticket?.release();
     this.#pingOutOfTurn(0);
+  }
+
+  /**
+   * Whether an answer may wait for longer than a client waits for its heartbeat: for a write to
+   * settle, or for a mirror that is behind.
+   */
+  get #mayAnswerLate(): boolean {
+    const { hasLocalReads, home, own } = this.#clusters;
+    return hasLocalReads || home !== own;
   }
 
   flush(): void {
@@ -217,6 +240,9 @@ export class ZookeeperSession implements ReadOnlySession {
   close(): void {
     this.#readers.delete(this);
     this.#link.close();
+    for (const end of this.#entered?.values() ?? []) end(false);
+    this.#entered = undefined;
+    this.#window = () => undefined;
   }
 
   probe(withinMs: number, onQuorum: () => void): void {
@@ -307,7 +333,14 @@ export class ZookeeperSession implements ReadOnlySession {
     if (identityBytes > this.#identityBytes) this.#charges.setIdentities(identityBytes);
     this.#identityBytes = identityBytes;
     if (plan.isFence === true) this.#fence = place;
+    if (isLogged(type)) this.#enter(place, plan);
     this.#follow(plan, place, id);
+  }
+
+  #enter(place: Place, { requests }: Plan): void {
+    const changes = requests[0]?.multi?.operations?.length ?? 1;
+    const end = this.#window()?.enter(weightOfChanges(changes, place.bytes));
+    if (end !== undefined) (this.#entered ??= new Map()).set(place, end);
   }
 
   /** Sends a plan's requests to the node, and responds to the client once all have completed. */
@@ -368,6 +401,8 @@ export class ZookeeperSession implements ReadOnlySession {
     replyHeader.write(to, { xid: id, zxid: this.lastZxid, error });
     write?.(to);
     const packets = [...events.map((event) => this.#packetOf(event)), to.parts()];
+    this.#entered?.get(place)?.(error === errorCode.ok);
+    this.#entered?.delete(place);
     this.#answers.settle(place, packets, isWatch === true);
     if (error === errorCode.authFailed) return this.#outlet.end(reason ?? "authentication failed");
     if (this.#fence === place) {

@@ -21,6 +21,8 @@ export class PlainClient {
   /** Everything received, in order: `TYPE PATH` for each event, and `answer` for each response. */
   readonly heard: string[] = [];
   isConnected = false;
+  /** The number of answered pings. */
+  pongs = 0;
   readonly #timeoutMs: number;
   #raw: RawClient | undefined;
   #session = { sessionId: 0, password: Buffer.alloc(16) };
@@ -144,7 +146,8 @@ export class PlainClient {
       if (header.xid === xid.event) {
         const { type, path } = record.watchEvent.read(body);
         this.heard.push(`${type} ${path}`);
-      } else if (header.xid !== xid.ping) {
+      } else if (header.xid === xid.ping) this.pongs += 1;
+      else {
         this.heard.push("answer");
         waiting[(answered += 1) - 1]?.({ error: header.error, body });
       }

@@ -129,6 +129,17 @@ test.each(["idle", "writing", "reading"])(
   },
 );
 
+test("a client's pings are answered while its write waits for a late mirror", async () => {
+  const { platform, client } = await started();
+  await client.create("/a");
+  await client.get("/a", true);
+  vi.spyOn(platform.group("us").leader!.replica, "proposeBytes").mockReturnValue(undefined);
+  const [{ pongs }, { length }] = [client, client.heard];
+  const written = client.set("/a", "");
+  await eventually(() => client.pongs >= pongs + 2);
+  expect([client.heard.length, await written]).toEqual([length, 0]);
+});
+
 test("writes outlive the session's member, each once and on the same connection", async () => {
   const { platform, client, delay } = await started(3);
   const global = platform.group("global");

@@ -44,6 +44,7 @@ export function platformOf(
       !member.tree.isGroup(holder) && mayHold(member.tree.ownership(path), holder),
     has: (path) => member.tree.stat(path) !== undefined,
     isReadLocally: (path) => member.tree.ownership(path).zone.strictReads === "local",
+    hasNeighbours: () => member.tree.stores.served.size > 1,
     hasLocalReads: () => member.tree.holding.zones.local.size > 0,
     hasMovedWhole: (path) => {
       if (!member.tree.holding.zones.hasMoved) return false;

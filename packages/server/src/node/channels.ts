@@ -8,13 +8,15 @@ export const neighbours: Neighbours = new Neighbours();
 
 /** Maximum number of clients' streams on one connection. A node of format 4 accepts 1,000. */
 const lineStreamsMax = 500;
-/** Number of connections to one node beyond which the streams of the lane "alone" share them. */
+/** Number of connections to one node beyond which the lone streams of a lane share theirs. */
 const loneLinesMax = 64;
 
 /** A connection for the streams of clients, and `suspicionsOf` its address when it was opened. */
 interface Line {
   readonly channel: Channel;
   readonly suspicions: number;
+  /** The lane of its streams. An idle connection for lone streams may go to another. */
+  lane: string;
   streams: number;
 }
 
@@ -46,7 +48,7 @@ export class Channels {
 
   /**
    * Takes room for one stream on a connection that carries only the traffic of clients. Streams of
-   * different lanes never share a connection, and those of the lane "alone" only if many.
+   * different lanes never share a connection, and those with `isAlone` only if they are many.
    *
    * A connection takes no new stream once its node has been suspected. After a cut, TCP may wait
    * for many seconds, or the node may have dropped it, and a write on it would have no known fate.
@@ -54,23 +56,25 @@ export class Channels {
   readonly lineTo = (
     address: string,
     lane = "",
+    isAlone = false,
   ): { readonly channel: Channel; release(): void; isStale?(): boolean } => {
-    const all = this.#lines.get(`${lane} ${address}`) ?? new Set();
-    this.#lines.set(`${lane} ${address}`, all);
+    const key = `${isAlone ? "alone" : lane} ${address}`;
+    const all = this.#lines.get(key) ?? new Set();
+    this.#lines.set(key, all);
     const isStale = (it: Line): boolean => it.suspicions !== this.suspicionsOf(address);
     const retire = (it: Line): void => {
       if (it.streams === 0 && isStale(it) && all.delete(it)) it.channel.close();
     };
     all.forEach(retire);
     const lines = [...all].filter((it) => !isStale(it));
-    const fewest = Math.min(...lines.map(({ streams }) => streams), lineStreamsMax - 1);
+    const own = lines.filter((it) => it.lane === lane || it.streams === 0);
+    const fewest = Math.min(...own.map(({ streams }) => streams), lineStreamsMax - 1);
     const shared = lines.length < loneLinesMax ? 1 : fewest + 1;
-    const free = lines.find(
-      ({ streams }) => streams < (lane === "alone" ? shared : lineStreamsMax),
-    );
+    const free = own.find(({ streams }) => streams < (isAlone ? shared : lineStreamsMax));
     const suspicions = this.suspicionsOf(address);
-    const line = free ?? { channel: this.#open(address), streams: 0, suspicions };
+    const line = free ?? { channel: this.#open(address), lane, streams: 0, suspicions };
     all.add(line);
+    line.lane = lane;
     line.streams += 1;
     const release = (): void => {
       line.streams -= 1;

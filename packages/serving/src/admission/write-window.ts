@@ -43,6 +43,8 @@ export class WriteWindow {
   #period = NaN;
   /** The least latency in this period. Until that is known, the window has its least size. */
   #usualMs = Infinity;
+  /** When `admits` last said no. */
+  #fullAtMs = -Infinity;
   #isScheduled = false;
 
   constructor(clock: Pick<Clock, "nowMs" | "wallMs" | "defer">) {
@@ -59,31 +61,52 @@ export class WriteWindow {
     else this.#waiting.add(write.flow, write.weight, write);
   }
 
-  #hasRoom(): boolean {
+  /** Whether a write may `enter`, for a port that leaves its backlog in its clients' sockets. */
+  admits(): boolean {
+    if (this.#hasRoom()) return true;
+    this.#fullAtMs = this.#clock.nowMs();
+    return false;
+  }
+
+  /**
+   * Counts a write until the result is called. A write that was refused or abandoned has not
+   * passed the log, so its time says nothing about that.
+   */
+  enter(weight: number): (hasPassed: boolean) => void {
+    this.#notePeriod();
+    const [period, sinceMs] = [this.#period, this.#clock.nowMs()];
+    this.#inFlight += weight;
+    return (hasPassed) => {
+      this.#inFlight -= weight;
+      if (hasPassed && period === this.#period) this.#adapt(weight, sinceMs);
+      this.#schedule();
+    };
+  }
+
+  #notePeriod(): void {
     const period = Math.floor(this.#clock.wallMs() / periodMs);
     if (period !== this.#period) [this.#period, this.#usualMs] = [period, Infinity];
+  }
+
+  #hasRoom(): boolean {
+    this.#notePeriod();
     return this.#inFlight < (this.#usualMs === Infinity ? sizeMin : this.#size);
   }
 
   #start({ weight, start }: WindowWrite): void {
-    const [period, sinceMs] = [this.#period, this.#clock.nowMs()];
+    const end = this.enter(weight);
     let hasEntered = false;
-    this.#inFlight += weight;
-    start(() => {
-      this.#inFlight -= weight;
-      // A write that was refused at once says nothing about the log.
-      if (hasEntered && period === this.#period) this.#adapt(weight, this.#clock.nowMs() - sinceMs);
-      this.#schedule();
-    });
+    start(() => end(hasEntered));
     hasEntered = true;
   }
 
   /** Doubles or halves the window in one round trip. */
-  #adapt(weight: number, tookMs: number): void {
+  #adapt(weight: number, sinceMs: number): void {
+    const tookMs = this.#clock.nowMs() - sinceMs;
     this.#usualMs = Math.min(this.#usualMs, tookMs);
     if (tookMs > this.#usualMs + Math.max(queuedMsMax, this.#usualMs / 2))
       this.#size = Math.max(sizeMin, this.#size - weight / 2);
-    else if (this.#waiting.size > 0) this.#size += weight;
+    else if (this.#waiting.size > 0 || this.#fullAtMs >= sinceMs) this.#size += weight;
   }
 
   #schedule(): void {
@@ -124,5 +147,10 @@ export function weightOf(operation: Operation, { values }: Tree): number {
     if (step.kind === "put") bytes += step.data?.byteLength ?? 0;
     if (step.kind === "put" || step.kind.startsWith("clear")) changes += 1;
   }
+  return weightOfChanges(changes, bytes);
+}
+
+/** The weight of a write with so many changes, and so many bytes in all. */
+export function weightOfChanges(changes: number, bytes: number): number {
   return Math.max(1, changes) + Math.floor(bytes / bytesPerWeight);
 }

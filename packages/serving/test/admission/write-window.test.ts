@@ -91,3 +91,18 @@ test("a connection's delete passes its own backlog of puts", async () => {
   await time.run(1_000);
   expect(isDeleted).toBe(true);
 });
+
+test.each([2, 100])("at %i ms, a port's own backlog fills the log but no queue", async (tripMs) => {
+  const { time, state, write, timeOf, open } = cluster(tripMs);
+  const window = open();
+  const send = (): void => {
+    while (window.admits()) {
+      const end = window.enter(1);
+      write(open(), () => (end(true), send()));
+    }
+  };
+  send();
+  await time.run(15_000);
+  expect(state.done).toBeGreaterThan(13_000);
+  expect(await timeOf(open())).toBeLessThan(2 * tripMs + 200);
+});

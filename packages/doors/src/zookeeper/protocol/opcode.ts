@@ -59,3 +59,8 @@ export function isPing(request: Buffer): boolean {
 
 /** Reserved xids for packets outside the normal request sequence. */
 export const xid = { event: -1, ping: -2, auth: -4, setWatches: -8 } as const;
+
+/** Whether a request of this type becomes an entry of the log. */
+export function isLogged(type: number | undefined): boolean {
+  return type !== undefined && type !== opcode.sync && writes.has(type);
+}
