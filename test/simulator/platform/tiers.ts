@@ -253,6 +253,8 @@ export class Tiers {
   async tend(): Promise<number> {
     let count = 0;
     for (const group of this.#groups.values()) {
+      // No fault here changes a member's memory, so a rebuild would hide a bug of the tree.
+      for (const error of group.fatal.values()) if (error.name === "DivergedError") throw error;
       const ended = Array.from(group.fatal.keys());
       group.fatal.clear();
       for (const node of ended) {
