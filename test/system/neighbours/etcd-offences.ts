@@ -156,6 +156,16 @@ export const etcdOffences: Offences = {
       socket.on("data", () => socket.write(page));
     await sleep(4_000);
   }),
+  "writes to a key with leaked watches at etcd's gateway": row(
+    ["time"],
+    undefined,
+    async (scene) => {
+      times(600, () => dial(scene, post("watch", jsonWatchOf("/k").repeat(10))).pause());
+      await sleep(3_000);
+      void rewrite(scene, 100, 30_000);
+      await sleep(5_000);
+    },
+  ),
   "reads no large revisions at etcd's gateway": row(["answers"], undefined, async (scene) => {
     const watch = JSON.stringify({ create_request: { key: btoa("/"), range_end: btoa("0") } });
     times(600, () => dial(scene, post("watch", watch)).pause());

@@ -177,6 +177,9 @@ export class Charge implements Holding, Revocable {
     if (this.size === 0 && tally.top?.holding === this) tally.top = undefined;
     if (this.size === 0) account.revocable.delete(this);
     else if (this.size === size) account.revocable.add(this);
+    // The list would keep the streams of a leak that has ended in memory.
+    if (account.doomed && account.doomed.length > account.revocable.size)
+      account.doomed = undefined;
   }
 
   /** Records a refusal that the holder has decided itself. */

@@ -9,6 +9,9 @@ export const yieldFactor = 2;
 /** The capacities up to which the small callers and sessions of a store may overdraw. */
 const overdraftFactor = 7 / 4;
 
+/** The number of a caller's holdings among which the largest is searched each time. */
+const searchedMax = 256;
+
 /** A holding that the ledger may end. */
 export interface Revocable {
   readonly size: number;
@@ -46,6 +49,8 @@ export interface Account {
   isForgotten: boolean;
   /** In order of arrival. */
   readonly revocable: Set<Revocable>;
+  /** The next to be revoked, last first, with the sizes that they had when they were chosen. */
+  doomed?: (readonly [holding: Revocable, size: number])[] | undefined;
 }
 
 /**
@@ -131,10 +136,26 @@ export function revokeLargest(
   only?: Resource,
 ): boolean {
   const caller = largest(callers.values(), (it) => it.size > sizeMin && it.revocable.size > 0);
-  const holding =
-    caller && largest(caller.revocable, (it) => (only ?? it.resource) === it.resource);
+  const holding = caller && victimOf(caller, only);
   holding?.revoke();
   return holding !== undefined;
+}
+
+/**
+ * Chooses a caller's holding. One event can push thousands of leaked streams over the bound, and a
+ * search for each would stall the node. So of many holdings, the largest eighth is chosen at once.
+ */
+function victimOf(account: Account, only: Resource | undefined): Revocable | undefined {
+  const { revocable, doomed = [] } = account;
+  if (only !== undefined || revocable.size <= searchedMax)
+    return largest(revocable, (it) => (only ?? it.resource) === it.resource);
+  for (let next = doomed.pop(); next !== undefined; next = doomed.pop()) {
+    const [holding, size] = next;
+    if (holding.size >= size) return holding;
+  }
+  const bySize = Array.from(revocable, (it) => [it, it.size] as const).sort((a, b) => a[1] - b[1]);
+  account.doomed = bySize.slice(-Math.ceil(bySize.length / 8));
+  return account.doomed.pop()?.[0];
 }
 
 /** The largest item that passes a test. Among equals it is the last, which is likely the leak. */

@@ -59,6 +59,8 @@ const text = "text/plain; charset=utf-8";
 const exchangeBytes = 4 * 1024;
 /** Number of characters generated per step of a large response. */
 const stepLength = 64 * 1024;
+/** A larger response has events, and so ends no watch. */
+const noticeBytesMax = 1024;
 
 /**
  * One HTTP request. HTTP/1.1 clients open a connection for each parallel request, so each request
@@ -332,15 +334,12 @@ class HttpStream implements StreamCall<object, object> {
     this.#begin();
     const method = this.#method;
     const bytes = given instanceof Encoded ? lengthOf(given.parts) : sizeOfAnswer(given);
-    if (bytes >= largeMessageBytes) {
-      return this.#lines.add({ bytes, text: () => lineOf(method, decoded(method, given)) });
-    }
+    const hasRoom = this.#lines.add({ bytes, text: () => lineOf(method, decoded(method, given)) });
+    if (this.#delivered !== 1 || bytes > noticeBytesMax) return hasRoom;
     const message = decoded(method, given);
-    const line = lineOf(method, message);
-    const hasRoom = this.#lines.add({ bytes: line.length, text: () => line });
     // Patroni overlooks the compaction of its only watch, and would wait for ever.
     const { compact_revision: compacted } = message as { readonly compact_revision?: Int64 };
-    if (this.#delivered === 1 && numberOf(compacted) > 0) this.end();
+    if (numberOf(compacted) > 0) this.end();
     return hasRoom;
   }
 

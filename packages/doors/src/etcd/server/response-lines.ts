@@ -1,5 +1,10 @@
 import type { Writable } from "node:stream";
-import { type AnswerMemory, largeAnswerBytes, largeMessageBytes } from "@meridian/transport";
+import {
+  type AnswerMemory,
+  largeAnswerBytes,
+  largeMessageBytes,
+  requestCost,
+} from "@meridian/transport";
 import { Backlog, unsentBytesOf } from "./backlog.ts";
 import { type Caller, uncounted } from "./call.ts";
 
@@ -14,8 +19,8 @@ const base64Growth = 4 / 3;
 /**
  * Writes the lines of a gateway's stream in order, each as one chunk, which some clients rely on.
  *
- * The watchers of a key share its value, but each needs its own text of it. So a large line is made
- * only in its store's turn, once the client has read the earlier ones and there is memory for it.
+ * The watchers of a key share its value, but each needs its own text of it. So a line is made only
+ * in its store's turn, once the client has read the earlier ones and there is memory for it.
  */
 export class ResponseLines {
   /** Called when the client is ready for more lines. */
@@ -28,6 +33,8 @@ export class ResponseLines {
   #memory: AnswerMemory | undefined;
   #lastText: string | undefined;
   #isFull = false;
+  /** Whether the caller waits for `onDrain`. */
+  #isOwed = false;
   #hasTurn = false;
   #isClosed = false;
 
@@ -58,12 +65,11 @@ export class ResponseLines {
 
   /** Adds a line. On false, the caller should wait for `onDrain`. */
   add(line: Waiting): boolean {
-    if (this.#waiting.length === 0 && line.bytes * base64Growth < largeAnswerBytes)
-      return this.#write(line);
     this.#unsent.force(chargeOf(line.bytes));
     // The caller first learns that it must wait, and may end the stream for lack of memory.
     if (this.#waiting.push(line) === 1) queueMicrotask(() => this.#goOn());
-    return false;
+    this.#isOwed ||= this.#isFull || this.#unsent.bytes >= largeMessageBytes;
+    return !this.#isOwed;
   }
 
   /** Ends the response with a text, after the lines that wait. */
@@ -76,43 +82,50 @@ export class ResponseLines {
     if (this.#isFull || this.#hasTurn || this.#isGone) return;
     this.#memory?.hold(0);
     const [next] = this.#waiting;
-    if (next === undefined) return this.onDrain();
-    this.#hasTurn = true;
-    this.#awaitMemory(next);
+    if (next !== undefined) {
+      this.#hasTurn = true;
+      this.#awaitMemory(next);
+    } else if (this.#isOwed) {
+      this.#isOwed = false;
+      this.onDrain();
+    }
   }
 
   #awaitMemory(line: Waiting): void {
     const [caller, { bytes }] = [this.#caller, line];
     const onTurn = (isGranted: boolean): void => {
       if (this.#isGone) return;
-      if (isGranted) caller.flow.run(bytes, () => this.#writeFirst(line));
+      if (isGranted) caller.flow.run(requestCost + bytes, () => this.#writeSome());
       else caller.flow.run(0, () => this.#awaitMemory(line));
     };
     // A replay has its memory already. Replays that waited for more would block each other.
-    if (uncounted(caller, bytes) < bytes) return onTurn(true);
+    if (bytes < largeMessageBytes || uncounted(caller, bytes) < bytes) return onTurn(true);
     this.#memory ??= caller.flow.answer(() => caller.cut());
     if (this.#memory.ask(Math.ceil(bytes * base64Growth), onTurn)) onTurn(true);
   }
 
-  #writeFirst(line: Waiting): void {
+  /** Writes the first line, and the next ones while they are small together. */
+  #writeSome(): void {
     this.#hasTurn = false;
     if (this.#isGone) return;
-    this.#waiting.shift();
-    this.#unsent.remove(chargeOf(line.bytes));
-    this.#write(line);
+    let bytes = 0;
+    const end = this.#waiting.findIndex((it) => (bytes += chargeOf(it.bytes)) > largeMessageBytes);
+    for (const line of this.#waiting.splice(0, end < 0 ? Infinity : Math.max(1, end))) {
+      this.#unsent.remove(chargeOf(line.bytes));
+      this.#write(line);
+    }
     this.#memory?.hold(this.#memory.bytes());
     if (this.#lastText !== undefined) this.end(this.#lastText);
     if (!this.#isFull) queueMicrotask(() => this.#goOn());
   }
 
-  #write({ text }: Waiting): boolean {
+  #write({ text }: Waiting): void {
     // A string would stay in the heap until the client has read it.
     const chunk = Buffer.from(text());
     // Node.js queues a chunk's length and its end as writes of their own.
     const bytes = 256 + chargeOf(chunk.length);
     this.#unsent.force(bytes);
     this.#isFull = !this.#response.write(chunk, () => this.#unsent.remove(bytes));
-    return !this.#isFull;
   }
 }
 
