@@ -272,7 +272,7 @@ export class GroupMember implements ServingNode {
       ...this.#options,
       witness: this.#options.role === "witness",
       onWithheld: () => this.#dismissReaders(),
-      retire: () => this.retire(),
+      member: this,
       onFailure: (error) => this.#fail(error),
     });
   }

@@ -158,6 +158,7 @@ export class Replica implements PeerHandler {
       ...options,
       raft: this.#raft,
       peers: () => this.peers,
+      contact: this.contact,
       turn: () => this.#turn(true),
       wake: () => this.wake(),
       onFailure: fail,

@@ -48,7 +48,7 @@ export function alarmOf(kind: AlarmKind, node: string, names: string = "its peer
     "files-damaged": `${node} is rewriting damaged files: do not restart it, and check its disk`,
     "data-differs":
       `${node} holds other data than a member with the same log: ` +
-      "start any voter that is down, or replace the member that is wrong",
+      'see "Members hold different data" in the manual before you stop a member',
     "data-rebuilt":
       `${node} gave up data that differed from the majority's: ` +
       "test the memory of its machine, and keep its log",

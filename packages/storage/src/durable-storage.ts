@@ -293,8 +293,8 @@ export class DurableStorage implements Storage {
     return this.amend({ isStale: true });
   }
 
-  markDiverged(divergedIndex: number): Promise<void> {
-    return this.amend({ divergedIndex });
+  recordFinding(finding: Pick<MemberRecord, "divergedIndex" | "isDisputed">): Promise<void> {
+    return this.amend(finding);
   }
 
   recordPromise(promiseMs: number): Promise<void> {

@@ -48,6 +48,8 @@ export interface MemberRecord {
   readonly isStale?: true | undefined;
   /** The index at which the member's state differed from the majority's, until it has recovered. */
   readonly divergedIndex?: number | undefined;
+  /** Whether the state differs from another member's, and may be the right one. */
+  readonly isDisputed?: boolean | undefined;
   /** The longest promise not to vote that the member may still owe. See `recordPromise`. */
   readonly promiseMs?: number | undefined;
   /** Set if the cluster had committed entries when it admitted this member. */
@@ -176,8 +178,8 @@ export interface Storage {
   settleForced(): Promise<void>;
   /** Records that the data is a stale copy. The member must not rejoin with this data. */
   markStale(): Promise<void>;
-  /** Records that the state differed from the majority's at an index, so it must be rebuilt. */
-  markDiverged(index: number): Promise<void>;
+  /** Records what a comparison with the other members has found. */
+  recordFinding(finding: Pick<MemberRecord, "divergedIndex" | "isDisputed">): Promise<void>;
   /** Records for how long the member must not vote after its next start. Works on a full disk. */
   recordPromise(promiseMs: number): Promise<void>;
   /**

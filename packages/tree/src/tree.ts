@@ -27,7 +27,7 @@ import type { ProvisionalNode, ProvisionalWrites } from "./provisional/provision
 import type { TreeOptions } from "./tree-options.ts";
 import { isTight, type QuotaUsage } from "./quotas/quota-meter.ts";
 import type { PlainNode } from "./nodes/plain-node.ts";
-import { beginDigest, digestOf } from "./snapshot/digest.ts";
+import { beginDigest, type CheckedDigest, digestOf } from "./snapshot/digest.ts";
 import { finishRestore, restorePlain, restoreRecord, sealHistory } from "./snapshot/restore.ts";
 import { rangesOf, type TreeRanges } from "./ranges/tree-ranges.ts";
 import type { Applied } from "./result.ts";
@@ -578,7 +578,7 @@ export class Tree {
    * result between commands until it returns the digest. The next `renewed` nodes of a pass over
    * the tree are hashed again although they have not changed.
    */
-  beginDigest(renewed: number): () => string | undefined {
+  beginDigest(renewed: number): () => CheckedDigest | undefined {
     return beginDigest(this.#state, renewed);
   }
 

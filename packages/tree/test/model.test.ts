@@ -105,7 +105,7 @@ test("a digest that is finished later is that of its beginning, whatever was app
       const [cluster, twin] = [new Cluster("global"), new Cluster("global")];
       const begun = batches.map((batch) => {
         const step = cluster.tree.beginDigest(renewed);
-        const expected = twin.tree.digest();
+        const expected = { digest: twin.tree.digest(), isDamaged: false };
         for (const asked of batch) for (const each of [cluster, twin]) each.apply(asked);
         return { step, expected };
       });
@@ -120,7 +120,7 @@ test("a step of a digest hashes about a megabyte", () => {
   const cluster = new Cluster("global");
   for (let at = 0; at < 8; at += 1) cluster.create(`/global/${at}`, "x".repeat(600_000));
   const step = cluster.tree.beginDigest(1);
-  const results = [step(), step(), step(), step()];
+  const results = Array.from({ length: 4 }, () => step()?.digest);
   expect(results).toEqual([undefined, undefined, undefined, cluster.tree.digest()]);
 });
 

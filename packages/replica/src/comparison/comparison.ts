@@ -6,18 +6,18 @@ import type { IDigestRound, IRoundDigest } from "@meridian/wire";
 import type { Replica } from "../replica.ts";
 import { yieldTurn } from "../snapshots/restore-tree.ts";
 import { roundMs, Rounds, roundsMax } from "./rounds.ts";
-import type { Verdict } from "./verdict.ts";
+import { type Verdict, verdicts } from "./verdict.ts";
 
 /** The dependencies of `Comparison`. */
 export interface ComparisonOptions {
   readonly witness: boolean;
-  readonly storage: Pick<Storage, "member" | "markDiverged">;
+  readonly storage: Pick<Storage, "member" | "recordFinding">;
   readonly clock: Clock;
   readonly log: Log;
   /** Called when the member stops serving. Its clients and followers must go elsewhere. */
   readonly onWithheld: () => void;
-  /** Passes the lead and the callers to other members. */
-  readonly retire: () => Promise<void>;
+  /** See `GroupMember`. */
+  readonly member: Readonly<Record<"handOver" | "retire", () => Promise<void>>>;
   /** Ends the member, with a `DivergedError` or a `StorageError`. */
   readonly onFailure: (error: Error) => void;
 }
@@ -52,10 +52,15 @@ export class Comparison {
   readonly #warnsUntilMs: number;
   /** The rounds whose index this member has yet to reach, in order. */
   #awaited: IDigestRound[] = [];
-  #verdict: Verdict = "agreed";
+  #verdict: Verdict;
+  /** Whether the storage was last told of a dispute, which must outlast a restart. */
+  #isDisputeRecorded: boolean;
   /** Whether the member was rebuilt, and has not agreed with the others since. */
   #isOnProbation: boolean;
+  /** Whether the member has seen damage to its memory, and has not agreed with the others since. */
+  #isDamaged = false;
   #wasWithheld = false;
+  #isLeaving = false;
   #isHashing = false;
   #isEnding = false;
   #isStopped = false;
@@ -65,21 +70,34 @@ export class Comparison {
     this.#replica = replica;
     this.#options = options;
     this.#rounds = new Rounds(replica.node, nowMs);
-    this.#isOnProbation = options.storage.member.divergedIndex !== undefined;
+    const { divergedIndex, isDisputed = false, recovering } = options.storage.member;
+    this.#verdict = isDisputed && !recovering ? "disputed" : "agreed";
+    this.#isDisputeRecorded = isDisputed;
+    this.#isOnProbation = divergedIndex !== undefined;
     this.#warnsUntilMs = this.#isOnProbation ? nowMs + warningMs : -Infinity;
     replica.contact.comparison = this;
     replica.listen({
       onApplied: (index) => {
         if (index >= (this.#awaited[0]?.index ?? Infinity)) this.#reach();
       },
-      onRestored: () => (this.unjudged = undefined),
+      onRestored: () => ([this.unjudged, this.#isDamaged] = [undefined, false]),
       onSweep: () => this.#sweep(),
     });
   }
 
   /** Whether the member must not serve. In a dispute the leader does, so clients see one state. */
   get isWithheld(): boolean {
-    return this.#verdict === "disputed" ? !this.#replica.isLeader : this.#verdict === "outvoted";
+    return this.#verdict === "disputed" ? !this.#replica.isLeader : this.#verdict !== "agreed";
+  }
+
+  /** Whether this member's state is known to be wrong, so that it must not lead. */
+  get isWrong(): boolean {
+    return this.#verdict === "wrong" || this.#verdict === "outvoted";
+  }
+
+  /** Whether this member's state may be the only right one, so that no snapshot may replace it. */
+  get isDisputed(): boolean {
+    return this.#verdict === "disputed";
   }
 
   get alarm(): AlarmKind | undefined {
@@ -112,12 +130,25 @@ export class Comparison {
   #sweep(): void {
     this.#reach();
     if (this.#replica.isLeader && !this.#options.witness) this.#lead();
+    if (this.isDisputed !== this.#isDisputeRecorded) this.#recordDispute();
     const { isWithheld } = this;
     if (isWithheld && !this.#wasWithheld) this.#options.onWithheld();
     this.#wasWithheld = isWithheld;
-    // A second copy would differ as the first did, so such a member only votes, until it leads.
-    const mayRebuild = !this.#isOnProbation || this.#replica.isLeader;
-    if (this.#verdict === "outvoted" && mayRebuild && !this.#isEnding) void this.#end();
+    if (!this.isWrong || this.#isEnding) return;
+    // A second copy would differ as the first did, so such a member only votes.
+    if (this.#verdict === "outvoted" && !this.#isOnProbation) void this.#end();
+    else if (this.#replica.isLeader && !this.#isLeaving) {
+      this.#isLeaving = true;
+      void this.#options.member.handOver().finally(() => (this.#isLeaving = false));
+    }
+  }
+
+  #recordDispute(): void {
+    const [{ storage, onFailure }, { isDisputed }] = [this.#options, this];
+    this.#isDisputeRecorded = isDisputed;
+    storage.recordFinding({ isDisputed }).catch((error: unknown) => {
+      if (!this.#isStopped) onFailure(error as Error);
+    });
   }
 
   #lead(): void {
@@ -140,7 +171,8 @@ export class Comparison {
     const reached = this.#awaited.findLast(({ index }) => index <= appliedIndex);
     if (reached === undefined) return;
     this.#awaited = this.#awaited.filter(({ index }) => index > appliedIndex);
-    if (this.#options.witness) this.unjudged = { ...reached, digest: "", verdict: "" };
+    if (this.#options.witness)
+      this.unjudged = { ...reached, digest: "", verdict: "", isDamaged: false };
     else if (reached.index === appliedIndex && isSettled && !this.#isHashing)
       void this.#hash(reached);
   }
@@ -151,9 +183,10 @@ export class Comparison {
     const step = tree.beginDigest(Math.max(renewal.nodesMin, share));
     this.#isHashing = true;
     while (tree === this.#replica.tree && !this.#isStopped) {
-      const digest = step();
+      const { digest, isDamaged = false } = step() ?? {};
       if (digest !== undefined) {
-        this.unjudged = { ...round, digest, verdict: "" };
+        this.#isDamaged ||= isDamaged;
+        this.unjudged = { ...round, digest, verdict: "", isDamaged: this.#isDamaged };
         break;
       }
       await yieldTurn(this.#options.clock);
@@ -161,23 +194,28 @@ export class Comparison {
     this.#isHashing = false;
   }
 
-  #accept({ index, digest, verdict }: IRoundDigest): void {
+  #accept({ index, digest, verdict: given }: IRoundDigest): void {
     // The verdict may be on a tree that has been replaced since. A digest covers its index.
     if (digest !== this.unjudged?.digest) return;
-    if (verdict !== "agreed" && verdict !== "outvoted" && verdict !== "disputed") return;
-    if (verdict === "agreed") this.#isOnProbation = false;
+    const verdict = verdicts.find((it) => it === given);
+    if (verdict === undefined) return;
+    this.unjudged = undefined;
+    // A voter that has since come to the leader's side may only have copied the leader's data.
+    const standsFirm = this.isDisputed && !this.#replica.isLeader && !this.#isDamaged;
+    if (standsFirm && verdict !== "agreed") return;
+    if (verdict === "agreed") this.#isOnProbation = this.#isDamaged = false;
     else if (verdict !== this.#verdict)
       this.#options.log.error({ index, digest, verdict }, "the data differs from another member's");
-    [this.unjudged, this.#verdict] = [undefined, verdict];
+    this.#verdict = verdict;
   }
 
   async #end(): Promise<void> {
-    const { storage, retire, onFailure } = this.#options;
+    const { storage, member, onFailure } = this.#options;
     const { appliedIndex } = this.#replica.tree;
     this.#isEnding = true;
     const cause = await storage
-      .markDiverged(appliedIndex)
-      .then(retire)
+      .recordFinding({ divergedIndex: appliedIndex })
+      .then(() => member.retire())
       .then(
         () => new DivergedError(appliedIndex),
         (error: unknown) => error as Error,

@@ -10,6 +10,7 @@ export const roundsMax = 6;
 interface Round extends IDigestRound {
   readonly begunAtMs: number;
   readonly digests: Map<NodeId, string>;
+  readonly damaged: Set<NodeId>;
 }
 
 /** The leader's record of its latest rounds of comparison. */
@@ -28,7 +29,13 @@ export class Rounds {
     if (nowMs < this.#dueAtMs) return undefined;
     this.#dueAtMs = nowMs + roundMs;
     const number = (this.#rounds.at(-1)?.number ?? 0) + 1;
-    const round = { number, index, begunAtMs: nowMs, digests: new Map<NodeId, string>() };
+    const round: Round = {
+      number,
+      index,
+      begunAtMs: nowMs,
+      digests: new Map(),
+      damaged: new Set(),
+    };
     this.#rounds = [...this.#rounds, round].slice(-roundsMax);
     return { number, index };
   }
@@ -36,15 +43,16 @@ export class Rounds {
   /** Records a member's digest, and returns its verdict if the round has one yet. */
   judge(
     member: NodeId,
-    { number, index, digest }: IRoundDigest,
+    { number, index, digest, isDamaged }: IRoundDigest,
     configuration: Configuration,
     nowMs: number,
   ): Verdict | undefined {
     const round = this.#rounds.find((it) => it.number === number && it.index === index);
     if (round === undefined) return undefined;
     const digests = round.digests.set(member, digest);
+    if (isDamaged) round.damaged.add(member);
     const isWhole = membersOf(configuration).every((node) => digests.has(node));
     const isClosed = isWhole || nowMs - round.begunAtMs >= roundMs / 2;
-    return verdictOn(member, { digests, configuration, leader: this.#leader, isClosed });
+    return verdictOn(member, { ...round, configuration, leader: this.#leader, isClosed });
   }
 }

@@ -5,14 +5,20 @@ import { type Configuration, type NodeId, Quorum, votersOf } from "@meridian/con
  *
  * - `agreed`: it is the majority's or, without a majority, the leader's.
  * - `outvoted`: a majority has another state, and is a quorum without this member.
- * - `disputed`: it differs from another member's, and no member may be given up.
+ * - `wrong`: it is known to be wrong, but the cluster may need this member's vote.
+ * - `disputed`: it differs from another member's, and either may be right.
  */
-export type Verdict = "agreed" | "outvoted" | "disputed";
+export const verdicts = ["agreed", "outvoted", "wrong", "disputed"] as const;
+
+/** One of `verdicts`. */
+export type Verdict = (typeof verdicts)[number];
 
 /** The reports of one round. */
 export interface Poll {
   /** The digests so far, by member. That of a witness is empty. */
   readonly digests: ReadonlyMap<NodeId, string>;
+  /** The members that have seen their own data change without a command. */
+  readonly damaged: ReadonlySet<NodeId>;
   readonly configuration: Configuration;
   readonly leader: NodeId;
   /** Whether no further digest is awaited. */
@@ -21,23 +27,37 @@ export interface Poll {
 
 /** Judges a member's digest. Returns undefined while the verdict depends on missing digests. */
 export function verdictOn(member: NodeId, poll: Poll): Verdict | undefined {
-  const { digests, configuration, leader, isClosed } = poll;
+  const { digests, configuration, isClosed } = poll;
   const own = digests.get(member);
   if (own === undefined) return undefined;
   const majority = majorityOf(poll);
   if (own === "" || own === majority) return "agreed";
-  const remains = (node: NodeId): boolean => [majority, ""].includes(digests.get(node));
-  if (majority !== undefined && new Quorum(configuration).reached(remains)) return "outvoted";
-  if (!isClosed || !digests.has(leader)) return undefined;
-  if (majority !== undefined) return "disputed";
-  const others = member === leader ? [...digests.values()] : [digests.get(leader)];
-  return others.every((digest) => digest === "" || digest === own) ? "agreed" : "disputed";
+  if (majority === undefined) return isClosed ? withoutMajority(member, own, poll) : undefined;
+  const remains = (node: NodeId): boolean => [majority, ""].some((it) => it === digests.get(node));
+  if (new Quorum(configuration).reached(remains)) return "outvoted";
+  return isClosed ? "wrong" : undefined;
 }
 
-/** The digest of most voters that hold the tree. A sole voter is no proof against an observer. */
-function majorityOf({ digests, configuration }: Poll): string | undefined {
-  const all = votersOf(configuration)
-    .filter((voter) => !configuration.witnesses.includes(voter))
-    .map((voter) => digests.get(voter));
-  return all.find((one) => all.filter((it) => it === one).length > Math.max(1, all.length / 2));
+function withoutMajority(member: NodeId, own: string, poll: Poll): Verdict | undefined {
+  const { digests, damaged, leader } = poll;
+  const differs = (node: NodeId): boolean => ![own, "", undefined].includes(digests.get(node));
+  if (damaged.has(member) && trusted(poll).some(differs)) return "wrong";
+  const others = member === leader ? [...digests.keys()] : [leader];
+  if (others.some(differs)) return "disputed";
+  // A dispute does not end because the other side has gone away.
+  const awaited = member === leader ? trusted(poll) : others;
+  return awaited.every((node) => digests.has(node)) ? "agreed" : undefined;
+}
+
+/** The voters that hold the tree, and know of no damage to it. */
+function trusted({ configuration, damaged }: Poll): readonly NodeId[] {
+  const { witnesses } = configuration;
+  return votersOf(configuration).filter((it) => !witnesses.includes(it) && !damaged.has(it));
+}
+
+/** The digest of most trusted voters. One alone counts only against a member that is damaged. */
+function majorityOf(poll: Poll): string | undefined {
+  const all = trusted(poll).map((voter) => poll.digests.get(voter));
+  if (all.length === 1 && poll.damaged.size === 0) return undefined;
+  return all.find((one) => all.filter((it) => it === one).length > all.length / 2);
 }

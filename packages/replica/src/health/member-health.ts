@@ -35,7 +35,7 @@ const unlimited: MemoryBudget = { heapBytes: Infinity, totalBytes: Infinity };
 export interface HealthOptions {
   readonly place: { readonly node: NodeId; readonly cluster: string };
   readonly storage: Pick<Storage, "space" | "damage">;
-  readonly comparison: { readonly alarm: AlarmKind | undefined };
+  readonly comparison: { readonly alarm: AlarmKind | undefined; readonly isWrong: boolean };
   readonly memoryBudget?: MemoryBudget | undefined;
   readonly clock: Clock;
   readonly log: Log;
@@ -154,7 +154,8 @@ export class MemberHealth {
   #heedSite(): void {
     const { configuration, contact, isLeader } = this.#replica;
     const isUnfit = this.site.finding !== undefined && configuration.heldBy === undefined;
-    this.#replica.abstains = isUnfit && contact.silenceMs < silentMs;
+    const { isWrong } = this.#options.comparison;
+    this.#replica.abstains = (isUnfit || isWrong) && contact.silenceMs < silentMs;
     if (isUnfit && isLeader) void this.#leave("site");
   }
 

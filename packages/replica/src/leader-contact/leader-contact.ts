@@ -36,6 +36,7 @@ interface HealthExchange {
 /** The digests in an exchange between the leader and a member; see `Comparison`. */
 interface DigestExchange {
   readonly unjudged: IRoundDigest | undefined;
+  readonly isDisputed: boolean;
   judge(member: string, digest: IRoundDigest): IRoundDigest | undefined;
   hear(answer: LivenessAnswer): void;
 }

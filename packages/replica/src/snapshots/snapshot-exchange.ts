@@ -7,6 +7,7 @@ import {
 } from "@meridian/storage";
 import type { OutgoingSnapshot, PeerTransport } from "@meridian/transport";
 import type { Log } from "@meridian/serving";
+import type { LeaderContact } from "../leader-contact/leader-contact.ts";
 import { isWitness } from "../membership/member-note.ts";
 import { noRecords } from "./snapshot-taker.ts";
 
@@ -17,6 +18,7 @@ export interface SnapshotExchangeOptions {
   readonly storage: Storage;
   readonly raft: Raft;
   readonly peers: () => PeerTransport;
+  readonly contact?: Pick<LeaderContact, "comparison">;
   readonly log: Log;
   /** Runs a turn of the replica's loop immediately. */
   readonly turn: () => void;
@@ -99,6 +101,8 @@ export class SnapshotExchange {
     { mark, leaderTerm: term, records }: OutgoingSnapshot,
   ): Promise<SnapshotAnswer> {
     if (this.#receiving) return { installed: false, reason: "another snapshot is being received" };
+    if (this.#options.contact?.comparison?.isDisputed === true)
+      return { installed: false, reason: "its data differs, and may be the right one" };
     this.#receiving = true;
     try {
       const { witness, node: to, raft, turn } = this.#options;

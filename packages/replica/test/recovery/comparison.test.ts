@@ -39,6 +39,12 @@ async function started(plan: GroupPlan) {
     send,
     write,
     flip: (member: GroupMember) => dataAt(member).set(Buffer.from("m")),
+    /** Gives a member other data with a matching hash, as a bug would. */
+    mislead: (member: GroupMember): void => {
+      dataAt(member).set(Buffer.from("m"));
+      for (let pass = 0; pass < 2; pass += 1) member.tree.beginDigest(Infinity);
+      member.tree.digest();
+    },
     textAt: (name: string) => Buffer.from(dataAt(group.member(name))).toString(),
     ended: (name: string) => scene.until(`${name} ends`, () => group.fatal.has(name), 70_000),
   };
@@ -89,9 +95,9 @@ test("a diverged member keeps its data, and does not start, without a leader", a
 });
 
 test("of two copies that differ, none is given up, and only the leader's is served", async () => {
-  const { scene, group, flip, write } = await started(pair);
+  const { scene, group, mislead, write } = await started(pair);
   const [leader, other] = [group.leader, group.followers[0]] as [GroupMember, GroupMember];
-  flip(other);
+  mislead(other);
   await scene.run(60_000);
   expect([leader, other].map(alarmsOf)).toEqual([["data-differs"], ["data-differs"]]);
   expect([other.takesPart, other.serving, other.ready]).toEqual([false, false, false]);
@@ -100,16 +106,62 @@ test("of two copies that differ, none is given up, and only the leader's is serv
   expect(group.fatal.size).toBe(0);
 });
 
+test("a disputed copy is not replaced by a snapshot, also after a restart", async () => {
+  const { scene, group, mislead, send, textAt } = await started(pair);
+  const [leader, other] = [group.leader, group.followers[0]] as [GroupMember, GroupMember];
+  mislead(leader);
+  await scene.until("a dispute", () => other.isWithheld, 20_000);
+  await scene.run(500);
+  group.crash(other.place.node);
+  await scene.answered(...send(1_200));
+  await scene.run(20_000);
+  await group.boot(other.place.node);
+  await scene.run(20_000);
+  expect([textAt(other.place.node), alarmsOf(leader)]).toEqual(["right", ["data-differs"]]);
+});
+
+test("of two copies, the one that has seen its own damage is given up", async () => {
+  const { group, flip, ended } = await started(pair);
+  const leader = await group.led();
+  flip(leader);
+  await ended(leader.place.node);
+  expect(group.fatal.size).toBe(1);
+});
+
+test("a damaged leader whose vote is needed hands over, and votes on", async () => {
+  const { scene, group, flip } = await started(pair);
+  const [leader, other] = [group.leader, group.followers[0]] as [GroupMember, GroupMember];
+  group.crash("witness-1");
+  flip(leader);
+  await scene.run(70_000);
+  expect([other.replica.isSettled, other.ready, leader.ready]).toEqual([true, true, false]);
+  expect(group.fatal.size).toBe(0);
+});
+
 test("a voter that returns settles a dispute, also against the leader", async () => {
-  const { scene, group, flip, ended } = await started({ ...region, observers: 0 });
+  const { scene, group, mislead, ended } = await started({ ...region, observers: 0 });
   const [leader, [sound, away]] = [group.leader as GroupMember, group.followers];
   group.crash(away?.place.node ?? "");
-  flip(leader);
+  mislead(leader);
   await scene.until("a dispute", () => sound?.isWithheld === true, 70_000);
   await group.boot(away?.place.node ?? "");
   await ended(leader.place.node);
   await scene.until("the sound member serves", () => sound?.ready === true, 25_000);
   expect(group.fatal.size).toBe(1);
+});
+
+test("a voter that has copied the leader settles no dispute", async () => {
+  const { scene, group, mislead, write, textAt } = await started({ ...region, observers: 0 });
+  const [sound = "", away = ""] = group.followers.map(({ place }) => place.node);
+  group.crash(away);
+  mislead(await group.led());
+  await scene.until("a dispute", () => group.member(sound).isWithheld, 20_000);
+  await write(1_200);
+  await scene.run(3_000);
+  await group.boot(away);
+  await scene.run(30_000);
+  expect([textAt(away), textAt(sound), group.fatal.size]).toEqual(["might", "right", 0]);
+  expect(alarmsOf(group.member(sound))).toEqual(["data-differs"]);
 });
 
 test("a member that differs again right after its rebuild only votes", async () => {
@@ -127,6 +179,7 @@ test("a member that differs again right after its rebuild only votes", async () 
 });
 
 // A letter is a digest, `w` a witness's report, and `-` none. The first member leads.
+// A capital is the digest of a member that has seen damage.
 test.each([
   [region, "aab-", false, "aao-"],
   [region, "baab", false, "oaao"],
@@ -136,13 +189,27 @@ test.each([
   [region, "-ab-", true, "----"],
   [{ ...region, voters: 1 }, "ab", true, "dd"],
   [pair, "abw", true, "dda"],
+  [pair, "Abw", true, "oaa"],
+  [pair, "ABw", true, "dda"],
+  [pair, "Aaw", true, "aaa"],
+  [pair, "a-w", true, "--a"],
+  [region, "Ab--", true, "wd--"],
   [globalPlan, "aaabbbw", true, "daaddda"],
   [globalPlan, "aaaabbw", true, "aaaaooa"],
-  [globalPlan, "aaaabb-", true, "aaaadd-"],
+  [globalPlan, "aaaabb-", true, "aaaaww-"],
 ] as const)("verdicts %#", (plan, reports, isClosed, expected) => {
   const names = membersOf(plan);
-  const all = names.map((name, at) => [name, reports.charAt(at).replace("w", "")] as const);
+  const all = names.map(
+    (name, at) => [name, reports.charAt(at).toLowerCase().replace("w", "")] as const,
+  );
   const digests = new Map(all.filter(([, digest]) => digest !== "-"));
-  const poll = { digests, configuration: configurationOf(plan), leader: names[0] ?? "", isClosed };
+  const damaged = new Set(names.filter((_, at) => /[AB]/.test(reports.charAt(at))));
+  const poll = {
+    digests,
+    damaged,
+    configuration: configurationOf(plan),
+    leader: names[0] ?? "",
+    isClosed,
+  };
   expect(names.map((name) => verdictOn(name, poll)?.[0] ?? "-").join("")).toBe(expected);
 });

@@ -102,7 +102,8 @@ export class StoreDoors {
   }
 
   #look(): void {
-    const { tree, clock } = this.#node.member;
+    const { tree, clock, isWithheld } = this.#node.member;
+    if (isWithheld) return this.#withhold();
     const isDue = tree.stores.records !== this.#records || clock.nowMs() >= this.#retryAtMs;
     if (!isDue || this.#work !== undefined) return;
     this.#records = tree.stores.records;
@@ -110,6 +111,13 @@ export class StoreDoors {
       this.#work = undefined;
       this.#retryAtMs = this.closed.length > 0 ? clock.nowMs() + retryMs : Infinity;
     });
+  }
+
+  /** etcd's client goes on sending writes to a member that refuses them, while it is connected. */
+  #withhold(): void {
+    if (this.#work !== undefined) return;
+    for (const entry of this.#entries.values()) this.#close(entry);
+    this.#records = undefined;
   }
 
   async #follow(): Promise<void> {

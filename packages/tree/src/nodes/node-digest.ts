@@ -30,7 +30,14 @@ const bytesPerNode = 1_024;
 interface Frozen {
   readonly sum: Hash;
   readonly lacking: Set<Znode>;
+  /** Those among them that have not changed, and so must keep their hash. */
+  readonly renewed: ReadonlySet<Znode>;
+  /** Whether one has not. */
+  isDamaged: boolean;
 }
+
+/** The result of `NodeDigest.freeze`. */
+export type FrozenSum = Pick<Frozen, "sum" | "isDamaged">;
 
 /**
  * Maintains the sum of all node hashes. The same nodes give the same sum, regardless of insertion
@@ -103,10 +110,14 @@ export class NodeDigest {
   /**
    * Begins the sum of this moment. Each call of the result does about a millisecond of work, and
    * the last returns the sum. Nodes may change in between: one that the sum lacks is hashed first.
+   * The `checked` nodes are hashed again, since a cached hash hides damage to their memory.
    */
-  freeze(): () => Hash | undefined {
+  freeze(checked: readonly Znode[]): () => FrozenSum | undefined {
     for (const node of this.#frozen?.lacking ?? []) this.catchUp(node);
-    const frozen = { sum: { ...this.#sum }, lacking: new Set(this.#unhashed) };
+    const renewed = new Set(checked.filter((node) => !node.unhashed));
+    for (const node of renewed) this.change(node);
+    const lacking = new Set(this.#unhashed);
+    const frozen = { sum: { ...this.#sum }, lacking, renewed, isDamaged: false };
     this.#frozen = frozen.lacking.size > 0 ? frozen : undefined;
     return () => {
       let left = broughtUp;
@@ -115,7 +126,7 @@ export class NodeDigest {
         left -= 1 + node.dataLength / bytesPerNode;
         this.catchUp(node);
       }
-      return frozen.sum;
+      return frozen;
     };
   }
 
@@ -142,16 +153,21 @@ export class NodeDigest {
     }
   }
 
+  #complete(frozen: Frozen, node: Znode, hash: Hash): void {
+    if (!frozen.lacking.delete(node)) return;
+    const isSame = hash.low === node.hashLow && hash.high === node.hashHigh;
+    frozen.isDamaged ||= !isSame && frozen.renewed.has(node);
+    addHash(frozen.sum, hash);
+    if (frozen.lacking.size === 0) this.#frozen = undefined;
+  }
+
   #hash(node: Znode): void {
     const hash = hashOf(node);
+    if (this.#frozen !== undefined) this.#complete(this.#frozen, node, hash);
     node.hashLow = hash.low;
     node.hashHigh = hash.high;
     node.unhashed = false;
     addHash(this.#sum, hash);
-    if (this.#frozen?.lacking.delete(node) === true) {
-      addHash(this.#frozen.sum, hash);
-      if (this.#frozen.lacking.size === 0) this.#frozen = undefined;
-    }
     if (this.#tallies.size === 0) return;
     for (const [name, tally] of this.#tallies) {
       tally.add(node);

@@ -6,7 +6,7 @@ import { FreshData } from "./fresh-data.ts";
 import type { Hash } from "./hash.ts";
 import { invariant } from "../invariant.ts";
 import { KeyOrder } from "../keys/key-order.ts";
-import { NodeDigest } from "./node-digest.ts";
+import { type FrozenSum, NodeDigest } from "./node-digest.ts";
 import { NodeMap } from "./node-map.ts";
 import type { NodeTally } from "./node-tally.ts";
 import { NodeView } from "./node-view.ts";
@@ -300,20 +300,13 @@ export class NodeStore {
     return this.#digest.sum();
   }
 
-  /**
-   * Like `hash`, in steps; see `NodeDigest.freeze`. A cached hash hides damage to a node's memory,
-   * so the next `renewed` nodes in tree order are hashed again.
-   */
-  freezeHash(renewed: number): () => Hash | undefined {
+  /** Like `hash`, in steps. It checks the next `renewed` nodes; see `NodeDigest.freeze`. */
+  freezeHash(renewed: number): () => FrozenSum | undefined {
     this.catchUp(Infinity);
-    let left = renewed;
-    const isPassOver = this.walk(this.#renewedTo, (node) => {
-      this.#digest.change(node);
-      this.#renewedTo = node.path;
-      return (left -= 1) > 0;
-    });
-    if (isPassOver) this.#renewedTo = undefined;
-    return this.#digest.freeze();
+    const nodes: Znode[] = [];
+    const isPassOver = this.walk(this.#renewedTo, (node) => nodes.push(node) < renewed);
+    this.#renewedTo = isPassOver ? undefined : nodes.at(-1)?.path;
+    return this.#digest.freeze(nodes);
   }
 
   /** See `NodeDigest.tally`. */

@@ -15,12 +15,18 @@ export function digestOf(state: State): string {
   return withoutNodes(state)(state.nodes.hash());
 }
 
+/** A digest, and whether a node has changed in memory although no command has touched it. */
+export interface CheckedDigest {
+  readonly digest: string;
+  readonly isDamaged: boolean;
+}
+
 /** See `Tree.beginDigest`. */
-export function beginDigest(state: State, renewed: number): () => string | undefined {
+export function beginDigest(state: State, renewed: number): () => CheckedDigest | undefined {
   const [finish, step] = [withoutNodes(state), state.nodes.freezeHash(renewed)];
   return () => {
     const nodes = step();
-    return nodes && finish(nodes);
+    return nodes && { digest: finish(nodes.sum), isDamaged: nodes.isDamaged };
   };
 }
 

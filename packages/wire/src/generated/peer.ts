@@ -1009,8 +1009,10 @@ export interface IRoundDigest {
   readonly index: number;
   /** The digest, or empty from a witness. */
   readonly digest: string;
-  /** From the leader: agreed, outvoted or disputed. */
+  /** From the leader: agreed, outvoted, wrong or disputed. */
   readonly verdict: string;
+  /** Whether the member has seen its data change without a command. */
+  readonly isDamaged: boolean;
 }
 /** Codec of RoundDigest. */
 export const RoundDigest: Codec<IRoundDigest> = codec(
@@ -1032,6 +1034,9 @@ export function writeRoundDigest(m: Encodable<IRoundDigest>, w: Writer): void {
   if (m.verdict !== undefined && m.verdict !== "") {
     w.string(34, m.verdict);
   }
+  if (m.isDamaged !== undefined && m.isDamaged !== false) {
+    w.bool(40, m.isDamaged);
+  }
 }
 
 export function readRoundDigest(r: Reader): IRoundDigest {
@@ -1039,6 +1044,7 @@ export function readRoundDigest(r: Reader): IRoundDigest {
   let indexValue = 0;
   let digestValue = "";
   let verdictValue = "";
+  let isDamagedValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1054,11 +1060,20 @@ export function readRoundDigest(r: Reader): IRoundDigest {
       case 34:
         verdictValue = readString(r);
         break;
+      case 40:
+        isDamagedValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { number: numberValue, index: indexValue, digest: digestValue, verdict: verdictValue };
+  return {
+    number: numberValue,
+    index: indexValue,
+    digest: digestValue,
+    verdict: verdictValue,
+    isDamaged: isDamagedValue,
+  };
 }
 
 /** The leader's response to a liveness report. */

@@ -2789,6 +2789,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 index: { type: "uint64", id: 2 },
                 digest: { type: "string", id: 3 },
                 verdict: { type: "string", id: 4 },
+                isDamaged: { type: "bool", id: 5, protoName: "is_damaged" },
               },
             },
             LivenessAnswer: {
