@@ -8,7 +8,13 @@ export {
   zookeeperClassPath,
   zookeeperInstallation,
 } from "./peers/zookeeper-programs.ts";
-export { configText } from "./peers/zookeeper-settings.ts";
+export { etcdArguments, etcdPorts } from "./peers/etcd-settings.ts";
+export {
+  configText,
+  portsOf as zookeeperPorts,
+  serverArguments as zookeeperArguments,
+  zookeeperConfig,
+} from "./peers/zookeeper-settings.ts";
 export { programs } from "./programs.ts";
 export { compareFailovers, failoverColumns } from "./failover/comparison.ts";
 export { failoverRows } from "./failover/rows.ts";

@@ -18,6 +18,8 @@ interface Plan {
   readonly hasGlobalDoors?: boolean;
   /** Limits on each process. By default, it has the machine's. */
   readonly caps?: { readonly heapMiB: number; readonly descriptors: number };
+  /** Options for Node.js itself. */
+  readonly nodeFlags?: readonly string[];
   readonly [key: string]: unknown;
 }
 
@@ -71,7 +73,14 @@ export class StorePlatform implements AsyncDisposable {
   /** Writes the configurations with which nodes start from now on. */
   async render(changes: object = {}): Promise<void> {
     const plan = { ...this.#plan, ...changes };
-    const { processes: _, caps: _caps, hasMetrics, hasGlobalDoors, ...settings } = plan;
+    const {
+      processes: _,
+      caps: _caps,
+      nodeFlags: _flags,
+      hasMetrics,
+      hasGlobalDoors,
+      ...settings
+    } = plan;
     const nodes = this.#names.map((name) => [
       name,
       {
@@ -118,7 +127,7 @@ export class StorePlatform implements AsyncDisposable {
       return ["--config", join(this.scratch.path, "config", `${node}.yaml`)];
     });
     const log = openSync(join(this.scratch.path, `${name}.log`), "a");
-    const args = [program, "server", ...nodes, ...flags];
+    const args = [...(this.#plan.nodeFlags ?? []), program, "server", ...nodes, ...flags];
     const options = { env: cleanEnvironment(), stdio: ["ignore", log, log] as never };
     const { caps } = this.#plan;
     if (caps === undefined)

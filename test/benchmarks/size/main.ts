@@ -1,0 +1,55 @@
+/** Measures large stores beside etcd and ZooKeeper; see docs/benchmarks/size.md. */
+import { parseArgs } from "node:util";
+
+import { type Cluster, etcdCluster, meridianCluster, zookeeperCluster } from "./clusters.ts";
+import { measureKubernetes, type Size } from "./kubernetes.ts";
+import { Sheet } from "./sheet.ts";
+import { measureZnodes } from "./znodes.ts";
+
+interface Case {
+  readonly peer: Readonly<Record<string, () => Promise<Cluster>>>;
+  readonly measure: (cluster: Cluster, sheet: Sheet) => Promise<void>;
+}
+
+const kubernetes = (size: Size): Case => ({
+  peer: { etcd: etcdCluster },
+  measure: (cluster, sheet) => measureKubernetes(cluster, sheet, size),
+});
+
+const cases: Readonly<Record<string, Case>> = {
+  tenth: kubernetes({ stores: 1, count: 15_000, seconds: 30 }),
+  full: kubernetes({ stores: 1, count: 150_000, seconds: 90 }),
+  five: kubernetes({ stores: 5, count: 150_000, seconds: 90 }),
+  znodes: {
+    peer: { zookeeper: zookeeperCluster },
+    measure: (cluster, sheet) => measureZnodes(cluster, sheet, 1_000_000),
+  },
+};
+
+const options = { only: { type: "string" } } as const;
+const { values, positionals } = parseArgs({ options, allowPositionals: true });
+const chosen = cases[positionals[0] ?? "tenth"];
+const systems = Object.entries({ meridian: meridianCluster, ...chosen?.peer }).filter(
+  ([name]) => name === (values.only ?? name),
+);
+if (chosen === undefined || systems.length === 0) {
+  console.error(`usage: [${Object.keys(cases).join("|")}] [--only meridian|etcd|zookeeper]`);
+  process.exit(2);
+}
+
+const sheets: Sheet[] = [];
+for (const [name, start] of systems) {
+  console.error(name);
+  await using cluster = await start();
+  const sheet = new Sheet(cluster);
+  sheets.push(sheet);
+  await chosen.measure(cluster, sheet).catch((error: unknown) => sheet.faults.push(String(error)));
+  sheet.note("failed calls and wrong answers", sheet.faults.length);
+  for (const fault of sheet.faults.slice(-5)) console.error(`  ${fault}`);
+}
+const titles = new Set(sheets.flatMap(({ rows }) => [...rows.keys()]));
+console.log(`| | ${systems.map(([name]) => name).join(" | ")} |`);
+console.log(`| - |${" - |".repeat(systems.length)}`);
+for (const title of titles)
+  console.log(`| ${title} | ${sheets.map(({ rows }) => rows.get(title) ?? "").join(" | ")} |`);
+process.exit(sheets.some(({ faults }) => faults.length > 0) ? 1 : 0);
