@@ -81,8 +81,11 @@ export function hexOf(hash: Hash): string {
 }
 
 function mix(hash: Hash, word: number): void {
-  hash.low = mixLow(hash.low, word);
-  hash.high = mixHigh(hash.high, word);
+  const spread = Math.imul(word, 0xcc9e2d51);
+  const one = hash.low ^ Math.imul((spread << 15) | (spread >>> 17), 0x1b873593);
+  const other = Math.imul(hash.high ^ word, 0x01000193);
+  hash.low = (Math.imul((one << 13) | (one >>> 19), 5) + 0xe6546b64) | 0;
+  hash.high = (other << 7) | (other >>> 25);
 }
 
 /** Like `mix` for each whole word, with the lanes in registers. */
@@ -90,21 +93,13 @@ function mixWords(hash: Hash, view: DataView): void {
   let [low, high] = [hash.low | 0, hash.high | 0];
   for (let place = 0, last = view.byteLength - 4; place <= last; place += 4) {
     const word = view.getInt32(place, true);
-    low = mixLow(low, word);
-    high = mixHigh(high, word);
+    const spread = Math.imul(word, 0xcc9e2d51);
+    const one = low ^ Math.imul((spread << 15) | (spread >>> 17), 0x1b873593);
+    const other = Math.imul(high ^ word, 0x01000193);
+    low = (Math.imul((one << 13) | (one >>> 19), 5) + 0xe6546b64) | 0;
+    high = (other << 7) | (other >>> 25);
   }
   [hash.low, hash.high] = [low, high];
-}
-
-function mixLow(lane: number, word: number): number {
-  const spread = Math.imul(word, 0xcc9e2d51);
-  const mixed = lane ^ Math.imul((spread << 15) | (spread >>> 17), 0x1b873593);
-  return (Math.imul((mixed << 13) | (mixed >>> 19), 5) + 0xe6546b64) | 0;
-}
-
-function mixHigh(lane: number, word: number): number {
-  const mixed = Math.imul(lane ^ word, 0x01000193);
-  return (mixed << 7) | (mixed >>> 25);
 }
 
 function finish(lane: number): number {
