@@ -18,6 +18,7 @@ export const alone = [
   "test/system/large-answers.test.ts",
   "test/system/stores/flood.test.ts",
   "test/system/neighbours/neighbours.test.ts",
+  "test/system/regions/shared.test.ts",
   // Tests of etcd's suite have deadlines of a second or less, which ignore the load.
   "test/programs/etcd/own-tests.test.ts",
   // On a starved machine, an election is not needless, and a failover outlasts a door's patience.
