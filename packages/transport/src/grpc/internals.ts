@@ -93,16 +93,13 @@ interface SocketHandle {
  * `pause` would have no effect. A connection over a stream of JavaScript is always read.
  */
 export function readerOf(session: Http2Session): Reader {
-  const handleOf = (): SocketHandle | undefined => {
-    if (session.destroyed) return undefined;
-    const { _handle: handle } = session.socket as { readonly _handle?: SocketHandle | null };
-    const below = handle?._parent ?? handle;
-    return below && "fd" in below ? below : undefined;
-  };
+  // A session that is destroyed has no socket any more, but may still wait for its end.
+  const own = (session.socket as { readonly _handle?: SocketHandle | null } | undefined)?._handle;
+  const below = own?._parent ?? own;
+  const handle = below && "fd" in below ? below : undefined;
   return {
-    stop: () => handleOf()?.readStop?.(),
+    stop: () => handle?.readStop?.(),
     start() {
-      const handle = handleOf();
       // Node.js itself reads nothing while a write is pending, and starts again after it.
       if (handle?.writeQueueSize === 0) handle.readStart?.();
     },

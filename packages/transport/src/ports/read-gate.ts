@@ -48,6 +48,14 @@ export class ReadGate {
     if (!this.#reading.delete(reader) && this.#stopped.delete(reader)) reader.start();
   }
 
+  /**
+   * Starts the readers that the gate has not stopped. After an error of HTTP/2, Node.js sends a
+   * GOAWAY and stops reading, without any event. It would never see the client leave.
+   */
+  revive(): void {
+    for (const reader of this.#reading) reader.start();
+  }
+
   /** Records input that has been read. A call counts as `requestCost`. */
   note(bytes: number): void {
     if ((this.#bytes += bytes) < stepBytes) return;

@@ -1,5 +1,6 @@
 import http2 from "node:http2";
 import type { Duplex } from "node:stream";
+import { inStep } from "@meridian/serving";
 import {
   admitBody,
   type Flow,
@@ -47,6 +48,9 @@ const unsentBytesMax = 4 * 1024 * 1024;
  */
 const resetsMax = { streamResetBurst: 10_000, streamResetRate: 1_000 };
 
+/** The longest time for which a connection that has failed outlasts its client. */
+const reviveMs = 2_000;
+
 const headers = { ":status": 200, "content-type": "application/grpc" };
 /** The date header is omitted, as gRPC servers omit it. */
 const trailing = { waitForTrailers: true, sendDate: false };
@@ -77,6 +81,7 @@ export class GrpcServer {
   readonly #bounds: GatedBounds & { readonly meter?: CallMeter };
   readonly #server: http2.Http2Server;
   readonly #sessions = new Map<http2.Http2Session, ClientConnection>();
+  #stopReviving: (() => void) | undefined;
 
   /** `others` receives the streams that are not gRPC. */
   constructor(
@@ -101,9 +106,15 @@ export class GrpcServer {
   adopt(stream: Duplex, client: Client): void {
     // Node.js creates the session synchronously during `emit`.
     this.#server.once("session", (session) => {
+      const { clock, gate } = this.#bounds;
+      if (this.#sessions.size === 0)
+        this.#stopReviving = inStep(clock, reviveMs, () => gate.revive());
       this.#sessions.set(session, new ClientConnection(session, client, this.#bounds));
       session.on("error", () => session.destroy());
-      session.on("close", () => this.#sessions.delete(session));
+      session.on("close", () => {
+        this.#sessions.delete(session);
+        if (this.#sessions.size === 0) this.#stopReviving?.();
+      });
     });
     this.#server.emit("connection", stream);
   }

@@ -212,3 +212,19 @@ test("transactions that compare many keys enter the log one at a time", async ()
   const answers = await Promise.all(Array.from({ length: 20 }, () => client.call("KV/Txn", txn)));
   expect([answers.every(({ ok }) => ok), open.most]).toEqual([true, 1]);
 });
+
+test("a connection that ends after an error of HTTP/2 is released", async () => {
+  const { address, client, use, emptied } = await opened("its own");
+  client.close();
+  const socket = connect(Number(address.split(":")[1]), "127.0.0.1");
+  let received = "";
+  socket.setEncoding("hex").on("data", (text: string) => (received += text));
+  socket.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+  socket.write("000000040000000000", "hex");
+  await vi.waitFor(() => expect(use("sessions")?.size).toBeGreaterThan(0), patience);
+  // Headers that cannot be decompressed get a GOAWAY.
+  socket.write("000001010400000001ff", "hex");
+  await vi.waitFor(() => expect(received).toContain("070000000000"), patience);
+  socket.destroy();
+  await emptied();
+});
