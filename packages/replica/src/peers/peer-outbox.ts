@@ -140,11 +140,13 @@ export class PeerOutbox {
     this.#relays.arrange(this.#drafts, (to) => this.#draft(to));
     // Other regions go first, because their messages take longest to arrive and each frame takes
     // time to send.
-    for (const isFar of [true, false]) {
-      for (const [to, draft] of this.#drafts) {
-        if (draft.isFar === isFar && !isEmpty(draft)) peers.send(to, draft satisfies PeerFrame);
-      }
-    }
+    let isFar = true;
+    const send = (draft: Draft, to: NodeId): void => {
+      if (draft.isFar === isFar && !isEmpty(draft)) peers.send(to, draft satisfies PeerFrame);
+    };
+    this.#drafts.forEach(send);
+    isFar = false;
+    this.#drafts.forEach(send);
     // A cleared map's old hash tables would retain the entries until a full garbage collection.
     this.#drafts = new Map();
     this.#isPressing = false;
