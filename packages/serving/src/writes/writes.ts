@@ -32,6 +32,8 @@ const reserveShare = 0.125;
 
 /** Sessions or request ids that take this part of a tree are a cause of its lack of memory. */
 const causeShare = 1 / 16;
+/** So few sessions are no leak. Their last results stay while the writes after them are refused. */
+const fewSessions = 8;
 
 const freeCharge: ReturnType<WriteCharge> = { borrow: () => true, release: () => undefined };
 
@@ -202,6 +204,7 @@ export class Writes {
         ? tree.stores.shareOf(root).sessions
         : tree.requests.bytes / (heapBytes + dataBytes);
     if (share < causeShare) return undefined;
+    if (what === "sessions" && tree.stores.sessionCountOf(root) < fewSessions) return undefined;
     this.#countRefusal(root, what);
     const cause = what === "sessions" ? "sessions and their unacknowledged writes" : "request ids";
     const message = `${cause} fill the memory of ${place.node}: slow down, or look for a leak`;

@@ -205,6 +205,13 @@ export class Stores {
     return sessionsOf(this.#state, root);
   }
 
+  /** The number of a store's sessions or, for "", of all others. */
+  sessionCountOf(root: string): number {
+    const { sessions } = this.#state;
+    if (root !== "") return sessions.useOf(root).size;
+    return this.records.reduce((rest, it) => rest - sessions.useOf(it.root).size, sessions.size);
+  }
+
   /** See `digestStore`. */
   digestOf(root: string): ReturnType<typeof digestStore> {
     return digestStore(this.#state, root);
