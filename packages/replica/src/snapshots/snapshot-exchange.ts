@@ -48,13 +48,9 @@ export class SnapshotExchange {
   #adopted: (installed: boolean) => void = () => {};
   #stopped = false;
   #stop: () => void = () => undefined;
-  readonly #stopping: Promise<undefined>;
 
   constructor(options: SnapshotExchangeOptions) {
     this.#options = options;
-    this.#stopping = new Promise((resolve) => {
-      this.#stop = () => resolve(undefined);
-    });
   }
 
   /**
@@ -148,7 +144,11 @@ export class SnapshotExchange {
     const iterator = records[Symbol.asyncIterator]();
     try {
       for (;;) {
-        const next = await Promise.race([iterator.next(), this.#stopping]);
+        // A promise that outlived its race would keep every batch in memory.
+        const stopping = new Promise<undefined>((resolve) => {
+          this.#stop = () => resolve(undefined);
+        });
+        const next = this.#stopped ? undefined : await Promise.race([iterator.next(), stopping]);
         if (next === undefined) throw new Error("the member is stopping");
         if (next.done === true) return;
         yield next.value;

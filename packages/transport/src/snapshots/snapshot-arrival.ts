@@ -94,9 +94,8 @@ export class SnapshotArrival {
       "the snapshot transfer was interrupted",
     );
     try {
-      const chunk = await Promise.race([this.#cut.promise, reading]);
-      if (chunk !== undefined) return chunk;
-      reading.catch(() => undefined);
+      // The signal outlives the race and keeps its result, which so must not be the chunk.
+      if (await Promise.race([this.#cut.promise, reading.then(() => true)])) return await reading;
     } catch (error) {
       if (error instanceof WireError || !this.#stream.first.resumable) throw error;
       cause = error;
