@@ -86,7 +86,7 @@ groups:
           summary: "{{ $labels.node }} is running full ({{ $labels.kind }})"
           description: Delete data, or give the node more disk space or memory.
       - alert: MeridianFilesDamaged
-        expr: increase(meridian_file_damages_total[1h]) > 0 or on (node) meridian_alarm{kind="files-damaged"} == 1
+        expr: increase(meridian_file_damages_total[1h]) > 0 or on (node) meridian_alarm{kind=~"files-damaged|value-lost"} == 1
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.node }} has found damage in its files"

@@ -35,6 +35,8 @@ interface ApplierParts {
 const stepChanges = 5_000;
 /** Time for the messages that wait to be handed to the network. */
 const pauseMs = 5;
+/** The least time for which reads that are under way can still use compacted revisions. */
+const compactedMs = 10_000;
 
 /**
  * Keeps the tree of a member: applies committed entries, takes snapshots, and restores the leader's
@@ -57,6 +59,7 @@ export class Applier {
   #pause: "running" | "over" | undefined;
   /** The index of the command before which the last pause came. */
   #pausedIndex = 0;
+  #dropsAtMs = 0;
   #stopped = false;
 
   constructor(options: ReplicaOptions, parts: ApplierParts) {
@@ -131,8 +134,8 @@ export class Applier {
   }
 
   #mustPause(index: number, command: Command | undefined, changes: number): boolean {
-    // A replay is faster than the disk that takes its history, which would drop the stores' past.
-    if (this.#options.storage.pages?.isBehind === true) return true;
+    // A replay is faster than the disk that takes its values, which would fill the memory.
+    if (this.#options.storage.values.isBehind) return true;
     if (command === undefined || index === this.#pausedIndex) return false;
     return changes > stepChanges || this.tree.values.mayDeleteMore(command.operation, stepChanges);
   }
@@ -173,6 +176,7 @@ export class Applier {
     if (this.#stopped) return;
     log.info({ index: mark.index, term: mark.term }, "snapshot installed");
     raft.applied(mark.index);
+    storage.values.releaseFormer();
     this.snapshots.onInstalled();
     const committed = this.#committed.filter((entry) => entry.index > mark.index);
     [this.#committed, this.#pause] = [[], undefined];
@@ -188,6 +192,11 @@ export class Applier {
 
   /** Takes a snapshot if one is due. `isStalled` means that the disk takes no writes. */
   sweep(isStalled: boolean): void {
+    const nowMs = this.#options.clock.nowMs();
+    if (nowMs >= this.#dropsAtMs) {
+      this.tree.versions.dropCompacted();
+      this.#dropsAtMs = nowMs + compactedMs;
+    }
     this.tickets.sweep();
     this.snapshots.leaderResidueIndex = this.#parts.contact.residueIndex;
     if (!this.restoring)

@@ -206,6 +206,7 @@ export class GroupMember implements ServingNode {
     this.replica = new Replica({
       ...options,
       relays: this.#relays,
+      fatal: (error) => this.#comparison.fail(error),
       isStrained: () => this.sessions.pipeline.admission.isStrained,
       connect: (handler) => {
         const reported = (node: string): string | undefined => this.#heard.get(node);

@@ -17,7 +17,7 @@ import type {
   PeerTransport,
   TakenPosition,
 } from "@meridian/transport";
-import type { Command, Lacking, Tree } from "@meridian/tree";
+import { type Command, type Lacking, type Tree, UnreadableValueError } from "@meridian/tree";
 import {
   crash,
   encodeCommand,
@@ -526,7 +526,7 @@ export class Replica implements PeerHandler {
       this.#work();
     } catch (error) {
       // The core or the tree is partly updated, so crash rather than let a caller catch the error.
-      if (!(error instanceof StorageError)) crash(error);
+      if (!(error instanceof StorageError || error instanceof UnreadableValueError)) crash(error);
       this.#fail(error);
     } finally {
       this.#working = false;

@@ -5,7 +5,12 @@ const roomy = 1e12;
 
 /** A tree whose znodes have 100 bytes of data each. */
 function treeOf(znodes: number) {
-  return { heapBytes: 400 * znodes, dataBytes: 100 * znodes, snapshotBytes: 200 * znodes };
+  return {
+    heapBytes: 400 * znodes,
+    dataBytes: 100 * znodes,
+    storedBytes: 0,
+    snapshotBytes: 200 * znodes,
+  };
 }
 
 test.each([

@@ -16,8 +16,10 @@ export const alarmKinds = [
   "dns-failing",
   "door-failing",
   "reader-slow",
+  "revisions-dropped",
   "site-slow",
   "store-limited",
+  "value-lost",
 ] as const;
 
 /** The name of an alarm condition. */
@@ -52,6 +54,12 @@ export function alarmOf(kind: AlarmKind, node: string, names: string = "its peer
     "data-rebuilt":
       `${node} gave up data that differed from the majority's: ` +
       "test the memory of its machine, and keep its log",
+    "value-lost":
+      `${node} cannot read a damaged value: check its disk; ` +
+      "without other members, write or delete the key again, or restore a backup",
+    "revisions-dropped":
+      `${node} has dropped old revisions of ${names} for lack of room: ` +
+      "compact the store more often, or add disk space and raise `limits.historyBytes`",
     "dns-failing": `${node} cannot resolve ${names}: check its DNS servers and their records`,
     "door-failing": `${node} cannot open or change its door of ${names}: see \`meridian store ls\``,
     "store-limited": `${node} limits ${names}`,

@@ -86,6 +86,14 @@ export interface ServingNode {
   readonly hasReserve?: boolean;
   /** The part of its memory that the tree takes, once memory is low. */
   readonly lowMemoryShare?: number | undefined;
+  readonly health?: {
+    readonly capacity: {
+      /** Whether `lowMemoryShare` counts the data on disk too. */
+      readonly countsStored: boolean;
+      /** The data's part of what the disk could take, once that is high. */
+      readonly lowDiskShare: number | undefined;
+    };
+  };
   /** Whether the node's disk has completed no write for several seconds. Defaults to false. */
   readonly isStalled?: boolean;
   /** Whether the region is cut off from a group, and accepts provisional writes for it. */

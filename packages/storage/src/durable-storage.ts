@@ -21,13 +21,8 @@ import { readBytesMin, verifyPages, verifyRecords, verifyState } from "./recover
 import type { SnapshotDescription } from "./snapshot/snapshot-description.ts";
 import { encodeDescription } from "./snapshot/snapshot-description.ts";
 import { damagedPlace } from "./member/retirement.ts";
-import {
-  readSnapshotFile,
-  type SnapshotFile,
-  snapshotFilePrefix,
-  writeSnapshotFile,
-} from "./snapshot/snapshot-file.ts";
-import { SnapshotSource } from "./snapshot/snapshot-source.ts";
+import { readSnapshotFile, type SnapshotFile } from "./snapshot/snapshot-file.ts";
+import { SnapshotShelf, type WrittenSnapshot } from "./snapshot/snapshot-shelf.ts";
 import type { DurableState, LogExtent } from "./state.ts";
 import { encodeState } from "./state.ts";
 import type {
@@ -46,12 +41,14 @@ import type { LogChange, StoredLog } from "./log/stored-log.ts";
 import { checkWrite } from "./log/write-check.ts";
 import { Turns } from "./turns.ts";
 import { Watermark } from "./log/watermark.ts";
+import type { FileOwner, ValueFiles } from "./values/value-files.ts";
+import type { ValueList } from "./values/values.ts";
 
 /** A change to any of these fields, written as one batch. */
 interface Change {
   readonly hardState?: HardState | undefined;
   readonly entries?: readonly Entry[];
-  readonly snapshot?: SnapshotDescription | undefined;
+  readonly snapshot?: WrittenSnapshot | undefined;
   readonly reset?: SnapshotMark | undefined;
   readonly compactTo?: number;
   /** Additional table operations, besides those that the other fields produce. */
@@ -61,6 +58,8 @@ interface Change {
 /** The `Storage` implementation for any medium. Each write is one atomic batch. */
 export class DurableStorage implements Storage {
   readonly identity: Identity;
+  readonly values: ValueFiles;
+  readonly #snapshots: SnapshotShelf;
   readonly #medium: Medium;
   #table: Table;
   readonly #options: StorageOptions;
@@ -71,17 +70,11 @@ export class DurableStorage implements Storage {
   readonly #births: Map<NodeId, string>;
   #member: Member;
   #state: DurableState;
-  #snapshot: SnapshotDescription | undefined;
-  /** Staged snapshots that have not been adopted yet, in order of completion. */
-  #staged: readonly SnapshotDescription[] = [];
   /**
    * The commit index on disk. It is written only along with other data and on close, which saves
    * syncs.
    */
   #durableCommitIndex: number;
-  #snapshotsMade = 0;
-  /** Size of the snapshots that are being written. */
-  #unfinishedBytes = 0;
   readonly #deletions = new Set<Promise<void>>();
   /** The first failure. After it, the disk's contents are unknown, so nothing more is written. */
   #failure: unknown;
@@ -92,7 +85,7 @@ export class DurableStorage implements Storage {
     medium: Medium,
     table: Table,
     member: Member,
-    { state, log, large, snapshot, acquaintances }: Recovered,
+    { state, log, large, values, snapshot, acquaintances }: Recovered,
     watermark: Watermark,
     options: StorageOptions,
   ) {
@@ -104,7 +97,14 @@ export class DurableStorage implements Storage {
     this.#log = log;
     this.#large = large;
     this.#births = new Map(acquaintances.births);
-    this.#snapshot = snapshot;
+    this.values = values;
+    const owner: FileOwner = {
+      checkRoom: (bytes) => this.#checkRoom(bytes),
+      onFailure: (error) => this.#fail(error),
+      inBackground: (deletion) => this.#inBackground(deletion),
+    };
+    this.#snapshots = new SnapshotShelf(medium, values, owner, options);
+    this.#snapshots.current = snapshot;
     this.#watermark = watermark;
     this.#options = options;
     this.#durableCommitIndex = state.commitIndex;
@@ -173,7 +173,12 @@ export class DurableStorage implements Storage {
 
   space(): Space | undefined {
     const space = this.#medium.space();
-    return space && { ...space, roomBytes: space.roomBytes + this.#unfinishedBytes };
+    return (
+      space && {
+        ...space,
+        roomBytes: space.roomBytes + this.#snapshots.unfinishedBytes + this.values.transientBytes,
+      }
+    );
   }
 
   hardState(): HardState {
@@ -185,7 +190,7 @@ export class DurableStorage implements Storage {
     const { hardState, entries, reset } = write;
     const room = entries.length === 0 ? undefined : entryBytes(entries);
     return this.#change(async () => {
-      checkWrite(write, this.#member, this.#state.commitIndex, this.#snapshotIndex());
+      checkWrite(write, this.#member, this.#state.commitIndex, this.#snapshots.index);
       // Votes are still recorded when the disk is full. This call makes room for them.
       if (room === undefined) await this.#medium.hasRoom(0);
       const promised = hardState !== undefined && this.#isNews(hardState);
@@ -196,34 +201,39 @@ export class DurableStorage implements Storage {
         return;
       }
       const before = this.#log.extent;
-      const snapshot = reset === undefined ? undefined : this.#adopted(reset);
+      const snapshot = reset === undefined ? undefined : this.#snapshots.staged(reset);
       await this.#commit({ hardState, entries, snapshot, reset });
       if (reset !== undefined) this.#clearRecords(before);
     }, room);
   }
 
-  async saveSnapshot(mark: SnapshotMark, records: SnapshotRecords): Promise<void> {
+  async saveSnapshot(
+    mark: SnapshotMark,
+    records: SnapshotRecords,
+    values?: ValueList,
+  ): Promise<void> {
     this.#checkUsable(false);
     invariant(mark.index <= this.#log.lastIndex(), "a snapshot ends inside the log");
-    if (mark.index <= this.#snapshotIndex()) return;
-    const snapshot = await this.#writeSnapshot(mark, records);
+    if (mark.index <= this.#snapshots.index) return;
+    const snapshot = await this.#writeSnapshot({ mark, records, values }, true);
     await this.#change(async () => {
       // The leader's snapshot may have replaced this one in the meantime.
-      if (mark.index > this.#snapshotIndex()) await this.#commit({ snapshot });
-      else this.#discard(snapshot);
+      if (mark.index > this.#snapshots.index) await this.#commit({ snapshot });
+      else this.#snapshots.discard(snapshot);
     });
   }
 
-  async stageSnapshot(mark: SnapshotMark, records: SnapshotRecords): Promise<void> {
+  async stageSnapshot(
+    mark: SnapshotMark,
+    records: SnapshotRecords,
+    values?: ValueList,
+  ): Promise<void> {
     this.#checkUsable(false);
-    const snapshot = await this.#writeSnapshot(mark, records);
-    const staged = [...this.#staged, snapshot];
-    this.#staged = staged.slice(-stagedMax);
-    for (const older of staged.slice(0, -stagedMax)) this.#discard(older);
+    this.#snapshots.stage(await this.#writeSnapshot({ mark, records, values }, false));
   }
 
   readSnapshot(): AsyncIterable<PackedRecords> {
-    const file = this.#snapshot?.file;
+    const file = this.#snapshots.current?.file;
     if (file === undefined) throw new StorageError("NO_SNAPSHOT", "there is no snapshot yet");
     return this.#readSnapshot(file);
   }
@@ -247,26 +257,25 @@ export class DurableStorage implements Storage {
   async rewrite(fresh: FreshSnapshot | undefined): Promise<void> {
     this.#checkUsable(false);
     invariant((fresh?.mark.index ?? 0) <= this.#log.lastIndex(), "a snapshot ends inside the log");
-    const snapshot = fresh && (await this.#writeSnapshot(fresh.mark, fresh.records));
+    const snapshot = fresh && (await this.#writeSnapshot(fresh, true));
     const refusal = await this.#change(async () => {
       // The leader's snapshot may have replaced this one in the meantime.
-      const isNewest = snapshot !== undefined && snapshot.mark.index >= this.#snapshotIndex();
+      const isNewest = snapshot !== undefined && snapshot.mark.index >= this.#snapshots.index;
       await this.#rewriteFiles();
-      const refused = await this.#rewriteTable(isNewest ? snapshot : this.#snapshot);
+      const refused = await this.#rewriteTable(isNewest ? snapshot : undefined);
       if (refused === undefined) this.#damage = undefined;
-      if (refused !== undefined || !isNewest) this.#discard(snapshot);
+      if (snapshot && (refused !== undefined || !isNewest)) this.#snapshots.discard(snapshot);
       return refused;
     });
     if (refusal !== undefined) {
       throw new StorageError(refusal.code, reasonOf(refusal), { cause: refusal, retryable: true });
     }
     await Promise.all(this.#deletions);
-    await this.#medium.pages?.reseal();
   }
 
   compact(index: number): Promise<void> {
     return this.#change(async () => {
-      const covered = this.#options.witness === true ? Infinity : this.#snapshotIndex();
+      const covered = this.#options.witness === true ? Infinity : this.#snapshots.index;
       const to = Math.min(index, covered, this.#log.lastIndex());
       if (to < this.#log.firstIndex()) return;
       const before = this.#log.extent;
@@ -362,7 +371,7 @@ export class DurableStorage implements Storage {
     try {
       if (!isDamage(error)) throw error;
       this.#found(error);
-      if ((await this.#rewriteTable(this.#snapshot)) !== undefined) throw error;
+      if ((await this.#rewriteTable(undefined)) !== undefined) throw error;
       return await task();
     } catch (last) {
       this.#fail(last);
@@ -380,7 +389,8 @@ export class DurableStorage implements Storage {
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
       const isLost = isDamage(error) || error.code === "NO_SNAPSHOT";
-      if (isLost && file === this.#snapshot?.file) this.#found(error);
+      const { current } = this.#snapshots;
+      if (isLost && (file === current?.file || file === current?.values)) this.#found(error);
       throw error;
     }
   }
@@ -400,9 +410,11 @@ export class DurableStorage implements Storage {
       from = next;
       yield bytes;
     }
-    const file = this.#snapshot?.file;
-    if (file !== undefined)
-      for await (const { bytes } of this.#readSnapshot(file)) yield bytes.length;
+    for (const part of ["file", "values"] as const) {
+      const file = this.#snapshots.current?.[part];
+      if (file) for await (const { bytes } of this.#readSnapshot(file)) yield bytes.length;
+    }
+    yield* this.values.verify();
     if (this.#medium.pages !== undefined) yield* verifyPages(this.#medium.pages);
   }
 
@@ -425,9 +437,8 @@ export class DurableStorage implements Storage {
    * Replaces the table and the files of large entries with new ones. If the disk is full or a
    * needed entry is damaged, nothing changes, and the error is returned.
    */
-  async #rewriteTable(
-    snapshot: SnapshotDescription | undefined,
-  ): Promise<StorageError | undefined> {
+  async #rewriteTable(fresh: WrittenSnapshot | undefined): Promise<StorageError | undefined> {
+    const snapshot = fresh ?? this.#snapshots.current;
     await Promise.all(this.#deletions);
     await this.#large.close();
     const next = await this.#medium.nextTable();
@@ -442,17 +453,17 @@ export class DurableStorage implements Storage {
       return error;
     }
     // Readers move before the former table closes. Its files stay until the change is durable.
-    const [former, before] = [this.#table, this.#snapshot];
+    const former = this.#table;
     this.#table = next.table;
     this.#log.adopt(filled.log);
-    this.#snapshot = snapshot;
+    const finishAdoption = fresh && this.#snapshots.show(fresh);
     this.#log.setSnapshot(snapshot?.mark);
     await former.close();
     await next.adopt();
     await this.#watermark.advance(filled.state);
     this.#state = filled.state;
     this.#durableCommitIndex = filled.state.commitIndex;
-    if (before !== snapshot) this.#discard(before);
+    finishAdoption?.();
     this.#inBackground(this.#large.keepOnly(this.#log.largeFiles));
     return undefined;
   }
@@ -513,6 +524,8 @@ export class DurableStorage implements Storage {
   async #makeRoom(bytes: number): Promise<void> {
     // Drop the pages, so that their space is free by the time the caller retries.
     this.#medium.pages?.clear();
+    await this.#medium.pages?.dropEarlier();
+    this.values.makeRoom();
     // Make room by first deleting the data that a rebuild set aside.
     if (this.#member.recovering) {
       await this.#medium.files.discard(damagedPlace);
@@ -542,13 +555,6 @@ export class DurableStorage implements Storage {
   #noteCommitIndex(hardState: HardState | undefined): void {
     if (hardState === undefined) return;
     this.#state = { ...this.#state, commitIndex: hardState.commitIndex };
-  }
-
-  #adopted(reset: SnapshotMark): SnapshotDescription {
-    const staged = this.#staged.findLast(({ mark }) => isSame(mark, reset));
-    if (staged !== undefined) return staged;
-    invariant(this.#options.witness === true, `the snapshot at ${reset.index} is staged`);
-    return { mark: reset, file: undefined };
   }
 
   /** Writes one batch and then makes its effect visible to readers. */
@@ -585,55 +591,13 @@ export class DurableStorage implements Storage {
     return this.#log.prepare(reset, entries, encode);
   }
 
-  #showSnapshot(snapshot: SnapshotDescription): void {
-    const before = this.#snapshot;
-    this.#snapshot = snapshot;
+  #writeSnapshot(fresh: FreshSnapshot, isOwn: boolean): Promise<WrittenSnapshot> {
+    return this.#snapshots.write(fresh, this.#state.sequence, isOwn);
+  }
+
+  #showSnapshot(snapshot: WrittenSnapshot): void {
+    this.#snapshots.show(snapshot)();
     this.#log.setSnapshot(snapshot.mark);
-    this.#discard(before);
-    for (const staged of this.#staged) {
-      if (staged !== snapshot && staged.mark.index <= snapshot.mark.index) this.#discard(staged);
-    }
-    this.#staged = this.#staged.filter(({ mark }) => mark.index > snapshot.mark.index);
-  }
-
-  #snapshotIndex(): number {
-    return this.#snapshot?.mark.index ?? 0;
-  }
-
-  async #writeSnapshot(
-    { index, term, configuration }: SnapshotMark,
-    records: SnapshotRecords,
-  ): Promise<SnapshotDescription> {
-    const { files } = this.#medium;
-    this.#snapshotsMade += 1;
-    const number = `${this.#state.sequence}-${this.#snapshotsMade}`;
-    const name = `${snapshotFilePrefix}${index}-${term}-${number}`;
-    let writtenBytes = 0;
-    const source = new SnapshotSource(records, async (bytes) => {
-      await this.#checkRoom(bytes);
-      writtenBytes += bytes;
-      this.#unfinishedBytes += bytes;
-    });
-    try {
-      const file = await writeSnapshotFile(files, name, source.read(), this.#options.cipher);
-      return { mark: { index, term, configuration }, file };
-    } catch (error) {
-      // After a failed fsync, later fsyncs cannot be trusted, even for other files.
-      const isFull = error instanceof StorageError && error.code === "FULL";
-      if (!source.failed && !isFull) this.#fail(error);
-      throw error;
-    } finally {
-      this.#unfinishedBytes -= writtenBytes;
-    }
-  }
-
-  /**
-   * Deletes a snapshot that is no longer needed. If this fails, the snapshot is deleted when the
-   * storage is next opened.
-   */
-  #discard(snapshot: SnapshotDescription | undefined): void {
-    if (snapshot?.file === undefined) return;
-    this.#inBackground(this.#medium.files.remove(snapshot.file.name));
   }
 
   /**
@@ -665,17 +629,11 @@ export class DurableStorage implements Storage {
       await this.#watermark.close();
       await this.#large.close();
     } finally {
+      await this.values.close();
       await this.#table.close();
       await this.#medium.release();
     }
   }
-}
-
-/** Maximum number of staged snapshots. One may arrive while another is waiting to be adopted. */
-const stagedMax = 2;
-
-function isSame(a: SnapshotMark, b: SnapshotMark): boolean {
-  return a.index === b.index && a.term === b.term;
 }
 
 function entryBytes(entries: readonly Entry[]): number {

@@ -34,3 +34,4 @@ export {
   retireMemoryStorage,
 } from "./memory/memory-storage.ts";
 export { pageBytesDefault } from "./options.ts";
+export type { StoredValue, ValueList, Values } from "./values/values.ts";

@@ -87,6 +87,8 @@ export interface Files {
   read(name: string): Promise<Buffer | undefined>;
   /** Synchronously reads up to `length` bytes at an offset; fewer at the end of the file. */
   readPart(name: string, at: number, length: number): Buffer | undefined;
+  /** Whether `readPart` was slow of late. Each true answer stands for one read that avoids it. */
+  shouldReadAside(): boolean;
   /**
    * Atomically replaces a file's contents. After a crash, the file has either the old or the new
    * contents. Resolves once the new contents are durable.

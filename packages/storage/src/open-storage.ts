@@ -15,12 +15,10 @@ import { checkIdentity, firstMember, memberFile, writeMember } from "./member/me
 import type { StorageOptions } from "./options.ts";
 import type { Recovered } from "./recovery/recovery.ts";
 import { oldMember, readState, recover } from "./recovery/recovery.ts";
-import { findMember } from "./member/retirement.ts";
-import { snapshotFilePrefix } from "./snapshot/snapshot-file.ts";
+import { findMember, isDataFile } from "./member/retirement.ts";
 import type { DurableState } from "./state.ts";
 import { emptyExtent, encodeState } from "./state.ts";
 import { asUnrepairable, StorageError } from "./storage.ts";
-import { largeFilePrefix } from "./log/large-data.ts";
 import { readWatermark, Watermark } from "./log/watermark.ts";
 
 /**
@@ -131,10 +129,7 @@ async function mend(
 async function checkNew({ files }: Medium): Promise<void> {
   const mark = await readWatermark(files);
   if (mark !== undefined && mark.sequence > firstSequence) throw memberFileGone();
-  const names = await files.list();
-  for (const prefix of [snapshotFilePrefix, largeFilePrefix]) {
-    if (names.some((name) => name.startsWith(prefix))) throw memberFileGone();
-  }
+  if ((await files.list()).some(isDataFile)) throw memberFileGone();
   if (await hasMet(files)) throw memberFileGone();
 }
 

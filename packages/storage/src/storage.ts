@@ -8,6 +8,7 @@ import type {
 } from "@meridian/consensus";
 import type { PackedRecords } from "./log/packed-records.ts";
 import type { Pages } from "./pages/pages.ts";
+import type { ValueList, Values } from "./values/values.ts";
 
 /** The identity of the member that owns a directory. It is fixed when the member is created. */
 export interface Identity {
@@ -110,6 +111,7 @@ export interface Storage {
    * Space for optional pages, available until the storage is closed; undefined if there is none.
    */
   readonly pages: Pages | undefined;
+  readonly values: Values;
   /**
    * The first damage that a read or `verify` has found since the last `rewrite`, or undefined if
    * there is none. The member could not restart from these files.
@@ -131,14 +133,15 @@ export interface Storage {
   /**
    * Stores a snapshot of the member's own state, makes it the current one and deletes older ones.
    * `mark.index` must not exceed `log.lastIndex()`. The log is unchanged; see `compact`. If
-   * `records` throws or the disk is full, nothing changes.
+   * `records` throws or the disk is full, nothing changes. `values` must be complete when the
+   * records end. Older values that it lacks are deleted.
    */
-  saveSnapshot(mark: SnapshotMark, records: SnapshotRecords): Promise<void>;
+  saveSnapshot(mark: SnapshotMark, records: SnapshotRecords, values?: ValueList): Promise<void>;
   /**
    * Stages a snapshot from the leader alongside the current one, until `write({ reset })` adopts
    * it. The last two staged snapshots are kept, so that a late one does not displace a newer one.
    */
-  stageSnapshot(mark: SnapshotMark, records: SnapshotRecords): Promise<void>;
+  stageSnapshot(mark: SnapshotMark, records: SnapshotRecords, values?: ValueList): Promise<void>;
   /**
    * Reads the records of the current snapshot, checked against its digest, in batches of about 256
    * KiB.
@@ -158,6 +161,7 @@ export interface Storage {
   verify(): AsyncGenerator<number, void>;
   /**
    * Writes every file anew, under the current key, and deletes the old ones. This ends `damage`.
+   * Files of values that have the current key stay.
    * `snapshot` replaces the current snapshot, even at the same index. Of the entries that the
    * snapshot covers, only those in memory are kept. A crash leaves the old or the new data.
    * @throws {StorageError} a retryable error if the disk is full, or if an entry after the snapshot
@@ -197,6 +201,7 @@ export type SnapshotRecords = AsyncIterable<readonly Uint8Array[] | PackedRecord
 export interface FreshSnapshot {
   readonly mark: SnapshotMark;
   readonly records: SnapshotRecords;
+  readonly values?: ValueList | undefined;
 }
 
 /** Storage error codes. They are part of the API; messages are not. */

@@ -94,7 +94,7 @@ test("a damaged page is lost with all before it, and reported once", async () =>
   const { pages, directory, losses } = await pageFiles();
   add(pages, 0, 20);
   await written(directory, 20 * pageBytes);
-  const file = await open(join(directory, "pages-1"), "r+");
+  const file = await open(join(directory, "pages-recent-1"), "r+");
   await file.write(Buffer.of(255), 0, 1, Math.floor(9.5 * pageBytes));
   await file.close();
   expectPage(pages, 3);
@@ -150,13 +150,13 @@ test("pages that wait for a slow disk are bounded, and the newest are kept", asy
 test("pages of an earlier process are deleted, and closing leaves none", async () => {
   const directory = join(await temporaryDirectory(), "history");
   await mkdir(directory);
-  await writeFile(join(directory, "pages-1"), "of another life");
+  await writeFile(join(directory, "pages-recent-1"), "of another life");
   await writeFile(join(directory, "pages-77"), "of another life");
   const { pages } = await pageFiles({ directory });
   expect(pages.read(0)).toBeUndefined();
   add(pages, 0, 3);
   await written(directory, 3 * pageBytes);
-  expect(readdirSync(directory)).toEqual(["pages-1"]);
+  expect(readdirSync(directory)).toEqual(["pages-recent-1"]);
   pages.clear();
   expect(pages.first).toBe(3);
   await vi.waitFor(() => expect(readdirSync(directory)).toEqual([]), 30_000);
@@ -164,54 +164,6 @@ test("pages of an earlier process are deleted, and closing leaves none", async (
   expectPage(pages, 4);
   await pages.close();
   expect(existsSync(directory)).toBe(false);
-});
-
-test("kept pages outlive their process, up to the note that the next one asks for", async () => {
-  const { pages, directory } = await pageFiles();
-  add(pages, 0, 100);
-  await pages.keep("first", "at 100", "");
-  add(pages, 100, 200);
-  await pages.keep("second", "at 200", "first");
-  await pages.close();
-
-  const { pages: next, losses } = await pageFiles({ directory });
-  expect(await next.reopen("first")).toBe("at 100");
-  expect(next.read(100)).toBeUndefined();
-  add(next, 100, 150);
-  await next.keep("third", "at 150", "first");
-  await next.close();
-
-  const { pages: last } = await pageFiles({ directory });
-  expect(await last.reopen("second")).toBeUndefined();
-  expect(await last.reopen("third")).toBe("at 150");
-  for (let number = 0; number < 150; number += 1) expectPage(last, number);
-  expect(losses).toEqual([]);
-});
-
-test("kept pages whose files made room for later ones are lost", async () => {
-  const { pages, directory } = await pageFiles({ bytesMax: 160_000 });
-  add(pages, 0, 100);
-  await pages.keep("early", "at 100", "");
-  add(pages, 100, 200);
-  await pages.keep("late", "at 200", "early");
-  await pages.close();
-  const { pages: next } = await pageFiles({ directory });
-  await next.reopen("early");
-  expect(next.first).toBeGreaterThan(30);
-  for (let number = next.first; number < 100; number += 1) expectPage(next, number);
-});
-
-test("kept pages stay when a process does not use them, and go when it clears them", async () => {
-  const { pages, directory } = await pageFiles();
-  add(pages, 0, 10);
-  await pages.keep("only", "note", "");
-  await pages.close();
-  await (await pageFiles({ directory })).pages.close();
-  expect(bytesIn(directory)).toBeGreaterThan(10 * pageBytes);
-  const { pages: next } = await pageFiles({ directory });
-  next.clear();
-  expect(await next.reopen("only")).toBeUndefined();
-  expect(bytesIn(directory)).toBe(0);
 });
 
 test("a page that is larger than all that may wait is stored", async () => {

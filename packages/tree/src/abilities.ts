@@ -44,6 +44,7 @@ export const abilities = [
   "store-states",
   "stores",
   "transactions",
+  "value-files",
   "values",
   "version-start",
   "versions",

@@ -2,6 +2,7 @@ import { applyOperation } from "./apply-operation.ts";
 import type { Command } from "./command.ts";
 import { failed } from "./failure.ts";
 import { invariant } from "./invariant.ts";
+import { UnreadableValueError } from "./nodes/stored-value.ts";
 import { applyAmidCopy } from "./remote/torn-writes.ts";
 import { answerRequest, rememberRequest } from "./requests/request-commands.ts";
 import type { Applied } from "./result.ts";
@@ -17,15 +18,30 @@ export function applyCommand(state: State, index: number, term: number, command:
     invariant(false, `entry ${index} comes after ${state.appliedIndex}`);
   }
   state.appliedIndex = index;
-  if (command.decided === undefined) return applyAttached(state, index, term, command);
+  try {
+    if (command.decided === undefined) return applyAttached(state, index, term, command);
+    return applyDecided(state, index, term, command, command.decided);
+  } catch (error) {
+    if (error instanceof UnreadableValueError) error.isForCommand = true;
+    throw error;
+  }
+}
+
+function applyDecided(
+  state: State,
+  index: number,
+  term: number,
+  command: Command,
+  decided: NonNullable<Command["decided"]>,
+): Applied {
   // The backend has already committed these changes, so the tree must accept them too.
   state.nodes.quotas.isWaived = true;
-  const { versions = [] } = command.decided;
+  const { versions = [] } = decided;
   state.nodes.givenVersions = new Map(versions.map(({ path, version }) => [path, version]));
   const applied = applyAttached(state, index, term, command);
   state.nodes.givenVersions = undefined;
   state.nodes.quotas.isWaived = false;
-  state.authorities.advance(command.decided, index, state.nodes);
+  state.authorities.advance(decided, index, state.nodes);
   return applied;
 }
 

@@ -1,6 +1,7 @@
 import type { ReplicatedValue } from "@meridian/merge";
 import type { AccessList } from "./nodes/access-list.ts";
 import type { CreateMode, Stat } from "./nodes/stat.ts";
+import type { StoredValue } from "./nodes/stored-value.ts";
 
 /** When and where a value in an eventual zone was written: a hybrid logical time and a region. */
 export interface Stamp {
@@ -17,6 +18,8 @@ export interface Change {
   readonly path: string;
   /** Data after the change; empty for deletions. */
   readonly data: Uint8Array;
+  /** Set if `data` is read from here at each use. It never is in the changes of a new command. */
+  readonly stored?: StoredValue | undefined;
   /**
    * Stat after the change. A deletion carries the node's last Stat, with `mzxid` set to the index
    * of the deletion. If `czxid` of a created node or `mzxid` of a deleted one is 0, no client wrote

@@ -2,6 +2,7 @@ import { tablesPath } from "@meridian/zones";
 import type { NodeOperation, Operation } from "./command.ts";
 import { heapBytesOf } from "./nodes/access-list.ts";
 import type { NodeStore } from "./nodes/node-store.ts";
+import { heapBytesPerStored } from "./nodes/stored-value.ts";
 import type { SessionUse } from "./sessions/session-table.ts";
 import type { Incoming } from "./stores/incoming.ts";
 import type { ValueOperation } from "./values/operation.ts";
@@ -16,8 +17,11 @@ export interface Footprint {
    * JavaScript heap.
    */
   readonly heapBytes: number;
-  /** Size of the nodes' data, which is stored off-heap. */
+  /** Size of the nodes' data, which is outside of the heap. */
   readonly dataBytes: number;
+  /** The part of `dataBytes` that is outside of memory. */
+  readonly storedBytes: number;
+  /** Size of a snapshot, with its stored data but without old revisions. */
   readonly snapshotBytes: number;
 }
 
@@ -42,13 +46,17 @@ export function footprintOf({ nodes, sessions, requests, stores }: Measured): Fo
   const { size, pathLength, accessBytes } = nodes;
   let { dataBytes } = nodes;
   let nodeBytes = size * heapBytesPerNode + 2 * pathLength + accessBytes;
-  for (const { bytes, nodeCount, leases } of stores.incoming.values()) {
+  let storedBytes = nodes.stored.bytes;
+  nodeBytes += nodes.stored.count * heapBytesPerStored;
+  for (const { bytes, nodeCount, leases, storedBytes: stored } of stores.incoming.values()) {
+    storedBytes += stored;
     dataBytes += bytes;
     nodeBytes += (nodeCount + leases.size) * heapBytesPerIncoming;
   }
   return {
     heapBytes: nodeBytes + heapOfSessions(sessions) + requests.bytes,
     dataBytes,
+    storedBytes,
     snapshotBytes:
       size * snapshotBytesPerNode + pathLength + dataBytes + (accessBytes + requests.bytes) / 4,
   };

@@ -128,7 +128,7 @@ export {
   type ValueTest,
 } from "./values/operation.ts";
 export { isOfRevision, passes } from "./values/value-test.ts";
-export { hasValueIn, type Value } from "./values/value.ts";
+export { hasValueIn, type Value, withSecret } from "./values/value.ts";
 export { zonesAdopted, zonesHandedOver } from "./zones/growth.ts";
 export {
   parseRegions,
@@ -199,3 +199,10 @@ export {
 } from "./stores/store-record.ts";
 export type { ContentPart, IncomingProgress } from "./stores/incoming.ts";
 export { sealedEntriesMax } from "./stores/store-move.ts";
+export {
+  dataLengthOf,
+  type StoredValue,
+  UnreadableValueError,
+  withStored,
+} from "./nodes/stored-value.ts";
+export { isSwitch } from "./versions/store-versions.ts";

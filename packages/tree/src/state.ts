@@ -12,9 +12,11 @@ import { EventualZones } from "./zones/eventual-zones.ts";
 import { failed } from "./failure.ts";
 import { Journal, type JournalLimits } from "./zones/journal.ts";
 import { Handovers } from "./history/handovers.ts";
-import { History, type HistoryLimits, type SealedHistory, sizeOf } from "./history/history.ts";
+import { History, type HistoryLimits } from "./history/history.ts";
 import { NodeStore } from "./nodes/node-store.ts";
 import type { PageArchive } from "./history/page-archive.ts";
+import { storedBytesDefault, type ValuePlace, type ValueStore } from "./nodes/stored-value.ts";
+import { StoreVersions, type VersionLimits } from "./versions/store-versions.ts";
 import { ProvisionalWrites } from "./provisional/provisional-writes.ts";
 import { ReapIndex } from "./nodes/reap-index.ts";
 import { FormerHomes } from "./requests/former-homes.ts";
@@ -35,7 +37,11 @@ import { Holding } from "./groups/holding.ts";
 import { type LastWrite, noteLastWrites } from "./zones/last-writes.ts";
 
 /** Limits for a tree. */
-export type TreeLimits = HistoryLimits & JournalLimits & RequestLimits;
+export type TreeLimits = HistoryLimits &
+  JournalLimits &
+  RequestLimits &
+  VersionLimits &
+  Pick<ValuePlace, "storedBytesMin">;
 
 /** The default limits. */
 const treeLimits: TreeLimits = {
@@ -44,6 +50,8 @@ const treeLimits: TreeLimits = {
   journalEntriesMax: 50_000,
   journalBytesMax: 32 * 1024 * 1024,
   requestBytesMax: 64 * 1024 * 1024,
+  storedBytesMin: storedBytesDefault,
+  versionBytesMax: 2 * 1024 * 1024 * 1024,
 };
 /**
  * Memory limit for a history that has an archive. The archive holds the rest, and reading from it
@@ -73,6 +81,7 @@ export class State {
   readonly reaps: ReapIndex = new ReapIndex();
   readonly stores: Stores = new Stores(this);
   readonly history: History;
+  readonly versions: StoreVersions;
   readonly handovers: Handovers = new Handovers(this);
   /** Writes accepted provisionally on behalf of unreachable clusters. */
   readonly provisional: ProvisionalWrites = new ProvisionalWrites();
@@ -134,10 +143,18 @@ export class State {
   /** Paths of ephemeral nodes that must be deleted because their zone is moving to another home. */
   strays: Set<string> = new Set();
 
-  constructor(limits: Partial<TreeLimits>, incarnation: number, archive?: PageArchive) {
+  constructor(
+    limits: Partial<TreeLimits>,
+    incarnation: number,
+    archive?: PageArchive,
+    values?: ValueStore,
+  ) {
     const historyBytesMax = archive === undefined ? undefined : archivedHistoryBytesMax;
     this.limits = { ...treeLimits, ...(historyBytesMax && { historyBytesMax }), ...limits };
     this.history = new History(this.limits, archive);
+    this.nodes.valueStore = values;
+    this.nodes.storedBytesMin = this.limits.storedBytesMin;
+    this.versions = new StoreVersions(this, values ? Infinity : this.limits.historyBytesMax);
     this.journal = new Journal(this.limits);
     this.requests = new RequestTable(this.limits);
     this.incarnation = incarnation;
@@ -255,10 +272,12 @@ export class State {
         ? { index: source.index, origin, incarnation, timeMs, changes }
         : { index: source.index, origin, incarnation, timeMs, changes, replaced };
     this.history.add(historyIndex, transaction);
-    const { versioned } = this.nodes;
-    if (versioned.count > 1) this.history.stores.add(historyIndex, transaction, versioned, sizeOf);
+    for (const change of changes) {
+      this.reaps.note(change);
+      if (change.data.byteLength >= this.limits.storedBytesMin) this.nodes.storeChanged(change);
+    }
+    if (this.nodes.versioned.count > 0) this.versions.add(historyIndex, transaction);
     if (endsHistory) this.#beginAnew(source);
-    for (const change of changes) this.reaps.note(change);
     return { result, index, transactions: [transaction], endedSessions: noSessions };
   }
 
@@ -273,10 +292,11 @@ export class State {
     if (!isOlder) this.cursors.set(position.cluster, position);
   }
 
-  /** Restarts the history at the current index. Reads of old versions can also access `earlier`. */
-  resetHistory(earlier?: SealedHistory): void {
+  /** Restarts the history at the current index. A member's stores keep their revisions. */
+  resetHistory(): void {
+    if (this.founding === undefined) this.versions.clear();
     const positions = this.#positions();
-    this.history.reset(this.appliedIndex, positions, earlier);
+    this.history.reset(this.appliedIndex, positions);
     this.handovers.reset(positions);
     for (const origin of this.copies.all.keys()) this.history.interrupt(origin);
   }

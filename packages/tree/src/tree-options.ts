@@ -1,4 +1,5 @@
 import type { PageArchive } from "./history/page-archive.ts";
+import type { ValueStore } from "./nodes/stored-value.ts";
 import type { TreeLimits } from "./state.ts";
 
 /** Options for a tree. */
@@ -11,4 +12,6 @@ export interface TreeOptions {
    * time.
    */
   readonly archive?: PageArchive | undefined;
+  /** Store for large values and old revisions. Without it, they stay in memory. */
+  readonly values?: ValueStore | undefined;
 }

@@ -26,9 +26,11 @@ import { provisionalNode } from "./provisional/provisional-commands.ts";
 import type { ProvisionalNode, ProvisionalWrites } from "./provisional/provisional-writes.ts";
 import type { TreeOptions } from "./tree-options.ts";
 import { isTight, type QuotaUsage } from "./quotas/quota-meter.ts";
+import { importSealedHistory, type SealedHistoryImport } from "./earlier/sealed-history.ts";
+import type { StoredValue } from "./nodes/stored-value.ts";
 import type { PlainNode } from "./nodes/plain-node.ts";
 import { beginDigest, type CheckedDigest, digestOf } from "./snapshot/digest.ts";
-import { finishRestore, restorePlain, restoreRecord, sealHistory } from "./snapshot/restore.ts";
+import { finishRestore, restorePlain, restoreRecord } from "./snapshot/restore.ts";
 import { rangesOf, type TreeRanges } from "./ranges/tree-ranges.ts";
 import type { Applied } from "./result.ts";
 import { type SeedFilter, type SeedRange, seedRanges } from "./remote/seed.ts";
@@ -60,9 +62,11 @@ import { usersOf, type ZoneUsers } from "./groups/zone-users.ts";
 export interface TreeRestorer {
   add(record: SnapshotRecord): void;
   /** Adds a plain node. The restorer keeps no reference to its buffers. */
-  addPlain(node: PlainNode): void;
-  /** Returns the tree, usable at once; see `catchUp`. `sealed` comes from `sealHistory`. */
-  finish(sealed?: string): Tree;
+  addPlain(node: PlainNode, stored?: StoredValue): void;
+  /** Returns the tree, usable at once; see `catchUp`. */
+  finish(): Tree;
+  /** After `finish`; see `importSealedHistory`. */
+  importHistory(note: string): SealedHistoryImport;
 }
 
 /**
@@ -75,6 +79,7 @@ export class Tree {
   readonly copies: Readonly<Pick<Copies, "all" | "hasTorn" | "tornAt" | "mixedAt">>;
   readonly ranges: TreeRanges;
   readonly stores: Stores;
+  readonly versions: Pick<State["versions"], "total" | "limited" | "fit" | "dropCompacted">;
   readonly requests: Pick<State["requests"], "get" | "isDue" | "bytes">;
   readonly formerHomes: Pick<State["formerHomes"], "at" | "all">;
   readonly handovers: Pick<
@@ -85,8 +90,9 @@ export class Tree {
   /** The most recently computed zone digest. */
   #digested: { index: number; path: string; digest: ZoneDigest } | undefined;
 
-  constructor({ incarnation = 1, limits = {}, archive }: TreeOptions = {}) {
-    this.#state = new State(limits, incarnation, archive);
+  constructor({ incarnation = 1, limits = {}, archive, values }: TreeOptions = {}) {
+    this.#state = new State(limits, incarnation, archive, values);
+    this.versions = this.#state.versions;
     this.copies = this.#state.copies;
     this.stores = this.#state.stores;
     this.ranges = rangesOf(this.#state);
@@ -116,10 +122,10 @@ export class Tree {
     const tree = new Tree(options);
     return {
       add: (record) => restoreRecord(tree.#state, record),
-      addPlain: (node) => restorePlain(tree.#state, node),
-      finish: (sealed) => {
-        if (incarnation !== undefined) tree.#state.incarnation = incarnation;
-        finishRestore(tree.#state, sealed);
+      addPlain: (node, stored) => restorePlain(tree.#state, node, stored),
+      importHistory: (note) => importSealedHistory(tree.#state, note),
+      finish: () => {
+        finishRestore(tree.#state, incarnation);
         return tree;
       },
     };
@@ -673,14 +679,6 @@ export class Tree {
   /** Returns a snapshot at the current index. It is read in slices while the tree changes. */
   snapshot(): TreeSnapshot {
     return takeSnapshot(this.#state);
-  }
-
-  /**
-   * Moves all versions to the archive, if there is one and versions are kept. Returns the note for
-   * `TreeRestorer`.
-   */
-  sealHistory(): string | undefined {
-    return sealHistory(this.#state);
   }
 
   /**

@@ -13,8 +13,10 @@ function arrived(name: string, bytes: number): Znode {
   return node;
 }
 
+const slabs = new DataSlabs();
+
 test("data that stays moves out of its frame after enough other data has come", () => {
-  const fresh = new FreshData(new DataSlabs());
+  const fresh = new FreshData({ settleData: (node) => slabs.settle(node) });
   const nodes = Array.from({ length: 3_000 }, (_, at) => arrived(`${at}`, 100));
   for (const node of nodes) fresh.add(node, node.data);
   const settled = nodes.filter(({ slab }) => slab !== undefined);
@@ -28,7 +30,7 @@ test("data that stays moves out of its frame after enough other data has come", 
 });
 
 test("data that is overwritten, or whose node is deleted, is not copied", () => {
-  const fresh = new FreshData(new DataSlabs());
+  const fresh = new FreshData({ settleData: (node) => slabs.settle(node) });
   const [overwritten, gone] = [arrived("overwritten", 100), arrived("gone", 100)];
   for (const node of [overwritten, gone]) fresh.add(node, node.data);
   overwritten.data = new Uint8Array(9);

@@ -41,7 +41,7 @@ test("encoded transactions are restored unchanged, also from an archive", () => 
     expect(page.entries(11).length).toBe(all.length - 11);
     expect(page.entries(11)[0]?.transaction).toEqual(all[11]);
     const archive = new MemoryArchive();
-    const archived = archive.read(page.archive(archive));
+    const archived = archive.read(archive.add(...page.archived()));
     const restored = archived && TransactionPage.restored(archived);
     expect(restored?.entries(0).map(textualEntry), `seed ${seed}`).toEqual(entries);
     expect(restored?.summary()).toEqual(page.summary());

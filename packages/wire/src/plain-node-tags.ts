@@ -4,6 +4,7 @@
  */
 export const nodeTags = {
   node: 18,
+  value: 72,
   change: 10,
   nextSequence: 16,
   kind: 8,

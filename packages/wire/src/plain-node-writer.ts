@@ -34,10 +34,11 @@ export class PlainNodeWriter {
   /**
    * Writes a record at position `at`, which must have enough room (see `plainNodeBytesMax`).
    * Returns the end of the record, or undefined if the path is not ASCII, in which case the caller
-   * must use the codec.
+   * must use the codec. With a `value` (see `SnapshotRecord.value`), the data is left out.
    */
-  write(node: PlainNodeFields, at: number): number | undefined {
-    const { path, dataLength } = node;
+  write(node: PlainNodeFields, at: number, value: number = 0): number | undefined {
+    const { path } = node;
+    const dataLength = value === 0 ? node.dataLength : 0;
     const statLength = statLengthOf(node);
     const changeLength =
       2 * fixedLength + lengthOf(path.length) + lengthOfData(dataLength) + lengthOf(statLength);
@@ -53,6 +54,7 @@ export class PlainNodeWriter {
     this.#stat(node);
     this.#number(tags.mode, CreateMode.PERSISTENT);
     this.#number(tags.nextSequence, node.nextSequence);
+    if (value !== 0) this.#number(tags.value, value);
     return this.#at;
   }
 

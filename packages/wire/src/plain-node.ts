@@ -28,6 +28,8 @@ export class PlainNodeReader {
   view: DataView;
   dataAt = 0;
   dataLength = 0;
+  /** See `SnapshotRecord.value`. */
+  value = 0;
   #at = 0;
 
   constructor(bytes: Buffer) {
@@ -41,10 +43,13 @@ export class PlainNodeReader {
    */
   read(from: number, to: number): boolean {
     this.#at = from;
-    if (this.#end(tags.node) !== to) return false;
+    const nodeEnd = this.#end(tags.node);
+    if (nodeEnd > to) return false;
     const changeEnd = this.#end(tags.change);
     if (!this.#readChange() || this.#at !== changeEnd) return false;
-    this.nextSequence = this.#number(tags.nextSequence);
+    this.nextSequence = changeEnd < nodeEnd ? this.#number(tags.nextSequence) : 0;
+    if (this.#at !== nodeEnd) return false;
+    this.value = nodeEnd < to ? this.#number(tags.value) : 0;
     return this.#at === to;
   }
 

@@ -1,5 +1,6 @@
 import { type Group, standIn } from "@meridian/replica/harness";
 import type { Storage } from "@meridian/storage";
+import { repairableParts } from "../repairable-parts.ts";
 import type { Ledger } from "./ledger.ts";
 
 /** The parts of the world that `Rot` uses. */
@@ -47,8 +48,12 @@ export class Rot {
     const disk = world.group.disk(name);
     if (disk === undefined || !this.#isAtRest(name, disk.files())) return;
     const random = (): number => world.below(2 ** 30) / 2 ** 30;
-    const parts = isSnapshot ? (["snapshot"] as const) : undefined;
-    const file = world.pick(disk.files().filter((it) => !isSnapshot || it.startsWith("snapshot")));
+    const parts = isSnapshot ? (["snapshot"] as const) : repairableParts;
+    const file = world.pick(
+      disk
+        .files()
+        .filter((it) => (isSnapshot ? it.startsWith("snapshot") : !it.startsWith("values"))),
+    );
     const dice = world.below(4);
     let what = `${file} is deleted`;
     if (dice === 0 && file !== undefined) disk.lose(file);

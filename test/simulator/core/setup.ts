@@ -21,6 +21,8 @@ export interface Setup {
   readonly operated: boolean;
   /** Probability that an unsynced write survives a crash. */
   readonly keepUnsynced: number;
+  /** Whether all values go into files, as large ones do. */
+  readonly storesValues: boolean;
 }
 
 /** Draws a run's parameters deterministically from its seed. */
@@ -57,6 +59,7 @@ export class Draw {
       operated: this.random() < 0.65,
       keepUnsynced: this.random() < 0.5 ? 0 : this.random() * 0.2,
       verifyPauseMs: some.includes("rot") ? this.pick(250, 1_000, 3_000) : 5_000,
+      storesValues: some.length % 2 === 1,
     };
   }
 }

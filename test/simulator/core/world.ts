@@ -120,7 +120,7 @@ export class World {
     this.#group = await scene.group(stage.plan, {
       limits: { snapshotEntries, keptEntries, verifyPauseMs },
       // Keep most of the history on disk, where the oldest part is compacted during the run.
-      tree: { historyTransactionsMax: 8 },
+      tree: { historyTransactionsMax: 8, ...(setup.storesValues && { storedBytesMin: 1 }) },
       pageBytesMax: 64 * 1024,
       ...stage.options,
       hooks: {

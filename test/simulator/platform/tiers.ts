@@ -16,6 +16,7 @@ import { silentLog, type TopologyNode } from "@meridian/serving";
 import { StorageError } from "@meridian/storage";
 import type { MemoryServing, PeerFrame } from "@meridian/transport";
 import { between, globalGroups, regions, type Shape, wayBetween } from "./shape.ts";
+import { repairableParts } from "../repairable-parts.ts";
 
 /** The timing that real servers use: the members of a region are close to each other. */
 const regionalTiming = {
@@ -81,7 +82,8 @@ export class Tiers {
     const { global, regional, snapshotEntries, keptEntries } = this.shape;
     const limits = { snapshotEntries, keptEntries };
     // Keep most of the history on disk.
-    const tree = { historyTransactionsMax: 8 };
+    // Values go into files, as large ones do.
+    const tree = { historyTransactionsMax: 8, storedBytesMin: 1 };
     // Give every wall clock a different skew.
     const skews = new Map<string, number>();
     const hooks: Hooks = {
@@ -238,7 +240,7 @@ export class Tiers {
     const disk = group?.disk(node);
     if (group === undefined || disk === undefined || group.runs(node)) return false;
     const undo = disk.copy();
-    disk.flipBit(() => this.scene.random());
+    disk.flipBit(() => this.scene.random(), repairableParts);
     try {
       await group.boot(node);
     } catch (error) {

@@ -51,6 +51,8 @@ export class StorePlatform implements AsyncDisposable {
   readonly storePort: number;
   /** The first of a hundred ports that the test may use. */
   readonly sparePort: number;
+  /** The release with which nodes start from now on. */
+  program: string = program;
   readonly #port: number;
   readonly #names: readonly string[];
   readonly #children = new Map<string, ChildProcess>();
@@ -61,8 +63,9 @@ export class StorePlatform implements AsyncDisposable {
     this.#names = Object.values(plan.processes).flat();
   }
 
-  static async start(plan: Plan): Promise<StorePlatform> {
+  static async start(plan: Plan, release: string = program): Promise<StorePlatform> {
     const platform = new StorePlatform(plan, await claimPorts("platform"));
+    platform.program = release;
     await platform.render();
     for (const name of Object.keys(plan.processes)) platform.run(name);
     const isUp = async () => (await platform.command("status")).code === 0 || undefined;
@@ -127,7 +130,7 @@ export class StorePlatform implements AsyncDisposable {
       return ["--config", join(this.scratch.path, "config", `${node}.yaml`)];
     });
     const log = openSync(join(this.scratch.path, `${name}.log`), "a");
-    const args = [...(this.#plan.nodeFlags ?? []), program, "server", ...nodes, ...flags];
+    const args = [...(this.#plan.nodeFlags ?? []), this.program, "server", ...nodes, ...flags];
     const options = { env: cleanEnvironment(), stdio: ["ignore", log, log] as never };
     const { caps } = this.#plan;
     if (caps === undefined)

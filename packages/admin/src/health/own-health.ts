@@ -27,7 +27,13 @@ export interface OwnHealth {
 }
 
 /** Alarms that impair nothing, beside those of resources that run low. */
-const warnings = ["reader-slow", "door-failing", "store-limited", "data-rebuilt"];
+const warnings = [
+  "reader-slow",
+  "door-failing",
+  "store-limited",
+  "data-rebuilt",
+  "revisions-dropped",
+];
 
 /** Judges a node by its own status. `/readyz`, the metrics and `fleetHealth` all use this. */
 export function ownHealth(status: IStatusResponse): OwnHealth {

@@ -1,7 +1,8 @@
-import { membersOf, type NodeId } from "@meridian/consensus";
+import { membersOf, type NodeId, Quorum } from "@meridian/consensus";
 import type { AlarmKind, Clock, Log } from "@meridian/serving";
 import type { Storage } from "@meridian/storage";
 import type { LivenessAnswer } from "@meridian/transport";
+import { UnreadableValueError } from "@meridian/tree";
 import type { IDigestRound, IRoundDigest } from "@meridian/wire";
 import type { Replica } from "../replica.ts";
 import { yieldTurn } from "../snapshots/restore-tree.ts";
@@ -11,7 +12,7 @@ import { type Verdict, verdicts } from "./verdict.ts";
 /** The dependencies of `Comparison`. */
 export interface ComparisonOptions {
   readonly witness: boolean;
-  readonly storage: Pick<Storage, "member" | "recordFinding">;
+  readonly storage: Pick<Storage, "member" | "recordFinding" | "values">;
   readonly clock: Clock;
   readonly log: Log;
   /** Called when the member stops serving. Its clients and followers must go elsewhere. */
@@ -20,6 +21,8 @@ export interface ComparisonOptions {
   readonly member: Readonly<Record<"handOver" | "retire", () => Promise<void>>>;
   /** Ends the member, with a `DivergedError` or a `StorageError`. */
   readonly onFailure: (error: Error) => void;
+  /** Reports the failure of a replica that has stopped itself. */
+  readonly fatal: (error: Error) => void;
 }
 
 /** Ends a member whose state differs from the majority's. Its next start rebuilds it. */
@@ -59,6 +62,7 @@ export class Comparison {
   #isOnProbation: boolean;
   /** Whether the member has seen damage to its memory, and has not agreed with the others since. */
   #isDamaged = false;
+  #toldLoss: unknown;
   #wasWithheld = false;
   #isLeaving = false;
   #isHashing = false;
@@ -102,6 +106,7 @@ export class Comparison {
 
   get alarm(): AlarmKind | undefined {
     if (this.#verdict !== "agreed") return "data-differs";
+    if (this.#toldLoss !== undefined) return "value-lost";
     return this.#options.clock.nowMs() < this.#warnsUntilMs ? "data-rebuilt" : undefined;
   }
 
@@ -123,11 +128,39 @@ export class Comparison {
     this.#reach();
   }
 
+  /** Ends a member that has failed. If its log needs a lost value, its next start rebuilds it. */
+  fail(error: Error): void {
+    const { storage, onFailure } = this.#options;
+    const { node, configuration, lacking, tree } = this.#replica;
+    // Until an upgrade is finalized, the snapshot has the value, and a restart is enough.
+    const hasCopies =
+      new Quorum(configuration).reached((it) => it !== node) && !lacking().has("value-files");
+    const isLoss =
+      error instanceof UnreadableValueError &&
+      error.isForCommand &&
+      storage.values.loss !== undefined;
+    if (!isLoss || !hasCopies) return this.#options.fatal(error);
+    this.#heedLoss();
+    this.#verdict = "wrong";
+    storage.recordFinding({ divergedIndex: tree.appliedIndex }).then(
+      () => onFailure(new DivergedError(tree.appliedIndex)),
+      () => onFailure(error),
+    );
+  }
+
   stop(): void {
     this.#isStopped = true;
   }
 
+  #heedLoss(): void {
+    const { storage, log } = this.#options;
+    const loss = (this.#toldLoss = storage.values.loss);
+    if (loss === undefined) return;
+    log.error({ error: loss.message }, "a value on the disk is damaged: check the disk");
+  }
+
   #sweep(): void {
+    if (this.#options.storage.values.loss !== this.#toldLoss) this.#heedLoss();
     this.#reach();
     if (this.#replica.isLeader && !this.#options.witness) this.#lead();
     if (this.isDisputed !== this.#isDisputeRecorded) this.#recordDispute();
@@ -185,8 +218,15 @@ export class Comparison {
     while (tree === this.#replica.tree && !this.#isStopped) {
       const { digest, isDamaged = false } = step() ?? {};
       if (digest !== undefined) {
-        this.#isDamaged ||= isDamaged;
-        this.unjudged = { ...round, digest, verdict: "", isDamaged: this.#isDamaged };
+        // The digest has only the hash that a lost value once had.
+        const lack = this.#toldLoss === undefined ? "" : ` less a value of ${this.#replica.node}`;
+        this.#isDamaged ||= isDamaged || lack !== "";
+        this.unjudged = {
+          ...round,
+          digest: digest + lack,
+          verdict: "",
+          isDamaged: this.#isDamaged,
+        };
         break;
       }
       await yieldTurn(this.#options.clock);

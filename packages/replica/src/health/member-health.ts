@@ -29,6 +29,8 @@ const measuredBytes = 256 * 1024;
 const poorLeader: readonly string[] = [...fullDisk, "disk-slow", "site-slow", "data-differs"];
 /** Bounds of the pause between a member's handovers for slowness. */
 const restMs = { min: 60_000, max: 3_600_000 };
+/** The space of deleted files shows within this time. */
+const crowdedMs = 2_000;
 const unlimited: MemoryBudget = { heapBytes: Infinity, totalBytes: Infinity };
 
 /** The dependencies of `MemberHealth`. */
@@ -61,6 +63,7 @@ export class MemberHealth {
   readonly #members: ClusterAlarms;
   #kinds: readonly AlarmKind[] = [];
   #measuredAtBytes = 0;
+  #hadRoomAtMs = -Infinity;
   #isHandingOver = false;
   /** The pause after the last handover for slowness. */
   #rest = { forMs: 0, untilMs: -Infinity };
@@ -122,12 +125,22 @@ export class MemberHealth {
     this.#measuredAtBytes = replica.appliedBytes;
     this.capacity = measure(replica.tree.footprint, storage.space(), memoryBudget, this.capacity);
     replica.fit(this.capacity);
+    if (replica.tree.versions.total.bytes > 0) this.#fitHistory();
     const kinds = this.#present();
     const hadAlarms = this.#kinds.length > 0;
     if (hadAlarms || kinds.length > 0) this.#raise(kinds);
     if (replica.isLeader) this.#decide();
     else if (hadAlarms || kinds.length > 0) replica.report();
     if (replica.diskPace.state === "lasting" && replica.isLeader) this.#leaveSlowDisk();
+  }
+
+  /** Dropped revisions never return, so the disk must have lacked room for a while. */
+  #fitHistory(): void {
+    const [{ versions }, { historyRoom }] = [this.#replica.tree, this.capacity];
+    const nowMs = this.#options.clock.nowMs();
+    if (versions.total.bytes <= historyRoom.bytes) this.#hadRoomAtMs = nowMs;
+    const isLasting = nowMs - this.#hadRoomAtMs >= crowdedMs;
+    versions.fit(isLasting ? historyRoom : { ...historyRoom, bytes: Infinity });
   }
 
   /** The kinds of alarms whose conditions hold now. */
@@ -140,6 +153,7 @@ export class MemberHealth {
     if (memory !== "ample") kinds.push(`memory-${memory}`);
     if (this.site.finding !== undefined) kinds.push("site-slow");
     if (storage.damage !== undefined) kinds.push("files-damaged");
+    if (replica.tree.versions.limited.length > 0) kinds.push("revisions-dropped");
     const { alarm } = comparison;
     return alarm === undefined ? kinds : [...kinds, alarm];
   }
@@ -181,7 +195,11 @@ export class MemberHealth {
   #raise(kinds: readonly AlarmKind[]): void {
     const { place, log } = this.#options;
     const ended = this.#kinds.filter((kind) => !kinds.includes(kind));
-    this.alarms = kinds.map((kind) => alarmOf(kind, place.node, this.site.finding));
+    const { versions, stores } = this.#replica.tree;
+    const limited = versions.limited.map((root) => stores.at(root)?.name ?? root).join(", ");
+    this.alarms = kinds.map((kind) => {
+      return alarmOf(kind, place.node, kind === "revisions-dropped" ? limited : this.site.finding);
+    });
     for (const { kind, text } of this.alarms) {
       if (!this.#kinds.includes(kind)) log.warn({ alarm: kind }, text);
     }

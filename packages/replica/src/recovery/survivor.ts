@@ -31,7 +31,7 @@ export async function readSurvivor(
   const { log } = storage;
   let configuration = log.snapshot()?.configuration ?? initial;
   checkReadable(configuration);
-  const tree = await restoreTree(storage, clock);
+  const tree = await restoreTree(storage, clock, { isDetached: true });
   let lastWriteMs = 0;
   while (tree.appliedIndex < log.lastIndex()) {
     const entries = log.entries(tree.appliedIndex + 1, log.lastIndex() + 1, batchBytesMax);

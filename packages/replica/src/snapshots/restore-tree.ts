@@ -1,7 +1,10 @@
+import type { SnapshotMark } from "@meridian/consensus";
 import type { Clock } from "@meridian/serving";
 import type { Storage } from "@meridian/storage";
-import { Tree, type TreeLimits } from "@meridian/tree";
+import { Tree, type TreeLimits, type TreeRestorer } from "@meridian/tree";
+import { InlineRestore } from "./inline-restore.ts";
 import { SnapshotDecoder } from "./snapshot-decoder.ts";
+import { isInlineUnder } from "./value-balance.ts";
 
 /** Number of records restored per event loop turn, which takes a millisecond or two. */
 const restoredPerSlice = 500;
@@ -15,6 +18,8 @@ export interface RestoreOptions {
    */
   readonly witness?: boolean;
   readonly limits?: Partial<TreeLimits> | undefined;
+  /** Whether new values stay in memory, for a tree that outlasts the storage. */
+  readonly isDetached?: boolean;
 }
 
 /**
@@ -26,35 +31,52 @@ export interface RestoreOptions {
 export async function restoreTree(
   storage: Storage,
   clock: Clock,
-  { witness = false, limits }: RestoreOptions = {},
+  { witness = false, limits, isDetached = false }: RestoreOptions = {},
 ): Promise<Tree> {
   const mark = storage.log.snapshot();
   const { identity, pages: archive } = storage;
-  const options = { incarnation: identity.incarnation, limits, archive };
+  const values = isDetached ? undefined : storage.values;
+  const options = { incarnation: identity.incarnation, limits, archive, values };
   if (mark === undefined || witness) {
     const tree = new Tree(options);
     if (mark !== undefined) tree.skip(mark.index);
     return tree;
   }
-  const restorer = Tree.restorer(options);
-  let left = restoredPerSlice;
-  for await (const records of storage.readSnapshot()) {
-    const decoder = new SnapshotDecoder(restorer, records);
-    for (left -= decoder.decode(left); left === 0; left -= decoder.decode(left)) {
-      await yieldTurn(clock);
-      left = restoredPerSlice;
-    }
-  }
-  const tree = restorer.finish(await archive?.reopen(labelOf(mark)));
+  const inline =
+    values && isInlineUnder(mark.configuration) ? new InlineRestore(values) : undefined;
+  const restorer = Tree.restorer({ ...options, values: inline ?? values });
+  await addRecords(restorer, storage, clock);
+  inline?.finish(restorer);
+  const tree = restorer.finish();
+  if (values?.listed.length === 0) await importHistory(restorer, storage, mark);
   void catchUp(tree, clock);
   return tree;
 }
 
-/** Returns the label under which the history pages up to a snapshot are stored. */
-export function labelOf(
-  mark: { readonly index: number; readonly term: number } | undefined,
-): string {
-  return `${mark?.index ?? 0}-${mark?.term ?? 0}`;
+async function addRecords(restorer: TreeRestorer, storage: Storage, clock: Clock): Promise<void> {
+  const { listed } = storage.values;
+  let left = restoredPerSlice;
+  for await (const records of storage.readSnapshot()) {
+    const decoder = new SnapshotDecoder(restorer, records, listed);
+    for (left -= decoder.decode(left); left === 0; left -= decoder.decode(left)) {
+      await yieldTurn(clock);
+      left = restoredPerSlice;
+    }
+    await storage.values.drain();
+  }
+}
+
+/** Takes over the old revisions that a release up to format 5 has kept for its last snapshot. */
+async function importHistory(
+  restorer: TreeRestorer,
+  { pages, values }: Storage,
+  { index, term }: SnapshotMark,
+): Promise<void> {
+  const earlier = await pages?.earlier(`${index}-${term}`);
+  if (earlier === undefined) return;
+  const steps = restorer.importHistory(earlier.note);
+  for (let step = steps.next(); step.done !== true; await values.drain())
+    step = steps.next(await earlier.read(step.value));
 }
 
 /** Finishes restoring the tree in the background, while the member is already serving. */

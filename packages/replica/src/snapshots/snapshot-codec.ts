@@ -6,6 +6,7 @@ import type {
   Result,
   SessionRecord,
   SnapshotRecord,
+  StoredValue,
 } from "@meridian/tree";
 import {
   type Encodable,
@@ -24,20 +25,40 @@ import {
   decodeStat,
   encodeChange,
   encodeResult,
+  invariant,
   outcomeOf,
 } from "@meridian/serving";
+import { decodeVersions, encodeVersions, listedAt, nodeIn, withData } from "./value-records.ts";
 
-/** Encodes a snapshot record. */
-export function encodeRecord(record: SnapshotRecord): Uint8Array {
-  return RecordMessage.encode(messageOf(record));
+/** Encodes a snapshot record. `placeOf` lists stored data; without it, a record has its data. */
+export function encodeRecord(
+  record: SnapshotRecord,
+  placeOf?: (value: StoredValue) => number,
+): Uint8Array {
+  if (record.kind === "versions") {
+    invariant(placeOf !== undefined, "old revisions go with a list of values");
+    return RecordMessage.encode({ versions: encodeVersions(record, placeOf) });
+  }
+  const stored = nodeIn(record)?.stored;
+  if (stored === undefined || placeOf === undefined) return RecordMessage.encode(messageOf(record));
+  return RecordMessage.encode({ ...messageOf(withData(record)), value: placeOf(stored) });
 }
 
 /**
  * Decodes a snapshot record.
  * @throws {Error} if the record is in an unknown format from a newer release.
  */
-export function decodeRecord(bytes: Uint8Array): SnapshotRecord {
+export function decodeRecord(
+  bytes: Uint8Array,
+  listed: readonly StoredValue[] = [],
+): SnapshotRecord {
   const message = RecordMessage.decode(bytes);
+  if (message.versions !== undefined) return decodeVersions(message.versions, listed);
+  const record = recordOf(message);
+  return message.value === 0 ? record : withData(record, listedAt(listed, message.value));
+}
+
+function recordOf(message: ISnapshotRecord): SnapshotRecord {
   const { header, node, session, cursor, tombstone, quota, loss, provisional } = message;
   if (node !== undefined) return decodeNode(node);
   if (session?.ended === true) return { kind: "ending", session: session.session };
@@ -83,7 +104,9 @@ function decodeRare({
   );
 }
 
-function messageOf(record: SnapshotRecord): Encodable<ISnapshotRecord> {
+function messageOf(
+  record: Exclude<SnapshotRecord, { kind: "versions" }>,
+): Encodable<ISnapshotRecord> {
   switch (record.kind) {
     case "header": {
       const { index, incarnation, founding, clock } = record;

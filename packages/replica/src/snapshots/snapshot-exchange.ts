@@ -4,12 +4,15 @@ import {
   type SnapshotRecords,
   type Storage,
   StorageError,
+  type StoredValue,
 } from "@meridian/storage";
 import type { OutgoingSnapshot, PeerTransport } from "@meridian/transport";
-import type { Log } from "@meridian/serving";
+import type { Clock, Log } from "@meridian/serving";
 import type { LeaderContact } from "../leader-contact/leader-contact.ts";
 import { isWitness } from "../membership/member-note.ts";
 import { noRecords } from "./snapshot-taker.ts";
+import { isInlineUnder } from "./value-balance.ts";
+import { receiveValues, sendValues } from "./value-transfer.ts";
 
 /** The dependencies of `SnapshotExchange`. */
 export interface SnapshotExchangeOptions {
@@ -19,6 +22,7 @@ export interface SnapshotExchangeOptions {
   readonly raft: Raft;
   readonly peers: () => PeerTransport;
   readonly contact?: Pick<LeaderContact, "comparison">;
+  readonly clock: Clock;
   readonly log: Log;
   /** Runs a turn of the replica's loop immediately. */
   readonly turn: () => void;
@@ -74,7 +78,9 @@ export class SnapshotExchange {
     // Read the snapshot now rather than when the first record is sent, since a newer snapshot may
     // replace it by then.
     const newest = storage.log.snapshot() ?? mark;
-    const records = witness ? noRecords() : this.#guarded(storage.readSnapshot());
+    const listed = isInlineUnder(newest.configuration) ? [] : storage.values.listed;
+    const records = witness ? noRecords() : this.#guarded(storage.readSnapshot(), listed);
+    const release = storage.values.hold(listed);
     this.#sending.set(to, newest.index);
     const installed = await peers().sendSnapshot(to, {
       // A newer snapshot may have been saved since the core asked, and the mark must match the
@@ -85,6 +91,7 @@ export class SnapshotExchange {
       isRepeatable: !witness,
     });
     this.#sending.delete(to);
+    release();
     if (this.#stopped) return;
     log.info({ to, index: mark.index, installed }, "snapshot sent");
     raft.reportSnapshot(to, installed);
@@ -166,7 +173,8 @@ export class SnapshotExchange {
   async #stage(mark: SnapshotMark, records: SnapshotRecords): Promise<void> {
     const { storage, onFailure } = this.#options;
     try {
-      await storage.stageSnapshot(mark, records);
+      const list = storage.values.list();
+      await storage.stageSnapshot(mark, receiveValues(records, list), list);
     } catch (error) {
       if (!this.#stopped && error instanceof StorageError && error.code === "IO") onFailure(error);
       throw error;
@@ -177,10 +185,14 @@ export class SnapshotExchange {
    * Stops the member if its disk fails. Damage only fails this transfer: the storage notes it, the
    * member writes a new snapshot from memory, and the core asks again.
    */
-  async *#guarded(pieces: AsyncIterable<PackedRecords>): AsyncGenerator<readonly Uint8Array[]> {
-    const { onFailure } = this.#options;
+  async *#guarded(
+    pieces: AsyncIterable<PackedRecords>,
+    values: readonly StoredValue[],
+  ): AsyncGenerator<readonly Uint8Array[]> {
+    const { onFailure, clock } = this.#options;
     try {
       for await (const records of pieces) yield [...records];
+      yield* sendValues(values, clock);
     } catch (error) {
       if (!this.#stopped && error instanceof StorageError && error.code === "IO") onFailure(error);
       throw error;

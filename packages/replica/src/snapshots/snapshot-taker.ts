@@ -4,13 +4,15 @@ import {
   type PackedRecords,
   type Storage,
   StorageError,
+  type ValueList,
 } from "@meridian/storage";
 import { type Tree, ViewLostError } from "@meridian/tree";
 import { type Clock, invariant, type Log, sleep } from "@meridian/serving";
 import type { Level } from "../health/capacity.ts";
-import { yieldTurn, labelOf } from "./restore-tree.ts";
+import { yieldTurn } from "./restore-tree.ts";
 import { LogHold } from "./log-hold.ts";
 import { SnapshotEncoder } from "./snapshot-encoder.ts";
+import { ValueBalance } from "./value-balance.ts";
 
 /** Maximum number of entries that a witness keeps, even if a full member is further behind. */
 const witnessEntriesMax = 1_000_000;
@@ -106,6 +108,7 @@ export class SnapshotTaker {
   readonly #tree: () => Tree;
   readonly #onFailure: (error: unknown) => void;
   readonly #hold: LogHold;
+  readonly #balance: ValueBalance;
   #busy = false;
   #stopped = false;
   /** Size of the entries applied since the newest snapshot. */
@@ -124,6 +127,7 @@ export class SnapshotTaker {
     this.#tree = tree;
     this.#onFailure = onFailure;
     this.#hold = new LogHold(options.log);
+    this.#balance = new ValueBalance(options.storage, tree);
     this.#savedBytes = tree().footprint.snapshotBytes;
   }
 
@@ -168,6 +172,7 @@ export class SnapshotTaker {
 
   /** Called when the leader's snapshot has replaced the tree and the log. */
   onInstalled(): void {
+    this.#balance.begin()();
     this.#savedBytes = this.#tree().footprint.snapshotBytes;
   }
 
@@ -193,6 +198,19 @@ export class SnapshotTaker {
     this.#release(applied, isFull);
     const isWanted = this.#rewrite !== undefined || this.holdsResidue || this.disk !== "ample";
     if (isWanted) this.consider(applied, safeIndex);
+    const { putBytes, listed } = this.#options.storage.values;
+    if (putBytes + listed.length > 0) this.#tendValues(applied);
+  }
+
+  /** Takes a snapshot that frees many values, or that spares a restart from storing them again. */
+  #tendValues(applied: AppliedLog): void {
+    const [balance, { appliedIndex, footprint }] = [this.#balance, this.#tree()];
+    balance.configure(applied.configurationAt(appliedIndex));
+    if (this.#busy || this.#stopped || this.#grown() <= 0) return;
+    const { referringBytes, deadBytes, doubledBytes } = balance;
+    const enoughBytes = entryBytesPerDataByte * (referringBytes ?? footprint.snapshotBytes);
+    const gainedBytes = Math.max(deadBytes, doubledBytes, referringBytes ? this.#entryBytes : 0);
+    if (gainedBytes >= Math.max(largeBytesMax, enoughBytes)) this.#begin(applied);
   }
 
   /**
@@ -263,14 +281,15 @@ export class SnapshotTaker {
     const wanted = this.#dispensable(storage.log.snapshot()?.index ?? 0);
     const limit = this.#limit(wanted, applied);
     const deletedBytes = this.#savedBytes - this.#tree().footprint.snapshotBytes;
+    const freedBytes = Math.max(this.#entryBytes + deletedBytes, this.#balance.deadBytes);
     if (limit >= storage.log.firstIndex()) void this.#run(() => storage.compact(limit));
-    else if (this.#entryBytes + deletedBytes >= this.#reclaimedBytes()) this.#begin(applied);
+    else if (freedBytes >= this.#reclaimedBytes() && this.#grown() > 0) this.#begin(applied);
     return this.#busy;
   }
 
   /** The minimum space that a snapshot must free to be worth taking early. */
   #reclaimedBytes(): number {
-    const { snapshotBytes } = this.#tree().footprint;
+    const snapshotBytes = this.#balance.referringBytes ?? this.#tree().footprint.snapshotBytes;
     return Math.max(reclaimedBytesMin, (1 + snapshotBytes) * reclaimedShares[this.disk]);
   }
 
@@ -285,7 +304,8 @@ export class SnapshotTaker {
    * little: a restart would read as much from the new snapshot as from the old one and the log.
    */
   #isPaid(): boolean {
-    const { dataBytes, footprint } = this.#tree();
+    const { footprint } = this.#tree();
+    const dataBytes = this.#balance.referringBytes ?? this.#tree().dataBytes;
     const obsoleteBytes = Math.max(
       0,
       this.#savedBytes + this.#entryBytes - footprint.snapshotBytes,
@@ -369,7 +389,9 @@ export class SnapshotTaker {
     const { storage, clock, log } = this.#options;
     const startedAtMs = clock.nowMs();
     const { appliedIndex: index } = this.#tree();
-    await this.#save(configuration, (fresh) => storage.saveSnapshot(fresh.mark, fresh.records));
+    await this.#save(configuration, (fresh) =>
+      storage.saveSnapshot(fresh.mark, fresh.records, fresh.values),
+    );
     const limit = this.#limit(this.#dispensable(index), applied);
     invariant(limit <= index, "the log keeps the entries after its snapshot");
     await storage.compact(Math.max(0, limit, this.#tree().residueIndex));
@@ -383,6 +405,10 @@ export class SnapshotTaker {
   ): Promise<void> {
     const { storage, clock } = this.#options;
     const snapshot = this.#tree().snapshot();
+    this.#balance.configure(configuration);
+    const [{ isInline }, settle] = [this.#balance, this.#balance.begin()];
+    const erases = (storage.log.snapshot()?.index ?? 0) < this.#tree().residueIndex;
+    const values = storage.values.list({ erases });
     const entryBytes = this.#entryBytes;
     const { snapshotBytes } = this.#tree().footprint;
     const { largeBytes } = storage;
@@ -391,16 +417,12 @@ export class SnapshotTaker {
     const term = storage.log.term(index);
     invariant(term !== undefined, "a snapshot ends with a durable entry");
     try {
-      // A restart replays the log from the snapshot onwards, and needs the earlier versions.
-      const sealed = this.#tree().sealHistory();
-      if (sealed !== undefined) {
-        const former = labelOf(storage.log.snapshot());
-        await storage.pages?.keep(labelOf({ index, term }), sealed, former);
-      }
-      await store({ mark: { index, term, configuration }, records: records(snapshot, clock) });
+      const encoded = records(snapshot, values, isInline, clock);
+      await store({ mark: { index, term, configuration }, records: encoded, values });
     } finally {
       snapshot.release();
     }
+    settle();
     this.#entryBytes -= entryBytes;
     this.#largeBytesBefore = largeBytes;
     this.#savedBytes = snapshotBytes;
@@ -421,7 +443,8 @@ export class SnapshotTaker {
   #limit(index: number, applied: AppliedLog | undefined): number {
     const firstIndex = this.#options.storage.log.firstIndex();
     const needed = (this.#isFull ? undefined : applied)?.catchingUp() ?? new Map<NodeId, number>();
-    return this.#hold.limit(index, firstIndex, needed, this.#tree().dataBytes);
+    const { dataBytes, versions } = this.#tree();
+    return this.#hold.limit(index, firstIndex, needed, dataBytes + versions.total.bytes);
   }
 
   /**
@@ -448,7 +471,8 @@ export class SnapshotTaker {
         this.#options.log.warn({}, "snapshot aborted: it was written too slowly");
       } else if (isRetryable(error)) {
         this.#pausedUntilMs = this.#options.clock.nowMs() + fullPauseMs;
-        this.#options.log.warn({}, "snapshot aborted: the disk is nearly full");
+        const why = error.code === "FULL" ? "the disk is nearly full" : "a value cannot be moved";
+        this.#options.log.warn({ error: error.message }, `snapshot aborted: ${why}`);
       } else if (!this.#stopped) this.#onFailure(error);
     } finally {
       this.#busy = false;
@@ -456,7 +480,7 @@ export class SnapshotTaker {
   }
 }
 
-function isRetryable(error: unknown): boolean {
+function isRetryable(error: unknown): error is StorageError {
   return error instanceof StorageError && error.retryable;
 }
 
@@ -466,21 +490,28 @@ function stoppedError(): Error {
 
 function isViewLost(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
+  // The leader's snapshot has replaced the tree, and its values are gone.
+  if (error instanceof StorageError && error.code === "NO_SNAPSHOT") return true;
   return error instanceof ViewLostError || isViewLost(error.cause);
 }
 
 async function* records(
   snapshot: ReturnType<Tree["snapshot"]>,
+  list: ValueList,
+  isInline: boolean,
   clock: Clock,
 ): AsyncGenerator<PackedRecords> {
-  const encoder = new SnapshotEncoder();
+  const encoder = new SnapshotEncoder(list, isInline);
   for (;;) {
     const startedMs = clock.nowMs();
-    if (!snapshot.pour(encoder)) return;
+    if (!snapshot.pour(encoder)) break;
     const tookMs = clock.nowMs() - startedMs;
     yield encoder.take();
     await rest(clock, Math.min(2 * tookMs, restMsMax));
   }
+  // Earlier releases ignore the list, so its last value can have what they cannot read.
+  const annex = encoder.annex?.take().bytes;
+  if (annex && annex.length + list.size > 0) list.put(annex, { low: 0, high: 0 });
 }
 
 /** Yields to the event loop for at least the given time. */

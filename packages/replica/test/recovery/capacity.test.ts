@@ -17,7 +17,7 @@ async function started(totalBytes = Infinity) {
   const budgets = new Map<string, { heapBytes: number; totalBytes: number }>();
   const group = await scene.group(plan, {
     make(options) {
-      const memoryBudget = { heapBytes: Infinity, totalBytes: Infinity };
+      const memoryBudget = { heapBytes: Infinity, totalBytes: Infinity, countsStored: true };
       budgets.set(options.place.node, memoryBudget);
       const member = new GroupMember({ ...options, memoryBudget });
       return { member, services: () => member.services(), stop: () => member.stop() };
@@ -160,4 +160,16 @@ test("access control lists count as memory", async () => {
   }
   expect(codes).toEqual(["", "", "QUOTA_EXCEEDED", "QUOTA_EXCEEDED", "", ""]);
   expect(group.member(small).tree.footprint.heapBytes).toBe(heapBytes);
+});
+
+test("the store that fills the disks stops before its neighbour does", async () => {
+  const { group, codeOfWrite } = await started();
+  for (const name of ["a", "a/%!members", "b", "b/%!members"]) await codeOfWrite(create(name));
+  let [count, code] = [0, ""];
+  for (; code === "" && count < 40; count += 1) {
+    leaveRoom(group, group.names, reserveBytes + 600_000 - count * data.length);
+    code = await codeOfWrite(create(`a/${count}`));
+  }
+  expect([code, await codeOfWrite(create("b/0"))]).toEqual(["QUOTA_EXCEEDED", ""]);
+  expect(count).toBeGreaterThan(15);
 });

@@ -37,6 +37,7 @@ function setUp(
     node: "a",
     witness: false,
     storage: {
+      values: { listed: [], hold: () => () => {}, list: () => ({ drain: () => {} }) },
       log: { snapshot: () => markAt(current) },
       readSnapshot: () => read(current),
       stageSnapshot: async () => {

@@ -174,7 +174,7 @@ function lostTree(nodeCount = 1, appliedIndex = 10): Tree {
     },
     release(): void {},
   };
-  const methods = { snapshot: () => snapshot, sealHistory: () => undefined };
+  const methods = { snapshot: () => snapshot, versions: { total: { bytes: 0 } } };
   return {
     appliedIndex,
     nodeCount,
@@ -187,6 +187,7 @@ function lostTree(nodeCount = 1, appliedIndex = 10): Tree {
 function options(): ConstructorParameters<typeof SnapshotTaker>[0] {
   const storage = {
     largeBytes: 0,
+    values: { putBytes: 0, listed: [], list: () => undefined },
     log: { lastIndex: () => 10, firstIndex: () => 1, snapshot: () => undefined, term: () => 1 },
     async saveSnapshot(_mark: unknown, records: AsyncIterable<unknown>): Promise<void> {
       attempts += 1;

@@ -83,10 +83,13 @@ export const limitsSchema: z.ZodType<Limits> = z.strictObject({
   reserveBytes: bytes.describe(
     "Disk space reserved so that the node can start and delete data on a full disk. 0 disables it.",
   ),
-  treeBytes: positive.describe("Memory use of the tree at which writes that add data are refused."),
+  treeBytes: positive.describe(
+    "Size of the tree, with its values on disk, at which writes that add data are refused.",
+  ),
   historyBytes: bytes.describe(
-    "Disk space for the history that watches, change streams and etcd revisions use. With 0, " +
-      "history is kept in memory only.",
+    "Disk space for the history that watches and change streams use. With 0, it is kept in " +
+      "memory only. If set, it also bounds each etcd store's old revisions, in place of 2 GiB, " +
+      "but to no less than 12 MiB.",
   ),
   mirrorBytes: z
     .int()

@@ -58,12 +58,16 @@ export async function openData(
   log: Log,
 ): Promise<MemberData> {
   const { node, role, cluster } = config;
+  const { historyBytes } = config.limits;
   const options = await storageOptions(config, identity, log);
   const others = cluster.filter((peer) => peer.role !== "regional-observer" && peer.node !== node);
   return await openMemberData({
     open: () => openLevelStorage(options),
     rebuild: () => rebuildLevelStorage(options),
     witness: role === "witness",
+    ...(historyBytes !== undefined && {
+      limits: { versionBytesMax: Math.max(historyBytes, versionBytesMin) },
+    }),
     otherVoters: others.length,
     findLeader: () => leaderOfOthers(config, identity.incarnation, log),
     patienceMs,
@@ -101,6 +105,9 @@ export async function retireData(config: NodeConfig, storage: Storage, log: Log)
   await storage.close();
   await retireLevelStorage(await storageOptions(config, storage.identity, log));
 }
+
+/** A store keeps this much of its old revisions even without a history on disk. */
+const versionBytesMin = 12 * 1024 * 1024;
 
 const noticeTexts: Readonly<Record<StorageNotice["kind"], string>> = {
   "snapshot-leftover": "deleted the remains of an unfinished snapshot",

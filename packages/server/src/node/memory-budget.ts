@@ -33,7 +33,8 @@ export function memoryLimitBytes(): number {
 
 /** Returns the tree sizes at which this node rejects writes that add data. */
 export function memoryBudgetOf({ limits }: NodeConfig): MemoryBudget {
-  if (limits.treeBytes !== undefined) return { heapBytes: Infinity, totalBytes: limits.treeBytes };
+  if (limits.treeBytes !== undefined)
+    return { heapBytes: Infinity, totalBytes: limits.treeBytes, countsStored: true };
   const shareOf = (limit: number, base: number) => treeShare * Math.max(limit - base, limit / 4);
   return {
     heapBytes: shareOf(oldSpaceBytes(), baseHeapBytes),

@@ -1,4 +1,4 @@
-import { mayHold, type Tree } from "@meridian/tree";
+import { mayHold, type Tree, UnreadableValueError } from "@meridian/tree";
 import type { Encodable, IRangePart, IRangeRequest } from "@meridian/wire";
 import { validatePrefix } from "@meridian/zones";
 import { encodeChange } from "../codec/change-codec.ts";
@@ -44,11 +44,22 @@ export class RangeSender {
     const request = this.due(tree);
     if (request === undefined) return undefined;
     const { prefix, afterPath, parts } = request;
-    const part = tree.ranges.read(prefix, afterPath, frameBytesMax);
+    const part = partOf(tree, prefix, afterPath);
     this.#requests.delete(prefix);
+    if (part === undefined) return undefined;
     if (parts > 1 && part.toPath !== "") {
       this.#requests.set(prefix, { ...request, afterPath: part.toPath, parts: parts - 1 });
     }
     return { ...part, nodes: part.nodes.map(encodeChange) };
+  }
+}
+
+/** Undefined if a value is damaged. The member raises an alarm, and the consumer asks again. */
+function partOf({ ranges }: Tree, prefix: string, afterPath: string) {
+  try {
+    return ranges.read(prefix, afterPath, frameBytesMax);
+  } catch (error) {
+    if (error instanceof UnreadableValueError) return undefined;
+    throw error;
   }
 }

@@ -80,11 +80,12 @@ function vectorOf({ vector }: IStat): ReadonlyMap<string, number> {
 
 /** Encodes a change, for streams and for storage. */
 export function encodeChange(change: Change): Encodable<IChange> {
+  const { data } = change;
   return {
     kind: kinds[change.kind],
     path: change.path,
-    data: change.data,
-    isNull: change.data === nullData,
+    data,
+    isNull: data === nullData,
     stat: encodeStat(change.stat),
     stamp: change.stamp,
     merged: change.merged === undefined ? undefined : encodeValue(change.merged),

@@ -112,15 +112,15 @@ function readChild(
   const aspect = withData ? "data" : "stat";
   const cause = mayHide(tree) ? hiddenBy(tree, reader, aspect, { path }) : undefined;
   const child =
-    cause === undefined || cause === "acl" || cause === "secret" ? tree.get(path) : undefined;
+    cause === undefined || cause === "acl" || cause === "secret" ? tree.stat(path) : undefined;
   if (child === undefined) {
     const withheld =
       cause === "residency" ? ErrorCode.RESIDENCY_DENIED : ErrorCode.PERMISSION_DENIED;
     return { path: name, withheld };
   }
-  const stat = encodeStat(child.stat);
+  const stat = encodeStat(child);
   if (cause !== undefined) return { path: name, stat, withheld: ErrorCode.PERMISSION_DENIED };
-  const shown = withData ? { path: name, stat, data: child.data } : { path: name, stat };
+  const shown = withData ? { path: name, stat, data: tree.get(path)?.data } : { path: name, stat };
   // Released SDKs skip a child without a Stat, so the placeholder stays.
   return needsOwnRead(tree, above, path) ? { ...shown, withheld: ErrorCode.MOVED } : shown;
 }

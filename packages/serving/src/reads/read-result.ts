@@ -4,6 +4,7 @@ import {
   nullData,
   type Stat,
   type Tree,
+  UnreadableValueError,
   validatePath,
 } from "@meridian/tree";
 import type { Encodable, IMultiRead, IReadResult, IRequest, IResponse } from "@meridian/wire";
@@ -47,6 +48,15 @@ export function inParts(
 
 /** Executes a read that `reader` is allowed to make. */
 export function read(tree: Tree, reader: Reader, request: IRequest): Encodable<IResponse> {
+  try {
+    return readAny(tree, reader, request);
+  } catch (error) {
+    if (!(error instanceof UnreadableValueError)) throw error;
+    return { error: encodeRefusal({ code: "CORRUPT", message: error.message }) };
+  }
+}
+
+function readAny(tree: Tree, reader: Reader, request: IRequest): Encodable<IResponse> {
   if (request.multiRead !== undefined) return readMany(tree, reader, request.multiRead);
   const read = request.get ?? request.exists;
   const pending = read === undefined ? undefined : tree.provisionalNode(read.path);

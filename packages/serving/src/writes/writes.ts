@@ -121,8 +121,9 @@ export class Writes {
 
   /** Rejects a write that adds data while the cluster is out of disk space or memory. */
   refuseGrowth(operation: Operation): Refusal | undefined {
-    const { growthRefusal, lowMemoryShare, tree } = this.#member;
-    if ((growthRefusal ?? lowMemoryShare) === undefined) return undefined;
+    const { growthRefusal, lowMemoryShare, health, tree } = this.#member;
+    if ((growthRefusal ?? lowMemoryShare ?? health?.capacity.lowDiskShare) === undefined)
+      return undefined;
     const ofStores = writtenPaths(operation).map((path) => this.refuseStoreGrowth(path));
     const message = growthRefusal ?? ofStores.find((refusal) => refusal !== undefined);
     if (message === undefined || !tree.isGrowth(operation)) return undefined;
@@ -177,17 +178,30 @@ export class Writes {
   }
 
   /**
-   * Why the store at a path may not grow. Once memory is low, no store may take more than is left,
-   * so the largest stops first and the others go on (Choudhury and Hahne, 1998). The data outside
-   * of stores counts as one more store.
+   * Why the store at a path may not grow. Once memory or disk is low, no store may take more than
+   * is left, so the largest stops first and the others go on (Choudhury and Hahne, 1998). The data
+   * outside of stores counts as one more store.
    */
   refuseStoreGrowth(path: string, usedMax: number = 1): string | undefined {
-    const { lowMemoryShare: used, tree, place } = this.#member;
-    const root = used === undefined ? undefined : tree.stores.sharingAt(path);
-    if (used === undefined || root === undefined) return undefined;
-    if (used * tree.stores.shareOf(root).all <= usedMax - used) return undefined;
+    const [{ tree, place }, scarce] = [this.#member, this.#scarce()];
+    const root = scarce.length === 0 ? undefined : tree.stores.sharingAt(path);
+    if (root === undefined) return undefined;
+    const lacking = scarce.find(({ used, isMemory }) => {
+      return used * tree.stores.shareOf(root, isMemory).all > usedMax - used;
+    });
+    if (lacking === undefined) return undefined;
     const whose = root === "" ? "the data outside of stores" : `the store at ${root}`;
-    return `${whose} takes more memory than ${place.node} has left: delete data`;
+    return `${whose} takes more ${lacking.name} than ${place.node} has left: delete data`;
+  }
+
+  /** The bounds that the data is near, and its part of each. See `Stores.shareOf`. */
+  #scarce(): readonly { name: string; used: number; isMemory: boolean }[] {
+    const { lowMemoryShare = 0, health } = this.#member;
+    const { countsStored = false, lowDiskShare = 0 } = health?.capacity ?? {};
+    return [
+      { name: "memory", used: lowMemoryShare, isMemory: !countsStored },
+      { name: "disk space", used: lowDiskShare, isMemory: false },
+    ].filter(({ used }) => used > 0);
   }
 
   /**
@@ -198,11 +212,12 @@ export class Writes {
   refuseRemembering(root: string, what: "sessions" | "requests"): Refusal | undefined {
     const { lowMemoryShare: used, tree, place } = this.#member;
     if (used === undefined || (used < 1 && !this.refuseStoreGrowth(root || "/"))) return undefined;
-    const { heapBytes, dataBytes } = tree.footprint;
+    const { heapBytes, dataBytes, storedBytes } = tree.footprint;
+    const isMemory = this.#member.health?.capacity.countsStored !== true;
     const share =
       what === "sessions"
-        ? tree.stores.shareOf(root).sessions
-        : tree.requests.bytes / (heapBytes + dataBytes);
+        ? tree.stores.shareOf(root, isMemory).sessions
+        : tree.requests.bytes / (heapBytes + dataBytes - (isMemory ? storedBytes : 0));
     if (share < causeShare) return undefined;
     if (what === "sessions" && tree.stores.sessionCountOf(root) < fewSessions) return undefined;
     this.#countRefusal(root, what);
@@ -211,15 +226,15 @@ export class Writes {
     return { code: "OVERLOADED", message, retryAfterMs: 1_000 };
   }
 
-  /** What each store takes of the tree's bound, once memory is low. */
+  /** What each store takes of the tree's bound, once memory or disk is low. */
   dataUses(): readonly ResourceUse[] {
-    const { lowMemoryShare: used, tree } = this.#member;
-    if (used === undefined) return [];
+    const [{ tree }, [scarce]] = [this.#member, this.#scarce()];
+    if (scarce === undefined) return [];
     const roots = [...tree.stores.records.map(({ root }) => root), "/"].flatMap((path) => {
       return tree.stores.sharingAt(path) ?? [];
     });
     return [...new Set(roots)].flatMap((store) => {
-      const share = used * tree.stores.shareOf(store).all;
+      const share = scarce.used * tree.stores.shareOf(store, scarce.isMemory).all;
       const { nodes: count = 0, bytes: size = 0 } = store === "" ? {} : tree.stores.sizeOf(store);
       const isAtLimit = this.refuseStoreGrowth(store || "/") !== undefined;
       const use = { store, count, size, share, caller: "", refused: 0, isAtLimit };

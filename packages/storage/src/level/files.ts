@@ -1,7 +1,8 @@
 import type { FileHandle } from "node:fs/promises";
 import { mkdir, open, readdir, readFile, rename, rm, unlink } from "node:fs/promises";
 import { closeSync, existsSync, openSync, readSync, writeSync } from "node:fs";
-import { join } from "node:path";
+import { join, sep } from "node:path";
+import { Detour } from "./detour.ts";
 import { toReadError, toStorageError } from "./level-error.ts";
 import type { Files, OpenFile } from "../medium.ts";
 
@@ -11,6 +12,7 @@ import type { Files, OpenFile } from "../medium.ts";
  */
 export class DirectoryFiles implements Files {
   readonly #directory: string;
+  readonly #reads = new Detour();
 
   constructor(directory: string) {
     this.#directory = directory;
@@ -30,17 +32,23 @@ export class DirectoryFiles implements Files {
     try {
       file = openSync(this.#path(name), "r");
       const data = Buffer.allocUnsafe(length);
+      const lateMs = performance.now() + cachedRead.ms + length * cachedRead.msPerByte;
       let done = 0;
       for (let more = -1; more !== 0 && done < length; done += more) {
         more = readSync(file, data, done, length - done, at + done);
       }
-      return data.subarray(0, done);
+      this.#reads.note(performance.now() > lateMs);
+      return done === length ? data : data.subarray(0, done);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
       throw toReadError(error, `reading ${name}`);
     } finally {
       if (file !== undefined) closeSync(file);
     }
+  }
+
+  shouldReadAside(): boolean {
+    return this.#reads.take();
   }
 
   async replace(name: string, data: Buffer): Promise<void> {
@@ -86,7 +94,7 @@ export class DirectoryFiles implements Files {
   }
 
   #path(name: string): string {
-    return join(this.#directory, name);
+    return this.#directory + sep + name;
   }
 }
 
@@ -118,12 +126,7 @@ class DirectoryFile implements OpenFile {
   readonly #file: FileHandle;
   /** Directory whose entry for this new file is not durable yet. */
   #unsynced: string | undefined;
-  /**
-   * Number of upcoming small writes that will use the thread pool, because a recent write was slow.
-   */
-  #putsAside = 0;
-  /** Number of small writes that will use the thread pool after the next slow write. */
-  #asideNext = putsAsideMin;
+  readonly #puts = new Detour();
 
   constructor(name: string, file: FileHandle, unsyncedDirectory: string | undefined) {
     this.#name = name;
@@ -166,17 +169,8 @@ class DirectoryFile implements OpenFile {
     await this.write(at + bytesWritten, Buffer.concat(pieces).subarray(bytesWritten));
   }
 
-  /**
-   * Writes synchronously to the page cache, which takes microseconds; the thread pool would take
-   * ten times as long. If a slow disk blocks the write, the next few writes use the thread pool
-   * instead. Only a few do so at first, since a single write may be slow by chance on a busy
-   * machine.
-   */
   put(at: number, data: Buffer): Promise<void> | undefined {
-    if (this.#putsAside > 0) {
-      this.#putsAside -= 1;
-      return this.write(at, data);
-    }
+    if (this.#puts.take()) return this.write(at, data);
     const begunMs = performance.now();
     try {
       for (let done = 0; done < data.length;) {
@@ -185,9 +179,7 @@ class DirectoryFile implements OpenFile {
     } catch (error) {
       throw toStorageError(error, `writing ${this.#name}`);
     }
-    const isSlow = performance.now() - begunMs > slowPutMs;
-    if (isSlow) this.#putsAside = this.#asideNext;
-    this.#asideNext = isSlow ? Math.min(this.#asideNext * 4, putsAsideMax) : putsAsideMin;
+    this.#puts.note(performance.now() - begunMs > slowPutMs);
     return undefined;
   }
 
@@ -207,12 +199,8 @@ class DirectoryFile implements OpenFile {
 
 /** Duration above which a small write counts as blocked. */
 const slowPutMs = 5;
-/**
- * Initial number of small writes that use the thread pool after a slow write. The number grows as
- * long as synchronous writes stay slow.
- */
-const putsAsideMin = 4;
-const putsAsideMax = 1_024;
+/** A read from the kernel's cache takes less than this. */
+const cachedRead = { ms: 0.5, msPerByte: 2e-6 };
 
 async function attempt<T>(
   task: () => Promise<T>,

@@ -8,6 +8,7 @@ import { snapshotFilePrefix } from "../snapshot/snapshot-file.ts";
 import { StorageError } from "../storage.ts";
 import { largeFilePrefix } from "../log/large-data.ts";
 import { watermarkFile } from "../log/watermark.ts";
+import { valueFilePrefix } from "../values/filed-value.ts";
 
 /**
  * Moves the data of the member `identity` into the folder `abandoned-<incarnation>`, so that a new
@@ -77,8 +78,10 @@ export async function setAside(medium: Medium, place: string): Promise<void> {
   const { files } = medium;
   await files.move(watermarkFile, place);
   await medium.moveTable(place);
-  for (const name of await files.list()) {
-    const isData = name.startsWith(snapshotFilePrefix) || name.startsWith(largeFilePrefix);
-    if (isData) await files.move(name, place);
-  }
+  for (const name of await files.list()) if (isDataFile(name)) await files.move(name, place);
+}
+
+/** Whether a name is that of a snapshot, or of a file with large entries or values. */
+export function isDataFile(name: string): boolean {
+  return [snapshotFilePrefix, largeFilePrefix, valueFilePrefix].some((it) => name.startsWith(it));
 }

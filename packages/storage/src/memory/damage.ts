@@ -5,6 +5,7 @@ import { memberCopyFile, memberFile } from "../member/member.ts";
 import { snapshotFilePrefix } from "../snapshot/snapshot-file.ts";
 import { largeFilePrefix } from "../log/large-data.ts";
 import { watermarkFile } from "../log/watermark.ts";
+import { valueFilePrefix } from "../values/filed-value.ts";
 
 /** Parameters of a simulated crash. */
 export interface Crash {
@@ -35,8 +36,10 @@ export type DiskPart =
   | "identity"
   /** The description of the current snapshot. */
   | "description"
-  /** A snapshot file. */
+  /** A snapshot file, or the table of its values. */
   | "snapshot"
+  /** A file of large values. */
+  | "values"
   /** The member file, or its copy. */
   | "member"
   | "watermark"
@@ -53,6 +56,7 @@ export function partOfRecord(key: string): DiskPart {
 export function partOfFile(name: string): DiskPart {
   if (name.startsWith(snapshotFilePrefix)) return "snapshot";
   if (name.startsWith(largeFilePrefix)) return "log";
+  if (name.startsWith(valueFilePrefix)) return name.endsWith("-table") ? "snapshot" : "values";
   return fileParts.get(name) ?? "member";
 }
 

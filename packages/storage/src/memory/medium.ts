@@ -103,6 +103,10 @@ export class MemoryFiles implements Files {
     return file && Buffer.from(file.content().subarray(at, at + length));
   }
 
+  shouldReadAside(): boolean {
+    return false;
+  }
+
   async replace(name: string, data: Buffer): Promise<void> {
     if (!this.#use.alive()) return never();
     const file = this.#file(name);

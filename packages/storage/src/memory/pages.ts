@@ -48,18 +48,12 @@ export class MemoryPages implements Pages {
     this.#dropTo(this.#first + this.#pages.length);
   }
 
-  /** Does nothing, because memory does not outlive the process. */
-  keep(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  /** Does nothing, because these pages are not encrypted. */
-  reseal(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  reopen(): Promise<undefined> {
+  earlier(): Promise<undefined> {
     return Promise.resolve(undefined);
+  }
+
+  async dropEarlier(): Promise<void> {
+    // No earlier release has written to this memory.
   }
 
   #dropTo(number: number): void {

@@ -1,12 +1,18 @@
-import { readSync, writeSync } from "node:fs";
-import { type FileHandle, mkdir, open, readdir, rm } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { readSync } from "node:fs";
+import { type FileHandle, mkdir, open, readdir, rm, rmdir } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { FreeSpace } from "../space/free-space.ts";
-import { toStorageError } from "../level/level-error.ts";
 import type { Cipher } from "../sealing/cipher.ts";
-import { reasonOf, StorageError } from "../storage.ts";
-import { type PageNote, PageNotes } from "./page-notes.ts";
-import { pageLength, type Pages, readPage, type ReadPage, writePage } from "./pages.ts";
+import { readEarlierPages } from "./earlier-pages.ts";
+import {
+  type EarlierPages,
+  openPage,
+  pageLength,
+  type Pages,
+  placeOfPage,
+  type ReadPage,
+  writePage,
+} from "./pages.ts";
 
 /** Number of files that share the space. The oldest pages are deleted one file at a time. */
 const filesMax = 16;
@@ -15,8 +21,6 @@ const filesMax = 16;
  * are dropped. The largest page is not counted, so that a page of any size can be stored.
  */
 const waitingBytesMax = 8 * 1024 * 1024;
-/** Like `waitingBytesMax`, for high-priority pages. From half of it on, the writer pauses. */
-const dearBytesMax = 128 * 1024 * 1024;
 /** Buffer sizes are multiples of this, so that a buffer can be reused for pages of similar size. */
 const bufferBytes = 64 * 1024;
 /**
@@ -27,14 +31,12 @@ const bufferBytes = 64 * 1024;
 const unsyncedBytesMax = 1024 * 1024;
 /** Maximum number of buffers kept for reuse. */
 const spareMax = 8;
-const filePrefix = "pages-";
+/** Earlier releases delete such files, and name their own without the second word. */
+const filePrefix = "pages-recent-";
 
 /** Location and limits of the pages. */
 export interface PageFilesOptions {
-  /**
-   * A folder used only for pages. `begin` deletes it, unless an earlier process preserved pages
-   * there.
-   */
+  /** A folder used only for pages. */
   readonly directory: string;
   /** Maximum total size of all files. */
   readonly bytesMax: number;
@@ -84,30 +86,20 @@ export class PageFiles implements Pages {
   /** A counter that makes file names unique. */
   #filesMade = 0;
   #work: Promise<void> | undefined;
-  readonly #notes: PageNotes;
-  /**
-   * The state of the folder: `untouched` while it still holds only what an earlier process left,
-   * and `kept` if it must outlive this process.
-   */
-  #folder: "untouched" | "own" | "kept" = "untouched";
-  /** Whether pages were added or cleared, which makes the folder's earlier content useless. */
-  #isUsed = false;
-  /** Called when pages have left the queue. */
-  #onReleased: (() => void) | undefined;
+  #isTidy = true;
+  #keepsEarlier = true;
   #isClosed = false;
   #isLossTold = false;
 
   constructor(options: PageFilesOptions) {
     this.#options = options;
     this.#free = new FreeSpace(dirname(options.directory));
-    this.#notes = new PageNotes(options.directory, options.cipher);
   }
 
-  /**
-   * Deletes what an earlier process left in the folder, unless that process preserved its pages.
-   */
+  /** Deletes what an earlier process has left in the folder, except for `earlier` pages. */
   begin(): void {
     void this.#free.begin();
+    this.#isTidy = false;
     this.#goOn();
   }
 
@@ -119,18 +111,13 @@ export class PageFiles implements Pages {
     return this.#next;
   }
 
-  get isBehind(): boolean {
-    return this.#waiting.length > 1 && this.#waitingBytes > dearBytesMax / 2;
-  }
-
-  add(bytes: readonly Uint8Array[], text: string, isDear: boolean = false): number {
-    this.#isUsed = true;
+  add(bytes: readonly Uint8Array[], text: string): number {
     const number = this.#next;
     this.#next += 1;
     const length = pageLength(bytes, text);
     const largest = this.#waiting.reduce((most, page) => Math.max(most, page.length), length);
     const counted = this.#waitingBytes + length - largest;
-    if (this.#isClosed || counted > (isDear ? dearBytesMax : waitingBytesMax)) {
+    if (this.#isClosed || counted > waitingBytesMax) {
       this.#lose(number, new Error("the disk cannot keep up with the writes"));
       return number;
     }
@@ -146,129 +133,48 @@ export class PageFiles implements Pages {
   read(number: number): ReadPage | undefined {
     if (number < this.#first || number >= this.#next) return undefined;
     const data = this.#dataOf(number);
-    const page = data && readPage(this.#opened(number, data), number);
+    const page = data && openPage(data, number, this.#options.cipher, placeOfPage(number));
     if (page === undefined) this.#lose(number, new Error("a page differs from what was written"));
     return page;
   }
 
   clear(): void {
-    this.#isUsed = true;
     this.#first = this.#next;
     this.#left.push(...this.#files.splice(0));
     this.#goOn();
   }
 
-  async keep(label: string, text: string, former: string): Promise<void> {
-    const next = this.#next;
-    this.#isUsed = true;
-    this.#goOn();
-    while (this.#folder === "untouched" || (this.#waiting[0]?.number ?? next) < next) {
-      await new Promise<void>((resolve) => (this.#onReleased = resolve));
-    }
-    const files = this.#files.filter(({ first }) => first < next);
-    // A file that fails here has already been deleted, or fails its checksums later.
-    await Promise.allSettled(files.map(({ handle }) => handle.datasync()));
-    if (this.#isClosed) return;
-    const listed = files.map(({ path, first, ends }) => {
-      return { name: basename(path), first, ends: ends.slice(0, next - first) };
-    });
-    try {
-      await mkdir(this.#options.directory, { recursive: true });
-      await this.#notes.write(label, { text, first: this.#first, next, files: listed });
-      this.#folder = "kept";
-      await this.#notes.dropOthers([label, former]);
-    } catch (error) {
-      this.#tellLoss(error);
-    }
+  earlier(label: string): Promise<EarlierPages | undefined> {
+    if (!this.#keepsEarlier) return Promise.resolve(undefined);
+    return readEarlierPages(this.#options.directory, label, this.#options.cipher);
   }
 
-  async reopen(label: string): Promise<string | undefined> {
-    await this.#idle();
-    if (this.#folder !== "untouched" || this.#isUsed) return undefined;
-    const note = await this.#notes.read(label);
-    try {
-      if (note !== undefined) await this.#takeUp(label, note);
-      return note?.text;
-    } catch (error) {
-      this.#tellLoss(error);
-      this.clear();
-      return undefined;
-    }
+  async dropEarlier(): Promise<void> {
+    if (!this.#keepsEarlier) return;
+    this.#keepsEarlier = false;
+    await this.#tidy(false);
   }
 
-  async reseal(): Promise<void> {
-    const { cipher } = this.#options;
-    if (cipher === undefined) return;
-    this.#isUsed = true;
-    this.#goOn();
-    while (this.#folder === "untouched") await this.#work;
-    try {
-      for (const file of this.#files.slice()) await this.#resealFile(file, cipher);
-      await this.#notes.reseal();
-    } catch (cause) {
-      const error = toStorageError(cause, "encrypting the history");
-      throw new StorageError(error.code, reasonOf(error), { cause, retryable: true });
-    }
-  }
-
-  /**
-   * Overwrites each page in place, which keeps its length. The write is synchronous, so that no
-   * reader sees half of it. The file may be deleted to make room during any wait.
-   */
-  async #resealFile(file: PageFile, cipher: Cipher): Promise<void> {
-    const { handle, first, ends } = file;
-    for (const [at, to] of ends.slice().entries()) {
-      if (!this.#files.includes(file)) return;
-      const from = ends[at - 1] ?? 0;
-      const { buffer } = await handle.read(Buffer.alloc(to - from), 0, to - from, from);
-      if (!cipher.isOutdated(buffer) || !this.#files.includes(file)) continue;
-      const page = this.#opened(first + at, buffer);
-      // A page that cannot be decrypted is lost already, and is only erased.
-      const sealed = page.length === 0 ? buffer.fill(0) : cipher.seal(placeOf(first + at), page);
-      if (writeSync(handle.fd, sealed, 0, sealed.length, from) < sealed.length) {
-        throw new Error("the disk wrote only part of a page");
-      }
-    }
-    if (this.#files.includes(file)) await handle.datasync();
-  }
-
-  /** Deletes all files, unless the pages were preserved with `keep`. */
+  /** Deletes this process's files. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#first = this.#next;
-    await this.#idle();
-    await Promise.allSettled(this.#files.splice(0).map(({ handle }) => handle.close()));
-    if (this.#folder === "own") await this.#deleteFolder();
-  }
-
-  async #takeUp(label: string, { first, next, files }: PageNote): Promise<void> {
-    const { directory } = this.#options;
-    await this.#notes.dropOthers([label]);
-    const names = (await readdir(directory)).filter((name) => name.startsWith(filePrefix));
-    const unlisted = names.filter((name) => !files.some((file) => file.name === name));
-    await Promise.all(unlisted.map((name) => rm(join(directory, name))));
-    [this.#first, this.#next] = [first, next];
-    for (const { name, first: from, ends } of files) {
-      this.#filesMade = Math.max(this.#filesMade, Number(name.slice(filePrefix.length)));
-      // The oldest files may have been deleted to make room for later pages.
-      if (!names.includes(name)) {
-        this.#first = Math.max(this.#first, from + ends.length);
-        continue;
-      }
-      const [path, synced] = [join(directory, name), ends.at(-1) ?? 0];
-      const handle = await open(path, "r+");
-      this.#files.push({ path, handle, first: from, ends, synced });
-      await handle.truncate(synced);
-    }
-    this.#folder = "kept";
-  }
-
-  async #idle(): Promise<void> {
+    this.clear();
     while (this.#work !== undefined) await this.#work;
+    // This fails while the folder has the pages of an earlier release.
+    await rmdir(this.#options.directory).catch(() => undefined);
   }
 
-  async #deleteFolder(): Promise<void> {
-    await rm(this.#options.directory, { recursive: true, force: true }).catch(() => undefined);
+  /** Deletes what other processes have left. Pages without a note are of no use to anyone. */
+  async #tidy(isFirst: boolean): Promise<void> {
+    const { directory } = this.#options;
+    this.#isTidy ||= isFirst;
+    const names = await readdir(directory).catch(() => []);
+    const keepsEarlier = this.#keepsEarlier && names.some((name) => name.startsWith("note-"));
+    for (const name of names) {
+      const path = join(directory, name);
+      const isKept = name.startsWith(filePrefix) ? !isFirst : keepsEarlier;
+      if (!isKept) await rm(path, { force: true }).catch(() => undefined);
+    }
   }
 
   /** Drops a lost page and all earlier pages, which are useless without it. */
@@ -288,25 +194,9 @@ export class PageFiles implements Pages {
     const { cipher } = this.#options;
     if (cipher === undefined) return page;
     const { number, buffer, length } = page;
-    const sealed = cipher.seal(placeOf(number), buffer.subarray(0, length));
+    const sealed = cipher.seal(placeOfPage(number), buffer.subarray(0, length));
     this.#spareBuffer(buffer);
     return { number, buffer: sealed, length: sealed.length };
-  }
-
-  /**
-   * Decrypts a page into the start of its own buffer. The result is empty if the page is damaged.
-   */
-  #opened(number: number, data: Buffer): Buffer {
-    const { cipher } = this.#options;
-    if (cipher === undefined) return data;
-    try {
-      const page = cipher.open(placeOf(number), data);
-      const copy = Buffer.allocUnsafeSlow(page.length);
-      page.copy(copy);
-      return copy;
-    } catch {
-      return Buffer.of();
-    }
   }
 
   #bufferOf(length: number): Buffer {
@@ -339,18 +229,12 @@ export class PageFiles implements Pages {
   #goOn(): void {
     this.#work ??= this.#run().finally(() => {
       this.#work = undefined;
-      const isStale = this.#isUsed && this.#folder === "untouched";
-      if (this.#waiting.length > 0 || this.#left.length > 0 || isStale) this.#goOn();
-      this.#onReleased?.();
+      if (this.#waiting.length > 0 || this.#left.length > 0 || !this.#isTidy) this.#goOn();
     });
   }
 
   async #run(): Promise<void> {
-    if (this.#folder === "untouched") {
-      if ((await this.#notes.labels()).length > 0 && !this.#isUsed) return;
-      await this.#deleteFolder();
-      this.#folder = "own";
-    }
+    if (!this.#isTidy) await this.#tidy(true);
     while (this.#waiting.length > 0) {
       await this.#deleteLeft();
       // Pages that were dropped in the meantime leave a gap. The remaining ones are consecutive.
@@ -371,7 +255,6 @@ export class PageFiles implements Pages {
       this.#waitingBytes -= length;
       this.#spareBuffer(buffer);
     }
-    this.#onReleased?.();
   }
 
   #spareBuffer(buffer: Buffer): void {
@@ -450,9 +333,4 @@ export class PageFiles implements Pages {
       await rm(file.path, { force: true }).catch(() => undefined);
     }
   }
-}
-
-/** Returns the location that an encrypted page is bound to. */
-function placeOf(number: number): Buffer {
-  return Buffer.from(`page:${number}`);
 }

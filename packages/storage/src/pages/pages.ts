@@ -1,4 +1,5 @@
 import { crc32 } from "node:zlib";
+import type { Cipher } from "../sealing/cipher.ts";
 
 /** A page that has been read back. */
 export interface ReadPage {
@@ -9,42 +10,31 @@ export interface ReadPage {
 
 /**
  * Best-effort storage for numbered pages: data that no longer fits in memory, and that a member can
- * afford to lose. Only readers wait for the disk, and pages outlive the process only through
- * `keep`. If a page cannot be stored or read back, it and all earlier pages are dropped.
+ * afford to lose. Only readers wait for the disk, and no page outlives the process. If a page
+ * cannot be stored or read back, it and all earlier pages are dropped.
  */
 export interface Pages {
   /** Number of the oldest available page. No later page is known to be lost. */
   readonly first: number;
   /** Number that the next page gets. */
   readonly end: number;
-  /** Whether so many dear pages wait for the disk that the caller should pause. */
-  readonly isBehind?: boolean;
-  /**
-   * Adds a page and returns its number. The parts of `bytes` are concatenated. With `isDear`, more
-   * pages may wait in memory for a slow disk before any is dropped.
-   */
-  add(bytes: readonly Uint8Array[], text: string, isDear?: boolean): number;
+  /** Adds a page and returns its number. The parts of `bytes` are concatenated. */
+  add(bytes: readonly Uint8Array[], text: string): number;
   /** Returns a page, or undefined if it is lost, in which case `first` advances past its number. */
   read(number: number): ReadPage | undefined;
   /** Drops all pages and frees their space. Page numbers keep increasing. */
   clear(): void;
-  /**
-   * Preserves the current pages across a restart, and stores `note` under `label`. All earlier
-   * notes are deleted, except the one labelled `former`. Never rejects; pages that cannot be
-   * preserved are lost.
-   */
-  keep(label: string, note: string, former: string): Promise<void>;
-  /**
-   * Reopens the pages that an earlier process kept under a label, deletes all others, and returns
-   * the note. Returns undefined if there is no such note, or if this object has already been used.
-   */
-  reopen(label: string): Promise<string | undefined>;
-  /**
-   * Encrypts the pages and notes of an earlier process with the current key. Must not run at the
-   * same time as `keep`.
-   * @throws {StorageError} IO or FULL, both retryable.
-   */
-  reseal(): Promise<void>;
+  /** The pages that a release up to format 5 has kept for the snapshot `INDEX-TERM`, if any. */
+  earlier(label: string): Promise<EarlierPages | undefined>;
+  /** Deletes such pages. */
+  dropEarlier(): Promise<void>;
+}
+
+/** See `Pages.earlier`. */
+export interface EarlierPages {
+  readonly note: string;
+  /** Returns a page, or undefined if it is lost. Reading is fast in ascending order. */
+  read(number: number): Promise<ReadPage | undefined>;
 }
 
 /** Size of a page header; a multiple of 8. */
@@ -90,4 +80,27 @@ export function readPage(data: Buffer, number: number): ReadPage | undefined {
   if (!isWhole) return undefined;
   const bytes = data.subarray(pageHeaderBytes, textFrom);
   return { bytes, text: data.toString("utf8", textFrom) };
+}
+
+/** Like `readPage`, for a page that may be encrypted at `place`, or lie anywhere in its buffer. */
+export function openPage(
+  data: Buffer,
+  number: number,
+  cipher: Cipher | undefined,
+  place: Buffer,
+): ReadPage | undefined {
+  try {
+    const page = cipher?.open(place, data) ?? data;
+    return readPage(
+      page.byteOffset === 0 ? page : Buffer.from(new Uint8Array(page).buffer),
+      number,
+    );
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns the location that an encrypted page is bound to. */
+export function placeOfPage(number: number): Buffer {
+  return Buffer.from(`page:${number}`);
 }

@@ -17,19 +17,21 @@ import { carriedState } from "../log/record.ts";
 import { damagedPlace } from "../member/retirement.ts";
 import type { SnapshotDescription } from "../snapshot/snapshot-description.ts";
 import { decodeDescription } from "../snapshot/snapshot-description.ts";
-import { meetSnapshotKey, snapshotFilePrefix } from "../snapshot/snapshot-file.ts";
+import { checkFileSize, meetSnapshotKey, snapshotFilePrefix } from "../snapshot/snapshot-file.ts";
 import type { DurableState } from "../state.ts";
 import { decodeState } from "../state.ts";
 import { StorageError } from "../storage.ts";
 import { StoredLog } from "../log/stored-log.ts";
 import { LargeData } from "../log/large-data.ts";
 import type { Mark } from "../log/watermark.ts";
+import { ValueFiles } from "../values/value-files.ts";
 
 /** Consistent data recovered from the disk. */
 export interface Recovered {
   readonly state: DurableState;
   readonly log: StoredLog;
   readonly large: LargeData;
+  readonly values: ValueFiles;
   readonly snapshot: SnapshotDescription | undefined;
   readonly acquaintances: RecoveredAcquaintances;
 }
@@ -87,10 +89,11 @@ export async function recover(
   const snapshot = await readSnapshot(medium, table, state, options);
   if (options.witness !== true) checkCovered(state, snapshot);
   log.setSnapshot(snapshot?.mark);
+  const values = await ValueFiles.open(medium, snapshot?.values, cipher);
   await deleteLeftovers(medium, table, state, snapshot, options);
   await large.keepOnly(log.largeFiles);
   if (!member.recovering) await medium.files.discard(damagedPlace);
-  return { state: { ...state, log: log.extent }, log, large, snapshot, acquaintances };
+  return { state: { ...state, log: log.extent }, log, large, values, snapshot, acquaintances };
 }
 
 /** Checks the table's record of its member. @throws {StorageError} CORRUPT, WRONG_IDENTITY. */
@@ -194,19 +197,9 @@ async function readSnapshot(
   if (snapshotChecksum === undefined) return undefined;
   const snapshot = decodeDescription(table.get(snapshotKey), snapshotChecksum, codec);
   if (snapshot.file === undefined) return snapshot;
-  const { name, bytes } = snapshot.file;
-  const file = await files.open(name);
-  if (file === undefined) throw new StorageError("MISSING", `the snapshot file ${name} is missing`);
-  try {
-    const size = await file.size();
-    if (size === bytes) {
-      if (cipher !== undefined) await meetSnapshotKey(file, cipher);
-      return snapshot;
-    }
-    throw new StorageError("CORRUPT", `${name} has ${size} bytes instead of ${bytes}`);
-  } finally {
-    await file.close();
-  }
+  await checkFileSize(files, snapshot.file);
+  if (cipher !== undefined) meetSnapshotKey(files, snapshot.file, cipher);
+  return snapshot;
 }
 
 /** Checks that the snapshot covers what is no longer in the log. */

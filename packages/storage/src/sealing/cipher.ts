@@ -103,11 +103,6 @@ export class Cipher {
     return opened;
   }
 
-  /** Whether a value is encrypted with another key than the first. */
-  isOutdated(value: Buffer): boolean {
-    return isSealed(value) && keyIdOf(value) !== this.#first.id;
-  }
-
   /** Checks that the key for a value is configured, based on the value's prefix. */
   meet(value: Buffer): void {
     if (isSealed(value)) this.#secretOf(value);
@@ -139,6 +134,9 @@ export class Cipher {
     return found.secret;
   }
 }
+
+/** The bytes that encryption adds to a value. */
+export const sealedExtraBytes: number = headerBytes;
 
 /** Length of the prefix that identifies a value's key. */
 export const sealedPrefixBytes: number = prefixBytes;

@@ -13,6 +13,8 @@ export interface ConfigurationCodec {
 export interface SnapshotDescription {
   readonly mark: SnapshotMark;
   readonly file: SnapshotFile | undefined;
+  /** The table of the values that its records refer to, if there are any. */
+  readonly values?: SnapshotFile | undefined;
 }
 
 /** The description as the table stores it, and its checksum for the state record. */
@@ -23,11 +25,17 @@ export interface EncodedDescription {
 
 /** Encodes a description. Its checksum goes into the state record of the same batch. */
 export function encodeDescription(
-  { mark, file }: SnapshotDescription,
+  { mark, file, values }: SnapshotDescription,
   codec: ConfigurationCodec,
 ): EncodedDescription {
   const configuration = Buffer.from(codec.encode(mark.configuration)).toString("base64");
-  const stored: StoredDescription = { index: mark.index, term: mark.term, configuration, file };
+  const stored: StoredDescription = {
+    index: mark.index,
+    term: mark.term,
+    configuration,
+    file,
+    values,
+  };
   const value = Buffer.from(JSON.stringify(stored));
   return { value, checksum: crc32(value) };
 }
@@ -47,12 +55,12 @@ export function decodeDescription(
   }
   const stored = JSON.parse(value.toString()) as StoredDescription;
   const configuration = codec.decode(Buffer.from(stored.configuration, "base64"));
-  return { mark: { index: stored.index, term: stored.term, configuration }, file: stored.file };
+  const { index, term, file, values } = stored;
+  return { mark: { index, term, configuration }, file, values };
 }
 
-interface StoredDescription {
+interface StoredDescription extends Omit<SnapshotDescription, "mark"> {
   readonly index: number;
   readonly term: number;
   readonly configuration: string;
-  readonly file: SnapshotFile | undefined;
 }

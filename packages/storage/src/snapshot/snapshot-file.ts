@@ -104,8 +104,9 @@ const chunkBytes = 256 * 1024;
  * Checks that the key for the first chunk is configured.
  * @throws {StorageError} SEALED if the key is missing.
  */
-export async function meetSnapshotKey(file: OpenFile, cipher: Cipher): Promise<void> {
-  cipher.meet(await file.read(magic.length + chunkHeaderBytes, sealedPrefixBytes));
+export function meetSnapshotKey(files: Files, { name }: SnapshotFile, cipher: Cipher): void {
+  const prefix = files.readPart(name, magic.length + chunkHeaderBytes, sealedPrefixBytes);
+  if (prefix !== undefined) cipher.meet(prefix);
 }
 
 /** Returns the location that an encrypted chunk is bound to. */
@@ -232,4 +233,24 @@ async function readChunk(file: OpenFile, at: number, snapshot: SnapshotFile): Pr
   const chunk = fits ? await file.read(at, chunkHeaderBytes + bytes) : header;
   if (fits && chunk.length === chunkHeaderBytes + bytes) return chunk;
   throw new StorageError("CORRUPT", `${snapshot.name} ends early or is damaged at byte ${at}`);
+}
+
+/**
+ * Checks that a file has its size. With `mayBeLonger`, a failed write may have left more.
+ * @throws {StorageError} MISSING, CORRUPT, IO.
+ */
+export async function checkFileSize(
+  files: Files,
+  { name, bytes }: Pick<SnapshotFile, "name" | "bytes">,
+  mayBeLonger: boolean = false,
+): Promise<void> {
+  const file = await files.open(name);
+  if (file === undefined) throw new StorageError("MISSING", `the snapshot file ${name} is missing`);
+  try {
+    const size = await file.size();
+    if (size === bytes || (mayBeLonger && size > bytes)) return;
+    throw new StorageError("CORRUPT", `${name} has ${size} bytes instead of ${bytes}`);
+  } finally {
+    await file.close();
+  }
 }

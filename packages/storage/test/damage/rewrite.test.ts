@@ -1,7 +1,7 @@
 /** An open storage finds damage in its own files, and writes them anew from memory. */
 import { cp, readdir, readFile, rename, rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { Storage } from "../../src/index.ts";
 import { Cipher, MemoryDisk, openMemoryStorage, StorageError } from "../../src/index.ts";
 import { copyOf, filesOf, openAt, temporaryDirectory, using } from "../directory.ts";
@@ -82,9 +82,10 @@ test("a damaged page of the history is found and dropped", async () => {
   const directory = await filled();
   await using(directory, async (storage) => {
     storage.pages?.add([Buffer.alloc(100, 1)], "");
-    await storage.pages?.keep("8-1", "", "");
+    const file = join(directory, "history", "pages-recent-1");
+    await vi.waitFor(async () => expect(await readFile(file)).toHaveLength(116), 30_000);
     expect(await damageOf(storage)).toBeUndefined();
-    await damages["flipped"]?.(join(directory, "history", "pages-1"));
+    await damages["flipped"]?.(file);
     expect(await damageOf(storage)).toBe("page 0 of the history is damaged");
     expect(storage.pages?.first).toBe(1);
   });
@@ -164,16 +165,18 @@ test("a write that the table refuses as damaged goes into a new table", async ()
   expect((await content(reopened)).entries).toHaveLength(14);
 });
 
-test("after a rewrite, no file has the old key, and the history is still there", async () => {
+test("after a rewrite, no file has the old key, and the values are still there", async () => {
   const [older, newer] = ["a1", "b2"].map((byte) => {
     return { id: byte.repeat(8), secret: Buffer.alloc(32, byte) };
   });
   const directory = await filled({ cipher: new Cipher([older!]) });
-  const keep = async ({ pages }: Storage): Promise<void> => {
-    pages?.add([], "a page");
-    await pages?.keep("8-1", "a note", "");
+  const keep = async (storage: Storage): Promise<void> => {
+    const value = storage.values.put(Buffer.from("a value"), { low: 0, high: 0 });
+    const values = storage.values.list();
+    values.placeOf(value);
+    await storage.rewrite({ mark: mark(8), records: records(["eight"]), values });
   };
-  await using(directory, keep, { cipher: new Cipher([older!]) });
+  await using(directory, keep, { ...options, cipher: new Cipher([older!]) });
   const holders = async (): Promise<readonly string[]> => {
     const found = new Set<string>();
     for (const name of await filesOf(directory)) {
@@ -183,15 +186,10 @@ test("after a rewrite, no file has the old key, and the history is still there",
     return [...found];
   };
   const rotate = async (storage: Storage): ReturnType<typeof content> => {
-    await storage.pages?.reopen("8-1");
-    expect(await holders()).toEqual([
-      "entries",
-      "history/note",
-      "history/pages",
-      "log/",
-      "snapshot",
-    ]);
-    await storage.rewrite({ mark: mark(8), records: records(["eight"]) });
+    expect(await holders()).toEqual(["entries", "log/", "snapshot", "values"]);
+    const values = storage.values.list();
+    values.placeOf(storage.values.listed[0]!);
+    await storage.rewrite({ mark: mark(8), records: records(["eight"]), values });
     expect(await holders()).toEqual([]);
     return await content(storage);
   };
@@ -201,8 +199,7 @@ test("after a rewrite, no file has the old key, and the history is still there",
   });
   const read = async (storage: Storage): Promise<void> => {
     expect(await content(storage)).toEqual(after);
-    expect(await storage.pages?.reopen("8-1")).toBe("a note");
-    expect(storage.pages?.read(0)).toMatchObject({ text: "a page" });
+    expect(storage.values.listed.map((it) => String(it.read()))).toEqual(["a value"]);
   };
   await using(directory, read, { cipher: new Cipher([newer!]) });
 });

@@ -39,6 +39,7 @@ function noteDrop(state: HoldingState, before: ZoneTable, root: string): void {
   const { holding, appliedIndex } = state;
   // A later member of the group may be outside the residency, and would be sent the log.
   if (holding.bars(root)) state.residueIndex = appliedIndex;
+  if (holding.bars(root)) state.versions.evict([root]);
   // A new residency purges the history.
   const isWhole =
     before.ownership(root).cluster === holding.cluster &&

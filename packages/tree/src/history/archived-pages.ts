@@ -6,21 +6,13 @@ import { type HistoryEntry, type PageSummary, TransactionPage } from "./transact
 
 /** A page in the archive. */
 interface Archived {
-  summary: PageSummary;
+  readonly summary: PageSummary;
   /** Number that the archive assigned to the page. */
   readonly number: number;
   /** Sequence numbers of the page's transactions: the half-open range [first, end). */
   readonly first: number;
   readonly end: number;
 }
-
-/** The metadata that a later process needs to reuse an archived page. */
-export type PageRecord = readonly [
-  number: number,
-  count: number,
-  firstIndex: number,
-  lastIndex: number,
-];
 
 /** The archived pages of a history, oldest first, with a summary of each in memory. */
 export class ArchivedPages {
@@ -33,26 +25,9 @@ export class ArchivedPages {
   #readableFrom = 0;
   readonly #opened: PageCache;
 
-  /** Creates a list that starts with the pages left by an earlier process, at sequence number 0. */
-  constructor(archive: PageArchive, opened: PageCache, earlier: readonly PageRecord[] = []) {
+  constructor(archive: PageArchive, opened: PageCache) {
     this.#opened = opened;
     this.#archive = archive;
-    for (const [number, count, firstIndex, lastIndex] of earlier) {
-      const summary = { firstIndex, lastIndex, bytes: 0, ends: [], paths: undefined };
-      const first = this.end;
-      this.#pages.push({ summary, number, first, end: first + count });
-    }
-  }
-
-  /** The sequence number after the newest transaction, or 0 if there is none. */
-  get end(): number {
-    return this.#pages.at(-1)?.end ?? 0;
-  }
-
-  records(): readonly PageRecord[] {
-    return this.#pages.map(({ number, first, end, summary }) => {
-      return [number, end - first, summary.firstIndex, summary.lastIndex];
-    });
   }
 
   /** Sequence number of the oldest transaction, or undefined if there is none. */
@@ -64,9 +39,9 @@ export class ArchivedPages {
    * Archives a page whose first transaction has sequence number `first`. The caller may reuse the
    * page.
    */
-  add(page: TransactionPage, first: number, isDear: boolean): PageSummary {
+  add(page: TransactionPage, first: number): PageSummary {
     const summary = page.summary();
-    const number = page.archive(this.#archive, isDear);
+    const number = this.#archive.add(...page.archived());
     this.#pages.push({ summary, number, first, end: first + page.count });
     return summary;
   }
@@ -113,7 +88,7 @@ export class ArchivedPages {
     let next = place;
     for (let at = this.#indexOf(({ end }) => end > place); ; at += 1) {
       const page = this.#pages[at];
-      if (page === undefined || page.summary.paths?.mayHave(path) !== false) return next;
+      if (page === undefined || page.summary.paths.mayHave(path)) return next;
       for (const end of page.summary.ends) ends.set(end.cluster, end);
       next = page.end;
     }
@@ -158,8 +133,6 @@ export class ArchivedPages {
       this.#readableFrom = of.number + 1;
       return undefined;
     }
-    const restored = TransactionPage.restored(page);
-    if (of.summary.paths === undefined) of.summary = restored.summary();
-    return new OpenedPage(restored);
+    return new OpenedPage(TransactionPage.restored(page));
   }
 }

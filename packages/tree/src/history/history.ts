@@ -1,11 +1,9 @@
 import { sizeOfValue } from "./archived-value.ts";
-import type { PageRecord } from "./archived-pages.ts";
+import { heldBytesOf } from "../nodes/stored-value.ts";
 import type { Change, Position, Transaction } from "../change.ts";
 import { HistoryMarks } from "./history-marks.ts";
 import { KeptTransactions } from "./kept-transactions.ts";
 import type { PageArchive } from "./page-archive.ts";
-import { PageCache } from "./page-cache.ts";
-import { StoreHistories } from "./store-histories.ts";
 import type { HistoryEntry, HistoryPart, PageSummary } from "./transaction-page.ts";
 
 /** A batch of the transactions after a position, or the reason the history cannot return them. */
@@ -22,12 +20,6 @@ export type HistoryRead =
       readonly passed: readonly Position[];
     }
   | { readonly outcome: "compacted" | "forked" };
-
-/** A history that is stored entirely in an archive. It has all transactions after index `floor`. */
-export interface SealedHistory {
-  readonly floor: number;
-  readonly pages: readonly PageRecord[];
-}
 
 /** The transaction that last changed a path in an eventual zone, or an implicitly created node. */
 export interface LastMerge extends Pick<Transaction, "origin" | "incarnation" | "index"> {
@@ -62,18 +54,10 @@ export interface HistoryLimits {
  * which any mirror of the same data can serve.
  */
 export class History {
-  readonly stores: StoreHistories = new StoreHistories();
   readonly #limits: HistoryLimits;
   readonly #kept: KeptTransactions;
-  readonly #opened = new PageCache();
   readonly #marks = new HistoryMarks();
   readonly #archive: PageArchive | undefined;
-  /**
-   * The transactions in `(floor, end]`, from before the snapshot that the tree was restored from.
-   * They are served only to reads of old versions, since whether a follower may resume there
-   * depends on state that snapshots do not contain, such as residency changes.
-   */
-  #earlier: { readonly kept: KeptTransactions; floor: number; readonly end: number } | undefined;
   /** The last retained change to each path in eventual zones, newest last. */
   readonly #lastMerged = new Map<string, LastMerge & { readonly place: number }>();
   /** Bytes of the transactions in memory. */
@@ -82,6 +66,9 @@ export class History {
   /** Bytes by which the memory limit may currently be exceeded. */
   #extensionBytes = 0;
   #localFloor = 0;
+  #emptyUpTo = 0;
+  /** The index of the last reset or purge. */
+  #versionedFloor = 0;
   /**
    * The oldest resumable position of each cluster. Transactions up to that position may have been
    * dropped.
@@ -93,7 +80,7 @@ export class History {
   constructor(limits: HistoryLimits, archive?: PageArchive) {
     this.#limits = limits;
     this.#archive = archive;
-    this.#kept = new KeptTransactions(limits.historyTransactionsMax, archive, [], this.#opened);
+    this.#kept = new KeptTransactions(limits.historyTransactionsMax, archive);
   }
 
   add(index: number, transaction: Transaction): void {
@@ -180,24 +167,15 @@ export class History {
     this.raise(position);
   }
 
-  /**
-   * Discards everything except the `earlier` history, which ends at `index`. The history then
-   * begins after `index` and after `positions`.
-   */
-  reset(index: number, positions: Iterable<Position>, earlier?: SealedHistory): void {
-    const { floor = index, pages = [] } = earlier ?? {};
-    if (pages.length === 0) this.#archive?.clear();
-    this.#earlier = {
-      kept: new KeptTransactions(1, this.#archive, pages, this.#opened),
-      floor,
-      end: index,
-    };
+  /** Discards everything. The history then begins after `index` and after `positions`. */
+  reset(index: number, positions: Iterable<Position>): void {
+    this.#archive?.clear();
     this.#kept.clear();
-    this.stores.clear();
+    this.#emptyUpTo = 0;
     this.#marks.clear();
     this.#lastMerged.clear();
     this.#bytes = 0;
-    this.#localFloor = index;
+    this.#localFloor = this.#versionedFloor = index;
     this.#floors.clear();
     this.#interrupted.clear();
     for (const position of positions) this.raise(position);
@@ -216,6 +194,7 @@ export class History {
     const floors = [...this.#floors].map(([cluster, floor]) => ({ cluster, ...floor }));
     const interrupted = [...this.#interrupted];
     this.reset(this.#localFloor, floors);
+    this.#versionedFloor = entries.at(-1)?.index ?? this.#localFloor;
     for (const cluster of interrupted) this.interrupt(cluster);
     const stays = ({ path }: Change): boolean => !isAway(path);
     for (const { index, transaction } of entries) {
@@ -256,42 +235,34 @@ export class History {
     return { outcome: "compacted" };
   }
 
-  /** Lowest index after which `versionsSince` has all transactions. */
-  get versionFloor(): number {
-    this.#dropLost();
-    const earlier = this.#earlier;
-    if (earlier?.end !== this.#localFloor) return this.#localFloor;
-    for (
-      let lost = earlier.kept.dropArchived(false);
-      lost;
-      lost = earlier.kept.dropArchived(false)
-    ) {
-      earlier.floor = lost.lastIndex;
-    }
-    return earlier.floor;
+  /** Records that no transaction precedes the history, as when a cluster is founded. */
+  markFirst(): void {
+    this.#emptyUpTo = this.#localFloor;
   }
 
-  /** See `ValueReader.since`. `appliedIndex` is where the history ends. */
-  versionsSince(index: number, path: string, appliedIndex: number): HistoryPart | undefined {
-    while (index >= this.versionFloor) {
-      const earlier = index < this.#localFloor ? this.#earlier : undefined;
-      const { kept = this.#kept, end = appliedIndex } = earlier ?? {};
+  /** Lowest index after which `partAt` has all transactions. */
+  get floor(): number {
+    this.#dropLost();
+    return this.#localFloor === this.#emptyUpTo ? 0 : this.#localFloor;
+  }
+
+  /** Whether the transactions after an index still have the values that they replaced. */
+  hasVersionsAfter(index: number): boolean {
+    return index >= this.#kept.encodedIndex && index >= this.#versionedFloor;
+  }
+
+  /** See `ValueReader.since`. The part ends at `end`, or earlier. */
+  partAt(path: string, index: number, end: number): HistoryPart | undefined {
+    const kept = this.#kept;
+    while (index >= this.floor) {
       const part = wholePart(kept, kept.seek(kept.after(index), path, new Map()));
       // A page was lost, which raised the floor.
-      if (part === undefined || index < this.versionFloor) continue;
-      const entries = part.entries.filter((entry) => entry.index > index);
-      return { entries, through: part.next < kept.end ? (entries.at(-1)?.index ?? index) : end };
+      if (part === undefined || index < this.floor) continue;
+      const entries = part.entries.filter((entry) => entry.index > index && entry.index <= end);
+      const last = part.next < kept.end ? Math.max(part.entries.at(-1)?.index ?? 0, index) : end;
+      return { entries, through: Math.min(last, end) };
     }
     return undefined;
-  }
-
-  /** Moves all transactions to the archive. Returns undefined if there is no archive. */
-  seal(): SealedHistory | undefined {
-    if (this.#archive === undefined) return undefined;
-    while (this.#kept.heldCount > 0) this.#archiveFirst();
-    const floor = this.versionFloor;
-    const earlier = floor < this.#localFloor ? this.#earlier?.kept.archivedPages : undefined;
-    return { floor, pages: [...(earlier ?? []), ...this.#kept.archivedPages] };
   }
 
   /**
@@ -436,12 +407,11 @@ export function isMerged({ kind, stat, stamp }: Change): boolean {
 export function sizeOf(transaction: Transaction): number {
   let bytes = 96;
   for (const change of transaction.changes) {
-    const { path, data, merged, acl = [] } = change;
-    bytes += (isMerged(change) ? 480 : 160) + path.length + data.byteLength;
+    const { path, stored, merged, acl = [] } = change;
+    bytes += (isMerged(change) ? 480 : 160) + path.length + (stored ? 0 : change.data.byteLength);
     if (merged !== undefined) bytes += sizeOfValue(merged);
     for (const { id } of acl) bytes += 64 + id.length;
   }
-  for (const { path, data } of transaction.replaced ?? [])
-    bytes += 160 + path.length + data.byteLength;
+  for (const it of transaction.replaced ?? []) bytes += 160 + it.path.length + heldBytesOf(it);
   return bytes;
 }

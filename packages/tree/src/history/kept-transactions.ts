@@ -1,5 +1,5 @@
 import { isWithin } from "@meridian/zones";
-import { ArchivedPages, type PageRecord } from "./archived-pages.ts";
+import { ArchivedPages } from "./archived-pages.ts";
 import type { Change, Position, Transaction } from "../change.ts";
 import { OpenedPage } from "./opened-page.ts";
 import { PageCache } from "./page-cache.ts";
@@ -68,24 +68,13 @@ export class KeptTransactions {
   /** Sequence number of the oldest transaction in memory. */
   #first = 0;
   #end = 0;
-  readonly #opened: PageCache;
+  readonly #opened = new PageCache();
+  /** The local index of the newest transaction in a page. Pages lack `Transaction.replaced`. */
+  encodedIndex = 0;
 
-  /** Whether any transaction has had replaced values. */
-  #hasVersions = false;
-
-  /**
-   * Creates a list that holds at most `transactionsMax` transactions in memory. Initially it
-   * contains only the `earlier` archived pages.
-   */
-  constructor(
-    transactionsMax: number,
-    archive?: PageArchive,
-    earlier?: readonly PageRecord[],
-    opened: PageCache = new PageCache(),
-  ) {
-    this.#opened = opened;
-    this.#archived = archive && new ArchivedPages(archive, this.#opened, earlier);
-    this.#first = this.#recentFirst = this.#end = this.#archived?.end ?? 0;
+  /** Creates a list that holds at most `transactionsMax` transactions in memory. */
+  constructor(transactionsMax: number, archive?: PageArchive) {
+    this.#archived = archive && new ArchivedPages(archive, this.#opened);
     // Even a short history is mostly encoded, so that it behaves like a long one.
     const recentMax = Math.min(recentTransactionsMax, Math.ceil(transactionsMax / 4));
     this.#recent = Array.from<Recent | undefined>({ length: recentMax });
@@ -99,11 +88,6 @@ export class KeptTransactions {
   /** Sequence number of the next transaction to be added. */
   get end(): number {
     return this.#end;
-  }
-
-  /** The pages in the archive. */
-  get archivedPages(): readonly PageRecord[] {
-    return this.#archived?.records() ?? [];
   }
 
   /** Number of transactions in memory. */
@@ -124,7 +108,6 @@ export class KeptTransactions {
     if (this.#end - this.#recentFirst === this.#recent.length) this.#writeDown();
     this.#recent[this.#end % this.#recent.length] = { transaction, index, bytes };
     this.#end += 1;
-    this.#hasVersions ||= transaction.replaced !== undefined;
     this.#recentBytes += bytes;
     while (this.#recentBytes > recentBytesMax) this.#writeDown();
   }
@@ -166,7 +149,7 @@ export class KeptTransactions {
     while (place < this.#recentFirst) {
       const placed = this.#pageOf(place);
       const summary = summaryOf(placed);
-      if (summary.paths?.mayHave(path) !== false) return place;
+      if (summary.paths.mayHave(path)) return place;
       for (const end of summary.ends) if (end.index > 0) ends.set(end.cluster, end);
       place = placed.first + placed.page.count;
     }
@@ -215,7 +198,7 @@ export class KeptTransactions {
     if (this.#pages.length === 0) this.#writeDown();
     const [oldest] = this.#pages;
     if (oldest === undefined) return undefined;
-    const summary = this.#archived.add(oldest.page, oldest.first, this.#hasVersions);
+    const summary = this.#archived.add(oldest.page, oldest.first);
     this.#first += oldest.page.count;
     this.#recycle(oldest.page);
     return summary;
@@ -258,7 +241,9 @@ export class KeptTransactions {
     const slot = this.#recentFirst % this.#recent.length;
     const oldest = this.#recent[slot];
     if (oldest === undefined) return;
-    const { transaction, index, bytes } = oldest;
+    const { transaction: whole, index, bytes } = oldest;
+    const transaction = whole.replaced === undefined ? whole : { ...whole, replaced: [] };
+    this.encodedIndex = index;
     if (this.#pages.at(-1)?.page.add(transaction, index, bytes) !== true) {
       const page = this.#emptyPage(TransactionPage.roomOf(transaction));
       page.add(transaction, index, bytes);

@@ -23,6 +23,11 @@ export class OpenedPage {
     return low;
   }
 
+  /** Returns the transaction at a position within the page. */
+  at(place: number): HistoryEntry {
+    return this.#entries[place] ?? (this.read(place)[0] as HistoryEntry);
+  }
+
   /**
    * Returns transactions starting at position `place` within the page. The result may stop before
    * the end of the page.

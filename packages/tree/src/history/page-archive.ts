@@ -16,10 +16,8 @@ export interface PageArchive {
   /**
    * Stores a page that consists of the concatenated `bytes` and a string. Returns its number, which
    * is one more than the previous page's. The caller may reuse the bytes after the call returns.
-   * `isDear` marks a high-priority page, one that holds old versions of values, which may use more
-   * memory while it is queued.
    */
-  add(bytes: readonly Uint8Array[], text: string, isDear: boolean): number;
+  add(bytes: readonly Uint8Array[], text: string): number;
   /** Reads a page. Returns undefined if it is lost, in which case `first` advances past it. */
   read(number: number): ArchivedPage | undefined;
   /** Discards all pages. Page numbers keep increasing. */

@@ -5,6 +5,8 @@ import type { ArchivedPage, PageArchive } from "./page-archive.ts";
 import { PathFilter } from "../nodes/path-filter.ts";
 import type { AccessList } from "../nodes/access-list.ts";
 import type { CreateMode, FormerZxids, Revisions, Stat } from "../nodes/stat.ts";
+import { heldBytesOf, type StoredValue, withStored } from "../nodes/stored-value.ts";
+import { nothing } from "../nodes/znode.ts";
 
 /** Transactions that follow an index. */
 export interface HistoryPart {
@@ -62,6 +64,8 @@ interface MergeTraits {
 
 /** Flag added to the first numeric field of a change with null data. */
 const nullFlag = 1024;
+/** Added to that field, times its place in `values` from 1 on, for a change with stored data. */
+const storedUnit = 2 * nullFlag;
 
 const noChanges: readonly Change[] = [];
 const noTraits: Partial<MergeTraits> = {};
@@ -105,19 +109,18 @@ export interface PageSummary {
   readonly bytes: number;
   /** Last position of each cluster and incarnation. */
   readonly ends: readonly Position[];
-  /**
-   * Filter of the changed paths. For a page left by an earlier process, it is undefined until the
-   * page is read.
-   */
-  readonly paths: PathFilter | undefined;
+  /** Filter of the changed paths. */
+  readonly paths: PathFilter;
 }
 
 /**
  * Stores transactions in one buffer, with numbers and data growing towards each other from opposite
  * ends. The garbage collector sees one object instead of thousands, and the buffer is reused. The
- * path strings are shared with the nodes.
+ * path strings are shared with the nodes. A store's pages are part of the stored format.
  */
 export class TransactionPage {
+  /** The stored data that its changes refer to. It is not archived with the page. */
+  values: StoredValue[] = [];
   readonly #numbers: Float64Array;
   readonly #bytes: Uint8Array;
   readonly #texts: string[] = [];
@@ -167,8 +170,8 @@ export class TransactionPage {
   /** Returns the number of bytes that a transaction occupies in a page. */
   static roomOf({ changes, replaced = noChanges }: Transaction): number {
     let bytes = headLength * 8;
-    for (const { data } of changes) bytes += changeLength * 8 + data.byteLength;
-    for (const { data } of replaced) bytes += changeLength * 8 + data.byteLength;
+    for (const it of changes) bytes += changeLength * 8 + (it.stored ? 0 : it.data.byteLength);
+    for (const it of replaced) bytes += changeLength * 8 + heldBytesOf(it);
     return bytes;
   }
 
@@ -177,8 +180,8 @@ export class TransactionPage {
     return this.#starts.length / startLength;
   }
 
-  /** Stores the whole page in an archive and returns the number that the archive assigned to it. */
-  archive(archive: PageArchive, isDear: boolean): number {
+  /** The page as an archive takes it. The bytes are valid until the page changes. */
+  archived(): Parameters<PageArchive["add"]> {
     const traits = this.#traits.map((trait): TraitsText => {
       const { stamp, origin, vector, merged, acl, fencingToken, revisions, former } = trait;
       const seen = vector === undefined ? null : [...vector];
@@ -196,7 +199,7 @@ export class TransactionPage {
     // Earlier releases ignore the third list.
     const offsets = this.#traits.map(({ sequenceOffset }) => sequenceOffset);
     const lists = [this.#texts, traits, ...(offsets.some(Boolean) ? [offsets] : [])];
-    return archive.add([numbers, data], JSON.stringify(lists), isDear);
+    return [[numbers, data], JSON.stringify(lists)];
   }
 
   /** Whether the page takes more of the heap than a usual one, once it is decoded. */
@@ -242,7 +245,8 @@ export class TransactionPage {
   }
 
   #addChange(change: Change, at: number, kind: number): void {
-    const { path, data, stat, mode, ttlMs, stamp, merged, acl, sequenceOffset = 0 } = change;
+    const { path, stored, stat, mode, ttlMs, stamp, merged, acl, sequenceOffset = 0 } = change;
+    const data = stored === undefined ? change.data : nothing;
     const numbers = this.#numbers;
     const { origin, vector, fencingToken, revisions, former } = stat;
     const isMerged = (stamp ?? origin ?? vector) !== undefined;
@@ -267,6 +271,7 @@ export class TransactionPage {
     if (data.byteLength > 0) this.#bytes.set(data, this.#bytesStart);
     numbers[at] = (modes.indexOf(mode) * 4 + kind) * 2 + (hasTraits ? 1 : 0);
     if (data === nullData) numbers[at] += nullFlag;
+    if (stored !== undefined) numbers[at] += storedUnit * this.values.push(stored);
     numbers[at + 1] = stat.czxid;
     numbers[at + 2] = stat.mzxid;
     numbers[at + 3] = stat.pzxid;
@@ -342,6 +347,7 @@ export class TransactionPage {
 
   /** Empties the page for reuse. */
   clear(): void {
+    this.values = [];
     this.#texts.length = 0;
     this.#traits.length = 0;
     this.#starts.length = 0;
@@ -400,11 +406,13 @@ export class TransactionPage {
       const traits = this.#number(at) % 2 === 1 ? this.#traits[trait] : undefined;
       if (traits !== undefined) trait += 1;
       const begin = this.#bytes.byteLength - this.#number(at + 13) - from;
-      const isNull = this.#number(at) >= nullFlag;
+      const isNull = this.#number(at) % storedUnit >= nullFlag;
       const data = isNull ? nullData : bytes.subarray(begin, begin + this.#number(at + 14));
       const isReplaced = Math.floor(this.#number(at) / 2) % 4 === replacedKind;
       const list = isReplaced ? (replaced ??= []) : changes;
-      list.push(this.#change(at, this.#texts[text] ?? "", data, traits));
+      const change = this.#change(at, this.#texts[text] ?? "", data, traits);
+      const stored = Math.floor(this.#number(at) / storedUnit);
+      list.push(stored === 0 ? change : withStored(change, this.values[stored - 1]));
       at += changeLength;
     }
     if (replaced !== undefined) return { index, origin, incarnation, timeMs, changes, replaced };

@@ -1,7 +1,7 @@
 /** Size of a slab's buffer. */
 export const slabBytes: number = 32 * 1024;
 /** Maximum size of data in a slab. Larger data gets its own buffer. */
-export const sharedBytesMax: number = 4 * 1024;
+const sharedBytesMax = 4 * 1024;
 /** The unused memory that larger data may keep alive, as a share of its size. */
 const wasteShareMax = 1 / 32;
 /**

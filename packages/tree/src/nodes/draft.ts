@@ -293,7 +293,7 @@ export class Draft {
   /** Saves a node's previous state. Must be called before it changes. */
   #remember(node: Znode): void {
     if (this.#nodes.versioned.covers(node.path))
-      (this.#replaced ??= []).push(node.change("changed"));
+      (this.#replaced ??= []).push(node.unread("changed"));
   }
 
   #record(change: Change): void {
@@ -319,12 +319,13 @@ export class Draft {
    * node.
    */
   #wayBack(node: Znode): () => void {
-    const { data, pzxid, mzxid, mtimeMs, version, cversion, nextSequence, stamp, vector } = node;
+    const data = node.stored ?? node.data;
+    const { pzxid, mzxid, mtimeMs, version, cversion, nextSequence, stamp, vector } = node;
     const { czxid, ctimeMs, owner, mode, ttlMs } = node;
     const { merged, acl, aversion, fencingToken, revisions, former } = node;
     return () => {
       this.#nodes.touch(node);
-      if (node.data !== data) {
+      if ((node.stored ?? node.data) !== data) {
         this.#nodes.setData(node, data);
         this.#nodes.settleData(node);
       }

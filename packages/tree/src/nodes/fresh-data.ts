@@ -1,4 +1,3 @@
-import type { DataSlabs } from "./data-slabs.ts";
 import type { Znode } from "./znode.ts";
 
 /** Limits on fresh data, in nodes and in bytes. */
@@ -11,7 +10,7 @@ const bytesMax = 1024 * 1024;
  * long-lived data moves to a slab.
  */
 export class FreshData {
-  readonly #slabs: DataSlabs;
+  readonly #nodeStore: { settleData(node: Znode): void };
   /** A ring buffer of the nodes with fresh data. */
   readonly #nodes = Array.from<Znode | undefined>({ length: nodesMax });
   /** The data that each of these nodes received. It may have been replaced since. */
@@ -20,8 +19,8 @@ export class FreshData {
   #end = 0;
   #bytes = 0;
 
-  constructor(slabs: DataSlabs) {
-    this.#slabs = slabs;
+  constructor(nodeStore: { settleData(node: Znode): void }) {
+    this.#nodeStore = nodeStore;
   }
 
   /** Records that a node has received data that it shares with no other node. */
@@ -45,6 +44,6 @@ export class FreshData {
     if (node === undefined || data === undefined) return;
     this.#bytes -= data.byteLength;
     const isThere = node.parent !== undefined || node.path === "/";
-    if (isThere && node.holds(data)) this.#slabs.settle(node);
+    if (isThere && node.holds(data)) this.#nodeStore.settleData(node);
   }
 }

@@ -178,10 +178,13 @@ export class NodeDigest {
 
 /** Hashes a node's own state. Its children are hashed separately. */
 export function hashOf(node: Znode, nextSequence: number = node.nextSequence): Hash {
-  const hash = newHash();
+  const { stored } = node;
+  const hash = stored === undefined ? newHash() : { low: stored.low, high: stored.high };
   const { mode, owner, ttlMs, stamp, vector, merged, acl, fencingToken } = node.traits;
-  hashText(hash, node.path);
-  hashBytes(hash, node.bytes, node.dataAt, node.dataLength);
+  if (stored === undefined) {
+    hashText(hash, node.path);
+    hashBytes(hash, node.bytes, node.dataAt, node.dataLength);
+  }
   hashText(hash, mode);
   hashNumber(hash, node.czxid);
   hashNumber(hash, node.mzxid);

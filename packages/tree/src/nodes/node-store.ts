@@ -14,6 +14,13 @@ import type { PlainNode } from "./plain-node.ts";
 import { QuotaMeter } from "../quotas/quota-meter.ts";
 import { Siblings } from "./siblings.ts";
 import { SlabFiller } from "./slab-filler.ts";
+import {
+  readStored,
+  storeData,
+  storedBytesDefault,
+  type StoredValue,
+  type ValueStore,
+} from "./stored-value.ts";
 import { StoreSizes } from "../stores/store-sizes.ts";
 import { nearestTo, visitAfter, visitBelow } from "./subtree-walk.ts";
 import { switchMark, VersionedRoots } from "../values/versioned-roots.ts";
@@ -47,10 +54,15 @@ export class NodeStore {
   isGuarded = false;
   /** Whether a mirror takes the owner's sequence numbers as they are. See `Znode.take`. */
   isExact = false;
+  /** Takes the large values. Without it, they stay in memory. */
+  valueStore: ValueStore | undefined;
+  storedBytesMin: number = storedBytesDefault;
+  /** The number of nodes whose data is outside of memory, and its size. */
+  readonly stored: { count: number; bytes: number } = { count: 0, bytes: 0 };
   readonly #nodes = new NodeMap();
   readonly #digest = new NodeDigest();
   readonly #slabs = new DataSlabs();
-  readonly #fresh = new FreshData(this.#slabs);
+  readonly #fresh = new FreshData(this);
   /** Allocates slab space for the data of a snapshot's nodes while a tree is being restored. */
   #filler: SlabFiller | undefined;
   /**
@@ -141,9 +153,9 @@ export class NodeStore {
 
   /** Adds a node below its parent, which must already exist, except for "/". */
   insert(node: Znode): void {
-    if (node.dataLength === 0) node.data = sharedEmpty(node.data);
-    else this.#fresh.add(node, node.data);
     this.#join(node);
+    if (node.dataLength === 0) node.data = sharedEmpty(node.data);
+    else if (node.stored === undefined) this.#fresh.add(node, node.data);
     this.#nodes.add(node);
     this.#digest.add(node);
     if (node.owner !== undefined) this.#own(node, node.owner);
@@ -157,10 +169,15 @@ export class NodeStore {
    * Adds a snapshot node below its parent, and copies its data from the snapshot's buffer. Until
    * `catchUp` reaches the node, a lookup finds it through its parent.
    */
-  insertPlain(node: Znode, plain: PlainNode): void {
-    this.#filler ??= new SlabFiller();
-    this.#filler.put(node, plain);
+  insertPlain(node: Znode, plain: PlainNode, stored: StoredValue | undefined): void {
+    const { bytes, dataAt, dataLength } = plain;
+    const isLarge = dataLength >= Math.min(this.storedBytesMin, storedBytesDefault);
+    if (stored !== undefined) node.store(stored);
+    // `slice` copies a Uint8Array, but returns only a view of a Buffer.
+    else if (isLarge) node.data = new Uint8Array(bytes.subarray(dataAt, dataAt + dataLength));
+    else (this.#filler ??= new SlabFiller()).put(node, plain);
     this.#join(node);
+    if (isLarge) this.settleData(node);
     if (node.parent === undefined) {
       this.#nodes.add(node);
       this.#digest.add(node);
@@ -184,6 +201,7 @@ export class NodeStore {
     this.#dataBytes -= node.dataLength;
     this.pathLength -= node.path.length;
     if (node.acl !== undefined) this.#countAccess(node, -heapBytesOf(node.acl));
+    if (this.stored.count > 0) this.#countStored(node, -1);
     this.#slabs.leave(node);
     if (owner !== undefined) this.#disown(node, owner);
     if (parent === undefined) return;
@@ -202,19 +220,33 @@ export class NodeStore {
   }
 
   /** Replaces the data of a node. The caller must call `touch` first. */
-  setData(node: Znode, data: Uint8Array): void {
+  setData(node: Znode, data: Uint8Array | StoredValue): void {
     const growth = data.byteLength - node.dataLength;
     this.#dataBytes += growth;
     if (!this.quotas.isEmpty) this.quotas.noteGrowth(node, growth);
     if (!this.sizes.isEmpty) this.sizes.note(node.path, 0, growth);
+    if (this.stored.count > 0) this.#countStored(node, -1);
     this.#slabs.leave(node);
+    if (!(data instanceof Uint8Array)) return this.#store(node, data);
     node.data = data.byteLength === 0 ? sharedEmpty(data) : data;
     this.#fresh.add(node, node.data);
   }
 
-  /** Moves long-lived data to a buffer where it does not pin other memory. */
+  /** Moves long-lived data out of memory, or to a buffer where it does not pin other memory. */
   settleData(node: Znode): void {
-    this.#slabs.settle(node);
+    if (node.dataLength < this.storedBytesMin || !this.#putAway(node)) this.#slabs.settle(node);
+  }
+
+  /** Stores the large data of a change that is final, if its node still has it. */
+  storeChanged({ path, data }: Change): void {
+    const node = this.get(path);
+    if (node?.holds(data) === true) this.#putAway(node);
+  }
+
+  /** Where `storeChanged` has just stored the data of a change, if it has. */
+  storedOf({ path, data }: Change): StoredValue | undefined {
+    const stored = data.byteLength < this.storedBytesMin ? undefined : this.get(path)?.stored;
+    return stored !== undefined && readStored(stored) === data ? stored : undefined;
   }
 
   /** Replaces the owner of a node. The caller must call `touch` first. */
@@ -329,10 +361,33 @@ export class NodeStore {
     this.#latest = node;
     this.versioned.notice(path);
     this.#dataBytes += node.dataLength;
+    this.#countStored(node, 1);
     this.pathLength += path.length;
     node.touched = this.#moment;
     if (!this.quotas.isEmpty) this.quotas.note(node, 1);
     if (!this.sizes.isEmpty) this.sizes.note(path, 1, path.length + node.dataLength);
+  }
+
+  /** Returns whether the data is stored now. That of eventual zones is read by every merge. */
+  #putAway(node: Znode): boolean {
+    if (node.stored !== undefined) return true;
+    const stored = node.stamp ? undefined : storeData(this, node.path, node.data);
+    if (stored === undefined) return false;
+    this.#slabs.leave(node);
+    this.#store(node, stored);
+    return true;
+  }
+
+  #store(node: Znode, stored: StoredValue): void {
+    node.store(stored);
+    this.#countStored(node, 1);
+  }
+
+  #countStored({ path, stored }: Znode, sign: 1 | -1): void {
+    if (stored === undefined) return;
+    this.stored.count += sign;
+    this.stored.bytes += sign * stored.byteLength;
+    if (!this.sizes.isEmpty) this.sizes.noteStored(path, sign, sign * stored.byteLength);
   }
 
   #countAccess({ path }: Znode, bytes: number): void {

@@ -3,6 +3,12 @@ import type { Change } from "../change.ts";
 import type { HeldNode } from "./plain-node.ts";
 import { Znode } from "./znode.ts";
 import { heapBytesOf } from "./access-list.ts";
+import {
+  dataLengthOf,
+  type StoredValue,
+  UnreadableValueError,
+  type ValueStore,
+} from "./stored-value.ts";
 
 /** A node with its complete state. */
 export interface NodeRecord {
@@ -23,6 +29,7 @@ export interface NodeSink {
 
 /** Nodes that can be visited in tree order. */
 export interface NodeWalk {
+  readonly valueStore?: ValueStore | undefined;
   /** Visits the nodes after a path. If `visit` returns false, the walk stops and returns false. */
   walk(after: string | undefined, visit: (node: Znode) => boolean): boolean;
 }
@@ -58,6 +65,9 @@ export class NodeView {
   readonly #nodes: NodeWalk;
   readonly #noteRead: (view: NodeView) => void;
   readonly #kept: NodeRecord[] = [];
+  /** The stored data of the copies, which a newer snapshot would let go. */
+  readonly #held: StoredValue[] = [];
+  #release: (() => void) | undefined;
   #after: string | undefined;
   #ended = false;
   #lost = false;
@@ -81,9 +91,11 @@ export class NodeView {
 
   /** Copies a node that is about to change for the first time since the view was opened. */
   keep(node: Znode): void {
-    if (this.#after === undefined || comparePaths(node.path, this.#after) > 0) {
-      push(this.#kept, recordOf(node));
-    }
+    if (this.#after !== undefined && comparePaths(node.path, this.#after) <= 0) return;
+    push(this.#kept, recordOf(node));
+    if (node.stored === undefined || this.#ended) return;
+    this.#held.push(node.stored);
+    this.#release ??= this.#nodes.valueStore?.hold(this.#held);
   }
 
   /**
@@ -97,14 +109,20 @@ export class NodeView {
   /**
    * Reads the next nodes that pass the filter. The slice is empty only at the end, or if no
    * examined node passes.
-   * @throws {ViewLostError} if the view was read too slowly.
+   * @throws {ViewLostError} if the view was read too slowly, or a value cannot be read.
    */
   read(bounds: SliceBounds, passes: (path: string) => boolean): NodeSlice {
     const records: NodeRecord[] = [];
-    this.pour(bounds, passes, {
-      add: (record) => records.push(record),
-      addPlain: () => false,
-    });
+    const add = (record: NodeRecord): void => {
+      records.push(record.change.stored ? { ...record, change: { ...record.change } } : record);
+    };
+    try {
+      this.pour(bounds, passes, { add, addPlain: () => false });
+    } catch (cause) {
+      if (!(cause instanceof UnreadableValueError)) throw cause;
+      this.lose();
+      throw new ViewLostError(cause.message);
+    }
     return { records, upTo: this.#ended ? undefined : this.#after };
   }
 
@@ -127,7 +145,8 @@ export class NodeView {
   /** Closes the view and drops any unread copies. */
   end(): void {
     this.#ended = true;
-    this.#kept.length = 0;
+    this.#kept.length = this.#held.length = 0;
+    this.#release?.();
   }
 
   /**
@@ -153,8 +172,8 @@ export class NodeView {
  */
 export class ViewLostError extends Error {
   override readonly name = "ViewLostError";
-  constructor() {
-    super("the state changed too much during a slow read: start again");
+  constructor(cause: string = "the state changed too much during a slow read") {
+    super(`${cause}: start again`);
   }
 }
 
@@ -190,7 +209,7 @@ class Slice {
     this.#count += 1;
     this.#bytes += 256 + path.length;
     if (!(found instanceof Znode)) {
-      this.#bytes += found.change.data.byteLength + heapBytesOf(found.change.acl);
+      this.#bytes += dataLengthOf(found.change) + heapBytesOf(found.change.acl);
       this.#sink.add(found);
       return;
     }
@@ -201,7 +220,7 @@ class Slice {
 
 /** Copies the current state of a node. */
 function recordOf(node: Znode): NodeRecord {
-  return { kind: "node", change: node.change("created"), nextSequence: node.nextSequence };
+  return { kind: "node", change: node.unread("created"), nextSequence: node.nextSequence };
 }
 
 /** Adds a record to a min-heap ordered by tree order. */

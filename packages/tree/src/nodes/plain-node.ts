@@ -1,4 +1,5 @@
 import type { Stat } from "./stat.ts";
+import type { StoredValue } from "./stored-value.ts";
 
 /**
  * A snapshot node in its most common form: persistent, with no owner, access control list, stamp or
@@ -25,4 +26,6 @@ export interface PlainNode extends Omit<
 /** A plain node in a live tree, for a reader that encodes it immediately. */
 export interface HeldNode extends Omit<PlainNode, "view"> {
   readonly numChildren: number;
+  /** Set if `bytes` would have to be read from here. */
+  readonly stored: StoredValue | undefined;
 }

@@ -1,4 +1,4 @@
-import { newSlab, nodesPerSlabMax, sharedBytesMax, type Slab, slabBytes } from "./data-slabs.ts";
+import { newSlab, nodesPerSlabMax, type Slab, slabBytes } from "./data-slabs.ts";
 import type { PlainNode } from "./plain-node.ts";
 import type { Znode } from "./znode.ts";
 
@@ -10,14 +10,9 @@ export class SlabFiller {
   #slab: Slab = newSlab();
   #view: DataView = new DataView(this.#slab.bytes.buffer);
 
-  /** Copies a node's data to its long-term buffer. The node must not have data yet. */
+  /** Copies a node's small data to a slab. The node must not have data yet. */
   put(node: Znode, { bytes, view, dataAt, dataLength }: PlainNode): void {
     if (dataLength === 0) return;
-    if (dataLength > sharedBytesMax) {
-      // `slice` copies a Uint8Array, but returns only a view of a Buffer.
-      node.data = new Uint8Array(bytes.subarray(dataAt, dataAt + dataLength));
-      return;
-    }
     const slab = this.#slabFor(dataLength);
     const at = slab.usedBytes;
     if (dataLength > movedBytesMax) slab.bytes.set(bytes.subarray(dataAt, dataAt + dataLength), at);

@@ -5,6 +5,7 @@ import type { Slab } from "./data-slabs.ts";
 import { impliedSequence, withSequence } from "./sequence-numbers.ts";
 import type { Siblings } from "./siblings.ts";
 import type { CreateMode, FormerZxids, Revisions, Stat } from "./stat.ts";
+import { readStored, type StoredValue, withStored } from "./stored-value.ts";
 
 /** Empty data, shared by all nodes without data. */
 export const nothing: Uint8Array = new Uint8Array(0);
@@ -56,8 +57,8 @@ interface Offspring {
 /** Bits of `#place` that hold the length of data in a slab. */
 const lengthBits = 13;
 const lengthMask = 2 ** lengthBits - 1;
-/** Value of `#place` for data that is not in a slab. */
-const nowhere = -1;
+/** Values of `#place` for data that has an array of its own, and for a `StoredValue`. */
+const [nowhere, away] = [-1, -2];
 const dayMs = 86_400_000;
 
 /**
@@ -83,7 +84,7 @@ export class Znode {
   /**
    * The data, or the slab that holds it. For a slab, `#place` combines the offset and the length.
    */
-  #held: Uint8Array | Slab = nothing;
+  #held: Uint8Array | Slab | StoredValue = nothing;
   #place: number = nowhere;
   // A timestamp does not fit in a small integer, so it is split into days and milliseconds.
   #createdDay: number;
@@ -120,12 +121,14 @@ export class Znode {
   /**
    * The node's data, which the caller must not modify. For data in a slab, each call returns a new
    * view.
+   * @throws {UnreadableValueError}
    */
   get data(): Uint8Array {
     const held = this.#held;
     if (held instanceof Uint8Array) return held;
+    if (this.#place === away) return readStored(held as StoredValue);
     const at = this.#place >>> lengthBits;
-    return held.bytes.subarray(at, at + (this.#place & lengthMask));
+    return (held as Slab).bytes.subarray(at, at + (this.#place & lengthMask));
   }
 
   /** Sets data that has its own buffer. */
@@ -136,17 +139,26 @@ export class Znode {
 
   /** The buffer that contains the data, which is the `dataLength` bytes starting at `dataAt`. */
   get bytes(): Uint8Array {
-    const held = this.#held;
-    return held instanceof Uint8Array ? held : held.bytes;
+    return this.#place < 0 ? this.data : (this.#held as Slab).bytes;
   }
 
   get dataAt(): number {
-    return this.#held instanceof Uint8Array ? 0 : this.#place >>> lengthBits;
+    return this.#place < 0 ? 0 : this.#place >>> lengthBits;
   }
 
   get dataLength(): number {
-    const held = this.#held;
-    return held instanceof Uint8Array ? held.byteLength : this.#place & lengthMask;
+    return this.#place < 0 ? (this.#held as Uint8Array).byteLength : this.#place & lengthMask;
+  }
+
+  /** The data, if it is outside of memory. */
+  get stored(): StoredValue | undefined {
+    return this.#place === away ? (this.#held as StoredValue) : undefined;
+  }
+
+  /** Sets data that was stored for this path; see `storeData`. */
+  store(stored: StoredValue): void {
+    this.#held = stored;
+    this.#place = away;
   }
 
   /** Whether the node holds exactly this array, outside of any slab. */
@@ -156,7 +168,7 @@ export class Znode {
 
   /** The slab that contains the data, or undefined if the data is not in a slab. */
   get slab(): Slab | undefined {
-    return this.#held instanceof Uint8Array ? undefined : this.#held;
+    return this.#place < 0 ? undefined : (this.#held as Slab);
   }
 
   /** Points the data at a slab that already contains the same bytes. `at` is below 64 KiB. */
@@ -387,7 +399,7 @@ export class Znode {
   stat(mzxid: number = this.mzxid): Stat {
     const { stamp, aversion, owner, fencingToken, revisions, former } = this.#traits;
     if (stamp !== undefined) return eventualStatOf(this, mzxid, stamp);
-    const held = this.#held;
+    const place = this.#place;
     const stat = {
       czxid: this.czxid,
       mzxid,
@@ -398,7 +410,7 @@ export class Znode {
       cversion: this.#offspring?.cversion ?? 0,
       aversion,
       ephemeralOwner: owner ?? 0,
-      dataLength: held instanceof Uint8Array ? held.byteLength : this.#place & lengthMask,
+      dataLength: place < 0 ? (this.#held as Uint8Array).byteLength : place & lengthMask,
       numChildren: this.#offspring?.children?.size ?? 0,
     };
     const fenced = fencingToken === undefined ? stat : { ...stat, fencingToken };
@@ -445,11 +457,17 @@ export class Znode {
   }
 
   /** A change that carries the node's current state. */
-  change(kind: "created" | "changed"): Change {
-    const change = changeOf(this, kind, this.data, this.stat());
+  change(kind: "created" | "changed", data: Uint8Array = this.data): Change {
+    const change = changeOf(this, kind, data, this.stat());
     return this.#offspring === undefined || change.stamp !== undefined
       ? change
       : withSequence(change, this.nextSequence);
+  }
+
+  /** Like `change`, but stored data is read only when it is used. */
+  unread(kind: "created" | "changed"): Change {
+    const { stored } = this;
+    return stored ? withStored(this.change(kind, nothing), stored) : this.change(kind);
   }
 
   /**

@@ -1,5 +1,5 @@
 import { rulesInForce } from "../access/rules-in-force.ts";
-import type { SealedHistory } from "../history/history.ts";
+import type { StoredValue } from "../nodes/stored-value.ts";
 import { invariant } from "../invariant.ts";
 import type { NodeRecord } from "../nodes/node-view.ts";
 import type { HeaderRecord, SnapshotRecord } from "./snapshot.ts";
@@ -37,8 +37,10 @@ export function restoreRecord(state: State, record: SnapshotRecord): void {
       const { root } = record.progress;
       const incoming = state.stores.incoming.get(root) ?? new Incoming(record.progress);
       state.stores.incoming.set(root, incoming);
-      return incoming.add(record);
+      return incoming.add(record, state.nodes);
     }
+    case "versions":
+      return state.versions.restore(record);
     case "tombstone":
       return state.eventual.restoreTombstone(record.change);
     case "loss":
@@ -49,7 +51,7 @@ export function restoreRecord(state: State, record: SnapshotRecord): void {
 }
 
 /** Adds a plain snapshot node to a state that is being restored. */
-export function restorePlain({ nodes }: State, plain: PlainNode): void {
+export function restorePlain({ nodes }: State, plain: PlainNode, stored?: StoredValue): void {
   const node = new Znode(plain.path, plain.czxid, plain.ctimeMs);
   const { ctimeMs, mtimeMs, aversion, cversion } = plain;
   node.mzxid = plain.mzxid;
@@ -59,11 +61,14 @@ export function restorePlain({ nodes }: State, plain: PlainNode): void {
   if (aversion !== 0) node.aversion = aversion;
   if (cversion !== 0) node.cversion = cversion;
   node.nextSequence = plain.nextSequence;
-  nodes.insertPlain(node, plain);
+  nodes.insertPlain(node, plain, stored);
 }
 
 /** Derives the rest of the state from the records. The history begins after them. */
-export function finishRestore(state: State, sealed: string | undefined): void {
+export function finishRestore(state: State, incarnation: number = state.incarnation): void {
+  // Clients may have seen other revisions in the history that a promotion has ended.
+  if (incarnation !== state.incarnation) state.versions.clear();
+  state.incarnation = incarnation;
   state.regionList = parseRegions(state.nodes.get(regionsPath)?.data);
   if (readZones(state)) fixRoots(state);
   state.rules = rulesInForce(state.nodes);
@@ -73,26 +78,9 @@ export function finishRestore(state: State, sealed: string | undefined): void {
   // The process may have crashed after taking the snapshot for a new restriction, but before
   // deleting the old log.
   if (state.isWithheld) state.residueIndex = state.appliedIndex;
-  state.resetHistory(sealed === undefined ? undefined : earlierHistory(state, sealed));
+  state.resetHistory();
+  state.versions.finishRestore();
   state.nodes.settle();
-}
-
-/**
- * Archives the history. Returns a note that lets a tree restored from a snapshot of this state find
- * the earlier versions.
- */
-export function sealHistory(state: State): string | undefined {
-  const history = state.nodes.versioned.isInUse ? state.history.seal() : undefined;
-  return history && JSON.stringify({ place: placeOf(state), history });
-}
-
-function earlierHistory(state: State, sealed: string): SealedHistory | undefined {
-  const { place, history } = JSON.parse(sealed) as { place: string; history: SealedHistory };
-  return place === placeOf(state) ? history : undefined;
-}
-
-function placeOf({ cluster, incarnation, appliedIndex }: State): string {
-  return `${cluster} ${incarnation} ${appliedIndex}`;
 }
 
 function restoreHeader(state: State, header: HeaderRecord): void {
@@ -113,10 +101,11 @@ function restoreHeader(state: State, header: HeaderRecord): void {
 }
 
 function restoreNode(state: State, { change, nextSequence }: NodeRecord): void {
-  const { path, data, stat } = change;
+  const { path, stored, stat } = change;
   const node = new Znode(path, stat.czxid, stat.ctimeMs);
   node.take(change, true);
-  node.data = data;
+  if (stored === undefined) node.data = change.data;
+  else node.store(stored);
   node.nextSequence = nextSequence;
   if (stat.ephemeralOwner !== 0) node.owner = stat.ephemeralOwner;
   state.nodes.insert(node);

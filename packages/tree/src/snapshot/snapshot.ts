@@ -17,6 +17,8 @@ import type { IncomingRecord } from "../stores/incoming.ts";
 import type { Numbering } from "../authority/numbering.ts";
 import type { LastWrite } from "../zones/last-writes.ts";
 import { heapBytesOf } from "../nodes/access-list.ts";
+import { dataLengthOf } from "../nodes/stored-value.ts";
+import type { VersionsRecord } from "../versions/store-versions.ts";
 
 /** State that belongs to no single node. */
 export interface HeaderRecord {
@@ -54,6 +56,7 @@ export type SnapshotRecord =
   | NodeRecord
   | CopyRecord
   | IncomingRecord
+  | VersionsRecord
   | { readonly kind: "quota"; readonly quota: QuotaRecord }
   | { readonly kind: "session"; readonly session: SessionRecord }
   | { readonly kind: "request"; readonly request: RememberedRequest }
@@ -128,6 +131,7 @@ interface Head {
   readonly cursors: readonly Position[];
   readonly copies: readonly CopyRecord[];
   readonly incoming: readonly Iterable<IncomingRecord>[];
+  readonly versions: readonly VersionsRecord[];
   readonly tombstones: readonly Change[];
   readonly losses: readonly Loss[];
   readonly provisional: readonly ProvisionalWrite[];
@@ -165,6 +169,7 @@ function headOf(state: State): Generator<SnapshotRecord, undefined> {
     cursors: [...cursors.values()],
     copies: state.copies.records(),
     incoming: [...state.stores.incoming.values()].map((it) => it.records()),
+    versions: state.versions.records(),
     tombstones: [...eventual.tombstones()],
     losses: [...state.journal.entries()],
     provisional: [...state.provisional.entries()],
@@ -181,6 +186,7 @@ function* head(parts: Head): Generator<SnapshotRecord, undefined> {
   for (const position of cursors) yield { kind: "cursor", position };
   yield* parts.copies;
   for (const records of parts.incoming) yield* records;
+  yield* parts.versions;
   for (const change of tombstones) yield { kind: "tombstone", change };
   for (const loss of losses) yield { kind: "loss", loss };
   for (const write of provisional) yield { kind: "provisional", write };
@@ -206,6 +212,7 @@ function* slices(records: Iterable<SnapshotRecord>): Generator<SnapshotRecord[],
 /** A session weighs as much as its cached responses, and a held node as much as its data. */
 function weightOf(record: SnapshotRecord): number {
   if (record.kind === "session") return 1 + record.session.answers.length;
+  if (record.kind === "versions") return 1 + (record.page?.values.length ?? 0) / 32;
   const held =
     record.kind === "incoming"
       ? record.nodes[0]
@@ -213,7 +220,7 @@ function weightOf(record: SnapshotRecord): number {
   if (typeof held !== "object") return 1;
   return (
     1 +
-    ((held.path.length + held.data.byteLength + heapBytesOf(held.acl)) * bounds.recordsMax) /
+    ((held.path.length + dataLengthOf(held) + heapBytesOf(held.acl)) * bounds.recordsMax) /
       bounds.bytesMax
   );
 }

@@ -6,6 +6,7 @@ import { heapBytesOf, isSameAccess } from "../nodes/access-list.ts";
 import type { Draft } from "../nodes/draft.ts";
 import { impliedSequence, sequenceGap } from "../nodes/sequence-numbers.ts";
 import type { FormerZxids } from "../nodes/stat.ts";
+import { dataLengthOf } from "../nodes/stored-value.ts";
 import { visitAfter } from "../nodes/subtree-walk.ts";
 import { Znode } from "../nodes/znode.ts";
 import type { State } from "../state.ts";
@@ -38,7 +39,8 @@ export function placeNodes(
     if (present && (wanted === undefined || comparePaths(present.path, wanted.path) < 0)) {
       placement.removeLeafOf(present);
     } else if (wanted !== undefined) {
-      placement.put(wanted);
+      // The copy reads stored data once.
+      placement.put({ ...wanted });
       incoming.pass(wanted);
     } else isWhole = true;
   }
@@ -157,8 +159,8 @@ class Placement {
 const zxids = ["czxid", "mzxid", "pzxid"] as const;
 const counts = ["version", "cversion", "aversion", "ctimeMs", "mtimeMs"] as const;
 
-function bytesOf({ path, data, acl }: Change | Znode): number {
-  return nodeBytes + path.length + data.byteLength + heapBytesOf(acl);
+function bytesOf(it: Change | Znode): number {
+  return nodeBytes + it.path.length + dataLengthOf(it) + heapBytesOf(it.acl);
 }
 
 function isSameData(one: Uint8Array, other: Uint8Array): boolean {

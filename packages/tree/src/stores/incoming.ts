@@ -1,5 +1,6 @@
 import type { Change } from "../change.ts";
 import { addHash, finishHash, type Hash, hashNumber, hashText, newHash } from "../nodes/hash.ts";
+import { dataLengthOf, storeData, type ValuePlace, withStored } from "../nodes/stored-value.ts";
 import { leaseIdIn } from "../sessions/guests.ts";
 
 /** A lease of a store's next content. */
@@ -39,6 +40,8 @@ export class Incoming {
   progress: IncomingProgress;
   /** Size of the paths and data that are not in place yet. */
   bytes = 0;
+  /** The part of `bytes` that is outside of memory. */
+  storedBytes = 0;
   /** The leases that are not open yet, by session. */
   readonly leases: Map<number, IncomingLease> = new Map();
   readonly #sessions = new Map<bigint, number>();
@@ -65,11 +68,12 @@ export class Incoming {
   }
 
   /** Copies the bytes, which are views into a log entry or a snapshot. */
-  add({ nodes, leases }: ContentPart): void {
+  add({ nodes, leases }: ContentPart, place?: ValuePlace): void {
     for (const node of nodes) {
-      const { path, data } = node;
-      this.#nodes.push(data.byteLength === 0 ? node : { ...node, data: new Uint8Array(data) });
-      this.bytes += path.length + data.byteLength;
+      const own = node.stored || node.data.byteLength === 0 ? node : copyOf(node, place);
+      this.#nodes.push(own);
+      this.bytes += own.path.length + dataLengthOf(own);
+      this.storedBytes += own.stored?.byteLength ?? 0;
     }
     for (const { session, secret, timeoutMs } of leases) {
       this.leases.set(session, { session, secret: new Uint8Array(secret), timeoutMs });
@@ -78,10 +82,12 @@ export class Incoming {
   }
 
   /** Releases `next`, which is in place now. */
-  pass({ path, data }: Change): void {
+  pass(node: Change): void {
+    const { path, stored } = node;
     this.#nodes[this.#placed] = undefined;
     this.#placed += 1;
-    this.bytes -= path.length + data.byteLength;
+    this.bytes -= path.length + dataLengthOf(node);
+    this.storedBytes -= stored?.byteLength ?? 0;
     this.progress = { ...this.progress, lastPath: path };
   }
 
@@ -104,4 +110,9 @@ export class Incoming {
     finishHash(hash);
     addHash(sum, hash);
   }
+}
+
+function copyOf(node: Change, place: ValuePlace | undefined): Change {
+  const stored = place && storeData(place, node.path, node.data);
+  return stored ? withStored(node, stored) : { ...node, data: new Uint8Array(node.data) };
 }

@@ -49,7 +49,7 @@ function fill(state: State, index: number, { restore }: StoreRecord, step: Store
   if (restore?.isCommitted === true) return refused(index, "the restore is already committed");
   const fault = faultOfPart(incoming, step);
   if (fault !== undefined) return refused(index, fault);
-  incoming.add(step);
+  incoming.add(step, state.nodes);
   incoming.progress = {
     ...progress,
     parts: part,

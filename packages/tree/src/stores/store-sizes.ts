@@ -9,6 +9,9 @@ export interface StoreSize {
   bytes: number;
   /** The heap of its access control lists. */
   accessBytes: number;
+  /** The nodes whose data is outside of memory, and its part of `bytes`. */
+  storedNodes: number;
+  storedBytes: number;
 }
 
 /** Measures the stores that were asked about. The first question visits a store's nodes. */
@@ -21,11 +24,13 @@ export class StoreSizes {
   of(root: string, top: Znode | undefined): Readonly<StoreSize> {
     const known = this.#sizes.get(root);
     if (known !== undefined) return known;
-    const size = { nodes: 0, bytes: 0, accessBytes: 0 };
+    const size = { nodes: 0, bytes: 0, accessBytes: 0, storedNodes: 0, storedBytes: 0 };
     const count = (node: Znode): boolean => {
       size.nodes += 1;
       size.bytes += node.path.length + node.dataLength;
       size.accessBytes += heapBytesOf(node.acl);
+      size.storedNodes += Number(node.stored !== undefined);
+      size.storedBytes += node.stored?.byteLength ?? 0;
       return true;
     };
     if (top !== undefined && count(top)) visitBelow(top, count);
@@ -40,6 +45,15 @@ export class StoreSizes {
       size.nodes += nodes;
       size.bytes += bytes;
       size.accessBytes += accessBytes;
+      return false;
+    });
+  }
+
+  /** Like `note`, for data that leaves the memory or is deleted outside of it. */
+  noteStored(path: string, nodes: number, bytes: number): void {
+    this.#sizes.find(path, (size) => {
+      size.storedNodes += nodes;
+      size.storedBytes += bytes;
       return false;
     });
   }

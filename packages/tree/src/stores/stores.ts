@@ -7,6 +7,7 @@ import {
   footprintOf,
   heapOfSessions,
 } from "../footprint.ts";
+import { heapBytesPerStored } from "../nodes/stored-value.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { Session } from "../sessions/session-table.ts";
 import type { AccessRules } from "../access/access-rules.ts";
@@ -182,16 +183,22 @@ export class Stores {
     return nodes.sizes.of(root, nodes.get(root));
   }
 
-  /** A tenant's part of the tree's memory, from 0 to 1, and the part that its sessions take. */
-  shareOf(root: string): { readonly all: number; readonly sessions: number } {
-    const { heapBytes, dataBytes } = footprintOf(this.#state);
-    const [{ sessions, nodes }, wholeBytes] = [this.#state, heapBytes + dataBytes];
+  /**
+   * A tenant's part of the tree's size, from 0 to 1, and the part that its sessions take. With
+   * `isMemory`, stored data does not count.
+   */
+  shareOf(root: string, isMemory: boolean = false): Readonly<Record<"all" | "sessions", number>> {
+    const { heapBytes, dataBytes, storedBytes } = footprintOf(this.#state);
+    const { sessions, nodes } = this.#state;
+    const wholeBytes = heapBytes + dataBytes - (isMemory ? storedBytes : 0);
     const roots = root === "" ? this.records.map((it) => it.root) : [root];
     let [bytes, sessionBytes] = [0, 0];
     for (const each of roots) {
       const [size, next] = [this.sizeOf(each), this.incoming.get(each)];
       sessionBytes += heapOfSessions(sessions.useOf(each));
       bytes += size.nodes * heapBytesPerNode + size.bytes + size.accessBytes;
+      bytes += size.storedNodes * heapBytesPerStored;
+      if (isMemory) bytes -= size.storedBytes + (next?.storedBytes ?? 0);
       if (next) bytes += next.bytes + (next.nodeCount + next.leases.size) * heapBytesPerIncoming;
     }
     // The footprint counts paths twice, and a store's size once.

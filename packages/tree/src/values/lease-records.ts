@@ -3,7 +3,7 @@ import type { Draft } from "../nodes/draft.ts";
 import { Znode } from "../nodes/znode.ts";
 import { isLease, leaseIdIn } from "../sessions/guests.ts";
 import type { Session } from "../sessions/session-table.ts";
-import type { Value } from "./value.ts";
+import { type Value, withSecret } from "./value.ts";
 
 /** The path prefix of lease records. No real node has such a path. */
 const mark = "lease ";
@@ -39,9 +39,8 @@ export function leasedIn({ replaced = [] }: Transaction): (value: Value) => Valu
   if (first === replaced.length) return (value) => value;
   const secrets = new Map(replaced.slice(first).map(({ path, data }) => [path, data]));
   return (value) => {
-    const { data, stat, acl } = value;
-    const secret = secrets.get(mark + stat.ephemeralOwner);
-    return secret === undefined ? value : { data, stat, acl, secret };
+    const secret = secrets.get(mark + value.stat.ephemeralOwner);
+    return secret === undefined ? value : withSecret(value, secret);
   };
 }
 

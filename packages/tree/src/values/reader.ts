@@ -4,12 +4,13 @@ import type { Failure } from "../failure.ts";
 import type { Key } from "../keys/key-path.ts";
 import type { KeyRange } from "../keys/key-range.ts";
 import { visitKeys } from "../keys/key-walk.ts";
+import type { StoredValue } from "../nodes/stored-value.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { State } from "../state.ts";
 import type { HistoryPart } from "../history/transaction-page.ts";
 import type { Census, Span } from "./operation.ts";
 import { lastChange, takeCensus } from "./span.ts";
-import { hasValue, type Value, valueOf } from "./value.ts";
+import { hasValue, type Value, valueOf, withSecret } from "./value.ts";
 import { refuseStep, type ValueTarget } from "./value-access.ts";
 
 /** A child of a node. */
@@ -96,6 +97,12 @@ export class ValueReader {
   /** Makes the history retain replaced values at or below a path from now on. */
   keepVersions(root: string): void {
     this.#state.nodes.versioned.add(root);
+    this.#state.versions.begin(this.#state.appliedIndex);
+  }
+
+  /** See `ValueStore.hold`. A reader that keeps values for longer than a request calls this. */
+  hold(values: readonly StoredValue[]): () => void {
+    return this.#state.nodes.valueStore?.hold(values) ?? (() => undefined);
   }
 
   /** Whether the tree has the root of any key-value store. */
@@ -112,23 +119,20 @@ export class ValueReader {
 
   /** Lowest index after which `since` has all transactions of the store at a root. */
   floorAt(root: string): number {
-    const { history } = this.#state;
-    return Math.min(history.versionFloor, history.stores.floorAt(root));
+    return this.#state.versions.floorAt(root);
   }
 
   /**
-   * Returns a batch of the transactions after a local index, including those from earlier
-   * processes, or undefined if they are no longer retained. Transactions that change nothing at or
-   * below `path` may be omitted.
+   * Returns a batch of the transactions after a local index, or undefined if they are no longer
+   * retained. Changes that are not at or below `path` may be omitted.
+   * @throws {UnreadableValueError}
    */
   since(index: number, path: string): HistoryPart | undefined {
-    const { history, appliedIndex } = this.#state;
-    const part = history.versionsSince(index, path, appliedIndex);
-    return part ?? history.stores.since(index, path, appliedIndex);
+    return this.#state.versions.since(index, path);
   }
 
   #valueOf(node: Znode): Value {
     const session = node.owner === undefined ? undefined : this.#state.sessions.get(node.owner);
-    return session === undefined ? valueOf(node) : { ...valueOf(node), secret: session.secret };
+    return session === undefined ? valueOf(node) : withSecret(valueOf(node), session.secret);
   }
 }

@@ -53,11 +53,6 @@ export class VersionedRoots {
     return [...this.#roots.entries()].map(([root]) => root);
   }
 
-  /** Whether versions are kept anywhere. */
-  get isInUse(): boolean {
-    return [...this.#roots.entries()].some(([root, isAsked]) => this.#isKept(isAsked, root));
-  }
-
   /** Starts keeping versions at and below a path. */
   add(root: string): void {
     this.#set(root, true);

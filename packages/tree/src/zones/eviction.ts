@@ -39,6 +39,7 @@ export interface ResidentState {
   readonly sessions: SessionTable;
   readonly requests: RequestTable;
   readonly history: History;
+  readonly versions: { evict(paths: readonly string[]): void };
   residueIndex: number;
   evictedIndex: number;
   /** Whether a path's zone allows its data in this region. */
@@ -57,6 +58,7 @@ export function evict(state: ResidentState, before: ZoneTable): boolean {
   const roots = narrowed(state, before);
   if (roots.length === 0) return false;
   state.residueIndex = state.appliedIndex;
+  state.versions.evict(roots);
   const isAway = (path: string): boolean => !state.mayKeep(path);
   state.eventual.evict(isAway);
   state.journal.evict(isAway);
@@ -95,6 +97,7 @@ function evictFromGroup(state: ResidentState, before: ZoneTable): boolean {
   });
   if (roots.length === 0) return false;
   state.residueIndex = state.appliedIndex;
+  state.versions.evict(roots);
   // Releases without groups keep the results, and the members of a cluster must not differ.
   const hasLeft = roots.some((root) => zones.ownership(root).zone.moved?.from === holding.cluster);
   if (holding.isSelective || hasLeft) forgetResults(state, isAway, holding.cluster);
@@ -183,19 +186,13 @@ export function removeBelow(
 
 /** Whether the retained history contains a change at or below a path. */
 function isInHistory(
-  { history, appliedIndex }: ResidentState,
+  { history }: ResidentState,
   root: string,
   counts: (change: Change) => boolean = () => true,
 ): boolean {
   const isThere = ({ transaction }: HistoryEntry): boolean => {
     return transaction.changes.some((change) => isWithin(change.path, root) && counts(change));
   };
-  // Pages from before the last restart may have a zone whose nodes were dropped since.
-  for (let index = history.versionFloor; !history.reaches(index);) {
-    const part = history.versionsSince(index, root, appliedIndex);
-    if (part === undefined || part.through <= index || part.entries.some(isThere)) return true;
-    index = part.through;
-  }
   let from: number | undefined = 0;
   while (from !== undefined) {
     const read = history.after(new Map(), from, root);

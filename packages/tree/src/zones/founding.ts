@@ -31,8 +31,8 @@ export function found(
     state.nodes.touch(node);
     state.nodes.setData(node, zones);
   }
-  // No value is older than the cluster, so the state at every earlier index is known.
-  state.resetHistory({ floor: 0, pages: [] });
+  state.resetHistory();
+  state.history.markFirst();
   return unchanged(index);
 }
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { storeMark, Tree, valueChangesOf } from "../../src/index.ts";
+import { compactionMark, storeMark, Tree, valueChangesOf } from "../../src/index.ts";
 import { bytes, text } from "../support/bytes.ts";
 import { Cluster, recordsOf } from "../support/cluster.ts";
-import { MemoryArchive } from "../support/memory-archive.ts";
+import { MemoryValues } from "../support/memory-values.ts";
 
 const root = "/global/kv";
 
@@ -35,8 +35,8 @@ function versionsOf({ values, appliedIndex }: Tree, name: string, index: number)
  * A store whose key `k` had the values a to t, each followed by a one-megabyte write to another
  * key.
  */
-function overwritten(archive: MemoryArchive) {
-  const cluster = new Cluster("global", { archive });
+function overwritten(values: MemoryValues, limits = {}) {
+  const cluster = new Cluster("global", { values, limits });
   put(cluster, `${storeMark}/n1`, "url");
   const indexes = Array.from({ length: 20 }, (_, version) => {
     const index = put(cluster, "k", String.fromCodePoint(97 + version));
@@ -46,14 +46,14 @@ function overwritten(archive: MemoryArchive) {
   return { cluster, indexes };
 }
 
-function restarted(tree: Tree, archive: MemoryArchive, sealed: string | undefined): Tree {
-  const restorer = Tree.restorer({ archive });
+function restarted(tree: Tree, values: MemoryValues): Tree {
+  const restorer = Tree.restorer({ values });
   for (const record of recordsOf(tree)) restorer.add(record);
-  return restorer.finish(sealed);
+  return restorer.finish();
 }
 
 test("the history has every replaced value below a marked root, from the founding on", () => {
-  const { cluster } = overwritten(new MemoryArchive());
+  const { cluster } = overwritten(new MemoryValues());
   const versions = versionsOf(cluster.tree, "k", 0);
   expect([versions.length, versions[0], versions[1], versions[19]]).toEqual([
     20,
@@ -77,37 +77,71 @@ test("writes of nodes have versions too, and those outside of a root cost nothin
   expect(transactions[0]).not.toHaveProperty("replaced");
 });
 
-test("versions survive restarts from snapshots, for readers of versions only", () => {
-  const archive = new MemoryArchive();
-  const { cluster } = overwritten(archive);
+test("versions survive restarts from snapshots, which copy and read no value", () => {
+  const values = new MemoryValues();
+  const { cluster } = overwritten(values);
   const all = versionsOf(cluster.tree, "k", 0);
-  const once = restarted(cluster.tree, archive, cluster.tree.sealHistory());
-  const twice = restarted(once, archive, once.sealHistory());
+  values.readBytes = 0;
+  const twice = restarted(restarted(cluster.tree, values), values);
+  expect([twice.digest(), values.readBytes]).toEqual([cluster.tree.digest(), 0]);
   expect(versionsOf(twice, "k", 0)).toEqual(all);
+  expect(values.putBytes).toBeLessThan(20_100_000);
   expect(twice.reaches(twice.appliedIndex - 1)).toBe(false);
 });
 
-test("the note of another snapshot is not believed", () => {
-  const archive = new MemoryArchive();
-  const { cluster } = overwritten(archive);
-  const sealed = cluster.tree.sealHistory();
-  put(cluster, "k", "z");
-  const tree = restarted(cluster.tree, archive, sealed);
-  expect([tree.values.floorAt("/"), archive.size]).toEqual([tree.appliedIndex, 0]);
+test("the digest does not depend on where values are", () => {
+  const [stored, held] = [1, 2_000_000].map((storedBytesMin) => {
+    return overwritten(new MemoryValues(), { storedBytesMin }).cluster.tree;
+  }) as [Tree, Tree];
+  expect([stored, held].map((it) => it.footprint.storedBytes)).toEqual([1_000_001, 0]);
+  expect(stored.digest()).toBe(held.digest());
 });
 
-test.each([false, true])("a lost page moves the floor beyond it; restarted: %s", (isRestarted) => {
-  const archive = new MemoryArchive();
-  const { cluster, indexes } = overwritten(archive);
-  const tree = isRestarted
-    ? restarted(cluster.tree, archive, cluster.tree.sealHistory())
-    : cluster.tree;
-  for (let page = 0; page < 8; page += 1) archive.damage(page);
-  const versions = indexes.map((index) => versionsOf(tree, "k", index));
-  const first = versions.findIndex((each) => each !== "lost");
-  expect(first).toBeGreaterThan(0);
-  expect(versions.slice(first).map(({ length }) => length)).toEqual(
-    indexes.slice(first).map((_, at) => 19 - first - at),
-  );
-  expect(tree.values.floorAt("/")).toBeLessThanOrEqual(indexes[first]!);
+test("a delete, and a write that is rolled back, read no value", () => {
+  const values = new MemoryValues();
+  const { cluster } = overwritten(values);
+  const [path, before] = [`${root}/large`, cluster.tree.footprint];
+  const steps = [
+    { kind: "put", path, data: bytes("y"), owner: 0 },
+    { kind: "clear", path },
+  ] as const;
+  values.readBytes = 0;
+  for (const step of steps)
+    cluster.apply({ kind: "values", operations: [step, { kind: "expect", path, mzxid: 1 }] });
+  expect(cluster.tree.footprint).toEqual(before);
+  cluster.apply({ kind: "values", operations: [steps[1]] });
+  expect([cluster.tree.footprint.storedBytes, values.readBytes]).toEqual([0, 0]);
+});
+
+test("a snapshot that is being read holds the values that are replaced meanwhile", () => {
+  const values = new MemoryValues();
+  const { cluster } = overwritten(values);
+  const snapshot = cluster.tree.snapshot();
+  put(cluster, "large", "small");
+  expect([...values.holds].flat()).toMatchObject([{ byteLength: 1_000_000 }]);
+  snapshot.release();
+  expect(values.holds.size).toBe(0);
+});
+
+test("compacted revisions go at the second look, and the compaction's own events stay", () => {
+  const { cluster, indexes } = overwritten(new MemoryValues());
+  const { tree } = cluster;
+  put(cluster, compactionMark, String(indexes[15]));
+  tree.versions.dropCompacted();
+  expect(versionsOf(tree, "k", 0)).toHaveLength(20);
+  tree.versions.dropCompacted();
+  expect([versionsOf(tree, "k", 0), tree.versions.limited]).toEqual(["lost", []]);
+  expect(versionsOf(tree, "k", indexes[15]! - 1)).toHaveLength(5);
+});
+
+test("at its bound a store loses its oldest revisions, and says so until a compaction", () => {
+  const { cluster } = overwritten(new MemoryValues(), { versionBytesMax: 11_000_000 });
+  const { tree } = cluster;
+  const floor = tree.values.floorAt(root);
+  tree.versions.dropCompacted();
+  expect([versionsOf(tree, "k", floor - 1), tree.versions.limited]).toEqual(["lost", [root]]);
+  expect(versionsOf(tree, "k", floor)).toHaveLength(14);
+  put(cluster, compactionMark, String(tree.appliedIndex));
+  tree.versions.dropCompacted();
+  expect(tree.versions.limited).toEqual([]);
 });

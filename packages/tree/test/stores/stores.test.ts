@@ -50,7 +50,13 @@ test("a store's size follows its own writes, whenever it was first measured", ()
     put(cluster, "/global/a/gone", "x");
     put(cluster, "/global/ab/k", "a neighbour's");
     cluster.apply({ kind: "delete", path: "/global/a/gone", version: -1 });
-    const size = { nodes: 2, accessBytes: 0, bytes: "/global/a/global/a/kshort".length };
+    const size = {
+      nodes: 2,
+      accessBytes: 0,
+      storedNodes: 0,
+      storedBytes: 0,
+      bytes: "/global/a/global/a/kshort".length,
+    };
     expect(cluster.tree.stores.sizeOf(first.root)).toEqual(size);
   }
 });

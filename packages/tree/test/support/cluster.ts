@@ -16,6 +16,7 @@ import {
   type TreeSnapshot,
   type Zone,
 } from "../../src/index.ts";
+import type { ValueStore } from "../../src/nodes/stored-value.ts";
 import { bytes } from "./bytes.ts";
 import { readSince } from "./reading.ts";
 
@@ -38,6 +39,7 @@ export interface ClusterOptions {
   readonly limits?: Partial<TreeLimits>;
   readonly incarnation?: number;
   readonly archive?: PageArchive;
+  readonly values?: ValueStore;
 }
 
 export interface CommandOptions extends Pick<Command, "owner" | "request"> {
@@ -70,8 +72,8 @@ export class Cluster {
   constructor(name: string, options: ClusterOptions = {}) {
     this.name = name;
     this.limits = options.limits ?? {};
-    const { archive, incarnation } = options;
-    this.tree = new Tree({ limits: this.limits, incarnation, archive });
+    const { archive, incarnation, values } = options;
+    this.tree = new Tree({ limits: this.limits, incarnation, archive, values });
     this.apply({
       kind: "bootstrap",
       cluster: name,

@@ -3682,6 +3682,12 @@ export interface ISnapshotRecord {
   readonly request: ISnapshotRequest | undefined;
   /** Some of the next content of a store. */
   readonly incoming: IStoreContent | undefined;
+  /** Some of the old revisions of a store. */
+  readonly versions: ISnapshotVersions | undefined;
+  /** The next value of the snapshot's list. Only a snapshot in transit has such records. */
+  readonly listed: ISnapshotValue | undefined;
+  /** The place of a node's data in the snapshot's list of values, from 1 on; 0 if the node has it. */
+  readonly value: number;
 }
 /** Codec of SnapshotRecord. */
 export const SnapshotRecord: Codec<ISnapshotRecord> = codec(
@@ -3756,11 +3762,25 @@ export function writeSnapshotRecord(m: Encodable<ISnapshotRecord>, w: Writer): v
     writeStoreContent(m.incoming, w);
     w.end(start);
   }
+  if (m.versions !== undefined) {
+    const start = w.begin(434);
+    writeSnapshotVersions(m.versions, w);
+    w.end(start);
+  }
+  if (m.listed !== undefined) {
+    const start = w.begin(82);
+    writeSnapshotValue(m.listed, w);
+    w.end(start);
+  }
+  if (m.value !== undefined && m.value !== 0) {
+    w.uint32(72, m.value);
+  }
 }
 
 export function readSnapshotRecord(r: Reader): ISnapshotRecord {
   let recordIs = 0;
   let record: unknown;
+  let valueValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3816,6 +3836,17 @@ export function readSnapshotRecord(r: Reader): ISnapshotRecord {
         record = readNested(r, readStoreContent);
         recordIs = 53;
         break;
+      case 434:
+        record = readNested(r, readSnapshotVersions);
+        recordIs = 54;
+        break;
+      case 82:
+        record = readNested(r, readSnapshotValue);
+        recordIs = 10;
+        break;
+      case 72:
+        valueValue = r.uint32();
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -3830,6 +3861,8 @@ export function readSnapshotRecord(r: Reader): ISnapshotRecord {
       transaction: recordIs === 6 ? (record as ITransaction) : undefined,
       quota: recordIs === 7 ? (record as ISnapshotQuota) : undefined,
       loss: recordIs === 8 ? (record as ILoss) : undefined,
+      listed: recordIs === 10 ? (record as ISnapshotValue) : undefined,
+      value: valueValue,
     } as Partial<ISnapshotRecord> as ISnapshotRecord;
   return {
     header: recordIs === 1 ? (record as ISnapshotHeader) : undefined,
@@ -3845,6 +3878,167 @@ export function readSnapshotRecord(r: Reader): ISnapshotRecord {
     difference: recordIs === 51 ? (record as ISnapshotDifference) : undefined,
     request: recordIs === 52 ? (record as ISnapshotRequest) : undefined,
     incoming: recordIs === 53 ? (record as IStoreContent) : undefined,
+    versions: recordIs === 54 ? (record as ISnapshotVersions) : undefined,
+    listed: recordIs === 10 ? (record as ISnapshotValue) : undefined,
+    value: valueValue,
+  };
+}
+
+/** A large value, or a part of one, on its way to another member. */
+export interface ISnapshotValue {
+  /** The bytes. */
+  readonly data: Uint8Array;
+  /** The low half of the hash of its node's path and data. */
+  readonly low: number;
+  /** The high half. */
+  readonly high: number;
+  /** Whether the next record has more bytes of this value. */
+  readonly more: boolean;
+}
+/** Codec of SnapshotValue. */
+export const SnapshotValue: Codec<ISnapshotValue> = codec(
+  "SnapshotValue",
+  writeSnapshotValue,
+  readSnapshotValue,
+);
+
+export function writeSnapshotValue(m: Encodable<ISnapshotValue>, w: Writer): void {
+  if (m.data !== undefined && m.data.length > 0) {
+    w.bytes(10, m.data);
+  }
+  if (m.low !== undefined && m.low !== 0) {
+    w.uint32(16, m.low);
+  }
+  if (m.high !== undefined && m.high !== 0) {
+    w.uint32(24, m.high);
+  }
+  if (m.more !== undefined && m.more !== false) {
+    w.bool(32, m.more);
+  }
+}
+
+export function readSnapshotValue(r: Reader): ISnapshotValue {
+  let dataValue: Uint8Array = EMPTY;
+  let lowValue = 0;
+  let highValue = 0;
+  let moreValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        dataValue = r.bytes();
+        break;
+      case 16:
+        lowValue = r.uint32();
+        break;
+      case 24:
+        highValue = r.uint32();
+        break;
+      case 32:
+        moreValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { data: dataValue, low: lowValue, high: highValue, more: moreValue };
+}
+
+/** The beginning of a store's history or, with `values`, its next page. */
+export interface ISnapshotVersions {
+  /** The root of the store. */
+  readonly root: string;
+  /** The index after which the history is complete. */
+  readonly floor: number;
+  /** What has dropped earlier revisions: "compaction", "bound", or empty. */
+  readonly cut: string;
+  /** The places of the page, and then of the values that it refers to; see `SnapshotRecord.value`. */
+  readonly values: readonly number[];
+  /** The local index of the page's last transaction. */
+  readonly lastIndex: number;
+  /** The highest index that one of its transactions has in its origin's log. */
+  readonly originIndex: number;
+  /** The size of the page and of the values that its transactions replaced. */
+  readonly bytes: number;
+}
+/** Codec of SnapshotVersions. */
+export const SnapshotVersions: Codec<ISnapshotVersions> = codec(
+  "SnapshotVersions",
+  writeSnapshotVersions,
+  readSnapshotVersions,
+);
+
+export function writeSnapshotVersions(m: Encodable<ISnapshotVersions>, w: Writer): void {
+  if (m.root !== undefined && m.root !== "") {
+    w.string(10, m.root);
+  }
+  if (m.floor !== undefined && m.floor !== 0) {
+    w.uint64(16, m.floor);
+  }
+  if (m.cut !== undefined && m.cut !== "") {
+    w.string(26, m.cut);
+  }
+  if (m.values !== undefined && m.values.length > 0) {
+    w.packed(34, m.values);
+  }
+  if (m.lastIndex !== undefined && m.lastIndex !== 0) {
+    w.uint64(40, m.lastIndex);
+  }
+  if (m.originIndex !== undefined && m.originIndex !== 0) {
+    w.uint64(48, m.originIndex);
+  }
+  if (m.bytes !== undefined && m.bytes !== 0) {
+    w.uint64(56, m.bytes);
+  }
+}
+
+export function readSnapshotVersions(r: Reader): ISnapshotVersions {
+  let rootValue = "";
+  let floorValue = 0;
+  let cutValue = "";
+  const valuesValue: number[] = [];
+  let lastIndexValue = 0;
+  let originIndexValue = 0;
+  let bytesValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        rootValue = readString(r);
+        break;
+      case 16:
+        floorValue = readUint64(r);
+        break;
+      case 26:
+        cutValue = readString(r);
+        break;
+      case 32:
+        valuesValue.push(readUint64(r));
+        break;
+      case 34:
+        readPackedUint64(r, valuesValue);
+        break;
+      case 40:
+        lastIndexValue = readUint64(r);
+        break;
+      case 48:
+        originIndexValue = readUint64(r);
+        break;
+      case 56:
+        bytesValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    root: rootValue,
+    floor: floorValue,
+    cut: cutValue,
+    values: valuesValue,
+    lastIndex: lastIndexValue,
+    originIndex: originIndexValue,
+    bytes: bytesValue,
   };
 }
 

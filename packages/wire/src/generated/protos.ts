@@ -2378,6 +2378,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "difference",
                     "request",
                     "incoming",
+                    "versions",
+                    "listed",
                   ],
                 },
               },
@@ -2395,6 +2397,28 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 difference: { type: "SnapshotDifference", id: 51 },
                 request: { type: "SnapshotRequest", id: 52 },
                 incoming: { type: "StoreContent", id: 53 },
+                versions: { type: "SnapshotVersions", id: 54 },
+                listed: { type: "SnapshotValue", id: 10 },
+                value: { type: "uint32", id: 9 },
+              },
+            },
+            SnapshotValue: {
+              fields: {
+                data: { type: "bytes", id: 1 },
+                low: { type: "uint32", id: 2 },
+                high: { type: "uint32", id: 3 },
+                more: { type: "bool", id: 4 },
+              },
+            },
+            SnapshotVersions: {
+              fields: {
+                root: { type: "string", id: 1 },
+                floor: { type: "uint64", id: 2 },
+                cut: { type: "string", id: 3 },
+                values: { rule: "repeated", type: "uint64", id: 4 },
+                lastIndex: { type: "uint64", id: 5, protoName: "last_index" },
+                originIndex: { type: "uint64", id: 6, protoName: "origin_index" },
+                bytes: { type: "uint64", id: 7 },
               },
             },
             SnapshotRequest: {

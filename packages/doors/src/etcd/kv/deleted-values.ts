@@ -29,7 +29,7 @@ export function* makeRoomForDeleted(
     if (at > 0) yield;
     tree.values.visitKeys(root, rangeOfRequest(request), (key, value) => {
       keys += 1;
-      bytes += key.length + value().data.byteLength;
+      bytes += key.length + value().stat.dataLength;
       return true;
     });
   }

@@ -77,7 +77,8 @@ export class KeyValueService {
     refuse(applied);
     const header = this.#store.header(applied.index);
     if (request.prev_kv !== true) return { header };
-    return { header, prev_kv: this.#store.formerValues(changesBy(this.#store, applied))[0] };
+    const [change] = changesBy(this.#store, applied);
+    return { header, prev_kv: change && this.#store.formerValue(change.key, change.before) };
   }
 
   async deleteRange(request: DeleteRangeRequest, call: EtcdCall): Promise<DeleteRangeResponse> {
@@ -249,8 +250,15 @@ export class KeyValueService {
       if (isOvertaken(applied)) continue;
       refuse(applied);
       const deleted = changesBy(store, applied);
-      const prev_kvs = wantsBefore === true ? store.formerValues(deleted) : [];
-      return { header: store.header(applied.index), deleted: deleted.length, prev_kvs };
+      const header = store.header(applied.index);
+      const steps = store.formerValues(wantsBefore === true ? deleted : []);
+      try {
+        // oxlint-disable-next-line no-await-in-loop -- the loop ends here
+        const prev_kvs = await inTurns(call.request.caller, steps);
+        return { header, deleted: deleted.length, prev_kvs };
+      } catch (error) {
+        throw afterWrite(error);
+      }
     }
     throw refusal("tooManyRequests");
   }

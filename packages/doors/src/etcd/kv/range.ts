@@ -1,5 +1,5 @@
 import { largeAnswerBytes, largeMessageBytes } from "@meridian/transport";
-import { type Key, type KeyRange, type Value } from "@meridian/tree";
+import { dataLengthOf, type Key, type KeyRange, type Value } from "@meridian/tree";
 import { keyOf } from "../protocol/key-bytes.ts";
 import { numberOf } from "../protocol/integers.ts";
 import type { KeyValue, RangeRequest } from "../protocol/messages.ts";
@@ -8,6 +8,7 @@ import { keyHeapBytes } from "../server/large-values.ts";
 import type { Need, Steps } from "../server/turns.ts";
 import type { PastKeys } from "../store/past-keys.ts";
 import type { Entry } from "../store/present-keys.ts";
+import { readInSteps } from "../store/read-pace.ts";
 import type { Store } from "../store/store.ts";
 
 /** The result of a range request. */
@@ -18,11 +19,14 @@ export interface Found {
   readonly count: number;
 }
 
+/** The field of a request with which the door itself takes each value, perhaps unread. */
+export const onValue: unique symbol = Symbol("onValue");
+
 /** The largest message that etcd sends. */
 const answerBytesMax = 2 ** 31;
 /** Memory overhead of a key in a response, in addition to its bytes. */
 const keyOverheadBytes = 1024;
-/** Number of keys added to a response per step. */
+/** Number of keys from which counting a range is work worth avoiding. */
 const stepKeys = 2_000;
 
 /** Limits the size of the response to one request. */
@@ -49,11 +53,13 @@ export class AnswerSize {
    * Adds a key to the total size.
    * @throws {EtcdError} if the response grows too large.
    */
-  add({ key, value }: KeyValue): void {
+  add({ key, value }: Entry, isKeyOnly: boolean): void {
+    const bytes = isKeyOnly ? 0 : dataLengthOf(value);
+    // A read of one value never waits. Its answer is charged as unread output.
+    const isFree = bytes >= largeMessageBytes && (value.stored === undefined || this.#keys === 0);
     this.#keys += 1;
-    this.#copiedBytes +=
-      key.byteLength + (value.byteLength < largeMessageBytes ? value.byteLength : 0);
-    this.#bytes += keyOverheadBytes + key.byteLength + value.byteLength;
+    this.#copiedBytes += key.length + (isFree ? 0 : bytes);
+    this.#bytes += keyOverheadBytes + key.length + bytes;
     if (this.#bytes <= answerBytesMax) return;
     const message = "meridian: the response would exceed 2 GiB; read in pages with `limit`";
     throw new EtcdError(StatusCode.RESOURCE_EXHAUSTED, message, { meridianCode: "TOO_LARGE" });
@@ -86,8 +92,8 @@ export function overlap(one: KeyRange, other: KeyRange): KeyRange {
   return { from: one.from > other.from ? one.from : other.from, to: ends[0] };
 }
 
-/** etcd's sort targets CREATE and MOD. */
-const [byCreation, byModification] = [2, 3];
+/** etcd's sort targets CREATE, MOD and VALUE. */
+const [byCreation, byModification, byValue] = [2, 3, 4];
 
 /**
  * Rejects sorting or filtering by revision on keys that have moved to another cluster. A read of
@@ -135,19 +141,21 @@ export function checkStreamedRange(request: RangeRequest): void {
 /** Reads a range and applies the request's filters, sort order and limit. @throws {EtcdError} */
 export function* readRange(
   store: Store,
-  request: RangeRequest,
+  request: RangeRequest & { readonly [onValue]?: (value: Value) => void },
   keys: PastKeys,
   size: AnswerSize = new AnswerSize(),
 ): Steps<Found> {
   const { entries, more, count } = yield* select(store, request, keys, size);
-  const kvs: KeyValue[] = [];
-  for (const { key, value } of entries) {
-    const kv = store.keyValue(key, value, request.keys_only === true);
-    size.add(kv);
-    if (kvs.push(kv) % stepKeys === 0) yield;
-  }
+  const isKeyOnly = request.keys_only === true;
+  for (const entry of entries) size.add(entry, isKeyOnly);
   const need = size.need(0);
   if (need !== undefined) yield need;
+  const kvs: KeyValue[] = [];
+  const valueOf = ({ value }: Entry) => (isKeyOnly ? undefined : value);
+  yield* readInSteps(entries, valueOf, ({ key, value }) => {
+    kvs.push(store.keyValue(key, value, isKeyOnly));
+    request[onValue]?.(value);
+  });
   return { kvs, more, count };
 }
 
@@ -180,9 +188,22 @@ function* select(store: Store, request: RangeRequest, keys: PastKeys, size: Answ
   const entries = all.filter(({ value }) => tests.every((test) => test(value)));
   const last = isWhole ? undefined : entries[limit - 1];
   if (last !== undefined) keys.noteRest(`${last.key}\0`, count - limit);
-  if (!isByKey) entries.sort(comparison(store, target, order === 2));
+  if (!isByKey) yield* sort(store, entries, request, size);
   const more = limit > 0 && entries.length > limit;
   return { entries: more ? entries.slice(0, limit) : entries, more, count };
+}
+
+function* sort(store: Store, entries: Entry[], by: RangeRequest, size: AnswerSize): Steps<void> {
+  if (by.sort_target === byValue) yield* load(entries, size);
+  entries.sort(comparison(store, by.sort_target ?? 0, by.sort_order === 2));
+}
+
+/** Reads the values that are on disk, so that a sort does not read each many times. */
+function* load(entries: Entry[], size: AnswerSize): Steps<void> {
+  const bytes = entries.reduce((sum, { value }) => sum + (value.stored?.byteLength ?? 0), 0);
+  if (bytes > 0) yield size.addPast(bytes, entries.length);
+  const copy = ({ key, value }: Entry): void => void entries.push({ key, value: { ...value } });
+  yield* readInSteps(entries.splice(0), ({ value }) => value, copy);
 }
 
 function testsOf(store: Store, request: RangeRequest): ((value: Value) => boolean)[] {

@@ -68,7 +68,7 @@ export class TxnAnswer {
   *#operation(operation: RequestOperation): Steps<ResponseOperation> {
     const { request_range: range, request_put: put, request_delete_range: remove } = operation;
     if (range) return yield* this.#range(range);
-    return put ? this.#put(put) : this.#remove(remove as DeleteRangeRequest);
+    return put ? this.#put(put) : yield* this.#remove(remove as DeleteRangeRequest);
   }
 
   *#range(request: RangeRequest): Steps<ResponseOperation> {
@@ -94,7 +94,7 @@ export class TxnAnswer {
     return { response_put: { header: this.#header, prev_kv } };
   }
 
-  #remove(request: DeleteRangeRequest): ResponseOperation {
+  *#remove(request: DeleteRangeRequest): Steps<ResponseOperation> {
     const range = rangeOfRequest(request);
     const deleted: KeyVersions[] = [];
     for (const key of isOneKey(range) ? [range.from] : this.#ahead.keys()) {
@@ -105,7 +105,7 @@ export class TxnAnswer {
       changes.shift();
       this.#written.set(key, undefined);
     }
-    const prev_kvs = request.prev_kv === true ? this.#store.formerValues(deleted) : [];
+    const prev_kvs = request.prev_kv === true ? yield* this.#store.formerValues(deleted) : [];
     return { response_delete_range: { header: this.#header, deleted: deleted.length, prev_kvs } };
   }
 

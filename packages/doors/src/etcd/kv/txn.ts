@@ -12,6 +12,7 @@ import type { Compare, PutRequest, RequestOperation, TxnRequest } from "../proto
 import { refusal } from "../protocol/status.ts";
 import type { KeyVersions } from "../store/key-changes.ts";
 import { countNow, readNow, visitNow } from "../store/present-keys.ts";
+import { readCostOf } from "../store/read-pace.ts";
 import type { Store } from "../store/store.ts";
 import { isOrdered, testOf } from "./compare.ts";
 import { deletionOf, expectationsOf } from "./deletion.ts";
@@ -22,6 +23,8 @@ import { putOf } from "./request.ts";
 const comparedKeysMax = 50_000;
 /** Comparing this many keys takes about a millisecond. */
 const wideKeys = 1_000;
+/** Every member reads the compared values from its disk in one step. */
+const comparedBytesMax = 32 * 1024 * 1024;
 
 /** The branch that a transaction takes, including the branches of nested transactions. */
 export interface Branch {
@@ -185,12 +188,17 @@ function stepsOf({ operations }: Branch): readonly RequestOperation[] {
  */
 export function checkCompared(store: Store, request: TxnRequest): void {
   const ranges = comparedRanges(request);
-  if (ranges.length < 2) return;
+  if (ranges.length === 0) return;
   let [sum, most] = [0, 0];
-  for (const range of ranges) {
+  for (const range of ranges.length > 1 ? ranges : []) {
     const length = countNow(store, range, comparedKeysMax + 1);
     [sum, most] = [sum + length, Math.max(most, length)];
     if (sum - most > comparedKeysMax) throw refusal("tooManyOperations");
+  }
+  let leftBytes = comparedBytesMax;
+  for (const range of comparedRanges(request, (one) => testOf(one).target === "data")) {
+    visitNow(store, range, (_, value) => (leftBytes -= readCostOf(value())) >= 0);
+    if (leftBytes < 0) throw refusal("tooManyOperations");
   }
 }
 
@@ -201,11 +209,15 @@ export function areWide(store: Store, ranges: readonly KeyRange[]): boolean {
 }
 
 /** The ranges that a transaction compares in any branch, without single keys. */
-export function comparedRanges({ compare, success, failure }: TxnRequest): readonly KeyRange[] {
+export function comparedRanges(
+  { compare, success, failure }: TxnRequest,
+  counts?: (one: Compare) => boolean,
+): readonly KeyRange[] {
   const ranges: KeyRange[] = [];
-  for (const one of compare) if (one.range_end.byteLength > 0) ranges.push(rangeOfRequest(one));
+  for (const one of compare)
+    if (one.range_end.byteLength > 0 && counts?.(one) !== false) ranges.push(rangeOfRequest(one));
   for (const { request_txn: txn } of [...success, ...failure])
-    if (txn) for (const range of comparedRanges(txn)) ranges.push(range);
+    if (txn) for (const range of comparedRanges(txn, counts)) ranges.push(range);
   return ranges;
 }
 

@@ -1,4 +1,11 @@
-import { type HistoryEntry, type Key, type Numbering, shownAt, type Value } from "@meridian/tree";
+import {
+  type HistoryEntry,
+  type Key,
+  type Numbering,
+  shownAt,
+  type Value,
+  withSecret,
+} from "@meridian/tree";
 import type { Header, KeyValue } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
 import { Revisions } from "../store/revisions.ts";
@@ -69,10 +76,10 @@ export class MirrorStore extends Store {
   }
 
   /** @throws {EtcdError} also if only the owner knows the id of the key's lease. */
-  override keyValue(key: Key, { data, stat, acl }: Value, isKeyOnly?: boolean): KeyValue {
-    const isUnknown = stat.ephemeralOwner !== 0 && this.revisions.numbering?.hasHashedLeases;
+  override keyValue(key: Key, value: Value, isKeyOnly?: boolean): KeyValue {
+    const isUnknown = value.stat.ephemeralOwner !== 0 && this.revisions.numbering?.hasHashedLeases;
     if (isUnknown === true) throw refusal("leaderChanged");
-    return super.keyValue(key, { data, stat, acl }, isKeyOnly);
+    return super.keyValue(key, withSecret(value, undefined), isKeyOnly);
   }
 
   protected override shownOf(_index: number, zxid: number): number {

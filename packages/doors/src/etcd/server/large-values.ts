@@ -12,6 +12,7 @@ interface Valued {
   readonly prev_kvs?: readonly KeyValue[];
   readonly kv?: KeyValue;
   readonly blob?: Uint8Array;
+  readonly range_response?: Valued;
   readonly events?: readonly WatchEvent[];
   readonly responses?: readonly Readonly<Record<string, Valued | undefined>>[];
 }
@@ -30,7 +31,7 @@ export function sizeOfAnswer(answer: Valued): number {
 }
 
 function sumOf(answer: Valued, keyBytes: number, isLargeOnly: boolean): number {
-  const { kvs, prev_kvs, kv, events, responses = [] } = answer;
+  const { kvs, prev_kvs, kv, events, responses = [] } = answer.range_response ?? answer;
   const changed = events?.flatMap((event) => [event.kv, event.prev_kv]);
   let bytes = 0;
   for (const each of kvs ?? prev_kvs ?? changed ?? (kv ? [kv] : []))

@@ -10,8 +10,11 @@ export interface Need {
   readonly isBound?: boolean;
 }
 
-/** Work that yields at each point where the node may run other work, or where it needs memory. */
-export type Steps<T> = Generator<Need | void, T, void>;
+/** What a step waits for besides its turn: memory, or the disk. */
+type Wait = Need | Promise<void> | void;
+
+/** Work that yields at each point where the node may run other work, or where it has to wait. */
+export type Steps<T> = Generator<Wait, T, void>;
 
 /**
  * Runs the first step immediately, and each later step once it is admitted.
@@ -23,19 +26,20 @@ export function inTurns<T>(caller: Caller, steps: Steps<T>): T | Promise<T> {
 }
 
 /** Runs a step, past any need that is met at once. */
-function advance<T>(caller: Caller, steps: Steps<T>): IteratorResult<Need | void, T> {
+function advance<T>(caller: Caller, steps: Steps<T>): IteratorResult<Wait, T> {
   for (;;) {
     const step = steps.next();
-    if (step.done === true || !step.value || !ask(caller, step.value)) return step;
+    if (step.done === true || !step.value || step.value instanceof Promise) return step;
+    if (!ask(caller, step.value)) return step;
   }
 }
 
-async function finish<T>(caller: Caller, steps: Steps<T>, first: Need | void): Promise<T> {
+async function finish<T>(caller: Caller, steps: Steps<T>, first: Wait): Promise<T> {
   let hasWaited = false;
   const goOn = () => admitted(caller, 0, () => advance(caller, steps));
   try {
     for (let need = first; !caller.signal.aborted;) {
-      hasWaited ||= need !== undefined;
+      hasWaited ||= need !== undefined && !(need instanceof Promise);
       // oxlint-disable-next-line no-await-in-loop -- steps run sequentially
       const step = await (need ? granted(caller, need).then(goOn) : goOn());
       if (step.done === true) return step.value;
@@ -48,7 +52,8 @@ async function finish<T>(caller: Caller, steps: Steps<T>, first: Need | void): P
   throw refusal("timeout");
 }
 
-async function granted(caller: Caller, need: Need): Promise<void> {
+async function granted(caller: Caller, need: Need | Promise<void>): Promise<void> {
+  if (need instanceof Promise) return await need;
   const isGranted = await new Promise<boolean>((resolve) => {
     if (ask(caller, need, resolve)) resolve(true);
   });

@@ -1,3 +1,4 @@
+import type { StoredValue } from "@meridian/tree";
 import protobuf from "protobufjs";
 import type { Accounts } from "../auth/accounts.ts";
 import { isBcrypt } from "../auth/bcrypt.ts";
@@ -5,10 +6,13 @@ import { bigintOf, bitsOf, type Int64 } from "../protocol/integers.ts";
 import type { KeyValue } from "../protocol/messages.ts";
 import { type BoltEntry, boltEntry } from "./bolt-file.ts";
 
+/** A key whose value may still be on disk. */
+export type SavedKey = Omit<KeyValue, "value"> & { readonly value: Uint8Array | StoredValue };
+
 /** A store at one revision. */
 export interface StoreState {
   readonly revision: number;
-  readonly keys: readonly KeyValue[];
+  readonly keys: readonly SavedKey[];
   readonly leases: readonly {
     readonly id: bigint;
     readonly ttlSeconds: number;
@@ -65,7 +69,7 @@ export function etcdBuckets(state: StoreState): Readonly<Record<string, readonly
 }
 
 /** etcd stores each version under its revision and its place in the transaction. */
-function versionsOf(keys: readonly KeyValue[]): readonly BoltEntry[] {
+function versionsOf(keys: readonly SavedKey[]): readonly BoltEntry[] {
   let [last, place] = [0, 0];
   return keys
     .toSorted((a, b) => a.mod_revision - b.mod_revision)
@@ -85,7 +89,7 @@ function versionsOf(keys: readonly KeyValue[]): readonly BoltEntry[] {
       return {
         key: revisionKey(last, place),
         valueBytes,
-        value: () => [head(), value],
+        value: () => [head(), "read" in value ? value.read() : value],
       };
     });
 }

@@ -1,15 +1,15 @@
 import { createHash } from "node:crypto";
-import { isWithin } from "@meridian/tree";
+import { isWithin, type StoredValue, type Value } from "@meridian/tree";
 import { leaseOf } from "@meridian/serving";
 import type { Holding } from "@meridian/transport";
 import type { AccountBook } from "../auth/accounts.ts";
 import { chunksOf, type ReadPage, sendAll } from "../kv/range-stream.ts";
-import type { KeyValue } from "../protocol/messages.ts";
+import { onValue } from "../kv/range.ts";
 import { refusal } from "../protocol/status.ts";
 import { admitted, type Caller, keepOnly, type StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import { boltFile, runBytes } from "./bolt-file.ts";
-import { etcdBuckets, type StoreState } from "./etcd-buckets.ts";
+import { etcdBuckets, type SavedKey, type StoreState } from "./etcd-buckets.ts";
 
 /** A part of the file. The last one is its SHA-256. */
 interface Blob {
@@ -21,7 +21,7 @@ interface Blob {
 const entryBytes = 512;
 /** A client that reads nothing for this long gives its memory up. */
 const patienceMs = 30_000;
-const everything = { key: Buffer.of(0), range_end: Buffer.of(0) };
+const everything = { key: Buffer.of(0), range_end: Buffer.of(0), keys_only: true };
 
 /** etcd's `Maintenance/Snapshot`: the store as a database file from which etcd restores. */
 export class Snapshots {
@@ -42,9 +42,11 @@ export class Snapshots {
 
   async *#blobs(caller: Caller): AsyncGenerator<Blob, void, void> {
     const holding = caller.flow.hold("streams", () => caller.cut());
+    const stored: StoredValue[] = [];
+    const release = this.#store.tree.values.hold(stored);
     try {
       if (!holding.take(2 * runBytes, 0)) throw refusal("tooManyRequests");
-      const state = await this.#state(caller, holding);
+      const state = await this.#state(caller, holding, stored);
       const { bytes, pages } = await admitted(caller, 0, () => boltFile(etcdBuckets(state)));
       const [hash, unsent] = [createHash("sha256"), pages[Symbol.iterator]()];
       for (let left = bytes; left > 0;) {
@@ -57,23 +59,31 @@ export class Snapshots {
       yield { remaining_bytes: 0, blob: hash.digest() };
     } finally {
       holding.release();
+      release();
     }
   }
 
-  async #state(caller: Caller, holding: Holding): Promise<StoreState> {
+  /** Values on disk are not read yet, but added to `held`. */
+  async #state(caller: Caller, holding: Holding, held: StoredValue[]): Promise<StoreState> {
     const store = this.#store;
     await store.catchUpWith(() => [{ from: "", to: undefined }]);
     const [{ revision }, leases, accounts] = await admitted(caller, 0, () => {
       return [store.header(), this.#leases(), this.#book.present] as const;
     });
-    const keys: KeyValue[] = [];
-    const request = { ...everything, revision, serializable: true };
+    const [keys, values] = [[] as SavedKey[], [] as SavedKey["value"][]];
+    const take = (value: Value): void => {
+      if (value.stored !== undefined) held.push(value.stored);
+      values.push(value.stored ?? value.data);
+    };
+    const request = { ...everything, revision, serializable: true, [onValue]: take };
     for await (const { kvs = [] } of chunksOf(request, caller, this.#read)) {
       if (caller.signal.aborted) throw refusal("timeout");
       const bytes = kvs.reduce((sum, { key }) => sum + entryBytes + key.byteLength, 0);
       if (!holding.take(bytes, 0)) throw refusal("tooManyRequests");
-      keys.push(...kvs);
+      for (const kv of kvs) keys.push({ ...kv, value: values[keys.length] ?? kv.value });
     }
+    // A page that was read twice, or by another node, would give keys the wrong values.
+    if (values.length !== keys.length) throw refusal("timeout");
     keepOnly(caller, []);
     return { revision, keys, leases, accounts };
   }

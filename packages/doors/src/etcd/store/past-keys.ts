@@ -1,4 +1,5 @@
 import {
+  dataLengthOf,
   directoryOf,
   hasKey,
   isOneKey,
@@ -71,6 +72,11 @@ export class PastKeys {
     this.#place = place;
     this.#directory = directoryOf(place.root, range);
     this.#through = revision;
+  }
+
+  /** The number of keys that are known to have changed since the revision. */
+  get changedCount(): number {
+    return this.#formers.size;
   }
 
   /** Overrides the value of a key that was written after the revision. Call this before reading. */
@@ -180,7 +186,9 @@ export class PastKeys {
         for (const change of changes) {
           const { key, before, after } = change;
           if (isRepeated(change) || !hasKey(this.range, key)) continue;
-          this.#note(key, before && index, before?.data.byteLength ?? 0, after !== undefined);
+          // A reference to a stored value keeps no page in memory.
+          const source = before?.stored ? before : before && index;
+          this.#note(key, source, before ? dataLengthOf(before) : 0, after !== undefined);
         }
       }
       this.#through = part.through;
@@ -192,7 +200,7 @@ export class PastKeys {
     if (former !== undefined) former.isPresent = readNow(this.#place, this.range).length > 0;
   }
 
-  #note(key: Key, source: number | undefined, bytes: number, isPresent: boolean): void {
+  #note(key: Key, source: Former["source"], bytes: number, isPresent: boolean): void {
     const former = this.#formers.get(key);
     if (former === undefined) this.#formers.add({ path: key, source, bytes, isPresent });
     // Keys that were both created and deleted since the revision, such as lock keys, use no memory.

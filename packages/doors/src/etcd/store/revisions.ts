@@ -14,6 +14,8 @@ import type { KeyPlace } from "./present-keys.ts";
 
 /** Maximum number of ranges cached for their next page. */
 const pagedMax = 32;
+/** Maximum number of changed keys in the cached ranges, apart from the last two. */
+const changedMax = 50_000;
 
 /**
  * The revisions of a door. Internally, revisions are log indexes, and the history holds the state
@@ -27,6 +29,8 @@ export class Revisions {
   readonly #foundPath: string;
   /** Ranges cached for their next page, least recently used first. */
   #paged: PastKeys[] = [];
+  /** The tree whose values `#paged` refers to. Those end when a snapshot replaces it. */
+  #pagedTree: WeakRef<object> | undefined;
 
   constructor(place: KeyPlace) {
     this.#place = place;
@@ -147,6 +151,8 @@ export class Revisions {
 
   /** The keys of a range at a revision, reusing the state of its earlier pages. */
   at(revision: number, range: KeyRange): PastKeys {
+    const { tree } = this.#place;
+    if (this.#pagedTree?.deref() !== tree) [this.#paged, this.#pagedTree] = [[], new WeakRef(tree)];
     const known = this.#paged.findLast((keys) => {
       return (
         keys.revision === revision && keys.range.to === range.to && hasKey(keys.range, range.from)
@@ -160,6 +166,8 @@ export class Revisions {
     if (!hasMore && this.#paged.length === 0) return;
     this.#paged = this.#paged.filter((other) => other !== keys).slice(1 - pagedMax);
     if (hasMore) this.#paged.push(keys);
+    let changed = this.#paged.slice(0, -2).reduce((sum, it) => sum + it.changedCount, 0);
+    while (changed > changedMax) changed -= this.#paged.shift()?.changedCount ?? changed;
   }
 }
 

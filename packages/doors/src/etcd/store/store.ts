@@ -48,6 +48,8 @@ import type { Caller } from "../server/call.ts";
 import { Conditions } from "./conditions.ts";
 import type { KeyVersions } from "./key-changes.ts";
 import { KeyWaits } from "./key-waits.ts";
+import type { Steps } from "../server/turns.ts";
+import { readInSteps } from "./read-pace.ts";
 import { Revisions } from "./revisions.ts";
 import { Space } from "./space.ts";
 
@@ -273,14 +275,14 @@ export class Store {
 
   /** Converts a value to the form that clients receive. @throws {EtcdError} if its ACL hides it. */
   keyValue(key: Key, value: Value, isKeyOnly = false): KeyValue {
-    const { data, stat, acl } = value;
+    const { stat, acl } = value;
     if (isHidden(acl)) throw refusal("permissionDenied");
     return {
       key: bytesOf(key),
       create_revision: this.createdOf(stat),
       mod_revision: this.modifiedOf(stat),
       version: stat.version + 1,
-      value: isKeyOnly ? nothing : data,
+      value: isKeyOnly ? nothing : value.data,
       lease: stat.ephemeralOwner === 0 ? 0 : bitsOf(leaseIdOf(value)),
     };
   }
@@ -312,8 +314,11 @@ export class Store {
   }
 
   /** The previous values of the given changes. */
-  formerValues(changes: readonly KeyVersions[]): KeyValue[] {
-    return changes.flatMap(({ key, before }) => this.formerValue(key, before) ?? []);
+  *formerValues(changes: readonly KeyVersions[]): Steps<KeyValue[]> {
+    const found: (KeyValue | undefined)[] = [];
+    const read = ({ key, before }: KeyVersions) => void found.push(this.formerValue(key, before));
+    yield* readInSteps(changes, ({ before }) => before, read);
+    return found.filter((it) => it !== undefined);
   }
 
   /**

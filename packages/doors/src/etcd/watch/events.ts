@@ -1,6 +1,7 @@
 import { aclPermits } from "@meridian/serving";
 import {
   type HistoryEntry,
+  isSwitch,
   isWithin,
   type Key,
   permission,
@@ -8,7 +9,6 @@ import {
   skippedPaths,
   skipsWrites,
   type Stat,
-  switchMark,
   type Transaction,
   type Value,
 } from "@meridian/tree";
@@ -28,6 +28,10 @@ export interface KeyEvent {
   readonly hidden: "event" | "before" | undefined;
   /** The previous value; undefined if there was none. */
   readonly before: () => KeyValue | undefined;
+  /** What `before` is made from. */
+  readonly replaced: Value | undefined;
+  /** Whether `before` was called, and so will not read the disk again. */
+  isRead: boolean;
 }
 
 /**
@@ -107,14 +111,17 @@ function eventOf(
       : store.keyValue(key, writtenAt(after, revision, before === undefined));
   let former: KeyValue | undefined;
   const event = { type: Number(isDeletion), kv };
-  return {
+  const made: KeyEvent = {
+    replaced,
+    isRead: false,
     key,
     revision,
     isDeletion,
     event,
     hidden: isShown ? (isHidden(replaced?.acl) ? "before" : undefined) : "event",
-    before: () => (former ??= store.formerValue(key, replaced)),
+    before: () => ((made.isRead = true), (former ??= store.formerValue(key, replaced))),
   };
+  return made;
 }
 
 /**
@@ -128,9 +135,7 @@ function writtenAt(value: Value, revision: number, isNew: boolean): Value {
   return { ...value, stat: { ...value.stat, revisions } };
 }
 
-/** Undefined for the steps of a restore. Each that changes keys begins by writing its mark. */
+/** Undefined for the steps of a restore. */
 const clientsChanges: typeof keyChangesOf = (root, transaction, within) => {
-  const first = transaction.changes[0];
-  const isRestore = first?.stat.czxid === 0 && first.path === `${root}/${switchMark}`;
-  return isRestore ? undefined : keyChangesOf(root, transaction, within);
+  return isSwitch(transaction, root) ? undefined : keyChangesOf(root, transaction, within);
 };

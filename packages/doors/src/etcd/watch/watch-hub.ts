@@ -1,4 +1,12 @@
-import { coverOf, directoryOf, type Gap, isOneKey, lastGap, revisionsOf } from "@meridian/tree";
+import {
+  coverOf,
+  directoryOf,
+  type Gap,
+  isOneKey,
+  lastGap,
+  revisionsOf,
+  UnreadableValueError,
+} from "@meridian/tree";
 import type { EtcdCalls } from "../calls/calls.ts";
 import type { WatchRequest, WatchResponse } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
@@ -242,6 +250,16 @@ export class WatchHub implements WatchFeed {
 
   /** The first events at or below a path in `(after, last]`. */
   #read(after: number, last: number, within: string): Read {
+    try {
+      return this.#readEvents(after, last, within);
+    } catch (error) {
+      // The storage reports the damage. The watch ends, and its client lists the keys again.
+      if (error instanceof UnreadableValueError) return { floor: last };
+      throw error;
+    }
+  }
+
+  #readEvents(after: number, last: number, within: string): Read {
     const { values } = this.#store.tree;
     const part = values.since(after, within);
     if (part === undefined) return { floor: values.floorAt(this.#store.root) };

@@ -1,3 +1,4 @@
+import { dataLengthOf, hasKey, UnreadableValueError } from "@meridian/tree";
 import type { CallerAccount, CallerStream } from "@meridian/serving";
 import {
   type Holding,
@@ -15,6 +16,7 @@ import type {
 } from "../protocol/messages.ts";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import { type Caller, keepOnly, memoryOf, type StreamCall } from "../server/call.ts";
+import { readCostOf, stepReadBytes } from "../store/read-pace.ts";
 import type { Store } from "../store/store.ts";
 import { EndedWatches } from "./ended-watches.ts";
 import type { CatchUpPace } from "./catch-up-pace.ts";
@@ -80,6 +82,8 @@ export class WatchStream implements CallerStream {
   #isCatchingUp = false;
   /** Size of the events that the current step of catching up has sent. */
   #replayedBytes = 0;
+  /** Size of the previous values that the last step has not finished reading. */
+  #readingBytes = 0;
   #isClosed = false;
   /** Watches that start in the future. Reporting progress would rewind their clients. */
   readonly #ahead = new Set<OpenWatch>();
@@ -185,6 +189,40 @@ export class WatchStream implements CallerStream {
   tell(watch: OpenWatch, events: readonly KeyEvent[], upTo: number): void {
     this.#due?.delete(watch);
     if (watch.authority !== this.#feed.authority && !this.#confirm(watch)) return;
+    try {
+      if (watch.wantsBefore && this.#isCatchingUp && !this.#readBefore(watch, events, upTo)) return;
+      this.#tellSelected(watch, events, upTo);
+    } catch (error) {
+      if (!(error instanceof UnreadableValueError)) throw error;
+      this.compact(watch, upTo + 1);
+    }
+  }
+
+  /**
+   * Reads one step of the previous values that are on disk, and returns whether all are read. One
+   * delete may have a gigabyte of them. If they would not fit into an answer, the watch ends.
+   */
+  #readBefore(watch: OpenWatch, events: readonly KeyEvent[], upTo: number): boolean {
+    const own = events.filter((it) => it.replaced?.stored && !it.hidden && hasKey(watch, it.key));
+    const bytes = own.reduce((sum, { replaced }) => sum + (replaced?.stored?.byteLength ?? 0), 0);
+    if (bytes > Math.max(stepReadBytes, memoryOf(this.#call.caller).heapBytesMax)) {
+      this.compact(watch, upTo + 1);
+      return false;
+    }
+    let cost = 0;
+    for (const event of own.filter(({ isRead }) => !isRead)) {
+      if (cost >= stepReadBytes) {
+        (this.#due ??= new Map()).set(watch, [events, upTo]);
+        this.#readingBytes = bytes;
+        return false;
+      }
+      event.before();
+      cost += readCostOf(event.replaced);
+    }
+    return true;
+  }
+
+  #tellSelected(watch: OpenWatch, events: readonly KeyEvent[], upTo: number): void {
     const told: WatchEvent[] = [];
     for (const event of events) {
       const selected = watch.select(event);
@@ -440,13 +478,13 @@ export class WatchStream implements CallerStream {
     if (this.#feed.pace.rests(retry) || !memory.ask(largeAnswerBytes, onTurn)) return;
     const sinceMs = this.#store.clock.nowMs();
     const [watch] = this.#call.caller.signal.aborted ? [] : this.#behind;
-    this.#replayedBytes = 0;
+    this.#replayedBytes = this.#readingBytes = 0;
     try {
       if (watch !== undefined && !this.isBlocked) this.#tellMissed(watch);
       this.#feed.pace.ended(sinceMs);
       // A client that reads nothing must not keep events alive. The history has them too.
       if (this.isBlocked) this.#due = undefined;
-      memory.hold(this.#isBlocked ? this.#replayedBytes : 0);
+      memory.hold(this.#isBlocked ? this.#replayedBytes : this.#readingBytes);
       this.#isCatchingUp = false;
       if (!this.#call.caller.signal.aborted) this.resume();
     } catch (error) {
@@ -460,7 +498,7 @@ export class WatchStream implements CallerStream {
     for (const [next, [events, upTo]] of this.#due) {
       this.tell(next, events, upTo);
       left -= events.length;
-      if (left <= 0 || this.isBlocked) return;
+      if (left <= 0 || this.isBlocked || this.#readingBytes > 0) return;
     }
   }
 }
@@ -472,14 +510,15 @@ function isSmall(
   { way }: Caller,
 ): boolean {
   const sharedBytesMin = way === "etcd-json" ? Infinity : largeMessageBytes;
-  let bytes = 0;
-  for (const { event, before } of events) {
+  let [bytes, cost] = [0, 0];
+  for (const { event, replaced } of events) {
     const own = event.kv.value?.byteLength ?? 0;
-    const former = wantsBefore ? (before()?.value.byteLength ?? 0) : 0;
+    const former = wantsBefore && replaced ? dataLengthOf(replaced) : 0;
+    if (wantsBefore) cost += readCostOf(replaced);
     bytes += 64 + event.kv.key.byteLength;
     bytes += (own < sharedBytesMin ? own : 0) + (former < sharedBytesMin ? former : 0);
   }
-  return bytes < largeAnswerBytes;
+  return bytes < largeAnswerBytes && cost <= stepReadBytes;
 }
 
 function unfit(why: string): EtcdError {

@@ -1,0 +1,102 @@
+/** Large values and old revisions, on the disks of a group. */
+import { DivergedError, type GroupMember } from "@meridian/replica";
+import { storeMark, valueChangesOf } from "@meridian/tree";
+import { expect, test } from "vitest";
+import { codeOf, Scene, SessionClient } from "../harness/index.ts";
+
+const root = "/regions/us-west";
+const path = `${root}/key`;
+
+async function started(voters: number) {
+  const plan = { cluster: "us-west", voters };
+  const scene = new Scene(1, [plan]);
+  const group = await scene.group(plan, { limits: { snapshotEntries: 10, keptEntries: 2 } });
+  const client = new SessionClient(scene, "client", 7, 120_000);
+  await client.open((await group.led()).place.node);
+  const write = async (request: Parameters<typeof client.writeAll>[0][number]): Promise<void> => {
+    const writes = client.writeAll([request]);
+    await scene.answered(...writes);
+    expect(writes.map(codeOf)).toEqual([""]);
+  };
+  const set = async (letters: string, bytes = 5_000): Promise<void> => {
+    for (const it of letters)
+      await write({ set: { path, data: Buffer.alloc(bytes, it), version: -1 } });
+  };
+  await write({ create: { path, data: Buffer.alloc(5_000, "-") } });
+  /** Stores the first value in a file, and flips a bit of it at one member. */
+  const damage = async ({ place }: GroupMember): Promise<void> => {
+    for (let at = 0; at < 12; at += 1) await write({ create: { path: `${root}/${at}` } });
+    await scene.run(3_000);
+    expect(group.disk(place.node)?.flipBit(() => 0.5, ["values"])).toContain("values-");
+  };
+  return { scene, group, write, set, damage };
+}
+
+function failToRead({ tree }: GroupMember): void {
+  expect(() => tree.get(path)).toThrow("is damaged");
+}
+
+/** The last letter of each value that was replaced after an index. */
+function replacedAfter({ tree }: GroupMember, index: number): string {
+  let letters = "";
+  for (let at = index; at < tree.appliedIndex;) {
+    const part = tree.values.since(at, path);
+    if (part === undefined) return "compacted";
+    for (const { transaction } of part.entries)
+      for (const { before } of valueChangesOf(transaction, path) ?? [])
+        letters += String.fromCodePoint(before?.data.at(-1) ?? 63);
+    at = part.through;
+  }
+  return letters;
+}
+
+test("old revisions reach a member with its snapshot, and outlast a power failure", async () => {
+  const { scene, group, write, set } = await started(3);
+  await write({ create: { path: `${root}/${storeMark}` } });
+  const [index, { node }] = [group.leader!.tree.appliedIndex, group.followers[0]!.place];
+  group.crash(node);
+  await set("A", 900_000);
+  await set("abcdefghijklmnopqrstuvwxyz");
+  await set("01", 10);
+  await scene.run(3_000);
+  expect(group.life(group.leader!.place.node).storage.log.firstIndex()).toBeGreaterThan(index + 9);
+  await group.boot(node);
+  await group.level();
+  for (const name of group.names) group.crash(name);
+  for (const name of group.names) await group.boot(name);
+  await group.led();
+  await scene.run(25_000);
+  const found = new Set(group.members.map((it) => replacedAfter(it, index)));
+  expect([[...found], group.fatal.size]).toEqual([["-Aabcdefghijklmnopqrstuvwxyz0"], 0]);
+});
+
+test.each(["a client", "a command"])("damage that %s meets has the member rebuilt", async (who) => {
+  const { scene, group, write, damage } = await started(3);
+  const odd = group.followers[0]!;
+  const { node } = odd.place;
+  await damage(odd);
+  if (who === "a client") failToRead(odd);
+  else {
+    const entries = [{ scheme: "world", id: "anyone", permissions: 31 }];
+    await write({ setAccess: { path, access: { entries }, version: -1 } });
+  }
+  await scene.until("it ends", () => group.fatal.has(node), 30_000);
+  expect([...group.fatal]).toEqual([[node, expect.any(DivergedError)]]);
+  group.crash(node);
+  group.fatal.clear();
+  await group.boot(node);
+  await group.level();
+  expect(group.member(node).tree.get(path)?.data).toEqual(Buffer.alloc(5_000, "-"));
+});
+
+test("a member without peers refuses only the damaged value, until it is replaced", async () => {
+  const { scene, group, set, damage } = await started(1);
+  const member = await group.led();
+  await damage(member);
+  failToRead(member);
+  await scene.run(25_000);
+  expect(member.health.alarms).toMatchObject([{ kind: "value-lost" }]);
+  await set("abcdefghijkl");
+  await scene.run(3_000);
+  expect([member.health.alarms, group.fatal.size]).toEqual([[], 0]);
+});

@@ -1,0 +1,144 @@
+import type { Transaction } from "../change.ts";
+import { sizeOf } from "../history/history.ts";
+import { OpenedPage } from "../history/opened-page.ts";
+import type { PageCache } from "../history/page-cache.ts";
+import {
+  type HistoryEntry,
+  type HistoryPart,
+  pageBytes,
+  TransactionPage,
+} from "../history/transaction-page.ts";
+import { dataLengthOf, type ValueStore } from "../nodes/stored-value.ts";
+import { heapOfPage, openPage, sealPage, type VersionPage } from "./version-page.ts";
+
+/** The space that full pages keep, wherever values are stored, and their heap. */
+export interface HistorySize {
+  bytes: number;
+  heapBytes: number;
+}
+
+/** What all stores of a tree share. */
+export interface HistoryGround {
+  readonly nodes: { readonly valueStore: ValueStore | undefined };
+  readonly opened: PageCache;
+  readonly total: HistorySize;
+}
+
+/** A quiet store has small pages, so that a thousand of them take little memory. */
+const pageBytesMin = 8 * 1024;
+/** A page that keeps this much of replaced values is full, since pages are dropped whole. */
+const replacedBytesMax = 4 * 1024 * 1024;
+
+/** The transactions of one store after an index, with the values that they replaced. */
+export class StoreHistory implements HistorySize {
+  floor: number;
+  /** What has dropped the transactions up to `floor`, unless they were never kept. */
+  cut: "compaction" | "bound" | undefined;
+  /** The store's compaction when it was last looked up; undefined until the store has a mark. */
+  compaction: number | undefined;
+  bytes = 0;
+  heapBytes = 0;
+  /** The full pages, oldest first. */
+  readonly pages: VersionPage[] = [];
+  readonly #ground: HistoryGround;
+  /** The page that takes the next transaction. It is never empty. */
+  #open: TransactionPage | undefined;
+  #replacedBytes = 0;
+
+  constructor(ground: HistoryGround, floor: number) {
+    this.#ground = ground;
+    this.floor = floor;
+  }
+
+  /** Adds a transaction that changes only this store. */
+  add(index: number, transaction: Transaction): void {
+    const bytes = sizeOf(transaction);
+    if (this.#open?.add(transaction, index, bytes) !== true) {
+      const full = this.#open;
+      this.seal();
+      const usual = Math.min(2 * (full?.capacityBytes ?? 0), pageBytes) || pageBytesMin;
+      const capacity = Math.max(usual, TransactionPage.roomOf(transaction));
+      this.#open =
+        full?.capacityBytes === capacity ? full : new TransactionPage(new Uint8Array(capacity));
+      this.#open.add(transaction, index, bytes);
+    }
+    for (const { stored } of transaction.replaced ?? [])
+      this.#replacedBytes += stored?.byteLength ?? 0;
+    if (bytes > pageBytes || this.#replacedBytes > replacedBytesMax) this.seal();
+  }
+
+  /** Makes the open page a full one. */
+  seal(): void {
+    const { nodes } = this.#ground;
+    if (this.#open) this.append(sealPage(this.#open, this.#replacedBytes, nodes.valueStore));
+    this.#dropOpen();
+  }
+
+  append(page: VersionPage): void {
+    this.pages.push(page);
+    this.#count(page, 1);
+  }
+
+  /** Drops the oldest full page. */
+  dropFirst(cut: StoreHistory["cut"]): void {
+    const page = this.pages.shift();
+    if (page === undefined) return;
+    [this.floor, this.cut] = [page.lastIndex, cut];
+    this.#ground.opened.delete(page);
+    this.#count(page, -1);
+  }
+
+  /** Drops everything, and begins again after an index. */
+  clear(floor: number): void {
+    while (this.pages.length > 0) this.dropFirst(undefined);
+    this.#dropOpen();
+    [this.floor, this.cut] = [floor, undefined];
+  }
+
+  /** See `ValueReader.since`. The events of a part take about as much as a page. */
+  partAt(path: string, index: number, end: number): HistoryPart {
+    const entries: HistoryEntry[] = [];
+    let [bytes, through] = [0, index];
+    for (const opened of this.#pagesAfter(index, path)) {
+      for (let place = opened.after(index); place < opened.page.count; place += 1) {
+        const next = opened.page.localIndex(place);
+        const isFull = bytes >= pageBytes || (place === 0 && bytes > 0);
+        if (isFull && next > through) return { entries, through };
+        const entry = opened.at(place);
+        entries.push(entry);
+        [bytes, through] = [bytes + eventBytesOf(entry.transaction), next];
+      }
+    }
+    return { entries, through: end };
+  }
+
+  *#pagesAfter(index: number, path: string): Generator<OpenedPage> {
+    const [{ pages }, { opened }, open] = [this, this.#ground, this.#open];
+    for (const page of pages.slice(pages.findLastIndex((it) => it.lastIndex <= index) + 1)) {
+      if (page.paths?.mayHave(path) === false) continue;
+      yield opened.get(page, () => new OpenedPage(openPage(page)));
+    }
+    if (open !== undefined) yield opened.get(open, () => new OpenedPage(open));
+  }
+
+  #dropOpen(): void {
+    if (this.#open === undefined) return;
+    this.#ground.opened.delete(this.#open);
+    this.#open.clear();
+    [this.#open, this.#replacedBytes] = [undefined, 0];
+  }
+
+  #count(page: VersionPage, sign: 1 | -1): void {
+    for (const size of [this, this.#ground.total]) {
+      size.bytes += sign * page.bytes;
+      size.heapBytes += sign * heapOfPage(page);
+    }
+  }
+}
+
+/** The size of a transaction's events, with their stored values. */
+function eventBytesOf({ changes, replaced = [] }: Transaction): number {
+  let bytes = 0;
+  for (const list of [changes, replaced]) for (const it of list) bytes += 128 + dataLengthOf(it);
+  return bytes;
+}
