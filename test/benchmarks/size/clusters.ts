@@ -14,6 +14,7 @@ import {
 
 import { StorePlatform, threeNodes } from "../../system/stores/store-platform.ts";
 import { until } from "../../system/support/condition.ts";
+import { meridianOk } from "../../system/support/program.ts";
 import { claimPorts, Scratch } from "../../system/support/scratch.ts";
 import { EtcdClient } from "./etcd-client.ts";
 
@@ -21,6 +22,10 @@ export type Member = Pick<PeerServer, "pid" | "data" | "start" | "restart" | "ki
 
 export interface Cluster extends AsyncDisposable {
   readonly members: readonly Member[];
+  /** The nodes of other homes. */
+  readonly others?: readonly Member[];
+  /** Runs `meridian`, and throws if it fails. */
+  command?(...args: readonly string[]): Promise<unknown>;
   readonly directory: string;
   /** Creates a store, and returns its address at each member. A peer has one key space for all. */
   store(name: string, protocol: string): Promise<readonly string[]>;
@@ -34,24 +39,41 @@ async function erase(member: Member | undefined, part = ""): Promise<void> {
   rmSync(join(member.data, part), { recursive: true, maxRetries: 5 });
 }
 
-export async function meridianCluster(): Promise<Cluster> {
-  const platform = await StorePlatform.start(threeNodes);
-  const [names, directory] = [Object.keys(threeNodes.processes), platform.scratch.path];
+const layouts = {
+  one: { regions: { eu: { voters: 1 } }, processes: { eu: ["eu-1"] } },
+  three: threeNodes,
+  /** The group `other` has one voter. */
+  twoHomes: {
+    ...threeNodes,
+    groups: { other: { primary: { region: "us", voters: 1 } } },
+    processes: { ...threeNodes.processes, other: ["us-other-1"] },
+  },
+};
+
+export async function meridianCluster(layout: keyof typeof layouts = "three"): Promise<Cluster> {
+  const platform = await StorePlatform.start(layouts[layout]);
+  const processes: Readonly<Record<string, readonly string[]>> = layouts[layout].processes;
+  const [names, directory] = [Object.keys(processes), platform.scratch.path];
   const members = names.map((name) => ({
     get pid() {
       return platform.pidOf(name);
     },
-    data: join(directory, `${name}-global-1`),
+    data: join(directory, String(processes[name])),
     start: () => platform.run(name),
     restart: () => platform.stop(name, "SIGTERM").then(() => platform.run(name)),
     kill: () => platform.stop(name),
   }));
   return {
-    members,
+    members: members.slice(0, 3),
+    others: members.slice(3),
+    command(...args) {
+      const environment = { MERIDIAN_ENDPOINTS: platform.endpoints.join() };
+      return meridianOk(args, { environment, deadlineMs: 3_600_000 });
+    },
     directory,
     async store(name, protocol) {
       const doorAt = await platform.create(name, protocol);
-      return names.map((it) => doorAt(`${it}-global-1`));
+      return names.slice(0, 3).map((it) => doorAt(String(processes[it])));
     },
     wipe: (at) => erase(members[at]),
     [Symbol.asyncDispose]: () => platform[Symbol.asyncDispose](),

@@ -19,7 +19,7 @@ const openMax = 300;
 /** etcd's `Compare.CompareTarget.MOD`. */
 const modRevision = 2;
 
-class Store {
+export class Store {
   readonly prefix: string;
   readonly count: number;
   /** The revision at the start of each second of traffic. */
@@ -28,6 +28,7 @@ class Store {
   readonly #sheet: Sheet;
   readonly #revisions = new Map<string, number>();
   #latest = 0;
+  #compacted = 0;
 
   constructor(name: string, addresses: readonly string[], count: number, sheet: Sheet) {
     [this.prefix, this.count, this.#sheet] = [`/${name}/`, count, sheet];
@@ -36,6 +37,11 @@ class Store {
 
   at(member: number): EtcdClient {
     return this.#clients[member % this.#clients.length] as EtcdClient;
+  }
+
+  async reconnect(): Promise<void> {
+    for (const client of this.#clients) client[Symbol.dispose]();
+    await sleep(100);
   }
 
   fill(): Promise<void> {
@@ -48,28 +54,33 @@ class Store {
   }
 
   /** Updates keys under a watch, with one list and one compaction. A slow system takes longer. */
-  async traffic(seconds: number): Promise<void> {
+  async traffic(seconds: number, leaseSeconds = 3_600): Promise<void> {
     const [{ prefix, marks }, open] = [this, new Set<Promise<unknown>>()];
     const track = (call: Promise<unknown>): void => {
       const ended = call.catch((error: unknown) => this.#sheet.faults.push(String(error)));
       open.add(ended);
       void ended.then(() => open.delete(ended));
     };
+    const first = 10 * marks.length;
     let [events, writes] = [0, 0];
     const request = { ...below(prefix), start_revision: this.#latest + 1, prev_kv: true };
     const watch = this.at(2).open("Watch/Watch", { create_request: request }, (answer) => {
-      events += answer.events.length;
+      // The keys of an earlier lease may expire meanwhile.
+      events += answer.events.filter((it) => !(it as { type?: number }).type).length;
     });
-    const { ID: lease } = await this.at(0).call("Lease/LeaseGrant", { TTL: 3_600 });
+    const { ID: lease } = await this.at(0).call("Lease/LeaseGrant", { TTL: leaseSeconds });
     const sinceMs = performance.now();
     for (let tick = 0; tick < seconds * 10; tick += 1) {
       await sleep(Math.max(0, sinceMs + tick * 100 - performance.now()));
       while (open.size > openMax) await sleep(5);
       if (tick % 10 === 0) marks.push(this.#latest);
-      if (tick === seconds) track(this.at(0).call("KV/Compact", { revision: marks[0] }));
+      // As Kubernetes does, it keeps the last five minutes.
+      const revision = marks.at(-300) ?? marks[0] ?? 0;
+      if (tick === seconds && revision > this.#compacted)
+        track(this.at(0).call("KV/Compact", { revision: (this.#compacted = revision) }));
       if (tick === seconds * 2) track(this.list());
       const send = (count: number, make: (number: number) => Put): void => {
-        for (let at = tick * count; at < (tick + 1) * count; at += 1)
+        for (let at = (first + tick) * count; at < (first + tick + 1) * count; at += 1)
           track(this.#update(this.at(at), make(at)).then(() => (writes += 1)));
       };
       send(perTick.pods, (at) => this.#updated(at));
@@ -170,4 +181,22 @@ export async function measureKubernetes(cluster: Cluster, sheet: Sheet, size: Si
     }
   };
   await sheet.comebacks(at, () => Promise.all(all.map((it) => it.at(at).ping())), check);
+  if (cluster.command !== undefined && size.stores > 1) await operate(cluster, sheet, all);
+}
+
+/** Backs up all stores, and moves each to the home `other`. */
+async function operate(cluster: Cluster, sheet: Sheet, all: readonly Store[]): Promise<void> {
+  const [small] = await cluster.store("staying", "etcd");
+  using client = new EtcdClient(small ?? "");
+  const [{ term }, place] = [await client.status(), join(cluster.directory, "backups")];
+  await sheet.phase("backup", async () => cluster.command?.("backup", "create", "--to", place));
+  rmSync(place, { recursive: true });
+  await sheet.phase("moves", async () => {
+    for (const { prefix } of all)
+      await cluster.command?.("store", "move", prefix.slice(1, -1), "--to", "other");
+  });
+  await sheet.phase("lists at the new home", async () => {
+    for (const store of all) await store.list();
+  });
+  sheet.note("elections meanwhile", (await client.status()).term - term);
 }

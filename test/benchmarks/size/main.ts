@@ -2,11 +2,13 @@
 import { parseArgs } from "node:util";
 
 import { type Cluster, etcdCluster, meridianCluster, zookeeperCluster } from "./clusters.ts";
+import { measureHour } from "./hour.ts";
 import { measureKubernetes, type Size } from "./kubernetes.ts";
 import { Sheet } from "./sheet.ts";
 import { measureZnodes } from "./znodes.ts";
 
 interface Case {
+  readonly layout?: Parameters<typeof meridianCluster>[0];
   readonly peer: Readonly<Record<string, () => Promise<Cluster>>>;
   readonly measure: (cluster: Cluster, sheet: Sheet) => Promise<void>;
 }
@@ -19,7 +21,8 @@ const kubernetes = (size: Size): Case => ({
 const cases: Readonly<Record<string, Case>> = {
   tenth: kubernetes({ stores: 1, count: 15_000, seconds: 30 }),
   full: kubernetes({ stores: 1, count: 150_000, seconds: 90 }),
-  five: kubernetes({ stores: 5, count: 150_000, seconds: 90 }),
+  five: { ...kubernetes({ stores: 5, count: 150_000, seconds: 90 }), layout: "twoHomes" },
+  hour: { layout: "one", peer: {}, measure: measureHour },
   znodes: {
     peer: { zookeeper: zookeeperCluster },
     measure: (cluster, sheet) => measureZnodes(cluster, sheet, 1_000_000),
@@ -29,9 +32,10 @@ const cases: Readonly<Record<string, Case>> = {
 const options = { only: { type: "string" } } as const;
 const { values, positionals } = parseArgs({ options, allowPositionals: true });
 const chosen = cases[positionals[0] ?? "tenth"];
-const systems = Object.entries({ meridian: meridianCluster, ...chosen?.peer }).filter(
-  ([name]) => name === (values.only ?? name),
-);
+const systems = Object.entries({
+  meridian: () => meridianCluster(chosen?.layout),
+  ...chosen?.peer,
+}).filter(([name]) => name === (values.only ?? name));
 if (chosen === undefined || systems.length === 0) {
   console.error(`usage: [${Object.keys(cases).join("|")}] [--only meridian|etcd|zookeeper]`);
   process.exit(2);

@@ -7,7 +7,11 @@ import type { Cluster, Member } from "./clusters.ts";
 
 export const mebibyte: number = 2 ** 20;
 
-function usageOf({ pid }: Member) {
+export function diskMiBOf({ data }: Member): number {
+  return Number.parseInt(spawnSync("du", ["-sm", data], { encoding: "utf8" }).stdout);
+}
+
+export function usageOf({ pid }: Member) {
   const read = (file: string): string => readFileSync(`/proc/${pid}/${file}`, "utf8");
   const text = read("status") + read("io");
   const field = (name: string) => Number(new RegExp(`^${name}:\\s*(\\d+)`, "m").exec(text)?.[1]);
@@ -43,7 +47,7 @@ export class Sheet {
 
   /** Notes the time, processor time, memory and disk writes that some work takes. */
   async phase(what: string, work: () => Promise<unknown>): Promise<void> {
-    const { members } = this.#cluster;
+    const members = [...this.#cluster.members, ...(this.#cluster.others ?? [])];
     const total = (name: "seconds" | "writtenBytes") =>
       members.reduce((sum, member) => sum + usageOf(member)[name], 0);
     const before = { seconds: total("seconds"), disk: total("writtenBytes") };
@@ -56,7 +60,7 @@ export class Sheet {
     const seconds = (performance.now() - sinceMs) / 1_000;
     this.note(`${what}: s / CPU s / MiB`, seconds, total("seconds") - before.seconds, look());
     if (this.writtenBytes === writtenBytes) return;
-    const diskBytes = (total("writtenBytes") - before.disk) / members.length;
+    const diskBytes = (total("writtenBytes") - before.disk) / this.#cluster.members.length;
     this.note(`${what}: disk bytes for each byte`, diskBytes / (this.writtenBytes - writtenBytes));
   }
 
@@ -68,11 +72,10 @@ export class Sheet {
   ): Promise<void> {
     const { members } = this.#cluster;
     const member = members[at] as Member;
-    const { stdout } = spawnSync("du", ["-sm", member.data], { encoding: "utf8" });
-    this.note("MiB on a member's disk", Number.parseInt(stdout));
+    this.note("MiB on a member's disk", diskMiBOf(member));
     const time = async (what: string): Promise<void> => {
       const sinceMs = performance.now();
-      await until(`${what}: it serves`, 60_000, serves);
+      await until(`${what}: it serves`, 300_000, serves);
       const { seconds, anonymousMiB } = usageOf(member);
       const tookMs = performance.now() - sinceMs;
       this.note(`${what}: s / CPU s / MiB`, tookMs / 1_000, seconds, anonymousMiB);
