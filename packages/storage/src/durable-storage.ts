@@ -35,7 +35,7 @@ import type {
   Storage,
   Write,
 } from "./storage.ts";
-import { isDamage, reasonOf, StorageError } from "./storage.ts";
+import { isDamage, reasonOf, StorageError } from "./storage-error.ts";
 import type { LargeData } from "./log/large-data.ts";
 import type { LogChange, StoredLog } from "./log/stored-log.ts";
 import { checkWrite } from "./log/write-check.ts";

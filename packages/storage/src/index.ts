@@ -8,7 +8,7 @@ export type {
   Storage,
   Write,
 } from "./storage.ts";
-export { reasonOf, StorageError } from "./storage.ts";
+export { reasonOf, StorageError } from "./storage-error.ts";
 export { Cipher, type SealingKey } from "./sealing/cipher.ts";
 export { FreeSpace } from "./space/free-space.ts";
 export { PackedRecords } from "./log/packed-records.ts";

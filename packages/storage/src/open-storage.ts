@@ -18,7 +18,7 @@ import { oldMember, readState, recover } from "./recovery/recovery.ts";
 import { findMember, isDataFile } from "./member/retirement.ts";
 import type { DurableState } from "./state.ts";
 import { emptyExtent, encodeState } from "./state.ts";
-import { asUnrepairable, StorageError } from "./storage.ts";
+import { asUnrepairable, StorageError } from "./storage-error.ts";
 import { readWatermark, Watermark } from "./log/watermark.ts";
 
 /**

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
 import type { NodeId } from "@meridian/consensus";
 import { generationChain } from "./keys.ts";
-import { laterFormat, StorageError } from "./storage.ts";
+import { laterFormat, StorageError } from "./storage-error.ts";
 import { readUint53, uint53Bytes, writeUint32, writeUint53 } from "./uint53.ts";
 
 /** Start and end of the log. */

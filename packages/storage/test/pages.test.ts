@@ -173,3 +173,20 @@ test("a page that is larger than all that may wait is stored", async () => {
   add(pages, 4, 6);
   expect([pages.first, pages.read(3)?.text, losses]).toEqual([0, "large", []]);
 });
+
+test("pages for an earlier release continue the last ones, within the same limit", async () => {
+  const { pages, directory, losses } = await pageFiles({ bytesMax: 16_000 });
+  for (let round = 1; round <= 4; round += 1) {
+    await pages.keepEarlier(`${round}-1`, `${round - 1}-1`, function* ({ text, next }) {
+      for (let at = next; at < next + 5; at += 1) yield [[Buffer.alloc(pageBytes)], String(at)];
+      return text + round;
+    });
+    await pages.dropEarlier(`${round}-1`);
+  }
+  const earlier = await pages.earlier("4-1");
+  const read = await Promise.all([4, 5, 19].map(async (at) => (await earlier?.read(at))?.text));
+  expect([earlier?.note, read, losses]).toEqual(["1234", [undefined, "5", "19"], []]);
+  expect(await pages.earlier("3-1")).toBeUndefined();
+  await pages.dropEarlier("5-1");
+  expect(bytesIn(directory)).toBe(0);
+});

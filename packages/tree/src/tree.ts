@@ -79,7 +79,10 @@ export class Tree {
   readonly copies: Readonly<Pick<Copies, "all" | "hasTorn" | "tornAt" | "mixedAt">>;
   readonly ranges: TreeRanges;
   readonly stores: Stores;
-  readonly versions: Pick<State["versions"], "total" | "limited" | "fit" | "dropCompacted">;
+  readonly versions: Pick<
+    State["versions"],
+    "total" | "limited" | "fit" | "dropCompacted" | "export"
+  >;
   readonly requests: Pick<State["requests"], "get" | "isDue" | "bytes">;
   readonly formerHomes: Pick<State["formerHomes"], "at" | "all">;
   readonly handovers: Pick<

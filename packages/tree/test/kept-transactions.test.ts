@@ -31,7 +31,7 @@ test("encoded transactions are restored unchanged, also from an archive", () => 
     const all: Transaction[] = [];
     for (let index = 1; ; index += 1) {
       const one = someTransaction(index, random);
-      if (!page.add(one, index + 7, index * 2)) break;
+      if (!page.add(one, index + 7, index * 2, one.replaced)) break;
       all.push(one);
     }
     expect(all.length).toBeGreaterThan(30);

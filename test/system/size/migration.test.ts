@@ -15,7 +15,7 @@ const commit = "f158a394";
 const count = 2_000;
 const plan = { regions: { eu: { voters: 1 } }, processes: { eu: ["eu-1"] } };
 
-test("nothing is lost, and the way back is open until the upgrade is finalized", async (context) => {
+test("nothing is lost, also on the way back before finalizing", async (context) => {
   context.skip(!hasEarlierRelease(commit), `needs commit ${commit} in the repository's history`);
   const released = join(earlierRelease(commit), "packages/cli/bin/meridian.js");
   const limits = { snapshotEntries: 20 };
@@ -62,12 +62,7 @@ test("nothing is lost, and the way back is open until the upgrade is finalized",
   await check(written);
 
   await restart(released);
-  await check(
-    written
-      .splice(0)
-      .slice(-1)
-      .map(({ value }) => ({ key, value, revision: 0 })),
-  );
+  await check(written);
   await write();
   await restart(program);
   await until("the upgrade is finalized", 30_000, () => platform.must("fleet", "finalize"));

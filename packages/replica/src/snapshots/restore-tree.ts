@@ -70,13 +70,18 @@ async function addRecords(restorer: TreeRestorer, storage: Storage, clock: Clock
 async function importHistory(
   restorer: TreeRestorer,
   { pages, values }: Storage,
-  { index, term }: SnapshotMark,
+  mark: SnapshotMark,
 ): Promise<void> {
-  const earlier = await pages?.earlier(`${index}-${term}`);
+  const earlier = await pages?.earlier(labelOf(mark));
   if (earlier === undefined) return;
   const steps = restorer.importHistory(earlier.note);
   for (let step = steps.next(); step.done !== true; await values.drain())
     step = steps.next(await earlier.read(step.value));
+}
+
+/** Returns the label of a snapshot's `Pages.earlier`. */
+export function labelOf({ index, term }: Pick<SnapshotMark, "index" | "term">): string {
+  return `${index}-${term}`;
 }
 
 /** Finishes restoring the tree in the background, while the member is already serving. */

@@ -9,7 +9,7 @@ import {
 import { type Tree, ViewLostError } from "@meridian/tree";
 import { type Clock, invariant, type Log, sleep } from "@meridian/serving";
 import type { Level } from "../health/capacity.ts";
-import { yieldTurn } from "./restore-tree.ts";
+import { labelOf, yieldTurn } from "./restore-tree.ts";
 import { LogHold } from "./log-hold.ts";
 import { SnapshotEncoder } from "./snapshot-encoder.ts";
 import { ValueBalance } from "./value-balance.ts";
@@ -417,6 +417,7 @@ export class SnapshotTaker {
     const term = storage.log.term(index);
     invariant(term !== undefined, "a snapshot ends with a durable entry");
     try {
+      if (isInline) await this.#keepWayBack(labelOf({ index, term }), erases);
       const encoded = records(snapshot, values, isInline, clock);
       await store({ mark: { index, term, configuration }, records: encoded, values });
     } finally {
@@ -426,6 +427,14 @@ export class SnapshotTaker {
     this.#entryBytes -= entryBytes;
     this.#largeBytesBefore = largeBytes;
     this.#savedBytes = snapshotBytes;
+  }
+
+  /** Stores the old revisions as the earlier release reads them. */
+  async #keepWayBack(label: string, erases: boolean): Promise<void> {
+    const [{ pages, log }, source] = [this.#options.storage, this.#tree().versions.export()];
+    // The former pages may have data or a key that must leave the disk.
+    const former = erases || this.#rewrite ? undefined : log.snapshot();
+    if (source) await pages?.keepEarlier?.(label, former && labelOf(former), source);
   }
 
   /**

@@ -1,5 +1,5 @@
 import { stat } from "node:fs/promises";
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 
 /** Directories that this process has open, keyed by device and inode, with their claims. */
 const claimed = new Map<string, number>();

@@ -7,7 +7,7 @@ import { readJournal } from "./journal.ts";
 import type { LiveFiles } from "./manifest.ts";
 import { liveFiles } from "./manifest.ts";
 import type { StorageNotice } from "../options.ts";
-import { isDamage, StorageError } from "../storage.ts";
+import { isDamage, StorageError } from "../storage-error.ts";
 
 /**
  * Verifies LevelDB's files before opening the database, since LevelDB silently drops corrupt

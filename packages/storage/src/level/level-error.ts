@@ -1,4 +1,4 @@
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 
 /**
  * Converts a read error to a `StorageError`. Data that the disk cannot read counts as damaged, and

@@ -18,7 +18,7 @@ import { Reserve } from "../space/reserve.ts";
 import { retireStorage } from "../member/retirement.ts";
 import { sealedMedium } from "../sealing/sealed-medium.ts";
 import type { Space, Storage } from "../storage.ts";
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 
 /** Options for a storage in its own directory. */
 export interface LevelStorageOptions extends StorageOptions {

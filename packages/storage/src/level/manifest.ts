@@ -1,4 +1,4 @@
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 
 /** The live tables listed in LevelDB's manifest, as a map from table number to size. */
 type LiveTables = ReadonlyMap<number, number>;

@@ -7,7 +7,7 @@ import { claimDirectory, isClaimed } from "./claims.ts";
 import { inspectOpenLevel } from "./inspection.ts";
 import { toReadError, toStorageError } from "./level-error.ts";
 import type { Table, TableOperation, TableRecord } from "../medium.ts";
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 
 /**
  * A table backed by LevelDB. LevelDB's defaults are not safe for a log: it creates a missing

@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
 import type { Files, OpenFile } from "../medium.ts";
 import { type Cipher, keyIdOf, keyMissing } from "../sealing/cipher.ts";
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 import { readUint53, uint53Bytes, writeUint53 } from "../uint53.ts";
 
 /** File name prefix for the files that hold large entries. */

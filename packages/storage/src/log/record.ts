@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
 import type { Entry, EntryKind } from "@meridian/consensus";
-import { laterFormat, StorageError } from "../storage.ts";
+import { laterFormat, StorageError } from "../storage-error.ts";
 import { readUint53, uint53Bytes, writeUint32, writeUint53 } from "../uint53.ts";
 
 /** A run of consecutive entries as the table stores it. */

@@ -8,7 +8,7 @@ import { packEntries, unpackRecord } from "./record.ts";
 import { RecordIndex } from "./record-index.ts";
 import type { LogExtent } from "../state.ts";
 import { emptyExtent, endingAt } from "../state.ts";
-import { isDamage, StorageError } from "../storage.ts";
+import { isDamage, StorageError } from "../storage-error.ts";
 import { TermRuns } from "./term-runs.ts";
 
 /** A prepared change to the log. It is applied in memory once it is durable. */

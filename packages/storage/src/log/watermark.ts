@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
 import { invariant } from "@meridian/consensus";
 import type { Files, OpenFile } from "../medium.ts";
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 import type { DurableState } from "../state.ts";
 import { readUint53, writeUint32, writeUint53 } from "../uint53.ts";
 

@@ -4,7 +4,7 @@ import { decodeChecked, encodeChecked, readChecked } from "./checked-lines.ts";
 import { acquaintancesKey } from "../keys.ts";
 import type { Files, Table, TableOperation } from "../medium.ts";
 import type { Member } from "./member.ts";
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 
 /** The births (unique identifiers) of other members, keyed by name. */
 export type Births = ReadonlyMap<NodeId, string>;

@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import type { Files } from "../medium.ts";
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 
 /**
  * Reads a value that is stored as a readable line of JSON, with its checksum on a second line.

@@ -4,7 +4,7 @@ import type { Files } from "../medium.ts";
 import type { StorageOptions } from "../options.ts";
 import type { ConfigurationCodec } from "../snapshot/snapshot-description.ts";
 import type { Identity, MemberRecord } from "../storage.ts";
-import { asUnrepairable, laterFormat, StorageError } from "../storage.ts";
+import { asUnrepairable, laterFormat, StorageError } from "../storage-error.ts";
 
 /**
  * A member's identity, term and vote. From the moment the member is created, they are stored

@@ -5,7 +5,7 @@ import type { FoundMember, Member } from "./member.ts";
 import { checkIdentity, memberCopyFile, memberFile, readMember, writeMember } from "./member.ts";
 import type { StorageOptions } from "../options.ts";
 import { snapshotFilePrefix } from "../snapshot/snapshot-file.ts";
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 import { largeFilePrefix } from "../log/large-data.ts";
 import { watermarkFile } from "../log/watermark.ts";
 import { valueFilePrefix } from "../values/filed-value.ts";

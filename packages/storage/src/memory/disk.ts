@@ -8,7 +8,8 @@ import { MemoryRecords } from "./records.ts";
 import { MemoryPages } from "./pages.ts";
 import type { Medium } from "../medium.ts";
 import { pageBytesDefault } from "../options.ts";
-import { type Space, StorageError } from "../storage.ts";
+import type { Space } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 
 /**
  * Schedules a disk operation by calling `complete` exactly once, immediately or later. Passing an

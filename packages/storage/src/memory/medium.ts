@@ -1,7 +1,7 @@
 import { MemoryFile } from "./file.ts";
 import type { MemoryRecords } from "./records.ts";
 import type { Files, OpenFile, Table, TableOperation, TableRecord } from "../medium.ts";
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 
 /** A disk operation that takes time and is durable once complete. */
 export interface DiskOperation {

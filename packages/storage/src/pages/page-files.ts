@@ -3,9 +3,10 @@ import { type FileHandle, mkdir, open, readdir, rm, rmdir } from "node:fs/promis
 import { dirname, join } from "node:path";
 import { FreeSpace } from "../space/free-space.ts";
 import type { Cipher } from "../sealing/cipher.ts";
-import { readEarlierPages } from "./earlier-pages.ts";
+import { EarlierFiles, filesMax } from "./earlier-pages.ts";
 import {
   type EarlierPages,
+  type EarlierSource,
   openPage,
   pageLength,
   type Pages,
@@ -14,8 +15,6 @@ import {
   writePage,
 } from "./pages.ts";
 
-/** Number of files that share the space. The oldest pages are deleted one file at a time. */
-const filesMax = 16;
 /**
  * Maximum total size of the pages queued for the disk. When the disk falls behind, the older ones
  * are dropped. The largest page is not counted, so that a page of any size can be stored.
@@ -87,12 +86,13 @@ export class PageFiles implements Pages {
   #filesMade = 0;
   #work: Promise<void> | undefined;
   #isTidy = true;
-  #keepsEarlier = true;
+  readonly #earlier: EarlierFiles;
   #isClosed = false;
   #isLossTold = false;
 
   constructor(options: PageFilesOptions) {
     this.#options = options;
+    this.#earlier = new EarlierFiles(options);
     this.#free = new FreeSpace(dirname(options.directory));
   }
 
@@ -145,36 +145,54 @@ export class PageFiles implements Pages {
   }
 
   earlier(label: string): Promise<EarlierPages | undefined> {
-    if (!this.#keepsEarlier) return Promise.resolve(undefined);
-    return readEarlierPages(this.#options.directory, label, this.#options.cipher);
+    return this.#earlier.read(label);
   }
 
-  async dropEarlier(): Promise<void> {
-    if (!this.#keepsEarlier) return;
-    this.#keepsEarlier = false;
-    await this.#tidy(false);
+  async keepEarlier(
+    label: string,
+    former: string | undefined,
+    source: EarlierSource,
+  ): Promise<void> {
+    while (!this.#isTidy) await this.#work;
+    const check = (bytes: number): void => {
+      if (this.#isClosed || !this.#hasRoom(bytes)) throw new Error("not enough disk space");
+    };
+    if (this.#isClosed) return;
+    await this.#earlier.keep(label, former, source, check).catch((error: unknown) => {
+      this.#tellLoss(error);
+      // A rewrite has the label of the snapshot that it replaces, whose pages must not stay.
+      return this.dropEarlier(former);
+    });
+  }
+
+  dropEarlier(keptLabel?: string): Promise<void> {
+    return this.#earlier.drop(keptLabel).catch((error: unknown) => this.#tellLoss(error));
   }
 
   /** Deletes this process's files. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.clear();
-    while (this.#work !== undefined) await this.#work;
+    // A write that is under way may still open a file.
+    do {
+      this.clear();
+      while (this.#work !== undefined) await this.#work;
+    } while (this.#files.length > 0);
+    await this.#earlier.idle();
     // This fails while the folder has the pages of an earlier release.
     await rmdir(this.#options.directory).catch(() => undefined);
   }
 
   /** Deletes what other processes have left. Pages without a note are of no use to anyone. */
-  async #tidy(isFirst: boolean): Promise<void> {
+  async #tidy(): Promise<void> {
     const { directory } = this.#options;
-    this.#isTidy ||= isFirst;
     const names = await readdir(directory).catch(() => []);
-    const keepsEarlier = this.#keepsEarlier && names.some((name) => name.startsWith("note-"));
+    const keepsEarlier = names.some((name) => name.startsWith("note-"));
     for (const name of names) {
       const path = join(directory, name);
-      const isKept = name.startsWith(filePrefix) ? !isFirst : keepsEarlier;
+      const isKept = keepsEarlier && !name.startsWith(filePrefix);
       if (!isKept) await rm(path, { force: true }).catch(() => undefined);
     }
+    this.#isTidy = true;
   }
 
   /** Drops a lost page and all earlier pages, which are useless without it. */
@@ -234,7 +252,7 @@ export class PageFiles implements Pages {
   }
 
   async #run(): Promise<void> {
-    if (!this.#isTidy) await this.#tidy(true);
+    if (!this.#isTidy) await this.#tidy();
     while (this.#waiting.length > 0) {
       await this.#deleteLeft();
       // Pages that were dropped in the meantime leave a gap. The remaining ones are consecutive.

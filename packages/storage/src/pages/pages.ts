@@ -26,9 +26,21 @@ export interface Pages {
   clear(): void;
   /** The pages that a release up to format 5 has kept for the snapshot `INDEX-TERM`, if any. */
   earlier(label: string): Promise<EarlierPages | undefined>;
-  /** Deletes such pages. */
-  dropEarlier(): Promise<void>;
+  /**
+   * Writes such pages for the snapshot `label`, after those of the snapshot `former`. Never
+   * rejects: a failure is reported like a lost page.
+   */
+  keepEarlier?(label: string, former: string | undefined, source: EarlierSource): Promise<void>;
+  /** Deletes such pages, except for those of one snapshot. */
+  dropEarlier(keptLabel?: string): Promise<void>;
 }
+
+/** Takes a note and the numbers `[first, next)` of its pages. Yields more, and returns a note. */
+export type EarlierSource = (former: {
+  readonly text: string;
+  readonly first: number;
+  readonly next: number;
+}) => Generator<Parameters<Pages["add"]>, string>;
 
 /** See `Pages.earlier`. */
 export interface EarlierPages {

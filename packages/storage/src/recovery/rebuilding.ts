@@ -7,7 +7,7 @@ import { firstSequence, initialize, openStorage } from "../open-storage.ts";
 import type { StorageOptions } from "../options.ts";
 import { damagedPlace, findMember, setAside } from "../member/retirement.ts";
 import type { Storage } from "../storage.ts";
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 
 /**
  * Rebuilds a member whose data is damaged. The member keeps its term, vote, birth and

@@ -20,7 +20,7 @@ import { decodeDescription } from "../snapshot/snapshot-description.ts";
 import { checkFileSize, meetSnapshotKey, snapshotFilePrefix } from "../snapshot/snapshot-file.ts";
 import type { DurableState } from "../state.ts";
 import { decodeState } from "../state.ts";
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 import { StoredLog } from "../log/stored-log.ts";
 import { LargeData } from "../log/large-data.ts";
 import type { Mark } from "../log/watermark.ts";

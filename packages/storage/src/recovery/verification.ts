@@ -8,7 +8,7 @@ import { type Member, memberCopyFile, memberFile } from "../member/member.ts";
 import type { Pages } from "../pages/pages.ts";
 import { type ConfigurationCodec, decodeDescription } from "../snapshot/snapshot-description.ts";
 import type { DurableState } from "../state.ts";
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 import { checkIdentity, readState } from "./recovery.ts";
 
 /** What an open storage has written, according to its memory. */

@@ -1,6 +1,6 @@
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from "node:crypto";
 import { crc32 } from "node:zlib";
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 
 /** A region's encryption key, and the ID by which encrypted data refers to it. */
 export interface SealingKey {

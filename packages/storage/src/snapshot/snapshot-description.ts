@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
 import type { Configuration, SnapshotMark } from "@meridian/consensus";
 import type { SnapshotFile } from "./snapshot-file.ts";
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 
 /** Encodes and decodes the configuration in a snapshot mark. */
 export interface ConfigurationCodec {

@@ -4,7 +4,7 @@ import type { Files, OpenFile } from "../medium.ts";
 import { PackedRecords } from "../log/packed-records.ts";
 import { type Cipher, sealedPrefixBytes } from "../sealing/cipher.ts";
 import type { SnapshotRecords } from "../storage.ts";
-import { StorageError } from "../storage.ts";
+import { StorageError } from "../storage-error.ts";
 
 /**
  * Expected properties of a snapshot file. They are stored in the table, so that the file can be

@@ -1,7 +1,8 @@
 import { invariant, type SnapshotMark } from "@meridian/consensus";
 import type { Medium } from "../medium.ts";
 import type { StorageOptions } from "../options.ts";
-import { type FreshSnapshot, reasonOf, StorageError } from "../storage.ts";
+import type { FreshSnapshot } from "../storage.ts";
+import { reasonOf, StorageError } from "../storage-error.ts";
 import type { ValueCensus } from "../values/value-census.ts";
 import type { FileOwner, ValueFiles } from "../values/value-files.ts";
 import type { SnapshotDescription } from "./snapshot-description.ts";
@@ -100,7 +101,8 @@ export class SnapshotShelf {
     return () => {
       this.#remove(before);
       this.#values.adopt(census, isOwn);
-      if (this.#medium.pages) this.#owner.inBackground(this.#medium.pages.dropEarlier());
+      const [{ pages }, { index, term }] = [this.#medium, snapshot.mark];
+      if (pages) this.#owner.inBackground(pages.dropEarlier(`${index}-${term}`));
       for (const staged of this.#staged)
         if (staged !== snapshot && staged.mark.index <= this.index) this.discard(staged);
       this.#staged = this.#staged.filter(({ mark }) => mark.index > this.index);

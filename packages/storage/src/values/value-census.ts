@@ -1,4 +1,4 @@
-import { isDamage, reasonOf, StorageError } from "../storage.ts";
+import { isDamage, reasonOf, StorageError } from "../storage-error.ts";
 import type { FiledValue, ValueFile } from "./filed-value.ts";
 import { storedBytesOf } from "./value-reader.ts";
 import { batchBytes, fileBytesMax, type ValueWriter } from "./value-writer.ts";

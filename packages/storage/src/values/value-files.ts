@@ -6,7 +6,7 @@ import {
   type SnapshotFile,
   writeSnapshotFile,
 } from "../snapshot/snapshot-file.ts";
-import { isDamage, StorageError } from "../storage.ts";
+import { isDamage, StorageError } from "../storage-error.ts";
 import { type FiledValue, type ValueFile, valueFilePrefix } from "./filed-value.ts";
 import { ValueCensus } from "./value-census.ts";
 import { ValueReader } from "./value-reader.ts";

@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
 import type { Files } from "../medium.ts";
 import { type Cipher, sealedExtraBytes } from "../sealing/cipher.ts";
-import { isDamage, StorageError } from "../storage.ts";
+import { isDamage, StorageError } from "../storage-error.ts";
 import { Turns } from "../turns.ts";
 import { type FiledValue, sealedPlaceOf } from "./filed-value.ts";
 

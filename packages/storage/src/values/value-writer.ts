@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
 import type { Files, OpenFile } from "../medium.ts";
 import type { Cipher } from "../sealing/cipher.ts";
-import { reasonOf, StorageError } from "../storage.ts";
+import { reasonOf, StorageError } from "../storage-error.ts";
 import { Turns } from "../turns.ts";
 import { FiledValue, sealedPlaceOf, type ValueFile } from "./filed-value.ts";
 import { storedBytesOf } from "./value-reader.ts";

@@ -1,4 +1,4 @@
-import type { StorageError } from "../storage.ts";
+import type { StorageError } from "../storage-error.ts";
 
 /** A value in a member's files. The object stays valid when the value moves to another file. */
 export interface StoredValue {
@@ -16,6 +16,9 @@ export interface StoredValue {
   prefetch(): Promise<void> | undefined;
 }
 
+/** A `StoredValue` as the tree knows it. */
+type KnownValue = Omit<StoredValue, "prefetch">;
+
 /** Takes new values. They are readable at once, and durable once a snapshot lists them. */
 export interface ValueSink {
   /** The caller must not modify `data` afterwards. */
@@ -28,7 +31,7 @@ export interface ValueSink {
 export interface ValueList extends ValueSink {
   readonly size: number;
   /** Adds a value, unless the list has it, and returns its place. `put` adds its value too. */
-  placeOf(value: StoredValue): number;
+  placeOf(value: KnownValue): number;
 }
 
 /** How a snapshot treats its values. */
@@ -38,8 +41,8 @@ export interface ListOptions {
 }
 
 /**
- * Large values, outside of memory and of snapshots. Nobody deletes a value: it lasts until a
- * snapshot that was begun after it does not list it.
+ * Large values, outside of memory and of snapshots. A value is deleted once a snapshot that was
+ * begun after it does not list it.
  */
 export interface Values extends ValueSink {
   /** The list of the current snapshot. */
@@ -53,7 +56,7 @@ export interface Values extends ValueSink {
   /** Begins the list of a snapshot. Call this at the moment that the snapshot shows. */
   list(options?: ListOptions): ValueList;
   /** Keeps the values of an array, which may grow, readable until the result is called. */
-  hold(values: readonly StoredValue[]): () => void;
+  hold(values: readonly KnownValue[]): () => void;
   /** Frees the values from before an adopted snapshot, once their state has been replaced. */
   releaseFormer(): void;
 }

@@ -241,8 +241,7 @@ export class KeptTransactions {
     const slot = this.#recentFirst % this.#recent.length;
     const oldest = this.#recent[slot];
     if (oldest === undefined) return;
-    const { transaction: whole, index, bytes } = oldest;
-    const transaction = whole.replaced === undefined ? whole : { ...whole, replaced: [] };
+    const { transaction, index, bytes } = oldest;
     this.encodedIndex = index;
     if (this.#pages.at(-1)?.page.add(transaction, index, bytes) !== true) {
       const page = this.#emptyPage(TransactionPage.roomOf(transaction));

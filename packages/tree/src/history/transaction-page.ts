@@ -5,7 +5,7 @@ import type { ArchivedPage, PageArchive } from "./page-archive.ts";
 import { PathFilter } from "../nodes/path-filter.ts";
 import type { AccessList } from "../nodes/access-list.ts";
 import type { CreateMode, FormerZxids, Revisions, Stat } from "../nodes/stat.ts";
-import { heldBytesOf, type StoredValue, withStored } from "../nodes/stored-value.ts";
+import { type StoredValue, withStored } from "../nodes/stored-value.ts";
 import { nothing } from "../nodes/znode.ts";
 
 /** Transactions that follow an index. */
@@ -168,10 +168,12 @@ export class TransactionPage {
   }
 
   /** Returns the number of bytes that a transaction occupies in a page. */
-  static roomOf({ changes, replaced = noChanges }: Transaction): number {
+  static roomOf({ changes }: Transaction, replaced: readonly Change[] = noChanges): number {
     let bytes = headLength * 8;
-    for (const it of changes) bytes += changeLength * 8 + (it.stored ? 0 : it.data.byteLength);
-    for (const it of replaced) bytes += changeLength * 8 + heldBytesOf(it);
+    for (let at = 0; at < changes.length + replaced.length; at += 1) {
+      const it = (at < changes.length ? changes[at] : replaced[at - changes.length]) as Change;
+      bytes += changeLength * 8 + (it.stored ? 0 : it.data.byteLength);
+    }
     return bytes;
   }
 
@@ -214,13 +216,18 @@ export class TransactionPage {
 
   /**
    * Adds a transaction with its local index and its size in the history. Returns false if there is
-   * no room.
+   * no room. Of the values that it replaced, the page keeps only `replaced`.
    */
-  add(transaction: Transaction, localIndex: number, bytes: number): boolean {
+  add(
+    transaction: Transaction,
+    localIndex: number,
+    bytes: number,
+    replaced: readonly Change[] = noChanges,
+  ): boolean {
     const room = this.#bytesStart - this.#numbersEnd * 8;
-    if (TransactionPage.roomOf(transaction) > room || this.isHeavy) return false;
+    if (TransactionPage.roomOf(transaction, replaced) > room || this.isHeavy) return false;
     this.#accountedBytes += bytes;
-    const { index, origin, incarnation, timeMs, changes, replaced = noChanges } = transaction;
+    const { index, origin, incarnation, timeMs, changes } = transaction;
     this.#starts.push(this.#numbersEnd, this.#texts.length, this.#traits.length);
     const numbers = this.#numbers;
     let at = this.#numbersEnd;
@@ -232,14 +239,12 @@ export class TransactionPage {
     numbers[at + 5] = bytes;
     at += headLength;
     this.#texts.push(origin);
-    for (const change of changes) {
+    for (let each = 0; each < changes.length; each += 1, at += changeLength) {
+      const change = changes[each] as Change;
       this.#addChange(change, at, kinds.indexOf(change.kind));
-      at += changeLength;
     }
-    for (const former of replaced) {
-      this.#addChange(former, at, replacedKind);
-      at += changeLength;
-    }
+    for (let each = 0; each < replaced.length; each += 1, at += changeLength)
+      this.#addChange(replaced[each] as Change, at, replacedKind);
     this.#numbersEnd = at;
     return true;
   }

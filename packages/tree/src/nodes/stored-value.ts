@@ -1,5 +1,4 @@
 import { tablesPath } from "@meridian/zones";
-import type { Change } from "../change.ts";
 import { type Hash, hashBytes, hashText, newHash } from "./hash.ts";
 
 /** Data outside of the tree's memory, with the hash that it was stored with. */
@@ -7,8 +6,12 @@ export interface StoredValue extends Readonly<Hash> {
   readonly byteLength: number;
   /** Returns exactly the bytes that were stored, or throws. Use `readStored`. */
   read(): Uint8Array;
-  /** If `read` might have to wait for a disk, returns a promise after which it will not. */
-  prefetch(): Promise<void> | undefined;
+}
+
+/** A change or a value. */
+interface WithData {
+  readonly data: Uint8Array;
+  readonly stored?: StoredValue | undefined;
 }
 
 /** Keeps a tree's large values. It may delete those that a later snapshot does not refer to. */
@@ -67,12 +70,12 @@ export function storeData(
 }
 
 /** The size of the data of a change or a value, without reading it. */
-export function dataLengthOf(it: Pick<Change, "data" | "stored">): number {
+export function dataLengthOf(it: WithData): number {
   return (it.stored ?? it.data).byteLength;
 }
 
 /** Like `dataLengthOf`, but 0 for data that takes no memory. */
-export function heldBytesOf(it: Pick<Change, "data" | "stored">): number {
+export function heldBytesOf(it: WithData): number {
   return it.stored === undefined ? it.data.byteLength : 0;
 }
 
@@ -101,9 +104,6 @@ class Unread {
 }
 
 /** Copies a change or a value, with a `data` that reads `stored` each time. */
-export function withStored<It extends Pick<Change, "data" | "stored">>(
-  it: It,
-  stored: StoredValue | undefined,
-): It {
+export function withStored<It extends WithData>(it: It, stored: StoredValue | undefined): It {
   return stored === undefined ? it : Object.assign(new Unread(stored), it);
 }

@@ -52,18 +52,18 @@ export class StoreHistory implements HistorySize {
 
   /** Adds a transaction that changes only this store. */
   add(index: number, transaction: Transaction): void {
+    const { replaced } = transaction;
     const bytes = sizeOf(transaction);
-    if (this.#open?.add(transaction, index, bytes) !== true) {
+    if (this.#open?.add(transaction, index, bytes, replaced) !== true) {
       const full = this.#open;
       this.seal();
       const usual = Math.min(2 * (full?.capacityBytes ?? 0), pageBytes) || pageBytesMin;
-      const capacity = Math.max(usual, TransactionPage.roomOf(transaction));
+      const capacity = Math.max(usual, TransactionPage.roomOf(transaction, replaced));
       this.#open =
         full?.capacityBytes === capacity ? full : new TransactionPage(new Uint8Array(capacity));
-      this.#open.add(transaction, index, bytes);
+      this.#open.add(transaction, index, bytes, replaced);
     }
-    for (const { stored } of transaction.replaced ?? [])
-      this.#replacedBytes += stored?.byteLength ?? 0;
+    for (const { stored } of replaced ?? []) this.#replacedBytes += stored?.byteLength ?? 0;
     if (bytes > pageBytes || this.#replacedBytes > replacedBytesMax) this.seal();
   }
 

@@ -1,10 +1,14 @@
 import { utf8Text } from "@meridian/merge";
 import { isWithin, joinPath, nameOf, overlap } from "@meridian/zones";
 import type { Change, Transaction } from "../change.ts";
+import {
+  exportSealedHistory,
+  type SealedHistoryExport,
+  type SealedPlace,
+} from "../earlier/history-export.ts";
 import type { History } from "../history/history.ts";
 import { PageCache } from "../history/page-cache.ts";
 import type { HistoryPart } from "../history/transaction-page.ts";
-import type { NodeStore } from "../nodes/node-store.ts";
 import { withStored } from "../nodes/stored-value.ts";
 import { RootMap } from "../stores/root-map.ts";
 import { compactionMark, storeMark, switchMark } from "../values/versioned-roots.ts";
@@ -24,10 +28,8 @@ export interface VersionsRecord extends Readonly<Pick<StoreHistory, "floor" | "c
 }
 
 /** The parts of a tree's state that `StoreVersions` reads. */
-interface State {
-  readonly nodes: NodeStore;
+interface State extends SealedPlace {
   readonly history: History;
-  readonly appliedIndex: number;
   readonly limits: VersionLimits;
 }
 
@@ -46,6 +48,13 @@ export class StoreVersions {
   /** The number of versioned roots that have a history. */
   #begun = 0;
   #room: HistorySize;
+  /** The roots that the transaction in `add` changes. */
+  readonly #touched: string[] = [];
+  /** Returning false goes on to the enclosing stores. */
+  readonly #touch = (_: StoreHistory, root: string): boolean => {
+    if (!this.#touched.includes(root)) this.#touched.push(root);
+    return false;
+  };
 
   /** `bytes` bounds all stores together, until `fit` is called. */
   constructor(state: State, bytes: number) {
@@ -64,23 +73,31 @@ export class StoreVersions {
     }
   }
 
-  /** Adds a transaction to the history of each store that it changes. */
-  add(index: number, transaction: Transaction): void {
+  /**
+   * Adds a transaction to the history of each store that it changes. An imported one may be from a
+   * mirrored store whose door has not opened yet.
+   */
+  add(index: number, transaction: Transaction, isImported = false): void {
     const { versioned } = this.#state.nodes;
     if (this.#begun !== versioned.count) this.begin(index - 1);
     this.#ground.opened.shed();
-    const touched = new Map<string, StoreHistory>();
-    // Returning false goes on to the enclosing stores.
-    const touch = (store: StoreHistory, root: string): boolean => !touched.set(root, store);
-    for (const { path } of transaction.changes) this.#stores.find(path, touch);
-    for (const [root, store] of touched) {
-      if (!versioned.covers(root) || isSwitch(transaction, root)) store.clear(index);
+    for (const { path } of transaction.changes) this.#stores.find(path, this.#touch);
+    for (let root = this.#touched.pop(); root !== undefined; root = this.#touched.pop()) {
+      const store = this.#stores.get(root) as StoreHistory;
+      const isKept = isImported || versioned.covers(root);
+      if (!isKept || isSwitch(transaction, root)) store.clear(index);
       else if (index > store.floor) {
         const { bytes } = store;
         store.add(index, this.#partOf(transaction, root));
         if (store.bytes > bytes) this.#trim(1);
       }
     }
+  }
+
+  /** See `exportSealedHistory`. Call this at the moment that a snapshot shows. */
+  export(): SealedHistoryExport | undefined {
+    const stores = [...this.#stores.entries()];
+    return stores.length === 0 ? undefined : exportSealedHistory(this.#state, stores);
   }
 
   /** See `ValueReader.floorAt`. */

@@ -68,5 +68,5 @@ export function heapOfPage({ values }: VersionPage): number {
 }
 
 function inMemory(data: Uint8Array): StoredValue {
-  return { ...newHash(), byteLength: data.byteLength, read: () => data, prefetch: () => undefined };
+  return { ...newHash(), byteLength: data.byteLength, read: () => data };
 }

@@ -11,7 +11,7 @@ export class MemoryValues implements ValueStore {
     const { byteLength } = data;
     this.putBytes += byteLength;
     const read = () => ((this.readBytes += byteLength), data);
-    return { ...hash, byteLength, read, prefetch: () => undefined };
+    return { ...hash, byteLength, read };
   }
 
   hold(values: readonly StoredValue[]): () => void {

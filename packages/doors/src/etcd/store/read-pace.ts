@@ -19,7 +19,7 @@ export function* readInSteps<Item>(
   let cost = 0;
   for (const item of items) {
     const value = valueOf(item);
-    const reading = value?.stored?.prefetch();
+    const reading = (value?.stored as OnDisk | undefined)?.prefetch?.();
     if (reading !== undefined || cost >= stepReadBytes) {
       yield reading;
       cost = 0;
@@ -27,4 +27,9 @@ export function* readInSteps<Item>(
     read(item);
     cost += readCostOf(value) || openBytes / 4;
   }
+}
+
+/** What a member's storage adds to a stored value. The tree itself never waits. */
+interface OnDisk {
+  prefetch?(): Promise<void> | undefined;
 }
