@@ -407,10 +407,10 @@ export function isMerged({ kind, stat, stamp }: Change): boolean {
 export function sizeOf(transaction: Transaction): number {
   let bytes = 96;
   for (const change of transaction.changes) {
-    const { path, stored, merged, acl = [] } = change;
+    const { path, stored, merged, acl } = change;
     bytes += (isMerged(change) ? 480 : 160) + path.length + (stored ? 0 : change.data.byteLength);
     if (merged !== undefined) bytes += sizeOfValue(merged);
-    for (const { id } of acl) bytes += 64 + id.length;
+    if (acl !== undefined) for (const { id } of acl) bytes += 64 + id.length;
   }
   for (const it of transaction.replaced ?? []) bytes += 160 + it.path.length + heldBytesOf(it);
   return bytes;

@@ -121,8 +121,8 @@ export interface PageSummary {
 export class TransactionPage {
   /** The stored data that its changes refer to. It is not archived with the page. */
   values: StoredValue[] = [];
-  readonly #numbers: Float64Array;
-  readonly #bytes: Uint8Array;
+  #numbers: Float64Array;
+  #bytes: Uint8Array;
   readonly #texts: string[] = [];
   readonly #traits: MergeTraits[] = [];
   readonly #starts: number[] = [];
@@ -247,6 +247,16 @@ export class TransactionPage {
       this.#addChange(replaced[each] as Change, at, replacedKind);
     this.#numbersEnd = at;
     return true;
+  }
+
+  /** Moves to a larger buffer. The offsets of data count from the end, and so stay valid. */
+  grow(capacityBytes: number): void {
+    const [bytes, added] = [new Uint8Array(capacityBytes), capacityBytes - this.capacityBytes];
+    bytes.set(this.#bytes.subarray(0, this.#numbersEnd * 8));
+    bytes.set(this.#bytes.subarray(this.#bytesStart), this.#bytesStart + added);
+    this.#numbers = new Float64Array(bytes.buffer, 0, Math.floor(capacityBytes / 8));
+    this.#bytes = bytes;
+    this.#bytesStart += added;
   }
 
   #addChange(change: Change, at: number, kind: number): void {

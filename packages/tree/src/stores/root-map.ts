@@ -22,7 +22,8 @@ export class RootMap<Value> {
 
   /** The innermost root at or above a path that `accepts` returns true for. */
   find(path: string, accepts?: (value: Value, root: string) => boolean): string | undefined {
-    for (const length of this.#lengths) {
+    for (let at = 0; at < this.#lengths.length; at += 1) {
+      const length = this.#lengths[at] as number;
       if (length > 1 && length !== path.length && path[length] !== "/") continue;
       const root = path.slice(0, length);
       const value = this.#values.get(root);

@@ -24,7 +24,7 @@ export interface HistoryGround {
   readonly total: HistorySize;
 }
 
-/** A quiet store has small pages, so that a thousand of them take little memory. */
+/** A quiet store has a small buffer, so that a thousand of them take little memory. */
 const pageBytesMin = 8 * 1024;
 /** A page that keeps this much of replaced values is full, since pages are dropped whole. */
 const replacedBytesMax = 4 * 1024 * 1024;
@@ -54,16 +54,10 @@ export class StoreHistory implements HistorySize {
   add(index: number, transaction: Transaction): void {
     const { replaced } = transaction;
     const bytes = sizeOf(transaction);
-    if (this.#open?.add(transaction, index, bytes, replaced) !== true) {
-      const full = this.#open;
-      this.seal();
-      const usual = Math.min(2 * (full?.capacityBytes ?? 0), pageBytes) || pageBytesMin;
-      const capacity = Math.max(usual, TransactionPage.roomOf(transaction, replaced));
-      this.#open =
-        full?.capacityBytes === capacity ? full : new TransactionPage(new Uint8Array(capacity));
-      this.#open.add(transaction, index, bytes, replaced);
-    }
-    for (const { stored } of replaced ?? []) this.#replacedBytes += stored?.byteLength ?? 0;
+    while (this.#open?.add(transaction, index, bytes, replaced) !== true)
+      this.#makeRoom(TransactionPage.roomOf(transaction, replaced));
+    for (let at = 0; replaced !== undefined && at < replaced.length; at += 1)
+      this.#replacedBytes += replaced[at]?.stored?.byteLength ?? 0;
     if (bytes > pageBytes || this.#replacedBytes > replacedBytesMax) this.seal();
   }
 
@@ -119,6 +113,17 @@ export class StoreHistory implements HistorySize {
       yield opened.get(page, () => new OpenedPage(openPage(page)));
     }
     if (open !== undefined) yield opened.get(open, () => new OpenedPage(open));
+  }
+
+  /** Enlarges the open page, or begins one with room for `bytes`. */
+  #makeRoom(bytes: number): void {
+    const full = this.#open;
+    if (full !== undefined && full.capacityBytes < pageBytes)
+      return full.grow(Math.min(2 * full.capacityBytes, pageBytes));
+    this.seal();
+    const capacity = Math.max(full ? pageBytes : pageBytesMin, bytes);
+    this.#open =
+      full?.capacityBytes === capacity ? full : new TransactionPage(new Uint8Array(capacity));
   }
 
   #dropOpen(): void {

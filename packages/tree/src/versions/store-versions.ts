@@ -81,7 +81,9 @@ export class StoreVersions {
     const { versioned } = this.#state.nodes;
     if (this.#begun !== versioned.count) this.begin(index - 1);
     this.#ground.opened.shed();
-    for (const { path } of transaction.changes) this.#stores.find(path, this.#touch);
+    const { changes } = transaction;
+    for (let at = 0; at < changes.length; at += 1)
+      this.#stores.find((changes[at] as Change).path, this.#touch);
     for (let root = this.#touched.pop(); root !== undefined; root = this.#touched.pop()) {
       const store = this.#stores.get(root) as StoreHistory;
       const isKept = isImported || versioned.covers(root);
@@ -226,6 +228,13 @@ export class StoreVersions {
 
   /** Leaves out the changes of other stores, and refers to the stored data. */
   #partOf(transaction: Transaction, root: string): Transaction {
+    const { changes: all } = transaction;
+    const first = all[0] as Change;
+    const isSmall = all.length === 1 && first.data.byteLength < this.#state.nodes.storedBytesMin;
+    return isSmall ? transaction : this.#reduced(transaction, root);
+  }
+
+  #reduced(transaction: Transaction, root: string): Transaction {
     // Records of leases have no path.
     const isKept = ({ path }: Change): boolean => !path.startsWith("/") || isWithin(path, root);
     const { changes: all, replaced = [] } = transaction;
@@ -237,6 +246,7 @@ export class StoreVersions {
 }
 
 /** Whether a transaction is a step of a store's restore or deletion. Each begins with its mark. */
-export function isSwitch({ changes: [first] }: Transaction, root: string): boolean {
+export function isSwitch({ changes }: Transaction, root: string): boolean {
+  const first = changes[0];
   return first?.stat.czxid === 0 && first.path === `${root}/${switchMark}`;
 }
