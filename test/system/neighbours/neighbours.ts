@@ -77,6 +77,18 @@ export function dial(address: string): ClientHttp2Session & Disposable {
 
 async function etcdClient(address: string, key: string): Promise<Client> {
   const line = dial(address);
+  // A refused client that stayed connected would look like a leak of the node.
+  return await etcdClientOn(line, address, key).catch((error: unknown) => {
+    line.destroy();
+    throw error;
+  });
+}
+
+async function etcdClientOn(
+  line: ClientHttp2Session,
+  address: string,
+  key: string,
+): Promise<Client> {
   const { ID: lease } = await call(line, "LeaseGrant", { TTL: timeoutMs / 1_000 });
   const watch = openCall(line, "Watch");
   watch.send({ create_request: { key } });
@@ -105,7 +117,10 @@ async function zookeeperClient(address: string, path: string): Promise<Client> {
     const result = await at.ask(...asked);
     if (!Array.isArray(result)) throw new Error(`${asked[0]}: ${String(result)}`);
   };
-  await must(session, "create", path, "", anyone, 1);
+  await must(session, "create", path, "", anyone, 1).catch((error: unknown) => {
+    session[Symbol.dispose]();
+    throw error;
+  });
   let count = 0;
   return {
     async write() {
