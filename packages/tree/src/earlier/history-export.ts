@@ -1,9 +1,10 @@
-import { isWithin } from "@meridian/zones";
+import { isWithin, joinPath } from "@meridian/zones";
 import type { Change } from "../change.ts";
 import { sizeOf } from "../history/history.ts";
 import type { PageArchive } from "../history/page-archive.ts";
 import { type HistoryEntry, pageBytes, TransactionPage } from "../history/transaction-page.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
+import { storeMark } from "../values/versioned-roots.ts";
 import type { StoreHistory } from "../versions/store-history.ts";
 import { openPage, type VersionPage } from "../versions/version-page.ts";
 
@@ -20,6 +21,7 @@ export interface SealedNote {
 /** The parts of a tree's state that an export reads. */
 export interface SealedPlace {
   readonly nodes: NodeStore;
+  readonly holding: { has(path: string): boolean };
   readonly cluster: string;
   readonly incarnation: number;
   readonly appliedIndex: number;
@@ -57,11 +59,12 @@ export function exportSealedHistory(
     if (others.some((other) => isWithin(root, other))) continue;
     store.seal();
     lists.push([...store.pages]);
-    // No client can ask for what these two lack.
+    // No client can ask for what these lack.
+    const isGone = !state.holding.has(root) || !state.nodes.get(joinPath(root, storeMark));
     const isCompacted = store.cut === "compaction" && !others.some((it) => isWithin(it, root));
     const isYounger =
       state.nodes.versioned.heeds(root) && (state.nodes.get(root)?.czxid ?? 0) > store.floor;
-    if (!isCompacted && !isYounger) floor = Math.max(floor, store.floor);
+    if (!isGone && !isCompacted && !isYounger) floor = Math.max(floor, store.floor);
   }
   return function* (former) {
     const { from, ...history } = continued(former, place, floor);
