@@ -1,5 +1,6 @@
 /** Data as in a Kubernetes cluster. */
 import { randomBytes, randomInt } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import type { EtcdClient } from "./etcd-client.ts";
 
@@ -35,9 +36,22 @@ export async function fill(
     while (next < count) {
       const length = Math.min(podsPerTransaction, count - next);
       const puts = Array.from({ length }, () => podOf(prefix, next++));
-      const revision = await client.put(puts);
+      const revision = await putUntilTaken(client, puts);
       for (const put of puts) onWritten(put, revision);
     }
   });
   await Promise.all(lanes);
+}
+
+/** A fill writes as fast as it can, so it must slow down when a server says so. */
+async function putUntilTaken(client: EtcdClient, puts: readonly Put[]): Promise<number> {
+  for (let left = 30; ; left -= 1) {
+    try {
+      return await client.put(puts);
+    } catch (error) {
+      if (left === 0 || !String(error).includes("too many requests")) throw error;
+      console.error(`  the fill is refused, and waits a second: ${String(puts[0]?.key)}`);
+      await sleep(1_000);
+    }
+  }
 }
