@@ -7,7 +7,7 @@ import type { IDigestRound, IRoundDigest } from "@meridian/wire";
 import type { Replica } from "../replica.ts";
 import { yieldTurn } from "../snapshots/restore-tree.ts";
 import { roundMs, Rounds, roundsMax } from "./rounds.ts";
-import { type Verdict, verdicts } from "./verdict.ts";
+import { lossMark, type Verdict, verdicts } from "./verdict.ts";
 
 /** The dependencies of `Comparison`. */
 export interface ComparisonOptions {
@@ -218,9 +218,8 @@ export class Comparison {
     while (tree === this.#replica.tree && !this.#isStopped) {
       const { digest, isDamaged = false } = step() ?? {};
       if (digest !== undefined) {
-        // The digest has only the hash that a lost value once had.
-        const lack = this.#toldLoss === undefined ? "" : ` less a value of ${this.#replica.node}`;
-        this.#isDamaged ||= isDamaged || lack !== "";
+        const lack = this.#toldLoss === undefined ? "" : lossMark;
+        this.#isDamaged ||= isDamaged;
         this.unjudged = {
           ...round,
           digest: digest + lack,

@@ -25,8 +25,34 @@ export interface Poll {
   readonly isClosed: boolean;
 }
 
+/** Ends the digest of a member that cannot read one of its values, whose hash it still has. */
+export const lossMark = " less a value";
+
 /** Judges a member's digest. Returns undefined while the verdict depends on missing digests. */
 export function verdictOn(member: NodeId, poll: Poll): Verdict | undefined {
+  const digests = new Map([...poll.digests].map(([node, it]) => [node, it.replace(lossMark, "")]));
+  const verdict = verdictOnState(member, { ...poll, digests });
+  const own = digests.get(member) ?? "";
+  return verdict === "agreed" && own !== poll.digests.get(member)
+    ? verdictOnLoss(member, own, poll)
+    : verdict;
+}
+
+/** A member that lacks a value gives no wrong answer. So it serves until it can be rebuilt. */
+function verdictOnLoss(member: NodeId, whole: string, poll: Poll): Verdict | undefined {
+  const { digests, configuration, leader, isClosed } = poll;
+  const having = (digest: string) => [...digests.keys()].filter((it) => digests.get(it) === digest);
+  const [intact, lacking] = [having(whole), having(whole + lossMark).sort()];
+  const isQuorum = (nodes: readonly NodeId[]): boolean =>
+    new Quorum(configuration).reached((it) => nodes.includes(it) || digests.get(it) === "");
+  if (intact.length > 0 && isQuorum(intact)) return "outvoted";
+  if (!isClosed) return undefined;
+  // The cluster needs the votes of some of them, so they copy the leader's data one at a time.
+  const isNext = intact.includes(leader) && lacking[0] === member;
+  return isNext && isQuorum([...intact, ...lacking.slice(1)]) ? "outvoted" : "agreed";
+}
+
+function verdictOnState(member: NodeId, poll: Poll): Verdict | undefined {
   const { digests, configuration, isClosed } = poll;
   const own = digests.get(member);
   if (own === undefined) return undefined;

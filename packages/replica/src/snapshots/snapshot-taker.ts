@@ -417,7 +417,8 @@ export class SnapshotTaker {
     const term = storage.log.term(index);
     invariant(term !== undefined, "a snapshot ends with a durable entry");
     try {
-      if (isInline) await this.#keepWayBack(labelOf({ index, term }), erases);
+      if (isInline && storage.pages?.keepEarlier)
+        await this.#keepWayBack(labelOf({ index, term }), erases);
       const encoded = records(snapshot, values, isInline, clock);
       await store({ mark: { index, term, configuration }, records: encoded, values });
     } finally {

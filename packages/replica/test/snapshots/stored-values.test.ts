@@ -23,11 +23,12 @@ async function started(voters: number) {
       await write({ set: { path, data: Buffer.alloc(bytes, it), version: -1 } });
   };
   await write({ create: { path, data: Buffer.alloc(5_000, "-") } });
-  /** Stores the first value in a file, and flips a bit of it at one member. */
-  const damage = async ({ place }: GroupMember): Promise<void> => {
+  /** Stores the first value in a file, and flips a bit of it at some members. */
+  const damage = async (...members: readonly GroupMember[]): Promise<void> => {
     for (let at = 0; at < 12; at += 1) await write({ create: { path: `${root}/${at}` } });
     await scene.run(3_000);
-    expect(group.disk(place.node)?.flipBit(() => 0.5, ["values"])).toContain("values-");
+    for (const { place } of members)
+      expect(group.disk(place.node)?.flipBit(() => 0.5, ["values"])).toContain("values-");
   };
   return { scene, group, write, set, damage };
 }
@@ -99,4 +100,29 @@ test("a member without peers refuses only the damaged value, until it is replace
   await set("abcdefghijkl");
   await scene.run(3_000);
   expect([member.health.alarms, group.fatal.size]).toEqual([[], 0]);
+});
+
+test("two damaged members of three are rebuilt one after the other", async () => {
+  const { scene, group, damage } = await started(3);
+  await damage(...group.followers);
+  group.followers.forEach(failToRead);
+  for (const node of group.followers.map(({ place }) => place.node).sort()) {
+    await scene.until("one ends", () => group.fatal.size > 0, 40_000);
+    group.crash(node);
+    await scene.run(25_000);
+    expect([...group.fatal.keys()]).toEqual([node]);
+    group.fatal.clear();
+    await group.boot(node);
+    await group.level();
+    expect(group.member(node).tree.get(path)?.data).toEqual(Buffer.alloc(5_000, "-"));
+  }
+});
+
+test("members that are all damaged serve everything else", async () => {
+  const { scene, group, damage } = await started(3);
+  await damage(...group.members);
+  group.members.forEach(failToRead);
+  await scene.run(25_000);
+  const states = group.members.map((it) => `${it.serving} ${it.health.alarms[0]?.kind}`);
+  expect([...new Set(states), group.fatal.size]).toEqual(["true value-lost", 0]);
 });
