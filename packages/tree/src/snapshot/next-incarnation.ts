@@ -50,9 +50,10 @@ export function* nextIncarnation(
   const jumps = jumpsPastStores(header.jumps ?? [], header.index, own);
   yield { kind: "header", founding, ...header, ...(jumps.length > 0 && { jumps }) };
   yield* quotaRecords(quotas);
-  for (const record of withRoots(copy, roots)) {
-    yield* besideNodes(record, holding);
-    if (record.kind !== "node" || record.change.stat.ephemeralOwner !== 0) continue;
+  for (const given of withRoots(copy, roots)) {
+    yield* besideNodes(given, holding);
+    const record = lasting(given);
+    if (record === undefined) continue;
     const { path } = record.change;
     const ownership = zones.ownership(path);
     const isHeld = holding.has(path) && (holding.isGroup || mayHold(ownership, founding.cluster));
@@ -61,6 +62,21 @@ export function* nextIncarnation(
     else if (roots.has(path)) yield blank(path);
   }
   return undefined;
+}
+
+/** A node without its session. A leased key stays as a container for the keys below it. */
+function lasting(record: SnapshotRecord): NodeRecord | undefined {
+  if (record.kind !== "node") return undefined;
+  const { path, acl, stat } = record.change;
+  if (stat.ephemeralOwner === 0) return record;
+  if (stat.numChildren === 0) return undefined;
+  const { change } = blank(path);
+  const { czxid, mzxid, pzxid, cversion, numChildren } = stat;
+  const vacated = { ...change.stat, czxid, mzxid, pzxid, cversion, numChildren };
+  return {
+    ...record,
+    change: { ...change, ...(acl && { acl }), mode: "container", stat: vacated },
+  };
 }
 
 /** What the cluster keeps of a record that is no node. */

@@ -142,3 +142,19 @@ test("a member that is recovered by force applies no write with a request id aga
   const command = { session: 0, sequence: 0, acknowledged: 0, timeMs: 9, operation, request };
   expect(tree.apply(100, 2, command)).toMatchObject({ result, isRepeat: true });
 });
+
+test("a leased key ends, and the keys below it stay", () => {
+  const before = history(1);
+  const { eu, edge } = before;
+  eu.apply({ kind: "open-session", session: 4_711, secret: bytes("s"), timeoutMs: 9_000 });
+  const owners = { "/regions/eu/svc": 4_711, "/regions/eu/svc/config": 0 };
+  for (const [path, owner] of Object.entries(owners))
+    eu.apply({ kind: "values", operations: [{ kind: "put", path, data: bytes("x"), owner }] });
+  edge.follow();
+  const sizes = ({ values }: Cluster["tree"]) =>
+    Object.keys(owners).map((path) => values.get(path)?.data.length);
+  expect([sizes(edge.tree), sizes(again("eu", before, 10))]).toEqual([
+    [1, 1],
+    [undefined, 1],
+  ]);
+});
