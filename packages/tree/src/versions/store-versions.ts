@@ -137,6 +137,7 @@ export class StoreVersions {
     for (const [root, store] of this.#stores.entries()) {
       const { compaction } = store;
       store.compaction = this.#compactionOf(root);
+      if (store.cut === "bound" && (store.compaction ?? 0) > store.floor) store.cut = "compaction";
       if (compaction === undefined) continue;
       const isLeft = store.bytes > 0 && !nodes.versioned.covers(root);
       if (isLeft || store.compaction === undefined) store.clear(appliedIndex);
@@ -144,7 +145,6 @@ export class StoreVersions {
       const end = nodes.versioned.heeds(root) ? "lastIndex" : "originIndex";
       const first = Math.min(compaction, store.compaction ?? 0);
       while ((store.pages[0]?.[end] ?? Infinity) < first) store.dropFirst("compaction");
-      if (store.cut === "bound" && (store.compaction ?? 0) > store.floor) store.cut = "compaction";
     }
     this.#noteLimited();
   }

@@ -144,8 +144,10 @@ test("at its bound a store loses its oldest revisions, and says so until a compa
   expect([versionsOf(tree, "k", floor - 1), tree.versions.limited]).toEqual(["lost", [root]]);
   expect(versionsOf(tree, "k", floor)).toHaveLength(14);
   put(cluster, compactionMark, String(tree.appliedIndex));
-  tree.versions.dropCompacted();
-  expect(tree.versions.limited).toEqual([]);
+  for (const { versions } of [restarted(tree, new MemoryValues()), tree]) {
+    versions.dropCompacted();
+    expect(versions.limited).toEqual([]);
+  }
 });
 
 test("the earlier release gets all stores' revisions in order, and each page only once", () => {
