@@ -8,10 +8,12 @@ import {
   type StoredValue,
   type ValueStore,
 } from "../nodes/stored-value.ts";
+import { nothing } from "../nodes/znode.ts";
+import { packWords, unpackWords } from "./packed-words.ts";
 
 /** A full page of a store's transactions. It has their small values, and refers to the others. */
 export interface VersionPage {
-  /** `length u32 · 0 u32`, that many bytes of the `TransactionPage`, and its text. */
+  /** `length u32 · packed length u32`, and a `TransactionPage`'s packed numbers, data and text. */
   readonly content: StoredValue;
   readonly values: StoredValue[];
   /** The local index of its last transaction. */
@@ -34,13 +36,14 @@ export function sealPage(
   replacedBytes: number,
   store: ValueStore | undefined,
 ): VersionPage {
-  const [parts, text] = page.archived();
-  const length = parts.reduce((sum, { byteLength }) => sum + byteLength, 0);
-  const encoded = utf8Bytes(text);
-  const data = new Uint8Array(headBytes + length + encoded.byteLength);
-  new DataView(data.buffer).setUint32(0, length);
+  const [[numbers = nothing, values = nothing], text] = page.archived();
+  const [packed, encoded] = [packWords(numbers), utf8Bytes(text)];
+  const data = new Uint8Array(headBytes + packed.length + values.length + encoded.length);
+  const head = new DataView(data.buffer);
+  head.setUint32(0, numbers.length + values.length);
+  head.setUint32(4, packed.length);
   let at = headBytes;
-  for (const part of [...parts, encoded]) {
+  for (const part of [packed, values, encoded]) {
     data.set(part, at);
     at += part.byteLength;
   }
@@ -52,11 +55,13 @@ export function sealPage(
 
 /** Reads a page. @throws {UnreadableValueError} */
 export function openPage(sealed: VersionPage): TransactionPage {
-  const read = readStored(sealed.content);
-  const data = read.byteOffset % 8 === 0 ? read : new Uint8Array(read);
-  const end = headBytes + new DataView(data.buffer, data.byteOffset).getUint32(0);
-  const text = utf8Text(data.subarray(end));
-  const page = TransactionPage.restored({ bytes: data.subarray(headBytes, end), text });
+  const data = readStored(sealed.content);
+  const head = new DataView(data.buffer, data.byteOffset);
+  const [bytes, packedEnd] = [new Uint8Array(head.getUint32(0)), headBytes + head.getUint32(4)];
+  const numbersEnd = unpackWords(data.subarray(headBytes, packedEnd), bytes);
+  const end = packedEnd + bytes.length - numbersEnd;
+  bytes.set(data.subarray(packedEnd, end), numbersEnd);
+  const page = TransactionPage.restored({ bytes, text: utf8Text(data.subarray(end)) });
   page.values = sealed.values;
   sealed.paths ??= page.summary().paths;
   return page;
