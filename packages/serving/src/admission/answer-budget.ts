@@ -142,6 +142,7 @@ export class AnswerBudget {
     cancel();
     this.#waits.delete(claim);
     this.#set(claim, bytes, true);
+    claim.charge.spare(true);
     this.#grantedAtMs.set(claim.owner.store, claim.changedAtMs);
     onTurn(true);
   }
@@ -232,6 +233,9 @@ export class AnswerBudget {
   /** Most answers are gone in a moment, so a larger store yields only to one that has waited. */
   #feedStarved(nowMs: number): void {
     const grantedAtMs = new Map(this.#grantedAtMs);
+    // Only an answer that its client holds up yields. One in progress ends, or is refused.
+    for (const it of this.#holders)
+      it.charge.spare(nowMs - it.changedAtMs < starvedMs || (it.isBuilding && this.#waits.has(it)));
     for (const [claim, wait] of this.#waits) {
       const { store } = claim.owner;
       if (nowMs - Math.max(wait.sinceMs, grantedAtMs.get(store) ?? 0) < starvedMs) continue;

@@ -111,3 +111,16 @@ test.each([
   expect(isGranted || heard.includes("b+")).toBe(true);
   expect(heard.includes("a!")).toBe(waitMs > 0);
 });
+
+test("an answer that is being built is not cut for another store", async () => {
+  const { time, heard, ask } = node();
+  const first = ask("a", 30, "/a");
+  ask("b", 12, "/b");
+  for (const size of [31, 32, 33, 34]) {
+    await time.run(1_000);
+    first.again(size);
+  }
+  first.release();
+  await time.run(10);
+  expect(heard).toEqual(["b+"]);
+});

@@ -103,6 +103,15 @@ export class Charge implements Holding, Revocable {
     this.#state = "released";
   }
 
+  /** Exempts the holding from being revoked for others, or ends that. */
+  spare(isSpared: boolean): void {
+    if (this.size === 0 || this.#onRevoked === undefined) return;
+    const account = this.#own();
+    account.doomed = undefined;
+    if (isSpared) account.revocable.delete(this);
+    else account.revocable.add(this);
+  }
+
   revoke(): void {
     this.countRefusal();
     this.release();
