@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { mkdir, open, writeFile } from "node:fs/promises";
+import { mkdir, open, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import { MemoryPages } from "../src/memory/pages.ts";
@@ -189,4 +189,16 @@ test("pages for an earlier release continue the last ones, within the same limit
   expect(await pages.earlier("3-1")).toBeUndefined();
   await pages.dropEarlier("5-1");
   expect(bytesIn(directory)).toBe(0);
+});
+
+test("an earlier release's page that cannot be read does not pass for a deleted one", async () => {
+  const { pages, directory } = await pageFiles({ bytesMax: 16_000 });
+  await pages.keepEarlier("1-1", undefined, function* () {
+    yield [[Buffer.alloc(pageBytes)], "0"];
+    return "";
+  });
+  await rm(join(directory, "pages-1"));
+  expect(await (await pages.earlier("1-1"))?.read(0)).toBeUndefined();
+  await mkdir(join(directory, "pages-1"));
+  await expect((await pages.earlier("1-1"))?.read(0)).rejects.toThrow(/EISDIR/);
 });

@@ -214,7 +214,8 @@ async function attempt<T>(
   }
 }
 
-async function ifThere<T>(result: Promise<T>): Promise<T | undefined> {
+/** Returns the result of a file operation, or undefined if the file does not exist. */
+export async function ifThere<T>(result: Promise<T>): Promise<T | undefined> {
   try {
     return await result;
   } catch (error) {

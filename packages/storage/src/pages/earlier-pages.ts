@@ -1,6 +1,7 @@
 import { constants } from "node:fs";
 import { mkdir, open, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { ifThere } from "../level/files.ts";
 import type { Cipher } from "../sealing/cipher.ts";
 import { Turns } from "../turns.ts";
 import {
@@ -137,12 +138,12 @@ export class EarlierFiles {
   }
 
   async #names(): Promise<string[]> {
-    const names = await readdir(this.#options.directory).catch(() => []);
+    const names = (await ifThere(readdir(this.#options.directory))) ?? [];
     return names.filter((name) => /^(?:note-|pages-\d)/.test(name));
   }
 
-  #bytesOf(name: string): Promise<Buffer> {
-    return readFile(this.#pathOf(name)).catch(() => Buffer.of());
+  async #bytesOf(name: string): Promise<Buffer> {
+    return (await ifThere(readFile(this.#pathOf(name)))) ?? Buffer.of();
   }
 
   #pathOf(name: string): string {

@@ -8,6 +8,9 @@ import { storeMark } from "../values/versioned-roots.ts";
 import type { StoreHistory } from "../versions/store-history.ts";
 import { openPage, type VersionPage } from "../versions/version-page.ts";
 
+/** The most data of one transaction that an export reads, since a page must have all of it. */
+const transactionBytesMax = 64 * 1024 * 1024;
+
 /** The note that releases up to format 5 kept beside a snapshot, with their history's pages. */
 export interface SealedNote {
   /** The cluster, incarnation and index of the snapshot. */
@@ -70,6 +73,10 @@ export function exportSealedHistory(
     const { from, ...history } = continued(former, place, floor);
     let number = former.next;
     for (const page of pagesOf(merged(lists.map((list) => entriesOf(list, from))))) {
+      if (typeof page === "number") {
+        [history.floor, history.pages] = [page, []];
+        continue;
+      }
       history.pages.push([number, page.count, page.localIndex(0), page.localIndex(page.count - 1)]);
       number += 1;
       yield page.archived();
@@ -115,11 +122,20 @@ function* merged(sources: readonly Generator<HistoryEntry, void>[]): Generator<H
   }
 }
 
-/** Makes pages that have the data of all changes. */
-function* pagesOf(entries: Iterable<HistoryEntry>): Generator<TransactionPage> {
+/**
+ * Makes pages that have the data of all changes. For a transaction that is too large, it yields the
+ * index, after which the history begins anew.
+ */
+function* pagesOf(entries: Iterable<HistoryEntry>): Generator<TransactionPage | number> {
   const withData = (change: Change): Change => ({ ...change });
   let page: TransactionPage | undefined;
   for (const { index, transaction } of entries) {
+    const all = [...transaction.changes, ...(transaction.replaced ?? [])];
+    if (all.reduce((sum, it) => sum + (it.stored?.byteLength ?? 0), 0) > transactionBytesMax) {
+      page = undefined;
+      yield index;
+      continue;
+    }
     const replaced = (transaction.replaced ?? []).map(withData);
     const whole = { ...transaction, changes: transaction.changes.map(withData), replaced };
     if (page?.add(whole, index, sizeOf(whole), replaced) === true) continue;

@@ -181,3 +181,18 @@ test("the earlier release gets all stores' revisions in order, and each page onl
   for (let step = steps.next(); step.done !== true;) step = steps.next(archive.read(step.value));
   expect(versionsOf(tree, "k", 0)).toEqual(versionsOf(cluster.tree, "k", 0));
 });
+
+test("the earlier release's revisions begin after a delete too large to read at once", () => {
+  const { cluster } = overwritten(new MemoryValues());
+  for (let at = 0; at < 70; at += 1) put(cluster, `m${at}`, "x".repeat(1_000_000));
+  const operation = { kind: "clear-keys", root, range: { from: "\0", to: undefined } } as const;
+  const { index } = cluster.apply({ kind: "values", operations: [operation] });
+  put(cluster, "k", "z");
+  const steps = cluster.tree.versions.export()!({ text: "", first: 0, next: 0 });
+  let step = steps.next();
+  for (; step.done !== true; step = steps.next())
+    expect(Math.max(...step.value[0].map((it) => it.byteLength))).toBeLessThan(3_000_000);
+  expect(JSON.parse(step.value)).toMatchObject({
+    history: { floor: index, pages: [[expect.any(Number), 1, index + 1, index + 1]] },
+  });
+});
