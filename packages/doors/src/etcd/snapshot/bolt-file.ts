@@ -1,4 +1,5 @@
 import { batchesOf } from "@meridian/tree";
+import type { Steps } from "../server/turns.ts";
 
 /** A key of a bucket. The parts of its value are made only when its page is. */
 export interface BoltEntry {
@@ -32,20 +33,24 @@ const pageKind = { branch: 0x01, leaf: 0x02, meta: 0x04, freelist: 0x10 } as con
 /** Two meta pages and the list of free pages come first. */
 const freelistPage = 2;
 const branchChildrenMax = 64;
+/** The entries that are laid out in one step, in about ten milliseconds. */
+export const entriesPerStep = 2_000;
 
 /**
  * Lays out a bbolt database, version 2, as etcd stores its state. The entries of each bucket must
  * be sorted by key.
  */
-export function boltFile(buckets: Readonly<Record<string, readonly BoltEntry[]>>): BoltFile {
+export function* boltFile(
+  buckets: Readonly<Record<string, readonly BoltEntry[]>>,
+): Steps<BoltFile> {
   const layout = new Layout();
-  const names = Object.keys(buckets).sort();
-  const roots = names.map((name) => {
+  const roots: BoltEntry[] = [];
+  for (const name of Object.keys(buckets).sort()) {
     const header = Buffer.alloc(16);
-    header.writeBigUInt64LE(BigInt(layout.tree(buckets[name] ?? [], false)));
-    return boltEntry(name, header);
-  });
-  const root = layout.tree(roots, true);
+    header.writeBigUInt64LE(BigInt(yield* layout.tree(buckets[name] ?? [], false)));
+    roots.push(boltEntry(name, header));
+  }
+  const root = yield* layout.tree(roots, true);
   function* pages(): Generator<Buffer> {
     const freelist = beginPage(Buffer.alloc(pageBytes), freelistPage, pageKind.freelist, 0);
     yield Buffer.concat([...[0, 1].map((id) => metaPage(id, root, layout.end)), freelist]);
@@ -71,10 +76,15 @@ class Layout {
   end = freelistPage + 1;
 
   /** Adds a tree, and returns its root page. */
-  tree(entries: readonly BoltEntry[], holdsBuckets: boolean): number {
-    const bytesMax = pageBytes - headerBytes;
-    const leaves = batchesOf(entries, { countMax: Infinity, bytesMax, bytesOf: sizeOf });
-    let level = (leaves.length > 0 ? leaves : [[]]).map((it) => this.#leaf(it, holdsBuckets));
+  *tree(entries: readonly BoltEntry[], holdsBuckets: boolean): Steps<number> {
+    const bounds = { countMax: Infinity, bytesMax: pageBytes - headerBytes, bytesOf: sizeOf };
+    let level = entries.length === 0 ? [this.#leaf([], holdsBuckets)] : [];
+    for (let at = 0; at < entries.length; at += entriesPerStep) {
+      // A copy has no spare capacity, which would be most of the memory of a leaf with one entry.
+      for (const some of batchesOf(entries.slice(at, at + entriesPerStep), bounds))
+        level.push(this.#leaf(some.slice(), holdsBuckets));
+      yield;
+    }
     while (level.length > 1) {
       // Equal parts leave no branch with a single child, which bbolt does not allow.
       const [children, count] = [level, Math.ceil(level.length / branchChildrenMax)];

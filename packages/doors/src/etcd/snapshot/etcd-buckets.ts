@@ -4,7 +4,8 @@ import type { Accounts } from "../auth/accounts.ts";
 import { isBcrypt } from "../auth/bcrypt.ts";
 import { bigintOf, bitsOf, type Int64 } from "../protocol/integers.ts";
 import type { KeyValue } from "../protocol/messages.ts";
-import { type BoltEntry, boltEntry } from "./bolt-file.ts";
+import type { Steps } from "../server/turns.ts";
+import { type BoltEntry, boltEntry, entriesPerStep } from "./bolt-file.ts";
 
 /** A key whose value may still be on disk. */
 export type SavedKey = Omit<KeyValue, "value"> & { readonly value: Uint8Array | StoredValue };
@@ -30,7 +31,9 @@ type Field = readonly [number, Int64 | Uint8Array | undefined];
  * the door's own hashes, so only imported passwords return. If authentication is on, it stays on:
  * root signs in with a certificate, and sets the others again.
  */
-export function etcdBuckets(state: StoreState): Readonly<Record<string, readonly BoltEntry[]>> {
+export function* etcdBuckets(
+  state: StoreState,
+): Steps<Readonly<Record<string, readonly BoltEntry[]>>> {
   const { revision, keys, leases, accounts } = state;
   const users = Object.entries(accounts.users).map(([name, { roles, password }]) => {
     const options: Field = [4, message([1, Number(password === "")])];
@@ -52,7 +55,7 @@ export function etcdBuckets(state: StoreState): Readonly<Record<string, readonly
   });
   const marks = ["finishedCompactRev", "scheduledCompactRev"];
   return {
-    key: versionsOf(keys),
+    key: yield* versionsOf(keys),
     lease: granted.sort(byKey),
     meta: marks.map((name) => boltEntry(name, revisionKey(revision, 0))),
     auth: [
@@ -69,29 +72,44 @@ export function etcdBuckets(state: StoreState): Readonly<Record<string, readonly
 }
 
 /** etcd stores each version under its revision and its place in the transaction. */
-function versionsOf(keys: readonly SavedKey[]): readonly BoltEntry[] {
+function* versionsOf(keys: readonly SavedKey[]): Steps<readonly BoltEntry[]> {
+  // Sorting numbers is several times as fast as following the keys through the heap.
+  const revisions = Float64Array.from(keys, (it) => it.mod_revision);
+  yield;
+  const order = [...keys.keys()].sort((a, b) => (revisions[a] ?? 0) - (revisions[b] ?? 0));
+  const entries: BoltEntry[] = [];
   let [last, place] = [0, 0];
-  return keys
-    .toSorted((a, b) => a.mod_revision - b.mod_revision)
-    .map(({ key, create_revision, mod_revision, version, value, lease }) => {
-      [last, place] = [mod_revision, mod_revision === last ? place + 1 : 0];
-      const stat = [
-        [2, create_revision],
-        [3, mod_revision],
-        [4, version],
-      ] as const;
-      const head = (): Uint8Array =>
-        writerOf([[1, key], ...stat, [6, lease]])
-          .uint32(tagOf(5, true))
-          .uint32(value.byteLength)
-          .finish();
-      const valueBytes = head().byteLength + value.byteLength;
-      return {
-        key: revisionKey(last, place),
-        valueBytes,
-        value: () => [head(), "read" in value ? value.read() : value],
-      };
-    });
+  for (const at of order) {
+    if (entries.length % entriesPerStep === 0) yield;
+    const saved = keys[at] as SavedKey;
+    [last, place] = [saved.mod_revision, saved.mod_revision === last ? place + 1 : 0];
+    entries.push(versionOf(saved, place));
+  }
+  return entries;
+}
+
+/** Every key's entry lasts as long as the snapshot, so it keeps nothing but `saved`. */
+function versionOf(saved: SavedKey, place: number): BoltEntry {
+  return {
+    key: revisionKey(saved.mod_revision, place),
+    valueBytes: headOf(saved).byteLength + saved.value.byteLength,
+    value: () => [headOf(saved), "read" in saved.value ? saved.value.read() : saved.value],
+  };
+}
+
+/** A version's message, up to the bytes of its value. */
+function headOf(saved: SavedKey): Uint8Array {
+  const { key, create_revision, mod_revision, version, value, lease } = saved;
+  return writerOf([
+    [1, key],
+    [2, create_revision],
+    [3, mod_revision],
+    [4, version],
+    [6, lease],
+  ])
+    .uint32(tagOf(5, true))
+    .uint32(value.byteLength)
+    .finish();
 }
 
 function revisionKey(revision: number, place: number): Buffer {

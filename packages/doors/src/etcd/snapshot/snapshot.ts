@@ -7,6 +7,7 @@ import { chunksOf, type ReadPage, sendAll } from "../kv/range-stream.ts";
 import { onValue } from "../kv/range.ts";
 import { refusal } from "../protocol/status.ts";
 import { admitted, type Caller, keepOnly, type StreamCall } from "../server/call.ts";
+import { inTurns } from "../server/turns.ts";
 import type { Store } from "../store/store.ts";
 import { boltFile, runBytes } from "./bolt-file.ts";
 import { etcdBuckets, type SavedKey, type StoreState } from "./etcd-buckets.ts";
@@ -47,7 +48,8 @@ export class Snapshots {
     try {
       if (!holding.take(2 * runBytes, 0)) throw refusal("tooManyRequests");
       const state = await this.#state(caller, holding, stored);
-      const { bytes, pages } = await admitted(caller, 0, () => boltFile(etcdBuckets(state)));
+      const buckets = await admitted(caller, 0, () => inTurns(caller, etcdBuckets(state)));
+      const { bytes, pages } = await admitted(caller, 0, () => inTurns(caller, boltFile(buckets)));
       const [hash, unsent] = [createHash("sha256"), pages[Symbol.iterator]()];
       for (let left = bytes; left > 0;) {
         // oxlint-disable-next-line no-await-in-loop -- other clients are served between two blobs
