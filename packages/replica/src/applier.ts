@@ -1,5 +1,5 @@
 import type { Entry, Raft } from "@meridian/consensus";
-import type { Command, Tree } from "@meridian/tree";
+import { type Command, type Operation, type Tree, zonesPath } from "@meridian/tree";
 import { decodeCommand, invariant } from "@meridian/serving";
 import type { ExpiryProposer } from "./session-expiry/expiry-proposer.ts";
 import type { LeaderContact } from "./leader-contact/leader-contact.ts";
@@ -26,6 +26,8 @@ interface ApplierParts {
   readonly traced: TracedEntries | undefined;
   /** Adopts the configuration at an index. */
   readonly configure: (index: number) => void;
+  /** Called at a pause, after which a command may stall the process. */
+  readonly onPause: () => void;
   /** Called when the tree has caught up after the installation of a snapshot. */
   readonly onRestored: () => void;
   readonly onFailure: (error: unknown) => void;
@@ -59,6 +61,8 @@ export class Applier {
   #pause: "running" | "over" | undefined;
   /** The index of the command before which the last pause came. */
   #pausedIndex = 0;
+  /** The moving zones that are yet to be counted before the zone table at an index. */
+  #uncounted = { index: 0, prefixes: [] as string[] };
   #dropsAtMs = 0;
   #stopped = false;
 
@@ -136,8 +140,28 @@ export class Applier {
   #mustPause(index: number, command: Command | undefined, changes: number): boolean {
     // A replay is faster than the disk that takes its values, which would fill the memory.
     if (this.#options.storage.values.isBehind) return true;
-    if (command === undefined || index === this.#pausedIndex) return false;
-    return changes > stepChanges || this.tree.values.mayDeleteMore(command.operation, stepChanges);
+    if (command === undefined) return false;
+    const [{ tree }, { operation }] = [this, command];
+    if (tree.nodeCount > stepChanges && writesZones(operation))
+      return this.#countMoving(index) || index !== this.#pausedIndex;
+    if (index === this.#pausedIndex) return false;
+    return changes > stepChanges || tree.values.mayDeleteMore(operation, stepChanges, true);
+  }
+
+  /**
+   * The table that ends a move compares the zone's digest. Only the members that were asked for it
+   * have counted the zone, and the others would fall silent while the leader goes on.
+   */
+  #countMoving(index: number): boolean {
+    const { holding, ranges } = this.tree;
+    if (this.#uncounted.index !== index) {
+      const prefixes = holding.zones.zones.flatMap((it) => (it.moving ? it.prefix : []));
+      this.#uncounted = { index, prefixes };
+    }
+    const [prefix] = this.#uncounted.prefixes;
+    if (prefix === undefined) return false;
+    if (!ranges.prepareDigest(prefix, stepChanges)) this.#uncounted.prefixes.shift();
+    return true;
   }
 
   /**
@@ -151,6 +175,7 @@ export class Applier {
       "running",
       entries[0]?.index ?? 0,
     ];
+    this.#parts.onPause();
     this.#options.clock.after(pauseMs, () => {
       if (this.#pause === undefined || this.#stopped) return;
       this.#pause = "over";
@@ -207,4 +232,16 @@ export class Applier {
     this.#stopped = true;
     this.snapshots.stop();
   }
+}
+
+/** Whether a command may bring a zone table, which can renumber or drop all nodes of a zone. */
+function writesZones(operation: Operation): boolean {
+  if (operation.kind === "set") return operation.path === zonesPath;
+  if (operation.kind === "multi") return operation.operations.some(isZoneTable);
+  if (operation.kind !== "apply-remote") return false;
+  return operation.transactions.some(({ changes }) => changes.some(isZoneTable));
+}
+
+function isZoneTable({ path }: { readonly path: string }): boolean {
+  return path === zonesPath;
 }

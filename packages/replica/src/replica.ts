@@ -204,6 +204,7 @@ export class Replica implements PeerHandler {
       exchange: this.#exchange,
       traced: this.traced,
       configure: (index) => this.#configure(index),
+      onPause: () => this.#watch?.beforeStall(),
       onRestored: () => {
         this.#writes.forwards.resume();
         this.wake();

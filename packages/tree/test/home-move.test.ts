@@ -249,3 +249,20 @@ test("a mirror that skips the tables of a zone's stay elsewhere copies its home 
   us.seed(world);
   expect(us.tree.cursors().get("eu")?.index).toBe(0);
 });
+
+test("a zone that is counted in steps, amid changes, has the digest of a single count", () => {
+  const { eu, us } = platform();
+  const pathOf = (at: number): string => `/carts/${at % 7}/${at}`;
+  for (let at = 0; at < 7; at += 1) eu.create(`/carts/${at}`);
+  for (let at = 0; at < 300; at += 1) eu.create(pathOf(at), "1");
+  let steps = 0;
+  for (; eu.tree.ranges.prepareDigest("/carts", 10); steps += 1) {
+    eu.set(pathOf((steps * 37) % 300), "22");
+    eu.delete(pathOf((steps * 53) % 300));
+    eu.create(pathOf(300 + steps), "333");
+    if (steps % 3 === 0) eu.tree.digest();
+  }
+  us.pull(eu);
+  expect(steps).toBeGreaterThan(25);
+  expect(eu.tree.zoneDigest("/carts")).toEqual(us.tree.zoneDigest("/carts"));
+});

@@ -34,6 +34,7 @@ export class LeaderWatch {
   #watched: Watched | undefined;
   #suspected: Watched | undefined;
   #use = { lastIndex: 0, isRead: false, untilMs: 0 };
+  #slowUntilMs = 0;
   #cancel: () => void = () => {};
 
   constructor(options: ReplicaOptions, member: Member, raft: Raft, outbox: PeerOutbox) {
@@ -53,6 +54,14 @@ export class LeaderWatch {
     this.suspicion.stalled(this.#time.tick(), this.#time.nowMs());
     if (this.#member.soft.leader === this.#options.node) this.#statePace(beats);
     else this.#look();
+  }
+
+  /** Call this before a long command. A leader then asks its voters for more patience at once. */
+  beforeStall(): void {
+    const [{ node, timing }, nowMs] = [this.#options, this.#time.nowMs()];
+    const isStated = nowMs < this.#slowUntilMs;
+    this.#slowUntilMs = nowMs + timing.tickMs * timing.heartbeatTicks;
+    if (!isStated && this.#member.soft.leader === node) this.#statePace(true);
   }
 
   /** Records a client's strict read. */
@@ -108,7 +117,7 @@ export class LeaderWatch {
     const isInUse = this.#use.untilMs > 0;
     if (!isInUse && !beats) return;
     // Under a flood, a collection of garbage can outlast the patience for the quick pace.
-    const isQuick = isInUse && this.#options.isStrained?.() !== true;
+    const isQuick = isInUse && nowMs >= this.#slowUntilMs && this.#options.isStrained?.() !== true;
     const paceMs = timing.tickMs * (isQuick ? 1 : timing.heartbeatTicks);
     for (const voter of votersOf(this.#member.configuration))
       if (voter !== node) this.#outbox.pace(voter, paceMs);

@@ -72,7 +72,8 @@ export class PeerOutbox {
 
   /** Sends a frame even if there is nothing else to say. See `PeerFrame.paceMs`. */
   pace(to: NodeId, paceMs: number): void {
-    this.#draft(to).paceMs ||= paceMs;
+    const draft = this.#draft(to);
+    draft.paceMs = Math.max(draft.paceMs ?? 0, paceMs);
   }
 
   liveness(to: NodeId, report: LivenessReport): void {

@@ -27,7 +27,7 @@ import { moved, planLeasedRead, planRead, planTableRead, type ReadPlan } from ".
 import { mayHaveLeft } from "./sealed-zone.ts";
 import { meetsProvisional, takesProvisional } from "./provisional-reads.ts";
 import { refuseTornRead } from "./torn-paths.ts";
-import { readZoneDigest, refuseUnmerged } from "./zone-digest.ts";
+import { readZoneDigest, refuseUnmerged, whenCounted } from "./zone-digest.ts";
 import { checkZones, listViolations } from "./zone-fit.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import { grantLeases } from "../settlement/read-leases.ts";
@@ -268,21 +268,20 @@ export class Reads {
    * Computes the digest of this cluster's copy of a zone, once the requested positions are reached.
    */
   #digest({ request, reader, deadlineAtMs, respond, isGone }: OpenRead): void {
-    this.#member.barrier(deadlineAtMs, (passed) => {
-      if (!passed) return refuse(request, respond, this.#unconfirmed());
-      this.#await(
-        request.after,
-        () => true,
-        { deadlineAtMs, isGone },
-        (late) => {
-          const refusal =
-            late ??
-            refuseDigest(this.#member.tree, reader, pathOf(request)) ??
-            refuseUnmerged(this.#member, request.after);
-          if (refusal !== undefined) return refuse(request, respond, refusal);
-          respond({ id: request.id, ...readZoneDigest(this.#member, pathOf(request)) });
-        },
-      );
+    const [member, path] = [this.#member, pathOf(request)];
+    const answer = (late?: Refusal): void => {
+      const refusal = late ?? refuseUnmerged(member, request.after);
+      if (refusal !== undefined) return refuse(request, respond, refusal);
+      respond({ id: request.id, ...readZoneDigest(member, path) });
+    };
+    const count = (late?: Refusal): void => {
+      const refusal = late ?? refuseDigest(member.tree, reader, path);
+      if (refusal === undefined) whenCounted(member, this.#clock, { path, deadlineAtMs }, answer);
+      else answer(refusal);
+    };
+    member.barrier(deadlineAtMs, (passed) => {
+      if (passed) this.#await(request.after, () => true, { deadlineAtMs, isGone }, count);
+      else answer(this.#unconfirmed());
     });
   }
 

@@ -1,6 +1,23 @@
 import { Consistency, type Encodable, type IPosition, type IResponse } from "@meridian/wire";
+import { type Clock, inTurn } from "../clock.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
+
+/** Nodes that are counted in one turn of the event loop, which takes a few milliseconds. */
+const countedPerStep = 2_000;
+
+/** Counts a large zone in steps, until `readZoneDigest` is quick or the caller has given up. */
+export function whenCounted(
+  member: Pick<ServingNode, "tree">,
+  clock: Clock,
+  read: { readonly path: string; readonly deadlineAtMs: number },
+  done: (late?: Refusal) => void,
+): void {
+  if (!member.tree.ranges.prepareDigest(read.path, countedPerStep)) done();
+  else if (clock.nowMs() < read.deadlineAtMs)
+    inTurn(clock, () => whenCounted(member, clock, read, done));
+  else done({ code: "STALE", message: `the zone of ${read.path} is being counted: try again` });
+}
 
 /**
  * Summarizes a node's copy of the zone that contains a path: its digest, its position in each

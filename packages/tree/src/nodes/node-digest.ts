@@ -131,14 +131,19 @@ export class NodeDigest {
   }
 
   /**
-   * Returns a tally, which `count` makes unless it is kept. It is kept until that has cost more
-   * than counting again. All hashes must be current.
+   * Returns a tally, which `make` begins unless it is kept. It is kept until that has cost more
+   * than counting again.
    */
-  tally(name: string, count: () => NodeTally): NodeTally {
-    const tally = this.#tallies.get(name) ?? count();
+  tally(name: string, make: () => NodeTally): NodeTally {
+    const tally = this.#tallies.get(name) ?? make();
     tally.unread = 0;
-    const bySize = [...this.#tallies.set(name, tally)].sort(([, a], [, b]) => b.nodes - a.nodes);
-    for (const [smallest] of bySize.slice(talliesMax)) this.#tallies.delete(smallest);
+    this.#tallies.delete(name);
+    // Two counts in progress must not keep displacing each other.
+    const bySize = [...this.#tallies].sort(([, a], [, b]) => {
+      return Number(b.isCounting) - Number(a.isCounting) || b.nodes - a.nodes;
+    });
+    for (const [smallest] of bySize.slice(talliesMax - 1)) this.#tallies.delete(smallest);
+    this.#tallies.set(name, tally);
     return tally;
   }
 
@@ -171,7 +176,7 @@ export class NodeDigest {
     if (this.#tallies.size === 0) return;
     for (const [name, tally] of this.#tallies) {
       tally.add(node);
-      if ((tally.unread += 1) > tally.nodes) this.#tallies.delete(name);
+      if ((tally.unread += 1) > Math.max(tally.nodes, tally.visited)) this.#tallies.delete(name);
     }
   }
 }

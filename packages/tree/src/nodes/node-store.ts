@@ -219,6 +219,12 @@ export class NodeStore {
     this.#digest.change(node);
   }
 
+  /** Gives a node the numbers of its store's former home. No hash covers them. */
+  renumber(node: Znode, former: Znode["former"]): void {
+    if (node.touched < this.#moment) this.#views.keep(node, this.#nodes.size);
+    [node.touched, node.revisions, node.former] = [this.#moment, undefined, former];
+  }
+
   /** Replaces the data of a node. The caller must call `touch` first. */
   setData(node: Znode, data: Uint8Array | StoredValue): void {
     const growth = data.byteLength - node.dataLength;
@@ -342,9 +348,8 @@ export class NodeStore {
   }
 
   /** See `NodeDigest.tally`. */
-  tally(name: string, count: () => NodeTally): NodeTally {
-    this.hash();
-    return this.#digest.tally(name, count);
+  tally(name: string, make: () => NodeTally): NodeTally {
+    return this.#digest.tally(name, make);
   }
 
   #join(node: Znode): void {

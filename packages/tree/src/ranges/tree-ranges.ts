@@ -3,6 +3,7 @@ import type { Position, RangePart } from "../change.ts";
 import { mirrorLacks } from "../remote/edge-mirror.ts";
 import type { State } from "../state.ts";
 import type { Admissions } from "../zones/admissions.ts";
+import { prepareZoneDigest } from "../zones/zone-digest.ts";
 import type { Lack, Lacks } from "./lacks.ts";
 import { readPart } from "./range-copy.ts";
 import { missingReleases } from "./releases.ts";
@@ -14,6 +15,8 @@ export interface TreeRanges {
   >;
   /** See `readPart`. */
   read(prefix: string, afterPath: string, bytesMax: number): RangePart;
+  /** See `prepareZoneDigest`. */
+  prepareDigest(path: string, nodesMax: number): boolean;
   /** See `missingReleases`. */
   missingReleases(table: ZoneTable, isReached: (release: Position) => boolean): readonly Position[];
   /**
@@ -39,6 +42,7 @@ export function rangesOf(state: State): TreeRanges {
   return {
     lacks,
     read: (...part) => readPart(state, ...part),
+    prepareDigest: (...step) => prepareZoneDigest(state, ...step),
     missingReleases: (...asked) => missingReleases(state, ...asked),
     mirrorLacks: (...told) => mirrorLacks(state, ...told),
     admissionsAfter: (index) => (admissions.lastIndex > index ? admissions : undefined),

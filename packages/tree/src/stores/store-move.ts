@@ -154,13 +154,11 @@ export function adopt(
 function keepNumbers({ nodes }: MoveState, root: string, jumps: Jumps): void {
   const keep = (node: Znode): boolean => {
     const { czxid = 0, mzxid = 0, pzxid = 0 } = node.former ?? {};
-    nodes.touch(node);
-    node.revisions = undefined;
-    node.former = {
+    nodes.renumber(node, {
       czxid: czxid || shownAt(jumps, node.czxid),
       mzxid: mzxid || shownAt(jumps, node.mzxid),
       pzxid: pzxid || shownAt(jumps, node.pzxid),
-    };
+    });
     return true;
   };
   const top = nodes.get(root);

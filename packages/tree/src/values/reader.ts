@@ -44,21 +44,39 @@ export class ValueReader {
     return !this.#state.nodes.ownedBy(session).visit(undefined, ({ path }) => !matches(path));
   }
 
-  /** Whether an operation may delete more than `count` keys or ephemeral nodes in one step. */
-  mayDeleteMore(operation: Operation, count: number): boolean {
+  /**
+   * Whether an operation may delete more than `count` keys or ephemeral nodes in one step. With
+   * `isWeighed`, each entry of an access control list counts as a node, since it takes as long.
+   */
+  mayDeleteMore(operation: Operation, count: number, isWeighed: boolean = false): boolean {
     const { nodes } = this.#state;
-    let left = count;
-    if (nodes.size <= count) return false;
-    if (operation.kind === "close-session") return nodes.ownedBy(operation.session).size > count;
+    if (nodes.size <= count && (!isWeighed || nodes.accessBytes === 0)) return false;
+    if (operation.kind === "close-session")
+      return this.#ownMore([operation.session], count, isWeighed);
     if (operation.kind === "expire-sessions")
-      return operation.sessions.some((session) => nodes.ownedBy(session).size > count);
+      return this.#ownMore(operation.sessions, count, isWeighed);
     if (operation.kind !== "values") return false;
+    let left = count;
     for (const step of operation.operations) {
       if (step.kind === "clear-keys")
-        visitKeys(nodes, step.root, step.range, () => (left -= 1) >= 0);
+        visitKeys(
+          nodes,
+          step.root,
+          step.range,
+          (_, it) => (left -= isWeighed ? weightOf(it) : 1) >= 0,
+        );
       if (left < 0) return true;
     }
     return false;
+  }
+
+  #ownMore(sessions: readonly number[], count: number, isWeighed: boolean): boolean {
+    let left = count;
+    return sessions.some((session) => {
+      const owned = this.#state.nodes.ownedBy(session);
+      if (!isWeighed) return owned.size > count;
+      return !owned.visit(undefined, (node) => (left -= weightOf(node)) >= 0);
+    });
   }
 
   /** Lists up to `limit` children of a node in code unit order, starting at the name `from`. */
@@ -135,4 +153,8 @@ export class ValueReader {
     const session = node.owner === undefined ? undefined : this.#state.sessions.get(node.owner);
     return session === undefined ? valueOf(node) : withSecret(valueOf(node), session.secret);
   }
+}
+
+function weightOf({ acl }: Znode): number {
+  return 1 + (acl?.length ?? 0);
 }

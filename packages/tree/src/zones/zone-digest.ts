@@ -1,5 +1,4 @@
 import { groupsPath, isWithin, overlap, regionTemplate, type ZoneTable } from "@meridian/zones";
-import { visitBelow } from "../nodes/subtree-walk.ts";
 import {
   addHash,
   finishHash,
@@ -48,7 +47,9 @@ export function digestZone(
   sealed: ZoneTable = state.zones,
 ): ZoneDigest {
   const { nodes, fixed } = state;
-  const [tally, hasEpoch] = [tallyOf(state, path), sealed.placements.epoch > 0];
+  nodes.hash();
+  const [{ tally, top }, hasEpoch] = [tallyOf(state, path), sealed.placements.epoch > 0];
+  tally.count(nodes.get(top), Infinity);
   const sum = { ...(hasEpoch ? tally.sum : tally.ownSum) };
   for (const root of [...fixed].filter(tally.includes).flatMap((it) => nodes.get(it) ?? [])) {
     subtractHash(sum, hasEpoch ? tally.hashOf(root) : ownHash(root));
@@ -62,6 +63,15 @@ export function digestZone(
     ephemerals: ephemerals.length,
     strangers: ephemerals.filter((node) => isStranger(state, node)).length,
   };
+}
+
+/** Does the work of `digestZone` for about `nodesMax` nodes. Returns true while more remains. */
+export function prepareZoneDigest(state: DigestedState, path: string, nodesMax: number): boolean {
+  const { nodes } = state;
+  if (nodes.size <= nodesMax) return false;
+  if (nodes.catchUp(nodesMax) || nodes.refreshHashes(nodesMax)) return true;
+  const { tally, top } = tallyOf(state, path);
+  return !tally.count(nodes.get(top), nodesMax);
 }
 
 /**
@@ -83,25 +93,19 @@ function isStranger({ sessions, zones, cluster }: DigestedState, { path, owner }
  * Earlier releases may have left a mirror's sequence counters too high, for example at a home that
  * was lost. Under a table without an epoch they count all the same, as those releases expect.
  */
-function tallyOf({ zones, nodes }: DigestedState, path: string): NodeTally {
+function tallyOf({ zones, nodes }: DigestedState, path: string): { tally: NodeTally; top: string } {
   const { zone } = zones.ownership(path);
   const top = topOf(zone.prefix, path);
   const borders = zones.zones.map(({ prefix }) => prefix).filter((it) => overlap(it, top));
   const hasRecords = zones.usesGroups && overlap(groupsPath, top);
   const name = JSON.stringify([top, zone.prefix, borders.sort(), hasRecords]);
-  return nodes.tally(name, () => {
-    const tally = new NodeTally(
+  const tally = nodes.tally(name, () => {
+    return new NodeTally(
       (it) => isWithin(it, top) && zones.ownership(it).zone === zone,
       (node) => (node.nextSequence > 0 ? hashOf(node, 0) : undefined),
     );
-    const visit = (node: Znode): boolean => {
-      tally.add(node);
-      return true;
-    };
-    const root = nodes.get(top);
-    if (root !== undefined && visit(root)) visitBelow(root, visit);
-    return tally;
   });
+  return { tally, top };
 }
 
 /**
