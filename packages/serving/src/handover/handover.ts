@@ -25,6 +25,7 @@ import {
   type ZoneTable,
 } from "@meridian/zones";
 import { type Clock, sleep } from "../clock.ts";
+import { invariant } from "../invariant.ts";
 import { silentMs } from "../platform/regions-asked.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { withPresentMoves } from "./move-records.ts";
@@ -49,6 +50,19 @@ interface Step {
   readonly ranges: readonly ChangedRange[];
 }
 
+/** How far an attempt has come. It may end in any stage, and is then never resumed. */
+type Stage = "new" | "judged" | "closed" | "released" | "unleased" | "decided";
+
+/** The stages that each may follow. An attempt that closes no range has no release. */
+const stagesBefore: Readonly<Record<Stage, readonly Stage[]>> = {
+  new: [],
+  judged: ["new"],
+  closed: ["judged"],
+  released: ["closed"],
+  unleased: ["judged", "released"],
+  decided: ["unleased"],
+};
+
 const pollMs = 20;
 /** How often closed ranges are judged while the table changes elsewhere. */
 const judgementsMax = 8;
@@ -68,6 +82,7 @@ const judgementsMax = 8;
 export class Handover {
   /** The epoch of the table that closes this attempt's ranges, once it may have been written. */
   closedAt: number | undefined;
+  #stage: Stage = "new";
   readonly #driver: Driver;
   readonly #base: readonly ZoneEntry[];
   readonly #first: Step;
@@ -95,6 +110,7 @@ export class Handover {
     const { misfits } = await this.#judge(this.#first);
     if (!this.#isCurrent(this.#first)) return false;
     refuseMisfit(misfits);
+    this.#enter("judged");
     const judged = JSON.stringify(this.#first.entries);
     const isAsWritten = judged === JSON.stringify(entriesOf(utf8Text(table)));
     await propose(isAsWritten ? command : withTable(command, utf8Bytes(judged)));
@@ -111,9 +127,10 @@ export class Handover {
     const judgement = await this.#judge(first);
     if (!this.#isCurrent(first)) return false;
     refuseMisfit(judgement.misfits);
+    this.#enter("judged");
     const closed = judgement.judged.filter(({ before }) => !isUncovered(before));
     if (closed.length === 0 || this.#brought !== undefined) {
-      await driver.check.endLeases(first.ranges);
+      await this.#endLeases();
       return await driver.inTurn(async () => {
         return this.#isCurrent(first) && (await this.#decide(command, propose, first, new Map()));
       });
@@ -123,11 +140,23 @@ export class Handover {
     if (!(await driver.inTurn(() => this.#close(closed)))) return false;
     const releases = await this.#release(closed, heirs);
     if (releases === undefined) return false;
-    await driver.check.endLeases(first.ranges);
+    this.#enter("released");
+    await this.#endLeases();
     return await driver.inTurn(async () => {
       const step = this.#latest(closed);
       return step !== undefined && (await this.#decide(command, propose, step, releases));
     });
+  }
+
+  #enter(stage: Stage): void {
+    const from = this.#stage;
+    invariant(stagesBefore[stage].includes(from), `a ${from} handover does not become ${stage}`);
+    this.#stage = stage;
+  }
+
+  async #endLeases(): Promise<void> {
+    await this.#driver.check.endLeases(this.#first.ranges);
+    this.#enter("unleased");
   }
 
   /** Gives a change that has closed some of the same paths the time to end. */
@@ -145,7 +174,8 @@ export class Handover {
     const placements = closing(this.#first.tables[0], ranges);
     this.closedAt = placements.epoch;
     const isClosed = await this.#driver.place(placements);
-    if (!isClosed) this.closedAt = undefined;
+    if (isClosed) this.#enter("closed");
+    else this.closedAt = undefined;
     return isClosed;
   }
 
@@ -171,6 +201,11 @@ export class Handover {
     { tables, entries, ranges }: Step,
     releases: ReadonlyMap<string, Release>,
   ): Promise<true> {
+    this.#enter("decided");
+    const { zones } = this.#driver.member.tree.holding;
+    invariant(tables[0] === zones, "a handover decides on the table in force");
+    const isClosed = zones.placements.closed.some(({ epoch }) => epoch === this.closedAt);
+    invariant(isClosed || releases.size === 0, "a release counts only while its range is closed");
     const [next, brought] = [nextPlacements(tables, ranges, releases), this.#brought];
     const placements = brought === undefined ? next : adopting(next, brought);
     // A region without placements may have yet to finalize its upgrade.

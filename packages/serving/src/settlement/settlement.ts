@@ -2,6 +2,7 @@ import { type Applied, isWithin, type Transaction, type Tree } from "@meridian/t
 import type { ISettleMark } from "@meridian/wire";
 import { componentsOf, isReadIn, type LocalZone } from "@meridian/zones";
 import type { Clock } from "../clock.ts";
+import { invariant } from "../invariant.ts";
 import {
   depths,
   type QueuedWrite,
@@ -18,12 +19,23 @@ export const settleMs = 2_250;
 /** How long a region counts as slow after it has caught up. */
 const slowMs = 10_000;
 
+/**
+ * What a node withholds for a zone.
+ * - `settled`: nothing.
+ * - `known`: the answers that depend on the paths of unsettled writes.
+ * - `unknown`: all answers about the zone, since the node may have missed a write in it.
+ * - `restored`: all answers. The owner's snapshot may have a multi with parts in any zone.
+ *
+ * A new write only moves a zone down this list, and only the settling of writes moves it up.
+ */
+const states = ["settled", "known", "unknown", "restored"] as const;
+type State = (typeof states)[number];
+
 /** A zone with local strict reads, as this node follows it. */
 export interface FollowedZone {
   local: LocalZone;
   readonly writes: UnsettledWrites;
-  /** Whether the unknown writes are those of the owner's snapshot, with parts in any zone. */
-  isRestored?: boolean;
+  state: State;
   /** Replaced whenever the node may have missed a write. Leases belong to one run. */
   run: { lastWrite: number; isLastWriteKnown: boolean };
 }
@@ -80,6 +92,7 @@ export class Settlement {
       const isNew = isNewTree || known?.local.epoch !== local.epoch;
       const followed: FollowedZone = known ?? {
         local,
+        state: "settled",
         writes: new UnsettledWrites(),
         run: newRun(),
       };
@@ -87,8 +100,7 @@ export class Settlement {
       this.zones.set(prefix, followed);
       if (isNew) followed.run = newRun();
       if (!isNew || !tree.holding.has(prefix)) continue;
-      followed.isRestored &&= followed.writes.hasWholeZone;
-      followed.isRestored ||= isNewTree && local.owner === tree.cluster;
+      if (isNewTree && local.owner === tree.cluster) withhold(followed, "restored");
       const own = { incarnation: tree.incarnation, index: tree.appliedIndex };
       this.#add(followed, local.owner === tree.cluster ? own : tree.cursors().get(local.owner));
     }
@@ -118,8 +130,10 @@ export class Settlement {
   /** Resolves when an answer with these sights may leave; undefined if it may now. */
   wait(sights: readonly Sight[]): Promise<unknown> | undefined {
     const waits: Promise<void>[] = [];
-    for (const [prefix, { writes, isRestored = false }] of this.zones) {
-      const wait = writes.first && writes.wait(sights, (it) => isRestored || sees(it, prefix));
+    for (const [prefix, { writes, state }] of this.zones) {
+      if (state === "settled") continue;
+      invariant(this.isPending, "callers that skip the wait miss no unsettled write");
+      const wait = writes.wait(sights, (it) => state === "restored" || sees(it, prefix));
       if (wait !== undefined) waits.push(wait);
     }
     return waits.length > 1 ? Promise.all(waits) : waits[0];
@@ -137,10 +151,11 @@ export class Settlement {
   /** How far each zone is settled. With `ownOnly`, leaves out those of other clusters. */
   marks(ownOnly: boolean): readonly ISettleMark[] {
     const { cluster, incarnation, appliedIndex } = this.#member.tree;
-    return [...this.zones].flatMap(([name, { local, writes }]) => {
+    return [...this.zones].flatMap(([name, { local, writes, state }]) => {
       if (local.owner !== cluster) return ownOnly ? [] : (this.#marks.get(name) ?? []);
-      if (writes.hasWholeZone) return [];
+      if (state === "unknown" || state === "restored") return [];
       const index = writes.first === undefined ? appliedIndex : writes.first.index - 1;
+      invariant(index < Infinity, "a mark names a place in the owner's log");
       return { name, owner: cluster, incarnation, index };
     });
   }
@@ -170,11 +185,20 @@ export class Settlement {
   sweep(): void {
     let hasNews = false;
     this.isPending = false;
-    for (const { local, writes } of this.zones.values()) {
-      if (writes.settle((write) => this.#isSettled(local, write))) hasNews = true;
-      this.isPending ||= writes.first !== undefined;
-    }
+    for (const followed of this.zones.values()) if (this.#settle(followed)) hasNews = true;
     if (hasNews) this.onSettled();
+  }
+
+  /** Settles what it can of one zone, and returns whether there was anything. */
+  #settle(followed: FollowedZone): boolean {
+    const { local, writes, state } = followed;
+    invariant((state === "settled") === (writes.first === undefined), "a write is withheld");
+    const isUnknown = state === "unknown" || state === "restored";
+    invariant(isUnknown === writes.hasWholeZone, "an unknown write withholds its whole zone");
+    const hasNews = writes.settle((write) => this.#isSettled(local, write));
+    if (!writes.hasWholeZone) followed.state = writes.first === undefined ? "settled" : "known";
+    this.isPending ||= followed.state !== "settled";
+    return hasNews;
   }
 
   #isSettled({ zone, owner }: LocalZone, write: QueuedWrite): boolean {
@@ -218,12 +242,16 @@ export class Settlement {
     const [incarnation, index] = [at?.incarnation ?? 0, at?.index || Infinity];
     if (changes === undefined) followed.run = newRun();
     else followed.run.lastWrite = index;
-    const { local, writes } = followed;
-    writes.add({ incarnation, index, changes, isWide, dueAtMs: this.#clock.nowMs() + settleMs });
+    const dueAtMs = this.#clock.nowMs() + settleMs;
+    followed.writes.add({ incarnation, index, changes, isWide, dueAtMs });
+    withhold(followed, changes === undefined ? "unknown" : "known");
     // A member that lags may have had the marks for a long time.
-    writes.settle((write) => this.#isSettled(local, write));
-    this.isPending ||= writes.first !== undefined;
+    this.#settle(followed);
   }
+}
+
+function withhold(followed: FollowedZone, state: State): void {
+  if (states.indexOf(state) > states.indexOf(followed.state)) followed.state = state;
 }
 
 type Place = Pick<Transaction, "incarnation" | "index">;
