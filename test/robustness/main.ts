@@ -8,13 +8,15 @@ import { type Report, run, type RunOptions } from "./run.ts";
 const usage = `Runs real clients of ZooKeeper, etcd and Meridian on the same data under faults, and
 checks what they saw.
 
-  npm run robustness -- [--seconds N] [--seed N] [--far] [--still] [--local] [--plant NAME] [--keep]
+  npm run robustness -- [--seconds N] [--seed N] [--far] [--still] [--local] [--sites]
+                        [--plant NAME] [--keep]
 
   --seconds  how long faults begin, 120 by default
   --seed     decides faults and operations; by default another one each time
   --far      gives the doors a strict root, whose owner is in another region
   --still    moves no zone, so that far doors use their region's mirror
   --local    like --far --still, with strictReads: local and etcd doors in three regions
+  --sites    three voters at distant sites, each with both doors and with clients
   --plant    runs the servers with a bug: ${plants.map(({ name }) => name).join(", ")}
   --keep     keeps data, logs and histories; after a finding they are kept in any case
 
@@ -67,6 +69,7 @@ function optionsOf(): Options | string {
         far: { type: "boolean", default: false },
         still: { type: "boolean", default: false },
         local: { type: "boolean", default: false },
+        sites: { type: "boolean", default: false },
         keep: { type: "boolean", default: false },
         help: { type: "boolean", short: "h", default: false },
       },
@@ -79,8 +82,8 @@ function optionsOf(): Options | string {
     if (plant?.name !== values.plant) throw new Error(`--plant ${values.plant}: no such bug`);
     const install = missingPrograms();
     if (install !== undefined) return `kazoo or Go is missing: ${install}`;
-    const { far: isFar, still: isStill, local: isReadLocally, keep } = values;
-    return { seconds, seed, plant, isFar, isStill, isReadLocally, keep };
+    const { far: isFar, still: isStill, local: isReadLocally, sites: hasSites, keep } = values;
+    return { seconds, seed, plant, isFar, isStill, isReadLocally, hasSites, keep };
   } catch (error) {
     return `${(error as Error).message}\n\n${usage}`;
   }

@@ -22,7 +22,15 @@ import { Crew } from "./crew.ts";
 import { Faults } from "./faults.ts";
 import { type Check, checks, type Finding, Findings } from "./findings.ts";
 import { Log } from "./log.ts";
-import { farOwner, home, Stage, strictRoot, threeReaders, twoRegions } from "./stage.ts";
+import {
+  farOwner,
+  home,
+  Stage,
+  strictRoot,
+  threeReaders,
+  threeSites,
+  twoRegions,
+} from "./stage.ts";
 import { Values } from "./values.ts";
 import { Crowd } from "./workloads/crowd.ts";
 import { keyWatchTasks } from "./workloads/key-watches.ts";
@@ -49,6 +57,8 @@ export interface RunOptions {
   readonly isStill?: boolean;
   /** Whether three regions serve the root's strict reads. Implies `isFar` and `isStill`. */
   readonly isReadLocally?: boolean;
+  /** Whether the clients use voters at three distant sites. Implies `isStill`. */
+  readonly hasSites?: boolean;
   /** A bug to plant in the servers. */
   readonly plant?: SourceChange | undefined;
   /** Prints a progress line. */
@@ -67,11 +77,13 @@ export interface Report {
 
 /** Runs all clients concurrently on a dedicated platform under faults, and checks the results. */
 export async function run(given: RunOptions): Promise<Report> {
-  const options = given.isReadLocally ? { ...given, isFar: true, isStill: true } : given;
+  const options =
+    given.isReadLocally || given.hasSites ? { ...given, isFar: true, isStill: true } : given;
   const { scratch, plant, isReadLocally } = options;
   const programs = await buildPrograms();
+  const far = options.hasSites ? threeSites : farOwner;
   await using stage = await (options.isFar
-    ? Stage.start(scratch, isReadLocally ? threeReaders : farOwner, plant, strictRoot)
+    ? Stage.start(scratch, isReadLocally ? threeReaders : far, plant, strictRoot)
     : Stage.start(scratch, twoRegions, plant));
   const { root } = stage;
   const operator = await stage.connect({ deadlineMs: patienceMs(30_000) });

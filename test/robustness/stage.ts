@@ -1,6 +1,7 @@
 import { join } from "node:path";
 
 import { connect, type ConnectOptions, type Meridian } from "@meridian/client";
+import { WanNetwork } from "@meridian/devnet";
 
 import { environmentOf, type SourceChange } from "../simulator/plant.ts";
 import { nodeArguments } from "../simulator/run.ts";
@@ -46,6 +47,13 @@ export const threeReaders: readonly Place[] = [
   ...farOwner.slice(oneRegion.length),
 ];
 
+/** A global tier alone, with a full voter and both doors at each of three sites. */
+export const threeSites: readonly Place[] = ["primary", "secondary", "tertiary"].map(
+  (group, at) => {
+    return { node: `global-${at + 1}`, region: `site-${at + 1}`, role: "global-voter", group };
+  },
+);
+
 /** How far the wall clocks of the first servers are ahead: longer than any session timeout. */
 const clocksAheadMs = [150_000, 0, -150_000];
 
@@ -58,7 +66,7 @@ type Listeners = Partial<Record<"etcd" | "zookeeper" | "metrics", string>>;
 /** One process per server, with both doors on every node of the home region. */
 export class Stage implements AsyncDisposable {
   readonly servers: readonly Server[];
-  /** The servers of the home region. */
+  /** The servers with both doors. */
   readonly nodes: readonly Server[];
   /** The root of both doors, so an etcd key and the ZooKeeper node of one name are one node. */
   readonly root: string;
@@ -68,11 +76,13 @@ export class Stage implements AsyncDisposable {
   readonly ways: Proxies[] = [];
   readonly #listeners: readonly Listeners[];
   readonly #clients: Meridian[] = [];
+  /** The links between distant sites, if there are any. */
+  #network: WanNetwork | undefined;
 
   private constructor(servers: readonly Server[], listeners: readonly Listeners[], root: string) {
     this.root = root;
     this.servers = servers;
-    this.nodes = servers.filter(({ name }) => name.startsWith(home));
+    this.nodes = servers.filter((_, at) => listeners[at]?.zookeeper !== undefined);
     this.owners = servers.filter(({ name }) =>
       name.startsWith(root === strictRoot ? "global" : home),
     );
@@ -87,10 +97,14 @@ export class Stage implements AsyncDisposable {
     root: string = `/regions/${home}/app`,
   ): Promise<Stage> {
     const base = await claimPorts("servers");
-    const members = places.map((place, at) => ({ ...place, address: address(base + at) }));
+    const near = places.map((place, at) => ({ ...place, address: address(base + at) }));
+    const { members, network } = places === threeSites ? await spread(near) : { members: near };
     const more = places === threeReaders ? await claimPorts("servers") : undefined;
     const listeners = places.map(({ region, role }, at): Listeners => ({
-      ...(region === home && { zookeeper: address(base + 8 + at), etcd: address(base + 12 + at) }),
+      ...((region === home || places === threeSites) && {
+        zookeeper: address(base + 8 + at),
+        etcd: address(base + 12 + at),
+      }),
       ...(more !== undefined &&
         role === "regional-voter" && { etcd: address(more + at), metrics: address(more + 8 + at) }),
     }));
@@ -112,7 +126,9 @@ export class Stage implements AsyncDisposable {
       return new Server(scratch, member, JSON.stringify(config), surroundings);
     });
     for (const server of servers) server.start();
-    return new Stage(servers, listeners, root);
+    const stage = new Stage(servers, listeners, root);
+    stage.#network = network;
+    return stage;
   }
 
   /** Waits until the nodes with doors and the root's owners respond. Returns the root's leader. */
@@ -149,7 +165,10 @@ export class Stage implements AsyncDisposable {
   async connect(options: Partial<ConnectOptions> = {}): Promise<Meridian> {
     const endpoints = this.nodes.map((node) => node.address);
     const connectDeadlineMs = patienceMs(30_000);
-    const client = await connect({ endpoints, region: home, connectDeadlineMs, ...options });
+    // Without a home region, the clients take the sites in turn.
+    const site = threeSites[this.#clients.length % threeSites.length]?.region ?? home;
+    const region = this.#network === undefined ? home : site;
+    const client = await connect({ endpoints, region, connectDeadlineMs, ...options });
     this.#clients.push(client);
     return client;
   }
@@ -158,6 +177,7 @@ export class Stage implements AsyncDisposable {
     await settlesWithin(Promise.all(this.#clients.map((client) => client.close())), 5_000);
     await Promise.all(this.ways.map((proxies) => proxies[Symbol.asyncDispose]()));
     await Promise.all(this.servers.map((server) => server.stop("SIGKILL")));
+    this.#network?.close();
   }
 
   async #proxies(targets: readonly string[]): Promise<Proxies> {
@@ -165,6 +185,20 @@ export class Stage implements AsyncDisposable {
     this.ways.push(proxies);
     return proxies;
   }
+}
+
+/** Puts 20 ms between any two members, so that a follower commits well ahead of its leader. */
+async function spread(near: readonly (Place & { address: string })[]) {
+  const regions = near.map(({ region }) => region);
+  const toEach = <T>(value: T) => Object.fromEntries(regions.map((region) => [region, value]));
+  const network = new WanNetwork(regions, { source: "", roundTripMs: toEach(toEach(20)) });
+  const members = near.map((it) => ({ ...it, addressFrom: {} as Record<string, string> }));
+  let port = await claimPorts("servers");
+  for (const { region, address: target, addressFrom } of members) {
+    for (const from of regions.filter((it) => it !== region))
+      await network.listen(from, region, target, (addressFrom[from] = address(port++)));
+  }
+  return { members, network };
 }
 
 function address(port: number): string {

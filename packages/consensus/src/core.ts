@@ -24,6 +24,7 @@ import { ForwardedReads } from "./reads/reads.ts";
 import type { Recovery } from "./recovery-goal.ts";
 import { beginRecovery } from "./recovery-goal.ts";
 import { ReplicatedLog } from "./log/replicated-log.ts";
+import type { SiteState } from "./sites/site-state.ts";
 import type { Trace } from "./trace.ts";
 import { traceAdopted, traceSent } from "./trace.ts";
 import type { Uncommitted } from "./log/uncommitted.ts";
@@ -176,6 +177,8 @@ export class Core {
   readonly lease: Lease | undefined;
   /** Tick at which the promises of earlier runs have ended. */
   readonly owedTicks: number;
+  /** Undefined until this member sends or receives a subscription in the current term. */
+  site: SiteState | undefined = undefined;
   /** Results of read requests, queued for the next `Ready`. */
   reads: ReadState[] = [];
   /** Messages that may be sent immediately. */

@@ -43,6 +43,9 @@ import {
   sendHeartbeats,
 } from "./replication/replication.ts";
 import { becomeFollower, follow, restartElectionTimer } from "./role.ts";
+import { onDurable } from "./sites/site-commits.ts";
+import { onSiteRead } from "./sites/site-reads.ts";
+import { acknowledgedIndex, expireSubscriptions, onSubscribe, subscribe } from "./sites/sites.ts";
 import type { Status } from "./status.ts";
 import { softChanged, softStateOf, statusOf } from "./status.ts";
 import { traceOwnAppend, traceReceived, traceState } from "./trace.ts";
@@ -111,6 +114,7 @@ export class Raft {
     const core = this.#core;
     core.now += 1;
     tellTime(core, nowMs);
+    if (core.site !== undefined) expireSubscriptions(core, core.site);
     if (core.role.kind === "leader") return this.#tickLeader();
     expireReads(core);
     core.electionElapsed += 1;
@@ -265,6 +269,21 @@ export class Raft {
   /** Highest index that is known to be committed. */
   get commitIndex(): number {
     return this.#core.log.commitIndex;
+  }
+
+  /** On a leader that has committed in its term: covers all that any member has acknowledged. */
+  get acknowledgedIndex(): number {
+    const core = this.#core;
+    return core.role.kind === "leader" ? acknowledgedIndex(core) : core.log.commitIndex;
+  }
+
+  /**
+   * Reports that clients wait for this member's commits or reads. If its site and the leader's are
+   * a quorum, it then completes both without the leader's round to its quorum. The report lasts for
+   * some leases. All members must know the messages that this takes.
+   */
+  reportClients(): void {
+    if (this.#core.configuration.groups.length > 1) subscribe(this.#core);
   }
 
   /** Highest index in the log, durable or not. */
@@ -458,6 +477,12 @@ export class Raft {
       case "vote-answer":
       case "read-index":
       case "read-index-answer":
+      case "subscribe":
+      case "permit":
+      case "stored":
+      case "confirm":
+      case "confirm-answer":
+      case "read-permit":
       case "timeout-now":
       case "recover":
       case "recover-answer":
@@ -493,6 +518,15 @@ export class Raft {
       case "read-index-answer":
         onReadIndexAnswer(core, message);
         return;
+      case "subscribe":
+        return onSubscribe(core, message.from);
+      case "permit":
+      case "stored":
+        return onDurable(core, message);
+      case "confirm":
+      case "confirm-answer":
+      case "read-permit":
+        return onSiteRead(core, message);
       case "recover":
         if (core.role.kind === "leader") onRecover(core, core.role, message);
         return;

@@ -28,7 +28,7 @@ export function becomeFollower(core: Core, term: number, leader: NodeId | undefi
   if (term > core.term) {
     core.term = term;
     core.vote = undefined;
-    forgetPrecedence(core);
+    forgetTerm(core);
     restartRecovery(core);
   }
   if (leader !== undefined) {
@@ -43,8 +43,9 @@ export function becomeFollower(core: Core, term: number, leader: NodeId | undefi
   if (changes) traceState(core, "BecomeFollower");
 }
 
-/** Clears the per-term state that determines precedence between campaigns. */
-function forgetPrecedence(core: Core): void {
+/** Clears the state of a term: what the sites have said, and precedence between campaigns. */
+function forgetTerm(core: Core): void {
+  core.site = undefined;
   core.gaveWayTick = -Infinity;
   core.precededTick = -Infinity;
   core.fullVoterTick = -Infinity;
@@ -84,7 +85,7 @@ export function becomeCandidate(core: Core, transfer: boolean): void {
   leaveRole(core);
   core.term += 1;
   core.vote = core.id;
-  forgetPrecedence(core);
+  forgetTerm(core);
   core.role = { kind: "candidate", votes: new Votes(), transfer };
   restartElectionTimer(core);
   traceState(core, "BecomeCandidate");

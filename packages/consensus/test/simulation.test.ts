@@ -77,13 +77,13 @@ function expectKinds(counts: Counts, except: readonly (keyof Counts)[]): void {
 test("three voters stay safe through faults and converge after them", () => {
   const configuration = majority(names("n", 3));
   const counts = explore(150, 400, { configuration, timing: () => timing });
-  expectKinds(counts, ["changes", "leaseReads", "witnessLeads"]);
+  expectKinds(counts, ["changes", "leaseReads", "siteCommits", "witnessLeads"]);
 });
 
 test("five voters and two learners stay safe through faults and converge after them", () => {
   const configuration = majority(names("n", 5), names("l", 2));
   const counts = explore(80, 400, { configuration, timing: () => timing });
-  expectKinds(counts, ["changes", "leaseReads", "witnessLeads"]);
+  expectKinds(counts, ["changes", "leaseReads", "siteCommits", "witnessLeads"]);
 });
 
 test("three groups of one voter, one a witness, stay safe and converge", () => {
@@ -96,17 +96,24 @@ test("thirteen voters in three groups stay safe through faults and converge afte
   expectKinds(counts, ["changes", "leaseReads"]);
 });
 
+test.each([1, 3])("three sites of %i full voters stay safe, with readers at each", (count) => {
+  const groups = global.groups.map((group) => ({ ...group, voters: group.voters.slice(0, count) }));
+  const configuration = { ...global, groups, witnesses: [] };
+  const counts = explore(500, 400, { configuration, timing: () => timing });
+  expectKinds(counts, ["changes", "leaseReads", "witnessLeads"]);
+});
+
 test("members change safely through joint configurations, and the rest converges", () => {
   const configuration = majority(names("n", 3));
   const counts = explore(150, 400, { configuration, timing: () => timing, pool: names("n", 6) });
-  expectKinds(counts, ["leaseReads", "witnessLeads"]);
+  expectKinds(counts, ["leaseReads", "siteCommits", "witnessLeads"]);
 });
 
 test("members change safely through learners, with leases on clocks of different speeds", () => {
   const configuration = majority(names("n", 3));
   const pool = names("n", 6);
   const options = { configuration, timing: () => timing, pool, guarded: true, leases: true };
-  expectKinds(explore(100, 400, options), ["witnessLeads"]);
+  expectKinds(explore(100, 400, options), ["siteCommits", "witnessLeads"]);
 });
 
 test("groups change their voters, come and go, and hold leadership, safely", () => {
@@ -121,5 +128,5 @@ test("groups change their voters, come and go, and hold leadership, safely", () 
 
 test("three groups with leases stay safe and converge", () => {
   const options = { configuration: small, timing: patience, leases: true };
-  expectKinds(explore(100, 400, options), ["changes"]);
+  expectKinds(explore(100, 400, options), ["changes", "siteCommits"]);
 });

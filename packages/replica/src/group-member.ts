@@ -208,6 +208,7 @@ export class GroupMember implements ServingNode {
       relays: this.#relays,
       fatal: (error) => this.#comparison.fail(error),
       isStrained: () => this.sessions.pipeline.admission.isStrained,
+      isWatched: () => this.feed.size > 0 || this.sessions.pipeline.admission.ledger.has("watches"),
       connect: (handler) => {
         const reported = (node: string): string | undefined => this.#heard.get(node);
         return options.connect(handler, (node) => this.#noted(node), reported);
@@ -333,6 +334,10 @@ export class GroupMember implements ServingNode {
 
   get leader(): string | undefined {
     return this.replica.soft.leader;
+  }
+
+  get isOvertaken(): boolean {
+    return this.replica.isOvertaken;
   }
 
   get lacking(): Lacking {
@@ -521,7 +526,7 @@ export class GroupMember implements ServingNode {
       membership: this.#membership,
     };
     if (this.#options.role === "witness") return { peers, admin };
-    const roster = new SessionRoster(this, this.#options.log);
+    const roster = new SessionRoster(this, this.#options.log, this.clock);
     return {
       peers,
       admin: {

@@ -51,6 +51,8 @@ export interface ReportingMember extends ServingNode {
 
 /** Maximum lag at which a follower could still take over immediately. */
 const failoverLagMax = 10_000;
+/** A follower that is this far behind serves its site more slowly than any distant leader. */
+const laggingMs = 2_000;
 
 /** The status report of a group member. */
 export function memberStatus(
@@ -117,6 +119,7 @@ export function memberReport(member: ReportingMember, isLed: boolean): Report {
   const mirrors = tier.partitionState?.() === "ISOLATED" ? mirrorsOf(member, tree) : undefined;
   const heard = mirrors?.flatMap(({ origin = "", connected }) => (connected ? origin : [])) ?? [];
   const { quorumMs } = health.site;
+  const lagMs = member.ageMs(member.place.cluster) - (member.quorumAgeMs ?? Infinity);
   return {
     leaderlessMs:
       isLed || member.quorumAgeMs === undefined ? 0 : Math.ceil(replica.contact.silenceMs),
@@ -124,6 +127,7 @@ export function memberReport(member: ReportingMember, isLed: boolean): Report {
     heardRegions: heard.filter((origin) => !tree.isGroup(origin)),
     // A backend may keep a write that the log lacks.
     ticket: tier.barrier === undefined ? replica.ticket : undefined,
+    lagging: isLed && !replica.isLeader && (lagMs > laggingMs || !member.serving),
     quorumMs: quorumMs < Infinity ? Math.max(1, Math.round(quorumMs)) : 0,
   };
 }

@@ -30,6 +30,8 @@ export interface ReplicaTiming extends Timing {
 export interface ReplicaOptions {
   /** Whether clients overload the node. A leader then asks its voters for more patience. */
   readonly isStrained?: () => boolean;
+  /** Whether watches or change streams wait for this member's commits. */
+  readonly isWatched?: () => boolean;
   readonly node: NodeId;
   readonly cluster: string;
   readonly incarnation: number;

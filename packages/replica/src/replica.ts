@@ -31,6 +31,7 @@ import { Applier } from "./applier.ts";
 import { WritePath } from "./forwarding/write-path.ts";
 import { departedFrom } from "./membership/member-note.ts";
 import { ExpiryProposer } from "./session-expiry/expiry-proposer.ts";
+import { answerReports } from "./leader-contact/report-answers.ts";
 import { contactMsMax, contactMsMin, LeaderContact } from "./leader-contact/leader-contact.ts";
 import { LeaderWatch } from "./leadership/leader-watch.ts";
 import { PromiseRecord } from "./leadership/promise-record.ts";
@@ -257,6 +258,11 @@ export class Replica implements PeerHandler {
     return this.isLeader && this.#applier.appliedTerm === this.#soft.term;
   }
 
+  /** See `ServingNode.isOvertaken`. */
+  get isOvertaken(): boolean {
+    return this.isLeader && this.#raft.acknowledgedIndex > this.#applier.tree.appliedIndex;
+  }
+
   /** Index of the last entry in the log. */
   get lastIndex(): number {
     return this.#raft.lastIndex;
@@ -322,6 +328,7 @@ export class Replica implements PeerHandler {
 
   /** Submits a write. Returns false if too many are pending. */
   submit(write: OfferedWrite): boolean {
+    if (this.configuration.groups.length > 1) this.#reportClients();
     this.wake(false);
     return this.#writes.submit(write);
   }
@@ -373,6 +380,7 @@ export class Replica implements PeerHandler {
 
   /** Calls `done` with true once a read is linearizable, or with false at the deadline. */
   barrier(deadlineAtMs: number, done: (passed: boolean) => void): void {
+    if (this.configuration.groups.length > 1) this.#reportClients();
     this.#watch?.onRead();
     this.#barriers.add(deadlineAtMs, done);
     this.wake(false);
@@ -495,9 +503,12 @@ export class Replica implements PeerHandler {
 
   /** Steps the core. A heartbeat that commits an entry which the log lacks reveals stale data. */
   #step(message: Message): void {
-    if (this.#dormant) return;
-    if (message.type === "read-index") this.#watch?.onRead();
-    if (message.type === "read-index") return this.#raft.step(message, this.contact.lease.nowMs());
+    if (this.#dormant || (message.type === "subscribe" && this.lacking().has("site-commits")))
+      return;
+    if (message.type === "read-index") {
+      this.#watch?.onRead();
+      return this.#raft.step(message, this.contact.lease.nowMs());
+    }
     if (message.type === "append") this.contact.firstCommit ??= message.commit;
     const isAhead = message.type === "heartbeat" && lacksCommit(this.#raft, message);
     if (!isAhead || message.to !== this.node) return this.#raft.step(message);
@@ -557,7 +568,7 @@ export class Replica implements PeerHandler {
     const isReadable = !this.#applier.restoring && this.#applier.tree.cluster !== "";
     if (isReadable) this.#barriers.applied(this.#applier.tree.appliedIndex);
     if (this.contact.questions.hasNew) this.#keepContact(0);
-    this.#answerReports();
+    answerReports(this, this.#raft, this.#outbox, this.#options.timing);
     // Send the responses that writes are waiting for ahead of commit updates.
     if (this.#outbox.isPressing) this.#outbox.flush(this.peers);
     this.#listeners.endTurn();
@@ -649,20 +660,9 @@ export class Replica implements PeerHandler {
     else this.#outbox.liveness(leader, this.contact.report(this.#applier.tree.appliedIndex));
   }
 
-  /** Responds to reports with the newest proof. A removed member notices the lack of a response. */
-  #answerReports(): void {
-    for (const [from, report] of this.contact.takeReports()) {
-      if (!this.isLeader || this.hasLeft(from)) continue;
-      // Members of earlier releases ignore `overdueMs`, and expect responses to end after a lease.
-      if (!this.#raft.hearsQuorum(this.#options.timing.leaseTicks)) continue;
-      const exists = (session: number): boolean =>
-        this.#applier.tree.session(session) !== undefined;
-      const answer = this.contact.answerTo(from, report, this.#raft.status().safeIndex, exists);
-      const { residueIndex } = this.#applier.tree;
-      // A backend may keep a write that this leader never appends.
-      const boundTerm = this.arbiter === undefined ? this.#soft.term : 0;
-      this.#outbox.livenessAnswer(from, { ...answer, residueIndex, boundTerm });
-    }
+  /** See `Raft.reportClients`. Earlier releases take the leader to know of every commit. */
+  #reportClients(): void {
+    if (!this.isLeader && !this.lacking().has("site-commits")) this.#raft.reportClients();
   }
 
   #sweep(): void {
@@ -678,6 +678,7 @@ export class Replica implements PeerHandler {
     this.#queue.giveUpOutlived(this.#soft.term, nowMs - this.contact.silenceMs);
     this.#barriers.expire(nowMs);
     this.contact.onSweep(nowMs, this.#raft.confirmedMs);
+    if (this.configuration.groups.length > 1 && this.#options.isWatched?.()) this.#reportClients();
     this.#expiry.run();
     this.#persister.check();
     this.diskPace.check(nowMs);

@@ -113,6 +113,8 @@ export interface ServingNode {
   submit(write: OfferedWrite): boolean;
   /** Delay before a refused write is resubmitted. */
   readonly retryAfterMs: number;
+  /** Whether this node leads, and a follower may have acknowledged a write that its tree lacks. */
+  readonly isOvertaken?: boolean;
   /**
    * Calls `done` with true once a read would be linearizable, or with false if the deadline passes.
    * With `paths`, the barrier also covers writes by a backend's own clients at or below those

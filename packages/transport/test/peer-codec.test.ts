@@ -78,6 +78,12 @@ const body = fc.oneof<fc.Arbitrary<unknown>[]>(
   record("timeout-now", {}),
   record("recover", { nonce: index }),
   record("recover-answer", { nonce: index, index }),
+  record("subscribe", {}),
+  record("permit", { index }),
+  record("stored", { index }),
+  record("confirm", { context: index }),
+  record("confirm-answer", { context: index }),
+  record("read-permit", { context: index, index }),
   record("snapshot", { mark: fc.record({ index, term, configuration }) }),
 ) as fc.Arbitrary<Body>;
 

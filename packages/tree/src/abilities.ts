@@ -40,6 +40,7 @@ export const abilities = [
   "regions",
   "revocations",
   "sequence-start",
+  "site-commits",
   "sizes",
   "store-states",
   "stores",

@@ -1,5 +1,6 @@
 import { loadMethods, type Method } from "@meridian/doors/etcd-protocol";
 import { callerAt, Encoded, type Handlers, type StreamListener } from "@meridian/doors/simulation";
+import type { Flow } from "@meridian/transport";
 
 /** A key in a response. 64-bit integers are decimal strings. */
 export interface Pair {
@@ -34,10 +35,13 @@ export interface Answer {
 export class EtcdClient {
   readonly #handlers: Handlers;
   readonly #requiresLeader: boolean;
+  readonly #flow: Flow | undefined;
   /** What cancels each open call and stream. */
   readonly #open = new Set<() => void>();
 
-  constructor(handlers: Handlers, requiresLeader: boolean) {
+  /** Without `flow`, the node charges nothing for the calls. */
+  constructor(handlers: Handlers, requiresLeader: boolean, flow?: Flow) {
+    this.#flow = flow;
     this.#handlers = handlers;
     this.#requiresLeader = requiresLeader;
   }
@@ -82,7 +86,8 @@ export class EtcdClient {
   }
 
   #caller() {
-    return { ...callerAt("client:1"), requiresLeader: this.#requiresLeader };
+    const caller = callerAt("client:1");
+    return { ...caller, flow: this.#flow ?? caller.flow, requiresLeader: this.#requiresLeader };
   }
 }
 

@@ -52,7 +52,9 @@ function peerCrossings(peer: "etcd" | "zookeeper"): Crossings {
 }
 
 const [etcd, zookeeper] = [peerCrossings("etcd"), peerCrossings("zookeeper")];
-const mirrored = { ...etcd, "stale-read from asia": 0 };
+/** Europe's voter and the leader are a quorum, and Meridian waits for no other. */
+const direct = { "write from europe": 2, "lock from europe": 4, "watch from europe": 1 };
+const mirrored = { ...etcd, ...direct, "read from europe": 2, "stale-read from asia": 0 };
 
 /** Counts each case until it has no more than the expected crossings, or has had its rounds. */
 async function count(testbed: Testbed, column: Column, expected: Crossings): Promise<Crossings> {
@@ -80,7 +82,12 @@ test.for([
     system: "Meridian",
     deploy: (ground: Parameters<typeof meridianDeployment>[0]) =>
       meridianDeployment(ground, "global"),
-    columns: { "zookeeper-door": zookeeper, "etcd-door": mirrored, sdk: mirrored, plain: mirrored },
+    columns: {
+      "zookeeper-door": { ...zookeeper, ...direct },
+      "etcd-door": mirrored,
+      sdk: mirrored,
+      plain: mirrored,
+    },
   },
 ])("$system crosses as many links as the distance needs", { timeout: 600_000 }, async (it, on) => {
   const columns = Object.entries(it.columns) as [Column, Crossings][];

@@ -55,8 +55,10 @@ export interface ConnectorOptions {
   readonly pool: ChannelPool;
   readonly breaker: CircuitBreaker;
   readonly attachTimeoutMs: number;
-  /** Whether to reconnect to the cluster's leader, where writes are fastest. */
+  /** Whether to reconnect to the member where writes are fastest; see `Connector.#fastest`. */
   readonly followsLeader: boolean;
+  /** The caller's region. */
+  readonly region: string;
   candidates(): readonly Place[];
   refreshTopology(): Promise<void>;
   readonly events: ConnectorEvents;
@@ -212,7 +214,7 @@ export class Connector {
     const candidates = this.#options.candidates();
     const leader = this.#contactOf(pool.view.leaderOf(candidates[0]?.cluster ?? ""));
     const isSought = this.#options.followsLeader && leader?.isAnswering && events.restMs() === 0;
-    const node = this.#preferred ?? (isSought ? leader.way.node : undefined);
+    const node = this.#preferred ?? (isSought ? this.#fastest(leader.way.node) : undefined);
     const place = this.#attempts.next(candidates, node);
     if (place === undefined) {
       void this.#options.refreshTopology();
@@ -261,22 +263,61 @@ export class Connector {
   #considerLeader(stream: NodeStream): void {
     const { followsLeader, events } = this.#options;
     const { leader, place } = stream;
-    if (!followsLeader || leader === place.node) return;
+    const node = followsLeader ? this.#fastest(leader, place) : place.node;
+    // The choice between a near voter and a distant leader changes with the voter's health.
+    if (node === place.node && (!followsLeader || this.#nearVoters(leader).length === 0)) return;
     // An idle client gains nothing at the leader, and each move costs a stream and a log entry.
     const stays = events.restMs() > 0 || (place.node === this.#assigned && !events.hasWritten());
-    const contact = stays ? undefined : this.#contactOf(leader);
-    const hasFailed = contact && (this.#attempts.picker.hasFailed(contact) || contact.isSuspected);
-    if (contact && (hasFailed || place.role === "detour")) this.#moveOnceHeard(contact);
-    else if (contact && this.#moveTo(leader)) return;
-    this.#considerLeaderLater(stream);
+    const isSatisfied = node === place.node && (node === leader || events.waitedMs() < moveMaxMs);
+    const contact = stays || isSatisfied ? undefined : this.#contactOf(node);
+    if (contact === undefined || !this.#approach(stream, contact))
+      this.#considerLeaderLater(stream);
   }
 
-  /** Leaves a working stream only for a leader that answers. Its link may still be cut. */
-  #moveOnceHeard(leader: Contact): void {
-    const { view } = this.#options.pool;
-    view.doubt(leader.way.cluster, leader);
+  /** Moves to a member, or first probes it. Returns whether the move has begun. */
+  #approach(stream: NodeStream, member: Contact): boolean {
+    const hasFailed = this.#attempts.picker.hasFailed(member) || member.isSuspected;
+    if (member.way.node === stream.leader && !hasFailed && stream.place.role !== "detour")
+      return this.#moveTo(stream.leader);
+    this.#moveOnceHeard(stream, member);
+    return false;
+  }
+
+  /**
+   * The member where writes are fastest. A voter in the caller's region commits after one round
+   * trip to a distant leader, which itself would first wait for its quorum.
+   */
+  #fastest(leader: string, present?: Place): string {
+    const { picker } = this.#attempts;
+    const near = this.#nearVoters(leader).filter((it) => !it.isUnfit && !it.isLagging);
+    if (present && near.some(({ way }) => way.node === present.node)) return present.node;
+    // From the leader, a voter that has failed gets another chance once it answers probes.
+    const tried = near.filter(
+      (it) => present?.node === leader || it.isFit || !picker.hasFailed(it),
+    );
+    return picker.ranked(tried)[0]?.way.node ?? leader;
+  }
+
+  /** The group's voters in the caller's region, if the leader is in another. */
+  #nearVoters(leader: string): readonly Contact[] {
+    const { pool, region } = this.#options;
+    const near = this.#options
+      .candidates()
+      .filter((it) => it.region === region && it.role === "global-voter");
+    if (leader === "" || near.some(({ node }) => node === leader)) return [];
+    return near.map((place) => pool.view.contactOf(place));
+  }
+
+  /** Leaves a working stream only for a member that answers. Its link may still be cut. */
+  #moveOnceHeard(stream: NodeStream, member: Contact): void {
+    const [{ view }, { node, cluster }] = [this.#options.pool, member.way];
+    view.doubt(cluster, member);
     this.#unlisten = view.listen(() => {
-      if (leader.isFit && !this.#isMoving && !this.#isClosed) this.#moveTo(leader.way.node);
+      if (this.#isMoving || this.#isClosed) return;
+      if (node !== stream.leader && (member.isUnfit || member.isLagging)) {
+        this.#unlisten?.();
+        this.#considerLeader(stream);
+      } else if (member.isFit && node !== stream.place.node) this.#moveTo(node);
     });
   }
 

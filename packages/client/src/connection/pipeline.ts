@@ -98,6 +98,7 @@ export class Pipeline {
       breaker: this.#breaker,
       attachTimeoutMs: limits.attachTimeoutMs,
       followsLeader: options.followsLeader,
+      region: context.region,
       candidates: () => options.candidates(),
       refreshTopology: () => context.refreshTopology(),
       events: {

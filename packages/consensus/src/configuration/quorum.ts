@@ -31,6 +31,11 @@ export class Quorum {
     return outgoing === undefined ? incoming : Math.min(incoming, outgoing.committedIndex(indexOf));
   }
 
+  /** Highest index that a majority of one voter's group has reached, or 0 for a learner. */
+  siteIndex(member: NodeId, indexOf: (voter: NodeId) => number): number {
+    return this.#incoming.siteIndex(member, indexOf);
+  }
+
   /**
    * Result of the votes so far. "lost" means that the candidate cannot win even with all
    * outstanding votes.
@@ -74,6 +79,11 @@ class Side {
       if (index > best && this.#weightAt(index) * 2 > this.#weight) best = index;
     }
     return best;
+  }
+
+  siteIndex(member: NodeId, indexOf: (voter: NodeId) => number): number {
+    const group = this.#groups.find(({ voters }) => voters.includes(member));
+    return group === undefined ? 0 : this.#majorityIndex(group.voters, indexOf);
   }
 
   /** Total weight of the groups in which a majority has reached `index`. */

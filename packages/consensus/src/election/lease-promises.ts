@@ -1,5 +1,6 @@
 import type { Core, Leader } from "../core.ts";
 import type { MessageOf } from "../messages/message-of.ts";
+import { acknowledgedIndex } from "../sites/sites.ts";
 
 /** Updates the lease clock with the driver's time. The clock never goes backwards. */
 export function tellTime(core: Core, nowMs: number | undefined): void {
@@ -11,7 +12,8 @@ export function tellTime(core: Core, nowMs: number | undefined): void {
  * have a quorum confirm it through a read.
  */
 export function heartbeatTime(core: Core, leader: Leader): number | undefined {
-  const isNeeded = core.lease !== undefined || core.isWitness || !leader.committedInTerm;
+  const awaitsCommit = !leader.committedInTerm || acknowledgedIndex(core) > core.log.commitIndex;
+  const isNeeded = core.lease !== undefined || core.isWitness || awaitsCommit;
   return isNeeded && core.nowMs > 0 ? Math.floor(core.nowMs) : undefined;
 }
 

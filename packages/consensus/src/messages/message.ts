@@ -75,6 +75,14 @@ export type Message = Envelope &
         readonly index: number;
         readonly reject: boolean;
       }
+    /** A voter with clients asks its leader for permits, and its neighbours for "stored". */
+    | { readonly type: "subscribe" }
+    /** The log is durable up to `index` at a majority of the leader's site, or at the sender. */
+    | { readonly type: "permit" | "stored"; readonly index: number }
+    /** Asks a neighbour whether it still has this term, for the read with this context. */
+    | { readonly type: "confirm" | "confirm-answer"; readonly context: number }
+    /** A read index that only the leader's site has confirmed. It may not be committed yet. */
+    | { readonly type: "read-permit"; readonly context: number; readonly index: number }
     | { readonly type: "timeout-now" }
     | {
         /** A follower that lost its log asks which index it must reach before it may vote. */

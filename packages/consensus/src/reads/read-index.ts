@@ -3,7 +3,10 @@ import { holdsLease } from "../election/lease-promises.ts";
 import type { MessageOf } from "../messages/message-of.ts";
 import type { ReadRound } from "./reads.ts";
 import { sendHeartbeats } from "../replication/replication.ts";
+import { invariant } from "../invariant.ts";
 import { refuseRead } from "../role.ts";
+import { askNeighbours, permitAtOnce } from "../sites/site-reads.ts";
+import { acknowledgedIndex } from "../sites/sites.ts";
 
 /**
  * Starts a read on this member. A leader handles the read, and a follower forwards it to the
@@ -20,6 +23,7 @@ export function requestRead(core: Core, context: number, timed: boolean): void {
     role.reads.add(context, core.now)
   ) {
     core.send({ type: "read-index", from: id, to: role.leader, term, context });
+    if (core.site !== undefined) askNeighbours(core, core.site, context);
   } else {
     core.reads.push({ context, index: undefined });
   }
@@ -29,6 +33,7 @@ export function requestRead(core: Core, context: number, timed: boolean): void {
 export function onReadIndex(core: Core, message: MessageOf<"read-index">, timed: boolean): void {
   const { role } = core;
   if (role.kind === "leader" && role.progress.has(message.from)) {
+    if (core.site !== undefined && permitAtOnce(core, role, message)) return;
     requestAtLeader(core, role, { from: message.from, context: message.context }, timed);
   } else {
     refuseRead(core, message);
@@ -50,15 +55,15 @@ export function onReadIndexAnswer(core: Core, message: MessageOf<"read-index-ans
 export function startReads(core: Core, leader: Leader): void {
   const { reads } = leader;
   if (!reads.startable || !leader.committedInTerm) return;
-  reads.start(core.log.commitIndex);
+  reads.start(acknowledgedIndex(core));
   confirmReads(core, leader);
   if (reads.pending) sendHeartbeats(core, leader, true);
 }
 
-/** Completes the reads in all rounds that a quorum has confirmed. */
+/** Completes the rounds of reads that a quorum has confirmed, once their index is committed. */
 export function confirmReads(core: Core, leader: Leader): void {
   const number = core.quorum.committedIndex(leader.readRoundOf);
-  for (const round of leader.reads.takeConfirmed(number)) answer(core, round);
+  for (const round of leader.reads.takeConfirmed(number, core.log.commitIndex)) answer(core, round);
 }
 
 /**
@@ -86,7 +91,10 @@ export function expireReads(core: Core): void {
   const { role, now, timing } = core;
   if (role.kind !== "follower") return;
   for (const context of role.reads.takeOlder(now - timing.electionTicks)) {
-    core.reads.push({ context, index: undefined });
+    // A read with a permit only waits for the log. Its repetition would get a later index.
+    const awaitsLog = (core.site?.reads.get(context)?.index ?? 0) > core.log.commitIndex;
+    if (awaitsLog) role.reads.add(context, now);
+    else core.reads.push({ context, index: undefined });
   }
 }
 
@@ -97,13 +105,14 @@ function requestAtLeader(
   timed: boolean,
 ): void {
   if (timed && !core.isWitness && holdsLease(core, leader)) {
-    answer(core, { index: core.log.commitIndex, requests: [request] });
+    answer(core, { index: acknowledgedIndex(core), requests: [request] });
   } else if (core.isWitness || !leader.reads.add(request)) refuseRead(core, request);
 }
 
 function answer(core: Core, round: Pick<ReadRound, "index" | "requests">): void {
   const { id, term } = core;
   const { index } = round;
+  invariant(index <= core.log.commitIndex, "a read index is committed");
   for (const { from, context } of round.requests) {
     if (from === undefined) core.reads.push({ context, index });
     else {

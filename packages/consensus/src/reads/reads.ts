@@ -12,7 +12,7 @@ export interface ReadRequest {
 /** A batch of reads confirmed by a single round of heartbeats. */
 export interface ReadRound {
   readonly number: number;
-  /** Commit index when the round began. */
+  /** The `acknowledgedIndex` when the round began. */
   readonly index: number;
   readonly requests: readonly ReadRequest[];
 }
@@ -21,7 +21,7 @@ export interface ReadRound {
 const roundsMax = 4;
 
 /**
- * The leader's pending reads. The leader responds to a read with the commit index once a quorum has
+ * The leader's pending reads. The leader responds to a read with its read index once a quorum has
  * confirmed its leadership after the read arrived (Raft thesis, section 6.4). Round numbers
  * increase within a term, and acknowledging a round also confirms all earlier rounds.
  */
@@ -51,6 +51,11 @@ export class ReadRounds {
     return this.#rounds.length > 0;
   }
 
+  /** The rounds in progress, oldest first. */
+  get rounds(): readonly ReadRound[] {
+    return this.#rounds;
+  }
+
   /** Adds a request. Returns false if there are too many. */
   add(request: ReadRequest): boolean {
     if (this.#count >= this.#requestsMax) return false;
@@ -66,10 +71,13 @@ export class ReadRounds {
     this.#waiting = [];
   }
 
-  /** Removes and returns the confirmed rounds, up to and including `number`. */
-  takeConfirmed(number: number): readonly ReadRound[] {
+  /** Removes and returns the rounds up to and including `number` whose index is committed. */
+  takeConfirmed(number: number, commitIndex: number): readonly ReadRound[] {
     let count = 0;
-    while (count < this.#rounds.length && this.#rounds[count]!.number <= number) count++;
+    for (const round of this.#rounds) {
+      if (round.number > number || round.index > commitIndex) break;
+      count += 1;
+    }
     if (count === 0) return [];
     const confirmed = this.#rounds.splice(0, count);
     for (const round of confirmed) this.#count -= round.requests.length;
@@ -101,6 +109,10 @@ export class ForwardedReads {
     if (this.#asked.size >= this.#requestsMax || this.#asked.has(context)) return false;
     this.#asked.set(context, tick);
     return true;
+  }
+
+  has(context: number): boolean {
+    return this.#asked.has(context);
   }
 
   /** Removes a completed read. Returns false if no read is pending with this context. */

@@ -6,6 +6,8 @@ import { entryOverheadBytes } from "../options.ts";
 import { replicate } from "./replication.ts";
 import { becomeLeader, trackMembers } from "../role.ts";
 import { confirmReads, startReads } from "../reads/read-index.ts";
+import { commitBySites, permitCommits } from "../sites/site-commits.ts";
+import { completeSiteReads, permitReads } from "../sites/site-reads.ts";
 import { traceAppended, traceOwnAppend, traceState } from "../trace.ts";
 import { resign } from "../election/transfer.ts";
 
@@ -79,6 +81,7 @@ export function advanceCommit(core: Core, leader: Leader): void {
   leader.committedInTerm = true;
   leader.uncommitted.committed(index);
   leader.dirty = true;
+  if (core.site !== undefined && leader.reads.pending) confirmReads(core, leader);
   if (settles) settleConfiguration(core, leader);
 }
 
@@ -98,12 +101,19 @@ function settleConfiguration(core: Core, leader: Leader): void {
   }
 }
 
-/** Queues all pending messages from the leader to its followers. */
+/** Draws the conclusions from all inputs so far, and queues the messages that they call for. */
 export function flush(core: Core): void {
-  const { role } = core;
-  if (role.kind !== "leader") return;
-  replicate(core, role);
-  startReads(core, role);
+  const { role, site } = core;
+  if (role.kind === "leader") {
+    replicate(core, role);
+    startReads(core, role);
+    if (site === undefined) return;
+    permitCommits(core, role, site);
+    permitReads(core, role, site);
+  } else if (site !== undefined) {
+    commitBySites(core, site);
+    completeSiteReads(core, site);
+  }
 }
 
 /**

@@ -7,6 +7,8 @@ export interface Memory {
   readonly leaders: readonly NodeId[];
   /** Committed entries, from index 1. */
   readonly committed: readonly Committed[];
+  /** The number of committed entries when the run's read began. */
+  readonly readFloor?: number;
 }
 
 interface Committed {
@@ -34,8 +36,8 @@ export class Refuted extends Error {
 /**
  * Updates the run's memory after a step, and checks these claims: each term has at most one leader;
  * committed entries are never lost, are identical everywhere, and are in every later leader's log;
- * logs that share an entry share all earlier entries; and every entry that a leader commits is
- * durable on a quorum.
+ * logs that share an entry share all earlier entries; every committed entry is durable on a
+ * quorum; and a read sees all that any member had committed when it began.
  * @throws {Refuted} if a claim does not hold.
  */
 export function remember(memory: Memory, step: Step): Memory {
@@ -49,9 +51,15 @@ export function remember(memory: Memory, step: Step): Memory {
     if (theirs.role === "leader") complete(other, theirs, committed);
   }
   const commits = picture.role === "leader" && picture.commitIndex > step.before.commitIndex;
-  if (commits) durable(step, committed[picture.commitIndex - 1]!.entry);
+  if (commits || committed !== memory.committed)
+    durable(step, committed[picture.commitIndex - 1]!.entry);
+  const [{ readIndex }, { readFloor = 0 }] = [outcome, memory];
+  if (readIndex !== undefined) {
+    claim(readIndex >= readFloor, `${id} reads at ${readIndex}, but ${readFloor} was committed`);
+    claim(readIndex <= committed.length, `${id} waits for ${readIndex}, which may never commit`);
+  }
   const same = leaders === memory.leaders && committed === memory.committed;
-  return same ? memory : { leaders, committed };
+  return same ? memory : { ...memory, leaders, committed };
 }
 
 function lead(leaders: readonly NodeId[], id: NodeId, picture: Picture): readonly NodeId[] {

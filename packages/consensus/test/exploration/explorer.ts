@@ -86,7 +86,7 @@ export class Explorer {
     this.#scope = scope;
     this.#members = scope.members.map((id) => new MemberStates(source, scope, this.#messages, id));
     this.#discover(
-      {
+      this.#opened({
         locals: scope.members.map(() => 0),
         memory: this.#memory({ leaders: [], committed: [] }),
         commandsLeft: scope.commandsMax,
@@ -96,9 +96,20 @@ export class Explorer {
         beatsLeft: scope.beatsMax,
         changesDone: 0,
         messages: [],
-      },
+      }),
       -1,
     );
+  }
+
+  /** Elects the scope's leader, if it has one, and runs until nothing is in flight. */
+  #opened(first: State): State {
+    const { leader, members, campaignsMax } = this.#scope;
+    if (leader === undefined) return first;
+    let state = first;
+    let move: Move | undefined = plain(members.indexOf(leader), "campaign");
+    for (; move !== undefined; move = this.#moves(state).find(isUsual))
+      state = this.#follow(state, move) ?? without(state, move);
+    return { ...state, campaignsLeft: campaignsMax };
   }
 
   /** Runs until every state is visited, a claim is refuted, or `statesMax` is reached. */
@@ -128,7 +139,7 @@ export class Explorer {
       let state = this.#unpack(this.#queue[0]!);
       const story: string[] = [];
       for (let moves = this.#moves(state); moves.length > 0; moves = this.#moves(state)) {
-        const usual = moves.filter(({ input }) => ["deliver", "write"].includes(input.kind));
+        const usual = moves.filter(isUsual);
         const choice = usual.length > 0 && random() < 0.9 ? usual : moves;
         const move = choice[Math.floor(random() * choice.length)]!;
         story.push(this.#tell(move));
@@ -179,6 +190,9 @@ export class Explorer {
       if (state.crashesLeft > 0) moves.push(plain(member, "crash"));
       if (state.lossesLeft > 0) moves.push(plain(member, "loss"));
     });
+    const { readers = [], members } = this.#scope;
+    if (this.#memories[state.memory]!.readFloor === undefined)
+      for (const reader of readers) moves.push(plain(members.indexOf(reader), "read"));
     return moves;
   }
 
@@ -196,7 +210,7 @@ export class Explorer {
     const idle = outcome.next === local && outcome.sent.length === 0;
     if (idle && outcome.applied.length === 0 && outcome.failure === undefined) return undefined;
     const locals = state.locals.with(member, outcome.next);
-    const memory = this.#check(state, locals, member, outcome);
+    const memory = this.#check(this.#begun(state, input), locals, member, outcome);
     const pictures = locals.map((next, at) => this.#members[at]!.picture(next));
     const messages = this.#travelling(state, input, outcome.sent, pictures);
     const { kind } = input;
@@ -211,6 +225,13 @@ export class Explorer {
       changesDone: state.changesDone + (kind === "change" ? 1 : 0),
       messages,
     };
+  }
+
+  /** Notes what a read must see, if the input begins one. */
+  #begun(state: State, { kind }: Input): State {
+    if (kind !== "read") return state;
+    const memory = this.#memories[state.memory]!;
+    return { ...state, memory: this.#memory({ ...memory, readFloor: memory.committed.length }) };
   }
 
   #check(state: State, locals: readonly number[], member: number, outcome: Outcome): number {
@@ -338,6 +359,10 @@ function without(state: State, { input }: Move): State {
   return { ...state, messages: state.messages.filter((message) => message !== input.message) };
 }
 
+function isUsual({ input }: Move): boolean {
+  return input.kind === "deliver" || input.kind === "write";
+}
+
 function plain(member: number, kind: Exclude<Input["kind"], "deliver" | "change">): Move {
   return { member, input: { kind }, key: kind };
 }
@@ -359,6 +384,7 @@ function counts({ type, term }: Message, receiver: Picture): boolean {
   const { role } = receiver;
   if (term !== receiver.term) return term > receiver.term;
   if (type === "vote-answer") return role === "candidate";
-  if (type === "append-answer" || type === "recover") return role === "leader";
-  return type === "vote" || role !== "leader";
+  if (["append-answer", "heartbeat-answer", "read-index", "recover"].includes(type))
+    return role === "leader";
+  return type === "vote" || type === "subscribe" || role !== "leader";
 }

@@ -18,7 +18,7 @@ import type { Scope } from "./scope.ts";
 /** Inputs of a member. */
 export type Input =
   | { readonly kind: "deliver"; readonly message: number }
-  | { readonly kind: "beat" | "campaign" | "command" | "crash" | "loss" | "write" }
+  | { readonly kind: "beat" | "campaign" | "command" | "crash" | "loss" | "read" | "write" }
   | { readonly kind: "change"; readonly configuration: Configuration };
 
 /** The part of a member's state that claims refer to. */
@@ -44,6 +44,8 @@ export interface Outcome {
   readonly sent: readonly number[];
   /** Entries handed to the state machine. */
   readonly applied: readonly { readonly index: number; readonly entry: string }[];
+  /** The index of the read that the input has completed. */
+  readonly readIndex?: number | undefined;
   /** Set if an invariant in the code was violated. */
   readonly failure: string | undefined;
 }
@@ -191,6 +193,9 @@ export class MemberStates {
       case "command":
         raft.propose([bytes("x")]);
         break;
+      case "read":
+        raft.readIndex(1);
+        break;
       case "change":
         raft.proposeConfiguration(input.configuration);
         break;
@@ -201,6 +206,7 @@ export class MemberStates {
       case "loss":
         throw new Error("a start begins another run");
     }
+    if (this.#scope.subscribers?.includes(this.id) === true) raft.reportClients();
     run.settle();
   }
 
@@ -239,6 +245,7 @@ class Run {
   readonly #slow: boolean;
   readonly sent: Message[] = [];
   readonly #applied: { readonly index: number; readonly entry: string }[] = [];
+  #readIndex: number | undefined;
 
   constructor(stage: Stage, slow: boolean) {
     this.stage = stage;
@@ -250,6 +257,7 @@ class Run {
     const { raft } = this.stage;
     for (let ready = raft.ready(); ready !== undefined; ready = raft.ready()) {
       this.sent.push(...ready.send);
+      this.#readIndex ??= ready.reads[0]?.index;
       for (const entry of ready.committed) {
         this.#applied.push({ index: entry.index, entry: describe(entry) });
         raft.applied(entry.index);
@@ -279,6 +287,7 @@ class Run {
   forget(): void {
     this.sent.length = 0;
     this.#applied.length = 0;
+    this.#readIndex = undefined;
   }
 
   image(): Image {
@@ -289,7 +298,12 @@ class Run {
   }
 
   outcome(): Omit<Outcome, "next"> {
-    return { sent: [], applied: [...this.#applied], failure: undefined };
+    return {
+      sent: [],
+      applied: [...this.#applied],
+      readIndex: this.#readIndex,
+      failure: undefined,
+    };
   }
 
   picture(): Picture {
@@ -312,6 +326,7 @@ function describe({ term, kind, data }: Entry): string {
  */
 function matters(message: Message): boolean {
   if (message.type === "vote-answer") return !message.reject;
+  if (message.type === "heartbeat-answer") return message.context > 0;
   return kinds.has(message.type);
 }
 
@@ -323,4 +338,12 @@ const kinds: ReadonlySet<Message["type"]> = new Set<Message["type"]>([
   "timeout-now",
   "recover",
   "recover-answer",
+  "read-index",
+  "read-index-answer",
+  "subscribe",
+  "permit",
+  "stored",
+  "confirm",
+  "confirm-answer",
+  "read-permit",
 ]);

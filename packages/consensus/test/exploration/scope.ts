@@ -15,6 +15,12 @@ export interface Scope {
     readonly term: number;
     readonly logs: Readonly<Record<NodeId, readonly number[]>>;
   };
+  /** A member that has been elected, and has reached all others, before the exploration begins. */
+  readonly leader?: NodeId | undefined;
+  /** Members with clients, which commit and read with the leader's site. */
+  readonly subscribers?: readonly NodeId[];
+  /** Members of which one may serve one linearizable read. */
+  readonly readers?: readonly NodeId[];
   /** Configurations that a leader may propose, in this order, each once. */
   readonly changes: readonly Configuration[];
   /** Highest term of a campaign. */

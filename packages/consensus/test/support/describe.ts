@@ -127,15 +127,22 @@ function detail(message: Message): string {
     case "pre-vote-answer":
     case "vote-answer":
       return message.reject ? " no" : " yes";
+    case "read-permit":
+      return ` context ${message.context} index ${message.index}`;
+    case "confirm":
+    case "confirm-answer":
     case "read-index":
       return ` context ${message.context}`;
     case "read-index-answer":
       return ` context ${message.context} ${message.reject ? "refused" : `index ${message.index}`}`;
     case "snapshot":
       return ` ${message.mark.index}@${message.mark.term}`;
+    case "subscribe":
     case "recover":
     case "timeout-now":
       return "";
+    case "permit":
+    case "stored":
     case "recover-answer":
       return ` up to ${message.index}`;
   }

@@ -41,6 +41,8 @@ export interface Counts {
   losses: number;
   recoveries: number;
   leaseReads: number;
+  /** Entries that a follower has applied before any leader. */
+  siteCommits: number;
 }
 
 /** Length of a tick in virtual time, on an accurate clock. */
@@ -75,6 +77,7 @@ export class Simulation {
     losses: 0,
     recoveries: 0,
     leaseReads: 0,
+    siteCommits: 0,
   };
   readonly members = new Map<NodeId, Member>();
   readonly #options: SimulationOptions;
@@ -91,6 +94,8 @@ export class Simulation {
   readonly #configurations = new Map<NodeId, Configuration>();
   /** Suspended processes, and the tick at which they resume. Messages to them wait. */
   readonly #paused = new Map<NodeId, number>();
+  /** The last permit that was sent, by member and term. */
+  readonly #permits = new Map<string, number>();
   #flights: Flight[] = [];
   #cut = new Set<string>();
   #now = 0;
@@ -181,6 +186,8 @@ export class Simulation {
           this.#applied.set(id, entry.index);
           if (!this.#checks.applies(id, entry)) return;
           this.counts.commits += 1;
+          const hasPermit = (this.#permits.get(`${id} ${entry.term}`) ?? 0) >= entry.index;
+          if (hasPermit && member.raft.status().role === "follower") this.counts.siteCommits += 1;
           this.#assertDurable(entry.index, entry.term);
         },
         install: (mark) => {
@@ -258,6 +265,8 @@ export class Simulation {
 
   #send(message: Message): void {
     this.#checks.sends(message);
+    if (message.type === "permit")
+      this.#permits.set(`${message.to} ${message.term}`, message.index);
     const { loss, duplication, delayMax } = this.#faults;
     const lost = this.#random() < loss || this.#cut.has(`${message.from}>${message.to}`);
     if (message.type === "snapshot") this.#scheduleReport(message, !lost);
@@ -312,6 +321,7 @@ export class Simulation {
   #work(): void {
     const member = this.#pick();
     if (member === undefined) return;
+    member.raft.reportClients();
     const leader = this.#random() < 0.9 ? (this.#leader() ?? member) : member;
     if (this.#random() < 0.5) {
       const count = 1 + Math.floor(this.#random() * 3);

@@ -367,14 +367,15 @@ export class ClusterStream {
     this.#followLater(true);
   }
 
-  /** Schedules a move away from a follower: for a new leader, or else if there is a shorter way. */
+  /** Schedules a move: from a follower for a new leader, or else if there is a shorter way. */
   #followLater(isNewLeader: boolean): void {
-    if (!this.#options.mayResume || this.#leader === this.welcome?.node) return;
+    if (!this.#options.mayResume) return;
     // Only a move lengthens the delay, and a look that finds no reason for one does not.
     this.#next.follow.attempts = this.#moves;
     this.#next.follow.later(() => {
-      if (!this.#isAttached || this.#leader === this.welcome?.node || !this.#mayResume) return;
-      if (!isNewLeader && this.#node?.isRoundabout?.(this.#leader) !== true) return;
+      if (!this.#isAttached || !this.#mayResume) return;
+      const isLeftBehind = isNewLeader && this.#leader !== this.welcome?.node;
+      if (!isLeftBehind && this.#node?.isRoundabout?.(this.#leader) !== true) return;
       this.#moves += 1;
       this.#resume();
     });

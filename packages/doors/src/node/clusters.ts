@@ -52,7 +52,7 @@ export interface PlatformView {
 export interface SessionNode extends Pick<NodeAccess, "session"> {
   /** Watches a stream to the node. */
   readonly attend?: ClusterMember["attend"] | undefined;
-  /** Whether writes would reach `leader` by a shorter way if the session were opened now. */
+  /** Whether writes under `leader` would take a shorter way if the session were opened now. */
   readonly isRoundabout?: (leader: string) => boolean;
 }
 
@@ -211,7 +211,7 @@ export function wayTo(
       const attend: ClusterMember["attend"] = (vigil) => member.attend(vigil);
       const isRoundabout = (leader: string): boolean => {
         const [best] = from.others.membersOf(cluster);
-        if (best?.isFit !== true) return false;
+        if (best?.isFit !== true || best.node === member.node) return false;
         return best.node === leader || (best.region === from.region && region !== from.region);
       };
       return open({ ...visited(line, from.region, cluster), attend, isRoundabout }, signal);

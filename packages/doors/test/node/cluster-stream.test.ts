@@ -75,7 +75,7 @@ test.each([
   { region: "ap", refusers: ["us1"], hosts: ["eu1", "us1"] },
   { region: "sa", refusers: ["sa1", "us1"], hosts: ["eu1", "sa1"] },
   { region: "eu", refusers: ["eu1"], hosts: ["eu2"] },
-  { region: "sa", refusers: ["sa1"], hosts: ["us1"] },
+  { region: "sa", refusers: ["sa1"], hosts: ["us1", "sa1"] },
 ])("a writer in $region that $refusers refused at first is served by $hosts", async (it) => {
   const { state, refusing, writeFor } = await opened(it.region, it.refusers);
   refusing.clear();

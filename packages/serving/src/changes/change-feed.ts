@@ -9,6 +9,7 @@ import type { Encodable, IChangeFrame, IFollowFrame } from "@meridian/wire";
 import type { CallAudit } from "../access/call-audit.ts";
 import type { CallerAccounts } from "../callers/caller-accounts.ts";
 import { type Clock, inStep } from "../clock.ts";
+import { awaitAcknowledged } from "../reads/leader-view.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { Consumer, type Feed } from "./change-consumer.ts";
 import { ChangePacker } from "./change-packer.ts";
@@ -91,14 +92,34 @@ export class ChangeFeed implements Feed {
     return this.#consumers.size;
   }
 
-  /** Accepts a consumer's stream. */
+  /** Accepts a consumer's stream. A backup from the leader has all acknowledged writes. */
   accept(
     stream: FrameStream<Encodable<IChangeFrame>>,
     caller: Partial<Caller> = {},
   ): FrameHandler<IFollowFrame> {
     const consumer = new Consumer(this, this.#member, this.#clock, stream, caller);
     this.#consumers.add(consumer);
-    return consumer;
+    /** A backup's request while it waits, with the credit that has followed it. */
+    let held: IFollowFrame | undefined;
+    return {
+      onFrame: (frame, byteLength) => {
+        if (held !== undefined) {
+          held = { ...held, creditBytes: held.creditBytes + frame.creditBytes };
+          return;
+        }
+        const isBackup = frame.open?.takesInventory === true;
+        const wait = isBackup ? awaitAcknowledged(this.#member, this.#clock) : undefined;
+        if (wait === undefined) return consumer.onFrame(frame, byteLength);
+        held = frame;
+        const begin = (): void => {
+          consumer.onFrame(held ?? frame, byteLength);
+          held = undefined;
+        };
+        void wait.then(begin, () => consumer.cut());
+      },
+      onDrain: () => consumer.onDrain(),
+      onClose: () => consumer.onClose(),
+    };
   }
 
   /** Maximum bytes in flight to one consumer. */

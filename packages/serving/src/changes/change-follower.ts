@@ -270,10 +270,11 @@ export class ChangeFollower {
     return this.#picker.ranked([...ways], { region, node })[0];
   }
 
-  /** A producer in this region or the leader's has the changes as early as any, and is kept. */
+  /** A producer in this region has the changes first. Without one, the leader's region has. */
   #nearer(present: Contact): Contact | undefined {
-    const { view, clock, region } = this.#options;
-    const isDirect = !present.isDetour && (this.#leader === "" || present.way.region === region);
+    const { view, clock, region, producers } = this.#options;
+    const isAtLeader = this.#leader === "" && producers.every((it) => it.region !== region);
+    const isDirect = !present.isDetour && (isAtLeader || present.way.region === region);
     const mayBeElecting = clock.nowMs() - this.#contactAtMs < silentMs;
     if (this.#leader === undefined ? mayBeElecting : isDirect) return undefined;
     const best = this.#best(present);

@@ -9,13 +9,14 @@ import {
   type ISessionStatus,
   MeridianError,
 } from "@meridian/wire";
+import type { Clock } from "../clock.ts";
 import type { Log } from "../log.ts";
-import type { Place } from "../serving-node.ts";
+import { awaitAcknowledged } from "../reads/leader-view.ts";
+import type { ServingNode } from "../serving-node.ts";
 import type { SessionService } from "./session-service.ts";
 
 /** The dependencies of `SessionRoster`. */
-export interface RosterMember {
-  readonly place: Place;
+export interface RosterMember extends Pick<ServingNode, "isOvertaken" | "barrier" | "place"> {
   readonly tree: Tree;
   readonly sessions: SessionService;
   readonly leader: string | undefined;
@@ -34,14 +35,17 @@ const pageMax = 1_000;
 export class SessionRoster {
   readonly #member: RosterMember;
   readonly #log: Log;
+  readonly #clock: Clock;
 
-  constructor(member: RosterMember, log: Log) {
+  constructor(member: RosterMember, log: Log, clock: Clock) {
+    this.#clock = clock;
     this.#member = member;
     this.#log = log;
   }
 
   /** A page of sessions, in ascending order of id. */
-  list({ after, limit }: ISessionsRequest): Encodable<ISessionsResponse> {
+  async list({ after, limit }: ISessionsRequest): Promise<Encodable<ISessionsResponse>> {
+    await awaitAcknowledged(this.#member, this.#clock);
     const { tree } = this.#member;
     const ids: number[] = [];
     for (const { id } of tree.sessions()) if (id > after) ids.push(id);

@@ -26,6 +26,13 @@ export class Ledger {
     return this.#named(name).pool.size;
   }
 
+  /** Whether any store holds some of a resource. */
+  has(resource: Resource): boolean {
+    for (const { tallies } of this.#named(poolOf[resource]).pool.stores.values())
+      if ((tallies.get(resource)?.size ?? 0) > 0) return true;
+    return false;
+  }
+
   /** See `Flow.hold`. `payer` is not called before the first charge. */
   hold(payer: () => Payer, resource: Resource, onRevoked?: () => void): Charge {
     return new Charge(this.#named(poolOf[resource]), payer, resource, onRevoked);

@@ -97,6 +97,11 @@ export class Contact {
     return this.isSuspected || this.hasRefused || isBehind || this.leaderlessMs >= 0;
   }
 
+  /** Whether the member says that it is catching up with its leader, or serves no calls. */
+  get isLagging(): boolean {
+    return this.#state === "answering" && this.report.lagging === true;
+  }
+
   /** How long the member has had no leader; negative if it has one. */
   get leaderlessMs(): number {
     return this.#time.nowMs() - this.#leaderlessSinceMs;

@@ -78,7 +78,7 @@ function harmOf(contact: Contact, hasFailed: boolean, isTainted: boolean): numbe
   if (contact.isDetour && !contact.isFit) return 5;
   if (contact.isSuspected || isDeposed(contact)) return 4;
   if (contact.hasRefused || isAstray(contact)) return 3;
-  return hasFailed ? 2 : Number(isTainted && !contact.isAnswering);
+  return hasFailed ? 2 : Number(contact.isLagging || (isTainted && !contact.isAnswering));
 }
 
 /** Whether a member has lacked a leader for longer than the news of one takes. */

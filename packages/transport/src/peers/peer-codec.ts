@@ -123,6 +123,12 @@ const TYPES: Readonly<Record<Message["type"], RaftMessageType>> = {
   snapshot: RaftMessageType.SNAPSHOT,
   recover: RaftMessageType.RECOVER,
   "recover-answer": RaftMessageType.RECOVER_ANSWER,
+  subscribe: RaftMessageType.SUBSCRIBE,
+  permit: RaftMessageType.PERMIT,
+  stored: RaftMessageType.STORED,
+  confirm: RaftMessageType.CONFIRM,
+  "confirm-answer": RaftMessageType.CONFIRM_ANSWER,
+  "read-permit": RaftMessageType.READ_PERMIT,
 };
 
 /** Fields with the same name and meaning in both forms. Each type of message has some of them. */
@@ -201,17 +207,10 @@ function messageFromWire(
     }
     case RaftMessageType.APPEND_ANSWER:
       return { type: "append-answer", from, to, term, index, reject, hint, logTerm };
-    case RaftMessageType.HEARTBEAT:
-      return {
-        type: "heartbeat",
-        from,
-        to,
-        term,
-        commit,
-        logTerm: logTerm || undefined,
-        context,
-        sentMs,
-      };
+    case RaftMessageType.HEARTBEAT: {
+      const known = logTerm || undefined;
+      return { type: "heartbeat", from, to, term, commit, logTerm: known, context, sentMs };
+    }
     case RaftMessageType.HEARTBEAT_ANSWER:
       return { type: "heartbeat-answer", from, to, term, context, sentMs, leaseMs };
     case RaftMessageType.PRE_VOTE:
@@ -226,6 +225,18 @@ function messageFromWire(
       return { type: "read-index", from, to, term, context };
     case RaftMessageType.READ_INDEX_ANSWER:
       return { type: "read-index-answer", from, to, term, context, index, reject };
+    case RaftMessageType.SUBSCRIBE:
+      return { ...envelope, type: "subscribe" };
+    case RaftMessageType.PERMIT:
+      return { type: "permit", from, to, term, index };
+    case RaftMessageType.STORED:
+      return { type: "stored", from, to, term, index };
+    case RaftMessageType.CONFIRM:
+      return { type: "confirm", from, to, term, context };
+    case RaftMessageType.CONFIRM_ANSWER:
+      return { type: "confirm-answer", from, to, term, context };
+    case RaftMessageType.READ_PERMIT:
+      return { type: "read-permit", from, to, term, context, index };
     case RaftMessageType.TIMEOUT_NOW:
       return { ...envelope, type: "timeout-now" };
     case RaftMessageType.SNAPSHOT: {

@@ -2823,6 +2823,8 @@ export interface IMembership {
   readonly quorumMs: number;
   /** For nodes that forward writes: a ticket without its number, if the member takes such tickets. */
   readonly ticket: IWriteTicket | undefined;
+  /** Whether the member has a leader, but is catching up with it or serves no calls. */
+  readonly lagging: boolean;
 }
 /** Codec of Membership. */
 export const Membership: Codec<IMembership> = codec("Membership", writeMembership, readMembership);
@@ -2876,6 +2878,9 @@ export function writeMembership(m: Encodable<IMembership>, w: Writer): void {
     writeWriteTicket(m.ticket, w);
     w.end(start);
   }
+  if (m.lagging !== undefined && m.lagging !== false) {
+    w.bool(120, m.lagging);
+  }
 }
 
 export function readMembership(r: Reader): IMembership {
@@ -2893,6 +2898,7 @@ export function readMembership(r: Reader): IMembership {
   const heardRegionsValue: string[] = [];
   let quorumMsValue = 0;
   let ticketValue: IWriteTicket | undefined;
+  let laggingValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2938,6 +2944,9 @@ export function readMembership(r: Reader): IMembership {
       case 114:
         ticketValue = readNested(r, readWriteTicket);
         break;
+      case 120:
+        laggingValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2957,6 +2966,7 @@ export function readMembership(r: Reader): IMembership {
     heardRegions: heardRegionsValue,
     quorumMs: quorumMsValue,
     ticket: ticketValue,
+    lagging: laggingValue,
   };
 }
 

@@ -64,6 +64,18 @@ export const RaftMessageType = {
   RECOVER: 13,
   /** Response to a recovery request. */
   RECOVER_ANSWER: 14,
+  /** A voter with clients asks its leader for PERMIT, and the other voters of its site for STORED. */
+  SUBSCRIBE: 15,
+  /** The log is durable up to `index` at a majority of the leader's site. */
+  PERMIT: 16,
+  /** The log is durable up to `index` at the sender, and that entry is of this term. */
+  STORED: 17,
+  /** Asks a voter of the same site whether it still has this term, for the read `context`. */
+  CONFIRM: 18,
+  /** The sender still has this term. */
+  CONFIRM_ANSWER: 19,
+  /** A read index that only the leader's site has confirmed. It may not be committed yet. */
+  READ_PERMIT: 20,
 } as const;
 /** A value of RaftMessageType. Decoded fields may contain other values from newer senders. */
 export type RaftMessageType = (typeof RaftMessageType)[keyof typeof RaftMessageType];

@@ -386,6 +386,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 },
                 quorumMs: { type: "uint32", id: 13, protoName: "quorum_ms" },
                 ticket: { type: "WriteTicket", id: 14 },
+                lagging: { type: "bool", id: 15 },
               },
             },
             GroupMembership: {
@@ -2749,6 +2750,12 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 RAFT_MESSAGE_TYPE_SNAPSHOT: 12,
                 RAFT_MESSAGE_TYPE_RECOVER: 13,
                 RAFT_MESSAGE_TYPE_RECOVER_ANSWER: 14,
+                RAFT_MESSAGE_TYPE_SUBSCRIBE: 15,
+                RAFT_MESSAGE_TYPE_PERMIT: 16,
+                RAFT_MESSAGE_TYPE_STORED: 17,
+                RAFT_MESSAGE_TYPE_CONFIRM: 18,
+                RAFT_MESSAGE_TYPE_CONFIRM_ANSWER: 19,
+                RAFT_MESSAGE_TYPE_READ_PERMIT: 20,
               },
             },
             RaftMessage: {
