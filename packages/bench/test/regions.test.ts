@@ -45,7 +45,7 @@ test("every two sites are apart, and no detour is shorter than their link", () =
 test("the distance of a write is the way to the leader and on to its nearest voter", () => {
   expect(Object.fromEntries(regionRows.map((it) => [it.name, it.distanceMs]))).toMatchObject({
     "write-east": 20,
-    "write-europe": 110,
+    "write-europe": 90,
     "write-asia": 220,
     "lock-asia": 440,
     "watch-asia": 120,

@@ -60,7 +60,7 @@ test("a cluster takes as long as was planned, and hardly longer", async () => {
   const leader = await group.led();
   const groupOf = (node: string) => plan.groups?.find(({ name }) => node.startsWith(name));
   expect(groupOf(leader.place.node)?.region).toBe("us-east");
-  for (const [session, from] of ["us-east", "apac"].entries()) {
+  for (const [session, from] of ["us-east", "apac", "eu-central"].entries()) {
     const client = new SessionClient(scene, from, session + 1, 60_000);
     const regionOf = (node: string): string => groupOf(node)?.region ?? from;
     const nodes = [...group.names, from];
@@ -70,7 +70,8 @@ test("a cluster takes as long as was planned, and hardly longer", async () => {
         if (a !== b) scene.network.setLink(a, b, { delayMs });
       }
     }
-    await client.open(leader.place.node);
+    const near = group.names.find((node) => from === "eu-central" && regionOf(node) === from);
+    await client.open(near ?? leader.place.node);
     const plannedMs = strictWriteMs(times, placed(nearWitnesses), from);
     for (let count = 0; count < 10; count += 1) {
       const startedAtMs = scene.clock.nowMs();

@@ -112,7 +112,7 @@ test("each group has its own latency, and a proposal near its writers", () => {
   expect(costs("europe")).toMatchObject({
     now: { meanMs: 85.6 },
     best: { primary: "eu-central", secondary: "eu-west", meanMs: 23.8 },
-    presentMs: { "eu-central": 230.1 },
+    presentMs: { "eu-central": 157.6 },
   });
   expect(costs("jobs").now.meanMs).toBe(0);
   expect(costs().now.witnesses).toEqual(["eu-west", "eu-west", "eu-west"]);

@@ -18,8 +18,10 @@ test.for([
 ])("writes pay the round trip to $farthest, and only readers gain", (it) => {
   const costs = Object.entries(localReadCosts(nodes, "real", now, it.readers)!);
   expect(costs.filter(([, { readMs }]) => readMs < 5).map(([region]) => region)).toEqual(it.local);
+  // The readers wait for the leader's quorum, which the secondary's callers otherwise save.
+  const savedMs: Record<string, number> = { "eu-central": now.writeMs["us-east"]! };
   for (const [region, { writeMs }] of costs)
-    expect(writeMs - now.writeMs[region]!).toBeCloseTo(
+    expect(writeMs - now.writeMs[region]! - (savedMs[region] ?? 0)).toBeCloseTo(
       roundTripMs(times, "us-east", it.farthest)!,
       0,
     );

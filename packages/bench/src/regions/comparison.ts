@@ -6,7 +6,7 @@ import { PacketNetwork, whyNoPacketNetwork } from "../wan/packet-network.ts";
 import type { Column, Deployment, Ground } from "./deployment.ts";
 import { sites } from "./geography.ts";
 import { type Durations, failureOf, measureRow, rehearse } from "./measurement.ts";
-import { meridianDeployment } from "./meridian-deployment.ts";
+import { meridianDeployment, tierDeployment } from "./meridian-deployment.ts";
 import { etcdDeployment, zookeeperDeployment } from "./peer-deployments.ts";
 import { type Cell, cellText, type RegionReport } from "./report.ts";
 import type { Layout, RegionRow } from "./rows.ts";
@@ -123,6 +123,14 @@ function partsOf({ rows, columns }: RegionOptions): readonly Part[] {
       "local",
     ),
     part("etcd beside local reads", etcdDeployment, ["etcd"], "local"),
+    part(
+      "Meridian on three nodes",
+      (ground) => tierDeployment(ground, { voters: 1, hasWitness: false }),
+      meridian,
+      "three",
+    ),
+    part("ZooKeeper beside three nodes", zookeeperDeployment, ["zookeeper"], "three"),
+    part("etcd beside three nodes", etcdDeployment, ["etcd"], "three"),
   ].filter((each) => each.columns.length > 0 && each.rows.length > 0);
 }
 

@@ -28,7 +28,14 @@ export function roundTripMs(from: Site, to: Site): number {
   return links.find(([a, b]) => (a === from && b === to) || (a === to && b === from))?.[2] ?? 0;
 }
 
-/** Returns what distance adds to a write: round trips to the leader and to its nearest voter. */
+/** The round trip between any two sites, in the rows with equal distances. */
+export const equalRoundTripMs = 80;
+
+/**
+ * Returns what distance adds to a write: round trips to the leader and to its nearest voter. The
+ * second site has a full voter, which is a quorum with the leader.
+ */
 export function writeDistanceMs(from: Site, [leader, ...others]: Voters): number {
+  if (from === others[0]) return roundTripMs(from, leader);
   return roundTripMs(from, leader) + Math.min(...others.map((site) => roundTripMs(leader, site)));
 }

@@ -30,7 +30,7 @@ export async function measureRow(
   onCell: (column: Column, cell: Cell) => void,
 ): Promise<void> {
   const { kind, from, outstanding, stretch, writesPerSecond } = row;
-  await testbed.shape(row.lossPercent);
+  await testbed.shape(row.lossPercent, row.delayMs);
   if (kind === "region-loss") return await loseRegion(testbed, row, columns, onCell);
   const load = { outstanding, seconds: stretch * seconds, warmUpSeconds: stretch * warmUpSeconds };
   const measure = async (column: Column): Promise<Cell> => {

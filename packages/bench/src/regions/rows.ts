@@ -1,10 +1,20 @@
-import { groupVoters, roundTripMs, type Site, worldVoters, writeDistanceMs } from "./geography.ts";
+import {
+  equalRoundTripMs,
+  groupVoters,
+  roundTripMs,
+  type Site,
+  worldVoters,
+  writeDistanceMs,
+} from "./geography.ts";
 
 /** An operation that callers repeat. */
 export type Operation = "write" | "large-write" | "read" | "stale-read" | "lock";
 
-/** Where Meridian's root is: in the global tier, in a group near asia, or read in each region. */
-export type Layout = "global" | "group" | "local";
+/**
+ * Where Meridian's root is: in the global tier, in a group near asia, read in each region, or on
+ * just three nodes.
+ */
+export type Layout = "global" | "group" | "local" | "three";
 
 /** One row of the comparison across regions. */
 export interface RegionRow {
@@ -22,6 +32,8 @@ export interface RegionRow {
   /** Share of packets that every link drops in each direction. */
   readonly lossPercent: number;
   readonly layout: Layout;
+  /** If set, every link has this delay in each direction. */
+  readonly delayMs?: number;
   /** If set, a client in east writes at this rate, and the row's operations follow a schedule. */
   readonly writesPerSecond?: number;
   /** The time that packets need on the shortest path, or null if the row has no such bound. */
@@ -74,6 +86,24 @@ export const regionRows: readonly RegionRow[] = [
     const distanceMs = writeDistanceMs(from, worldVoters) + roundTripMs("east", "asia");
     return row("local-write", "local reads: write", { layout: "local", from, distanceMs });
   }),
+  ...(["write", "read"] as const).flatMap((kind) =>
+    (["east", "central", "europe"] as const).map((from) => {
+      const distanceMs = roundTripMs(from, "east") || writeDistanceMs(from, worldVoters);
+      return row(`three-${kind}`, `three nodes: ${kind}`, {
+        layout: "three",
+        kind,
+        from,
+        distanceMs,
+      });
+    }),
+  ),
+  ...(["write", "read"] as const).flatMap((kind) =>
+    (["east", "europe"] as const).map((from) => {
+      const links = { delayMs: equalRoundTripMs / 2, distanceMs: equalRoundTripMs };
+      const title = `three nodes, ${equalRoundTripMs} ms apart: ${kind}`;
+      return row(`equal-${kind}`, title, { layout: "three", kind, from, ...links });
+    }),
+  ),
 ];
 
 function row(stem: string, title: string, traits: Partial<RegionRow>): RegionRow {

@@ -19,11 +19,18 @@ export interface PlacementCost extends Placement {
 
 /**
  * Estimates strict write latency in milliseconds: a round trip from the caller to the leader, plus
- * one from the leader to a majority of the faster of the other two voter groups.
+ * one from the leader to a majority of the faster of the other two voter groups. Callers in the
+ * `direct` regions save the second, because their own site and the leader's are a quorum.
  */
-export function strictWriteMs(times: RoundTripTimes, placement: Placement, from: string): number {
+export function strictWriteMs(
+  times: RoundTripTimes,
+  placement: Placement,
+  from: string,
+  direct: readonly string[] = [placement.secondary],
+): number {
   const { primary, secondary, witnesses } = placement;
   if (secondary === "") return distance(times, from, primary);
+  if (from !== primary && direct.includes(from)) return distance(times, from, primary);
   const distances = witnesses.map((region) => distance(times, primary, region));
   const majority = Math.floor(distances.length / 2);
   const toWitnesses = distances.toSorted((a, b) => a - b)[majority] ?? Infinity;
@@ -36,9 +43,10 @@ export function costOf(
   times: RoundTripTimes,
   { primary, secondary, witnesses }: Placement,
   callers: readonly string[],
+  direct?: readonly string[],
 ): PlacementCost {
   const costs = callers.map((from): [string, number] => {
-    const ms = strictWriteMs(times, { primary, secondary, witnesses }, from);
+    const ms = strictWriteMs(times, { primary, secondary, witnesses }, from, direct);
     return [from, rounded(ms)];
   });
   const sum = costs.reduce((total, [, ms]) => total + ms, 0);
@@ -48,26 +56,28 @@ export function costOf(
 
 /**
  * Finds the placement with the lowest mean latency for these callers that survives the loss of any
- * one region. Ties go to the placement that is fastest after the loss of the primary. Returns
- * undefined if there are fewer than three regions.
+ * one region. Ties go to the placement that is fastest while all calls wait for the leader's
+ * quorum, and then after the loss of the primary. Returns undefined if there are fewer than three
+ * regions. `directSites` is the number of further sites whose callers need only one round trip.
  */
 export function bestPlacement(
   times: RoundTripTimes,
   regions: readonly string[],
   callers: readonly string[],
+  directSites: number = 1,
 ): PlacementCost | undefined {
-  let best: { readonly cost: PlacementCost; readonly laterMs: number } | undefined;
-  for (const [primary, secondary, third] of triplesOf(regions)) {
-    const witnesses = [third, third, third];
-    const cost = costOf(times, { primary, secondary, witnesses }, callers);
-    if (best !== undefined && cost.meanMs > best.cost.meanMs) continue;
+  const ranked = triplesOf(regions).map(([primary, secondary, third]) => {
+    const [witnesses, direct] = [[third, third, third], [secondary, third].slice(0, directSites)];
+    const cost = costOf(times, { primary, secondary, witnesses }, callers, direct);
     // If the primary is lost, the secondary leads and needs the witnesses for a quorum.
     const after = { primary: secondary, secondary: third, witnesses };
-    const laterMs = costOf(times, after, callers).meanMs;
-    const isTie = cost.meanMs === best?.cost.meanMs;
-    if (!isTie || laterMs < (best?.laterMs ?? Infinity)) best = { cost, laterMs };
-  }
-  return best?.cost;
+    const laterMs = costOf(times, after, callers, direct).meanMs;
+    return { cost, plainMs: costOf(times, cost, callers, []).meanMs, laterMs };
+  });
+  ranked.sort(
+    (a, b) => a.cost.meanMs - b.cost.meanMs || a.plainMs - b.plainMs || a.laterMs - b.laterMs,
+  );
+  return ranked[0]?.cost;
 }
 
 function triplesOf(regions: readonly string[]): readonly (readonly [string, string, string])[] {

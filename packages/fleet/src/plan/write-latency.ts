@@ -4,7 +4,13 @@ import { InputError } from "@meridian/input";
 import { roundTripMs, type RoundTripTimes } from "../wan/round-trip-times.ts";
 import { roundTripTimesOf } from "../wan/table.ts";
 import { groupIn, groupNames, type PlacedGroup, type PlacedPlatform } from "./region-loss.ts";
-import { bestPlacement, costOf, type Placement, type PlacementCost } from "./strict-writes.ts";
+import {
+  bestPlacement,
+  costOf,
+  type Placement,
+  type PlacementCost,
+  strictWriteMs,
+} from "./strict-writes.ts";
 
 /** A node of a fleet file or of a topology file. */
 export interface PlannedNode {
@@ -28,6 +34,8 @@ export interface WriteLatency {
   readonly presentMs: Readonly<Record<string, number>> | undefined;
 }
 
+const voterRoles: readonly string[] = ["global-voter", "witness"];
+
 /**
  * Estimates the latency of strict writes to a group, or else to the global tier. The regions in
  * `from` write: by default, the primary of a group, and all regions for the global tier.
@@ -49,8 +57,10 @@ export function writeLatency(
   if (unknown !== undefined) {
     throw new InputError(`there is no region ${unknown}; the regions are ${regions.join(", ")}`);
   }
-  const now = costOf(times, placement, callers);
-  const best = bestPlacement(times, regions, callers);
+  const voters = nodes.filter((it) => it.memberOf === group && voterRoles.includes(it.role));
+  const direct = regions.filter((region) => isDirect(voters, placement.primary, region));
+  const now = costOf(times, placement, callers, direct);
+  const best = bestPlacement(times, regions, callers, Math.max(1, direct.length));
   return {
     source: times.source,
     now,
@@ -70,7 +80,7 @@ export type LocalReadCosts = Readonly<Record<string, { readMs: number; writeMs: 
 export function localReadCosts(
   nodes: readonly PlannedNode[],
   wan: string,
-  { primary, writeMs }: PlacementCost,
+  { writeMs, ...placement }: PlacementCost,
   readers?: readonly string[],
 ): LocalReadCosts | undefined {
   const able = nodes.filter(({ role }) => role === "regional-voter").map(({ region }) => region);
@@ -81,11 +91,13 @@ export function localReadCosts(
   if (reading.length === 0) return undefined;
   const times = roundTripTimesOf(wan, [...new Set(nodes.map(({ region }) => region))]);
   const tripMs = (from: string, to: string): number => roundTripMs(times, from, to) ?? 0;
-  const farthestMs = Math.max(...reading.map((region) => tripMs(primary, region)));
+  const farthestMs = Math.max(...reading.map((region) => tripMs(placement.primary, region)));
   return Object.fromEntries(
     Object.entries(writeMs).map(([region, ms]) => {
       const readMs = reading.includes(region) ? 2 * tripMs(region, region) : ms;
-      return [region, { readMs, writeMs: Math.round(10 * (ms + farthestMs)) / 10 }];
+      // Most readers hear of a write from the leader, so no site saves the leader's quorum.
+      const committedMs = strictWriteMs(times, placement, region, []);
+      return [region, { readMs, writeMs: Math.round(10 * (committedMs + farthestMs)) / 10 }];
     }),
   );
 }
@@ -106,8 +118,23 @@ function present(
   const commitMs = Math.min(...enough.map(({ ms }) => ms));
   if (commitMs === Infinity) return undefined;
   return Object.fromEntries(
-    callers.map((it) => [it, Math.round(10 * (awayMs(it) + commitMs)) / 10]),
+    callers.map((it) => {
+      const ms = awayMs(it) + (isDirect(nodes, leader, it) ? 0 : commitMs);
+      return [it, Math.round(10 * ms) / 10];
+    }),
   );
+}
+
+/** Whether the full voters of a region commit with those of the leader's, in one round trip. */
+function isDirect(
+  nodes: readonly (PlannedNode & { readonly isDown?: boolean })[],
+  leader: string,
+  caller: string,
+): boolean {
+  const voters = nodes.map((it) => ({ ...it, group: it.group ?? "" }));
+  const suffice = (...regions: readonly string[]): boolean =>
+    isQuorum(voters, (it) => it.role !== "witness" && !it.isDown && regions.includes(it.region));
+  return !suffice(leader) && suffice(leader, caller);
 }
 
 /** Derives the placement of a group, or else of the global tier, from its voter groups. */
