@@ -27,6 +27,15 @@ test.for([
     );
 });
 
+test("a reader at the secondary has a write before the leader's quorum does", () => {
+  const all = [...nodes, { region: "eu-central", role: "regional-voter" }];
+  const writeMs = roundTripMs(times, "us-east", "eu-central");
+  expect(localReadCosts(all, "real", now, ["eu-central"])).toMatchObject({
+    "us-east": { writeMs },
+    "eu-central": { writeMs },
+  });
+});
+
 test("a region without a cluster cannot read", () => {
   expect(() => localReadCosts(nodes, "real", now, ["us-east"])).toThrow("no regional cluster");
   expect(localReadCosts(nodes.slice(0, 3), "real", now)).toBeUndefined();

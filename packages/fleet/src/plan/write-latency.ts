@@ -91,13 +91,22 @@ export function localReadCosts(
   if (reading.length === 0) return undefined;
   const times = roundTripTimesOf(wan, [...new Set(nodes.map(({ region }) => region))]);
   const tripMs = (from: string, to: string): number => roundTripMs(times, from, to) ?? 0;
-  const farthestMs = Math.max(...reading.map((region) => tripMs(placement.primary, region)));
+  const { primary, secondary, witnesses } = placement;
+  const full = nodes.filter(({ role }) => role === "global-voter").map(({ region }) => region);
+  const direct = [secondary, ...witnesses.filter((region) => full.includes(region))];
+  /** The site whose voter a region calls and follows. */
+  const siteOf = (region: string): string => (direct.includes(region) ? region : primary);
+  // The write travels by the leader to a reader, and the reader's mark back to the caller.
+  const settledMs = (caller: string, reader: string): number => {
+    const stops = [primary, reader, siteOf(reader), siteOf(caller), caller];
+    const wayMs = stops.reduce((sum, to, at) => sum + tripMs(stops[at - 1] ?? caller, to) / 2, 0);
+    return wayMs + (direct.includes(reader) ? 0 : strictWriteMs(times, placement, primary));
+  };
   return Object.fromEntries(
     Object.entries(writeMs).map(([region, ms]) => {
       const readMs = reading.includes(region) ? 2 * tripMs(region, region) : ms;
-      // Most readers hear of a write from the leader, so no site saves the leader's quorum.
-      const committedMs = strictWriteMs(times, placement, region, []);
-      return [region, { readMs, writeMs: Math.round(10 * (committedMs + farthestMs)) / 10 }];
+      const slowestMs = Math.max(ms, ...reading.map((reader) => settledMs(region, reader)));
+      return [region, { readMs, writeMs: Math.round(10 * slowestMs) / 10 }];
     }),
   );
 }
