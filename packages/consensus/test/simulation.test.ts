@@ -103,6 +103,13 @@ test.each([1, 3])("three sites of %i full voters stay safe, with readers at each
   expectKinds(counts, ["changes", "leaseReads", "witnessLeads"]);
 });
 
+test("sites stay safe beside members of an earlier release, which may lead", () => {
+  const groups = global.groups.map((group) => ({ ...group, voters: group.voters.slice(0, 3) }));
+  const [configuration, earlier] = [{ ...global, groups, witnesses: [] }, ["p1", "s1", "s2"]];
+  const counts = explore(200, 400, { configuration, timing: () => timing, earlier });
+  expectKinds(counts, ["changes", "leaseReads", "witnessLeads"]);
+});
+
 test("members change safely through joint configurations, and the rest converges", () => {
   const configuration = majority(names("n", 3));
   const counts = explore(150, 400, { configuration, timing: () => timing, pool: names("n", 6) });

@@ -123,6 +123,13 @@ test("callers go to the leader while their site's voter is down, and return to i
   expect(await countAll(2)).toEqual({});
 });
 
+test("a leader gives no permit until the upgrade is finalized", async () => {
+  const stage = await platform(1, "global");
+  stage.leader.member.replica.lacking = () => new Set(["site-commits"]);
+  const countAll = await connect(stage);
+  expect(await countAll(4)).toEqual({});
+});
+
 test("the leader lists a session that a follower has just acknowledged", async () => {
   const { scene, leader, node } = await platform(1, "global");
   await scene.clock.settled(new ZookeeperClient(node.openZookeeper(silentLog)).open(30_000));

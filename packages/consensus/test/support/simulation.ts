@@ -22,6 +22,8 @@ export interface SimulationOptions {
   readonly guarded?: boolean;
   /** Whether reads within a lease skip the quorum round. If so, clocks run at different speeds. */
   readonly leases?: boolean;
+  /** Members that neither send nor read the messages between sites, as earlier releases do. */
+  readonly earlier?: readonly NodeId[];
 }
 
 /** Event counts for a run. */
@@ -51,6 +53,8 @@ const tickMs = 10;
 const operatorTicks = 40;
 /** Speed of the slowest clock. The fastest clock deviates by the same amount. */
 const slowest = 0.8;
+
+const siteTypes = /subscribe|permit|stored|confirm/;
 
 interface Flight {
   readonly at: number;
@@ -304,6 +308,7 @@ export class Simulation {
     for (const { message } of due) {
       const member = this.members.get(message.to);
       if (member?.running !== true) continue;
+      if (this.#options.earlier?.includes(message.to) && siteTypes.test(message.type)) continue;
       member.raft.step(
         message,
         message.type === "read-index" ? this.#nowMs(message.to) : undefined,
@@ -321,7 +326,7 @@ export class Simulation {
   #work(): void {
     const member = this.#pick();
     if (member === undefined) return;
-    member.raft.reportClients();
+    if (!this.#options.earlier?.includes(member.raft.status().id)) member.raft.reportClients();
     const leader = this.#random() < 0.9 ? (this.#leader() ?? member) : member;
     if (this.#random() < 0.5) {
       const count = 1 + Math.floor(this.#random() * 3);
