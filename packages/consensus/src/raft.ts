@@ -20,7 +20,7 @@ import {
   onSnapshot,
 } from "./replication/following.ts";
 import { invariant } from "./invariant.ts";
-import { advanceCommit, flush } from "./replication/leading.ts";
+import { advanceCommit, flush, safeIndex } from "./replication/leading.ts";
 import { confirmedMs, isPromised, onPromise, tellTime } from "./election/lease-promises.ts";
 import type { Message } from "./messages/message.ts";
 import type { RaftOptions } from "./options.ts";
@@ -284,6 +284,12 @@ export class Raft {
    */
   reportClients(): void {
     if (this.#core.configuration.groups.length > 1) subscribe(this.#core);
+  }
+
+  /** `Status.safeIndex`, without the cost of a whole status. */
+  get safeIndex(): number {
+    const core = this.#core;
+    return core.role.kind === "leader" ? safeIndex(core, core.role) : 0;
   }
 
   /** Highest index in the log, durable or not. */

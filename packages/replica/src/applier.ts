@@ -142,7 +142,7 @@ export class Applier {
     if (this.#options.storage.values.isBehind) return true;
     if (command === undefined) return false;
     const [{ tree }, { operation }] = [this, command];
-    if (tree.nodeCount > stepChanges && writesZones(operation))
+    if (writesZones(operation) && tree.nodeCount > stepChanges)
       return this.#countMoving(index) || index !== this.#pausedIndex;
     if (index === this.#pausedIndex) return false;
     return changes > stepChanges || tree.values.mayDeleteMore(operation, stepChanges, true);

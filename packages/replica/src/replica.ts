@@ -422,18 +422,18 @@ export class Replica implements PeerHandler {
     if (frame.forwards.length + frame.forwardAnswers.length > 0) this.#writes.onFrame(from, frame);
     if (frame.traces !== undefined)
       this.traced?.hear(frame.traces, this.#applier.tree.appliedIndex);
-    if (!isRoutine(frame)) this.#onContact(from, frame);
+    if (!isRoutine(frame)) return this.#onContact(from, frame);
     // A turn is deferred only to batch input, and a lone entry has nothing to wait for.
     const isAlone =
       this.#raft.lastIndex - this.#applier.tree.appliedIndex <= 1 && !this.#queue.hasUnsent;
-    if (isRoutine(frame)) this.#goOn(isAlone);
-    else this.wake();
+    this.#goOn(isAlone);
   }
 
   #onContact(from: NodeId, { liveness, livenessAnswer: answer }: PeerFrame): void {
     if (liveness !== undefined) this.contact.hear(from, liveness);
     if (answer !== undefined) this.contact.take(answer, from === this.#soft.leader);
     if (answer?.boundTerm === this.#soft.term) this.#writes.bind(this.#soft.term);
+    this.wake();
   }
 
   /** Handles a peer's report that this member was removed while it was offline. */

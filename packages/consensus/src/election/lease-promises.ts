@@ -12,7 +12,8 @@ export function tellTime(core: Core, nowMs: number | undefined): void {
  * have a quorum confirm it through a read.
  */
 export function heartbeatTime(core: Core, leader: Leader): number | undefined {
-  const awaitsCommit = !leader.committedInTerm || acknowledgedIndex(core) > core.log.commitIndex;
+  const isOvertaken = core.site !== undefined && acknowledgedIndex(core) > core.log.commitIndex;
+  const awaitsCommit = !leader.committedInTerm || isOvertaken;
   const isNeeded = core.lease !== undefined || core.isWitness || awaitsCommit;
   return isNeeded && core.nowMs > 0 ? Math.floor(core.nowMs) : undefined;
 }

@@ -28,7 +28,7 @@ export function answerReports(
     // A follower that commits first knows sessions that this tree is about to get.
     const exists = (session: number): boolean =>
       report.applied > tree.appliedIndex || tree.session(session) !== undefined;
-    const answer = contact.answerTo(from, report, raft.status().safeIndex, exists);
+    const answer = contact.answerTo(from, report, raft.safeIndex, exists);
     // A backend may keep a write that this leader never appends.
     const boundTerm = member.arbiter === undefined ? soft.term : 0;
     outbox.livenessAnswer(from, { ...answer, residueIndex: tree.residueIndex, boundTerm });
