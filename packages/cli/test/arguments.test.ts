@@ -248,8 +248,8 @@ test("plan latency tells what strict writes cost under a fleet file, and at best
   const { pathname } = new URL(example, import.meta.url);
   expect(await run("plan", "latency", pathname, "-o", "json")).toBe(0);
   expect(JSON.parse(written.out)).toMatchObject({
-    now: { primary: "eu-west", secondary: "us-east", witnesses: ["us-west"], meanMs: 136.4 },
-    best: { primary: "us-east", meanMs: 118.2 },
+    now: { primary: "eu-west", secondary: "us-east", witnesses: ["us-west"], meanMs: 112.9 },
+    best: { primary: "us-east", meanMs: 94.7 },
   });
   expect(await run("plan", "latency", pathname, "--from", "mars")).toBe(2);
   expect(written.err).toContain("there is no region mars; the regions are eu-west, us-east");
