@@ -4,6 +4,7 @@
  * Every link holds each packet for the same time, so an operation that ends within n + 1 such times
  * has crossed at most n links. A busy machine can only raise that bound, so the lowest one counts.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import {
   type Column,
   etcdDeployment,
@@ -59,7 +60,11 @@ const mirrored = { ...etcd, ...direct, "read from europe": 2, "stale-read from a
 /** Counts each case until it has no more than the expected crossings, or has had its rounds. */
 async function count(testbed: Testbed, column: Column, expected: Crossings): Promise<Crossings> {
   const measure = async ({ kind, site }: Case): Promise<readonly number[]> => {
-    if (kind === "watch") return await eventDelaysMs(testbed, column, site, triesAtOnce);
+    if (kind === "watch") {
+      // The previous case's last write may still be on its way here, and would pass for an event.
+      await sleep(4 * linkMs);
+      return await eventDelaysMs(testbed, column, site, triesAtOnce);
+    }
     const task = { kind: "each", operation: kind, count: triesAtOnce } as const;
     return (await testbed.run(column, site, task)).timesMs ?? [];
   };
