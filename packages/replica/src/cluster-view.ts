@@ -59,6 +59,9 @@ export function viewOf(member: ViewedMember): ClusterView {
     get lastIndex() {
       return replica.lastIndex;
     },
+    get isOvertaken() {
+      return replica.isOvertaken;
+    },
     get learners() {
       return replica.configuration.learners;
     },

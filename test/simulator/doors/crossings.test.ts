@@ -130,6 +130,14 @@ test("a leader gives no permit until the upgrade is finalized", async () => {
   expect(await countAll(4)).toEqual({});
 });
 
+test("the leader's compares see a put that a follower has just acknowledged", async () => {
+  const { scene, leader, node } = await platform(1, "global");
+  const [near, far] = [leader, node].map((at) => new EtcdClient(at.openEtcd(), false));
+  await scene.clock.settled(far!.call("KV/Put", { key, value: data }));
+  const compared = near!.call("KV/Txn", { compare: [{ key, version: 1 }] });
+  expect((await scene.clock.settled(compared)).succeeded).toBe(true);
+});
+
 test("the leader lists a session that a follower has just acknowledged", async () => {
   const { scene, leader, node } = await platform(1, "global");
   await scene.clock.settled(new ZookeeperClient(node.openZookeeper(silentLog)).open(30_000));

@@ -39,6 +39,8 @@ export interface ClusterView extends Pick<ServingNode, Shared> {
   readonly timings: { readonly sync: Timings; readonly roundTrip: Timings };
   /** Index of the last entry in this node's log. */
   readonly lastIndex: number;
+  /** See `ServingNode.isOvertaken`. */
+  readonly isOvertaken?: boolean;
   /** The non-voting members. */
   readonly learners: readonly string[];
   /** Members that were removed. The same array is returned until the configuration changes. */

@@ -123,7 +123,7 @@ export class KeyValueService {
   async #txn(request: TxnRequest, call: WriteCall): Promise<TxnResponse> {
     if (call.request.caller.ticket?.isApplied === true) throw refusal("timeout");
     // Local state may be stale. Writes are validated when applied; reads must catch up first.
-    let isCurrent = isSerializable(request);
+    let isCurrent = isSerializable(request) && !awaitsLeader(this.#store, request);
     const { caller } = call.request;
     let mayLog = true;
     // The call may have waited since its turn, together with many others.
@@ -278,6 +278,11 @@ export class KeyValueService {
       header,
     );
   }
+}
+
+/** etcd judges bare compares by local state, and its leader has every acknowledged write. */
+function awaitsLeader({ node }: Store, { success, failure }: TxnRequest): boolean {
+  return success.length + failure.length === 0 && node.isOvertaken === true;
 }
 
 /** Replaces an error that would imply that nothing was written. */
