@@ -162,6 +162,7 @@ export function* readRange(
 /** Counts the keys that a read will hold, and waits for their memory. */
 export function* makeRoom(keys: PastKeys, from: Key, limit: number, size: AnswerSize): Steps<void> {
   if (size.need(limit) === undefined) return;
+  if (keys.isLong(from)) yield;
   // Counting a long range is work too, which a read that is refused in the end should not cost.
   const bound = limit > stepKeys && keys.hasAtLeast(from, stepKeys) ? size.need(limit) : undefined;
   if (bound !== undefined) yield { ...bound, isBound: true };

@@ -91,6 +91,7 @@ export class PastKeys {
    * @throws {EtcdError} if the history no longer reaches back to the revision.
    */
   *read(from: Key, limit: number, room?: Room): Steps<{ entries: Entry[]; count: number }> {
+    if (this.isLong(from)) yield;
     const found = yield* this.#find(from, limit);
     const count = found.length < limit ? found.length : yield* this.#count(from);
     let bytes = 0;
@@ -98,6 +99,16 @@ export class PastKeys {
     const need = bytes > 0 && room?.addPast(bytes, found.length);
     if (need) yield need;
     return { entries: yield* this.#resolve(found), count };
+  }
+
+  /**
+   * Whether a read from a key onward must wait for a turn before it begins. Its first step is not
+   * always admitted: hundreds of calls go on together after one barrier, or one batch of writes.
+   */
+  isLong(from: Key): boolean {
+    if (this.#tree.appliedIndex - this.#through > stepKeys.min) return true;
+    if (this.#rest?.from === from) return this.#rest.count >= stepKeys.min;
+    return !isOneKey(this.range) && this.hasAtLeast(from, stepKeys.min);
   }
 
   /** Whether the range has this many keys from a key onward, at the current revision. */
