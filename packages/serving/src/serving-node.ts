@@ -171,7 +171,7 @@ export interface ServingNode {
     fateOf(ticket: IWriteTicket): Promise<Fate>;
   };
   /** The way to other clusters. Absent if the node calls none. */
-  readonly others?: Pick<OtherClusters, "call">;
+  readonly others?: Pick<OtherClusters, "call" | "execute">;
 }
 
 /** The position that a node has reached in the history of its own cluster. */

@@ -62,6 +62,8 @@ export class ZoneTable extends ZoneMatcher<Zone, Ownership> {
   readonly usesGroups: boolean;
   /** The zones with local strict reads, by prefix. */
   readonly local: ReadonlyMap<string, LocalZone>;
+  /** The templates that may give a home to names that are not regions, as their components. */
+  readonly openTemplates: readonly (readonly string[])[];
   /** Zones that edges do not fully copy, each given as the components of its prefix. */
   readonly #spared: readonly (readonly string[])[];
   readonly #placed: ZoneMatcher<Placement, Placement | undefined>;
@@ -86,6 +88,9 @@ export class ZoneTable extends ZoneMatcher<Zone, Ownership> {
     const spared = zones.filter(({ edge }) => edge !== undefined);
     this.#spared = spared.map(({ prefix }) => prefix.split("/"));
     this.usesGroups = usesGroups;
+    this.openTemplates = zones
+      .filter(({ prefix, home }) => prefix.includes(regionTemplate) && home !== regionTemplate)
+      .map(({ prefix }) => prefix.split("/"));
     const local = zones.filter(({ strictReads }) => strictReads === "local");
     this.local = new Map(local.map((zone) => [zone.prefix, this.#localZone(zone)]));
   }

@@ -184,7 +184,7 @@ export function childrenDraft(
   page: { withStats: boolean; withData: boolean; limit: number; after: string },
 ): DraftRequest {
   const request = draftRequest();
-  request.children = { path, ...page, isWhole: false };
+  request.children = { path, ...page, isWhole: false, atTemplate: "" };
   return request;
 }
 

@@ -2707,7 +2707,10 @@ type Children struct {
 	// On a stream only: returns all names from a single state in `names`, ignoring the other options.
 	// A response with `more` set is immediately followed by another with the same ID. If the names
 	// exceed 64 MiB, the last response is a TOO_LARGE error.
-	IsWhole       bool `protobuf:"varint,6,opt,name=is_whole,json=isWhole,proto3" json:"is_whole,omitempty"`
+	IsWhole bool `protobuf:"varint,6,opt,name=is_whole,json=isWhole,proto3" json:"is_whole,omitempty"`
+	// Between nodes only, in place of `path`: asks the home of a zone template which znodes exist at
+	// this path, in which a last component `{region}` stands for any name. The answer has `names`.
+	AtTemplate    string `protobuf:"bytes,7,opt,name=at_template,json=atTemplate,proto3" json:"at_template,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2782,6 +2785,13 @@ func (x *Children) GetIsWhole() bool {
 		return x.IsWhole
 	}
 	return false
+}
+
+func (x *Children) GetAtTemplate() string {
+	if x != nil {
+		return x.AtTemplate
+	}
+	return ""
 }
 
 // Catches up with the leader of the serving cluster.
@@ -6022,7 +6032,7 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\n" +
 	"with_state\x18< \x01(\bR\twithState\"\x1c\n" +
 	"\x06Exists\x12\x12\n" +
-	"\x04path\x18\x01 \x01(\tR\x04path\"\xa1\x01\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\"\xc2\x01\n" +
 	"\bChildren\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x1d\n" +
 	"\n" +
@@ -6030,7 +6040,9 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\twith_data\x18\x03 \x01(\bR\bwithData\x12\x14\n" +
 	"\x05limit\x18\x04 \x01(\rR\x05limit\x12\x14\n" +
 	"\x05after\x18\x05 \x01(\tR\x05after\x12\x19\n" +
-	"\bis_whole\x18\x06 \x01(\bR\aisWhole\"\x1a\n" +
+	"\bis_whole\x18\x06 \x01(\bR\aisWhole\x12\x1f\n" +
+	"\vat_template\x18\a \x01(\tR\n" +
+	"atTemplate\"\x1a\n" +
 	"\x04Sync\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\"\xe8\x01\n" +
 	"\x05Watch\x12\x12\n" +

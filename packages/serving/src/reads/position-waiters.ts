@@ -1,3 +1,5 @@
+import type { IPosition } from "@meridian/wire";
+import type { Refusal } from "../refusal.ts";
 import { invariant } from "../invariant.ts";
 import type { Proof } from "../staleness/freshness.ts";
 
@@ -78,4 +80,22 @@ export class PositionWaiters {
     invariant(this.isEmpty === (this.#clusters.size === 0), "every waiting read is counted once");
     for (const waiter of ended) waiter.done(end);
   }
+}
+
+/** The refusal of a read whose node has not reached a position in time. */
+export function behind(node: string, position: IPosition): Refusal {
+  const { cluster, index } = position;
+  return {
+    code: "STALE",
+    message: `${node} did not reach position ${index} of ${cluster} before the deadline`,
+    hint: cluster,
+  };
+}
+
+/** The refusal of a position that its cluster has never reached. */
+export function unheardOf({ cluster, index }: IPosition, appliedIndex: number): Refusal {
+  const message =
+    `the token refers to position ${index} of ${cluster}, which has only reached ` +
+    `${appliedIndex}: it comes from another platform or from a lost history`;
+  return { code: "CAUSALITY_LOST", message };
 }

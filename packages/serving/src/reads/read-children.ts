@@ -19,18 +19,31 @@ const childrenBytesMax = 2 * 1024 * 1024;
 const partBytes = 32 * 1024;
 const wholeBytesMax = 64 * 1024 * 1024;
 
+/** Where a list takes its names from: the tree, unless other clusters own some of the children. */
+export type NameSource = Pick<Tree, "children" | "childNames">;
+
 /**
  * The parts of the response to an `isWhole` request. All reflect the state at the time of the call.
  */
-export function readWholeChildren(tree: Tree, reader: Reader, path: string): LaterParts {
+export function readWholeChildren(
+  tree: Tree,
+  reader: Reader,
+  path: string,
+  source: NameSource = tree,
+): LaterParts {
   const stat = tree.stat(path);
   if (stat === undefined) return [noNode(path)].values();
-  return partsOf(visibleNames(tree, reader, path), stat);
+  return partsOf(visibleNames(tree, reader, path, source), stat);
 }
 
 /** The current names of a znode's children, except those hidden by access rules. */
-export function visibleNames(tree: Tree, { identities }: Reader, path: string): Iterable<string> {
-  const [names, { rules }] = [tree.childNames(path), tree];
+export function visibleNames(
+  tree: Tree,
+  { identities }: Reader,
+  path: string,
+  source: NameSource,
+): Iterable<string> {
+  const [names, { rules }] = [source.childNames(path), tree];
   if (rules === undefined || rules.permits(identities, "read", path)) return names;
   return {
     *[Symbol.iterator]() {
@@ -66,12 +79,16 @@ function* partsOf(all: Iterable<string>, stat: Stat): LaterParts {
  * A page of a znode's children. A child hidden by access rules is omitted, unless it has a readable
  * descendant. Other hidden children are marked, and have what `exists` would return.
  */
-export function readChildren(tree: Tree, reader: Reader, request: IChildren): Encodable<IResponse> {
+export function readChildren(
+  tree: Tree,
+  reader: Reader,
+  request: IChildren,
+  source: NameSource,
+): Encodable<IResponse> {
   const { path } = request;
   const stat = tree.stat(path);
   if (stat === undefined) return noNode(path);
-  // A rule that permits reading the parent covers every child.
-  const rules = tree.rules?.permits(reader.identities, "read", path) ? undefined : tree.rules;
+  const rules = rulesBelow(tree, reader, path);
   const limit = Math.min(request.limit === 0 ? childrenMax : request.limit, childrenMax);
   const children: Encodable<INode>[] = [];
   const above = tree.ownership(path);
@@ -80,7 +97,8 @@ export function readChildren(tree: Tree, reader: Reader, request: IChildren): En
   let more = true;
   // An empty page would look like the end of the list, so continue with the next page.
   while (more && children.length === 0) {
-    const page = tree.children(path, { after, limit }) ?? { names: [], more: false };
+    const page = source.children(path, { after, limit }) ?? { names: [], more: false };
+    if (page.more && page.names.length === 0) return tooManyHidden;
     for (const name of page.names) {
       if (bytes > childrenBytesMax) break;
       after = name;
@@ -94,6 +112,18 @@ export function readChildren(tree: Tree, reader: Reader, request: IChildren): En
   const shown = rules === undefined ? stat : { ...stat, numChildren: children.length };
   return { children: { children, stat: encodeStat(shown), more } };
 }
+
+/** The rules that may hide children. One that permits reading the parent covers every child. */
+function rulesBelow({ rules }: Tree, { identities }: Reader, path: string): Tree["rules"] {
+  return rules?.permits(identities, "read", path) ? undefined : rules;
+}
+
+const tooManyHidden = {
+  error: encodeRefusal({
+    code: "TOO_LARGE",
+    message: "access rules hide too many children that have another home: use a regional list",
+  }),
+};
 
 function bytesOf({ path = "", stat, data }: Encodable<INode>): number {
   return 16 + 3 * path.length + (stat === undefined ? 0 : 128) + (data?.byteLength ?? 0);
@@ -113,16 +143,19 @@ function readChild(
   const cause = mayHide(tree) ? hiddenBy(tree, reader, aspect, { path }) : undefined;
   const child =
     cause === undefined || cause === "acl" || cause === "secret" ? tree.stat(path) : undefined;
-  if (child === undefined) {
-    const withheld =
-      cause === "residency" ? ErrorCode.RESIDENCY_DENIED : ErrorCode.PERMISSION_DENIED;
-    return { path: name, withheld };
-  }
+  if (child === undefined) return unreadChild(name, cause);
   const stat = encodeStat(child);
   if (cause !== undefined) return { path: name, stat, withheld: ErrorCode.PERMISSION_DENIED };
   const shown = withData ? { path: name, stat, data: tree.get(path)?.data } : { path: name, stat };
   // Released SDKs skip a child without a Stat, so the placeholder stays.
   return needsOwnRead(tree, above, path) ? { ...shown, withheld: ErrorCode.MOVED } : shown;
+}
+
+/** A child that is hidden for a `cause`, or else one that only another cluster has. */
+function unreadChild(name: string, cause: ReturnType<typeof hiddenBy>): Encodable<INode> {
+  if (cause === undefined) return { path: name, stat: {}, withheld: ErrorCode.MOVED };
+  const withheld = cause === "residency" ? ErrorCode.RESIDENCY_DENIED : ErrorCode.PERMISSION_DENIED;
+  return { path: name, withheld };
 }
 
 /**

@@ -14,7 +14,7 @@ import { encodeRefusal, type Refusal } from "../refusal.ts";
 import { responseBytes } from "../streams/frame-packer.ts";
 import { siblingsOf, stateOf } from "./concurrent-values.ts";
 import { readAround } from "./read-access.ts";
-import { noNode, readChildren, visibleNames } from "./read-children.ts";
+import { type NameSource, noNode, readChildren, visibleNames } from "./read-children.ts";
 import type { LaterParts } from "./respond.ts";
 
 /** Maximum size of a multi read's results in one response, including the Stat of each part. */
@@ -47,17 +47,27 @@ export function inParts(
 }
 
 /** Executes a read that `reader` is allowed to make. */
-export function read(tree: Tree, reader: Reader, request: IRequest): Encodable<IResponse> {
+export function read(
+  tree: Tree,
+  reader: Reader,
+  request: IRequest,
+  source: NameSource = tree,
+): Encodable<IResponse> {
   try {
-    return readAny(tree, reader, request);
+    return readAny(tree, reader, request, source);
   } catch (error) {
     if (!(error instanceof UnreadableValueError)) throw error;
     return { error: encodeRefusal({ code: "CORRUPT", message: error.message }) };
   }
 }
 
-function readAny(tree: Tree, reader: Reader, request: IRequest): Encodable<IResponse> {
-  if (request.multiRead !== undefined) return readMany(tree, reader, request.multiRead);
+function readAny(
+  tree: Tree,
+  reader: Reader,
+  request: IRequest,
+  source: NameSource,
+): Encodable<IResponse> {
+  if (request.multiRead !== undefined) return readMany(tree, reader, request.multiRead, source);
   const read = request.get ?? request.exists;
   const pending = read === undefined ? undefined : tree.provisionalNode(read.path);
   if (pending !== undefined) return readProvisional(request, pending.node);
@@ -69,7 +79,7 @@ function readAny(tree: Tree, reader: Reader, request: IRequest): Encodable<IResp
     const stat = tree.stat(request.exists.path);
     return { exists: stat === undefined ? {} : { stat: encodeStat(stat) } };
   }
-  if (request.children !== undefined) return readChildren(tree, reader, request.children);
+  if (request.children !== undefined) return readChildren(tree, reader, request.children, source);
   const path = request.getAccess?.path ?? request.descendants?.path;
   return path === undefined ? {} : (readAround(tree, reader, request, path) ?? noNode(path));
 }
@@ -101,7 +111,12 @@ function readProvisional(
   return { node: { path, data: node.data, stat: encodeStat(node.stat) }, provisional: true };
 }
 
-function readMany(tree: Tree, reader: Reader, asked: IMultiRead): Encodable<IResponse> {
+function readMany(
+  tree: Tree,
+  reader: Reader,
+  asked: IMultiRead,
+  source: NameSource,
+): Encodable<IResponse> {
   // Beyond one response, short names must not add up to more heap than a node has.
   const [bytesMax, nameBytes] = asked.inParts ? [inPartsBytesMax, 16] : [manyBytesMax, 4];
   const results: Encodable<IReadResult>[] = [];
@@ -116,7 +131,7 @@ function readMany(tree: Tree, reader: Reader, asked: IMultiRead): Encodable<IRes
       // A list is not divided, so it must fit one response.
       const listEnd = bytes + manyBytesMax - 4 * count;
       const names: string[] = [];
-      for (const name of visibleNames(tree, reader, path)) {
+      for (const name of visibleNames(tree, reader, path, source)) {
         if ((bytes += Buffer.byteLength(name)) > listEnd)
           return { error: encodeRefusal(tooLarge(manyBytesMax)) };
         names.push(name);

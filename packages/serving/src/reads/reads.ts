@@ -3,6 +3,7 @@ import { type Tree, validatePath, zonesPath } from "@meridian/tree";
 import {
   Consistency,
   type Encodable,
+  type IChildren,
   type IPosition,
   type IRequest,
   type IResponse,
@@ -17,7 +18,7 @@ import { listLosses } from "./concurrent-values.ts";
 import { listReceipts } from "./receipts.ts";
 import { readWholeChildren } from "./read-children.ts";
 import { inParts, read, refuseMany } from "./read-result.ts";
-import { PositionWaiters, type WaitEnd } from "./position-waiters.ts";
+import { behind, PositionWaiters, unheardOf, type WaitEnd } from "./position-waiters.ts";
 import type { PacedReads } from "./paced-reads.ts";
 import { aspectOf } from "./read-access.ts";
 import type { Respond } from "./respond.ts";
@@ -26,6 +27,14 @@ import { positionsAfterMove, refuseLostHistory } from "./moved-positions.ts";
 import { moved, planLeasedRead, planRead, planTableRead, type ReadPlan } from "./read-plan.ts";
 import { mayHaveLeft } from "./sealed-zone.ts";
 import { meetsProvisional, takesProvisional } from "./provisional-reads.ts";
+import {
+  questionsOf,
+  readAtTemplate,
+  TemplateChildren,
+  type WholeNames,
+  withPositions,
+} from "./template-children.ts";
+import { crash } from "../invariant.ts";
 import { refuseTornRead } from "./torn-paths.ts";
 import { readZoneDigest, refuseUnmerged, whenCounted } from "./zone-digest.ts";
 import { checkZones, listViolations } from "./zone-fit.ts";
@@ -67,6 +76,7 @@ interface OpenRead extends ReadOutlet {
   readonly deadlineAtMs: number;
   readonly respond: Respond;
   readonly early: EarlyBarrier | undefined;
+  names?: WholeNames;
 }
 
 /** Passes on the outcome of a barrier that has begun already. See `ServingNode.barrier`. */
@@ -80,10 +90,12 @@ export class Reads {
   readonly #member: ServingNode;
   readonly #clock: Clock;
   readonly #waiters = new PositionWaiters();
+  readonly #templates: TemplateChildren;
 
   constructor(member: ServingNode, clock: Clock) {
     this.#member = member;
     this.#clock = clock;
+    this.#templates = new TemplateChildren(member);
   }
 
   /** Serves a read, at once or after waiting. Permissions are checked when the tree is read. */
@@ -141,7 +153,20 @@ export class Reads {
     const { request, respond } = open;
     if (request.readRate !== undefined) this.#tellRate(open);
     else if (request.leaseZones !== undefined) this.#lease(open, request.leaseZones.region);
+    else if (request.children?.atTemplate) this.#tellNames(open, request.children);
     else refuse(request, respond, { code: "BAD_PATH", message: fault });
+  }
+
+  #tellNames(open: OpenRead, asked: IChildren): void {
+    const { request, reader, deadlineAtMs, respond } = open;
+    const answer = (late: Refusal | undefined): void => {
+      if (late !== undefined) refuse(request, respond, late);
+      else respond({ id: request.id, ...readAtTemplate(this.#member.tree, reader, asked) });
+    };
+    this.#member.barrier(deadlineAtMs, (passed) => {
+      if (passed) this.#await(request.after, () => true, open, answer);
+      else answer(this.#unconfirmed());
+    });
   }
 
   #tellRate({ request, respond }: OpenRead): void {
@@ -499,27 +524,50 @@ export class Reads {
     if (stale !== undefined) return refuse(request, respond, stale);
     const hidden = mayHide(tree) && refuseHidden(tree, reader, aspectOf(request), { path });
     if (hidden) return refuse(request, respond, hidden);
-    if ((request.children ?? request.multiRead) !== undefined) this.#list(open, plan, ageMs);
-    else respond(this.#responseOf(tree, request, path, plan, ageMs, read(tree, reader, request)));
+    if ((request.children ?? request.multiRead) === undefined)
+      respond(this.#responseOf(tree, request, path, plan, ageMs, read(tree, reader, request)));
+    else if (!this.#awaitsNames(open, plan)) this.#list(open, plan, ageMs);
+  }
+
+  /** Holds a client's strict list back if other clusters must name some of the children. */
+  #awaitsNames(open: OpenRead, plan: Serve): boolean {
+    const [{ request, reader, respond, paced }, { tree }] = [open, this.#member];
+    if (tree.holding.zones.openTemplates.length === 0 || open.names || request.ownWork)
+      return false;
+    const questions = plan.delivered === Consistency.STRICT ? questionsOf(tree, request) : none;
+    if (questions.length === 0) return false;
+    const answer = this.#answerLater(open, plan);
+    const onNames = (names: WholeNames | Refusal): void => {
+      if ("code" in names) return refuse(request, respond, names);
+      open.names = names;
+      const onReached = (late: Refusal | undefined): void => {
+        if (late !== undefined) refuse(request, respond, late);
+        else if (paced?.isHolding) paced.add(answer);
+        else answer();
+      };
+      this.#await(names.positions, () => true, open, onReached);
+    };
+    // The other half is for the mirror, and for telling the caller which cluster is missing.
+    const deadlineMs = Math.ceil((open.deadlineAtMs - this.#clock.nowMs()) / 2);
+    this.#templates.ask(questions, request, reader, deadlineMs).then(onNames).catch(crash);
+    return true;
   }
 
   /** Answers a list or a multi read. An answer that outgrows its estimate may be made twice. */
   #list(open: OpenRead, plan: Serve, ageMs: number): void {
-    const { request, reader, respond } = open;
+    const { request, reader, respond, names } = open;
     const { tree } = this.#member;
     if (!this.#hasMemory(open, plan, expectedBytes(tree, request))) return;
-    const whole = request.children?.isWhole ? undefined : read(tree, reader, request);
+    const whole = request.children?.isWhole ? undefined : read(tree, reader, request, names);
     if (whole !== undefined && !this.#hasMemory(open, plan, responseBytes(whole))) return;
     const parts = whole
       ? inParts(request, whole)
-      : readWholeChildren(tree, reader, pathOf(request));
+      : readWholeChildren(tree, reader, pathOf(request), names);
     const part = parts?.next().value ?? whole ?? {};
     const first = meetsProvisional(tree, request) ? { ...part, provisional: true } : part;
     const hasMore = (first.children ?? first.reads)?.more === true;
-    respond(
-      this.#responseOf(tree, request, pathOf(request), plan, ageMs, first),
-      hasMore ? parts : undefined,
-    );
+    const response = this.#responseOf(tree, request, pathOf(request), plan, ageMs, first);
+    respond(withPositions(response, names), hasMore ? parts : undefined);
   }
 
   #responseOf(
@@ -615,22 +663,6 @@ function refuseZoneWork(tree: Tree, { identities }: Reader): Refusal | undefined
 function refuseDigest(tree: Tree, reader: Reader, path: string): Refusal | undefined {
   if (refuseZoneWork(tree, reader) === undefined) return undefined;
   return refuseHidden(tree, reader, "stat", { path: tree.ownership(path).zone.prefix });
-}
-
-function behind(node: string, position: IPosition): Refusal {
-  const { cluster, index } = position;
-  return {
-    code: "STALE",
-    message: `${node} did not reach position ${index} of ${cluster} before the deadline`,
-    hint: cluster,
-  };
-}
-
-function unheardOf({ cluster, index }: IPosition, appliedIndex: number): Refusal {
-  const message =
-    `the token refers to position ${index} of ${cluster}, which has only reached ` +
-    `${appliedIndex}: it comes from another platform or from a lost history`;
-  return { code: "CAUSALITY_LOST", message };
 }
 
 function positionsOf(tree: Tree, plan: Serve): readonly IPosition[] {

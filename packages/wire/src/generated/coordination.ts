@@ -2266,6 +2266,11 @@ export interface IChildren {
    * exceed 64 MiB, the last response is a TOO_LARGE error.
    */
   readonly isWhole: boolean;
+  /**
+   * Between nodes only, in place of `path`: asks the home of a zone template which znodes exist at
+   * this path, in which a last component `{region}` stands for any name. The answer has `names`.
+   */
+  readonly atTemplate: string;
 }
 /** Codec of Children. */
 export const Children: Codec<IChildren> = codec("Children", writeChildren, readChildren);
@@ -2289,6 +2294,9 @@ export function writeChildren(m: Encodable<IChildren>, w: Writer): void {
   if (m.isWhole !== undefined && m.isWhole !== false) {
     w.bool(48, m.isWhole);
   }
+  if (m.atTemplate !== undefined && m.atTemplate !== "") {
+    w.string(58, m.atTemplate);
+  }
 }
 
 export function readChildren(r: Reader): IChildren {
@@ -2298,6 +2306,7 @@ export function readChildren(r: Reader): IChildren {
   let limitValue = 0;
   let afterValue = "";
   let isWholeValue = false;
+  let atTemplateValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2319,6 +2328,9 @@ export function readChildren(r: Reader): IChildren {
       case 48:
         isWholeValue = r.uint32() !== 0;
         break;
+      case 58:
+        atTemplateValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2330,6 +2342,7 @@ export function readChildren(r: Reader): IChildren {
     limit: limitValue,
     after: afterValue,
     isWhole: isWholeValue,
+    atTemplate: atTemplateValue,
   };
 }
 

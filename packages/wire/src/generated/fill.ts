@@ -533,6 +533,7 @@ function fillChildren(m: Encodable<IChildren>): IChildren {
     limit: m.limit === undefined ? 0 : integerWithin(m.limit, 0, 0xffff_ffff),
     after: m.after ?? "",
     isWhole: m.isWhole ?? false,
+    atTemplate: m.atTemplate ?? "",
   };
 }
 

@@ -1342,6 +1342,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 limit: { type: "uint32", id: 4 },
                 after: { type: "string", id: 5 },
                 isWhole: { type: "bool", id: 6, protoName: "is_whole" },
+                atTemplate: { type: "string", id: 7, protoName: "at_template" },
               },
             },
             Sync: { fields: { path: { type: "string", id: 1 } } },

@@ -469,20 +469,22 @@ class Exists(_message.Message):
     def __init__(self, path: _Optional[str] = ...) -> None: ...
 
 class Children(_message.Message):
-    __slots__ = ("path", "with_stats", "with_data", "limit", "after", "is_whole")
+    __slots__ = ("path", "with_stats", "with_data", "limit", "after", "is_whole", "at_template")
     PATH_FIELD_NUMBER: _ClassVar[int]
     WITH_STATS_FIELD_NUMBER: _ClassVar[int]
     WITH_DATA_FIELD_NUMBER: _ClassVar[int]
     LIMIT_FIELD_NUMBER: _ClassVar[int]
     AFTER_FIELD_NUMBER: _ClassVar[int]
     IS_WHOLE_FIELD_NUMBER: _ClassVar[int]
+    AT_TEMPLATE_FIELD_NUMBER: _ClassVar[int]
     path: str
     with_stats: bool
     with_data: bool
     limit: int
     after: str
     is_whole: bool
-    def __init__(self, path: _Optional[str] = ..., with_stats: _Optional[bool] = ..., with_data: _Optional[bool] = ..., limit: _Optional[int] = ..., after: _Optional[str] = ..., is_whole: _Optional[bool] = ...) -> None: ...
+    at_template: str
+    def __init__(self, path: _Optional[str] = ..., with_stats: _Optional[bool] = ..., with_data: _Optional[bool] = ..., limit: _Optional[int] = ..., after: _Optional[str] = ..., is_whole: _Optional[bool] = ..., at_template: _Optional[str] = ...) -> None: ...
 
 class Sync(_message.Message):
     __slots__ = ("path",)
