@@ -5,7 +5,7 @@ export { openChannel, type ChannelOptions } from "./grpc/channel.ts";
 export type { ClientTls, RenewedTls, Tls } from "./grpc/credentials/certificates.ts";
 export { afterDelay, machineClock } from "./clock.ts";
 export { renewedCertificates } from "./grpc/credentials/renewed-certificates.ts";
-export type { Keepalive } from "./grpc/client-options.ts";
+export { type Keepalive, WINDOW_BYTES } from "./grpc/client-options.ts";
 export { createPeerTransport } from "./grpc/peer-transport.ts";
 export { DoorPort } from "./grpc/admission/door-port.ts";
 export {
@@ -106,6 +106,9 @@ export { checkInvariant } from "./invariant.ts";
 export { isWrite } from "./connected-channel.ts";
 export { framedParts, frameOf, prefixBytes } from "./grpc/message-stream.ts";
 export { OpenStreams, streamsAtFirst } from "./grpc/open-streams.ts";
+export { narrowWindowBytes, StreamWindow } from "./grpc/input/stream-window.ts";
+export { chargeWaitingInput } from "./grpc/input/waiting-input.ts";
+export { renewWornOut } from "./grpc/long-lives.ts";
 export { BegunMessage } from "./grpc/input/begun-message.ts";
 export { methodRefusal } from "./identity/method-guard.ts";
 export { answerCall } from "./calls/coordination-calls.ts";

@@ -120,7 +120,7 @@ export class ClientCalls {
       };
       if (charge === undefined && kind.isLasting) return begin();
       const hasBegun = charge?.enter(kind.cost, begin) ?? connection.flow.run(requestCost, begin);
-      if (!hasBegun) input.watchUnread(stream.on("error", ignore));
+      if (!hasBegun) input.window.watchUnread(stream.on("error", ignore));
     });
   }
 

@@ -194,6 +194,11 @@ export function onArrival(stream: Http2Stream, listener: () => void): void {
   };
 }
 
+/** The number of parts in which a paused stream keeps its unread input. */
+export function unreadPiecesOf(stream: Http2Stream): number {
+  return (stream as unknown as { readonly readableBuffer: ArrayLike<unknown> }).readableBuffer.length;
+}
+
 /** Ends a call immediately with an HTTP/2 error code, and drops unsent data. */
 export function resetCall(call: object, code: number): void {
   const { stream } = serverInternals(call);

@@ -9,6 +9,8 @@ import {
   readerOf,
   type ReadGate,
   streamsAtFirst,
+  StreamWindow,
+  WINDOW_BYTES,
 } from "@meridian/transport";
 import type { Client } from "./client.ts";
 import { OpenCalls } from "./open-calls.ts";
@@ -25,7 +27,7 @@ export interface PortBounds {
 export type GatedBounds = PortBounds & { readonly gate: ReadGate };
 
 /**
- * Each stream may buffer 64 KiB of unread input, so the stream limit is raised for short calls
+ * Each stream may buffer a window of unread input, so the stream limit is raised for short calls
  * only where they wait for a distant cluster.
  */
 const bounds = { streamsMax: streamsAtFirst, mayGrow: () => false };
@@ -43,12 +45,14 @@ export class ClientConnection implements FlowOwner, Client {
   readonly account: InputAccount;
   readonly flow: Flow;
   readonly streams: OpenStreams;
+  readonly window: StreamWindow;
   readonly calls: OpenCalls;
   readonly gate: ReadGate;
   /** Closes the connection for lack of memory. The outcomes of its calls stay open. */
   readonly cut: () => void;
 
-  constructor(session: Http2Session, client: Client, port: GatedBounds) {
+  /** `senders` is passed to `StreamWindow`. */
+  constructor(session: Http2Session, client: Client, port: GatedBounds, senders: Set<StreamWindow>) {
     const { admission, isFar, clock, gate } = port;
     const reader = readerOf(session);
     gate.add(reader);
@@ -58,6 +62,8 @@ export class ClientConnection implements FlowOwner, Client {
     this.identities = client.identities;
     this.flow = admission.flow(this);
     this.account = new InputAccount(this.flow);
+    this.window = new StreamWindow(session, senders);
+    session.setLocalWindowSize(WINDOW_BYTES);
     const mayGrow = (): boolean => this.account.bytes === 0;
     const far = { ...bounds, streamsMax: farStreamsMax, mayGrow, forwarded: () => Infinity };
     this.streams = new OpenStreams(session, isFar ? far : bounds, () => clock.nowMs());
@@ -70,6 +76,7 @@ export class ClientConnection implements FlowOwner, Client {
     own.set(sessionBytes);
     session.once("close", () => {
       own.release();
+      this.window.close();
       gate.delete(reader);
       this.flow.close();
     });

@@ -9,6 +9,7 @@ import {
   largeMessageBytes,
   type ReadGate,
   requestCost,
+  type StreamWindow,
 } from "@meridian/transport";
 import { type Int64, numberOf } from "../protocol/integers.ts";
 import type { Method } from "../protocol/protocol.ts";
@@ -25,7 +26,7 @@ import {
   uncounted,
 } from "./call.ts";
 import type { Client } from "./client.ts";
-import type { GatedBounds } from "./client-connection.ts";
+import { ClientConnection, type GatedBounds } from "./client-connection.ts";
 import { requestBytesMax, statusOf } from "./grpc.ts";
 import { allFromJson, fromJson, toJson, toJsonPieces } from "./json.ts";
 import { keyCostBytes, keyHeapBytes, largeBytesOf, sizeOfAnswer } from "./large-values.ts";
@@ -73,6 +74,8 @@ interface Exchange {
   readonly caller: Caller;
   readonly unread: UnreadInput;
   readonly charge: OpenCall;
+  /** Undefined for HTTP/1.1. */
+  readonly window: StreamWindow | undefined;
 }
 
 /** The HTTP status for a gRPC code, as etcd's gateway maps it; 500 for other codes. */
@@ -162,7 +165,8 @@ export class Gateway {
     if (charge === undefined)
       return isPipelined ? cut() : fail(response, refusal("tooManyRequests"));
     response.once("close", () => charge.release());
-    const serve = (): void => this.#serve(path, method, { request, response, caller, charge });
+    const window = client instanceof ClientConnection ? client.window : undefined;
+    const serve = (): void => this.#serve(path, method, { request, response, caller, charge, window });
     if (isPipelined) this.#behindOthers(request.socket, response, serve);
     else serve();
   }
@@ -243,7 +247,7 @@ async function show(page: Page, path: string, given: Omit<Exchange, "method" | "
 }
 
 /** Reads the body of a request. Never settles if the client disconnects before it is complete. */
-function bodyOf({ request, response, unread, caller }: Exchange): Promise<Buffer> {
+function bodyOf({ request, response, unread, caller, window }: Exchange): Promise<Buffer> {
   const bytesMax = 2 * requestBytesMax;
   const chunks: Buffer[] = [];
   let bytes = 0;
@@ -255,6 +259,7 @@ function bodyOf({ request, response, unread, caller }: Exchange): Promise<Buffer
       else chunks.push(chunk);
       unread.keep(bytes > bytesMax ? 0 : bytes);
       if (bytes > bytesMax) return reject(refusal("requestTooLarge"));
+      if (!wasSmall) window?.arrivedInCall(chunk.byteLength);
       if (!wasSmall || bytes < largeMessageBytes) return;
       const announced = Number(request.headers["content-length"] ?? requestBytesMax);
       admitBody(caller.flow, request, Math.min(announced, bytesMax), response);

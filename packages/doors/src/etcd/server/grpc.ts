@@ -3,13 +3,18 @@ import type { Duplex } from "node:stream";
 import { inStep } from "@meridian/serving";
 import {
   admitBody,
+  chargeWaitingInput,
   type Flow,
   framedParts,
   frameOf,
+  isInputHeld,
   largeAnswerBytes,
   largeMessageBytes,
+  narrowWindowBytes,
+  renewWornOut,
   requestCost,
   streamsAtFirst,
+  type StreamWindow,
 } from "@meridian/transport";
 import { encode, encodeInSteps, encodeParts } from "../protocol/encode.ts";
 import type { Method } from "../protocol/protocol.ts";
@@ -81,6 +86,7 @@ export class GrpcServer {
   readonly #bounds: GatedBounds & { readonly meter?: CallMeter };
   readonly #server: http2.Http2Server;
   readonly #sessions = new Map<http2.Http2Session, ClientConnection>();
+  readonly #senders = new Set<StreamWindow>();
   #stopReviving: (() => void) | undefined;
 
   /** `others` receives the streams that are not gRPC. */
@@ -95,7 +101,7 @@ export class GrpcServer {
     this.#methods = methods;
     this.#handlers = handlers;
     this.#server = http2.createServer({
-      settings: { maxConcurrentStreams: streamsAtFirst },
+      settings: { maxConcurrentStreams: streamsAtFirst, initialWindowSize: narrowWindowBytes },
       maxSessionMemory: 1_000,
       ...resetsMax,
     });
@@ -109,7 +115,7 @@ export class GrpcServer {
       const { clock, gate } = this.#bounds;
       if (this.#sessions.size === 0)
         this.#stopReviving = inStep(clock, reviveMs, () => gate.revive());
-      this.#sessions.set(session, new ClientConnection(session, client, this.#bounds));
+      this.#sessions.set(session, new ClientConnection(session, client, this.#bounds, this.#senders));
       session.on("error", () => session.destroy());
       session.on("close", () => {
         this.#sessions.delete(session);
@@ -127,12 +133,17 @@ export class GrpcServer {
   #accept(stream: http2.ServerHttp2Stream, head: http2.IncomingHttpHeaders): void {
     stream.on("error", () => undefined);
     const { "content-type": type = "", ":path": path = "" } = head;
-    const connection = stream.session && this.#sessions.get(stream.session);
+    const session = stream.session as http2.ServerHttp2Session;
+    const connection = this.#sessions.get(session);
     if (connection === undefined) return;
+    renewWornOut(session, stream);
     connection.gate.note(requestCost);
     const unary = this.#handlers.unary.get(path);
     const kind = unary === undefined ? "streams" : kindOf(path);
-    if (!type.startsWith("application/grpc")) {
+    const isGrpc = type.startsWith("application/grpc");
+    if (!isGrpc || unary === undefined)
+      chargeWaitingInput(stream, connection.window, connection.account);
+    if (!isGrpc) {
       connection.streams.count(stream, true);
       return this.#others(stream, head, connection);
     }
@@ -188,7 +199,9 @@ function receive(call: Call, handler: UnaryHandler): void {
         isLarge = true;
         admitBody(connection.flow, stream, reader.announcedBytes, stream);
         stream.once("close", () => reader.clear());
+        if (isInputHeld(stream)) chargeWaitingInput(stream, connection.window, connection.account);
       }
+      if (isLarge) connection.window.arrivedInCall(chunk.byteLength);
       if (message === undefined) return;
       isReceived = true;
       call.charge.beginWork(message.byteLength);

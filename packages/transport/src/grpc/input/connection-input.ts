@@ -1,7 +1,7 @@
 import type { Http2Session, ServerHttp2Stream } from "node:http2";
 import { type Flow, largeMessageBytes } from "../../flow.ts";
 import type { InputAccount } from "../../input-account.ts";
-import { keepListener, onArrival } from "../internals.ts";
+import { keepListener } from "../internals.ts";
 import { prefixBytes } from "../message-stream.ts";
 import { admitBody } from "./held-input.ts";
 import { Intake, pieceBytes } from "./intake.ts";
@@ -18,8 +18,6 @@ export class ConnectionInput {
   readonly window: StreamWindow;
   readonly #account: InputAccount;
   readonly #flow: Flow;
-  /** Unary calls whose request is incomplete. */
-  #calls = 0;
 
   /** `senders` is passed to `StreamWindow`. */
   constructor(
@@ -50,7 +48,7 @@ export class ConnectionInput {
       this.#account.set(intake, receivedBytes + Math.min(missingBytes, heldBytes));
     };
     const onPause = (): void => {
-      if (intake.isHeld) this.watchUnread(stream.off("pause", onPause), count);
+      if (intake.isHeld) this.window.watchUnread(stream.off("pause", onPause), (isWaiting) => isWaiting && count());
     };
     const take = keepListener((piece: Buffer) => {
       // Concurrent messages would each fill a wide window while they wait.
@@ -81,31 +79,17 @@ export class ConnectionInput {
       receivedBytes += piece.byteLength + pieceBytes;
       const isWhole = announcedBytes + prefixBytes === piece.byteLength;
       if (isWhole && receivedBytes <= smallBytesMax) return;
-      if (this.#calls === 1) this.window.arrived(piece.byteLength);
+      this.window.arrivedInCall(piece.byteLength);
       if (announcedBytes >= largeMessageBytes) {
         admitBody(this.#flow, stream, announcedBytes, stream);
-        if (intake.isHeld) this.watchUnread(stream, count);
+        if (intake.isHeld) this.window.watchUnread(stream, (isWaiting) => isWaiting && count());
       }
       count();
     };
     const end = (): void => {
-      if (isOpen) this.#calls -= 1;
       isOpen = false;
       this.#account.set(intake, 0);
     };
-    this.#calls += 1;
     stream.on("data", take).once("end", end).once("close", end);
-  }
-
-  /** Follows the unread input of a stream that the node makes wait, and tells the window of it. */
-  watchUnread(stream: ServerHttp2Stream, onChange?: () => void): void {
-    const look = (): void => {
-      const isWaiting = stream.readableFlowing !== true && !stream.destroyed;
-      this.window.setStalled(stream, isWaiting && stream.readableLength >= largeMessageBytes);
-      if (isWaiting) onChange?.();
-    };
-    onArrival(stream, look);
-    stream.on("pause", look).on("resume", look).on("close", look);
-    look();
   }
 }

@@ -1,6 +1,9 @@
-import type { Http2Session } from "node:http2";
+import type { Http2Session, Http2Stream } from "node:http2";
 import { machineClock, type TransportClock } from "../../clock.ts";
+import { largeMessageBytes } from "../../flow.ts";
 import { FAR_WINDOW_BYTES, WINDOW_BYTES } from "../client-options.ts";
+import { onArrival } from "../internals.ts";
+import { isInputHeld } from "./held-input.ts";
 
 /** The flow-control window of a client's streams while the client is not sending in bulk. */
 export const narrowWindowBytes: number = 64 * 1024;
@@ -32,6 +35,8 @@ export class StreamWindow {
   readonly #senders: Set<StreamWindow>;
   readonly #clock: TransportClock;
   readonly #stalled = new Set<object>();
+  /** The streams whose input waits for the node, however little of it has arrived. */
+  #waiting: Set<object> | undefined;
   #windowBytes = narrowWindowBytes;
   /** Bytes that have arrived in this period. */
   #bytes = 0;
@@ -71,6 +76,26 @@ export class StreamWindow {
     // When the number of senders exceeds a power of two, every sender's share is halved.
     const isHalved = this.#senders.size > size && Number.isInteger(Math.log2(size));
     for (const sender of isHalved ? this.#senders : [this]) sender.#adapt();
+  }
+
+  /** Counts a part of a call's request, unless others wait: each would fill a wide window. */
+  arrivedInCall(bytes: number): void {
+    if (!this.#waiting?.size) this.arrived(bytes);
+  }
+
+  /** Follows the unread input of a stream that the node may make wait. */
+  watchUnread(stream: Http2Stream, onChange?: (isWaiting: boolean) => void): void {
+    const look = (): void => {
+      const isWaiting = stream.readableFlowing !== true && !stream.destroyed;
+      if (isWaiting && (stream.readableLength > 0 || isInputHeld(stream)))
+        (this.#waiting ??= new Set()).add(stream);
+      else this.#waiting?.delete(stream);
+      this.setStalled(stream, isWaiting && stream.readableLength >= largeMessageBytes);
+      onChange?.(isWaiting);
+    };
+    onArrival(stream, look);
+    stream.on("pause", look).on("resume", look).on("close", look);
+    look();
   }
 
   /** Records whether a stream is stalled: it has much input that the node is not reading. */
