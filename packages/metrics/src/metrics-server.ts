@@ -42,6 +42,8 @@ export async function serveMetrics(
   observed: Observed,
 ): Promise<MetricsServer> {
   const server = createServer({ requestTimeout: requestMsMax }, (request, response) => {
+    // A probe could cross the later close of an idle connection, and fail.
+    response.setHeader("connection", "close");
     answer(request, response, observed).catch((error: unknown) => {
       tell(response, 500, `${(error as Error).message}\n`);
     });

@@ -59,6 +59,8 @@ export async function serveDashboard(options: DashboardOptions): Promise<Dashboa
   const server = serverOf(options.tls, (request, response) => {
     routes.answer(request, response).catch(onFault);
   });
+  // A proxy's pool loses the request that crosses the close of an idle connection.
+  server.keepAliveTimeout = 0;
   options.guard?.(server);
   const close = async (): Promise<void> => {
     const closed = new Promise<void>((resolve) => void server.close(() => resolve()));

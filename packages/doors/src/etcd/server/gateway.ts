@@ -118,7 +118,10 @@ export class Gateway {
     this.#methods = new Map(byPath);
     this.#handlers = handlers;
     this.#pages = pages;
-    this.#server = http.createServer({ requestTimeout: 0 }, (request, response) => {
+    // A pool loses the request that crosses the close of an idle connection. The ledger bounds idle
+    // connections, and TCP's keepalive ends those of vanished clients.
+    const timeouts = { requestTimeout: 0, keepAliveTimeout: 0 };
+    this.#server = http.createServer(timeouts, (request, response) => {
       this.#accept(request, response, request.socket);
     });
     this.#streams = http2.createServer((request, response) => {

@@ -1,5 +1,7 @@
 import { once } from "node:events";
 import http2 from "node:http2";
+import { connect } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { frameOf, type Resource, WINDOW_BYTES } from "@meridian/transport";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { openDoors } from "../support/live-door.ts";
@@ -77,4 +79,17 @@ test("a connection is renewed before its stream ids run out", async () => {
     once(send(puts[0]), "trailers"),
   ]);
   expect([code, trailers["grpc-status"]]).toEqual([0, "0"]);
+});
+
+test("an idle connection to the gateway stays open and charged", async () => {
+  const { address, held } = await opened();
+  const before = held("connections");
+  const socket = connect(Number(address.split(":")[1]), "127.0.0.1");
+  socket.write("GET /version HTTP/1.1\r\nhost: door\r\n\r\n");
+  await once(socket, "data");
+  // By default, Node.js closes it within six seconds.
+  await sleep(6_500);
+  expect([socket.readableEnded, held("connections")]).toEqual([false, before + 1]);
+  socket.destroy();
+  await vi.waitFor(() => expect(held("connections")).toBe(before), patience);
 });
