@@ -1,4 +1,6 @@
+import { membersOf } from "@meridian/consensus";
 import type { ClusterView, ServingNode } from "@meridian/serving";
+import { countOnly } from "./peers/counted-peers.ts";
 import type { Replica } from "./replica.ts";
 
 /** The parts of a group member that a view exposes. */
@@ -15,7 +17,8 @@ export function viewOf(member: ViewedMember): ClusterView {
     place,
     others: member.others,
     leases: member.leases,
-    timings: { sync: replica.diskPace.timings, roundTrip: replica.contact.roundTrips },
+    syncs: replica.diskPace.timings,
+    peers: () => countOnly(replica.counted, peersOf(replica)),
     ageMs: (origin) => member.ageMs(origin),
     get tree() {
       return replica.tree;
@@ -75,4 +78,8 @@ export function viewOf(member: ViewedMember): ClusterView {
     transferLeadership: (to) => replica.transferLeadership(to) === "started",
     onTurnEnd: (onTurnEnd, until) => replica.listen({ onTurnEnd }, until),
   };
+}
+
+function peersOf({ configuration, node }: Replica): readonly string[] {
+  return [...membersOf(configuration)].filter((member) => member !== node);
 }

@@ -39,6 +39,7 @@ import type { Capacity } from "./health/capacity.ts";
 import { DiskPace } from "./health/disk-pace.ts";
 import { checkReadable } from "./membership/abilities-note.ts";
 import { permittedCommands } from "./forwarding/permitted-commands.ts";
+import type { CountedPeers } from "./peers/counted-peers.ts";
 import { isRoutine } from "./peers/routine-frame.ts";
 import { type LeaderNotice, PeerOutbox } from "./peers/peer-outbox.ts";
 import { type DurableBatch, Persister } from "./persister.ts";
@@ -72,6 +73,7 @@ export class Replica implements PeerHandler {
   readonly #raft: Raft;
   /** Connections to the other members. */
   readonly peers: PeerTransport;
+  readonly counted: CountedPeers = new Map();
   /** How long the disk takes to sync the log. */
   readonly diskPace: DiskPace;
   readonly #persister: Persister;
@@ -431,7 +433,7 @@ export class Replica implements PeerHandler {
 
   #onContact(from: NodeId, { liveness, livenessAnswer: answer }: PeerFrame): void {
     if (liveness !== undefined) this.contact.hear(from, liveness);
-    if (answer !== undefined) this.contact.take(answer, from === this.#soft.leader);
+    if (answer) this.contact.take(answer, from === this.#soft.leader, this.counted.get(from));
     if (answer?.boundTerm === this.#soft.term) this.#writes.bind(this.#soft.term);
     this.wake();
   }

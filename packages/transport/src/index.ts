@@ -53,6 +53,7 @@ export type {
   LivenessReport,
   OriginAge,
   OutgoingSnapshot,
+  PeerCounts,
   PeerFrame,
   PeerHandler,
   PeerMessage,

@@ -1,6 +1,6 @@
 import type { Random } from "@meridian/consensus";
 import type { LivenessAnswer, LivenessReport, OriginAge, TakenPosition } from "@meridian/transport";
-import { ageMaxMs, type Clock, Freshness, SteadyClock, Timings } from "@meridian/serving";
+import { ageMaxMs, type Clock, Freshness, SteadyClock, type Timings } from "@meridian/serving";
 import type { IRoundDigest } from "@meridian/wire";
 import { ClusterTime, sameMs } from "./cluster-time.ts";
 import { LeaseClock } from "./lease-clock.ts";
@@ -47,9 +47,7 @@ interface DigestExchange {
  * is reachable.
  */
 export class LeaderContact {
-  /** Durations from a report to the leader's answer. */
-  readonly roundTrips: Timings = new Timings();
-  /** Called with each of them. */
+  /** Called with the durations from a report to the leader's answer. */
   onRoundTrip: (ms: number) => void = () => {};
   /** The latest of them or, on the leader, the latest time that a quorum took to confirm it. */
   roundMs = 0;
@@ -281,15 +279,15 @@ export class LeaderContact {
   }
 
   /** Handles what a member has sent as a response. Of any but the leader's, only marks count. */
-  take(answer: LivenessAnswer, isOfLeader: boolean): void {
+  take(answer: LivenessAnswer, isOfLeader: boolean, sender?: { roundTrips: Timings }): void {
     if (answer.marks?.length) this.onMarks(answer.marks);
     if (!isOfLeader) return;
     this.comparison?.hear(answer);
-    this.onAnswer(answer);
+    this.onAnswer(answer, sender?.roundTrips);
   }
 
   /** On a follower: handles the leader's response. */
-  onAnswer(answer: LivenessAnswer): void {
+  onAnswer(answer: LivenessAnswer, roundTrips?: Timings): void {
     if (answer.taken !== undefined && answer.taken.length > 0) {
       this.taken = answer.taken;
       this.onTaken();
@@ -297,7 +295,7 @@ export class LeaderContact {
     const reportedAtMs = answer.sentAtMs - this.#lifeMs;
     if (reportedAtMs < this.#startedAtMs || reportedAtMs > this.#clock.nowMs()) return;
     this.roundMs = this.#clock.nowMs() - reportedAtMs;
-    if (this.roundTrips.isRead) this.roundTrips.add(this.roundMs);
+    roundTrips?.add(this.roundMs);
     this.onRoundTrip(this.roundMs);
     this.#onContact(reportedAtMs, answer);
     const { wallMs = 0, answeredAtMs = 0 } = answer;

@@ -202,8 +202,14 @@ function connect(
     resolve: (node) => addresses.of(node),
     birthOf: (peer) => handler.birthOf?.(peer),
     platform: () => handler.platform?.(),
-    onSent: (peer, bytes) => traffic.add(peer, bytes),
+    onSent(peer, bytes) {
+      traffic.add(peer, bytes);
+      const counts = handler.counted?.get(peer);
+      if (counts !== undefined) counts.sentBytes += bytes;
+    },
     onPeerDown(peer, isGone) {
+      const counts = handler.counted?.get(peer);
+      if (counts !== undefined) counts.failures += 1;
       addresses.onDown(peer);
       handler.onPeerDown(peer, isGone);
     },

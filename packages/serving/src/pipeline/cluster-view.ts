@@ -1,3 +1,4 @@
+import type { PeerCounts } from "@meridian/transport";
 import type { Lacking } from "@meridian/tree";
 import type { OtherClusters } from "../platform/other-clusters.ts";
 import type { ServingNode } from "../serving-node.ts";
@@ -35,8 +36,10 @@ export interface ClusterView extends Pick<ServingNode, Shared> {
   readonly term: number;
   /** Bytes of data that the node's memory still has room for; Infinity until that is measured. */
   readonly memoryRoomBytes: number;
-  /** Durations of the log's writes to disk and, on a follower, of its reports to the leader. */
-  readonly timings: { readonly sync: Timings; readonly roundTrip: Timings };
+  /** Durations of the log's writes to disk. */
+  readonly syncs: Timings;
+  /** What has passed between this member and each other one, since the first call that listed it. */
+  peers(): ReadonlyMap<string, PeerCounts & { readonly roundTrips: Timings }>;
   /** Index of the last entry in this node's log. */
   readonly lastIndex: number;
   /** See `ServingNode.isOvertaken`. */

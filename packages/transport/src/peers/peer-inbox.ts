@@ -60,8 +60,10 @@ export class PeerInbox {
    */
   receive(bytes: Buffer): void {
     const frame = PeerFrameCodec.decode(bytes);
-    if (this.#sender === undefined) this.greet(frame.hello);
-    else this.deliver(peerFrameFromWire(frame));
+    if (this.#sender === undefined) return this.greet(frame.hello);
+    const counts = this.#sender.member.handler.counted?.get(this.#sender.from);
+    if (counts !== undefined) counts.receivedBytes += bytes.byteLength;
+    this.deliver(peerFrameFromWire(frame));
   }
 
   /**

@@ -199,8 +199,18 @@ export interface OutgoingSnapshot {
   readonly isRepeatable?: boolean;
 }
 
+/** A member's traffic with one peer. */
+export interface PeerCounts {
+  sentBytes: number;
+  receivedBytes: number;
+  /** How often frames to the peer were or may have been lost. */
+  failures: number;
+}
+
 /** Handles a member's incoming peer traffic. */
 export interface PeerHandler {
+  /** The peers whose traffic is counted. It is empty until a monitor asks. */
+  readonly counted?: ReadonlyMap<NodeId, PeerCounts>;
   onFrame(from: NodeId, frame: PeerFrame): void;
   /**
    * Called when frames to this peer were or may have been lost since the last call. `isGone` means

@@ -28,6 +28,7 @@ export function refusedPages(reason: () => Error): Pages {
     hasLeader: () => false,
     hasData: () => false,
     isLearner: () => false,
+    alarms: () => [],
     catchUp: () => Promise.reject(reason()),
   });
   const text = "# TYPE etcd_server_has_leader gauge\netcd_server_has_leader 0\n";

@@ -1,4 +1,4 @@
-import type { ServerHttp2Stream } from "node:http2";
+import type { EventEmitter } from "node:events";
 import { type Clock, Timings } from "@meridian/serving";
 import type { Method } from "../protocol/protocol.ts";
 
@@ -12,11 +12,15 @@ const cancelled = 1;
 
 /** What one method's calls have done. */
 interface Handled {
+  started: number;
   readonly byCode: Map<number, number>;
   readonly timings: Timings;
 }
 
-/** Counts a door's gRPC calls under etcd's names, from the first time that they are read. */
+/**
+ * Counts a door's calls under etcd's names. Unary calls count once `isRead`. Streams always count,
+ * because dashboards derive the open ones from these counters.
+ */
 export class CallMeter {
   isRead = false;
   readonly #methods = new Map<Method, Handled>();
@@ -28,12 +32,12 @@ export class CallMeter {
     for (const method of methods) if (method.path.includes(".KV/")) this.#of(method);
   }
 
-  /** Records a call when its stream closes. */
-  watch(stream: ServerHttp2Stream, method: Method): void {
+  /** Records a call. When it closes, `codeOf` returns the status that was sent, if any. */
+  watch<T extends EventEmitter>(call: T, method: Method, codeOf: (call: T) => unknown): void {
     const sinceMs = this.#clock.nowMs();
-    stream.once("close", () => {
-      const sent = stream.sentTrailers ?? stream.sentHeaders;
-      const code = Number(sent?.["grpc-status"] ?? cancelled);
+    this.#of(method).started += 1;
+    call.once("close", () => {
+      const code = Number(codeOf(call) ?? cancelled);
       const { byCode, timings } = this.#of(method);
       byCode.set(code, (byCode.get(code) ?? 0) + 1);
       timings.add(this.#clock.nowMs() - sinceMs);
@@ -51,7 +55,10 @@ export class CallMeter {
       });
     });
     const times = all.map(({ labels, timings }) => timings.lines(seconds, labels));
+    const started = "grpc_server_started_total";
     return [
+      `# TYPE ${started} counter\n`,
+      ...all.map((it) => `${started}{${it.labels.slice(0, -1)}} ${it.started}\n`),
       `# TYPE ${handled} counter\n`,
       ...counts,
       `# TYPE ${seconds} histogram\n`,
@@ -61,6 +68,7 @@ export class CallMeter {
 
   #of(method: Method): Handled {
     const known = this.#methods.get(method) ?? {
+      started: 0,
       byCode: new Map([[0, 0]]),
       timings: new Timings(),
     };

@@ -12,6 +12,7 @@ import {
   StreamWindow,
   WINDOW_BYTES,
 } from "@meridian/transport";
+import type { CallMeter } from "./call-meter.ts";
 import type { Client } from "./client.ts";
 import { OpenCalls } from "./open-calls.ts";
 
@@ -23,8 +24,8 @@ export interface PortBounds {
   readonly isFar?: boolean;
 }
 
-/** The same, with the gate of one port. */
-export type GatedBounds = PortBounds & { readonly gate: ReadGate };
+/** The same, with the gate and the meter of one port. */
+export type GatedBounds = PortBounds & { readonly gate: ReadGate; readonly meter: CallMeter };
 
 /**
  * Each stream may buffer a window of unread input, so the stream limit is raised for short calls

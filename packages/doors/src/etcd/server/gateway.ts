@@ -159,6 +159,9 @@ export class Gateway {
     const [path = ""] = url.split("?", 1);
     const method = this.#methods.get(path.replace(prefix, "/v3/"));
     const kind = method?.isResponseStream === true ? "streams" : kindOf(method?.path ?? "");
+    const { meter } = this.#bounds;
+    if (method && request.method === "POST" && (meter.isRead || method.isResponseStream))
+      meter.watch(response, method, sentCodeOf);
     const caller = new HttpCaller(request, response, client, this.#bounds.admission);
     // The answer to a pipelined request waits for the earlier ones, so only a close frees it.
     const isPipelined = response.socket === null;
@@ -357,6 +360,7 @@ class HttpStream implements StreamCall<object, object> {
     this.#begin();
     if (error === undefined) return this.#lines.end("");
     const { code, message } = statusOf(error);
+    errorCodes.set(this.#response, code);
     const status = httpStatus.get(code) ?? 500;
     const told = { grpc_code: code, http_code: status, message, http_status: nameOf(status) };
     this.#lines.end(`${JSON.stringify({ error: told })}\n`);
@@ -469,8 +473,18 @@ function decoded({ response }: Method, answer: object): object {
   return answer instanceof Encoded ? response.decode(Buffer.concat(answer.parts)) : answer;
 }
 
+/** The gRPC codes of the responses that carry an error. */
+const errorCodes = new WeakMap<http.ServerResponse, number>();
+
+function sentCodeOf(response: http.ServerResponse): number | undefined {
+  // Node.js ends a stream of HTTP/2 itself when the client cancels it.
+  const isWhole = response.writableEnded && !(response instanceof http2.Http2ServerResponse && response.stream.aborted);
+  return errorCodes.get(response) ?? (isWhole ? StatusCode.OK : undefined);
+}
+
 function fail(response: http.ServerResponse, error: unknown): void {
   const { code, message } = statusOf(error);
+  errorCodes.set(response, code);
   const body = JSON.stringify({ error: message, message, code });
   send(response, httpStatus.get(code) ?? 500, json, body);
 }

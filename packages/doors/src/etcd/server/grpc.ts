@@ -31,7 +31,6 @@ import {
   type UnaryHandler,
   uncounted,
 } from "./call.ts";
-import type { CallMeter } from "./call-meter.ts";
 import type { Client } from "./client.ts";
 import { ClientConnection, type GatedBounds } from "./client-connection.ts";
 import { FrameReader } from "./frames.ts";
@@ -83,7 +82,7 @@ export class GrpcServer {
   readonly #methods: ReadonlyMap<string, Method>;
   readonly #handlers: Handlers;
   readonly #others: StreamTaker;
-  readonly #bounds: GatedBounds & { readonly meter?: CallMeter };
+  readonly #bounds: GatedBounds;
   readonly #server: http2.Http2Server;
   readonly #sessions = new Map<http2.Http2Session, ClientConnection>();
   readonly #senders = new Set<StreamWindow>();
@@ -93,7 +92,7 @@ export class GrpcServer {
   constructor(
     methods: ReadonlyMap<string, Method>,
     handlers: Handlers,
-    bounds: GatedBounds & { readonly meter?: CallMeter },
+    bounds: GatedBounds,
     others: StreamTaker,
   ) {
     this.#others = others;
@@ -147,13 +146,14 @@ export class GrpcServer {
       connection.streams.count(stream, true);
       return this.#others(stream, head, connection);
     }
+    const method = this.#methods.get(path);
+    const { meter } = this.#bounds;
+    if (method && (meter.isRead || method.isResponseStream)) meter.watch(stream, method, sentCodeOf);
     const charge = connection.calls.begin(kind, path, headBytesOf(head));
     if (charge === undefined) return turnAway(stream, connection);
     stream.on("close", () => charge.release());
     connection.streams.count(stream, kind !== "requests");
-    const method = this.#methods.get(path);
     if (method === undefined) return fail(stream, this.#unknown(path));
-    if (this.#bounds.meter?.isRead === true) this.#bounds.meter.watch(stream, method);
     const unread = new UnreadInput(stream, connection.account, () => {
       stream.close(http2.constants.NGHTTP2_ENHANCE_YOUR_CALM);
     });
@@ -174,6 +174,10 @@ export class GrpcServer {
     const what = isKnown ? `unknown method ${name} for service` : "unknown service";
     return new EtcdError(StatusCode.UNIMPLEMENTED, `${what} ${service}`);
   }
+}
+
+function sentCodeOf(stream: http2.ServerHttp2Stream): unknown {
+  return (stream.sentTrailers ?? stream.sentHeaders)?.["grpc-status"];
 }
 
 /** Refuses a call. Its stream lasts until the client has read that, so it is charged too. */

@@ -1,4 +1,5 @@
 import { clusterVersion, serverVersion } from "../cluster/version.ts";
+import { bigintOf } from "../protocol/integers.ts";
 import type { Store } from "../store/store.ts";
 import type { Page, Pages } from "./gateway.ts";
 import { probePagesOf } from "./probes.ts";
@@ -26,6 +27,10 @@ export function pagesOf(store: Store, connections: () => number): Pages {
       hasLeader: () => node.ready,
       hasData: () => node.isReadable,
       isLearner: () => node.learners.includes(node.place.node),
+      alarms: () => [
+        ...(node.isWithheld === true ? ["CORRUPT"] : []),
+        ...(store.space.alarm === undefined ? [] : ["NOSPACE"]),
+      ],
       catchUp: () => store.catchUp(),
     }),
   };
@@ -36,6 +41,7 @@ function metricsOf(store: Store, connections: () => number): string {
   const { node, space, failedWrites } = store;
   store.isScraped = true;
   store.noteLeader();
+  const { appliedIndex } = node.tree;
   const rows: [name: string, help: string, value: number | undefined][] = [
     ["etcd_server_has_leader", "Whether a leader exists.", Number(node.leader !== undefined)],
     [
@@ -45,6 +51,9 @@ function metricsOf(store: Store, connections: () => number): string {
     ],
     ["etcd_server_leader_changes_seen_total", "Number of leaders seen.", store.leaderChanges],
     ["etcd_server_proposals_failed_total", "Number of writes without a result.", failedWrites],
+    ["etcd_server_proposals_pending", "Entries not yet applied.", Math.max(0, node.lastIndex - appliedIndex)],
+    ["etcd_server_proposals_committed_total", "Equals the applied entries.", appliedIndex],
+    ["etcd_server_proposals_applied_total", "Number of entries applied.", appliedIndex],
     ["etcd_mvcc_db_total_size_in_bytes", "Size of the store's keys and values.", space.bytes],
     ["etcd_mvcc_db_total_size_in_use_in_bytes", "Equals the total size.", space.bytes],
     ["etcd_server_quota_backend_bytes", "Size that the store may reach.", space.quotaBytes],
@@ -56,9 +65,29 @@ function metricsOf(store: Store, connections: () => number): string {
     if (value === undefined) return "";
     return `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${name} ${value}\n`;
   });
-  const histograms = Object.entries({
-    etcd_disk_wal_fsync_duration_seconds: node.timings.sync,
-    etcd_network_peer_round_trip_time_seconds: node.timings.roundTrip,
-  }).map(([name, timings]) => `# TYPE ${name} histogram\n${timings.lines(name)}`);
-  return [...lines, ...histograms].join("");
+  const sync = "etcd_disk_wal_fsync_duration_seconds";
+  const syncs = `# TYPE ${sync} histogram\n${node.syncs.lines(sync)}`;
+  return [...lines, syncs, ...peerLinesOf(store)].join("");
+}
+
+const peerCounters = [
+  ["etcd_network_peer_sent_failures_total", "To", "failures"],
+  ["etcd_network_peer_sent_bytes_total", "To", "sentBytes"],
+  ["etcd_network_peer_received_bytes_total", "From", "receivedBytes"],
+] as const;
+
+/** The series for each other member, which is named by its id in hexadecimal. */
+function peerLinesOf(store: Store): readonly string[] {
+  const peers = [...store.node.peers()].map(([name, counts]) => {
+    return { id: BigInt.asUintN(64, bigintOf(store.memberIdOf(name))).toString(16), counts };
+  });
+  const seconds = "etcd_network_peer_round_trip_time_seconds";
+  return [
+    ...peerCounters.flatMap(([name, label, key]) => [
+      `# TYPE ${name} counter\n`,
+      ...peers.map(({ id, counts }) => `${name}{${label}="${id}"} ${counts[key]}\n`),
+    ]),
+    `# TYPE ${seconds} histogram\n`,
+    ...peers.map(({ id, counts }) => counts.roundTrips.lines(seconds, `To="${id}",`)),
+  ];
 }

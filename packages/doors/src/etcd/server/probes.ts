@@ -6,6 +6,8 @@ export interface Probed {
   /** Whether the member can serve serializable reads. */
   hasData(): boolean;
   isLearner(): boolean;
+  /** The raised alarms, by etcd's names. */
+  alarms(): readonly string[];
   /** Resolves once a majority has confirmed that the member is up to date. */
   catchUp(): Promise<void>;
 }
@@ -21,8 +23,6 @@ const plain = "text/plain; charset=utf-8";
  * also has its own page.
  */
 export function probePagesOf(member: Probed): Pages {
-  // The tree is in memory, and a node stops if it detects corruption, so any node that responds
-  // passes these checks.
   const passes: Check = () => undefined;
   const linearizable: Check = () => {
     return member.catchUp().then(passes, (error: Error) => error.message);
@@ -31,7 +31,7 @@ export function probePagesOf(member: Probed): Pages {
     "/health": (query) => health(member, linearizable, query),
     ...pagesOfChecks("/livez", { serializable_read: passes }),
     ...pagesOfChecks("/readyz", {
-      data_corruption: passes,
+      data_corruption: () => (member.alarms().includes("CORRUPT") ? "alarm activated: CORRUPT" : undefined),
       serializable_read: () => (member.hasData() ? undefined : "the member has no data"),
       linearizable_read: linearizable,
       non_learner: () => (member.isLearner() ? "not supported for learner" : undefined),
@@ -44,6 +44,8 @@ async function health(member: Probed, read: Check, query: URLSearchParams): Prom
     const text = JSON.stringify({ health: String(reason === ""), reason });
     return { status: reason === "" ? 200 : 503, type: "application/json", text };
   };
+  const alarm = member.alarms().find((name) => !query.getAll("exclude").includes(name));
+  if (alarm !== undefined) return answer(`ALARM ${alarm}`);
   if (query.get("serializable") === "true") return answer("");
   if (!member.hasLeader()) return answer("RAFT NO LEADER");
   const failure = await read();

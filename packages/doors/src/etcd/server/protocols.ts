@@ -7,6 +7,7 @@ import type { Client } from "./client.ts";
 import type { PortBounds } from "./client-connection.ts";
 import { Gateway, type Pages } from "./gateway.ts";
 import { GrpcServer } from "./grpc.ts";
+import { TrafficMeter } from "./traffic-meter.ts";
 
 /** A client connection whose first bytes have not been consumed yet. */
 export interface Connection {
@@ -19,23 +20,26 @@ export interface Connection {
 export class Protocols {
   readonly #gateway: Gateway;
   readonly #grpc: GrpcServer;
+  readonly #traffic = new TrafficMeter();
 
   constructor(handlers: Handlers, pages: Pages, bounds: PortBounds) {
     const methods = loadMethods();
     const meter = new CallMeter(methods.values(), bounds.clock);
-    const gate = new ReadGate(bounds.clock);
-    const gateway = new Gateway(methods, handlers, { ...bounds, gate }, withCalls(pages, meter));
+    const port = { ...bounds, meter, gate: new ReadGate(bounds.clock) };
+    const gateway = new Gateway(methods, handlers, port, withCalls(pages, meter, this.#traffic));
     this.#gateway = gateway;
     this.#grpc = new GrpcServer(
       methods,
       handlers,
-      { ...bounds, meter, gate },
+      port,
       gateway.adoptStream.bind(gateway),
     );
   }
 
   adopt({ stream, isHttp2, client }: Connection): void {
-    if (!stream.destroyed) (isHttp2 ? this.#grpc : this.#gateway).adopt(stream, client);
+    if (stream.destroyed) return;
+    this.#traffic.add(stream);
+    (isHttp2 ? this.#grpc : this.#gateway).adopt(stream, client);
   }
 
   /** Closes the HTTP/2 connections. Other connections are closed by the owner of their streams. */
@@ -45,12 +49,12 @@ export class Protocols {
 }
 
 /** Adds the door's own calls to the metrics of the member that serves it. */
-function withCalls(pages: Pages, meter: CallMeter): Pages {
+function withCalls(pages: Pages, meter: CallMeter, traffic: TrafficMeter): Pages {
   const { "/metrics": page } = pages;
   if (page === undefined) return pages;
   const metrics: typeof page = async (query) => {
     const answer = await page(query);
-    return { ...answer, text: answer.text + meter.lines() };
+    return { ...answer, text: answer.text + meter.lines() + traffic.lines() };
   };
   return { ...pages, "/metrics": metrics };
 }
