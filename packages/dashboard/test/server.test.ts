@@ -133,3 +133,8 @@ test("the admin API answers as JSON, to JSON only", async () => {
     called: { node: "us-west-1", method: "Status", request: {} },
   });
 });
+
+test("an idle connection has no timeout", async () => {
+  const { headers } = await fetch(dashboard.url);
+  expect([headers.get("connection"), headers.get("keep-alive")]).toEqual(["keep-alive", null]);
+});

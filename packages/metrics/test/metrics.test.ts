@@ -113,6 +113,7 @@ test("the HTTP port tells metrics in both formats, and whether the node serves",
     ready = true;
     expect((await get("/readyz")).status).toBe(200);
     expect((await get("/livez")).status).toBe(200);
+    expect((await get("/livez")).headers.get("connection")).toBe("close");
     expect((await get("/other")).status).toBe(404);
     const open = await get("/metrics", "application/openmetrics-text; version=1.0.0");
     const text = await open.text();
