@@ -196,7 +196,8 @@ export function onArrival(stream: Http2Stream, listener: () => void): void {
 
 /** The number of parts in which a paused stream keeps its unread input. */
 export function unreadPiecesOf(stream: Http2Stream): number {
-  return (stream as unknown as { readonly readableBuffer: ArrayLike<unknown> }).readableBuffer.length;
+  return (stream as unknown as { readonly readableBuffer: ArrayLike<unknown> }).readableBuffer
+    .length;
 }
 
 /** Ends a call immediately with an HTTP/2 error code, and drops unsent data. */

@@ -70,6 +70,17 @@ test("a window is narrow, at once, for as long as several streams are stalled", 
   expect(announced).toEqual([4_096, 64, 4_096]);
 });
 
+test("a window stays wide while the requests that wait fit the connection's share", () => {
+  const { all, first } = connected(2);
+  for (const { window } of all) window.arrived(100_000);
+  const windows = Array.from({ length: 5 }, () => ({})).map((stream) => {
+    first.window.expect(stream, 1_000_000);
+    first.window.setStalled(stream, true);
+    return first.announced.at(-1);
+  });
+  expect(windows).toEqual([4_096, 4_096, 4_096, 4_096, 64]);
+});
+
 test("a member keeps the widest window, and takes nothing from clients", () => {
   const { clock, senders, first } = connected(1);
   first.window.widenForGood();

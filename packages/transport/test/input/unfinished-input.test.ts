@@ -1,7 +1,8 @@
+import { once } from "node:events";
 import http2 from "node:http2";
 import { CoordinationService, type IServerFrame } from "@meridian/wire";
 import { afterEach, expect, test } from "vitest";
-import { openChannel, type ServerLimits, serve } from "../../src/index.ts";
+import { frameOf, openChannel, type ServerLimits, serve } from "../../src/index.ts";
 import { ledgered } from "./ledgered.ts";
 import { Recorder, echo } from "../networks.ts";
 
@@ -91,4 +92,21 @@ test("a message whose next part does not come is refused", async () => {
   const { path } = CoordinationService.session;
   const deadline = "4";
   expect(await begin(path, 1_000)).toBe(deadline);
+});
+
+test("a large call widens the window while another call is incomplete", async () => {
+  const session = http2.connect(`http://${await start({})}`);
+  closing.push(() => session.destroy());
+  const { path, request } = CoordinationService.execute;
+  const head = { ":method": "POST", ":path": path, "content-type": "application/grpc" };
+  const open = () =>
+    session
+      .request(head)
+      .on("error", () => undefined)
+      .resume();
+  const create = { path: "/a", data: Buffer.alloc(mebibyte) };
+  const body = frameOf(request.encode({ request: { create } }));
+  open().write(body.subarray(0, 100));
+  await once(open().end(body), "close");
+  expect(session.remoteSettings.initialWindowSize).toBe(4 * mebibyte);
 });

@@ -53,7 +53,12 @@ export class ClientConnection implements FlowOwner, Client {
   readonly cut: () => void;
 
   /** `senders` is passed to `StreamWindow`. */
-  constructor(session: Http2Session, client: Client, port: GatedBounds, senders: Set<StreamWindow>) {
+  constructor(
+    session: Http2Session,
+    client: Client,
+    port: GatedBounds,
+    senders: Set<StreamWindow>,
+  ) {
     const { admission, isFar, clock, gate } = port;
     const reader = readerOf(session);
     gate.add(reader);

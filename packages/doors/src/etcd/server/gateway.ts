@@ -172,7 +172,8 @@ export class Gateway {
       return isPipelined ? cut() : fail(response, refusal("tooManyRequests"));
     response.once("close", () => charge.release());
     const window = client instanceof ClientConnection ? client.window : undefined;
-    const serve = (): void => this.#serve(path, method, { request, response, caller, charge, window });
+    const serve = (): void =>
+      this.#serve(path, method, { request, response, caller, charge, window });
     if (isPipelined) this.#behindOthers(request.socket, response, serve);
     else serve();
   }
@@ -265,7 +266,7 @@ function bodyOf({ request, response, unread, caller, window }: Exchange): Promis
       else chunks.push(chunk);
       unread.keep(bytes > bytesMax ? 0 : bytes);
       if (bytes > bytesMax) return reject(refusal("requestTooLarge"));
-      if (!wasSmall) window?.arrivedInCall(chunk.byteLength);
+      if (!wasSmall) window?.arrived(chunk.byteLength);
       if (!wasSmall || bytes < largeMessageBytes) return;
       const announced = Number(request.headers["content-length"] ?? requestBytesMax);
       admitBody(caller.flow, request, Math.min(announced, bytesMax), response);
@@ -478,7 +479,9 @@ const errorCodes = new WeakMap<http.ServerResponse, number>();
 
 function sentCodeOf(response: http.ServerResponse): number | undefined {
   // Node.js ends a stream of HTTP/2 itself when the client cancels it.
-  const isWhole = response.writableEnded && !(response instanceof http2.Http2ServerResponse && response.stream.aborted);
+  const isWhole =
+    response.writableEnded &&
+    !(response instanceof http2.Http2ServerResponse && response.stream.aborted);
   return errorCodes.get(response) ?? (isWhole ? StatusCode.OK : undefined);
 }
 

@@ -114,7 +114,10 @@ export class GrpcServer {
       const { clock, gate } = this.#bounds;
       if (this.#sessions.size === 0)
         this.#stopReviving = inStep(clock, reviveMs, () => gate.revive());
-      this.#sessions.set(session, new ClientConnection(session, client, this.#bounds, this.#senders));
+      this.#sessions.set(
+        session,
+        new ClientConnection(session, client, this.#bounds, this.#senders),
+      );
       session.on("error", () => session.destroy());
       session.on("close", () => {
         this.#sessions.delete(session);
@@ -148,7 +151,8 @@ export class GrpcServer {
     }
     const method = this.#methods.get(path);
     const { meter } = this.#bounds;
-    if (method && (meter.isRead || method.isResponseStream)) meter.watch(stream, method, sentCodeOf);
+    if (method && (meter.isRead || method.isResponseStream))
+      meter.watch(stream, method, sentCodeOf);
     const charge = connection.calls.begin(kind, path, headBytesOf(head));
     if (charge === undefined) return turnAway(stream, connection);
     stream.on("close", () => charge.release());
@@ -203,9 +207,12 @@ function receive(call: Call, handler: UnaryHandler): void {
         isLarge = true;
         admitBody(connection.flow, stream, reader.announcedBytes, stream);
         stream.once("close", () => reader.clear());
-        if (isInputHeld(stream)) chargeWaitingInput(stream, connection.window, connection.account);
+        if (isInputHeld(stream)) {
+          connection.window.expect(stream, reader.announcedBytes);
+          chargeWaitingInput(stream, connection.window, connection.account);
+        }
       }
-      if (isLarge) connection.window.arrivedInCall(chunk.byteLength);
+      if (isLarge) connection.window.arrived(chunk.byteLength);
       if (message === undefined) return;
       isReceived = true;
       call.charge.beginWork(message.byteLength);

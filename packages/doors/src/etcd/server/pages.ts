@@ -51,7 +51,11 @@ function metricsOf(store: Store, connections: () => number): string {
     ],
     ["etcd_server_leader_changes_seen_total", "Number of leaders seen.", store.leaderChanges],
     ["etcd_server_proposals_failed_total", "Number of writes without a result.", failedWrites],
-    ["etcd_server_proposals_pending", "Entries not yet applied.", Math.max(0, node.lastIndex - appliedIndex)],
+    [
+      "etcd_server_proposals_pending",
+      "Entries not yet applied.",
+      Math.max(0, node.lastIndex - appliedIndex),
+    ],
     ["etcd_server_proposals_committed_total", "Equals the applied entries.", appliedIndex],
     ["etcd_server_proposals_applied_total", "Number of entries applied.", appliedIndex],
     ["etcd_mvcc_db_total_size_in_bytes", "Size of the store's keys and values.", space.bytes],

@@ -31,7 +31,8 @@ export function probePagesOf(member: Probed): Pages {
     "/health": (query) => health(member, linearizable, query),
     ...pagesOfChecks("/livez", { serializable_read: passes }),
     ...pagesOfChecks("/readyz", {
-      data_corruption: () => (member.alarms().includes("CORRUPT") ? "alarm activated: CORRUPT" : undefined),
+      data_corruption: () =>
+        member.alarms().includes("CORRUPT") ? "alarm activated: CORRUPT" : undefined,
       serializable_read: () => (member.hasData() ? undefined : "the member has no data"),
       linearizable_read: linearizable,
       non_learner: () => (member.isLearner() ? "not supported for learner" : undefined),

@@ -28,12 +28,7 @@ export class Protocols {
     const port = { ...bounds, meter, gate: new ReadGate(bounds.clock) };
     const gateway = new Gateway(methods, handlers, port, withCalls(pages, meter, this.#traffic));
     this.#gateway = gateway;
-    this.#grpc = new GrpcServer(
-      methods,
-      handlers,
-      port,
-      gateway.adoptStream.bind(gateway),
-    );
+    this.#grpc = new GrpcServer(methods, handlers, port, gateway.adoptStream.bind(gateway));
   }
 
   adopt({ stream, isHttp2, client }: Connection): void {

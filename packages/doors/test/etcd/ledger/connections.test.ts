@@ -32,7 +32,11 @@ async function opened() {
   onTestFinished(() => session.destroy());
   await once(session, "remoteSettings");
   const send = ({ head, body }: { head: http2.OutgoingHttpHeaders; body: Buffer }) => {
-    return session.request(head).on("error", () => undefined).resume().end(body);
+    return session
+      .request(head)
+      .on("error", () => undefined)
+      .resume()
+      .end(body);
   };
   const held = (name: Resource): number =>
     admission.ledger.uses().find(({ resource }) => resource === name)?.size ?? 0;

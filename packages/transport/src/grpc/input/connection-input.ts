@@ -48,7 +48,8 @@ export class ConnectionInput {
       this.#account.set(intake, receivedBytes + Math.min(missingBytes, heldBytes));
     };
     const onPause = (): void => {
-      if (intake.isHeld) this.window.watchUnread(stream.off("pause", onPause), (isWaiting) => isWaiting && count());
+      if (intake.isHeld)
+        this.window.watchUnread(stream.off("pause", onPause), (isWaiting) => isWaiting && count());
     };
     const take = keepListener((piece: Buffer) => {
       // Concurrent messages would each fill a wide window while they wait.
@@ -79,10 +80,13 @@ export class ConnectionInput {
       receivedBytes += piece.byteLength + pieceBytes;
       const isWhole = announcedBytes + prefixBytes === piece.byteLength;
       if (isWhole && receivedBytes <= smallBytesMax) return;
-      this.window.arrivedInCall(piece.byteLength);
+      this.window.arrived(piece.byteLength);
       if (announcedBytes >= largeMessageBytes) {
         admitBody(this.#flow, stream, announcedBytes, stream);
-        if (intake.isHeld) this.window.watchUnread(stream, (isWaiting) => isWaiting && count());
+        if (intake.isHeld) {
+          this.window.expect(stream, announcedBytes);
+          this.window.watchUnread(stream, (isWaiting) => isWaiting && count());
+        }
       }
       count();
     };

@@ -3,7 +3,6 @@ import { machineClock, type TransportClock } from "../../clock.ts";
 import { largeMessageBytes } from "../../flow.ts";
 import { FAR_WINDOW_BYTES, WINDOW_BYTES } from "../client-options.ts";
 import { onArrival } from "../internals.ts";
-import { isInputHeld } from "./held-input.ts";
 
 /** The flow-control window of a client's streams while the client is not sending in bulk. */
 export const narrowWindowBytes: number = 64 * 1024;
@@ -27,16 +26,16 @@ type Announcer = Pick<
  * bandwidth fully, and is given a share of the total window while it sends in bulk.
  *
  * Node.js can only widen all streams of a connection at once, but a share is meant for one. The
- * window is therefore narrow while several streams are stalled. Until the client learns of that, it
- * can send at most the window of the connection.
+ * window is therefore narrow while several streams are stalled, unless their requests fit the share
+ * together. Until the client learns of that, it can send at most the window of the connection.
  */
 export class StreamWindow {
   readonly #session: Announcer;
   readonly #senders: Set<StreamWindow>;
   readonly #clock: TransportClock;
   readonly #stalled = new Set<object>();
-  /** The streams whose input waits for the node, however little of it has arrived. */
-  #waiting: Set<object> | undefined;
+  /** The declared sizes of large requests that have had to wait. */
+  #declared: WeakMap<object, number> | undefined;
   #windowBytes = narrowWindowBytes;
   /** Bytes that have arrived in this period. */
   #bytes = 0;
@@ -78,19 +77,17 @@ export class StreamWindow {
     for (const sender of isHalved ? this.#senders : [this]) sender.#adapt();
   }
 
-  /** Counts a part of a call's request, unless others wait: each would fill a wide window. */
-  arrivedInCall(bytes: number): void {
-    if (!this.#waiting?.size) this.arrived(bytes);
+  /** Records the size of the single request of a stream that has to wait. */
+  expect(stream: object, bytes: number): void {
+    (this.#declared ??= new WeakMap()).set(stream, bytes);
   }
 
   /** Follows the unread input of a stream that the node may make wait. */
   watchUnread(stream: Http2Stream, onChange?: (isWaiting: boolean) => void): void {
     const look = (): void => {
       const isWaiting = stream.readableFlowing !== true && !stream.destroyed;
-      if (isWaiting && (stream.readableLength > 0 || isInputHeld(stream)))
-        (this.#waiting ??= new Set()).add(stream);
-      else this.#waiting?.delete(stream);
-      this.setStalled(stream, isWaiting && stream.readableLength >= largeMessageBytes);
+      const bytes = this.#declared?.get(stream) ?? stream.readableLength;
+      this.setStalled(stream, isWaiting && bytes >= largeMessageBytes);
       onChange?.(isWaiting);
     };
     onArrival(stream, look);
@@ -103,7 +100,7 @@ export class StreamWindow {
     if (isStalled) this.#stalled.add(stream);
     else this.#stalled.delete(stream);
     // This cannot wait for an acknowledgement. Widening does, so at most two are pending.
-    if (this.#stalled.size > 1 && !this.#isFixed) this.#announce(narrowWindowBytes);
+    if (isStalled && !this.#isFixed && this.#isCrowded()) this.#announce(narrowWindowBytes);
   }
 
   /** Widens the window permanently for a member's connection, whose messages are never paused. */
@@ -119,12 +116,20 @@ export class StreamWindow {
     this.#senders.delete(this);
   }
 
+  #isCrowded(): boolean {
+    if (this.#stalled.size <= 1) return false;
+    let freeBytes = sharedBytes / Math.max(1, this.#senders.size);
+    for (const stream of this.#stalled)
+      if ((freeBytes -= this.#declared?.get(stream) ?? Infinity) < 0) return true;
+    return false;
+  }
+
   #adapt(): void {
     const isSender = this.#senders.has(this);
     // The window is a power of two, so that it changes rarely.
     const share = isSender ? 2 ** Math.floor(Math.log2(sharedBytes / this.#senders.size)) : 0;
     // Node.js ends a session that has too many unacknowledged settings.
-    if (!this.#session.pendingSettingsAck && this.#stalled.size <= 1) {
+    if (!this.#session.pendingSettingsAck && !this.#isCrowded()) {
       this.#announce(Math.min(WINDOW_BYTES, Math.max(narrowWindowBytes, share)));
     }
     if (!isSender && this.#windowBytes === narrowWindowBytes) return;
