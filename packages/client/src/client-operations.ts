@@ -6,7 +6,7 @@ import type { Changes, ChangesOptions } from "./changes/changes.ts";
 import type { ClientContext } from "./client-context.ts";
 import { closed } from "./connection/request-error.ts";
 import { invalidArgument } from "./invalid-argument.ts";
-import { joinPages } from "./operations/child-list.ts";
+import { type InQueue, joinPages } from "./operations/child-list.ts";
 import {
   childrenDraft,
   createBody,
@@ -188,9 +188,10 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     const cache = this.#near(path, options);
     if (cache !== undefined) return cache.childList(path, options);
     const next = sharedDeadline(this.#context.runtime, options);
+    const { queue } = options as InQueue;
     return await joinPages(options.startAfter ?? "", Math.ceil(limit), async (after, count) => {
       const page = { withStats, withData, limit: count, after };
-      const answer = await this.#read(path, next(), () => childrenDraft(path, page));
+      const answer = await this.#read(path, next(), () => childrenDraft(path, page, queue));
       const { response } = answer;
       if (!response.children?.children.some(isPlaceholder)) return childPage(answer, withData);
       const children = await withZoneRoots({ path, withData }, response.children, (root, draft) => {

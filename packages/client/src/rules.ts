@@ -7,15 +7,6 @@ export { isPlaceholder, rootDeadlineMs, withZoneRoots } from "./operations/zone-
 export { CounterState } from "./recipes/counters/counter-state.ts";
 export { tokenOf } from "./recipes/fencing/fencing-token.ts";
 export { type EntityCopy, entityCopyAt, isHomeEntry } from "./recipes/homes/home-entry.ts";
-export {
-  endingBehind,
-  inOrder,
-  inTurns,
-  isMisnamed,
-  kazooMark,
-  type Place,
-  unnumberedBefore,
-} from "./recipes/locks/contestants.ts";
 export { Directory } from "./routing/directory.ts";
 export { readQuorum } from "./routing/quorum-query.ts";
 export type { Outcome } from "./routing/quorum-read.ts";
@@ -36,5 +27,5 @@ export {
 } from "./routing/route.ts";
 export { passedOn, worse } from "./routing/route-errors.ts";
 export type { ZonePolicy } from "./routing/zone-table.ts";
-export { zoneOf } from "@meridian/zones";
+export { kazooMark, LockQueue, zoneOf } from "@meridian/zones";
 export { Repeats } from "./watch/repeats.ts";

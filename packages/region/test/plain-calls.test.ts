@@ -185,3 +185,12 @@ test("an addition is refused if its caller may not read the other shares", async
   expect((await add(ann, Number.MAX_SAFE_INTEGER - 2)).code).toBe("TOO_LARGE");
   expect(String((await add(ann, 0)).node?.data)).toBe("7");
 });
+
+test("a queue is refused, not shown as empty, to a caller that may only list it", async () => {
+  const { scene, leader, permit } = await startGroup(1);
+  await permit(["list", "lock"]);
+  const code = async (children: object): Promise<string> =>
+    (await plainCall(scene, { children }, { at: leader, identities: ann })).code;
+  expect(await code({ path: "/global/a" })).toBe("");
+  expect(await code({ path: "/global/a", queue: {} })).toBe("PERMISSION_DENIED");
+});

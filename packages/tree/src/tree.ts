@@ -79,6 +79,7 @@ export class Tree {
   readonly copies: Readonly<Pick<Copies, "all" | "hasTorn" | "tornAt" | "mixedAt">>;
   readonly ranges: TreeRanges;
   readonly stores: Stores;
+  readonly queues: Readonly<Omit<State["nodes"]["queues"], "note">>;
   readonly versions: Pick<
     State["versions"],
     "total" | "limited" | "fit" | "dropCompacted" | "export"
@@ -98,6 +99,7 @@ export class Tree {
     this.versions = this.#state.versions;
     this.copies = this.#state.copies;
     this.stores = this.#state.stores;
+    this.queues = this.#state.nodes.queues;
     this.ranges = rangesOf(this.#state);
     this.requests = this.#state.requests;
     this.formerHomes = this.#state.formerHomes;

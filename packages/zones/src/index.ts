@@ -12,6 +12,17 @@ export {
 } from "./entries.ts";
 export { fenceAfter, fenceOf, type Moved, moveKeys, type Moving, tokenAt } from "./home-move.ts";
 export {
+  arrivalNumber,
+  contenderPrefixes,
+  isWriter,
+  kazooMark,
+  linesOf,
+  LockQueue,
+  type QueueChild,
+  type QueueLine,
+  rankIn,
+} from "./lock-queue.ts";
+export {
   beginsBelow,
   componentsOf,
   covers,

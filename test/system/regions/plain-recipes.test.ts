@@ -157,6 +157,22 @@ test("a lock waits for the contenders of kazoo and etcd, under a name they know"
   expect((await waiting).node).toMatch(/__lock__\d{10}$/);
 });
 
+test.each([1, 20])("%i znodes without an owner do not contend", async (count) => {
+  const path = `/regions/a/outer-${count}`;
+  await (await sdk.lock(`${path}/run-1700000000`).acquire()).release();
+  for (let n = 0; n < count; n += 1) await sdk.create(`${path}/bill-`, "", { sequential: true });
+  expect(await b.call("Leader", { path })).toMatchObject({ node: "" });
+  expect(await sdk.election(path).leader()).toBeUndefined();
+  expect(await sdk.lock(path).holders()).toEqual([]);
+  const request = { path, session: await b.open(path), tryOnly: true };
+  expect(await b.call("Lock", request)).toMatchObject({ held: true });
+  expect(await sdk.readWriteLock(path).tryRead()).toBeUndefined();
+  await b.call("Unlock", request);
+  await using reading = await sdk.readWriteLock(path).tryRead();
+  expect(reading?.isHeld).toBe(true);
+  expect(await b.call("Lock", request)).toMatchObject({ held: false });
+});
+
 test("a session lasts while it is renewed, and then ends with all it owns", async () => {
   const path = "/global/lease";
   const { session, timeoutMs } = await b.call("OpenSession", { path, timeoutMs: 8_000 });

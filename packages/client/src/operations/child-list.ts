@@ -1,6 +1,11 @@
-import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
+import { type IQueueQuery, MeridianError, type MeridianErrorCode } from "@meridian/wire";
 import { joinPath } from "@meridian/zones";
 import type { Child, ChildList, Listed } from "./result.ts";
+
+/** The option with which a recipe lists the contenders for a lock. */
+export interface InQueue {
+  readonly queue?: IQueueQuery;
+}
 
 /** The usual page size. The server may return fewer entries. */
 const pageMax = 1_000;

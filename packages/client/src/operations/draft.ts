@@ -9,6 +9,7 @@ import {
   type IPosition,
   type ISetData,
   MeridianError,
+  type IQueueQuery,
 } from "@meridian/wire";
 import { invalidArgument } from "../invalid-argument.ts";
 import type { CreateModeName, CreateTraits, MultiOperation } from "../options.ts";
@@ -182,9 +183,10 @@ export function syncDraft(path: string): DraftRequest {
 export function childrenDraft(
   path: string,
   page: { withStats: boolean; withData: boolean; limit: number; after: string },
+  queue?: IQueueQuery,
 ): DraftRequest {
   const request = draftRequest();
-  request.children = { path, ...page, isWhole: false, atTemplate: "" };
+  request.children = { path, ...page, isWhole: false, atTemplate: "", queue };
   return request;
 }
 

@@ -2710,7 +2710,10 @@ type Children struct {
 	IsWhole bool `protobuf:"varint,6,opt,name=is_whole,json=isWhole,proto3" json:"is_whole,omitempty"`
 	// Between nodes only, in place of `path`: asks the home of a zone template which znodes exist at
 	// this path, in which a last component `{region}` stands for any name. The answer has `names`.
-	AtTemplate    string `protobuf:"bytes,7,opt,name=at_template,json=atTemplate,proto3" json:"at_template,omitempty"`
+	AtTemplate string `protobuf:"bytes,7,opt,name=at_template,json=atTemplate,proto3" json:"at_template,omitempty"`
+	// Lists only the contenders for the lock or election at `path`, which the caller must be allowed
+	// to read. Releases up to 0.4.0 ignore it and list all children.
+	Queue         *QueueQuery `protobuf:"bytes,8,opt,name=queue,proto3" json:"queue,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2794,6 +2797,61 @@ func (x *Children) GetAtTemplate() string {
 	return ""
 }
 
+func (x *Children) GetQueue() *QueueQuery {
+	if x != nil {
+		return x.Queue
+	}
+	return nil
+}
+
+// Asks for a contender's place. Without `with_data` and `after`, the list may leave out contenders
+// that do not decide it. Such a list is one page. It has the caller's places and, of each kind of
+// contender, the first, the last, and the one ahead of each place.
+type QueueQuery struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// How the names of the caller's places begin. Empty if it has none.
+	NamePrefix    string `protobuf:"bytes,1,opt,name=name_prefix,json=namePrefix,proto3" json:"name_prefix,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueueQuery) Reset() {
+	*x = QueueQuery{}
+	mi := &file_meridian_v1_coordination_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueueQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueueQuery) ProtoMessage() {}
+
+func (x *QueueQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_meridian_v1_coordination_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueueQuery.ProtoReflect.Descriptor instead.
+func (*QueueQuery) Descriptor() ([]byte, []int) {
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *QueueQuery) GetNamePrefix() string {
+	if x != nil {
+		return x.NamePrefix
+	}
+	return ""
+}
+
 // Catches up with the leader of the serving cluster.
 type Sync struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2805,7 +2863,7 @@ type Sync struct {
 
 func (x *Sync) Reset() {
 	*x = Sync{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[28]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2817,7 +2875,7 @@ func (x *Sync) String() string {
 func (*Sync) ProtoMessage() {}
 
 func (x *Sync) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[28]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2830,7 +2888,7 @@ func (x *Sync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sync.ProtoReflect.Descriptor instead.
 func (*Sync) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{28}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Sync) GetPath() string {
@@ -2862,7 +2920,7 @@ type Watch struct {
 
 func (x *Watch) Reset() {
 	*x = Watch{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[29]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2874,7 +2932,7 @@ func (x *Watch) String() string {
 func (*Watch) ProtoMessage() {}
 
 func (x *Watch) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[29]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2887,7 +2945,7 @@ func (x *Watch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watch.ProtoReflect.Descriptor instead.
 func (*Watch) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{29}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Watch) GetPath() string {
@@ -2943,7 +3001,7 @@ type Unwatch struct {
 
 func (x *Unwatch) Reset() {
 	*x = Unwatch{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[30]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2955,7 +3013,7 @@ func (x *Unwatch) String() string {
 func (*Unwatch) ProtoMessage() {}
 
 func (x *Unwatch) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[30]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2968,7 +3026,7 @@ func (x *Unwatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unwatch.ProtoReflect.Descriptor instead.
 func (*Unwatch) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{30}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Unwatch) GetWatch() uint64 {
@@ -2989,7 +3047,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[31]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3001,7 +3059,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[31]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3014,7 +3072,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{31}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Ping) GetWithBranches() bool {
@@ -3066,7 +3124,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[32]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3078,7 +3136,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[32]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3091,7 +3149,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{32}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Welcome) GetSessionId() uint64 {
@@ -3261,7 +3319,7 @@ type Response struct {
 
 func (x *Response) Reset() {
 	*x = Response{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[33]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3273,7 +3331,7 @@ func (x *Response) String() string {
 func (*Response) ProtoMessage() {}
 
 func (x *Response) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[33]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3286,7 +3344,7 @@ func (x *Response) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Response.ProtoReflect.Descriptor instead.
 func (*Response) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{33}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Response) GetId() uint64 {
@@ -3638,7 +3696,7 @@ type ReadResults struct {
 
 func (x *ReadResults) Reset() {
 	*x = ReadResults{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[34]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3650,7 +3708,7 @@ func (x *ReadResults) String() string {
 func (*ReadResults) ProtoMessage() {}
 
 func (x *ReadResults) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[34]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3663,7 +3721,7 @@ func (x *ReadResults) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadResults.ProtoReflect.Descriptor instead.
 func (*ReadResults) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{34}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ReadResults) GetParts() []*ReadResult {
@@ -3695,7 +3753,7 @@ type ReadResult struct {
 
 func (x *ReadResult) Reset() {
 	*x = ReadResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[35]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3707,7 +3765,7 @@ func (x *ReadResult) String() string {
 func (*ReadResult) ProtoMessage() {}
 
 func (x *ReadResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[35]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3720,7 +3778,7 @@ func (x *ReadResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadResult.ProtoReflect.Descriptor instead.
 func (*ReadResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{35}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ReadResult) GetError() *Error {
@@ -3759,7 +3817,7 @@ type ReceiptList struct {
 
 func (x *ReceiptList) Reset() {
 	*x = ReceiptList{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[36]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3771,7 +3829,7 @@ func (x *ReceiptList) String() string {
 func (*ReceiptList) ProtoMessage() {}
 
 func (x *ReceiptList) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[36]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3784,7 +3842,7 @@ func (x *ReceiptList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptList.ProtoReflect.Descriptor instead.
 func (*ReceiptList) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{36}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ReceiptList) GetReceipts() []*WriteReceipt {
@@ -3829,7 +3887,7 @@ type WriteReceipt struct {
 
 func (x *WriteReceipt) Reset() {
 	*x = WriteReceipt{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[37]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3841,7 +3899,7 @@ func (x *WriteReceipt) String() string {
 func (*WriteReceipt) ProtoMessage() {}
 
 func (x *WriteReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[37]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3854,7 +3912,7 @@ func (x *WriteReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteReceipt.ProtoReflect.Descriptor instead.
 func (*WriteReceipt) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{37}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *WriteReceipt) GetId() string {
@@ -3915,7 +3973,7 @@ type LossList struct {
 
 func (x *LossList) Reset() {
 	*x = LossList{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[38]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3927,7 +3985,7 @@ func (x *LossList) String() string {
 func (*LossList) ProtoMessage() {}
 
 func (x *LossList) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[38]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3940,7 +3998,7 @@ func (x *LossList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LossList.ProtoReflect.Descriptor instead.
 func (*LossList) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{38}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *LossList) GetLosses() []*LostValue {
@@ -3991,7 +4049,7 @@ type LostValue struct {
 
 func (x *LostValue) Reset() {
 	*x = LostValue{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[39]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4003,7 +4061,7 @@ func (x *LostValue) String() string {
 func (*LostValue) ProtoMessage() {}
 
 func (x *LostValue) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[39]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4016,7 +4074,7 @@ func (x *LostValue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostValue.ProtoReflect.Descriptor instead.
 func (*LostValue) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{39}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *LostValue) GetId() string {
@@ -4095,7 +4153,7 @@ type AccessResult struct {
 
 func (x *AccessResult) Reset() {
 	*x = AccessResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[40]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4107,7 +4165,7 @@ func (x *AccessResult) String() string {
 func (*AccessResult) ProtoMessage() {}
 
 func (x *AccessResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[40]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4120,7 +4178,7 @@ func (x *AccessResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccessResult.ProtoReflect.Descriptor instead.
 func (*AccessResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{40}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *AccessResult) GetAccess() *AccessList {
@@ -4178,7 +4236,7 @@ type ZoneDigest struct {
 
 func (x *ZoneDigest) Reset() {
 	*x = ZoneDigest{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[41]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4190,7 +4248,7 @@ func (x *ZoneDigest) String() string {
 func (*ZoneDigest) ProtoMessage() {}
 
 func (x *ZoneDigest) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[41]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4203,7 +4261,7 @@ func (x *ZoneDigest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDigest.ProtoReflect.Descriptor instead.
 func (*ZoneDigest) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{41}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *ZoneDigest) GetDigest() string {
@@ -4333,7 +4391,7 @@ type ZoneFit struct {
 
 func (x *ZoneFit) Reset() {
 	*x = ZoneFit{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[42]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4345,7 +4403,7 @@ func (x *ZoneFit) String() string {
 func (*ZoneFit) ProtoMessage() {}
 
 func (x *ZoneFit) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[42]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4358,7 +4416,7 @@ func (x *ZoneFit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneFit.ProtoReflect.Descriptor instead.
 func (*ZoneFit) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{42}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *ZoneFit) GetMisfits() []*ZoneMisfit {
@@ -4401,7 +4459,7 @@ type RangeSize struct {
 
 func (x *RangeSize) Reset() {
 	*x = RangeSize{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[43]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4413,7 +4471,7 @@ func (x *RangeSize) String() string {
 func (*RangeSize) ProtoMessage() {}
 
 func (x *RangeSize) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[43]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4426,7 +4484,7 @@ func (x *RangeSize) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RangeSize.ProtoReflect.Descriptor instead.
 func (*RangeSize) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{43}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *RangeSize) GetPath() string {
@@ -4475,7 +4533,7 @@ type PathsResult struct {
 
 func (x *PathsResult) Reset() {
 	*x = PathsResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[44]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4487,7 +4545,7 @@ func (x *PathsResult) String() string {
 func (*PathsResult) ProtoMessage() {}
 
 func (x *PathsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[44]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4500,7 +4558,7 @@ func (x *PathsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PathsResult.ProtoReflect.Descriptor instead.
 func (*PathsResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{44}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *PathsResult) GetPaths() []string {
@@ -4526,7 +4584,7 @@ type CountResult struct {
 
 func (x *CountResult) Reset() {
 	*x = CountResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[45]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4538,7 +4596,7 @@ func (x *CountResult) String() string {
 func (*CountResult) ProtoMessage() {}
 
 func (x *CountResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[45]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4551,7 +4609,7 @@ func (x *CountResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountResult.ProtoReflect.Descriptor instead.
 func (*CountResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{45}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *CountResult) GetCount() uint64 {
@@ -4586,7 +4644,7 @@ type ExistsResult struct {
 
 func (x *ExistsResult) Reset() {
 	*x = ExistsResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[46]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4598,7 +4656,7 @@ func (x *ExistsResult) String() string {
 func (*ExistsResult) ProtoMessage() {}
 
 func (x *ExistsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[46]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4611,7 +4669,7 @@ func (x *ExistsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExistsResult.ProtoReflect.Descriptor instead.
 func (*ExistsResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{46}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *ExistsResult) GetStat() *Stat {
@@ -4640,7 +4698,7 @@ type ChildrenResult struct {
 
 func (x *ChildrenResult) Reset() {
 	*x = ChildrenResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[47]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4652,7 +4710,7 @@ func (x *ChildrenResult) String() string {
 func (*ChildrenResult) ProtoMessage() {}
 
 func (x *ChildrenResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[47]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4665,7 +4723,7 @@ func (x *ChildrenResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChildrenResult.ProtoReflect.Descriptor instead.
 func (*ChildrenResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{47}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ChildrenResult) GetChildren() []*Node {
@@ -4708,7 +4766,7 @@ type MultiResult struct {
 
 func (x *MultiResult) Reset() {
 	*x = MultiResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[48]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4720,7 +4778,7 @@ func (x *MultiResult) String() string {
 func (*MultiResult) ProtoMessage() {}
 
 func (x *MultiResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[48]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4733,7 +4791,7 @@ func (x *MultiResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiResult.ProtoReflect.Descriptor instead.
 func (*MultiResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{48}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *MultiResult) GetParts() []*MultiPart {
@@ -4758,7 +4816,7 @@ type MultiPart struct {
 
 func (x *MultiPart) Reset() {
 	*x = MultiPart{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[49]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4770,7 +4828,7 @@ func (x *MultiPart) String() string {
 func (*MultiPart) ProtoMessage() {}
 
 func (x *MultiPart) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[49]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4783,7 +4841,7 @@ func (x *MultiPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiPart.ProtoReflect.Descriptor instead.
 func (*MultiPart) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{49}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *MultiPart) GetNode() *Node {
@@ -4833,7 +4891,7 @@ type WatchEvents struct {
 
 func (x *WatchEvents) Reset() {
 	*x = WatchEvents{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[50]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4845,7 +4903,7 @@ func (x *WatchEvents) String() string {
 func (*WatchEvents) ProtoMessage() {}
 
 func (x *WatchEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[50]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4858,7 +4916,7 @@ func (x *WatchEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchEvents.ProtoReflect.Descriptor instead.
 func (*WatchEvents) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{50}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *WatchEvents) GetWatch() uint64 {
@@ -4927,7 +4985,7 @@ type WatchEvent struct {
 
 func (x *WatchEvent) Reset() {
 	*x = WatchEvent{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[51]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4939,7 +4997,7 @@ func (x *WatchEvent) String() string {
 func (*WatchEvent) ProtoMessage() {}
 
 func (x *WatchEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[51]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4952,7 +5010,7 @@ func (x *WatchEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchEvent.ProtoReflect.Descriptor instead.
 func (*WatchEvent) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{51}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *WatchEvent) GetKind() EventKind {
@@ -5031,7 +5089,7 @@ type CallOptions struct {
 
 func (x *CallOptions) Reset() {
 	*x = CallOptions{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[52]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5043,7 +5101,7 @@ func (x *CallOptions) String() string {
 func (*CallOptions) ProtoMessage() {}
 
 func (x *CallOptions) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[52]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5056,7 +5114,7 @@ func (x *CallOptions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallOptions.ProtoReflect.Descriptor instead.
 func (*CallOptions) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{52}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *CallOptions) GetConsistency() Consistency {
@@ -5121,7 +5179,7 @@ type ExecuteRequest struct {
 
 func (x *ExecuteRequest) Reset() {
 	*x = ExecuteRequest{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[53]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5133,7 +5191,7 @@ func (x *ExecuteRequest) String() string {
 func (*ExecuteRequest) ProtoMessage() {}
 
 func (x *ExecuteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[53]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5146,7 +5204,7 @@ func (x *ExecuteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExecuteRequest.ProtoReflect.Descriptor instead.
 func (*ExecuteRequest) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{53}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ExecuteRequest) GetRequest() *Request {
@@ -5179,7 +5237,7 @@ type ExecuteResponse struct {
 
 func (x *ExecuteResponse) Reset() {
 	*x = ExecuteResponse{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[54]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5191,7 +5249,7 @@ func (x *ExecuteResponse) String() string {
 func (*ExecuteResponse) ProtoMessage() {}
 
 func (x *ExecuteResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[54]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5204,7 +5262,7 @@ func (x *ExecuteResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExecuteResponse.ProtoReflect.Descriptor instead.
 func (*ExecuteResponse) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{54}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ExecuteResponse) GetResponse() *Response {
@@ -5242,7 +5300,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[55]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5254,7 +5312,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[55]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5267,7 +5325,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{55}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *WatchRequest) GetWatch() *Watch {
@@ -5300,7 +5358,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[56]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5312,7 +5370,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[56]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5325,7 +5383,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{56}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *WatchResponse) GetEvents() *WatchEvents {
@@ -5373,7 +5431,7 @@ type MoveZone struct {
 
 func (x *MoveZone) Reset() {
 	*x = MoveZone{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[57]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5385,7 +5443,7 @@ func (x *MoveZone) String() string {
 func (*MoveZone) ProtoMessage() {}
 
 func (x *MoveZone) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[57]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5398,7 +5456,7 @@ func (x *MoveZone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveZone.ProtoReflect.Descriptor instead.
 func (*MoveZone) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{57}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *MoveZone) GetPrefix() string {
@@ -5464,7 +5522,7 @@ type ChangeRegion struct {
 
 func (x *ChangeRegion) Reset() {
 	*x = ChangeRegion{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[58]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5476,7 +5534,7 @@ func (x *ChangeRegion) String() string {
 func (*ChangeRegion) ProtoMessage() {}
 
 func (x *ChangeRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[58]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5489,7 +5547,7 @@ func (x *ChangeRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRegion.ProtoReflect.Descriptor instead.
 func (*ChangeRegion) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{58}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *ChangeRegion) GetRegion() string {
@@ -5550,7 +5608,7 @@ type PlatformResult struct {
 
 func (x *PlatformResult) Reset() {
 	*x = PlatformResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[59]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5562,7 +5620,7 @@ func (x *PlatformResult) String() string {
 func (*PlatformResult) ProtoMessage() {}
 
 func (x *PlatformResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[59]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5575,7 +5633,7 @@ func (x *PlatformResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlatformResult.ProtoReflect.Descriptor instead.
 func (*PlatformResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{59}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *PlatformResult) GetFailure() *Error {
@@ -5608,7 +5666,7 @@ type ReadRate struct {
 
 func (x *ReadRate) Reset() {
 	*x = ReadRate{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[60]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5620,7 +5678,7 @@ func (x *ReadRate) String() string {
 func (*ReadRate) ProtoMessage() {}
 
 func (x *ReadRate) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[60]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5633,7 +5691,7 @@ func (x *ReadRate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRate.ProtoReflect.Descriptor instead.
 func (*ReadRate) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{60}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{61}
 }
 
 // A znode that a zone table requires, and that has neither a value nor a session.
@@ -5653,7 +5711,7 @@ type UsedRoot struct {
 
 func (x *UsedRoot) Reset() {
 	*x = UsedRoot{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[61]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5665,7 +5723,7 @@ func (x *UsedRoot) String() string {
 func (*UsedRoot) ProtoMessage() {}
 
 func (x *UsedRoot) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[61]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5678,7 +5736,7 @@ func (x *UsedRoot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UsedRoot.ProtoReflect.Descriptor instead.
 func (*UsedRoot) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{61}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *UsedRoot) GetPath() string {
@@ -5720,7 +5778,7 @@ type LeaseZones struct {
 
 func (x *LeaseZones) Reset() {
 	*x = LeaseZones{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[62]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5732,7 +5790,7 @@ func (x *LeaseZones) String() string {
 func (*LeaseZones) ProtoMessage() {}
 
 func (x *LeaseZones) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[62]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5745,7 +5803,7 @@ func (x *LeaseZones) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseZones.ProtoReflect.Descriptor instead.
 func (*LeaseZones) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{62}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *LeaseZones) GetRegion() string {
@@ -5766,7 +5824,7 @@ type ZoneLeases struct {
 
 func (x *ZoneLeases) Reset() {
 	*x = ZoneLeases{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[63]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5778,7 +5836,7 @@ func (x *ZoneLeases) String() string {
 func (*ZoneLeases) ProtoMessage() {}
 
 func (x *ZoneLeases) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[63]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5791,7 +5849,7 @@ func (x *ZoneLeases) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneLeases.ProtoReflect.Descriptor instead.
 func (*ZoneLeases) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{63}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *ZoneLeases) GetLeases() []*ZoneLease {
@@ -5816,7 +5874,7 @@ type ZoneLease struct {
 
 func (x *ZoneLease) Reset() {
 	*x = ZoneLease{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[64]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5828,7 +5886,7 @@ func (x *ZoneLease) String() string {
 func (*ZoneLease) ProtoMessage() {}
 
 func (x *ZoneLease) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[64]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5841,7 +5899,7 @@ func (x *ZoneLease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneLease.ProtoReflect.Descriptor instead.
 func (*ZoneLease) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{64}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *ZoneLease) GetPrefix() string {
@@ -6032,7 +6090,7 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\n" +
 	"with_state\x18< \x01(\bR\twithState\"\x1c\n" +
 	"\x06Exists\x12\x12\n" +
-	"\x04path\x18\x01 \x01(\tR\x04path\"\xc2\x01\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\"\xf1\x01\n" +
 	"\bChildren\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x1d\n" +
 	"\n" +
@@ -6042,7 +6100,12 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\x05after\x18\x05 \x01(\tR\x05after\x12\x19\n" +
 	"\bis_whole\x18\x06 \x01(\bR\aisWhole\x12\x1f\n" +
 	"\vat_template\x18\a \x01(\tR\n" +
-	"atTemplate\"\x1a\n" +
+	"atTemplate\x12-\n" +
+	"\x05queue\x18\b \x01(\v2\x17.meridian.v1.QueueQueryR\x05queue\"-\n" +
+	"\n" +
+	"QueueQuery\x12\x1f\n" +
+	"\vname_prefix\x18\x01 \x01(\tR\n" +
+	"namePrefix\"\x1a\n" +
 	"\x04Sync\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\"\xe8\x01\n" +
 	"\x05Watch\x12\x12\n" +
@@ -6333,7 +6396,7 @@ func file_meridian_v1_coordination_proto_rawDescGZIP() []byte {
 }
 
 var file_meridian_v1_coordination_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_meridian_v1_coordination_proto_msgTypes = make([]protoimpl.MessageInfo, 65)
+var file_meridian_v1_coordination_proto_msgTypes = make([]protoimpl.MessageInfo, 66)
 var file_meridian_v1_coordination_proto_goTypes = []any{
 	(SessionStep)(0),        // 0: meridian.v1.SessionStep
 	(CreateMode)(0),         // 1: meridian.v1.CreateMode
@@ -6369,62 +6432,63 @@ var file_meridian_v1_coordination_proto_goTypes = []any{
 	(*Get)(nil),             // 31: meridian.v1.Get
 	(*Exists)(nil),          // 32: meridian.v1.Exists
 	(*Children)(nil),        // 33: meridian.v1.Children
-	(*Sync)(nil),            // 34: meridian.v1.Sync
-	(*Watch)(nil),           // 35: meridian.v1.Watch
-	(*Unwatch)(nil),         // 36: meridian.v1.Unwatch
-	(*Ping)(nil),            // 37: meridian.v1.Ping
-	(*Welcome)(nil),         // 38: meridian.v1.Welcome
-	(*Response)(nil),        // 39: meridian.v1.Response
-	(*ReadResults)(nil),     // 40: meridian.v1.ReadResults
-	(*ReadResult)(nil),      // 41: meridian.v1.ReadResult
-	(*ReceiptList)(nil),     // 42: meridian.v1.ReceiptList
-	(*WriteReceipt)(nil),    // 43: meridian.v1.WriteReceipt
-	(*LossList)(nil),        // 44: meridian.v1.LossList
-	(*LostValue)(nil),       // 45: meridian.v1.LostValue
-	(*AccessResult)(nil),    // 46: meridian.v1.AccessResult
-	(*ZoneDigest)(nil),      // 47: meridian.v1.ZoneDigest
-	(*ZoneFit)(nil),         // 48: meridian.v1.ZoneFit
-	(*RangeSize)(nil),       // 49: meridian.v1.RangeSize
-	(*PathsResult)(nil),     // 50: meridian.v1.PathsResult
-	(*CountResult)(nil),     // 51: meridian.v1.CountResult
-	(*ExistsResult)(nil),    // 52: meridian.v1.ExistsResult
-	(*ChildrenResult)(nil),  // 53: meridian.v1.ChildrenResult
-	(*MultiResult)(nil),     // 54: meridian.v1.MultiResult
-	(*MultiPart)(nil),       // 55: meridian.v1.MultiPart
-	(*WatchEvents)(nil),     // 56: meridian.v1.WatchEvents
-	(*WatchEvent)(nil),      // 57: meridian.v1.WatchEvent
-	(*CallOptions)(nil),     // 58: meridian.v1.CallOptions
-	(*ExecuteRequest)(nil),  // 59: meridian.v1.ExecuteRequest
-	(*ExecuteResponse)(nil), // 60: meridian.v1.ExecuteResponse
-	(*WatchRequest)(nil),    // 61: meridian.v1.WatchRequest
-	(*WatchResponse)(nil),   // 62: meridian.v1.WatchResponse
-	(*MoveZone)(nil),        // 63: meridian.v1.MoveZone
-	(*ChangeRegion)(nil),    // 64: meridian.v1.ChangeRegion
-	(*PlatformResult)(nil),  // 65: meridian.v1.PlatformResult
-	(*ReadRate)(nil),        // 66: meridian.v1.ReadRate
-	(*UsedRoot)(nil),        // 67: meridian.v1.UsedRoot
-	(*LeaseZones)(nil),      // 68: meridian.v1.LeaseZones
-	(*ZoneLeases)(nil),      // 69: meridian.v1.ZoneLeases
-	(*ZoneLease)(nil),       // 70: meridian.v1.ZoneLease
-	(Consistency)(0),        // 71: meridian.v1.Consistency
-	(*Position)(nil),        // 72: meridian.v1.Position
-	(*AccessList)(nil),      // 73: meridian.v1.AccessList
-	(Tier)(0),               // 74: meridian.v1.Tier
-	(*Jump)(nil),            // 75: meridian.v1.Jump
-	(*Error)(nil),           // 76: meridian.v1.Error
-	(*Node)(nil),            // 77: meridian.v1.Node
-	(*Stat)(nil),            // 78: meridian.v1.Stat
-	(*ZoneMisfit)(nil),      // 79: meridian.v1.ZoneMisfit
-	(ErrorCode)(0),          // 80: meridian.v1.ErrorCode
-	(*RegionMember)(nil),    // 81: meridian.v1.RegionMember
-	(*GroupVoter)(nil),      // 82: meridian.v1.GroupVoter
-	(*ZoneMove)(nil),        // 83: meridian.v1.ZoneMove
-	(*RegionChange)(nil),    // 84: meridian.v1.RegionChange
+	(*QueueQuery)(nil),      // 34: meridian.v1.QueueQuery
+	(*Sync)(nil),            // 35: meridian.v1.Sync
+	(*Watch)(nil),           // 36: meridian.v1.Watch
+	(*Unwatch)(nil),         // 37: meridian.v1.Unwatch
+	(*Ping)(nil),            // 38: meridian.v1.Ping
+	(*Welcome)(nil),         // 39: meridian.v1.Welcome
+	(*Response)(nil),        // 40: meridian.v1.Response
+	(*ReadResults)(nil),     // 41: meridian.v1.ReadResults
+	(*ReadResult)(nil),      // 42: meridian.v1.ReadResult
+	(*ReceiptList)(nil),     // 43: meridian.v1.ReceiptList
+	(*WriteReceipt)(nil),    // 44: meridian.v1.WriteReceipt
+	(*LossList)(nil),        // 45: meridian.v1.LossList
+	(*LostValue)(nil),       // 46: meridian.v1.LostValue
+	(*AccessResult)(nil),    // 47: meridian.v1.AccessResult
+	(*ZoneDigest)(nil),      // 48: meridian.v1.ZoneDigest
+	(*ZoneFit)(nil),         // 49: meridian.v1.ZoneFit
+	(*RangeSize)(nil),       // 50: meridian.v1.RangeSize
+	(*PathsResult)(nil),     // 51: meridian.v1.PathsResult
+	(*CountResult)(nil),     // 52: meridian.v1.CountResult
+	(*ExistsResult)(nil),    // 53: meridian.v1.ExistsResult
+	(*ChildrenResult)(nil),  // 54: meridian.v1.ChildrenResult
+	(*MultiResult)(nil),     // 55: meridian.v1.MultiResult
+	(*MultiPart)(nil),       // 56: meridian.v1.MultiPart
+	(*WatchEvents)(nil),     // 57: meridian.v1.WatchEvents
+	(*WatchEvent)(nil),      // 58: meridian.v1.WatchEvent
+	(*CallOptions)(nil),     // 59: meridian.v1.CallOptions
+	(*ExecuteRequest)(nil),  // 60: meridian.v1.ExecuteRequest
+	(*ExecuteResponse)(nil), // 61: meridian.v1.ExecuteResponse
+	(*WatchRequest)(nil),    // 62: meridian.v1.WatchRequest
+	(*WatchResponse)(nil),   // 63: meridian.v1.WatchResponse
+	(*MoveZone)(nil),        // 64: meridian.v1.MoveZone
+	(*ChangeRegion)(nil),    // 65: meridian.v1.ChangeRegion
+	(*PlatformResult)(nil),  // 66: meridian.v1.PlatformResult
+	(*ReadRate)(nil),        // 67: meridian.v1.ReadRate
+	(*UsedRoot)(nil),        // 68: meridian.v1.UsedRoot
+	(*LeaseZones)(nil),      // 69: meridian.v1.LeaseZones
+	(*ZoneLeases)(nil),      // 70: meridian.v1.ZoneLeases
+	(*ZoneLease)(nil),       // 71: meridian.v1.ZoneLease
+	(Consistency)(0),        // 72: meridian.v1.Consistency
+	(*Position)(nil),        // 73: meridian.v1.Position
+	(*AccessList)(nil),      // 74: meridian.v1.AccessList
+	(Tier)(0),               // 75: meridian.v1.Tier
+	(*Jump)(nil),            // 76: meridian.v1.Jump
+	(*Error)(nil),           // 77: meridian.v1.Error
+	(*Node)(nil),            // 78: meridian.v1.Node
+	(*Stat)(nil),            // 79: meridian.v1.Stat
+	(*ZoneMisfit)(nil),      // 80: meridian.v1.ZoneMisfit
+	(ErrorCode)(0),          // 81: meridian.v1.ErrorCode
+	(*RegionMember)(nil),    // 82: meridian.v1.RegionMember
+	(*GroupVoter)(nil),      // 83: meridian.v1.GroupVoter
+	(*ZoneMove)(nil),        // 84: meridian.v1.ZoneMove
+	(*RegionChange)(nil),    // 85: meridian.v1.RegionChange
 }
 var file_meridian_v1_coordination_proto_depIdxs = []int32{
-	71,  // 0: meridian.v1.Request.consistency:type_name -> meridian.v1.Consistency
-	72,  // 1: meridian.v1.Request.after:type_name -> meridian.v1.Position
-	35,  // 2: meridian.v1.Request.then_watch:type_name -> meridian.v1.Watch
+	72,  // 0: meridian.v1.Request.consistency:type_name -> meridian.v1.Consistency
+	73,  // 1: meridian.v1.Request.after:type_name -> meridian.v1.Position
+	36,  // 2: meridian.v1.Request.then_watch:type_name -> meridian.v1.Watch
 	20,  // 3: meridian.v1.Request.create:type_name -> meridian.v1.Create
 	25,  // 4: meridian.v1.Request.set:type_name -> meridian.v1.SetData
 	26,  // 5: meridian.v1.Request.delete:type_name -> meridian.v1.Delete
@@ -6432,10 +6496,10 @@ var file_meridian_v1_coordination_proto_depIdxs = []int32{
 	31,  // 7: meridian.v1.Request.get:type_name -> meridian.v1.Get
 	32,  // 8: meridian.v1.Request.exists:type_name -> meridian.v1.Exists
 	33,  // 9: meridian.v1.Request.children:type_name -> meridian.v1.Children
-	34,  // 10: meridian.v1.Request.sync:type_name -> meridian.v1.Sync
-	35,  // 11: meridian.v1.Request.watch:type_name -> meridian.v1.Watch
-	36,  // 12: meridian.v1.Request.unwatch:type_name -> meridian.v1.Unwatch
-	37,  // 13: meridian.v1.Request.ping:type_name -> meridian.v1.Ping
+	35,  // 10: meridian.v1.Request.sync:type_name -> meridian.v1.Sync
+	36,  // 11: meridian.v1.Request.watch:type_name -> meridian.v1.Watch
+	37,  // 12: meridian.v1.Request.unwatch:type_name -> meridian.v1.Unwatch
+	38,  // 13: meridian.v1.Request.ping:type_name -> meridian.v1.Ping
 	19,  // 14: meridian.v1.Request.losses:type_name -> meridian.v1.ListLosses
 	18,  // 15: meridian.v1.Request.receipts:type_name -> meridian.v1.ListReceipts
 	21,  // 16: meridian.v1.Request.set_access:type_name -> meridian.v1.SetAccess
@@ -6447,99 +6511,100 @@ var file_meridian_v1_coordination_proto_depIdxs = []int32{
 	14,  // 22: meridian.v1.Request.keep_sessions:type_name -> meridian.v1.KeepSessions
 	10,  // 23: meridian.v1.Request.multi_read:type_name -> meridian.v1.MultiRead
 	12,  // 24: meridian.v1.Request.add_branch:type_name -> meridian.v1.AddBranch
-	63,  // 25: meridian.v1.Request.move_zone:type_name -> meridian.v1.MoveZone
-	64,  // 26: meridian.v1.Request.change_region:type_name -> meridian.v1.ChangeRegion
-	66,  // 27: meridian.v1.Request.read_rate:type_name -> meridian.v1.ReadRate
+	64,  // 25: meridian.v1.Request.move_zone:type_name -> meridian.v1.MoveZone
+	65,  // 26: meridian.v1.Request.change_region:type_name -> meridian.v1.ChangeRegion
+	67,  // 27: meridian.v1.Request.read_rate:type_name -> meridian.v1.ReadRate
 	7,   // 28: meridian.v1.Request.addition:type_name -> meridian.v1.Addition
 	8,   // 29: meridian.v1.Request.session_call:type_name -> meridian.v1.SessionCall
 	9,   // 30: meridian.v1.Request.recall:type_name -> meridian.v1.Recall
-	68,  // 31: meridian.v1.Request.lease_zones:type_name -> meridian.v1.LeaseZones
+	69,  // 31: meridian.v1.Request.lease_zones:type_name -> meridian.v1.LeaseZones
 	0,   // 32: meridian.v1.SessionCall.step:type_name -> meridian.v1.SessionStep
 	11,  // 33: meridian.v1.MultiRead.parts:type_name -> meridian.v1.ReadPart
 	15,  // 34: meridian.v1.KeepSessions.sessions:type_name -> meridian.v1.KeptSession
 	15,  // 35: meridian.v1.KeepSessions.closed:type_name -> meridian.v1.KeptSession
 	1,   // 36: meridian.v1.Create.mode:type_name -> meridian.v1.CreateMode
-	73,  // 37: meridian.v1.Create.access:type_name -> meridian.v1.AccessList
-	73,  // 38: meridian.v1.SetAccess.access:type_name -> meridian.v1.AccessList
+	74,  // 37: meridian.v1.Create.access:type_name -> meridian.v1.AccessList
+	74,  // 38: meridian.v1.SetAccess.access:type_name -> meridian.v1.AccessList
 	29,  // 39: meridian.v1.Multi.operations:type_name -> meridian.v1.MultiOperation
 	27,  // 40: meridian.v1.MultiOperation.check:type_name -> meridian.v1.Check
 	20,  // 41: meridian.v1.MultiOperation.create:type_name -> meridian.v1.Create
 	25,  // 42: meridian.v1.MultiOperation.set:type_name -> meridian.v1.SetData
 	26,  // 43: meridian.v1.MultiOperation.delete:type_name -> meridian.v1.Delete
 	30,  // 44: meridian.v1.MultiOperation.base:type_name -> meridian.v1.Base
-	2,   // 45: meridian.v1.Watch.kind:type_name -> meridian.v1.WatchKind
-	72,  // 46: meridian.v1.Watch.from:type_name -> meridian.v1.Position
-	3,   // 47: meridian.v1.Watch.hidden:type_name -> meridian.v1.HiddenNodes
-	74,  // 48: meridian.v1.Welcome.tier:type_name -> meridian.v1.Tier
-	13,  // 49: meridian.v1.Welcome.branches:type_name -> meridian.v1.Branches
-	75,  // 50: meridian.v1.Welcome.jumps:type_name -> meridian.v1.Jump
-	76,  // 51: meridian.v1.Response.error:type_name -> meridian.v1.Error
-	72,  // 52: meridian.v1.Response.positions:type_name -> meridian.v1.Position
-	71,  // 53: meridian.v1.Response.consistency:type_name -> meridian.v1.Consistency
-	77,  // 54: meridian.v1.Response.node:type_name -> meridian.v1.Node
-	52,  // 55: meridian.v1.Response.exists:type_name -> meridian.v1.ExistsResult
-	53,  // 56: meridian.v1.Response.children:type_name -> meridian.v1.ChildrenResult
-	54,  // 57: meridian.v1.Response.multi:type_name -> meridian.v1.MultiResult
-	44,  // 58: meridian.v1.Response.losses:type_name -> meridian.v1.LossList
-	42,  // 59: meridian.v1.Response.receipts:type_name -> meridian.v1.ReceiptList
-	46,  // 60: meridian.v1.Response.access:type_name -> meridian.v1.AccessResult
-	50,  // 61: meridian.v1.Response.paths:type_name -> meridian.v1.PathsResult
-	51,  // 62: meridian.v1.Response.count:type_name -> meridian.v1.CountResult
-	47,  // 63: meridian.v1.Response.zone_digest:type_name -> meridian.v1.ZoneDigest
-	48,  // 64: meridian.v1.Response.zone_fit:type_name -> meridian.v1.ZoneFit
-	40,  // 65: meridian.v1.Response.reads:type_name -> meridian.v1.ReadResults
-	13,  // 66: meridian.v1.Response.branches:type_name -> meridian.v1.Branches
-	65,  // 67: meridian.v1.Response.platform:type_name -> meridian.v1.PlatformResult
-	69,  // 68: meridian.v1.Response.zone_leases:type_name -> meridian.v1.ZoneLeases
-	41,  // 69: meridian.v1.ReadResults.parts:type_name -> meridian.v1.ReadResult
-	76,  // 70: meridian.v1.ReadResult.error:type_name -> meridian.v1.Error
-	77,  // 71: meridian.v1.ReadResult.node:type_name -> meridian.v1.Node
-	53,  // 72: meridian.v1.ReadResult.children:type_name -> meridian.v1.ChildrenResult
-	43,  // 73: meridian.v1.ReceiptList.receipts:type_name -> meridian.v1.WriteReceipt
-	45,  // 74: meridian.v1.LossList.losses:type_name -> meridian.v1.LostValue
-	73,  // 75: meridian.v1.AccessResult.access:type_name -> meridian.v1.AccessList
-	78,  // 76: meridian.v1.AccessResult.stat:type_name -> meridian.v1.Stat
-	79,  // 77: meridian.v1.ZoneFit.misfits:type_name -> meridian.v1.ZoneMisfit
-	49,  // 78: meridian.v1.ZoneFit.sizes:type_name -> meridian.v1.RangeSize
-	67,  // 79: meridian.v1.RangeSize.roots:type_name -> meridian.v1.UsedRoot
-	78,  // 80: meridian.v1.ExistsResult.stat:type_name -> meridian.v1.Stat
-	77,  // 81: meridian.v1.ChildrenResult.children:type_name -> meridian.v1.Node
-	78,  // 82: meridian.v1.ChildrenResult.stat:type_name -> meridian.v1.Stat
-	55,  // 83: meridian.v1.MultiResult.parts:type_name -> meridian.v1.MultiPart
-	77,  // 84: meridian.v1.MultiPart.node:type_name -> meridian.v1.Node
-	80,  // 85: meridian.v1.MultiPart.code:type_name -> meridian.v1.ErrorCode
-	4,   // 86: meridian.v1.MultiPart.outcome:type_name -> meridian.v1.MultiOutcome
-	57,  // 87: meridian.v1.WatchEvents.events:type_name -> meridian.v1.WatchEvent
-	72,  // 88: meridian.v1.WatchEvents.positions:type_name -> meridian.v1.Position
-	76,  // 89: meridian.v1.WatchEvents.error:type_name -> meridian.v1.Error
-	5,   // 90: meridian.v1.WatchEvent.kind:type_name -> meridian.v1.EventKind
-	78,  // 91: meridian.v1.WatchEvent.stat:type_name -> meridian.v1.Stat
-	72,  // 92: meridian.v1.WatchEvent.position:type_name -> meridian.v1.Position
-	71,  // 93: meridian.v1.CallOptions.consistency:type_name -> meridian.v1.Consistency
-	72,  // 94: meridian.v1.CallOptions.after:type_name -> meridian.v1.Position
-	6,   // 95: meridian.v1.ExecuteRequest.request:type_name -> meridian.v1.Request
-	58,  // 96: meridian.v1.ExecuteRequest.options:type_name -> meridian.v1.CallOptions
-	39,  // 97: meridian.v1.ExecuteResponse.response:type_name -> meridian.v1.Response
-	38,  // 98: meridian.v1.ExecuteResponse.served_by:type_name -> meridian.v1.Welcome
-	35,  // 99: meridian.v1.WatchRequest.watch:type_name -> meridian.v1.Watch
-	58,  // 100: meridian.v1.WatchRequest.options:type_name -> meridian.v1.CallOptions
-	56,  // 101: meridian.v1.WatchResponse.events:type_name -> meridian.v1.WatchEvents
-	81,  // 102: meridian.v1.ChangeRegion.members:type_name -> meridian.v1.RegionMember
-	82,  // 103: meridian.v1.ChangeRegion.voters:type_name -> meridian.v1.GroupVoter
-	76,  // 104: meridian.v1.PlatformResult.failure:type_name -> meridian.v1.Error
-	83,  // 105: meridian.v1.PlatformResult.move:type_name -> meridian.v1.ZoneMove
-	84,  // 106: meridian.v1.PlatformResult.region:type_name -> meridian.v1.RegionChange
-	78,  // 107: meridian.v1.UsedRoot.stat:type_name -> meridian.v1.Stat
-	70,  // 108: meridian.v1.ZoneLeases.leases:type_name -> meridian.v1.ZoneLease
-	59,  // 109: meridian.v1.Coordination.Execute:input_type -> meridian.v1.ExecuteRequest
-	61,  // 110: meridian.v1.Coordination.Watch:input_type -> meridian.v1.WatchRequest
-	60,  // 111: meridian.v1.Coordination.Execute:output_type -> meridian.v1.ExecuteResponse
-	62,  // 112: meridian.v1.Coordination.Watch:output_type -> meridian.v1.WatchResponse
-	111, // [111:113] is the sub-list for method output_type
-	109, // [109:111] is the sub-list for method input_type
-	109, // [109:109] is the sub-list for extension type_name
-	109, // [109:109] is the sub-list for extension extendee
-	0,   // [0:109] is the sub-list for field type_name
+	34,  // 45: meridian.v1.Children.queue:type_name -> meridian.v1.QueueQuery
+	2,   // 46: meridian.v1.Watch.kind:type_name -> meridian.v1.WatchKind
+	73,  // 47: meridian.v1.Watch.from:type_name -> meridian.v1.Position
+	3,   // 48: meridian.v1.Watch.hidden:type_name -> meridian.v1.HiddenNodes
+	75,  // 49: meridian.v1.Welcome.tier:type_name -> meridian.v1.Tier
+	13,  // 50: meridian.v1.Welcome.branches:type_name -> meridian.v1.Branches
+	76,  // 51: meridian.v1.Welcome.jumps:type_name -> meridian.v1.Jump
+	77,  // 52: meridian.v1.Response.error:type_name -> meridian.v1.Error
+	73,  // 53: meridian.v1.Response.positions:type_name -> meridian.v1.Position
+	72,  // 54: meridian.v1.Response.consistency:type_name -> meridian.v1.Consistency
+	78,  // 55: meridian.v1.Response.node:type_name -> meridian.v1.Node
+	53,  // 56: meridian.v1.Response.exists:type_name -> meridian.v1.ExistsResult
+	54,  // 57: meridian.v1.Response.children:type_name -> meridian.v1.ChildrenResult
+	55,  // 58: meridian.v1.Response.multi:type_name -> meridian.v1.MultiResult
+	45,  // 59: meridian.v1.Response.losses:type_name -> meridian.v1.LossList
+	43,  // 60: meridian.v1.Response.receipts:type_name -> meridian.v1.ReceiptList
+	47,  // 61: meridian.v1.Response.access:type_name -> meridian.v1.AccessResult
+	51,  // 62: meridian.v1.Response.paths:type_name -> meridian.v1.PathsResult
+	52,  // 63: meridian.v1.Response.count:type_name -> meridian.v1.CountResult
+	48,  // 64: meridian.v1.Response.zone_digest:type_name -> meridian.v1.ZoneDigest
+	49,  // 65: meridian.v1.Response.zone_fit:type_name -> meridian.v1.ZoneFit
+	41,  // 66: meridian.v1.Response.reads:type_name -> meridian.v1.ReadResults
+	13,  // 67: meridian.v1.Response.branches:type_name -> meridian.v1.Branches
+	66,  // 68: meridian.v1.Response.platform:type_name -> meridian.v1.PlatformResult
+	70,  // 69: meridian.v1.Response.zone_leases:type_name -> meridian.v1.ZoneLeases
+	42,  // 70: meridian.v1.ReadResults.parts:type_name -> meridian.v1.ReadResult
+	77,  // 71: meridian.v1.ReadResult.error:type_name -> meridian.v1.Error
+	78,  // 72: meridian.v1.ReadResult.node:type_name -> meridian.v1.Node
+	54,  // 73: meridian.v1.ReadResult.children:type_name -> meridian.v1.ChildrenResult
+	44,  // 74: meridian.v1.ReceiptList.receipts:type_name -> meridian.v1.WriteReceipt
+	46,  // 75: meridian.v1.LossList.losses:type_name -> meridian.v1.LostValue
+	74,  // 76: meridian.v1.AccessResult.access:type_name -> meridian.v1.AccessList
+	79,  // 77: meridian.v1.AccessResult.stat:type_name -> meridian.v1.Stat
+	80,  // 78: meridian.v1.ZoneFit.misfits:type_name -> meridian.v1.ZoneMisfit
+	50,  // 79: meridian.v1.ZoneFit.sizes:type_name -> meridian.v1.RangeSize
+	68,  // 80: meridian.v1.RangeSize.roots:type_name -> meridian.v1.UsedRoot
+	79,  // 81: meridian.v1.ExistsResult.stat:type_name -> meridian.v1.Stat
+	78,  // 82: meridian.v1.ChildrenResult.children:type_name -> meridian.v1.Node
+	79,  // 83: meridian.v1.ChildrenResult.stat:type_name -> meridian.v1.Stat
+	56,  // 84: meridian.v1.MultiResult.parts:type_name -> meridian.v1.MultiPart
+	78,  // 85: meridian.v1.MultiPart.node:type_name -> meridian.v1.Node
+	81,  // 86: meridian.v1.MultiPart.code:type_name -> meridian.v1.ErrorCode
+	4,   // 87: meridian.v1.MultiPart.outcome:type_name -> meridian.v1.MultiOutcome
+	58,  // 88: meridian.v1.WatchEvents.events:type_name -> meridian.v1.WatchEvent
+	73,  // 89: meridian.v1.WatchEvents.positions:type_name -> meridian.v1.Position
+	77,  // 90: meridian.v1.WatchEvents.error:type_name -> meridian.v1.Error
+	5,   // 91: meridian.v1.WatchEvent.kind:type_name -> meridian.v1.EventKind
+	79,  // 92: meridian.v1.WatchEvent.stat:type_name -> meridian.v1.Stat
+	73,  // 93: meridian.v1.WatchEvent.position:type_name -> meridian.v1.Position
+	72,  // 94: meridian.v1.CallOptions.consistency:type_name -> meridian.v1.Consistency
+	73,  // 95: meridian.v1.CallOptions.after:type_name -> meridian.v1.Position
+	6,   // 96: meridian.v1.ExecuteRequest.request:type_name -> meridian.v1.Request
+	59,  // 97: meridian.v1.ExecuteRequest.options:type_name -> meridian.v1.CallOptions
+	40,  // 98: meridian.v1.ExecuteResponse.response:type_name -> meridian.v1.Response
+	39,  // 99: meridian.v1.ExecuteResponse.served_by:type_name -> meridian.v1.Welcome
+	36,  // 100: meridian.v1.WatchRequest.watch:type_name -> meridian.v1.Watch
+	59,  // 101: meridian.v1.WatchRequest.options:type_name -> meridian.v1.CallOptions
+	57,  // 102: meridian.v1.WatchResponse.events:type_name -> meridian.v1.WatchEvents
+	82,  // 103: meridian.v1.ChangeRegion.members:type_name -> meridian.v1.RegionMember
+	83,  // 104: meridian.v1.ChangeRegion.voters:type_name -> meridian.v1.GroupVoter
+	77,  // 105: meridian.v1.PlatformResult.failure:type_name -> meridian.v1.Error
+	84,  // 106: meridian.v1.PlatformResult.move:type_name -> meridian.v1.ZoneMove
+	85,  // 107: meridian.v1.PlatformResult.region:type_name -> meridian.v1.RegionChange
+	79,  // 108: meridian.v1.UsedRoot.stat:type_name -> meridian.v1.Stat
+	71,  // 109: meridian.v1.ZoneLeases.leases:type_name -> meridian.v1.ZoneLease
+	60,  // 110: meridian.v1.Coordination.Execute:input_type -> meridian.v1.ExecuteRequest
+	62,  // 111: meridian.v1.Coordination.Watch:input_type -> meridian.v1.WatchRequest
+	61,  // 112: meridian.v1.Coordination.Execute:output_type -> meridian.v1.ExecuteResponse
+	63,  // 113: meridian.v1.Coordination.Watch:output_type -> meridian.v1.WatchResponse
+	112, // [112:114] is the sub-list for method output_type
+	110, // [110:112] is the sub-list for method input_type
+	110, // [110:110] is the sub-list for extension type_name
+	110, // [110:110] is the sub-list for extension extendee
+	0,   // [0:110] is the sub-list for field type_name
 }
 
 func init() { file_meridian_v1_coordination_proto_init() }
@@ -6585,7 +6650,7 @@ func file_meridian_v1_coordination_proto_init() {
 		(*MultiOperation_Set)(nil),
 		(*MultiOperation_Delete)(nil),
 	}
-	file_meridian_v1_coordination_proto_msgTypes[33].OneofWrappers = []any{
+	file_meridian_v1_coordination_proto_msgTypes[34].OneofWrappers = []any{
 		(*Response_Node)(nil),
 		(*Response_Exists)(nil),
 		(*Response_Children)(nil),
@@ -6608,7 +6673,7 @@ func file_meridian_v1_coordination_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_meridian_v1_coordination_proto_rawDesc), len(file_meridian_v1_coordination_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   65,
+			NumMessages:   66,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

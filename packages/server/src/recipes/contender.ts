@@ -1,4 +1,3 @@
-import type { Place } from "@meridian/client/rules";
 import {
   CreateMode,
   type Encodable,
@@ -7,7 +6,7 @@ import {
   type IMultiOperation,
   MeridianError,
 } from "@meridian/wire";
-import { type PlaceNode, Queue, type QueueNode } from "./queue.ts";
+import { type Place, type PlaceNode, Queue, type QueueNode } from "./queue.ts";
 import { hasCode, type RecipeCall } from "./recipe-call.ts";
 import { withdraw } from "./withdrawal.ts";
 
@@ -63,8 +62,8 @@ export class Contender {
     if (!this.#hasWritten) return;
     const call = this.#call.aftermath();
     await call.repeat(async () => {
-      const queue = await Queue.read(call, this.#request.path);
-      const places = queue.placesOf(this.#session);
+      const queue = await Queue.read(call, this.#request.path, this.#session);
+      const places = queue.own;
       const place = places.find((it) => queue.pathOf(it) === this.#claim?.path) ?? places[0];
       if (place === undefined) return true;
       return (await this.#leave(queue, place)) || undefined;
@@ -82,11 +81,11 @@ export class Contender {
    */
   async #takeFree(node: QueueNode): Promise<Encodable<ILockResponse> | undefined> {
     const { path } = this.#request;
-    const before = await Queue.peek(this.#call, node, path);
+    const before = await Queue.peek(this.#call, node, path, this.#session);
     if (before === undefined || before.blockerOf(undefined) !== undefined) return undefined;
-    await this.#enter(before.newPathFor(this.#session));
-    const queue = await Queue.peek(this.#call, node, path);
-    const [place, extra] = queue?.placesOf(this.#session) ?? [];
+    await this.#enter(before.newPath);
+    const queue = await Queue.peek(this.#call, node, path, this.#session);
+    const [place, extra] = queue?.own ?? [];
     if (queue === undefined || place === undefined || extra !== undefined) return undefined;
     const isFirst = queue.pathOf(place) === this.#claim?.path && !queue.blockerOf(place);
     if (!isFirst || node.tree.session(this.#session) === undefined) return undefined;
@@ -96,14 +95,14 @@ export class Contender {
 
   async #step(): Promise<Encodable<ILockResponse> | undefined> {
     const { path, tryOnly } = this.#request;
-    const queue = await Queue.read(this.#call, path);
-    const [place, extra] = queue.placesOf(this.#session);
-    await this.#follow(queue.nodesOf(this.#session));
+    const queue = await Queue.read(this.#call, path, this.#session);
+    const [place, extra] = queue.own;
+    await this.#follow(queue.ownNodes);
     const blocker = queue.blockerOf(place);
     if (blocker !== undefined && this.#waitsElsewhere) return { held: false };
     if (place === undefined) {
       if (tryOnly && blocker !== undefined) return await this.#confirmed({ held: false });
-      await this.#enter(queue.newPathFor(this.#session));
+      await this.#enter(queue.newPath);
     } else if (extra !== undefined) {
       await this.#remove({ path: queue.pathOf(extra), version: -1 }, queue.pathOf(place));
     } else if (this.#claim?.path !== queue.pathOf(place)) {

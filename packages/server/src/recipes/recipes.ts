@@ -157,21 +157,22 @@ function unlock(
   const { id } = nameOf(session);
   /** No call waits at a place that only one call has written, if that call has returned a token. */
   const isAnsweredIn = (queue: Queue): boolean => {
-    const [place, extra] = queue.placesOf(id);
+    const [place, extra] = queue.own;
     return place?.stat?.version === 0 && !extra && queue.tokenOf(place) === fencingToken;
   };
   let isFirst = true;
   return call.repeat(async () => {
     // The deletion checks the version, so a state that lags will do for such a place.
-    const seen = isFirst ? await Queue.peek(call, node, path) : undefined;
+    const seen = isFirst ? await Queue.peek(call, node, path, id) : undefined;
     isFirst = false;
-    const queue = seen !== undefined && isAnsweredIn(seen) ? seen : await Queue.read(call, path);
-    const places = queue.placesOf(id);
+    const queue =
+      seen !== undefined && isAnsweredIn(seen) ? seen : await Queue.read(call, path, id);
+    const places = queue.own;
     if (!places.some((place) => fencingToken === 0 || queue.tokenOf(place) === fencingToken)) {
       await call.read({ sessionCall: { path } }, session);
       return {};
     }
-    const nodes = queue.nodesOf(id);
+    const nodes = queue.ownNodes;
     const waitedAt = isAnsweredIn(queue) ? [] : nodes;
     await Promise.all(waitedAt.map((it) => withdraw(call, it, session))).catch((error: unknown) => {
       // A release must not depend on request ids, which may be unavailable for a while.

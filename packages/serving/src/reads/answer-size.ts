@@ -1,7 +1,7 @@
 import type { Tree } from "@meridian/tree";
 import type { IChildren, IRequest } from "@meridian/wire";
 import type { Refusal } from "../refusal.ts";
-import { childrenMax } from "./read-children.ts";
+import { childrenMax, excerptFor } from "./read-children.ts";
 import { inPartsBytesMax } from "./read-result.ts";
 
 /** The heap that a name takes in an answer, apart from its text, and that a Stat takes. */
@@ -34,7 +34,8 @@ function listBytes(tree: Tree, children: IChildren): number {
   const count = tree.stat(path)?.numChildren ?? 0;
   if (!isWhole) {
     const childBytes = nameBytes + (withStats || withData ? statBytes : 0);
-    return Math.min(count, limit || childrenMax, childrenMax) * childBytes;
+    const excerpt = children.queue && excerptFor(tree, children);
+    return Math.min(excerpt?.length ?? count, limit || childrenMax, childrenMax) * childBytes;
   }
   if (count <= sampledNames) return 0;
   const { names = [] } = tree.children(path, { after: "", limit: sampledNames }) ?? {};

@@ -6,7 +6,7 @@ import {
   type INode,
   type IResponse,
 } from "@meridian/wire";
-import { hiddenBy, mayHide, type Reader } from "../access/visibility.ts";
+import { hiddenBy, mayHide, type Reader, refuseHidden } from "../access/visibility.ts";
 import { encodeStat } from "../codec/change-codec.ts";
 import { encodeRefusal } from "../refusal.ts";
 import type { LaterParts } from "./respond.ts";
@@ -85,10 +85,41 @@ export function readChildren(
   request: IChildren,
   source: NameSource,
 ): Encodable<IResponse> {
+  return request.queue ? readQueue(tree, reader, request) : readPage(tree, reader, request, source);
+}
+
+/** The contenders for a lock. They have the lock's home, so this tree has them all. */
+function readQueue(tree: Tree, reader: Reader, request: IChildren): Encodable<IResponse> {
+  const { path } = request;
+  // A queue without its hidden contenders would look free.
+  const hidden = refuseHidden(tree, reader, "stat", { path });
+  if (hidden !== undefined) return { error: encodeRefusal(hidden) };
+  const [stat, names] = [tree.stat(path), excerptFor(tree, request)];
+  if (stat === undefined || names === undefined) return readPage(tree, reader, request, tree);
+  const above = tree.ownership(path);
+  const children = names.map((name) => readChild(tree, reader, request, name, above));
+  return { children: { children, stat: encodeStat(stat) } };
+}
+
+/** The few names that answer a request for a place in a queue, if one page can have them all. */
+export function excerptFor(tree: Tree, request: IChildren): readonly string[] | undefined {
+  const { path, queue, after, limit, withData } = request;
+  if (queue === undefined || after !== "" || withData) return undefined;
+  const names = tree.queues.excerpt(path, queue.namePrefix);
+  return names && names.length <= (limit || childrenMax) ? names : undefined;
+}
+
+function readPage(
+  tree: Tree,
+  reader: Reader,
+  request: IChildren,
+  source: NameSource,
+): Encodable<IResponse> {
   const { path } = request;
   const stat = tree.stat(path);
   if (stat === undefined) return noNode(path);
   const rules = rulesBelow(tree, reader, path);
+  const isListed = filterOf(tree, reader, request, rules);
   const limit = Math.min(request.limit === 0 ? childrenMax : request.limit, childrenMax);
   const children: Encodable<INode>[] = [];
   const above = tree.ownership(path);
@@ -102,7 +133,7 @@ export function readChildren(
     for (const name of page.names) {
       if (bytes > childrenBytesMax) break;
       after = name;
-      if (rules?.reaches(reader.identities, "read", joinPath(path, name)) === false) continue;
+      if (isListed?.(joinPath(path, name)) === false) continue;
       const child = readChild(tree, reader, request, name, above);
       children.push(child);
       bytes += bytesOf(child);
@@ -111,6 +142,17 @@ export function readChildren(
   }
   const shown = rules === undefined ? stat : { ...stat, numChildren: children.length };
   return { children: { children, stat: encodeStat(shown), more } };
+}
+
+/** Tells which children a page has, unless it has all. No rules hide a part of a queue. */
+function filterOf(
+  tree: Tree,
+  { identities }: Reader,
+  { queue }: IChildren,
+  rules: Tree["rules"],
+): ((path: string) => boolean) | undefined {
+  if (rules !== undefined) return (path) => rules.reaches(identities, "read", path);
+  return queue && ((path) => tree.queues.contends(path));
 }
 
 /** The rules that may hide children. One that permits reading the parent covers every child. */

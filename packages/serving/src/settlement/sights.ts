@@ -40,9 +40,10 @@ export function waitForReport(
 
 function sightsOfRead(request: IRequest, { paths }: Encodable<IResponse>): Sight[] {
   const { get, exists, getAccess, children, descendants, ephemerals } = request;
+  const showsChildren = children && (children.withStats || children.withData || children.queue);
   return [
     ...at(depths.stat, [get, exists, getAccess, ...(request.multiRead?.parts ?? [])]),
-    ...at(children?.withStats || children?.withData ? depths.list : depths.stat, [children]),
+    ...at(showsChildren ? depths.list : depths.stat, [children]),
     // A watch promises all changes that a read after its opening does not show.
     ...at(depths.subtree, [descendants, request.watch]),
     ...(paths?.paths ?? []).map((path): Sight => [path, depths.node]),

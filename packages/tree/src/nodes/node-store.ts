@@ -6,6 +6,7 @@ import { FreshData } from "./fresh-data.ts";
 import type { Hash } from "./hash.ts";
 import { invariant } from "../invariant.ts";
 import { KeyOrder } from "../keys/key-order.ts";
+import { LockQueues } from "../locks/lock-queues.ts";
 import { type FrozenSum, NodeDigest } from "./node-digest.ts";
 import { NodeMap } from "./node-map.ts";
 import type { NodeTally } from "./node-tally.ts";
@@ -46,6 +47,7 @@ export class NodeStore {
   readonly sizes: StoreSizes = new StoreSizes();
   /** Orders children by their etcd keys. */
   readonly keyOrder: KeyOrder = new KeyOrder();
+  readonly queues: LockQueues = new LockQueues(this);
   /** The store for replaced values. */
   readonly versioned: VersionedRoots = new VersionedRoots();
   /** The roots that have a `switchMark`. It is blank by birth, as no caller's node is. */
@@ -217,6 +219,7 @@ export class NodeStore {
     if (node.touched < this.#moment) this.#views.keep(node, this.#nodes.size);
     node.touched = this.#moment;
     this.#digest.change(node);
+    if (this.queues.bytes) this.queues.note(node);
   }
 
   /** Gives a node the numbers of its store's former home. No hash covers them. */
@@ -362,6 +365,7 @@ export class NodeStore {
       parent.children ??= new Siblings<Znode>();
       parent.children.add(node);
       this.keyOrder.add(parent.children, node);
+      if (this.queues.bytes) this.queues.note(node);
     }
     this.#latest = node;
     this.versioned.notice(path);

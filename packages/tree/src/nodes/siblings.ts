@@ -26,6 +26,17 @@ export class Siblings<N extends { readonly path: string }> {
     return node?.path === path ? node : undefined;
   }
 
+  get first(): N | undefined {
+    return this.#chunks[0]?.[0];
+  }
+
+  /** Returns the last node before a path, or undefined if there is none. */
+  before(path: string): N | undefined {
+    const place = this.#chunkOf(path);
+    const chunk = this.#chunks[place] ?? [];
+    return chunk[firstFrom(chunk, path) - 1] ?? this.#chunks[place - 1]?.at(-1);
+  }
+
   /** Adds a node that is not in the collection yet. */
   add(node: N): void {
     this.#size += 1;

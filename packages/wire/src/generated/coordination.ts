@@ -2271,6 +2271,11 @@ export interface IChildren {
    * this path, in which a last component `{region}` stands for any name. The answer has `names`.
    */
   readonly atTemplate: string;
+  /**
+   * Lists only the contenders for the lock or election at `path`, which the caller must be allowed
+   * to read. Releases up to 0.4.0 ignore it and list all children.
+   */
+  readonly queue: IQueueQuery | undefined;
 }
 /** Codec of Children. */
 export const Children: Codec<IChildren> = codec("Children", writeChildren, readChildren);
@@ -2297,6 +2302,11 @@ export function writeChildren(m: Encodable<IChildren>, w: Writer): void {
   if (m.atTemplate !== undefined && m.atTemplate !== "") {
     w.string(58, m.atTemplate);
   }
+  if (m.queue !== undefined) {
+    const start = w.begin(66);
+    writeQueueQuery(m.queue, w);
+    w.end(start);
+  }
 }
 
 export function readChildren(r: Reader): IChildren {
@@ -2307,6 +2317,7 @@ export function readChildren(r: Reader): IChildren {
   let afterValue = "";
   let isWholeValue = false;
   let atTemplateValue = "";
+  let queueValue: IQueueQuery | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2331,6 +2342,9 @@ export function readChildren(r: Reader): IChildren {
       case 58:
         atTemplateValue = readString(r);
         break;
+      case 66:
+        queueValue = readNested(r, readQueueQuery);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2343,7 +2357,41 @@ export function readChildren(r: Reader): IChildren {
     after: afterValue,
     isWhole: isWholeValue,
     atTemplate: atTemplateValue,
+    queue: queueValue,
   };
+}
+
+/**
+ * Asks for a contender's place. Without `with_data` and `after`, the list may leave out contenders
+ * that do not decide it. Such a list is one page. It has the caller's places and, of each kind of
+ * contender, the first, the last, and the one ahead of each place.
+ */
+export interface IQueueQuery {
+  /** How the names of the caller's places begin. Empty if it has none. */
+  readonly namePrefix: string;
+}
+/** Codec of QueueQuery. */
+export const QueueQuery: Codec<IQueueQuery> = codec("QueueQuery", writeQueueQuery, readQueueQuery);
+
+export function writeQueueQuery(m: Encodable<IQueueQuery>, w: Writer): void {
+  if (m.namePrefix !== undefined && m.namePrefix !== "") {
+    w.string(10, m.namePrefix);
+  }
+}
+
+export function readQueueQuery(r: Reader): IQueueQuery {
+  let namePrefixValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        namePrefixValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { namePrefix: namePrefixValue };
 }
 
 /** Catches up with the leader of the serving cluster. */

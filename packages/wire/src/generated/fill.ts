@@ -79,6 +79,7 @@ import type {
   IZoneLease,
   IRelayedCaller,
   IMultiOperation,
+  IQueueQuery,
   IKeptSession,
   IReadPart,
   IRegionMember,
@@ -534,6 +535,7 @@ function fillChildren(m: Encodable<IChildren>): IChildren {
     after: m.after ?? "",
     isWhole: m.isWhole ?? false,
     atTemplate: m.atTemplate ?? "",
+    queue: m.queue && fillQueueQuery(m.queue),
   };
 }
 
@@ -819,6 +821,10 @@ function fillMultiOperation(m: Encodable<IMultiOperation>): IMultiOperation {
     writtenMs: m.writtenMs === undefined ? 0 : integerWithin(m.writtenMs, 0, Infinity),
     base: m.base && fillBase(m.base),
   };
+}
+
+function fillQueueQuery(m: Encodable<IQueueQuery>): IQueueQuery {
+  return { namePrefix: m.namePrefix ?? "" };
 }
 
 function fillKeptSession(m: Encodable<IKeptSession>): IKeptSession {

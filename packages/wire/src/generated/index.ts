@@ -358,6 +358,8 @@ export {
   type IExists,
   Children,
   type IChildren,
+  QueueQuery,
+  type IQueueQuery,
   Sync,
   type ISync,
   Watch,

@@ -1343,7 +1343,11 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 after: { type: "string", id: 5 },
                 isWhole: { type: "bool", id: 6, protoName: "is_whole" },
                 atTemplate: { type: "string", id: 7, protoName: "at_template" },
+                queue: { type: "QueueQuery", id: 8 },
               },
+            },
+            QueueQuery: {
+              fields: { namePrefix: { type: "string", id: 1, protoName: "name_prefix" } },
             },
             Sync: { fields: { path: { type: "string", id: 1 } } },
             WatchKind: {

@@ -68,7 +68,7 @@ export class Barrier extends Recipe {
         const { stat } = await this.client.exists(this.path, reading);
         czxid ??= stat?.czxid;
         if (stat === undefined || stat.czxid !== czxid) return;
-        await untilChanged(this.client, this.path, signal, czxid);
+        await untilChanged(this.client, this.path, signal, stat);
       }
     });
   }

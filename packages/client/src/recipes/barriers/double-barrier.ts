@@ -1,7 +1,8 @@
 import { MeridianError } from "@meridian/wire";
+import { arrivalNumber, LockQueue } from "@meridian/zones";
+import type { Child } from "../../operations/result.ts";
 import type { MultiOperation } from "../../options.ts";
-import { Contender, type ContendOptions, oneByOne } from "../locks/contender.ts";
-import { inOrder, type Place } from "../locks/contestants.ts";
+import { Contender, type ContendOptions } from "../locks/contender.ts";
 import type { HeldNode } from "../locks/held-node.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
@@ -56,7 +57,7 @@ export class DoubleBarrier extends Recipe {
     this.requireOrder("barriers");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
-    const comer = new Contender(this.context, this.path, oneByOne);
+    const comer = new Contender(this.context, this.path);
     const own = await comer.enter(options.data ?? "", signal);
     const stop = AbortSignal.any([signal, own.lost]);
     try {
@@ -91,13 +92,13 @@ export class DoubleBarrier extends Recipe {
 
   /** Opens the barrier if the round is complete. Returns the highest number that may enter. */
   async #openIfComplete(own: HeldNode, signal: AbortSignal): Promise<number> {
-    const options = { consistency: "strict", signal } as const;
+    const options = { consistency: "strict", withStats: true, signal } as const;
     for (;;) {
       const opened = await this.#opened(signal);
       const { children, isMixed } = await this.client.children(this.path, options);
       // A mixed list may have gaps among the later arrivals, which count for themselves.
       const last = isMixed ? arrivalNumber(own.path) : Infinity;
-      const waiting = inOrder(children).filter(
+      const waiting = visitorsIn(children).filter(
         ({ number }) => number > opened.upTo && number <= last,
       );
       const completing = waiting[this.count - 1];
@@ -199,10 +200,11 @@ export class Visit {
     }
   }
 
-  async #visitors(queue: string, signal: AbortSignal): Promise<readonly Place[]> {
+  async #visitors(queue: string, signal: AbortSignal): Promise<readonly Visitor[]> {
     try {
-      const { children } = await this.#client.children(queue, { consistency: "strict", signal });
-      return inOrder(children).filter(({ number }) => number <= this.#upTo);
+      const options = { consistency: "strict", withStats: true, signal } as const;
+      const { children } = await this.#client.children(queue, options);
+      return visitorsIn(children).filter(({ number }) => number <= this.#upTo);
     } catch (error) {
       if (hasCode(error, "NO_NODE")) return [];
       throw error;
@@ -220,6 +222,13 @@ function openedUpTo(text: string | undefined): number {
   return text === undefined || text === "" ? -1 : Number(text);
 }
 
-function arrivalNumber(path: string): number {
-  return Number(path.slice(path.lastIndexOf("-") + 1));
+interface Visitor {
+  readonly name: string;
+  readonly number: number;
+}
+
+/** The participants among a barrier's children, in order of arrival. */
+function visitorsIn(children: readonly Child[]): readonly Visitor[] {
+  const owned = children.filter(({ stat }) => (stat?.ephemeralOwner ?? 0) !== 0);
+  return new LockQueue(owned).places("").map(({ name }) => ({ name, number: arrivalNumber(name) }));
 }

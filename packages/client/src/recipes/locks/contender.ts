@@ -1,19 +1,11 @@
+import { contenderPrefixes, kazooMark, LockQueue, nameOf } from "@meridian/zones";
 import type { Child, ChildList } from "../../operations/result.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { untilChanged } from "../waiting/node-change.ts";
 import { hasCode, mayPass } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
-import {
-  curatorMarks,
-  endingBehind,
-  inOrder,
-  isMisnamed,
-  isUnnumbered,
-  kazooMark,
-  type Place,
-  unnumberedBefore,
-} from "./contestants.ts";
+import { readQueue } from "./contestants.ts";
 import { HeldNode, type MadeNode } from "./held-node.ts";
 
 /** Options for waiting in a queue of contenders. */
@@ -22,27 +14,8 @@ export interface ContendOptions extends WaitOptions {
   readonly data?: string | Uint8Array | undefined;
 }
 
-/** Defines how a contender's nodes are named, and which other contenders it waits for. */
-export interface Contention {
-  /** Prefix of the node names. One prefix must not start with another. */
-  readonly prefix: string;
-  /** Whether `blocker` needs the Stat of each queue entry. */
-  readonly needsStats: boolean;
-  /**
-   * Chooses the earlier queue entry to wait for. Returns undefined if it is this contender's turn.
-   */
-  blocker(before: readonly Place[]): Place | undefined;
-}
-
-/**
- * Allows one holder at a time. Each contender waits only for the one directly ahead of it, so a
- * release wakes only one client.
- */
-export const oneByOne: Contention = {
-  prefix: "",
-  needsStats: false,
-  blocker: (before) => before.at(-1),
-};
+/** A reader waits for the nearest writer ahead of it, and any other for its predecessor. */
+export type Contention = keyof typeof contenderPrefixes;
 
 /**
  * A contender in a fair queue. As in ZooKeeper's lock recipe, the contender creates an ephemeral
@@ -51,7 +24,7 @@ export const oneByOne: Contention = {
  *
  * This lock is mutually exclusive with the locks of kazoo, Curator and etcd at the same path. Names
  * end in `__lock__-` and the sequence number, as earlier releases need. A contender that finds a
- * node of kazoo or Curator ahead of it requeues under another ending: see `endingBehind`.
+ * node of kazoo or Curator ahead of it requeues under another ending: see `LockQueue`.
  */
 export class Contender {
   readonly #client: RecipeClient;
@@ -65,7 +38,7 @@ export class Contender {
   /** The list that was asked for together with the latest create. */
   #early: Promise<ChildList | undefined> | undefined;
 
-  constructor(context: RecipeContext, queue: string, contention: Contention) {
+  constructor(context: RecipeContext, queue: string, contention: Contention = "exclusive") {
     this.#client = context.client;
     this.#context = context;
     this.#queue = queue;
@@ -127,12 +100,15 @@ export class Contender {
   }
 
   /** Joins the queue without waiting. Creates exactly one node, even if connections break. */
-  async enter(data: string | Uint8Array, signal: AbortSignal | undefined): Promise<HeldNode> {
+  async enter(
+    data: string | Uint8Array,
+    signal: AbortSignal | undefined,
+    firstMark: string = this.#newMark(),
+  ): Promise<HeldNode> {
     const options = { ephemeral: true, sequential: true, parents: true, signal };
-    for (;;) {
+    // Use a new name for each attempt, because a node from an expired session may still appear.
+    for (let mark = firstMark; ; mark = this.#newMark()) {
       signal?.throwIfAborted();
-      // Use a new name for each attempt, because a node from an expired session may still appear.
-      const mark = this.#newMark();
       try {
         const made = await this.#client.create(`${this.#queue}/${mark}`, data, options);
         return this.#own(made);
@@ -148,32 +124,34 @@ export class Contender {
         throw error;
       });
       if (found !== undefined) return this.#own(found);
+      // The early list is for this name. It may have the next one too, but not its blocker.
+      this.#early = undefined;
       this.#context.pipelines.noteAbsent(`${this.#queue}/${mark}`);
     }
   }
 
   /** Lists the queue right behind the create, so that a free lock takes one round trip. */
   #enterAndList(data: string | Uint8Array, signal: AbortSignal | undefined): Promise<HeldNode> {
-    const entered = this.enter(data, signal);
-    // `#places` lists again after a failure, and reports its own.
-    this.#early = this.#list(signal, this.#contention.needsStats).catch(() => undefined);
+    const mark = this.#newMark();
+    const entered = this.enter(data, signal, mark);
+    // `#blocker` lists again after a failure, and reports its own.
+    this.#early = this.#list(mark, signal).catch(() => undefined);
     return entered;
   }
 
-  #list(signal: AbortSignal | undefined, withStats: boolean): Promise<ChildList> {
-    const options = { consistency: "strict", withStats, signal } as const;
-    return this.#client.children(this.#queue, options);
+  #list(namePrefix: string, signal: AbortSignal | undefined): Promise<ChildList> {
+    return readQueue(this.#client, this.#queue, namePrefix, { signal });
   }
 
   #newMark(): string {
     const random = Buffer.from(this.#context.runtime.randomBytes(16)).toString("hex");
     // Ten zeros sort before every later sequence number.
     const id = random.slice(10).padStart(random.length, "0");
-    return `${this.#contention.prefix}${id}${kazooMark}${this.#ending}`;
+    return `${contenderPrefixes[this.#contention]}${id}${kazooMark}${this.#ending}`;
   }
 
-  #nameBehind(before: readonly Place[]): void {
-    this.#ending = endingBehind(before, this.#contention.prefix.endsWith(curatorMarks.read));
+  get #isReader(): boolean {
+    return this.#contention === "read";
   }
 
   /**
@@ -185,7 +163,7 @@ export class Contender {
     for (;;) {
       try {
         await this.#overtake(mark, signal);
-        const { names } = await this.#client.children(this.#queue, options);
+        const { names } = await this.#list(mark, signal);
         const name = names.find((each) => each.startsWith(mark));
         if (name === undefined) return undefined;
         const path = `${this.#queue}/${name}`;
@@ -237,7 +215,7 @@ export class Contender {
         const blocker = await this.#blocker(own, stop);
         if (blocker === undefined) return;
         backoff.reset();
-        await untilChanged(this.#client, `${this.#queue}/${blocker.name}`, stop);
+        await untilChanged(this.#client, `${this.#queue}/${blocker.name}`, stop, blocker.stat);
       } catch (error) {
         signal.throwIfAborted();
         if (!own.mayLive) throw own.gone();
@@ -248,45 +226,32 @@ export class Contender {
   }
 
   /** Returns the queue entry that this contender must currently wait for. */
-  async #blocker(own: HeldNode, signal: AbortSignal | undefined): Promise<Place | undefined> {
-    const { places, others } = await this.#places(signal, own);
-    const place = places.findIndex(({ name }) => own.path === `${this.#queue}/${name}`);
-    const before = places.slice(0, Math.max(place, 0));
-    if (place < 0 || isMisnamed({ name: own.path }, before)) {
-      this.#nameBehind(before);
+  async #blocker(own: HeldNode, signal: AbortSignal | undefined): Promise<Child | undefined> {
+    const name = nameOf(own.path);
+    const early = await this.#early;
+    this.#early = undefined;
+    // A list that lacks the contender's node was read before the create. A mixed one may have
+    // begun before it, and so lack an earlier contender.
+    const isCurrent = early !== undefined && !early.isMixed && early.names.includes(name);
+    const queue = new LockQueue((isCurrent ? early : await this.#list(name, signal)).children);
+    const place = queue.places(name).find((each) => each.name === name);
+    if (place === undefined || queue.isMisnamed(place)) {
+      this.#ending = place === undefined ? "-" : queue.endingFor(place, this.#isReader);
       this.#isMissing.add(own);
       throw own.gone();
     }
-    return this.#contention.blocker(before) ?? others.at(-1);
+    return queue.blockerOf(place, this.#isReader);
   }
 
   /** Whether a new contender would have to wait. */
   async #isTaken(signal: AbortSignal | undefined): Promise<boolean> {
     try {
-      const { places, others } = await this.#places(signal, undefined);
-      this.#nameBehind(places);
-      return (this.#contention.blocker(places) ?? others[0]) !== undefined;
+      const queue = new LockQueue((await this.#list("", signal)).children);
+      this.#ending = queue.endingFor(undefined, this.#isReader);
+      return queue.blockerOf(undefined, this.#isReader) !== undefined;
     } catch (error) {
       if (hasCode(error, "NO_NODE")) return false;
       throw error;
     }
-  }
-
-  /** Lists the queue, and the unnumbered contenders of other recipes that arrived before `own`. */
-  async #places(
-    signal: AbortSignal | undefined,
-    own: HeldNode | undefined,
-    withStats: boolean = this.#contention.needsStats,
-  ): Promise<{ readonly places: readonly Place[]; readonly others: readonly Place[] }> {
-    const isOwn = ({ name }: Child): boolean => own?.path === `${this.#queue}/${name}`;
-    const early = await this.#early;
-    this.#early = undefined;
-    // A list that lacks the contender's node was read before the create. A mixed one may have
-    // begun before it, and so lack an earlier contender.
-    const isCurrent = early !== undefined && !early.isMixed && early.children.some(isOwn);
-    const { children } = isCurrent ? early : await this.#list(signal, withStats);
-    if (!withStats && children.some(isUnnumbered)) return await this.#places(signal, own, true);
-    const mine = children.find(isOwn);
-    return { places: inOrder(children), others: unnumberedBefore(children, mine?.stat) };
   }
 }

@@ -1,23 +1,13 @@
 import type { MeridianErrorCode } from "@meridian/wire";
-import { listed } from "../../operations/child-list.ts";
-import type { Listed } from "../../operations/result.ts";
-import type { Stat } from "../../operations/receipt.ts";
+import { LockQueue } from "@meridian/zones";
+import { type InQueue, listed } from "../../operations/child-list.ts";
+import type { Child, ChildList, Listed } from "../../operations/result.ts";
 import { withText } from "../../operations/text.ts";
+import type { ChildrenOptions } from "../../options.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import { tokenOf } from "../fencing/fencing-token.ts";
 import type { RecipeClient } from "../recipe-context.ts";
 import { hasCode } from "../waiting/retry.ts";
-
-/**
- * An entry in a queue, parsed from its node name: a prefix, a random part, and ten or more digits.
- */
-export interface Place {
-  readonly name: string;
-  /** The sequence number, which increases in order of arrival. */
-  readonly number: number;
-  /** The node's Stat, if stats were requested. */
-  readonly stat: Stat | undefined;
-}
 
 /** A holder or waiter in a queue, as other clients see it. */
 export interface Contestant {
@@ -35,83 +25,18 @@ export interface Contestant {
   readonly sinceMs: number;
 }
 
-/** The marker that precedes the number in the name of a kazoo contender. */
-export const kazooMark = "__lock__";
-
-/** What precedes the number of a reader and of a writer in Curator's read/write lock. */
-export const curatorMarks = { read: "__READ__", write: "__WRIT__" } as const;
-
 /**
- * What must follow `kazooMark` in a contender's name, so that those ahead of it sort it by number.
- *
- * Under the usual dash, a contender sorts before all of kazoo's, which take the dash for a minus
- * sign, and before all of Curator's, which compare its leading zeros with their numbers. So later
- * arrivals wait for it. Earlier ones would too, and so it takes their ending instead.
+ * Asks the owner of a queue for its holder, the places whose names have a prefix, and their
+ * blockers. With `withData`, the list has every contender. `LockQueue` reads the answer.
  */
-export function endingBehind(before: readonly Place[], isReader: boolean = false): string {
-  if (before.some(({ name }) => /__r?lock__\d{10}$/.test(name))) return "";
-  for (const { name } of before) {
-    if (/^_c_.*__(?:READ|WRIT)__\d{10}$/.test(name))
-      return curatorMarks[isReader ? "read" : "write"];
-    const ending = /^_c_.*(-lock-|-latch-)\d{10}$/.exec(name)?.[1];
-    if (ending !== undefined) return ending;
-  }
-  return "-";
-}
-
-/** Whether a name belongs to a contender of etcd's lock recipe, or is the key of a Consul lock. */
-export function isUnnumbered({ name }: Pick<Place, "name">): boolean {
-  return /^(?:[\da-f]{1,16}|\.lock)$/.test(name);
-}
-
-/** Sorts children in order of arrival, omitting nodes that are not queue entries. */
-export function inOrder(
-  children: readonly { readonly name: string; readonly stat?: Stat | undefined }[],
-): readonly Place[] {
-  return children
-    .filter(({ name }) => /(?:-\d{10,}|__(?:r?lock|READ|WRIT)__\d{10})$/.test(name))
-    .map(({ name, stat }) => ({ name, stat, number: Number(/\d+$/.exec(name)?.[0]) }))
-    .sort((a, b) => a.number - b.number);
-}
-
-/** The live contenders of other recipes that arrived before a node, in order of arrival. */
-export function unnumberedBefore(
-  children: readonly { readonly name: string; readonly stat?: Stat | undefined }[],
-  own: Stat | undefined,
-): readonly Place[] {
-  return children
-    .filter((it) => isUnnumbered(it) && it.stat !== undefined && it.stat.ephemeralOwner !== 0)
-    .map(({ name, stat }) => ({ name, stat, number: arrivalOf(stat) }))
-    .filter(({ number }) => number < arrivalOf(own))
-    .sort((a, b) => a.number - b.number);
-}
-
-/** The contenders of all recipes, in the order of their turns. Unnumbered ones need stats. */
-export function inTurns(
-  children: readonly { readonly name: string; readonly stat?: Stat | undefined }[],
-): readonly Place[] {
-  const others = unnumberedBefore(children, undefined);
-  let next = 0;
-  const merged = inOrder(children).flatMap((place) => {
-    const first = next;
-    while ((others[next]?.number ?? Infinity) < arrivalOf(place.stat)) next += 1;
-    return [...others.slice(first, next), place];
-  });
-  return [...merged, ...others.slice(next)];
-}
-
-/**
- * A number that grows with the arrival of a node. One that has come with its zone is older than all
- * others, although its `czxid` is from another log: it has kept its token.
- */
-function arrivalOf(stat: Stat | undefined): number {
-  if (stat === undefined) return Infinity;
-  return stat.fencingToken > 0 ? stat.fencingToken - Number.MAX_SAFE_INTEGER : stat.czxid;
-}
-
-/** Whether contenders of other recipes ahead of a node would wait for it. See `endingBehind`. */
-export function isMisnamed(own: Pick<Place, "name">, before: readonly Place[]): boolean {
-  return /__-\d+$/.test(own.name) && endingBehind(before) !== "-";
+export function readQueue(
+  client: RecipeClient,
+  path: string,
+  namePrefix: string,
+  how: OperationOptions & Pick<ChildrenOptions, "withData">,
+): Promise<ChildList> {
+  const asked: ChildrenOptions & InQueue = { withStats: true, queue: { namePrefix } };
+  return client.children(path, { ...how, ...asked, consistency: "strict" });
 }
 
 /** Lists the contenders in a queue in order of arrival, with their queue entries. */
@@ -119,18 +44,16 @@ export async function contestants(
   client: RecipeClient,
   path: string,
   how: OperationOptions,
-): Promise<Listed<Contestant & { readonly place: Place }>> {
-  const options = { consistency: "strict", withStats: true, withData: true } as const;
+): Promise<Listed<Contestant & { readonly place: Pick<Child, "name" | "stat"> }>> {
   try {
-    const { children, receipt, isMixed } = await client.children(path, { ...how, ...options });
-    const found = new Map(children.map((child) => [child.name, child]));
-    const line = inTurns(children).flatMap((place) => {
-      const { stat, data, withheld } = found.get(place.name) ?? {};
+    const options = { ...how, withData: true };
+    const { children, receipt, isMixed } = await readQueue(client, path, "", options);
+    const line = new LockQueue(children).turns().flatMap(({ name, stat, data, withheld }) => {
       if (stat === undefined || data === undefined) return [];
       return [
-        withText(`${path}/${place.name}`, {
-          place,
-          path: `${path}/${place.name}`,
+        withText(`${path}/${name}`, {
+          place: { name, stat },
+          path: `${path}/${name}`,
           data,
           ...(withheld && { withheld }),
           fencingToken: tokenOf(stat, receipt),

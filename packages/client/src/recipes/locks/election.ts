@@ -1,3 +1,4 @@
+import { LockQueue } from "@meridian/zones";
 import { listed } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
 import { withText } from "../../operations/text.ts";
@@ -7,8 +8,8 @@ import { tokenOf } from "../fencing/fencing-token.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
 import { hasCode, untilDone } from "../waiting/retry.ts";
-import { Contender, type ContendOptions, oneByOne } from "./contender.ts";
-import { type Contestant, contestants, inTurns, isUnnumbered } from "./contestants.ts";
+import { Contender, type ContendOptions } from "./contender.ts";
+import { type Contestant, contestants, readQueue } from "./contestants.ts";
 import type { HeldNode } from "./held-node.ts";
 import { Held } from "./held.ts";
 
@@ -49,7 +50,7 @@ export class Election extends Recipe {
    */
   async elect(options: ElectOptions = {}): Promise<Leadership> {
     this.requireOrder("elections");
-    const contender = new Contender(this.context, this.path, oneByOne);
+    const contender = new Contender(this.context, this.path);
     return new Leadership(await contender.contend(options), this.client);
   }
 
@@ -118,11 +119,8 @@ export class Election extends Recipe {
     const next = sharedDeadline(this.context.runtime, strict);
     for (;;) {
       try {
-        let list = await this.client.children(this.path, next());
-        if (list.children.some(isUnnumbered)) {
-          list = await this.client.children(this.path, { ...next(), withStats: true });
-        }
-        const [first] = inTurns(list.children);
+        const { children } = await readQueue(this.client, this.path, "", next());
+        const first = new LockQueue(children).holder;
         if (first === undefined) return undefined;
         const { path, data, stat, receipt } = await this.client.get(
           `${this.path}/${first.name}`,

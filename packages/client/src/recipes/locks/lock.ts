@@ -3,7 +3,7 @@ import type { Listed } from "../../operations/result.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
-import { Contender, type ContendOptions, oneByOne } from "./contender.ts";
+import { Contender, type ContendOptions } from "./contender.ts";
 import { type Contestant, contestants } from "./contestants.ts";
 import type { HeldNode } from "./held-node.ts";
 import { Held } from "./held.ts";
@@ -60,7 +60,7 @@ export class Lock extends Recipe {
 
   #contender(): Contender {
     this.requireOrder("locks");
-    return new Contender(this.context, this.path, oneByOne);
+    return new Contender(this.context, this.path);
   }
 }
 

@@ -1,24 +1,13 @@
+import { isWriter, type QueueChild } from "@meridian/zones";
 import { listed } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
-import { Contender, type ContendOptions, type Contention, oneByOne } from "./contender.ts";
-import { type Contestant, contestants, curatorMarks, type Place } from "./contestants.ts";
+import { Contender, type ContendOptions, type Contention } from "./contender.ts";
+import { type Contestant, contestants } from "./contestants.ts";
 import type { HeldNode } from "./held-node.ts";
 import { HeldLock } from "./lock.ts";
-
-const writePrefix = "write-";
-const readPrefix = "read-";
-/** What marks a reader of kazoo or Curator. */
-const readMarks = ["__rlock__", curatorMarks.read];
-
-const reading: Contention = {
-  prefix: readPrefix + curatorMarks.read,
-  needsStats: true,
-  blocker: (before) => before.findLast(isWriter),
-};
-const writing: Contention = { ...oneByOne, prefix: writePrefix + curatorMarks.write };
 
 /**
  * A fair read/write lock, held by many readers or one writer. A reader waits for the nearest writer
@@ -42,12 +31,12 @@ export class ReadWriteLock extends Recipe {
    * @throws {MeridianError} the same errors as `Lock.acquire`.
    */
   async read(options: ContendOptions = {}): Promise<HeldLock> {
-    return new HeldLock(await this.#contender(reading).contend(options));
+    return new HeldLock(await this.#contender("read").contend(options));
   }
 
   /** Like `Lock.tryAcquire`, for reading. */
   async tryRead(options: ContendOptions = {}): Promise<HeldLock | undefined> {
-    const own = await this.#contender(reading).tryContend(options);
+    const own = await this.#contender("read").tryContend(options);
     return own === undefined ? undefined : new HeldLock(own);
   }
 
@@ -57,13 +46,13 @@ export class ReadWriteLock extends Recipe {
    * @throws {MeridianError} the same errors as `Lock.acquire`.
    */
   async write(options: ContendOptions = {}): Promise<HeldWriteLock> {
-    const own = await this.#contender(writing).contend(options);
+    const own = await this.#contender("write").contend(options);
     return new HeldWriteLock(own, this.client, options.data);
   }
 
   /** Like `Lock.tryAcquire`, for writing. */
   async tryWrite(options: ContendOptions = {}): Promise<HeldWriteLock | undefined> {
-    const own = await this.#contender(writing).tryContend(options);
+    const own = await this.#contender("write").tryContend(options);
     return own === undefined ? undefined : new HeldWriteLock(own, this.client, options.data);
   }
 
@@ -109,17 +98,8 @@ export class HeldWriteLock extends HeldLock {
   }
 }
 
-/**
- * Whether a queue entry excludes readers, as that of any other kind of lock does. A writer that has
- * set data on its own node has downgraded to a reader, and keeps its position.
- */
-function isWriter({ name, stat }: Place): boolean {
-  if (name.startsWith(writePrefix)) return (stat?.version ?? 0) === 0;
-  return !name.startsWith(readPrefix) && !readMarks.some((mark) => name.includes(mark));
-}
-
 /** Number of clients at the head of the queue that hold the lock. */
-function holderCount(places: readonly Place[]): number {
+function holderCount(places: readonly QueueChild[]): number {
   const firstWriter = places.findIndex(isWriter);
   if (firstWriter < 0) return places.length;
   return Math.max(1, firstWriter);

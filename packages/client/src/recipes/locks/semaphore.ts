@@ -8,7 +8,7 @@ import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
 import { hasCode, untilDone } from "../waiting/retry.ts";
 import { WaitLimit } from "../waiting/wait-limit.ts";
-import { Contender, type ContendOptions, oneByOne } from "./contender.ts";
+import { Contender, type ContendOptions } from "./contender.ts";
 import { type Contestant, contestants } from "./contestants.ts";
 import { HeldNode, type MadeNode } from "./held-node.ts";
 import { Held } from "./held.ts";
@@ -133,7 +133,8 @@ export class Semaphore extends Recipe {
   /** The permit holders, sorted by slot. */
   async holders(options: OperationOptions = {}): Promise<Listed<PermitHolder>> {
     const taken = await this.#slots.taken(options);
-    const holders = taken.map(({ slot, path, stat, data, fencingToken }) => {
+    const owned = taken.filter(({ stat }) => stat.ephemeralOwner !== 0);
+    const holders = owned.map(({ slot, path, stat, data, fencingToken }) => {
       return withText(path, {
         slot,
         path,
@@ -152,7 +153,7 @@ export class Semaphore extends Recipe {
   }
 
   #contender(): Contender {
-    return new Contender(this.context, this.#queue, oneByOne);
+    return new Contender(this.context, this.#queue);
   }
 
   /**

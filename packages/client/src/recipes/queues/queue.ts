@@ -4,7 +4,7 @@ import { invalidArgument } from "../../invalid-argument.ts";
 import { dataBytes } from "../../operations/draft.ts";
 import type { MultiOperation, ReadOptions } from "../../options.ts";
 import type { WriterContext } from "../exactly-once/shared-writers.ts";
-import { Contender, oneByOne } from "../locks/contender.ts";
+import { Contender } from "../locks/contender.ts";
 import type { HeldNode } from "../locks/held-node.ts";
 import type { RenewingSessions } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
@@ -204,7 +204,7 @@ abstract class ItemQueue extends Recipe<WriterContext> {
 
   /** Waits in line, and takes items once this consumer is first. */
   async #takeInLine(max: number, signal: AbortSignal): Promise<readonly QueueItem[]> {
-    const line = new Contender(this.renewing.context, `${this.path}/line`, oneByOne);
+    const line = new Contender(this.renewing.context, `${this.path}/line`);
     const own = await line.contend({ signal });
     try {
       return await this.#takeAsFirst(max, own, signal);

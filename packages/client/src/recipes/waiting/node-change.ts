@@ -1,21 +1,23 @@
+import type { Stat } from "../../operations/receipt.ts";
 import type { RecipeClient } from "../recipe-context.ts";
 
 /**
  * Resolves when the node changes or disappears, or immediately if it does not exist. The watch
- * starts before the node is read, so no change is missed. With `czxid`, a node that was created
- * anew counts as changed.
+ * starts before the node is read, so no change is missed. With `seen`, a node that was created
+ * anew or written since then counts as changed.
  * @throws the signal's abort reason; the error of the watch or the read.
  */
 export async function untilChanged(
   client: RecipeClient,
   path: string,
   signal: AbortSignal,
-  czxid?: number,
+  seen?: Stat,
 ): Promise<void> {
   const options = { consistency: "strict", signal } as const;
   await using watch = client.watch(path, { ...options, kind: "exists", withData: false });
   await watch.ready;
   const { stat } = await client.exists(path, options);
-  if (stat !== undefined && stat.czxid === (czxid ?? stat.czxid)) await watch.next();
+  const { czxid, version } = seen ?? stat ?? {};
+  if (stat !== undefined && stat.czxid === czxid && stat.version === version) await watch.next();
   signal.throwIfAborted();
 }

@@ -155,3 +155,15 @@ test("there are no read/write locks in eventual zones", async () => {
   expect(await scene.fleet.runtime.until(codeOf(lock.read()))).toBe("UNSUPPORTED");
   expect(await scene.fleet.runtime.until(codeOf(lock.write()))).toBe("UNSUPPORTED");
 });
+
+test("a reader notices a downgrade at any moment of its arrival", async () => {
+  for (let delayMs = 0; delayMs < 20; delayMs += 1) {
+    const scene = await recipeScene(2);
+    const { runtime } = scene.fleet;
+    const writing = await runtime.until(clientOf(scene, 0).readWriteLock(scene.path).write());
+    const reading = clientOf(scene, 1).readWriteLock(scene.path).tryRead({ deadlineMs: 1_000 });
+    await runtime.run(delayMs);
+    await runtime.until(writing.downgrade());
+    expect((await runtime.until(reading))?.isHeld, `after ${delayMs} ms`).toBe(true);
+  }
+});

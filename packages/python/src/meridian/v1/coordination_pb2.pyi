@@ -469,7 +469,7 @@ class Exists(_message.Message):
     def __init__(self, path: _Optional[str] = ...) -> None: ...
 
 class Children(_message.Message):
-    __slots__ = ("path", "with_stats", "with_data", "limit", "after", "is_whole", "at_template")
+    __slots__ = ("path", "with_stats", "with_data", "limit", "after", "is_whole", "at_template", "queue")
     PATH_FIELD_NUMBER: _ClassVar[int]
     WITH_STATS_FIELD_NUMBER: _ClassVar[int]
     WITH_DATA_FIELD_NUMBER: _ClassVar[int]
@@ -477,6 +477,7 @@ class Children(_message.Message):
     AFTER_FIELD_NUMBER: _ClassVar[int]
     IS_WHOLE_FIELD_NUMBER: _ClassVar[int]
     AT_TEMPLATE_FIELD_NUMBER: _ClassVar[int]
+    QUEUE_FIELD_NUMBER: _ClassVar[int]
     path: str
     with_stats: bool
     with_data: bool
@@ -484,7 +485,14 @@ class Children(_message.Message):
     after: str
     is_whole: bool
     at_template: str
-    def __init__(self, path: _Optional[str] = ..., with_stats: _Optional[bool] = ..., with_data: _Optional[bool] = ..., limit: _Optional[int] = ..., after: _Optional[str] = ..., is_whole: _Optional[bool] = ..., at_template: _Optional[str] = ...) -> None: ...
+    queue: QueueQuery
+    def __init__(self, path: _Optional[str] = ..., with_stats: _Optional[bool] = ..., with_data: _Optional[bool] = ..., limit: _Optional[int] = ..., after: _Optional[str] = ..., is_whole: _Optional[bool] = ..., at_template: _Optional[str] = ..., queue: _Optional[_Union[QueueQuery, _Mapping]] = ...) -> None: ...
+
+class QueueQuery(_message.Message):
+    __slots__ = ("name_prefix",)
+    NAME_PREFIX_FIELD_NUMBER: _ClassVar[int]
+    name_prefix: str
+    def __init__(self, name_prefix: _Optional[str] = ...) -> None: ...
 
 class Sync(_message.Message):
     __slots__ = ("path",)

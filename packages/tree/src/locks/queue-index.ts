@@ -1,0 +1,107 @@
+import { linesOf, nameOf, type QueueChild, type QueueLine, rankIn } from "@meridian/zones";
+import { Siblings } from "../nodes/siblings.ts";
+import type { Znode } from "../nodes/znode.ts";
+
+/** A contender in one line. Its rank is called `path` because `Siblings` sorts by that. */
+interface Entry {
+  readonly path: string;
+  readonly line: QueueLine;
+  readonly name: string;
+}
+
+/** Estimated heap of an empty index, and of an entry or a noted change apart from its text. */
+const [indexBytes, entryBytes] = [2_048, 200];
+/** Ranks begin with a digit. */
+const lastRank = "~";
+
+/** The contenders among one znode's children, in the order of each line. */
+export class QueueIndex {
+  /** Estimated heap. */
+  bytes: number = indexBytes;
+  /** Whether the index has all contenders. One that has outgrown its memory has none. */
+  isWhole = true;
+  /** Number of changes to children that the index does not reflect. */
+  changes = 0;
+  readonly #children: Siblings<Znode>;
+  readonly #bytesMax: number;
+  readonly #lines = new Map<QueueLine, Siblings<Entry>>();
+  readonly #entries = new Map<string, readonly Entry[]>();
+  readonly #changed: string[] = [];
+
+  constructor(children: Siblings<Znode>, bytesMax: number) {
+    this.#children = children;
+    this.#bytesMax = bytesMax;
+    children.visit(undefined, (node) => {
+      this.#add(node);
+      return this.isWhole;
+    });
+  }
+
+  /** Records that a child is about to change, or has been added. */
+  note(path: string): void {
+    this.changes += 1;
+    if (!this.isWhole) return;
+    this.#changed.push(path);
+    this.bytes += bytesOf(path);
+  }
+
+  /** Sorts the changed children in. */
+  refresh(): void {
+    for (let path = this.#changed.pop(); path !== undefined; path = this.#changed.pop()) {
+      this.changes -= 1;
+      this.bytes -= bytesOf(path);
+      for (const entry of this.#entries.get(path) ?? []) {
+        this.#lines.get(entry.line)?.remove(entry);
+        this.bytes -= bytesOf(entry.path);
+      }
+      this.#entries.delete(path);
+      const node = this.#children.get(path);
+      if (node !== undefined) this.#add(node);
+    }
+  }
+
+  /** The names of some places, of the contenders just ahead of them, and of each line's ends. */
+  around(places: readonly Znode[]): readonly string[] {
+    const own = places.filter(({ path }) => this.#entries.has(path)).map(childOf);
+    const names = new Set(own.map(({ name }) => name));
+    for (const [line, entries] of this.#lines) {
+      const ranks = [lastRank, ...own.map((place) => rankIn(line, place))];
+      for (const entry of [entries.first, ...ranks.map((rank) => entries.before(rank))]) {
+        if (entry !== undefined) names.add(entry.name);
+      }
+    }
+    return [...names].sort();
+  }
+
+  #add(node: Znode): void {
+    const lines = linesOfNode(node);
+    if (lines.length === 0) return;
+    const child = childOf(node);
+    const entries = lines.map((line) => ({ path: rankIn(line, child), line, name: child.name }));
+    this.#entries.set(node.path, entries);
+    for (const entry of entries) {
+      const line = this.#lines.get(entry.line) ?? new Siblings<Entry>();
+      line.add(entry);
+      this.#lines.set(entry.line, line);
+      this.bytes += bytesOf(entry.path);
+    }
+    if (this.bytes <= this.#bytesMax) return;
+    this.#lines.clear();
+    this.#entries.clear();
+    [this.isWhole, this.bytes, this.#changed.length] = [false, indexBytes, 0];
+  }
+}
+
+/** The lines in which a znode stands. It is sealed if its access control list permits nothing. */
+export function linesOfNode(node: Znode): readonly QueueLine[] {
+  const isSealed = node.acl?.every(({ permissions }) => permissions === 0) === true;
+  return node.owner === undefined && !isSealed ? [] : linesOf(childOf(node), isSealed);
+}
+
+function childOf(node: Znode): QueueChild {
+  return { name: nameOf(node.path), stat: node.stat() };
+}
+
+function bytesOf(text: string): number {
+  return entryBytes + 2 * text.length;
+}
