@@ -4,7 +4,7 @@ import { connect } from "node:tls";
 
 import { addressFor } from "@meridian/admin";
 import { parseAddress } from "@meridian/input";
-import { type ClientTls, parseIdentity } from "@meridian/transport";
+import { type ClientTls, parseIdentity, secureContextOf } from "@meridian/transport";
 import { serialTarget } from "@meridian/tree";
 import { baseName } from "@meridian/wire/member-name";
 
@@ -77,9 +77,7 @@ async function serialAt(address: string, tls: ClientTls): Promise<string> {
   const socket = connect({
     host: host.replace(/^\[|\]$/g, ""),
     port,
-    ca: tls.authority,
-    cert: tls.certificate,
-    key: tls.key,
+    secureContext: secureContextOf(tls),
     ALPNProtocols: ["h2"],
   });
   try {

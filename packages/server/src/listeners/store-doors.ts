@@ -205,7 +205,7 @@ function securityOf(
   const client = { region: "any", role: "client", name: `store-${name}` } as const;
   const actAs = node ? [identityUri({ ...node, ...client })] : [];
   return {
-    ...(own && { tls: own, actAs, trustsIntermediates: true }),
+    ...(own && { tls: own, actAs }),
     ...(noClientCerts && { noClientCerts, actAs }),
     ...(allow.length > 0 && { allow }),
   };

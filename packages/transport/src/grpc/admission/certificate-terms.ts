@@ -3,11 +3,12 @@ import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
 import { certificateFault, type ShownCertificate } from "../../identity/certificate-fault.ts";
 import { type Holder, holderOf, revokedFault } from "../../identity/certificate-holder.ts";
 import type { RenewedTls } from "../credentials/certificates.ts";
+import { authoritiesIn } from "../credentials/partial-chains.ts";
 import type { OnRefusal } from "./refusal.ts";
 
 /** How often connections are checked for expired certificates. */
 const checkMs = 10_000;
-/** Maximum length of a certificate chain. The last certificate in a chain is self-signed. */
+/** Maximum length of a certificate chain. */
 const chainMax = 10;
 
 interface Term {
@@ -41,7 +42,7 @@ export class CertificateTerms {
     this.#endRenewals = tls.onRenewal((renewed) => {
       if (renewed.authority.equals(authority)) return;
       ({ authority } = renewed);
-      this.#checkRoots(rootsIn(authority));
+      this.#checkRoots(authoritiesIn(authority));
     });
     this.#timer = setInterval(() => this.#checkTimes(Date.now()), checkMs).unref();
   }
@@ -93,11 +94,6 @@ export class CertificateTerms {
 
 function faultOf(certificate: DetailedPeerCertificate, code: string): string {
   return certificateFault(code, certificate as ShownCertificate);
-}
-
-function rootsIn(authority: Buffer): readonly X509Certificate[] {
-  const blocks = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
-  return (authority.toString("latin1").match(blocks) ?? []).map((pem) => new X509Certificate(pem));
 }
 
 function chainOf(leaf: DetailedPeerCertificate): readonly X509Certificate[] {

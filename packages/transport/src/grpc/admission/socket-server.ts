@@ -14,7 +14,6 @@ import { CertificateTerms } from "./certificate-terms.ts";
 import { Explainer } from "./explainer.ts";
 import type { OnRefusal } from "./refusal.ts";
 import { TlsPort } from "./tls-port.ts";
-import { asAnchors } from "./trust-anchors.ts";
 import { judge } from "./verdict.ts";
 
 /** The connection handlers of a server for a protocol other than Meridian's own. */
@@ -33,8 +32,6 @@ export interface SocketServerOptions {
   readonly actAs?: readonly string[] | undefined;
   /** Whether callers are not asked for a certificate. They then have the identities of `actAs`. */
   readonly noClientCerts?: boolean | undefined;
-  /** Whether an intermediate CA is trusted without its root, as in Go and Java. */
-  readonly trustsIntermediates?: boolean | undefined;
   /** Whether callers may use HTTP/2 over TLS. Defaults to true. */
   readonly takesHttp2?: boolean;
   /** The port's share of the connection account. By default, it serves clients only. */
@@ -63,9 +60,7 @@ export function unguardedServer(options: SocketServerOptions): Server {
   if (tls === undefined) return createServer({ noDelay: true }, onSocket);
   const explainer = new Explainer();
   const terms = new CertificateTerms(tls, onRefusal);
-  const contextOf = ({ authority, certificate: cert, key }: Tls) => {
-    return { ca: options.trustsIntermediates ? asAnchors(authority) : authority, cert, key };
-  };
+  const contextOf = ({ authority: ca, certificate: cert, key }: Tls) => ({ ca, cert, key });
   const settings = { requestCert: !noClientCerts, rejectUnauthorized: false, noDelay: true };
   const protocols = { ALPNProtocols: [...(takesHttp2 ? ["h2"] : []), "http/1.1"] };
   const server = createTlsServer({ ...contextOf(tls.current), ...settings, ...protocols });

@@ -1,5 +1,6 @@
 import type { Server, Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
+import { trustPartialChains } from "../credentials/partial-chains.ts";
 import type { ServerLimits } from "../../limits.ts";
 import { inTurnOf } from "../../ports/guarded-port.ts";
 import { socketBelow, takeListeners } from "../internals.ts";
@@ -48,6 +49,7 @@ export class TlsPort {
     this.#limits = limits;
     this.#onRefusal = onRefusal;
     this.#explainer = explainer;
+    trustPartialChains(server);
     const accept = takeListeners(server, "connection");
     server.on("connection", (socket: Socket) => this.#begin(socket, () => accept([socket])));
     server.on("secureConnection", (socket: TLSSocket) => {

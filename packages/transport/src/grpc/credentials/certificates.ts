@@ -12,7 +12,7 @@ import { secureContextOf } from "./secure-context.ts";
 
 /** The certificates of a server or client, in PEM format. */
 export interface Tls {
-  /** Root certificates that sign the certificates of peers. Several may be concatenated. */
+  /** Root or intermediate CAs that sign the certificates of peers. Several may be concatenated. */
   readonly authority: Buffer;
   readonly certificate: Buffer;
   readonly key: Buffer;

@@ -1,8 +1,9 @@
 import { createSecureContext, type SecureContext } from "node:tls";
+import { hasPartialChain } from "./partial-chains.ts";
 
 /** Certificates in PEM format. */
 interface Pems {
-  readonly authority: Buffer;
+  readonly authority: Buffer | undefined;
   readonly certificate?: Buffer;
   readonly key?: Buffer;
 }
@@ -21,7 +22,8 @@ export function secureContextOf(pems: Pems): SecureContext {
     throw new Error("a certificate and its key must be given together");
   }
   const ciphers = process.env["GRPC_SSL_CIPHER_SUITES"];
-  const context = createSecureContext({ ca, cert, key, ciphers });
+  const trust = { ca, allowPartialTrustChain: ca !== undefined && hasPartialChain(ca) };
+  const context = createSecureContext({ ...trust, cert, key, ciphers });
   contexts.set(pems, context);
   return context;
 }
