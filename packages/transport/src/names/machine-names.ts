@@ -1,5 +1,8 @@
 import { lookup, Resolver } from "node:dns/promises";
+import { existsSync, readFileSync } from "node:fs";
+import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
+import { lookUpDirectly } from "./direct-lookup.ts";
 import { NameBook } from "./name-book.ts";
 
 /** As long as the system's resolver waits for one answer: see resolv.conf(5). */
@@ -14,10 +17,18 @@ export const machineNames: NameBook = new NameBook({
 });
 
 async function askServers(host: string): Promise<readonly string[]> {
-  if (!host.includes(".")) throw new Error(`${host} needs the hosts file or a search domain`);
-  const resolver = new Resolver({ timeout: directMs, tries: 1 });
-  const answers = await Promise.allSettled([resolver.resolve4(host), resolver.resolve6(host)]);
-  const addresses = answers.flatMap((it) => (it.status === "fulfilled" ? it.value : []));
-  if (addresses.length === 0) throw new Error(`no DNS server gave an address for ${host}`);
-  return addresses;
+  if (process.platform !== "linux") throw new Error("the resolver's settings are not in files");
+  const settings = {
+    resolvConf: textOf("/etc/resolv.conf"),
+    nsswitchConf: textOf("/etc/nsswitch.conf"),
+    hosts: textOf("/etc/hosts"),
+    hostname: hostname(),
+    environment: process.env,
+  };
+  return await lookUpDirectly(host, settings, new Resolver({ timeout: directMs, tries: 1 }));
+}
+
+/** Reads without the thread pool, where lookups may be hanging. */
+function textOf(path: string): string {
+  return existsSync(path) ? readFileSync(path, "latin1") : "";
 }

@@ -5,7 +5,7 @@ export type LookUp = (host: string) => Promise<readonly string[]>;
 export interface NameSources {
   /** The system's resolver. It has few threads, so a name that hangs holds up the others. */
   readonly system: LookUp;
-  /** Asks the DNS servers without a thread. It knows no hosts file and no search domains. */
+  /** Asks the DNS servers without a thread. It gives what `system` would, or rejects. */
   readonly direct: LookUp;
   readonly nowMs: () => number;
   readonly pause: (ms: number) => Promise<void>;
