@@ -80,6 +80,27 @@ describe("etcdctl", () => {
   });
 });
 
+test.for([0, 1])(
+  "a snapshot of %i keys has the revision of a later deletion",
+  async (count, context) => {
+    context.skip(!canRun("etcd", "--version"), "needs etcd: apt-get install etcd-server");
+    live = await openDoors();
+    const folder = mkdtempSync(join(tmpdir(), "snapshot-"));
+    onTestFinished(() => (rmSync(folder, { recursive: true }), live.close()));
+    for (const key of ["/gone", "/kept"].slice(0, count + 1)) await etcdctl("put", key, "v");
+    const { revision } = JSON.parse(await etcdctl("del", "/gone", "-wjson")).header;
+    await etcdctl("snapshot", "save", `${folder}/db`);
+    const status = JSON.parse(await etcdctl("snapshot", "status", `${folder}/db`, "-wjson"));
+    expect(status.revision).toBeGreaterThanOrEqual(revision);
+    await etcdctl("snapshot", "restore", `${folder}/db`, `--data-dir=${folder}/data`);
+    const etcd = await startEtcd("etcd", () => ({ "data-dir": `${folder}/data` }));
+    onTestFinished(() => etcd.close());
+    const all = ["--endpoints", etcd.address, "get", "", "--from-key", "-wjson"];
+    const { header, kvs = [] } = JSON.parse((await run("etcdctl", all)).stdout);
+    expect([header.revision, kvs.length]).toEqual([status.revision, count]);
+  },
+);
+
 test("an etcd restored from a snapshot keeps authentication on", async (context) => {
   context.skip(!canRun("etcd", "--version"), "needs etcd: apt-get install etcd-server");
   live = await openDoors();

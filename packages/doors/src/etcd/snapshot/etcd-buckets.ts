@@ -55,7 +55,7 @@ export function* etcdBuckets(
   });
   const marks = ["finishedCompactRev", "scheduledCompactRev"];
   return {
-    key: yield* versionsOf(keys),
+    key: yield* versionsOf(keys, revision),
     lease: granted.sort(byKey),
     meta: marks.map((name) => boltEntry(name, revisionKey(revision, 0))),
     auth: [
@@ -72,7 +72,7 @@ export function* etcdBuckets(
 }
 
 /** etcd stores each version under its revision and its place in the transaction. */
-function* versionsOf(keys: readonly SavedKey[]): Steps<readonly BoltEntry[]> {
+function* versionsOf(keys: readonly SavedKey[], revision: number): Steps<readonly BoltEntry[]> {
   // Sorting numbers is several times as fast as following the keys through the heap.
   const revisions = Float64Array.from(keys, (it) => it.mod_revision);
   yield;
@@ -85,7 +85,16 @@ function* versionsOf(keys: readonly SavedKey[]): Steps<readonly BoltEntry[]> {
     [last, place] = [saved.mod_revision, saved.mod_revision === last ? place + 1 : 0];
     entries.push(versionOf(saved, place));
   }
+  if (last < revision) entries.push(markOf(revision));
   return entries;
+}
+
+/**
+ * etcd's tools take a file's revision from its last version, but deletions and the writes of other
+ * stores leave none. This version is a tombstone of the empty key, which no client can name.
+ */
+function markOf(revision: number): BoltEntry {
+  return boltEntry(Buffer.concat([revisionKey(revision, 0), Buffer.from("t")]), message());
 }
 
 /** Every key's entry lasts as long as the snapshot, so it keeps nothing but `saved`. */
