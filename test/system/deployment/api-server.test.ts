@@ -60,6 +60,9 @@ const podsOf = (objects: readonly Manifest[]): readonly object[] =>
     return [[updateStrategy, template.metadata.annotations, template.spec]];
   });
 
+const servicePortsIn = (text: string): readonly object[] =>
+  manifestsIn(text).flatMap(({ spec }) => spec?.ports ?? []);
+
 test("a restricted namespace accepts the manifests, and the same pods from the chart", async ({
   skip,
 }) => {
@@ -81,5 +84,7 @@ test("a restricted namespace accepts the manifests, and the same pods from the c
     await apply(client, `${name}-manifests`, manifestsIn(plain));
     await apply(client, `${name}-chart`, manifestsIn(charted));
     expect(podsOf(manifestsIn(charted))).toEqual(podsOf(manifestsIn(plain)));
+    expect(servicePortsIn(charted)).toEqual(servicePortsIn(plain));
+    expect(/name: store-23889\s+port: 23889/.test(charted)).toBe(name === "other");
   }
 });

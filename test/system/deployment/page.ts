@@ -44,6 +44,7 @@ export interface Manifest {
   readonly metadata: { readonly name: string };
   readonly data?: Readonly<Record<string, string>>;
   readonly spec?: {
+    readonly ports?: readonly object[];
     readonly replicas?: number;
     readonly updateStrategy?: object | undefined;
     readonly template?: {
