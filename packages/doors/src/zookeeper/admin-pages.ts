@@ -238,7 +238,7 @@ export class AdminPages {
         num_alive_client_connections: num_alive_connections,
         uptime,
       },
-      node_count: status.store?.nodes,
+      node_count: metrics["znode_count"],
     };
   }
 

@@ -279,9 +279,11 @@ export class ZookeeperConnection implements FlowOwner {
     const answer = wordPattern.test(word) ? this.#options.answerWord(word, inspector) : undefined;
     if (answer !== undefined) {
       this.#isAnswering = true;
+      this.#countReceived();
       answer.then(
         (text) => {
           if (text === undefined) return;
+          this.#options.traffic.sent += 1;
           this.#socket.write(text);
           this.end(`served the four-letter command ${word}`);
         },
@@ -293,6 +295,7 @@ export class ZookeeperConnection implements FlowOwner {
     const packet = this.#packets.next();
     if (packet?.kind !== "packet") return false;
     this.#isBegun = true;
+    this.#countReceived();
     this.#socket.setTimeout(0);
     const { clusters } = this.#options.ways;
     const mark = clusters.markOf(clusters.home);
@@ -410,11 +413,15 @@ export class ZookeeperConnection implements FlowOwner {
     const ticket = this.#ticket;
     this.#ticket = undefined;
     ticket?.arrived();
-    this.received += 1;
-    this.#options.traffic.received += 1;
+    this.#countReceived();
     this.#cost += requestCost + (next.kind === "packet" ? next.bytes.byteLength : 0);
     if (next.kind === "packet" || next.length >= 0 || session.isClosing) session.take(next, ticket);
     else throw new JuteError(`packet too large: ${next.length} bytes`);
+  }
+
+  #countReceived(): void {
+    this.received += 1;
+    this.#options.traffic.received += 1;
   }
 
   /** Queues a packet. Packets from the same turn are sent together. */

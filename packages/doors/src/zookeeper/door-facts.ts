@@ -6,19 +6,27 @@ import { ClientIdentities } from "./client-identities.ts";
 import type { ZookeeperConnection } from "./connection.ts";
 import { Inspections, type Pace } from "./inspections.ts";
 import { RootedPaths } from "./rooted-paths.ts";
+import type { SystemNodes } from "./system-nodes.ts";
 import type { Traffic } from "./traffic.ts";
 
 /** What monitoring tools read about the door's node and its store. */
 export interface NodeState {
   /** Meridian's version. */
   readonly version: string;
-  /** The node's role for the store, such as `leader`, `follower` or `learner`. */
+  /** Its role for the store: `leader`, `follower`, `learner`, `read-only` or `looking`. */
   readonly state: string;
   readonly uptimeMs: number;
-  /** Number of followers; undefined if this node is not the leader. */
-  readonly followers: number | undefined;
+  /** The members that this node hears; undefined if it is not the leader. */
+  readonly followers: readonly Follower[] | undefined;
   /** Undefined if no member of the store's home responds. */
   readonly store: IStoreFacts | undefined;
+}
+
+/** A member as its leader sees it. */
+interface Follower {
+  readonly votes: boolean;
+  /** Whether it is sent new entries as they are appended. */
+  readonly isSynced: boolean;
 }
 
 /** The door's address. */
@@ -43,8 +51,15 @@ export class DoorFacts {
   readonly traffic: Traffic;
   readonly inspections: Inspections = new Inspections();
   place: DoorPlace;
+  readonly #system: SystemNodes | undefined;
 
-  constructor(connections: ReadonlySet<ZookeeperConnection>, traffic: Traffic, place: DoorPlace) {
+  constructor(
+    connections: ReadonlySet<ZookeeperConnection>,
+    traffic: Traffic,
+    place: DoorPlace,
+    system?: SystemNodes,
+  ) {
+    this.#system = system;
     this.connections = connections;
     this.traffic = traffic;
     this.place = place;
@@ -63,7 +78,7 @@ export class DoorFacts {
     const { received, sent, latency } = this.traffic;
     const [least = "0", average = "0", most = "0"] = latency.split("/");
     const { followers, store } = status;
-    const { open, watches } = this.totals();
+    const { open, watches, persistent } = this.totals();
     return {
       version: versionOf(status),
       server_state: modeOf(status),
@@ -74,22 +89,32 @@ export class DoorFacts {
       packets_sent: sent,
       num_alive_connections: this.connections.size,
       outstanding_requests: open,
-      watch_count: watches,
+      // ZooKeeper keeps a persistent watch twice: for the data and for the children.
+      watch_count: watches + persistent,
       ...(store && {
-        znode_count: store.nodes,
+        znode_count: this.znodesIn(store),
         ephemerals_count: store.ephemerals,
-        approximate_data_size: store.bytes,
+        approximate_data_size:
+          store.bytes - store.nodes * this.place.root.replace(/^\/$/, "").length,
         global_sessions: store.sessions,
       }),
       uptime: status.uptimeMs,
       open_file_descriptor_count: openFiles(),
       max_file_descriptor_count: openFilesMax(),
       ...(followers !== undefined && {
-        followers,
-        synced_followers: followers,
+        // ZooKeeper renamed this figure in 3.6. Under both names it includes observers.
+        followers: followers.length,
+        learners: followers.length,
+        synced_followers: followers.filter((it) => it.isSynced && it.votes).length,
+        synced_observers: followers.filter((it) => it.isSynced && !it.votes).length,
         pending_syncs: 0,
       }),
     };
+  }
+
+  /** ZooKeeper's count of znodes. The root always exists, and counts twice: as "" and as "/". */
+  znodesIn({ nodes }: IStoreFacts): number {
+    return Math.max(nodes, 1) + 1 + (this.#system?.count ?? 0);
   }
 
   /** Ephemeral nodes that clients of the door can see, by session. */
@@ -141,11 +166,12 @@ export class DoorFacts {
   }
 
   /** Counts of outstanding requests and of watches, across all connections. */
-  totals(): { readonly open: number; readonly watches: number } {
-    const totals = { open: 0, watches: 0 };
+  totals(): Readonly<Record<"open" | "watches" | "persistent", number>> {
+    const totals = { open: 0, watches: 0, persistent: 0 };
     for (const { session } of this.connections) {
       totals.open += session?.openRequests ?? 0;
       totals.watches += session?.watches.size ?? 0;
+      totals.persistent += session?.watches.countOf("persistent") ?? 0;
     }
     return totals;
   }

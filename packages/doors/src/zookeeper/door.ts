@@ -122,7 +122,7 @@ export class ZookeeperDoor {
       absent: new AbsentClusters(),
       storeId: options.storeId,
     };
-    this.#facts = new DoorFacts(this.#connections, this.#traffic, options);
+    this.#facts = new DoorFacts(this.#connections, this.#traffic, options, this.#system);
     this.#words = new FourLetterWords(this.#facts);
     this.#pages = new AdminPages(this.#facts, clock);
   }

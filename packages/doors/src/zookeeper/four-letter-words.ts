@@ -32,7 +32,9 @@ export class FourLetterWords {
       return `Zookeeper version: ${versionOf(status)}\n${clients}${server}`;
     },
     mntr: async () => {
-      const metrics = Object.entries(this.#facts.metrics(await this.#status()));
+      const status = await this.#status();
+      if (status.store === undefined) return notServing;
+      const metrics = Object.entries(this.#facts.metrics(status));
       return metrics.map(([name, value]) => `zk_${name}\t${value}\n`).join("");
     },
     conf: () => this.#configuration(),
@@ -92,7 +94,7 @@ export class FourLetterWords {
       `Outstanding: ${this.#facts.totals().open}`,
       `Zxid: ${hex(store.revision)}`,
       `Mode: ${modeOf(status)}`,
-      `Node count: ${store.nodes}`,
+      `Node count: ${this.#facts.znodesIn(store)}`,
       "",
     ].join("\n");
   }

@@ -41,6 +41,11 @@ export class SystemNodes {
     this.#children = new Map<string, readonly string[]>([[this.#top, names], ...leaves]);
   }
 
+  /** The number of znodes that the door adds to the tree's. */
+  get count(): number {
+    return this.#isStored(this.#top) ? 0 : this.#children.size;
+  }
+
   /** ZooKeeper's error code for a write to a path of the tree; 0 if the node decides. */
   refuse(path: string, write: "create" | "delete" | "other"): number {
     const isInside = path.startsWith(this.#top) && (path[this.#top.length] ?? "/") === "/";

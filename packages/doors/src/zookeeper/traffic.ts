@@ -27,6 +27,6 @@ export class Traffic {
   get latency(): string {
     if (this.#count === 0) return "0/0.0/0";
     const average = (this.#sum / this.#count).toFixed(4);
-    return `${Math.round(this.#min)}/${average}/${Math.round(this.#max)}`;
+    return `${Math.floor(this.#min)}/${average}/${Math.ceil(this.#max)}`;
   }
 }

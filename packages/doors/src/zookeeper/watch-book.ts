@@ -110,6 +110,10 @@ export class WatchBook {
     return this.#byId.size;
   }
 
+  countOf(sort: WatchSort): number {
+    return this.#byPath[sort].size;
+  }
+
   /** The watched paths with their watch kinds, for status pages. */
   entries(): Iterable<{ readonly sort: WatchSort; readonly path: string }> {
     return this.#byId.values();

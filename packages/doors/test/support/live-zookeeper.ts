@@ -47,7 +47,7 @@ export async function openZookeeperDoors(
     group.members.map((member) => {
       const { coordination } = member.services();
       if (coordination === undefined) throw new Error("a voter serves clients");
-      const state = { version: "0", state: "leader", uptimeMs: 0, followers: voters - 1 };
+      const state = { version: "0", state: "leader", uptimeMs: 0, followers: [] };
       return ZookeeperDoor.open({
         node: new OwnNode(coordination),
         admission: member.sessions.pipeline.admission,

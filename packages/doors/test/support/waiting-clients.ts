@@ -27,7 +27,7 @@ export async function openBothDoors(
   clock: EtcdDoorOptions["clock"],
 ): Promise<Doors> {
   const place = { host: "127.0.0.1", port: 0, root };
-  const counts = { uptimeMs: 0, followers: 0, store: undefined };
+  const counts = { uptimeMs: 0, followers: [], store: undefined };
   return {
     etcd: await EtcdDoor.open({ ...nodeOf(member), ...place, random: Math.random, clock }),
     zookeeper: await ZookeeperDoor.open({
