@@ -21,6 +21,7 @@ export { failoverRows } from "./failover/rows.ts";
 export { compareRegions, missingForRegions } from "./regions/comparison.ts";
 export { type Column, columns as regionColumns } from "./regions/deployment.ts";
 export {
+  embedRegions,
   failoverMarkdownOf,
   failoverMarkers,
   regionCaveatsOf,
@@ -31,7 +32,7 @@ export {
 } from "./regions/report.ts";
 export { eventDelaysMs } from "./regions/measurement.ts";
 export { sites as regionSites } from "./regions/geography.ts";
-export { meridianDeployment } from "./regions/meridian-deployment.ts";
+export { farDeployment, meridianDeployment } from "./regions/meridian-deployment.ts";
 export { etcdDeployment, zookeeperDeployment } from "./regions/peer-deployments.ts";
 export { Testbed } from "./regions/testbed.ts";
 export { regionRows } from "./regions/rows.ts";

@@ -4,6 +4,7 @@ import { Tally } from "../src/load/tally.ts";
 import { groupVoters, roundTripMs, sites, writeDistanceMs } from "../src/regions/geography.ts";
 import { cellOf, failureOf } from "../src/regions/measurement.ts";
 import {
+  embedRegions,
   regionCaveatsOf,
   regionCellsOf,
   regionMarkdownOf,
@@ -76,4 +77,14 @@ test("a failure is shown with its cause, and differs from what was not measured"
   ]);
   expect(regionCaveatsOf(report)).toEqual(["etcd failed in first, second: refused"]);
   expect(regionMarkdownOf(report)).toContain("\n\netcd failed in first, second: refused\n\n");
+});
+
+test("the rows of the distant client replace only their own table", () => {
+  const [usual, far] = ["regions", "far"].map(
+    (name) => `<!-- bench ${name}: begin -->old ${name}<!-- bench ${name}: end -->`,
+  );
+  const rows = [{ ...row, name: "far-write-asia", cells: {} }];
+  const page = embedRegions(`${usual}${far}`, { ...report, rows });
+  expect(page).toMatch(/old regions.*far: begin.*write \(ms\)/s);
+  expect(embedRegions(`${usual}${far}`, report)).toContain(far);
 });

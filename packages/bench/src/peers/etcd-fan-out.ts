@@ -26,7 +26,7 @@ export function fanOut(
       inParallel(workload.watchers ?? 1, openingsMax, async (index) => {
         const client = clients[index % clients.length];
         if (client === undefined) throw new RangeError("there are no connections");
-        await watch(client, watching, onEvent);
+        await watch(client, watching, () => onEvent());
       }),
     change: async () => {
       await writer.ask(methods.put, change);
@@ -35,13 +35,17 @@ export function fanOut(
 }
 
 /** Starts a watch. Resolves when the server confirms it. */
-export function watch(client: EtcdClient, request: Buffer, onEvent: () => void): Promise<void> {
+export function watch(
+  client: EtcdClient,
+  request: Buffer,
+  onEvent: (valueBytes: number) => void,
+): Promise<void> {
   return new Promise((resolve, reject) => {
     const send = client.stream(methods.watch, (message) => {
       const { isCreated, isCanceled, events } = watchNewsOf(message);
       if (isCanceled) reject(new Error("the server cancelled a watch"));
       if (isCreated) resolve();
-      for (let event = 0; event < events; event += 1) onEvent();
+      for (const { kv } of events) onEvent(kv?.value.length ?? 0);
     });
     send(request);
   });

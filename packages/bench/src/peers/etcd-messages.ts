@@ -22,9 +22,11 @@ const { root } = protobuf.parse(
   message Put { bytes key = 1; bytes value = 2; }
   message Range { bytes key = 1; bool serializable = 7; }
   message Found { int64 count = 4; }
+  message Pair { bytes value = 5; }
+  message Pairs { repeated Pair kvs = 2; }
   message Create { bytes key = 1; }
   message Watch { Create create_request = 1; }
-  message Event { int32 type = 1; }
+  message Event { int32 type = 1; Pair kv = 2; }
   message News { bool created = 3; bool canceled = 4; repeated Event events = 11; }
   message Grant { int64 ttl = 1; int64 id = 2; }
   message Revoke { int64 id = 1; }
@@ -87,12 +89,20 @@ export function hasFound(message: Buffer): boolean {
   return Number(decode<{ count: number }>("Found", message).count) > 0;
 }
 
+/** The size of the first value in a `RangeResponse`. */
+export function valueBytesOf(message: Buffer): number {
+  return decode<{ kvs: readonly Pair[] }>("Pairs", message).kvs[0]?.value.length ?? 0;
+}
+
+interface Pair {
+  readonly value: Uint8Array;
+}
+
 /** The relevant fields of a `WatchResponse`. */
 export interface WatchNews {
   readonly isCreated: boolean;
   readonly isCanceled: boolean;
-  /** Number of events in the response. */
-  readonly events: number;
+  readonly events: readonly { readonly kv: Pair | null }[];
 }
 
 /** Reads a `WatchResponse`. */
@@ -100,9 +110,9 @@ export function watchNewsOf(message: Buffer): WatchNews {
   const { created, canceled, events } = decode<{
     readonly created: boolean;
     readonly canceled: boolean;
-    readonly events: readonly unknown[];
+    readonly events: WatchNews["events"];
   }>("News", message);
-  return { isCreated: created, isCanceled: canceled, events: events.length };
+  return { isCreated: created, isCanceled: canceled, events };
 }
 
 /** The relevant fields of a `StatusResponse`. */

@@ -1,6 +1,8 @@
 import { once } from "node:events";
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from "node:http2";
 
+import { messageReader } from "./message-reader.ts";
+
 /**
  * Flow control window: the number of bytes that a server may send without waiting for the client.
  */
@@ -94,17 +96,7 @@ export class GrpcConnection {
       te: "trailers",
     });
     stream.on("error", () => undefined);
-    let rest: Buffer | undefined;
-    stream.on("data", (piece: Buffer) => {
-      let bytes = rest === undefined ? piece : Buffer.concat([rest, piece]);
-      while (bytes.length >= prefixBytes) {
-        const end = prefixBytes + bytes.readUInt32BE(1);
-        if (end > bytes.length) break;
-        onMessage(bytes.subarray(prefixBytes, end));
-        bytes = bytes.subarray(end);
-      }
-      rest = bytes.length === 0 ? undefined : bytes;
-    });
+    stream.on("data", messageReader(prefixBytes, onMessage));
     return stream;
   }
 }

@@ -1,5 +1,7 @@
 import { connect, type Socket } from "node:net";
 
+import { messageReader } from "./message-reader.ts";
+
 const lengthBytes = 4;
 const headerBytes = 16;
 const passwordBytes = 16;
@@ -37,7 +39,6 @@ export class ZookeeperSession {
   readonly #onEvent: () => void;
   readonly #onAnswer = new Map<number, (reply: Buffer | undefined) => void>();
   readonly #pinging: NodeJS.Timeout;
-  #rest: Buffer = Buffer.alloc(0);
   #onOpen: (() => void) | undefined;
   #xid = 0;
 
@@ -46,7 +47,10 @@ export class ZookeeperSession {
     this.#onEvent = onEvent;
     this.#onOpen = onOpen;
     socket.setNoDelay(true);
-    socket.on("data", (bytes: Buffer) => this.#onData(bytes));
+    socket.on(
+      "data",
+      messageReader(lengthBytes, (message) => this.#onMessage(message)),
+    );
     this.#pinging = setInterval(() => this.#send(request(pingXid, codes.ping)), pingMs);
     socket.once("close", () => {
       clearInterval(this.#pinging);
@@ -87,9 +91,9 @@ export class ZookeeperSession {
     await this.#ask(codes.delete, [bufferOf(path), int32(anyVersion)]);
   }
 
-  /** Reads a node's data, and discards it. */
-  async getData(path: string): Promise<void> {
-    await this.#ask(codes.getData, [bufferOf(path), noWatch]);
+  /** Reads a node's data, and returns its size. */
+  async getData(path: string): Promise<number> {
+    return (await this.#ask(codes.getData, [bufferOf(path), noWatch])).readInt32BE(0);
   }
 
   /** Replaces a node's data. */
@@ -121,17 +125,6 @@ export class ZookeeperSession {
 
   #send(message: Buffer): void {
     this.#socket.write(message);
-  }
-
-  #onData(bytes: Buffer): void {
-    let left = this.#rest.length === 0 ? bytes : Buffer.concat([this.#rest, bytes]);
-    while (left.length >= lengthBytes) {
-      const end = lengthBytes + left.readInt32BE(0);
-      if (left.length < end) break;
-      this.#onMessage(left.subarray(lengthBytes, end));
-      left = left.subarray(end);
-    }
-    this.#rest = left;
   }
 
   #onMessage(message: Buffer): void {

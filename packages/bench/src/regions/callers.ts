@@ -8,6 +8,7 @@ import { watch } from "../peers/etcd-fan-out.ts";
 import * as etcd from "../peers/etcd-messages.ts";
 import { ZookeeperSession } from "../peers/zookeeper-session.ts";
 import type { Caller, Target } from "./caller.ts";
+import { openJson } from "./json-caller.ts";
 import { openPlain } from "./plain-caller.ts";
 
 /** Opens a connection in each protocol. It lasts as long as the process. */
@@ -16,6 +17,7 @@ export const openers: Readonly<Record<Target["protocol"], (target: Target) => Pr
   etcd: openEtcd,
   meridian: openMeridian,
   plain: openPlain,
+  json: openJson,
 };
 
 /** The lease outlasts the row of locks, so it needs no keep-alives. */
@@ -45,9 +47,11 @@ async function openZookeeper({ address }: Target): Promise<Caller> {
       if (contenders !== 1) throw new Error(`a free lock has ${contenders} contenders`);
       await open.delete(own);
     },
-    async watch(path, listener) {
-      onEvent = listener;
-      await (await session()).watch(path);
+    async watch(path, listener, needsValue) {
+      const open = await session();
+      // ZooKeeper's events carry no data.
+      onEvent = () => (needsValue ? void open.getData(path).then(listener) : listener(0));
+      await open.watch(path);
     },
   };
 }
@@ -65,6 +69,7 @@ async function openEtcd({ address }: Target): Promise<Caller> {
     async read(path, mayBeStale) {
       const answer = await client.ask(methods.range, etcd.rangeRequest(path, mayBeStale));
       if (!etcd.hasFound(answer)) throw new Error(`a read did not find ${path}`);
+      return etcd.valueBytesOf(answer);
     },
     async lock(path) {
       const key = etcd.lockedKeyOf(await client.ask(methods.lock, etcd.lockRequest(path, lease)));
@@ -79,14 +84,16 @@ async function openMeridian({ address, site }: Target): Promise<Caller> {
   return {
     create: (path, value) => client.create(path, value).catch(unlessExists),
     write: (path, value) => client.set(path, value),
-    read: (path, mayBeStale) => client.get(path, mayBeStale ? { consistency: "regional" } : {}),
+    read: async (path, mayBeStale) =>
+      (await client.get(path, mayBeStale ? { consistency: "regional" } : {})).data.byteLength,
     lock: async (path) => await (await client.lock(path).acquire()).release(),
     async watch(path, onEvent) {
       const events = client.watch(path);
       await events.ready;
       // A watch that fails ends the loader, as an unhandled rejection.
       void (async () => {
-        for await (const _ of events) onEvent();
+        for await (const event of events)
+          onEvent("data" in event ? (event.data?.byteLength ?? 0) : 0);
       })();
     },
   };

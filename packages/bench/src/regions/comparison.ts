@@ -3,10 +3,10 @@ import { etcdProgram, findEtcd } from "../peers/etcd-program.ts";
 import { findZookeeper } from "../peers/zookeeper-programs.ts";
 import { type Installation, type PeerName, peerNames } from "../system.ts";
 import { PacketNetwork, whyNoPacketNetwork } from "../wan/packet-network.ts";
-import type { Column, Deployment, Ground } from "./deployment.ts";
+import { calledFromAfar, type Column, type Deployment, type Ground } from "./deployment.ts";
 import { sites } from "./geography.ts";
-import { type Durations, failureOf, measureRow, rehearse } from "./measurement.ts";
-import { meridianDeployment, tierDeployment } from "./meridian-deployment.ts";
+import { columnsOf, type Durations, failureOf, measureRow, rehearse } from "./measurement.ts";
+import { farDeployment, meridianDeployment, tierDeployment } from "./meridian-deployment.ts";
 import { etcdDeployment, zookeeperDeployment } from "./peer-deployments.ts";
 import { type Cell, cellText, type RegionReport } from "./report.ts";
 import type { Layout, RegionRow } from "./rows.ts";
@@ -45,9 +45,11 @@ export async function compareRegions(options: RegionOptions): Promise<RegionRepo
     return { name, title, from, unit: statistic === "rate" ? "op/s" : "ms", distanceMs, cells };
   });
   const parts = partsOf(options);
-  const total = parts.reduce((sum, part) => sum + part.rows.length * part.columns.length, 0);
+  const total = parts.flatMap((it) => it.rows.flatMap((row) => columnsOf(row, it.columns))).length;
   let done = 0;
-  const record = ({ name }: RegionRow, column: Column, cell: Cell): void => {
+  const record = (measured: RegionRow, column: Column, cell: Cell): void => {
+    const { name } = measured;
+    if (columnsOf(measured, [column]).length === 0) return;
     const row = rows.find((each) => each.name === name);
     // An interruption ends the processes, which is no failure of theirs.
     if (row === undefined || column in row.cells || signal.aborted) return;
@@ -102,7 +104,7 @@ function partsOf({ rows, columns }: RegionOptions): readonly Part[] {
     title,
     deploy,
     columns: columns.filter((column) => own.includes(column)),
-    rows: rows.filter((row) => row.layout === layout),
+    rows: rows.filter((row) => row.layout === layout && columnsOf(row, own).length > 0),
   });
   const meridian: readonly Column[] = ["zookeeper-door", "etcd-door", "sdk", "plain"];
   return [
@@ -131,6 +133,14 @@ function partsOf({ rows, columns }: RegionOptions): readonly Part[] {
     ),
     part("ZooKeeper beside three nodes", zookeeperDeployment, ["zookeeper"], "three"),
     part("etcd beside three nodes", etcdDeployment, ["etcd"], "three"),
+    part("Meridian for a distant client", farDeployment, meridian, "far"),
+    part(
+      "a distant ZooKeeper",
+      (it) => calledFromAfar(zookeeperDeployment(it)),
+      ["zookeeper"],
+      "far",
+    ),
+    part("a distant etcd", (it) => calledFromAfar(etcdDeployment(it)), ["etcd"], "far"),
   ].filter((each) => each.columns.length > 0 && each.rows.length > 0);
 }
 

@@ -1,5 +1,5 @@
 import type { Protocol, Target } from "./caller.ts";
-import type { Site } from "./geography.ts";
+import { farRoundTripMs, type Site, worldVoters } from "./geography.ts";
 
 /** The systems of the table, in its order. */
 export const columns = [
@@ -39,6 +39,18 @@ export interface Deployment {
   /** The protocol and addresses of the voters. The first, or one on its host, is meant to lead. */
   readonly protocol: Protocol;
   readonly voters: readonly string[];
+  /** Replaces the round trips between the sites. */
+  readonly roundTripMs?: (from: Site, to: Site) => number;
   /** Returns where the clients of a column connect from a site. */
   targetOf(column: Column, site: Site): Target;
+}
+
+/** Puts the voters side by side, with no other server. Clients in asia call the distant leader. */
+export function calledFromAfar(deployment: Deployment): Deployment {
+  return {
+    ...deployment,
+    servers: deployment.servers.filter(({ site }) => worldVoters.includes(site)),
+    roundTripMs: (...ends) => (ends.includes("asia") ? farRoundTripMs : 0),
+    targetOf: (column) => deployment.targetOf(column, worldVoters[0]),
+  };
 }

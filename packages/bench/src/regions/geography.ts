@@ -28,6 +28,9 @@ export function roundTripMs(from: Site, to: Site): number {
   return links.find(([a, b]) => (a === from && b === to) || (a === to && b === from))?.[2] ?? 0;
 }
 
+/** The round trip between a distant client and a cluster whose voters are side by side. */
+export const farRoundTripMs = 100;
+
 /** The round trip between any two sites, in the rows with equal distances. */
 export const equalRoundTripMs = 80;
 

@@ -12,7 +12,7 @@ import type { LoadResult, TimedCall } from "../workload.ts";
 import type { Caller, Protocol, Target } from "./caller.ts";
 import { openers } from "./callers.ts";
 import { leads } from "./leaders.ts";
-import type { Operation } from "./rows.ts";
+import type { Manner, Operation } from "./rows.ts";
 
 /** What a loader does with its connection. */
 export type Task =
@@ -30,11 +30,12 @@ export type Task =
 
 /** One line of a loader's input: a task, or the wait until the first of `voters` leads. */
 export type Plan =
-  | (Task & { readonly target: Target })
+  | (Task & Manner & { readonly target: Target })
   | { readonly kind: "lead"; readonly protocol: Protocol; readonly voters: readonly string[] };
 
 const keys = 500;
-const largeBytes = 500_000;
+/** Time between two large changes, in which a distant watcher receives the first. */
+const largePeriodMs = 300;
 /** Time between two changes of a watched key, and between two attempts during an outage. */
 const periodMs = 50;
 /** The deadline of a steady write. It exceeds the seven seconds after which etcd gives up. */
@@ -54,19 +55,21 @@ servePlans(async (plan: Plan, marks) => {
   }
   const { parent } = plan.target;
   const caller = (connected ??= await open(plan.target));
+  const operations = operationsOf(caller, parent, plan.largeBytes);
+  if ("operation" in plan && plan.operation === "large-read") await operations["large-write"](0);
   switch (plan.kind) {
     case "load":
-      return await repeat(operationsOf(caller, parent)[plan.operation], plan.load, marks);
+      return await repeat(operations[plan.operation], plan.load, marks);
     case "each":
-      return timed(await each(operationsOf(caller, parent)[plan.operation], plan.count));
+      return timed(await each(operations[plan.operation], plan.count));
     case "change":
-      return timed(await change(caller, `${parent}/watched`, plan.count));
+      return timed(await change(caller, `${parent}/watched`, plan));
     case "watch":
-      return timed(await watch(caller, `${parent}/watched`, plan.count, marks));
+      return timed(await watch(caller, `${parent}/watched`, plan, marks));
     case "steady":
       return {
         ...timed([]),
-        calls: await steady(operationsOf(caller, parent).write, plan.seconds),
+        calls: await steady(operations.write, plan.seconds),
       };
     case "recover":
       return timed([await recover(caller, `${parent}/0`)]);
@@ -88,11 +91,13 @@ async function open(target: Target): Promise<Caller> {
 function operationsOf(
   caller: Caller,
   parent: string,
+  largeBytes = 500_000,
 ): Record<Operation, (n: number) => Promise<unknown>> {
   return {
     write: (n) => caller.write(`${parent}/${n % keys}`, value()),
     "large-write": () => caller.write(`${parent}/large`, value(largeBytes)),
     read: (n) => caller.read(`${parent}/${n % keys}`, false),
+    "large-read": async () => checkSize(await caller.read(`${parent}/large`, false), largeBytes),
     "stale-read": (n) => caller.read(`${parent}/${n % keys}`, true),
     lock: () => caller.lock(`${parent}/lock`),
   };
@@ -127,19 +132,34 @@ async function each(operate: (n: number) => Promise<unknown>, count: number): Pr
   return timesMs;
 }
 
-async function change(caller: Caller, path: string, count: number): Promise<number[]> {
+type Changes = Manner & { readonly count: number };
+
+async function change(
+  caller: Caller,
+  path: string,
+  { count, largeBytes }: Changes,
+): Promise<number[]> {
   const timesMs: number[] = [];
   while (timesMs.length < count) {
-    await sleep(periodMs);
+    await sleep(largeBytes === undefined ? periodMs : largePeriodMs);
     timesMs.push(machineMs());
-    await caller.write(path, value());
+    await caller.write(path, value(largeBytes));
   }
   return timesMs;
 }
 
-async function watch(caller: Caller, path: string, count: number, marks: Marks): Promise<number[]> {
+async function watch(
+  caller: Caller,
+  path: string,
+  { count, largeBytes }: Changes,
+  marks: Marks,
+): Promise<number[]> {
   const timesMs: number[] = [];
-  await caller.watch(path, () => timesMs.push(machineMs()));
+  const onEvent = (bytes: number): void => {
+    if (largeBytes !== undefined) checkSize(bytes, largeBytes);
+    timesMs.push(machineMs());
+  };
+  await caller.watch(path, onEvent, largeBytes !== undefined);
   marks.onMeasuring();
   while (timesMs.length < count) await sleep(periodMs);
   return timesMs;
@@ -185,6 +205,10 @@ function eventually<T>(what: string, look: () => Promise<T | undefined>): Promis
 /** Values are random, so that compression cannot shorten their transfer. */
 function value(bytes: number = standardValueBytes): Buffer {
   return randomBytes(bytes);
+}
+
+function checkSize(bytes: number, expected: number): void {
+  if (bytes !== expected) throw new Error(`expected a value of ${expected} bytes, found ${bytes}`);
 }
 
 function timed(timesMs: readonly number[]): LoadResult {

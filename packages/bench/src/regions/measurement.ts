@@ -5,7 +5,7 @@ import type { LoadResult } from "../workload.ts";
 import type { Column } from "./deployment.ts";
 import { type Site, worldVoters } from "./geography.ts";
 import type { Cell } from "./report.ts";
-import type { Operation, RegionRow } from "./rows.ts";
+import type { Manner, Operation, RegionRow } from "./rows.ts";
 import type { Testbed } from "./testbed.ts";
 
 /** The durations of a row that is not stretched. */
@@ -19,7 +19,12 @@ interface Turn extends Durations {
 /** A closed loop would hide waits: it sends nothing while a read waits. */
 const schedule = { ratePerSecond: 100, outstanding: 1_000 };
 const [leaderSite] = worldVoters;
-const watchedChanges = 30;
+const watchedChanges = { small: 30, large: 9 };
+
+/** Those of the columns that have a figure in a row. */
+export function columnsOf({ isJson }: Manner, columns: readonly Column[]): readonly Column[] {
+  return columns.filter((column) => isJson !== true || column.startsWith("etcd"));
+}
 
 /** Measures a row for each column in turn, and passes on each figure or failure. */
 export async function measureRow(
@@ -29,18 +34,25 @@ export async function measureRow(
   { seconds, warmUpSeconds, scheduled }: Turn,
   onCell: (column: Column, cell: Cell) => void,
 ): Promise<void> {
-  const { kind, from, outstanding, stretch, writesPerSecond } = row;
+  const { kind, from, outstanding, stretch, writesPerSecond, isJson, largeBytes } = row;
   await testbed.shape(row.lossPercent, row.delayMs);
   if (kind === "region-loss") return await loseRegion(testbed, row, columns, onCell);
   const load = { outstanding, seconds: stretch * seconds, warmUpSeconds: stretch * warmUpSeconds };
   const measure = async (column: Column): Promise<Cell> => {
     await testbed.untilLed();
     if (kind === "watch") {
-      const delaysMs = await eventDelaysMs(testbed, column, from, watchedChanges);
-      return { value: median(delaysMs) ?? 0, samples: watchedChanges };
+      const count = watchedChanges[largeBytes === undefined ? "small" : "large"];
+      const delaysMs = await eventDelaysMs(testbed, column, from, count, row);
+      return { value: median(delaysMs) ?? 0, samples: count };
     }
     const run = (site: Site, operation: Operation, more: Partial<Load> = {}) =>
-      testbed.run(column, site, { kind: "load", operation, load: { ...load, ...more } });
+      testbed.run(column, site, {
+        kind: "load",
+        operation,
+        load: { ...load, ...more },
+        isJson,
+        largeBytes,
+      });
     if (writesPerSecond === undefined) return cellOf(await run(from, kind), row.statistic);
     const key = `${column} ${writesPerSecond}`;
     let result = scheduled.get(key);
@@ -52,7 +64,8 @@ export async function measureRow(
     }
     return cellOf(result, row.statistic);
   };
-  for (const column of columns) onCell(column, await measure(column).catch(failureOf));
+  for (const column of columnsOf(row, columns))
+    onCell(column, await measure(column).catch(failureOf));
 }
 
 /** Opens the connections that a row needs, and lets servers and clients compile their code. */
@@ -100,12 +113,16 @@ export async function eventDelaysMs(
   column: Column,
   from: Site,
   count: number,
+  { isJson, largeBytes }: Manner = {},
 ): Promise<number[]> {
+  const task = { count, isJson, largeBytes };
+  // The writer creates the keys when it connects, which must not pass for a change.
+  await testbed.run(column, leaderSite, { ...task, kind: "change", count: 0 });
   let onReady = (): void => {};
   const ready = new Promise<void>((resolve) => (onReady = resolve));
-  const watching = testbed.run(column, from, { kind: "watch", count }, onReady);
+  const watching = testbed.run(column, from, { ...task, kind: "watch" }, onReady);
   await Promise.race([ready, watching]);
-  const changing = testbed.run(column, leaderSite, { kind: "change", count });
+  const changing = testbed.run(column, leaderSite, { ...task, kind: "change" });
   const [sent, seen = []] = (await all([changing, watching])).map(({ timesMs }) => timesMs);
   if (seen.length !== count) throw new Error(`${count} writes made ${seen.length} events`);
   return seen.map((atMs, index) => atMs - (sent?.[index] ?? 0));

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import type { Deployment, Ground } from "./deployment.ts";
+import { calledFromAfar, type Deployment, type Ground } from "./deployment.ts";
 import { groupVoters, type Site, type Voters, worldVoters } from "./geography.ts";
 import type { Layout } from "./rows.ts";
 
@@ -69,6 +69,11 @@ export function tierDeployment(
   };
   const addresses = nodes.map(({ settings }) => settings.address);
   return { ...deployed(ground, { global }, nodes, "/global"), voters: addresses };
+}
+
+/** Three voters side by side, whose clients are far away. */
+export function farDeployment(ground: Ground): Deployment {
+  return calledFromAfar(tierDeployment(ground, { voters: 1, hasWitness: false }));
 }
 
 interface FleetNode {

@@ -38,22 +38,27 @@ export async function openPlain({ address }: Target): Promise<Caller> {
         if (response?.exists?.stat === undefined) throw error;
       }),
     write: (path, data) => call(set, { set: { path, data }, anyVersion: true }),
-    read(path, mayBeStale) {
+    async read(path, mayBeStale) {
       const options = mayBeStale ? { consistency: Consistency.REGIONAL } : {};
-      return call(get, { get: { path }, options });
+      const { response } = await call(get, { get: { path }, options });
+      return response?.node?.data.byteLength ?? 0;
     },
     async lock(path) {
       const session = await sessionAt(path);
       const { fencingToken } = await call(RecipesService.lock, { path, session });
       await call(RecipesService.unlock, { path, session, fencingToken });
     },
-    watch: (path, onEvent) =>
+    watch: (path, onEvent, withData) =>
       new Promise<void>((onOpen) => {
         const send = client.stream(watch.path, (message) => {
           onOpen();
-          watch.response.decode(message).events?.events.forEach(() => onEvent());
+          watch.response
+            .decode(message)
+            .events?.events.forEach(({ data }) => onEvent(data.byteLength));
         });
-        const request = watch.request.encode({ watch: { path, kind: WatchKind.PERSISTENT } });
+        const request = watch.request.encode({
+          watch: { path, kind: WatchKind.PERSISTENT, withData },
+        });
         send(Buffer.from(request), true);
       }),
   };

@@ -1,5 +1,12 @@
 import { figure } from "../report/figure.ts";
-import { type Markers, originOf, tableOf, wrapped } from "../report/markdown.ts";
+import {
+  isMarked,
+  type Markers,
+  originOf,
+  replaceMarked,
+  tableOf,
+  wrapped,
+} from "../report/markdown.ts";
 import type { Report } from "../report/report.ts";
 import type { Column } from "./deployment.ts";
 import type { RegionRow } from "./rows.ts";
@@ -29,6 +36,21 @@ export const regionMarkers: Markers = {
   begin: "<!-- bench regions: begin -->",
   end: "<!-- bench regions: end -->",
 };
+
+const farMarkers: Markers = { begin: "<!-- bench far: begin -->", end: "<!-- bench far: end -->" };
+
+/**
+ * Writes a report into a page, which may have a table of its own for the distant client. A table
+ * for which the report has no row stays as it is.
+ */
+export function embedRegions(page: string, report: RegionReport): string {
+  const placeOf = ({ name }: RegionReportRow): Markers =>
+    name.startsWith("far-") && isMarked(page, farMarkers) ? farMarkers : regionMarkers;
+  return [...new Set(report.rows.map(placeOf))].reduce((text, place) => {
+    const rows = report.rows.filter((row) => placeOf(row) === place);
+    return replaceMarked(text, place, regionMarkdownOf({ ...report, rows }));
+  }, page);
+}
 
 /** The lines between which a Markdown file holds the table of failovers. */
 export const failoverMarkers: Markers = {

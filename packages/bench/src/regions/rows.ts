@@ -1,5 +1,6 @@
 import {
   equalRoundTripMs,
+  farRoundTripMs,
   groupVoters,
   roundTripMs,
   type Site,
@@ -8,16 +9,24 @@ import {
 } from "./geography.ts";
 
 /** An operation that callers repeat. */
-export type Operation = "write" | "large-write" | "read" | "stale-read" | "lock";
+export type Operation = "write" | "large-write" | "read" | "large-read" | "stale-read" | "lock";
 
 /**
  * Where Meridian's root is: in the global tier, in a group near asia, read in each region, or on
- * just three nodes.
+ * just three nodes, which in `far` stand side by side.
  */
-export type Layout = "global" | "group" | "local" | "three";
+export type Layout = "global" | "group" | "local" | "three" | "far";
+
+/** How a client calls. */
+export interface Manner {
+  /** Whether it uses etcd's JSON gateway. */
+  readonly isJson?: boolean | undefined;
+  /** The size of large values. If set, a watcher receives such values. */
+  readonly largeBytes?: number | undefined;
+}
 
 /** One row of the comparison across regions. */
-export interface RegionRow {
+export interface RegionRow extends Manner {
   readonly name: string;
   readonly title: string;
   /** The site of the client. */
@@ -104,7 +113,32 @@ export const regionRows: readonly RegionRow[] = [
       return row(`equal-${kind}`, title, { layout: "three", kind, from, ...links });
     }),
   ),
+  ...farRows("far", "", {}),
+  ...farRows("far-json", "JSON: ", { isJson: true }),
 ];
+
+function farRows(stem: string, lead: string, manner: Manner): readonly RegionRow[] {
+  const far = {
+    ...manner,
+    layout: "far",
+    largeBytes: 1_000_000,
+    distanceMs: farRoundTripMs,
+  } as const;
+  return [
+    row(`${stem}-write`, `${lead}write of 1 MB`, { ...far, kind: "large-write" }),
+    row(`${stem}-read`, `${lead}read of 1 MB`, { ...far, kind: "large-read" }),
+    row(`${stem}-watch`, `${lead}write in east → 1 MB at a watcher`, {
+      ...far,
+      kind: "watch",
+      distanceMs: farRoundTripMs / 2,
+    }),
+    row(`${stem}-writers`, `${lead}write of 1 MB, 8 at once`, {
+      ...far,
+      kind: "large-write",
+      outstanding: 8,
+    }),
+  ];
+}
 
 function row(stem: string, title: string, traits: Partial<RegionRow>): RegionRow {
   const { from = "asia" } = traits;

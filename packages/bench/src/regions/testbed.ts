@@ -9,6 +9,7 @@ import type { LoadResult } from "../workload.ts";
 import type { Column, Deployment, Ground } from "./deployment.ts";
 import { links, type Site } from "./geography.ts";
 import type { Plan, Task } from "./loader.ts";
+import type { Manner } from "./rows.ts";
 
 /** Options for `Testbed`. */
 export interface TestbedOptions {
@@ -62,7 +63,8 @@ export class Testbed implements AsyncDisposable {
 
   /** Gives every link a share of lost packets, and its delay or else `delayMs`. */
   async shape(lossPercent: number, delayMs?: number): Promise<void> {
-    for (const [from, to, roundTripMs] of links) {
+    for (const [from, to, usualMs] of links) {
+      const roundTripMs = this.#deployment.roundTripMs?.(from, to) ?? usualMs;
       await this.#network.shape(from, to, { delayMs: delayMs ?? roundTripMs / 2, lossPercent });
     }
   }
@@ -86,9 +88,16 @@ export class Testbed implements AsyncDisposable {
   }
 
   /** Runs a task at the client of a column in a site. Rejects with the cause of a failure. */
-  run(column: Column, site: Site, task: Task, onMeasuring?: () => void): Promise<LoadResult> {
+  run(
+    column: Column,
+    site: Site,
+    task: Task & Manner,
+    onMeasuring?: () => void,
+  ): Promise<LoadResult> {
     const target = this.#deployment.targetOf(column, site);
-    return this.#run(column, site, { ...task, target }, onMeasuring);
+    if (task.isJson !== true) return this.#run(column, site, { ...task, target }, onMeasuring);
+    const json = { ...target, protocol: "json", parent: "/json" } as const;
+    return this.#run(`${column} json`, site, { ...task, target: json }, onMeasuring);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -37,13 +37,14 @@ describe("answers", () => {
   });
 
   test("news of a watch: begun, changed, ended", () => {
-    const quiet = { isCreated: false, isCanceled: false, events: 0 };
+    const quiet = { isCreated: false, isCanceled: false, events: [] };
     const news = (...fields: Buffer[]) =>
       watchNewsOf(Buffer.concat([bytesField(1, header), numberField(2, 5), ...fields]));
     expect(news(numberField(3, 1))).toEqual({ ...quiet, isCreated: true });
     expect(news(numberField(4, 1))).toEqual({ ...quiet, isCanceled: true });
-    const event = bytesField(11, bytesField(2, Buffer.from("/k")));
-    expect(news(event, event)).toEqual({ ...quiet, events: 2 });
+    const event = bytesField(11, bytesField(2, bytesField(5, Buffer.from("v"))));
+    const kv = { value: Buffer.from("v") };
+    expect(news(event, event)).toEqual({ ...quiet, events: [{ kv }, { kv }] });
   });
 
   test("a server leads when the leader it knows is itself", () => {

@@ -2,6 +2,7 @@ import {
   type Column,
   compareFailovers,
   compareRegions,
+  embedRegions,
   failoverColumns,
   failoverMarkdownOf,
   failoverMarkers,
@@ -41,7 +42,7 @@ const acrossRegions: ComparisonKind<RegionReport> = {
   read: readRegionReport,
   text: textOf,
   markdown: regionMarkdownOf,
-  embed: (page, report) => replaceMarked(page, regionMarkers, regionMarkdownOf(report)),
+  embed: embedRegions,
 };
 
 const ofFailovers: ComparisonKind<RegionReport> = {

@@ -38,7 +38,7 @@ export interface ClusterView extends Pick<ServingNode, Shared> {
   readonly memoryRoomBytes: number;
   /** Durations of the log's writes to disk. */
   readonly syncs: Timings;
-  /** What has passed between this member and each other one, since the first call that listed it. */
+  /** The traffic with each other member, since the first call that listed it. */
   peers(): ReadonlyMap<string, PeerCounts & { readonly roundTrips: Timings }>;
   /** Index of the last entry in this node's log. */
   readonly lastIndex: number;
