@@ -7,8 +7,17 @@ import { root } from "../support/program.ts";
 import type { Scratch } from "../support/scratch.ts";
 
 /** Returns Curator's class path, or skips the test. */
-export async function curatorClasses(scratch: Scratch, context: TestContext): Promise<string> {
-  const project = join(root, "packages/doors/test/zookeeper/clients/curator/pom.xml");
+export function curatorClasses(scratch: Scratch, context: TestContext): Promise<string> {
+  return classesOf("curator", scratch, context);
+}
+
+/** Returns the class path of a Java client of ZooKeeper, or skips the test. */
+export async function classesOf(
+  client: "curator" | "kafka",
+  scratch: Scratch,
+  context: TestContext,
+): Promise<string> {
+  const project = join(root, "packages/doors/test/zookeeper/clients", client, "pom.xml");
   const list = join(scratch.path, "libraries");
   const goal = ["dependency:build-classpath", `-Dmdep.outputFile=${list}`];
   const maven = new LineProgram("mvn", ["-q", "-B", "-f", project, ...goal]);
