@@ -117,6 +117,18 @@ test("table cells stay short", () => {
   holds(pages.flatMap((path) => cellBreaches(read(path))));
 });
 
+test("the life of a write links each name to the file that declares it", () => {
+  const { path, text } = read("docs/life-of-a-write.md");
+  const links = [...text.matchAll(/\[`([\w.#]+)`\]\(\.\.\/(\S+?\.ts)\)/g)];
+  expect(links).not.toEqual([]);
+  for (const [, name = "", file = ""] of links) {
+    const [owner, method] = name.split(".");
+    const member = method === undefined ? "" : `[^]*^  (async )?${method}[(<]`;
+    const declaration = new RegExp(`(class|function|interface) ${owner}\\b${member}`, "m");
+    expect(declaration.test(read(file).text), `${path}: ${file} lacks ${name}`).toBe(true);
+  }
+});
+
 test("names are kebab-case nouns that mean something", () => {
   holds(paths.filter((path) => !isGenerated(path)).flatMap(pathBreaches));
   holds(written.filter(isShipped).flatMap(declarationBreaches));
