@@ -64,18 +64,15 @@ export async function fleetStatus(
     ),
   );
   const views = underPresentNames(seen.map((view) => unlessMisled(view, places)));
-  const names = Object.values(clusterStatuses(views)).map(({ leader }) => leader);
-  const leaders = views.filter(({ node, status }) => {
-    return status?.state === "leader" && names.includes(node);
-  });
-  // The leaders have just responded, so use a short deadline and fall back to the topology.
+  const sources = membershipSources(views);
+  // The sources have just responded, so use a short deadline and fall back to the topology.
   const limitMs = Math.min(options.deadlineMs ?? deadlineMs, membersMsMax);
-  const answers = await Promise.all(leaders.map((it) => topologyAt(it, limitMs, options)));
-  const members = leaders.flatMap(({ cluster }, at) => {
+  const answers = await Promise.all(sources.map((it) => topologyAt(it, limitMs, options)));
+  const members = sources.flatMap(({ cluster }, at) => {
     return (answers[at]?.nodes ?? []).filter((it) => it.cluster === cluster && it.role !== "edge");
   });
   // A topology file lacks the groups that were added after it was written.
-  const listing = answers[leaders.findIndex(({ cluster }) => cluster === "global")];
+  const listing = answers[sources.findIndex(({ cluster }) => cluster === "global")];
   const added = ((listing ?? answers.find(Boolean))?.nodes ?? []).filter((it) => {
     return (
       isGroupMember(it) &&
@@ -116,6 +113,24 @@ function placeOf(
     cluster: node.cluster ?? "",
     address: addressFor(node, region),
   };
+}
+
+/**
+ * Chooses the nodes that list each cluster's members: its leader or, if that was added after the
+ * topology was written, the follower that has applied the most.
+ */
+function membershipSources(views: readonly NodeView[]): readonly NodeView[] {
+  const appliedBy = ({ status }: NodeView): number => status?.appliedIndex ?? 0;
+  return Object.values(clusterStatuses(views)).flatMap(({ name, leader }) => {
+    if (leader === "") return [];
+    const listed = views.find(({ node }) => node === leader);
+    if (listed !== undefined) return listed.status?.state === "leader" ? [listed] : [];
+    return views
+      .filter(({ cluster, status }) => cluster === name && status?.leader === leader)
+      .filter(({ role }) => role !== "edge" && role !== "witness")
+      .toSorted((a, b) => appliedBy(b) - appliedBy(a))
+      .slice(0, 1);
+  });
 }
 
 /** Whether a node has timed out although its leader hears it, or others its silent leader. */

@@ -177,6 +177,19 @@ test.each([true, false])(
   },
 );
 
+test("a leader that the topology lacks is found through its follower", async () => {
+  const g3 = { ...healthy.g1, leader: "g3" };
+  const follower = { ...healthy.g2, leader: "g3" };
+  const members = topology.nodes.map((it) =>
+    it.node === "g1" ? { ...it, node: "g3", region: "apac", address: "g3:1" } : it,
+  );
+  const { r1, e1 } = healthy;
+  const nodes = saying({ g2: follower, w1: follower, g3, r1, e1 }, { g2: members });
+  const { clusters, unreachable } = await fleetStatus(topology, nodes);
+  expect(clusters["global"]).toMatchObject({ leaderRegion: "apac", failoverReady: true });
+  expect(unreachable).toEqual([]);
+});
+
 test("a group that the topology file lacks is polled too", async () => {
   const added = { node: "j1", role: "global-voter", cluster: "jobs", address: "j1:1" };
   const nodes = saying(
