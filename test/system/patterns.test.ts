@@ -1,4 +1,4 @@
-/** Each pattern in docs/operating/patterns.md runs from its fleet file and fails as documented. */
+/** Each pattern in docs/operating/choosing.md runs from its fleet file and fails as documented. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 

@@ -58,6 +58,10 @@ test("a region is added and removed", async () => {
   await expectSteps("operating/regions.md", "Adding a region", "Removing a region");
 });
 
+test("each layout is described, and each kind of zone is created", async () => {
+  await expectSteps("operating/choosing.md", "Choose a layout", "Choose a zone");
+});
+
 test("certificates and their authority are replaced", async () => {
   await expectSteps("operating/certificates.md", "Renewing");
   await expectSteps(tutorial, "7. Stop");
