@@ -104,7 +104,7 @@ export interface Executed {
   /** The response. If it has an `error`, the caller receives that as a gRPC error with details. */
   readonly response: Encodable<IResponse>;
   readonly servedBy: Encodable<IWelcome>;
-  /** The causal token of the response. Only a node's router adds it. */
+  /** The causal token of the response or refusal. Only a node's router adds it. */
   readonly token?: string;
 }
 

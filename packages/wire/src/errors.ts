@@ -99,6 +99,8 @@ export interface MeridianErrorOptions extends ErrorOptions {
    * CHANGE_EARLY: the reason.
    */
   readonly hint?: string;
+  /** See `MeridianError.causalToken`. "" means none. */
+  readonly causalToken?: string | undefined;
 }
 
 /** The platform's only error class. `code` is part of the API; messages are not. */
@@ -113,6 +115,11 @@ export class MeridianError extends Error {
   readonly retryAfterMs: number;
   /** The hint described in `MeridianErrorOptions`, or "" if there is none. */
   readonly hint: string;
+  /**
+   * For a plain gRPC call, the causal token of the state that the refusal has shown. An SDK client
+   * adds that state to its own `token` instead.
+   */
+  declare readonly causalToken?: string;
 
   constructor(code: MeridianErrorCode, description: string, options: MeridianErrorOptions = {}) {
     super(`[${code}] ${description}`, options);
@@ -121,13 +128,15 @@ export class MeridianError extends Error {
     this.retryable = isRetryable(code);
     this.retryAfterMs = options.retryAfterMs ?? 0;
     this.hint = options.hint ?? "";
+    if (options.causalToken) this.causalToken = options.causalToken;
   }
 
   /** Creates an error from its wire form. */
-  static fromWire(error: Encodable<IError>): MeridianError {
+  static fromWire(error: Encodable<IError>, causalToken?: string): MeridianError {
     return new MeridianError(errorCodeName(error.code ?? 0), error.message ?? "", {
       retryAfterMs: error.retryAfterMs ?? 0,
       hint: error.hint ?? "",
+      causalToken,
     });
   }
 

@@ -15,12 +15,12 @@ const DOMAIN = "meridian";
 
 /**
  * Encodes an error as a google.rpc.Status. Its details are an ErrorInfo (reason: the code;
- * metadata: the hint) and, if the call may be repeated, a RetryInfo with the delay. Tools that
- * support gRPC's richer error model display them.
+ * metadata: the hint and the causal token) and, if the call may be repeated, a RetryInfo with the
+ * delay. Tools that support gRPC's richer error model display them.
  */
 export function encodeStatusDetails(error: MeridianError): Buffer {
-  const { code, description, hint, retryable, retryAfterMs } = error;
-  const metadata = hint === "" ? {} : { hint };
+  const { code, description, hint, retryable, retryAfterMs, causalToken: token } = error;
+  const metadata = { ...(hint !== "" && { hint }), ...(token !== undefined && { token }) };
   const details = [
     { typeUrl: ERROR_INFO, value: RpcErrorInfo.encode({ reason: code, domain: DOMAIN, metadata }) },
   ];
@@ -48,6 +48,7 @@ export function decodeStatusDetails(bytes: Uint8Array): MeridianError | undefine
   const retry = details.find(({ typeUrl }) => typeUrl === RETRY_INFO);
   return new MeridianError(isErrorCode(reason) ? reason : "UNKNOWN", message, {
     hint: metadata["hint"] ?? "",
+    causalToken: metadata["token"],
     retryAfterMs: retry === undefined ? 0 : delayMs(RpcRetryInfo.decode(retry.value)),
   });
 }

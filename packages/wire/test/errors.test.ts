@@ -45,7 +45,11 @@ describe("MeridianError", () => {
   });
 
   test.each(names)("%s survives the details of a gRPC status", (code) => {
-    const error = new MeridianError(code, "why", { hint: "node-3", retryAfterMs: 1250 });
+    const error = new MeridianError(code, "why", {
+      hint: "node-3",
+      retryAfterMs: 1250,
+      causalToken: "AQFhAQc",
+    });
     expect(decodeStatusDetails(encodeStatusDetails(error))).toEqual(error);
   });
 

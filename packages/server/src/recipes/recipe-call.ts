@@ -24,6 +24,7 @@ import {
   WatchKind,
 } from "@meridian/wire";
 import { silentHint } from "../router/forwarder.ts";
+import { afterRefusal, refusalToken } from "../router/refusal-token.ts";
 
 /** The answer to one step, and the state of the answering cluster that it reflects. */
 export interface Answer {
@@ -94,6 +95,13 @@ export class RecipeCall {
   write(operation: Encodable<IRequest>, session: string, requestId = ""): Promise<Answer> {
     const caller = withBounds(this.caller, new AbortController().signal, stepMs);
     return this.#answer(operation, { ...this.#strict, session, requestId }, caller);
+  }
+
+  /** Returns the error that ends the call, with the causal token of what its steps have seen. */
+  failure(error: unknown): unknown {
+    if (!(error instanceof MeridianError)) return error;
+    const token = refusalToken(this.#options.token, afterRefusal(this.token, error));
+    return token === "" ? error : MeridianError.fromWire(error.toWire(), token);
   }
 
   /** The same caller's call that goes on after the caller has left. */
@@ -170,10 +178,18 @@ export class RecipeCall {
   ): Promise<Answer> {
     const request = Request.decode(Request.encode(operation));
     const own = { ...options, token: this.token };
-    const { response, servedBy, token } =
-      request.children === undefined
-        ? decoded(await answerCall(this.#handlers, request, own, caller))
-        : await this.#list(request, own, caller);
+    let answer: IExecuteResponse;
+    try {
+      answer =
+        request.children === undefined
+          ? decoded(await answerCall(this.#handlers, request, own, caller))
+          : await this.#list(request, own, caller);
+    } catch (error) {
+      // A refused step may decide the call's answer, as NO_NODE makes a counter 0.
+      this.token = afterRefusal(this.token, error);
+      throw error;
+    }
+    const { response, servedBy, token } = answer;
     if (response === undefined) throw new MeridianError("UNKNOWN", "the answer has no response");
     this.token = token;
     const { cluster = "", incarnation = 0 } = servedBy ?? {};

@@ -58,7 +58,11 @@ export function withRecipes(services: Services, means: RecipeMeans): Services {
       const call = new RecipeCall(coordination, clock, caller, request.options);
       const work = (): Promise<Out> => handle(call, request);
       const answer = caller.isPassedOn ? runForwarded(call.flow, caller, isVital, work) : work();
-      return { ...(await answer), token: call.token };
+      try {
+        return { ...(await answer), token: call.token };
+      } catch (error) {
+        throw call.failure(error);
+      }
     };
   };
   const queued = <In extends ILeaderRequest | IUnlockRequest | ILockRequest, Out>(

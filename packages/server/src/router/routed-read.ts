@@ -138,7 +138,7 @@ async function readMajority(pass: Pass): Promise<Reply> {
     const reply = await ask(cluster, asked, after, pass, operation.deadlineAtMs);
     const { response, servedBy: welcome } = ExecuteResponse.decode(ExecuteResponse.encode(reply));
     const error = response?.error && MeridianError.fromWire(response.error);
-    if (error === undefined) cover(seen, reply);
+    cover(seen, reply);
     return { error, response, stream: { welcome, servedBy: undefined } };
   };
   const { response, stream } = await readQuorum(() => ({ ...request }), {

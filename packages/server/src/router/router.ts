@@ -28,6 +28,7 @@ import {
 import { codeOf, type Forwarder, isUnavailable, type Reply, type RouterWays } from "./forwarder.ts";
 import type { NodeView } from "./node-view.ts";
 import { type Subject, subjectOf } from "./operation.ts";
+import { refusalToken } from "./refusal-token.ts";
 import { cover, type Pass, readOnce } from "./routed-read.ts";
 import { hasRequestId, writeOnce } from "./routed-write.ts";
 
@@ -57,14 +58,16 @@ export class Router {
 
   /** Carries a client's operation out wherever it belongs, and adds the causal token. */
   readonly route: Route = async (operation, caller) => {
+    const given = operation.options?.token ?? "";
+    const seen = new PositionMap();
     try {
-      const seen = new PositionMap();
-      seen.addAll(decodeToken(operation.options?.token ?? ""));
+      seen.addAll(decodeToken(given));
       const reply = await this.#reply(operation, caller, seen);
       const { response, servedBy, isAudited } = reply;
-      if (response.error !== undefined) return { response, servedBy, isAudited };
       cover(seen, reply);
       const token = encodeToken(seen.list());
+      if (response.error !== undefined)
+        return { response, servedBy, isAudited, token: refusalToken(given, token) };
       if (!response.children?.children?.some(isPlaceholder))
         return { response, servedBy, isAudited, token };
       const children = await this.#withRoots(response.children, operation, caller, seen);
@@ -75,8 +78,10 @@ export class Router {
         token: encodeToken(seen.list()),
       };
     } catch (error) {
-      if (error instanceof MeridianError) return this.#forwarder.refused(error);
-      throw error;
+      if (!(error instanceof MeridianError)) throw error;
+      // A quorum read throws the NO_NODE of its votes. A malformed token leaves `seen` empty.
+      const token = seen.size === 0 ? "" : refusalToken(given, encodeToken(seen.list()));
+      return { ...this.#forwarder.refused(error), token };
     }
   };
 
@@ -104,9 +109,9 @@ export class Router {
       const reached = new PositionMap();
       reached.addAll(seen.list());
       const reply = await this.#reply({ ...list, request, deadlineAtMs }, caller, reached);
-      if (reply.response.error !== undefined) throw MeridianError.fromWire(reply.response.error);
       cover(reached, reply);
       seen.addAll(reached.list().filter(({ cluster }) => !own.includes(cluster)));
+      if (reply.response.error !== undefined) throw MeridianError.fromWire(reply.response.error);
       return Response.decode(Response.encode(reply.response));
     });
   }

@@ -8,6 +8,7 @@ import {
 import type { Operation } from "@meridian/tree";
 import {
   type Encodable,
+  ErrorCode,
   type ICallOptions,
   type IForwardedCall,
   type IRequest,
@@ -215,7 +216,10 @@ export class UnaryCalls {
     if (!isRepeat) this.#audit(given, response);
     const { settlement } = this.#pipeline;
     if (settlement.isPending) await waitForResponse(settlement, given.request, response);
-    return { response, servedBy, isAudited: true };
+    // The end of a session is state too, although no entry of the log has refused the call.
+    const isEnd = response.error?.code === ErrorCode.SESSION_EXPIRED && !response.index;
+    const placed = isEnd ? { ...response, index: this.#member.tree.appliedIndex } : response;
+    return { response: placed, servedBy, isAudited: true };
   }
 
   async #fateOf(ticket: IWriteTicket): Promise<Executed> {

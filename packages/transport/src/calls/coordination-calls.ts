@@ -72,7 +72,7 @@ export async function answerCall(
   const executed = await handlers.execute(numbered, caller, options);
   const { error } = executed.response;
   if (error === undefined) return executed;
-  throw MeridianError.fromWire({ ...error, message: explained(error, request) });
+  throw MeridianError.fromWire({ ...error, message: explained(error, request) }, executed.token);
 }
 
 /** The fields of a request that the options of its call replace. */

@@ -18,7 +18,7 @@ export interface GrpcStatus {
   readonly metadata?: Metadata;
 }
 
-/** The gRPC status for an error. Its details carry the code, the hint and the retry delay. */
+/** The gRPC status for an error. Its details carry the error's other fields. */
 export function statusOf(whole: MeridianError): Partial<StatusObject> {
   const error = shortened(whole);
   const metadata = new grpc.Metadata();
@@ -31,11 +31,11 @@ const descriptionBytesMax = 800;
 
 /** Cuts the middle out of a long description, which is usually a path. */
 function shortened(error: MeridianError): MeridianError {
-  const { code, description, hint, retryAfterMs } = error;
+  const { code, description, hint, retryAfterMs, causalToken } = error;
   if (Buffer.byteLength(description) <= descriptionBytesMax) return error;
   const [bytes, half] = [Buffer.from(description), descriptionBytesMax / 2];
   const ends = [bytes.subarray(0, half), bytes.subarray(-half)];
-  return new MeridianError(code, ends.join("…"), { hint, retryAfterMs });
+  return new MeridianError(code, ends.join("…"), { hint, retryAfterMs, causalToken });
 }
 
 const CODES: ReadonlyMap<number, MeridianErrorCode> = new Map([
