@@ -49,7 +49,7 @@ func TestMain(*testing.M) {
 func (d *driver) run(it command) (any, error) {
 	ctx, data := context.Background(), []byte(it.Data)
 	thing, _ := d.things.Load(it.Name)
-	level := map[string]Level{"regional": Regional, "strict": Strict}[it.Level]
+	level := map[string]Level{"regional": Regional, "strict": Strict, "quorum": Quorum}[it.Level]
 	switch it.Op {
 	case "connect":
 		return nil, d.connect(it)
@@ -66,6 +66,17 @@ func (d *driver) run(it command) (any, error) {
 	case "get":
 		got, err := d.Get(ctx, it.Path, level)
 		return []any{string(got.Data), got.Receipt.Level == Strict, got.Receipt.ServedBy}, err
+	case "age":
+		got, err := d.Get(ctx, it.Path, Regional)
+		return got.Receipt.Staleness.Milliseconds(), err
+	case "multi":
+		_, err := d.Multi(ctx, OpCheck(it.Path, AnyVersion), OpSet(it.Path, data, AnyVersion))
+		return nil, err
+	case "omitted":
+		return thing.(*Watch).Omitted(), nil
+	case "forget":
+		d.Forget()
+		return nil, nil
 	case "exists":
 		stat, _, err := d.Exists(ctx, it.Path)
 		return stat != nil, err
@@ -118,7 +129,7 @@ func (d *driver) run(it command) (any, error) {
 		return nil, err
 	case "next":
 		for event, err := range thing.(*Watch).Events() {
-			return []any{event.GetStat().GetVersion(), len(event.GetData()), thing.(*Watch).Token()}, err
+			return []any{event.GetStat().GetVersion(), len(event.GetData()), thing.(*Watch).Token(), event.GetMaybeSeen()}, err
 		}
 	case "turn":
 		return d.turn(it)

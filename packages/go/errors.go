@@ -47,6 +47,7 @@ type Error struct {
 	mayPass    bool // Another attempt may succeed.
 	mayApply   bool // This attempt may have taken effect.
 	retryAfter time.Duration
+	token      string // Covers the state that the refusal has shown.
 }
 
 func (e *Error) Error() string   { return "meridian: [" + string(e.Code) + "] " + e.Message }
@@ -65,7 +66,7 @@ func failureOf(err error, wasSent bool) *Error {
 	e := &Error{Message: given.Message()}
 	for _, detail := range given.Details() {
 		if info, ok := detail.(*errdetails.ErrorInfo); ok && info.Domain == "meridian" {
-			e.Code = Code(info.Reason)
+			e.Code, e.token = Code(info.Reason), info.Metadata["token"]
 		} else if retry, ok := detail.(*errdetails.RetryInfo); ok {
 			e.mayPass, e.retryAfter = true, retry.RetryDelay.AsDuration()
 		}

@@ -88,6 +88,9 @@ func call[In any, Out interface{ GetToken() string }](
 			}
 		}
 		failure := failureOf(err, reached.Addr != nil)
+		if err = c.Observe(failure.token); err != nil {
+			failure = failureOf(err, true)
+		}
 		inDoubt = inDoubt || how.isWrite && failure.mayApply
 		// A server's refusal explains more than the silence of the next endpoint.
 		if failure.Code != ErrUnavailable || last.Code == ErrUnavailable {

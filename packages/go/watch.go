@@ -1,8 +1,10 @@
 package meridian
 
 import (
+	"cmp"
 	"context"
 	"iter"
+	"maps"
 	"slices"
 
 	"google.golang.org/grpc"
@@ -36,6 +38,7 @@ type Watch struct {
 	end     context.CancelCauseFunc
 	request *pb.WatchRequest
 	receive func() (*pb.WatchResponse, error)
+	hangUp  context.CancelFunc // Ends the stream.
 	message *pb.WatchResponse
 	omitted []string
 	taken   int // The events of the message that were yielded.
@@ -50,12 +53,31 @@ func (c *Client) Watch(ctx context.Context, path string, options WatchOptions) (
 	w := &Watch{client: c, request: &pb.WatchRequest{Watch: watch, Options: c.options(options.Level)}}
 	w.request.Options.Token = options.From
 	w.life, w.end = context.WithCancelCause(ctx)
-	var err error
-	if w.message, err = call(w.life, c, policy{}, w.open, w.request); err != nil {
+	if err := w.start(); err != nil {
 		w.Close()
 		return nil, err
 	}
 	return w, nil
+}
+
+// start opens the first stream. At a node that lags, "now" is before what the client has read, so
+// such a watch opens again from there.
+func (w *Watch) start() (err error) {
+	c, options := w.client, w.request.Options
+	c.mutex.Lock()
+	seen := maps.Clone(c.seen)
+	c.mutex.Unlock()
+	if w.message, err = call(w.life, c, policy{}, w.open, w.request); err != nil {
+		return err
+	}
+	if options.Token != "" || len(w.message.GetEvents().GetEvents()) > 0 {
+		return nil
+	}
+	if options.Token, err = raised(w.message.Token, seen); err == nil && options.Token != w.message.Token {
+		w.hangUp()
+		w.message, err = call(w.life, c, policy{}, w.open, w.request)
+	}
+	return err
 }
 
 // Events yields the changes in order, and at last the error that ends the watch. After a break,
@@ -65,8 +87,9 @@ func (w *Watch) Events() iter.Seq2[*Event, error] {
 		for w.life.Err() == nil {
 			if events := w.message.GetEvents().GetEvents(); w.taken < len(events) {
 				event := events[w.taken]
-				w.taken++
-				if w.client.advance(event.Position); !yield(event, nil) {
+				if err := w.take(event); err != nil {
+					w.end(err)
+				} else if !yield(event, nil) {
 					return
 				}
 			} else if err := w.next(); err != nil {
@@ -77,7 +100,22 @@ func (w *Watch) Events() iter.Seq2[*Event, error] {
 	}
 }
 
-// Token resumes the watch after the last transaction whose events were all yielded.
+// take counts an event as yielded. The first of a transaction advances the causal token.
+func (w *Watch) take(event *Event) error {
+	w.client.advance(event.Position)
+	if w.taken == 0 {
+		within, err := withOverhang(w.request.Options.Token, event.Position)
+		if err = cmp.Or(err, w.client.Observe(w.message.Token)); err != nil {
+			return err
+		}
+		w.request.Options.Token = within
+	}
+	w.taken++
+	return nil
+}
+
+// Token resumes the watch after the last transaction whose events were all yielded. A transaction
+// that was yielded in part is repeated with MaybeSeen.
 func (w *Watch) Token() string {
 	if w.message != nil && w.taken == len(w.message.GetEvents().GetEvents()) {
 		return w.message.Token
@@ -116,6 +154,7 @@ func (w *Watch) open(at node, attempt context.Context, request *pb.WatchRequest,
 	ctx, cancel := context.WithCancel(metadata.NewOutgoingContext(w.life, headers))
 	defer context.AfterFunc(attempt, cancel)()
 	stream, err := at.Watch(ctx, request)
+	w.hangUp = cancel
 	w.receive = func() (message *pb.WatchResponse, _ error) {
 		if err == nil {
 			message, err = stream.Recv()

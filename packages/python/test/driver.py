@@ -32,6 +32,14 @@ def run(op, path="", data="", name="", token="", version=-1, ms=0, level=None, *
         case "get":
             got = client.get(path, level)
             return [got.data.decode(), got.receipt.level == "strict", got.receipt.served_by]
+        case "age":
+            return client.get(path, "regional").receipt.staleness * 1000
+        case "multi":
+            client.multi(meridian.Op.check(path), meridian.Op.set(path, data.encode()))
+        case "omitted":
+            return sorted(thing.omitted)
+        case "forget":
+            client.forget()
         case "exists":
             return client.exists(path) is not None
         case "children":
@@ -72,7 +80,7 @@ def run(op, path="", data="", name="", token="", version=-1, ms=0, level=None, *
             things[name] = client.watch(path, after=token, recursive=True, level=level)
         case "next":
             for event in thing:
-                return [event.stat.version, len(event.data), thing.token]
+                return [event.stat.version, len(event.data), thing.token, event.maybe_seen]
             raise meridian.errors.ClosedError("the iteration has ended")
         case "turn":
             turn(path, data, name)

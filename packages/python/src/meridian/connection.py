@@ -1,9 +1,11 @@
 """Endpoints, failover and retries."""
 
 import itertools
+import os
 import random
 import threading
 import time
+import weakref
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Any
@@ -13,6 +15,7 @@ import grpc
 from . import errors
 from .causality import Seen
 from .failure import Failure
+from .greenlets import adapt_to_gevent
 from .shield import shielded
 from .v1.coordination_pb2_grpc import CoordinationStub
 from .v1.recipes_pb2_grpc import RecipesStub
@@ -61,6 +64,19 @@ def milliseconds(seconds: float) -> int:
     return int(min(max(seconds * 1000, 1), 2**32 - 1))
 
 
+class _Lines:
+    """A channel to each endpoint, and its methods by name."""
+
+    def __init__(self, endpoints: Sequence[str], tls: Tls | None) -> None:
+        adapt_to_gevent()
+        if tls is None:
+            self.channels = [grpc.insecure_channel(it, _CHANNEL) for it in endpoints]
+        else:
+            keys = grpc.ssl_channel_credentials(tls.authority, tls.key, tls.certificate)
+            self.channels = [grpc.secure_channel(it, keys, _CHANNEL) for it in endpoints]
+        self.nodes = [vars(CoordinationStub(it)) | vars(RecipesStub(it)) for it in self.channels]
+
+
 class Connection:
     def __init__(
         self,
@@ -72,18 +88,24 @@ class Connection:
     ) -> None:
         self.region, self.timeout, self._bearer = region, timeout, bearer
         self.seen, self.closed = Seen(), threading.Event()
-        if tls is None:
-            self._channels = [grpc.insecure_channel(it, _CHANNEL) for it in endpoints]
-        else:
-            keys = grpc.ssl_channel_credentials(tls.authority, tls.key, tls.certificate)
-            self._channels = [grpc.secure_channel(it, keys, _CHANNEL) for it in endpoints]
-        self._nodes = [vars(CoordinationStub(it)) | vars(RecipesStub(it)) for it in self._channels]
-        self._failover = (0, 0.0)
+        self._endpoints, self._tls, self._failover = endpoints, tls, (0, 0.0)
+        # By process, because a forked child must neither use nor close its parent's channels.
+        self._lines: dict[int, _Lines] = {}
+        _connections.add(self)
 
     def close(self) -> None:
         self.closed.set()
-        for channel in self._channels:
-            channel.close()
+        if lines := self._lines.get(os.getpid()):
+            for channel in lines.channels:
+                channel.close()
+
+    @property
+    def _nodes(self) -> list[dict[str, Any]]:
+        if (process := os.getpid()) not in self._lines:
+            self._lines.setdefault(process, _Lines(self._endpoints, self._tls))
+            if self.closed.is_set():  # Another thread's `close` may have missed these channels.
+                self.close()
+        return self._lines[process].nodes
 
     def call(
         self,
@@ -143,6 +165,7 @@ class Connection:
                         continue
                     raise
                 in_doubt |= is_write and failure.may_apply
+                self.seen.observe(failure.token)
                 if not failure.may_pass:
                     raise failure.error
                 at = (at + 1) % count
@@ -193,3 +216,17 @@ class Connection:
     def _headers(self) -> list[tuple[str, str]]:
         token = self._bearer() if callable(self._bearer) else self._bearer
         return [] if token is None else [("authorization", f"Bearer {token.strip()}")]
+
+
+def _after_fork() -> None:
+    """Replaces the mutexes that a thread of the parent may have held, and would never release."""
+    for connection in _connections:
+        was_closed, connection.closed = connection.closed.is_set(), threading.Event()
+        if was_closed:
+            connection.closed.set()
+        connection.seen._mutex = threading.Lock()
+
+
+_connections: weakref.WeakSet[Connection] = weakref.WeakSet()
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_after_fork)

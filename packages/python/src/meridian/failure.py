@@ -37,6 +37,7 @@ class Failure:
             code = "TOO_LARGE"
         self.may_pass |= code in ("UNKNOWN", "DEADLINE")
         self.may_apply = code == "UNKNOWN" and not message.startswith(_NEVER_SENT)
+        self.token: str = info.metadata["token"] if info.domain == "meridian" else ""
         self.retry_after: float = retry.retry_delay.ToMilliseconds() / 1000
         code = "UNAVAILABLE" if code == "UNKNOWN" else code
         self.error = _CLASSES.get(code, MeridianError)(message, code)

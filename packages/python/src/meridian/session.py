@@ -2,6 +2,7 @@
 
 import contextlib
 import logging
+import os
 import threading
 from collections.abc import Callable
 from typing import Any, TypeVar
@@ -21,9 +22,12 @@ class Loss:
     def __init__(self, left: Callable[[], float]) -> None:
         self._left, self._ended, self._mutex = left, threading.Event(), threading.RLock()
         self.reason: MeridianError | None = None
+        self._process = os.getpid()
 
     def is_set(self) -> bool:
-        if self._left() <= 0:
+        if self._is_inherited():
+            self.reason = ClosedError("after a fork, sessions and locks stay with the parent")
+        elif self._left() <= 0:
             self._set(SessionExpiredError("the session is lost: no renewal was confirmed in time"))
         return self.reason is not None
 
@@ -36,6 +40,9 @@ class Loss:
         while not self.is_set() and elapsed() < limit:
             self._ended.wait(min(TICK, self._left(), limit - elapsed()))
         return self.is_set()
+
+    def _is_inherited(self) -> bool:
+        return self._process != os.getpid()
 
     def _set(self, reason: MeridianError) -> None:
         with self._mutex:
@@ -118,6 +125,8 @@ class Session(Nodes):
 
     def _release(self) -> None:
         """Tries for as long as that is faster than the session's expiry."""
+        if self.lost._is_inherited():
+            return
         self._end()
         with self._closing:
             if self._is_closed:

@@ -1,5 +1,6 @@
 """A watch that resumes."""
 
+import os
 import threading
 from collections import deque
 from dataclasses import dataclass
@@ -7,6 +8,7 @@ from typing import Any
 
 import grpc
 
+from .causality import raised, with_overhang
 from .connection import TICK, Connection
 from .errors import ClosedError
 from .failure import Failure
@@ -31,21 +33,35 @@ class Watch:
 
     def __init__(self, connection: Connection, request: pb.WatchRequest) -> None:
         self._connection, self._request = connection, request
-        self._closed = threading.Event()
+        self._closed, self._process = threading.Event(), os.getpid()
         self._stream: Any = None
         self.omitted: frozenset[str] = frozenset()
         """The zones below the path that a residency has kept from the watch so far."""
+        self._start()
+
+    def _start(self) -> None:
+        request, seen = self._request, self._connection.seen.token()
         self._accept(self._resume())
+        if not request.options.token and not self._events:
+            # At a node that lags, "now" is before what the client has read.
+            request.options.token = raised(self._token, seen)
+            if request.options.token != self._token:
+                self._stream.cancel()
+                self._accept(self._resume())
 
     @property
     def token(self) -> str:
-        """Resumes the watch after the last transaction whose events were all yielded."""
+        """Resumes the watch after the last transaction whose events were all yielded.
+
+        A transaction that was yielded in part is repeated with `maybe_seen`.
+        """
         return self._request.options.token if self._events else self._token
 
     def close(self) -> None:
         """Ends the iteration."""
-        self._closed.set()
-        self._stream.cancel()
+        if self._process == os.getpid():
+            self._closed.set()
+            self._stream.cancel()
 
     def __enter__(self) -> "Watch":
         return self
@@ -57,6 +73,8 @@ class Watch:
         return self
 
     def __next__(self) -> Event:
+        if self._process != os.getpid():
+            raise ClosedError("after a fork, the watch stays with the parent: start another")
         try:
             self._check()
             while not self._events:
@@ -67,12 +85,18 @@ class Watch:
         event = self._events.popleft()
         if (at := event.position).cluster:
             self._connection.seen.advance(at.cluster.encode(), at.incarnation, at.index)
+            if self._events:
+                self._request.options.token = with_overhang(
+                    self.token, at.cluster.encode(), at.index
+                )
         kind = pb.EventKind.Name(event.kind).removeprefix("EVENT_KIND_").lower()
         return Event(kind, event.path, event.data, event.stat, event.maybe_seen)
 
     def _accept(self, message: pb.WatchResponse) -> None:
         self._events, self._token = deque(message.events.events), message.token
         self.omitted = self.omitted.union(message.events.omitted)
+        if self._events:
+            self._connection.seen.observe(message.token)
 
     def _check(self) -> None:
         if self._closed.is_set() or self._connection.closed.is_set():
