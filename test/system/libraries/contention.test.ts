@@ -1,14 +1,12 @@
 /** Go, Python and the SDK take turns at one lock, count them and watch the count, under faults. */
-import { join } from "node:path";
-
 import { connect } from "@meridian/client";
 import { expect, test } from "vitest";
 
-import { Server } from "../support/cluster.ts";
 import { until } from "../support/condition.ts";
 import { Proxies } from "../support/proxy.ts";
-import { claimPorts, Scratch } from "../support/scratch.ts";
+import { Scratch } from "../support/scratch.ts";
 import { buildDrivers, Driver, languages } from "./driver.ts";
+import { startFleet } from "./fleet.ts";
 import { counter, Turns, zone } from "./turns.ts";
 
 const strict = { name: "strict", path: "/jobs/news", level: "strict" };
@@ -76,46 +74,3 @@ test("one holder at a time, through cuts, pauses, lost regions and moves", async
   await turns.expectSafety(sdk);
   expect((await sdk.zones.show(zone))?.home).toBe("b");
 });
-
-/** Two regions of one node, and a global tier of one. Region b reaches the others over `link`. */
-async function startFleet(scratch: Scratch) {
-  const port = await claimPorts("servers");
-  const address = (at: number): string => `127.0.0.1:${port + at}`;
-  const link = await Proxies.before([address(0), address(1)]);
-  const members = [
-    { node: "global-1", region: "a", role: "global-voter", group: "primary" },
-    { node: "a-1", region: "a", role: "regional-voter" },
-    { node: "b-1", region: "b", role: "regional-voter" },
-  ];
-  const clusters = members.map((own, at) => {
-    return [{ ...own, address: address(at), addressFrom: { b: link.addressOf(address(at)) } }];
-  });
-  const servers = members.map((own, at) => {
-    const config = JSON.stringify({
-      ...own,
-      listen: address(at),
-      data: join(scratch.path, own.node),
-      cluster: clusters[at],
-      global: clusters[0],
-      regions: { a: clusters[1], b: clusters[2] },
-      zones: [
-        { prefix: "/", consistency: "strict" },
-        { prefix: zone, consistency: "regional", home: "a" },
-      ],
-      limits: { reserveBytes: 0 },
-    });
-    return new Server(scratch, { name: own.node, address: address(at) }, config);
-  });
-  const [, a, b] = servers as [Server, Server, Server];
-  const untilWhole = () =>
-    until("the regions follow the others", 30_000, async () => {
-      const mirrors = [await a.status(), await b.status()].flatMap((it) => it.mirrors);
-      return mirrors.filter(({ connected }) => connected).length === 4 || undefined;
-    });
-  for (const server of servers) server.start();
-  await untilWhole();
-  const stop = async (): Promise<void> => {
-    await Promise.all([link[Symbol.asyncDispose](), ...servers.map((it) => it.stop("SIGKILL"))]);
-  };
-  return { a, b, link, untilWhole, [Symbol.asyncDispose]: stop };
-}

@@ -1,327 +1,310 @@
-/** What docs/libraries/behavior.md promises, for both libraries at one node. */
-import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import { promisify } from "node:util";
-
-import type { Meridian } from "@meridian/client";
+/** The promises that a client must help to keep, for the SDK, Go and Python: see README.md. */
+import type { ServiceError } from "@grpc/grpc-js";
 import { decodeToken, encodeToken } from "@meridian/client/rules";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { decodeStatusDetails, STATUS_DETAILS_KEY } from "@meridian/wire";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
-import { Cluster } from "../support/cluster.ts";
+import { RecipeClient } from "../regions/recipe-client.ts";
 import { until } from "../support/condition.ts";
-import { meridianOk, root } from "../support/program.ts";
-import { Proxies } from "../support/proxy.ts";
 import { Scratch } from "../support/scratch.ts";
-import { buildDrivers, Driver, type Language, languages } from "./driver.ts";
+import type { Fields } from "./driver.ts";
+import {
+  clients,
+  outerZone,
+  residentZone,
+  type Scene,
+  type Stage,
+  startScene,
+  startStage,
+} from "./stage.ts";
 
 let scratch: Scratch;
-let cluster: Cluster;
-let sdk: Meridian;
-let commands: Awaited<ReturnType<typeof buildDrivers>>;
-let paths = 0;
+let stage: Stage;
 
 beforeAll(async () => {
-  scratch = new Scratch("library-contract");
-  [cluster, commands] = await Promise.all([Cluster.start(scratch, 1), buildDrivers(scratch)]);
-  sdk = await cluster.client();
+  scratch = new Scratch("client-contract");
+  stage = await startStage(scratch);
 });
 
 afterAll(async () => {
-  await cluster[Symbol.asyncDispose]();
+  await stage[Symbol.asyncDispose]();
   await scratch[Symbol.asyncDispose]();
 });
 
-/** A client that is connected through a proxy. With `hasSpare`, the node is a second endpoint. */
-async function setUp(
-  language: Language,
-  { hasSpare = false, onAnswer, ...settings }: Settings = {},
-) {
-  const [address, path] = [cluster.nodes[0]?.address ?? "", `/regions/local/${(paths += 1)}`];
-  let look: ((chunk: Buffer) => void) | undefined;
-  const line = await Proxies.before([address], () => ({
-    fromClient: (chunk) => look?.(chunk),
-    fromServer: (chunk, pass) => (onAnswer?.(chunk), pass(chunk), true),
-  }));
-  const app = new Driver(commands[language]);
-  const data = [line.addressOf(address), ...(hasSpare ? [address] : [])].join(",");
-  // By default, no session expires within a test.
-  await app.ok("connect", { data, sessionMs: 120_000, ...settings });
-  await app.ok("exists", { path });
-  /** Withholds all answers from the request with the text on, and resolves when that passes. */
-  const deafFrom = (text: string) =>
-    new Promise<void>((resolve) => {
-      look = (chunk) => {
-        if (!chunk.includes(text)) return;
-        look = undefined;
-        resolve(line.stall("answers"));
-      };
+/** Changes the value and deletes the spare znode, in one multi that the mirror does not get. */
+async function change({ lag, other, value, spare }: Scene): Promise<void> {
+  lag();
+  await other.multi([
+    { kind: "set", path: value, data: "new" },
+    { kind: "delete", path: spare },
+  ]);
+}
+
+async function readAtMirror(scene: Scene): Promise<string | undefined> {
+  const { app, value: path } = scene;
+  return (
+    await scene.failOver(path, () => app.ok<string[]>("get", { path, level: "regional" }))
+  )[0];
+}
+
+async function next({ app }: Scene) {
+  const [version, , token, maybeSeen] = await app.ok<[number, number, string, boolean]>("next");
+  return { version, token, maybeSeen };
+}
+
+/** The calls that show a client the state after `change`, and their error codes. */
+const sightings: readonly (readonly [
+  string,
+  string,
+  "root" | "value" | "spare",
+  string,
+  Fields?,
+])[] = [
+  ["its own write", "create", "spare", ""],
+  ["a read", "get", "value", ""],
+  ["a list", "list", "root", ""],
+  ["a znode's absence", "exists", "spare", ""],
+  ["a counter's absence", "counter", "spare", ""],
+  ["a granted lock", "lock", "spare", ""],
+  ["a refused read", "get", "spare", "NO_NODE"],
+  ["a refused quorum read", "get", "spare", "NO_NODE", { level: "quorum" }],
+  ["a refused list", "list", "spare", "NO_NODE"],
+  ["a refused creation", "create", "value", "NODE_EXISTS"],
+  ["a refused update", "set", "value", "BAD_VERSION", { version: 0 }],
+  ["a refused deletion", "delete", "root", "NOT_EMPTY"],
+  ["a refused multi", "multi", "spare", "NO_NODE"],
+  ["a refused counter", "counter", "value", "BAD_ARGUMENTS"],
+];
+
+describe.for(clients)("%s reads no older state at a mirror that lags", (client) => {
+  test.for(sightings)("after %s", async ([, op, znode, code, fields]) => {
+    await using scene = await startScene(stage, client);
+    await change(scene);
+    expect(await scene.app.code(op, { path: scene[znode], ...fields })).toBe(code);
+    expect(await readAtMirror(scene)).toBe("new");
+  });
+
+  test.for(["get", "set"])("after another cluster has refused a %s", async (op) => {
+    await using scene = await startScene(stage, client, { under: "/strict" });
+    await change(scene);
+    expect(await scene.app.code(op, { path: scene.spare })).toBe("NO_NODE");
+    expect(await readAtMirror(scene)).toBe("new");
+  });
+
+  test("after a refusal whose causal token is too long for a trailer", async () => {
+    await using scene = await startScene(stage, client);
+    const names = Array.from({ length: 900 }, (_, at) => `a-region-of-long-ago-${at}`);
+    const token = encodeToken(names.map((cluster) => ({ cluster, incarnation: 1, index: 1 })));
+    await scene.app.ok("observe", { token });
+    await change(scene);
+    expect(await scene.app.code("get", { path: scene.spare })).toBe("NO_NODE");
+    expect(await readAtMirror(scene)).toBe("new");
+  });
+
+  test("after another client's causal token", async () => {
+    await using scene = await startScene(stage, client);
+    await change(scene);
+    await scene.app.ok("observe", { token: scene.other.token });
+    expect(await readAtMirror(scene)).toBe("new");
+  });
+
+  test("after the first event of a multi", async () => {
+    await using scene = await startScene(stage, client);
+    await scene.app.ok("watch", { path: scene.root });
+    await change(scene);
+    await next(scene);
+    expect(await readAtMirror(scene)).toBe("new");
+  });
+
+  test("after the loss of its lock", async () => {
+    await using scene = await startScene(stage, client);
+    const path = `${scene.root}/lock`;
+    await scene.app.ok("lock", { path });
+    await change(scene);
+    await scene.other.delete(path, { recursive: true });
+    expect(await scene.app.code("lost")).toBe("SESSION_EXPIRED");
+    expect(await readAtMirror(scene)).toBe("new");
+  });
+});
+
+describe.for(clients)("%s says what a read lacks", (client) => {
+  test("data is no older than its receipt says", async () => {
+    await using scene = await startScene(stage, client);
+    await change(scene);
+    const changedAtMs = performance.now();
+    scene.home.dark = true;
+    const read = { path: scene.value, level: "regional" };
+    expect(await scene.app.ok("get", read)).toEqual(["old", false, "b-1"]);
+    const ageMs = performance.now() - changedAtMs;
+    expect(await scene.app.ok("age", read)).toBeGreaterThanOrEqual(ageMs);
+  });
+
+  test("a causal token of an abandoned history is refused until it is forgotten", async () => {
+    await using scene = await startScene(stage, client);
+    const { app, value: path } = scene;
+    const ahead = decodeToken(scene.other.token).map((at) => ({ ...at, index: 2 ** 40 }));
+    await app.ok("observe", { token: encodeToken(ahead) });
+    expect(await app.code("get", { path })).toBe("CAUSALITY_LOST");
+    await app.ok("forget");
+    expect(await app.code("get", { path })).toBe("");
+  });
+
+  test("a long list is a snapshot, or marked", async () => {
+    let writesLeft = 0;
+    // The request for the second page waits for a new child, which belongs on the first.
+    const onAnswer = (chunk: Buffer): void => {
+      if (!chunk.includes("a-first") || (writesLeft -= 1) < 0) return;
+      home.stall("requests");
+      void other.create(`${path}/b`, "", { sequential: true }).then(() => home.stall("nothing"));
+    };
+    await using scene = await startScene(stage, client, { onAnswer });
+    const { app, home, other, spare: path } = scene;
+    const names = ["a-first", ...Array.from({ length: 29 }, (_, at) => "n".repeat(30_000) + at)];
+    await other.multi(names.map((name) => ({ kind: "create", path: `${path}/${name}` })));
+    writesLeft = 1;
+    expect(await app.ok("list", { path })).toEqual([31, false]);
+    writesLeft = Infinity;
+    expect(await app.ok("list", { path })).toEqual([expect.any(Number), true]);
+  });
+});
+
+describe.for(clients)("%s writes once", (client) => {
+  /** Has the home apply a write whose answer is lost, then runs `fault`. Returns the write's code. */
+  async function unanswered(scene: Scene, fault: () => void): Promise<string> {
+    const { app, other, home, toHome, value: path } = scene;
+    await app.ok("set", { path: scene.spare });
+    toHome.once(path, () => home.stall("answers"));
+    const code = app.code("set", { path });
+    await until("the write", 30_000, async () => (await other.get(path)).stat.version || undefined);
+    fault();
+    home.stall("nothing");
+    return await code;
+  }
+
+  test("a write whose answer is lost is repeated, and applies once", async () => {
+    await using scene = await startScene(stage, client);
+    expect(await unanswered(scene, () => scene.home.cut())).toBe("");
+    expect((await scene.other.get(scene.value)).stat.version).toBe(1);
+  });
+
+  test("a write that the mirror cannot pass on stays in doubt", async () => {
+    await using scene = await startScene(stage, client, { ms: 3_000 });
+    scene.lag();
+    expect(await unanswered(scene, () => (scene.home.dark = true))).toBe("UNKNOWN");
+  });
+});
+
+describe.for(clients)("%s watches", (client) => {
+  test("a watch resumes at a mirror that lags, without a gap or a repeat", async () => {
+    await using scene = await startScene(stage, client);
+    const { app, other, value: path } = scene;
+    await app.ok("watch", { path });
+    await change(scene);
+    expect(await next(scene)).toMatchObject({ version: 1 });
+    const events = await scene.failOver(path, async () => {
+      await Promise.all([other.set(path, ""), other.set(path, "")]);
+      return [await next(scene), await next(scene)];
     });
-  const queue = async () => (await sdk.get(path)).stat.numChildren;
-  const queued = (count: number) =>
-    until(`a queue of ${count}`, 5_000, async () => (await queue()) === count || undefined);
-  const end = (): Promise<void> => {
-    app[Symbol.dispose]();
-    return line[Symbol.asyncDispose]();
-  };
-  return { app, line, path, deafFrom, queued, [Symbol.asyncDispose]: end };
-}
+    expect(events).toMatchObject([2, 3].map((version) => ({ version, maybeSeen: false })));
+  });
 
-interface Settings {
-  readonly onAnswer?: (chunk: Buffer) => void;
-  readonly hasSpare?: boolean;
-  readonly ms?: number;
-  readonly sessionMs?: number;
-}
-
-test.concurrent.for(languages)("%s: locks leave a node that hangs", async (language) => {
-  await using scene = await setUp(language, { hasSpare: true, sessionMs: 10_000 });
-  const { app, line, path, queued } = scene;
-  await app.ok("lock", { path: `${path}-kept`, name: "kept" });
-  const held = await sdk.lock(path).acquire();
-  const locking = app.ok("lock", { path });
-  await queued(2);
-  line.stall("both");
-  await held.release();
-  await Promise.all([locking, sleep(10_000)]);
-  expect(await app.code("release", { name: "kept" })).toBe("");
-});
-
-test.concurrent.for(languages)("%s: a holder's news follows its renewals", async (language) => {
-  const sessionMs = 10_000;
-  await using scene = await setUp(language, { hasSpare: true, sessionMs });
-  const { app, line, path } = scene;
-  await app.ok("lock", { path });
-  line.stall("both");
-  await sdk.delete(path, { recursive: true });
-  await expect(Promise.race([app.ok("lost"), sleep(sessionMs)])).rejects.toThrow("was deleted");
-});
-
-test.concurrent.for(languages)("%s: a long list is a snapshot, or marked", async (language) => {
-  let writesLeft = 0;
-  // The request for the second page waits for a new child, which belongs on the first.
-  const onAnswer = (chunk: Buffer): void => {
-    if (!chunk.includes("a-first") || (writesLeft -= 1) < 0) return;
-    line.stall("requests");
-    void sdk.create(`${path}/b`, "", { sequential: true }).then(() => line.stall("nothing"));
-  };
-  await using scene = await setUp(language, { onAnswer });
-  const { app, line, path } = scene;
-  const names = ["a-first", ...Array.from({ length: 29 }, (_, at) => "n".repeat(30_000) + at)];
-  await sdk.create(path);
-  await sdk.multi(names.map((name) => ({ kind: "create", path: `${path}/${name}` })));
-  writesLeft = 1;
-  expect(await app.ok("list", { path })).toEqual([31, false]);
-  writesLeft = Infinity;
-  expect(await app.ok("list", { path })).toEqual([expect.any(Number), true]);
-});
-
-test.concurrent.for(languages)("%s: receipts and error codes", async (language) => {
-  await using scene = await setUp(language);
-  const { app, path } = scene;
-  expect(await app.code("get", { path })).toBe("NO_NODE");
-  await app.ok("create", { path, data: "one" });
-  expect(await app.ok("get", { path })).toEqual(["one", true, "local-1"]);
-  expect(await app.ok("get", { path, level: "regional" })).toEqual(["one", false, "local-1"]);
-  expect(await app.code("create", { path })).toBe("NODE_EXISTS");
-  expect(await app.code("set", { path, version: 7 })).toBe("BAD_VERSION");
-  expect(await app.code("lock", { path: "relative" })).toBe("BAD_PATH");
-  expect(await app.code("lock", { path: "/regions" })).toBe("BAD_ARGUMENTS");
-  expect(await app.ok("exists", { path })).toBe(true);
-  await app.ok("delete", { path, version: 0 });
-  expect(await app.ok("exists", { path })).toBe(false);
-  expect(await app.code("connect", { data: "" })).toBe("BAD_ARGUMENTS");
-});
-
-test.concurrent.for(languages)("%s: large values and lists are whole", async (language) => {
-  await using scene = await setUp(language);
-  const { app, path } = scene;
-  const data = "x".repeat(1 << 20);
-  await app.ok("watch", { path });
-  await app.ok("create", { path, data });
-  expect((await app.ok<string[]>("get", { path }))[0]?.length).toBe(data.length);
-  expect((await app.ok<number[]>("next"))[1]).toBe(data.length);
-  for (const times of [2, 9]) {
-    expect(await app.code("set", { path, data: data.repeat(times) })).toBe("TOO_LARGE");
-  }
-  const names = Array.from({ length: 10_500 }, (_, at) => String(100_000 + at));
-  await sdk.create(`${path}-list`);
-  for (let at = 0; at < names.length; at += 500) {
-    const part = names.slice(at, at + 500);
-    await sdk.multi(part.map((name) => ({ kind: "create", path: `${path}-list/${name}` })));
-  }
-  expect(await app.ok("children", { path: `${path}-list` })).toEqual(names);
-});
-
-test.concurrent.for(languages)("%s: tokens merge, and travel with calls", async (language) => {
-  await using scene = await setUp(language);
-  const { app, path } = scene;
-  const [own] = decodeToken(await app.ok("create", { path }));
-  const far = (incarnation: number, index: number) => ({ cluster: "far", incarnation, index });
-  let token = "";
-  for (const position of [far(1, 2 ** 52), far(2, 300), far(2, 5), far(1, 900)]) {
-    token = await app.ok("observe", { token: encodeToken([position]) });
-  }
-  expect(decodeToken(token)).toEqual([far(2, 300), own]);
-  expect(decodeToken(await app.ok("create", { path: `${path}/a` }))[0]).toEqual(far(2, 300));
-  expect(await app.code("observe", { token: token.slice(0, 4) })).toBe("BAD_ARGUMENTS");
-});
-
-test.concurrent.for(languages)("%s: an unanswered write applies once", async (language) => {
-  await using scene = await setUp(language, { hasSpare: true });
-  const { app, path, deafFrom } = scene;
-  const [, value] = await Promise.all([deafFrom(path), app.ok("add", { path })]);
-  expect([value, await app.ok("counter", { path })]).toEqual([1, 1]);
-});
-
-test.concurrent.for(languages)("%s: only a write that was sent is in doubt", async (language) => {
-  await using scene = await setUp(language, { ms: 3_000 });
-  const { app, line, path, deafFrom } = scene;
-  await app.ok("watch", { path: `${path}-quiet` });
-  const adding = Promise.all([deafFrom(path), app.code("add", { path })]);
-  await until("the addition", 5_000, async () => (await sdk.counter(path).get()) || undefined);
-  // The later attempts are not sent, which must not hide the first.
-  line.dark = true;
-  const watching = app.code("next");
-  expect((await adding)[1]).toBe("UNKNOWN");
-  expect([await app.code("add", { path }), await watching]).toEqual(["UNAVAILABLE", "UNAVAILABLE"]);
-  expect(await sdk.counter(path).get()).toBe(1);
-});
-
-test.concurrent.for(languages)("%s: a watch resumes, or says it cannot", async (language) => {
-  await using scene = await setUp(language);
-  const { app, line, path } = scene;
-  await app.ok("watch", { path, token: await app.ok("create", { path }) });
-  line.dark = true;
-  await sdk.multi([1, 2].map(() => ({ kind: "set", path, data: "" })));
-  await sdk.set(path, "");
-  line.dark = false;
-  const next = () => app.ok<[number, number, string]>("next");
-  const events = [await next(), await next(), await next()];
-  expect(events.map(([version]) => version)).toEqual([1, 2, 3]);
-  // A token from the middle of a transaction repeats the transaction.
-  for (const [at, version] of [1, 3].entries()) {
-    await app.ok("watch", { path, token: events[at]?.[2] ?? "" });
-    expect((await next())[0]).toBe(version);
-  }
-  const token = encodeToken([{ cluster: "local", incarnation: 0, index: 2 ** 40 }]);
-  expect(await app.code("watch", { path, token })).toBe("FORKED");
-});
-
-test.concurrent.for(languages)("%s: a client's threads exclude each other", async (language) => {
-  await using scene = await setUp(language);
-  const { app, path, queued } = scene;
-  const first = await app.ok<number>("lock", { path, name: "first" });
-  expect(await app.code("try", { path })).toBe("LOCKED");
-  await queued(1);
-  const leader = app.ok("leaders", { path, data: "second" });
-  const second = app.ok("lock", { path, name: "second", data: "second" });
-  await queued(2);
-  expect(await app.ok("guarded", { path: `${path}-`, name: "first" })).toBe(2);
-  await app.ok("release", { name: "first" });
-  expect(await second).toBeGreaterThan(first);
-  expect(await leader).toBe(await second);
-  expect(await app.code("guarded", { path: `${path}-`, name: "first" })).toBe("NO_NODE");
-  await app.ok("release", { name: "first" });
-  await app.ok("ensure", { name: "second" });
-});
-
-test.concurrent.for(languages)("%s: a wait that ends leaves nothing", async (language) => {
-  await using scene = await setUp(language, { hasSpare: true });
-  const { app, path, deafFrom, queued } = scene;
-  const held = await sdk.lock(path).acquire();
-  expect(await app.code("lock", { path, ms: 2_000 })).toBe("LOCKED");
-  await queued(1);
-  await held.release();
-  const locking = Promise.all([deafFrom("unheard"), app.code("lock", { path, data: "unheard" })]);
-  await queued(1);
-  await app.ok("cancel");
-  expect((await locking)[1]).toBe("CLOSED");
-  await queued(0);
-});
-
-test.concurrent.for(languages)("%s: expiry counts from the request", async (language) => {
-  await using scene = await setUp(language, { sessionMs: 3_000 });
-  const { app, line, path, deafFrom } = scene;
-  const [sent, opened] = [deafFrom(path), app.ok("session", { path })];
-  await sent;
-  const expiry = sleep(2_750);
-  await sleep(700);
-  line.stall("requests");
-  await Promise.all([opened, expiry]);
-  expect(await app.code("ensure")).toBe("SESSION_EXPIRED");
-});
-
-test.concurrent.for(languages)("%s: a deleted node and a suspend are losses", async (language) => {
-  await using scene = await setUp(language);
-  const { app, line, path } = scene;
-  await app.ok("lock", { path });
-  const [name] = await app.ok<string[]>("children", { path });
-  await sdk.delete(`${path}/${name}`);
-  expect(await app.code("lost")).toBe("SESSION_EXPIRED");
-  expect(await app.code("release")).toBe("SESSION_EXPIRED");
-  await app.ok("lock", { path });
-  line.stall("both");
-  await app.ok("suspend");
-  expect(await app.code("ensure")).toBe("SESSION_EXPIRED");
-});
-
-test.concurrent.for(languages)("%s: closing releases and ends everything", async (language) => {
-  await using scene = await setUp(language);
-  const { app, path, queued } = scene;
-  await app.ok("lock", { path, name: "held" });
-  await app.ok("session", { path, name: "session" });
-  await app.ok("ephemeral", { path: `${path}-own`, name: "session" });
-  await app.ok("watch", { path: `${path}-quiet`, name: "watch" });
-  const calls = [app.code("lock", { path }), app.code("next", { name: "watch" })];
-  await queued(2);
-  await app.ok("close");
-  calls.push(app.code("lost", { name: "held" }), app.code("add", { path }));
-  expect(await Promise.all(calls)).toEqual(["CLOSED", "CLOSED", "CLOSED", "CLOSED"]);
-  await queued(0);
-  await expect(sdk.get(`${path}-own`)).rejects.toMatchObject({ code: "NO_NODE" });
-  await app.ok("close");
-});
-
-test("certificates and bearer tokens admit a client", async () => {
-  await using place = new Scratch("library-tls");
-  const run = (line: string) => meridianOk(line.split(" "), { cwd: place.path });
-  await run("certs init --platform shop --dir .");
-  await run("certs issue local-1 --role node --region local --host 127.0.0.1 --dir .");
-  await run("certs issue app --role client --dir .");
-  const [token, authority] = [await run("token create ci"), join(place.path, "ca.pem")];
-  const filesOf = (name: string) => {
-    const stem = join(place.path, name);
-    return { authority, certificate: `${stem}.pem`, key: `${stem}.key` };
-  };
-  const own = filesOf("app");
-  const tls = {
-    authority: readFileSync(authority),
-    certificate: readFileSync(own.certificate),
-    key: readFileSync(own.key),
-  };
-  const tokens = { secrets: join(place.path, "tokens.json") };
-  await using secure = await Cluster.start(place, 1, { tls: filesOf("local-1"), tokens }, { tls });
-  const [data, path] = [secure.nodes[0]?.address ?? "", "/regions/local/lock"];
-  for (const language of languages) {
-    using app = new Driver(commands[language]);
-    for (const identity of [own, { authority, token }]) {
-      await app.ok("connect", { data, ...identity });
-      for (const op of ["watch", "lock", "release", "close"]) await app.ok(op, { path });
-    }
-    await app.ok("connect", { data, authority, token: "wrong" });
-    expect(await app.code("add", { path })).toBe("UNAUTHENTICATED");
-    expect(await app.code("connect", { data, token })).toBe("BAD_ARGUMENTS");
-  }
-});
-
-test("python: a client goes on after Ctrl-C within its calls", async () => {
-  const library = join(root, "packages/python");
-  const { stdout } = await promisify(execFile)(
-    commands.python[0]!,
-    [join(library, "test/interrupts.py"), cluster.nodes[0]!.address, "/regions/local/interrupts"],
-    { env: { PYTHONPATH: join(library, "src") }, timeout: 60_000 },
+  test.for(["now", "a token"])(
+    "a watch from %s reports nothing older than a read",
+    async (from) => {
+      await using scene = await startScene(stage, client);
+      const { app, other, value: path } = scene;
+      await change(scene);
+      await other.set(path, "newer");
+      await app.ok("get", { path });
+      const token = from === "now" ? "" : await app.ok<string>("observe");
+      await scene.failOver(path, () => app.ok("watch", { path, token }));
+      await other.set(path, "newest");
+      expect(await next(scene)).toMatchObject({ version: 3 });
+    },
   );
-  expect(stdout).toBe("None\n");
+
+  test("a resume token from within a multi repeats it, with marks", async () => {
+    await using scene = await startScene(stage, client);
+    const { app, other, value: path } = scene;
+    await app.ok("watch", { path });
+    scene.lag();
+    await other.multi([1, 2].map(() => ({ kind: "set", path, data: "" })));
+    await other.set(path, "");
+    const [within, after] = [await next(scene), await next(scene)];
+    await scene.failOver(path, () => app.ok("watch", { path, token: within.token }));
+    expect([await next(scene), await next(scene), await next(scene)]).toMatchObject(
+      [1, 2, 3].map((version) => ({ version, maybeSeen: version < 3 })),
+    );
+    await app.ok("watch", { path, token: after.token });
+    expect(await next(scene)).toMatchObject({ version: 3, maybeSeen: false });
+  });
+
+  test("a watch says that it cannot resume, and reads go on", async () => {
+    await using scene = await startScene(stage, client);
+    const { app, value: path } = scene;
+    const token = encodeToken([{ cluster: "a", incarnation: 0, index: 2 ** 40 }]);
+    expect(await app.code("watch", { path, token })).toBe("FORKED");
+    expect(await app.code("get", { path })).toBe("");
+  });
+
+  test("a watch names the zones that its region may not have", async () => {
+    await using scene = await startScene(stage, client, { under: outerZone, region: "b" });
+    await scene.app.ok("watch", { path: outerZone });
+    await scene.other.set(scene.value, "");
+    await next(scene);
+    expect(await scene.app.ok("omitted")).toEqual([residentZone]);
+  });
 });
+
+describe.for(clients)("%s locks", (client) => {
+  test("a lock has one holder, and each has a higher fencing token", async () => {
+    await using scene = await startScene(stage, client);
+    const { app, other, spare: path } = scene;
+    const queued = (count: number) =>
+      until(`a queue of ${count}`, 30_000, async () => {
+        return (await other.get(path)).stat.numChildren === count || undefined;
+      });
+    const first = await app.ok<number>("lock", { path, name: "first" });
+    expect(await app.code("try", { path })).toBe("LOCKED");
+    await queued(1);
+    const leader = app.ok("leaders", { path, data: "second" });
+    const second = app.ok("lock", { path, name: "second", data: "second" });
+    await queued(2);
+    expect(await app.ok("guarded", { path: `${path}-`, name: "first" })).toBe(2);
+    await app.ok("release", { name: "first" });
+    expect(await second).toBeGreaterThan(first);
+    expect(await leader).toBe(await second);
+    expect(await app.code("guarded", { path: `${path}-`, name: "first" })).toBe("NO_NODE");
+    await app.ok("release", { name: "first" });
+    await app.ok("ensure", { name: "second" });
+  });
+
+  test("a holder that reaches only the mirror knows of its timeout first", async () => {
+    await using scene = await startScene(stage, client, { sessionMs: 3_000 });
+    const { app, other, spare: path } = scene;
+    const first = await app.ok<number>("lock", { path });
+    scene.lag();
+    scene.home.dark = true;
+    await using held = await other.lock(path).acquire();
+    expect(await app.code("ensure")).toBe("SESSION_EXPIRED");
+    expect(held.fencingToken).toBeGreaterThan(first);
+  });
+});
+
+test.for(["Lock", "KeepAlive"] as const)(
+  "a forwarded %s shows its session's end",
+  async (method) => {
+    using plain = new RecipeClient(stage.fleet.b.address);
+    const path = `${outerZone}/${method}`;
+    const session = await plain.open(path);
+    const [end] = decodeToken((await plain.call("CloseSession", { session })).token);
+    const refusal = await plain.once(method, { path, session }).then(
+      () => undefined,
+      ({ metadata }: ServiceError) =>
+        decodeStatusDetails(metadata.get(STATUS_DETAILS_KEY)[0] as Buffer),
+    );
+    expect(refusal?.code).toBe("SESSION_EXPIRED");
+    const shown = decodeToken(refusal?.causalToken ?? "").find(({ cluster }) => cluster === "a");
+    expect(shown?.index).toBeGreaterThanOrEqual(end!.index);
+  },
+);

@@ -9,7 +9,8 @@ import type { Scratch } from "../support/scratch.ts";
 export const languages = ["go", "python"] as const;
 export type Language = (typeof languages)[number];
 
-type Fields = Readonly<Record<string, string | number>>;
+/** The arguments of a command. */
+export type Fields = Readonly<Record<string, string | number>>;
 
 interface Answer {
   readonly id: number;
