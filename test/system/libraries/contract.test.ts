@@ -169,7 +169,7 @@ describe.for(clients)("%s says what a read lacks", (client) => {
 });
 
 describe.for(clients)("%s writes once", (client) => {
-  /** Has the home apply a write whose answer is lost, then runs `fault`. Returns the write's code. */
+  /** Has the home apply a write whose answer is lost, then runs `fault`. Returns its code. */
   async function unanswered(scene: Scene, fault: () => void): Promise<string> {
     const { app, other, home, toHome, value: path } = scene;
     await app.ok("set", { path: scene.spare });
