@@ -1,5 +1,5 @@
 import { accessPath, AccessRules, type Operation, pathOf, Tree, type Verb } from "@meridian/tree";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { type KeyUse, RuleGuard } from "../../src/etcd/auth/rule-guard.ts";
 import type { AccountBook } from "../../src/etcd/auth/accounts.ts";
 import { Guard } from "../../src/etcd/auth/guard.ts";
@@ -99,4 +99,36 @@ test("observing an election needs the verb read", () => {
   };
   expect(observe("/app")).not.toThrow();
   expect(observe("/other")).toThrow("permission denied");
+});
+
+test("an ACL makes only the ranges of its own subtree visit their keys", () => {
+  const tree = new Tree();
+  const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs: 0, identities: ["super:a"] };
+  const apply = (operation: Operation) =>
+    tree.apply(tree.appliedIndex + 1, 1, { ...issued, operation });
+  const zones = Buffer.from(JSON.stringify([{ prefix: "/", consistency: "strict" }]));
+  apply({ kind: "bootstrap", cluster: "global", regions: [], zones });
+  const acl = [{ scheme: "digest", id: "ann:x", permissions: 31 }];
+  const plain = {
+    kind: "create",
+    data: zones,
+    mode: "persistent",
+    ttlMs: 0,
+    parents: true,
+  } as const;
+  for (const path of ["/etcd/a/1", "/etcd/b/1"]) apply({ ...plain, path });
+  for (const path of ["/etcd-2/a", "/etcd0", "/etc/a"]) apply({ ...plain, path, acl });
+  const guard = new RuleGuard({ root: "/etcd", tree, pathOf: (key) => pathOf("/etcd", key) });
+  using visits = vi.spyOn(Object.getPrototypeOf(tree.values) as Tree["values"], "visitKeys");
+  const mayAll = () => [may(guard, "read", "/", "0"), may(guard, "erase", "/", "0")];
+  expect(mayAll()).toEqual([true, true]);
+  apply({ kind: "set-acl", path: "/etcd/b/1", acl, version: -1 });
+  expect(may(guard, "read", "/a/", "/a0")).toBe(true);
+  expect(visits).not.toHaveBeenCalled();
+  expect([...mayAll(), may(guard, "read", "/b/1")]).toEqual([false, false, false]);
+  const removal = { kind: "delete", path: "/etcd/b/1", version: -1 } as const;
+  apply({ kind: "multi", operations: [removal, removal] });
+  expect(mayAll()).toEqual([false, false]);
+  apply(removal);
+  expect(guard.isEnforcing).toBe(false);
 });

@@ -71,6 +71,8 @@ export class NodeStore {
    * Ephemeral nodes by session ID. Includes those of all clusters, since a path's owner may change.
    */
   readonly #owned = new Map<number, Siblings<Znode>>();
+  /** The nodes whose access control list restricts some caller. */
+  readonly #guarded = new Siblings<Znode>();
   readonly #views: ViewTable;
   /**
    * Number of views opened so far. A view reads a node directly if the node was last modified
@@ -164,7 +166,7 @@ export class NodeStore {
     const { acl } = node;
     if (acl === undefined) return;
     this.#countAccess(node, heapBytesOf(acl));
-    this.isGuarded ||= restricts(acl);
+    this.#setGuarded(node, restricts(acl));
   }
 
   /**
@@ -202,7 +204,10 @@ export class NodeStore {
     if (node === this.#latest) this.#latest = undefined;
     this.#dataBytes -= node.dataLength;
     this.pathLength -= node.path.length;
-    if (node.acl !== undefined) this.#countAccess(node, -heapBytesOf(node.acl));
+    if (node.acl !== undefined) {
+      this.#countAccess(node, -heapBytesOf(node.acl));
+      this.#setGuarded(node, false);
+    }
     if (this.stored.count > 0) this.#countStored(node, -1);
     this.#slabs.leave(node);
     if (owner !== undefined) this.#disown(node, owner);
@@ -279,7 +284,22 @@ export class NodeStore {
   setAccess(node: Znode, acl: AccessList | undefined): void {
     this.#countAccess(node, heapBytesOf(acl) - heapBytesOf(node.acl));
     node.acl = acl;
-    this.isGuarded ||= restricts(acl);
+    this.#setGuarded(node, restricts(acl));
+  }
+
+  /** Whether a node at or below a path has a restrictive access control list now. */
+  isGuardedAt(path: string): boolean {
+    if (path === "/" || this.#guarded.size === 0) return this.#guarded.size > 0;
+    // "0" is the character after the slash.
+    const isBelow = this.#guarded.before(`${path}0`)?.path.startsWith(`${path}/`) === true;
+    return isBelow || this.#guarded.get(path) !== undefined;
+  }
+
+  #setGuarded(node: Znode, isGuarded: boolean): void {
+    const known = this.#guarded.get(node.path);
+    if (known !== undefined) this.#guarded.remove(known);
+    if (isGuarded) this.#guarded.add(node);
+    this.isGuarded ||= isGuarded;
   }
 
   /**

@@ -149,6 +149,11 @@ export class ValueReader {
     return this.#state.versions.since(index, path);
   }
 
+  /** Whether a node at or below a path has a restrictive access control list. */
+  isGuardedAt(path: string): boolean {
+    return this.#state.nodes.isGuardedAt(path);
+  }
+
   #valueOf(node: Znode): Value {
     const session = node.owner === undefined ? undefined : this.#state.sessions.get(node.owner);
     return session === undefined ? valueOf(node) : withSecret(valueOf(node), session.secret);

@@ -45,7 +45,7 @@ export function refuseStep(
   if (isWithin(systemPath, directory)) {
     refusal ??= refuseVerb(state, identities, "admin", directory);
   }
-  if (refusal !== undefined || !state.nodes.isGuarded) return refusal;
+  if (refusal !== undefined || !state.nodes.isGuardedAt(step.root)) return refusal;
   visitKeys(state.nodes, step.root, step.range, (_key, node) => {
     refusal = refuseRemoval(identities, node);
     return refusal === undefined;

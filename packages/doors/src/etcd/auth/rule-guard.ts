@@ -72,8 +72,9 @@ export class RuleGuard {
 
   /** Whether any access rules, other stores or ACLs are in force. */
   get isEnforcing(): boolean {
-    const { isGuarded, stores } = this.#store.tree;
-    return this.rules !== undefined || isGuarded || (stores.guard && this.stores) !== undefined;
+    const { root, tree } = this.#store;
+    if (this.rules !== undefined || (tree.isGuarded && tree.values.isGuardedAt(root))) return true;
+    return (tree.stores.guard && this.stores) !== undefined;
   }
 
   /** Whether a caller has permission for the keys. `identities` are in the form `scheme:id`. */
@@ -121,7 +122,7 @@ export class RuleGuard {
       return false;
     }
     let isShown = true;
-    if (tree.isGuarded) {
+    if (tree.isGuarded && tree.values.isGuardedAt(directoryOf(root, range))) {
       tree.values.visitKeys(root, range, (_key, value) => (isShown = !isHidden(value().acl)));
     }
     return isShown;
