@@ -184,3 +184,27 @@ test("a token's signature is checked in the queue of logins", async () => {
   expect(await statusOf(call)).toBe(overloaded);
   expect(check).not.toHaveBeenCalled();
 });
+
+test("whole messages that wait in a stream's wide window are charged", async () => {
+  const { connect, admission } = await node(
+    {},
+    {
+      session: (stream) => ({
+        onFrame: ({ requests }) => stream.hold?.(requests[0]?.id === 2),
+        onClose: () => undefined,
+      }),
+    },
+  );
+  const session = await connect();
+  const frame = (id: number, bytes: number): Buffer => {
+    const requests = [{ id, set: { path: "/a", data: Buffer.alloc(bytes) } }];
+    return framed(sessionMethod.request.encode({ requests }));
+  };
+  const stream = open(session, sessionMethod.path);
+  stream.write(frame(1, 100_000));
+  await expect.poll(() => session.remoteSettings.initialWindowSize).toBeGreaterThan(1 << 20);
+  stream.write(Buffer.concat(upTo(1_000).map(() => frame(2, 1_000))));
+  await expect.poll(() => admission.ledger.sizeOf("uploads")).toBeGreaterThan(800_000);
+  setImmediate(() => session.destroy());
+  await expect.poll(() => admission.ledger.sizeOf("uploads")).toBe(0);
+});

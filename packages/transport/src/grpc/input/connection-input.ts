@@ -5,7 +5,7 @@ import { keepListener } from "../internals.ts";
 import { prefixBytes } from "../message-stream.ts";
 import { admitBody } from "./held-input.ts";
 import { Intake, pieceBytes } from "./intake.ts";
-import { StreamWindow } from "./stream-window.ts";
+import { narrowWindowBytes, StreamWindow } from "./stream-window.ts";
 
 /** Unary requests up to this size use far less memory than their stream does. */
 const smallBytesMax = 1_024;
@@ -45,7 +45,10 @@ export class ConnectionInput {
       if (intake.isRefused || !isOpen) return;
       const { missingBytes, receivedBytes } = intake;
       const heldBytes = missingBytes > 0 && intake.isHeld ? intake.countHeld(this.window.bytes) : 0;
-      this.#account.set(intake, receivedBytes + Math.min(missingBytes, heldBytes));
+      // Whole messages wait too, and stay after a wide window has gone to another sender.
+      const excessBytes = stream.readableLength - narrowWindowBytes;
+      const unreadBytes = Math.max(Math.min(missingBytes, heldBytes), excessBytes);
+      this.#account.set(intake, receivedBytes + unreadBytes);
     };
     const onPause = (): void => {
       if (intake.isHeld)
