@@ -102,7 +102,7 @@ groups:
         for: 30s
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.node }} has little or no room for connections ({{ $labels.kind }})"
+          summary: "{{ $labels.node }} lacks headroom for connections ({{ $labels.kind }})"
           description: Look for a client that leaks connections, or raise the limit of open files.
       - alert: MeridianLogLinesDropped
         expr: increase(meridian_log_lines_dropped_total[10m]) > 0
@@ -143,7 +143,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.region }} is behind {{ $labels.origin }}"
-          description: Its copy is older than ten seconds, missing, or being made anew.
+          description: Its mirror is older than ten seconds, missing, or resyncing.
       - alert: MeridianNodeBehind
         expr: meridian_problem{kind=~"behind|joining|no-leader"} == 1
         for: 1m

@@ -83,7 +83,7 @@ tests:
           - exp_labels: { region: apac, origin: eu-west, severity: warning }
             exp_annotations:
               summary: apac is behind eu-west
-              description: Its copy is older than ten seconds, missing, or being made anew.
+              description: Its mirror is older than ten seconds, missing, or resyncing.
       - eval_time: 4m
         alertname: MeridianNodeBehind
         exp_alerts:
@@ -165,7 +165,7 @@ tests:
         exp_alerts:
           - exp_labels: { node: apac-1, kind: connections-full, severity: warning }
             exp_annotations:
-              summary: apac-1 has little or no room for connections (connections-full)
+              summary: apac-1 lacks headroom for connections (connections-full)
               description: Look for a client that leaks connections, or raise the limit of open files.
       - eval_time: 8m
         alertname: MeridianLogLinesDropped

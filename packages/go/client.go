@@ -29,7 +29,7 @@ type Config struct {
 	Endpoints []string
 	// Region is the caller's region, for residency and eventual zones. Default: $MERIDIAN_REGION.
 	Region string
-	// TLS holds the authority and, if any, the client's certificate. Default: plain text.
+	// TLS holds the CA certificate and, if any, the client's certificate. Default: plain text.
 	TLS *tls.Config
 	// BearerToken is called for every attempt, so that the token can change. It needs TLS.
 	BearerToken func() (string, error)

@@ -28,7 +28,7 @@ type ReadOption interface{ apply(*pb.CallOptions) }
 func (l Level) apply(to *pb.CallOptions)        { to.Consistency = pb.Consistency(l) }
 func (m MaxStaleness) apply(to *pb.CallOptions) { to.MaxStalenessMs = milliseconds(time.Duration(m)) }
 
-// Stat is the metadata of a node, such as Version, NumChildren and MtimeMs.
+// Stat is the metadata of a znode, such as Version, NumChildren and MtimeMs.
 type Stat = pb.Stat
 
 // Receipt says how a call was served. A watch from its Token reports every later change.
@@ -50,14 +50,14 @@ type Node struct {
 	Receipt Receipt
 }
 
-// Get reads a node, or fails with [ErrNoNode].
+// Get reads a znode, or fails with [ErrNoNode].
 func (c *Client) Get(ctx context.Context, path string, options ...ReadOption) (Node, error) {
 	request := &pb.Request{Operation: &pb.Request_Get{Get: &pb.Get{Path: path}}}
 	response, receipt, err := c.execute(ctx, request, c.options(options...))
 	return nodeOf(response.GetNode(), receipt), err
 }
 
-// Exists returns a node's Stat, or nil if there is no such node.
+// Exists returns a znode's Stat, or nil if there is no such znode.
 func (c *Client) Exists(ctx context.Context, path string, options ...ReadOption) (*Stat, Receipt, error) {
 	request := &pb.Request{Operation: &pb.Request_Exists{Exists: &pb.Exists{Path: path}}}
 	response, receipt, err := c.execute(ctx, request, c.options(options...))

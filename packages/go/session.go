@@ -13,7 +13,7 @@ import (
 	"meridian.invalid/meridian.git/packages/go/internal/pb"
 )
 
-// Session owns ephemeral nodes, and renews itself until it is closed or lost. Its writes fail once
+// Session owns ephemeral znodes, and renews itself until it is closed or lost. Its writes fail once
 // the servers have ended it. It is safe for concurrent use.
 type Session struct {
 	writer

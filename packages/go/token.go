@@ -22,7 +22,7 @@ func (c *Client) Token() string {
 	return encodeToken(positions)
 }
 
-// Observe makes later reads reflect at least the state that another client's token covers.
+// Observe makes later reads reflect at least the state that another client's causal token covers.
 func (c *Client) Observe(token string) error {
 	positions, err := decodeToken(token)
 	c.advance(positions...)

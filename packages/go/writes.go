@@ -8,10 +8,10 @@ import (
 	"meridian.invalid/meridian.git/packages/go/internal/pb"
 )
 
-// AnyVersion matches every version of a node. It is -1 in the protocol.
+// AnyVersion matches every version of a znode. It is -1 in the protocol.
 const AnyVersion uint32 = math.MaxUint32
 
-// Flag changes how a node is created.
+// Flag changes how a znode is created.
 type Flag int
 
 const (
@@ -23,7 +23,7 @@ const (
 // Op is one operation of a Multi.
 type Op = *pb.MultiOperation
 
-// OpCreate creates a node.
+// OpCreate creates a znode.
 func OpCreate(path string, data []byte, flags ...Flag) Op {
 	var all Flag
 	for _, flag := range flags {
@@ -38,19 +38,19 @@ func OpCreate(path string, data []byte, flags ...Flag) Op {
 	return &pb.MultiOperation{Operation: &pb.MultiOperation_Create{Create: create}}
 }
 
-// OpSet replaces the data of a node that has the version.
+// OpSet replaces the data of a znode that has the version.
 func OpSet(path string, data []byte, version uint32) Op {
 	set := &pb.SetData{Path: path, Data: data, Version: int32(version)}
 	return &pb.MultiOperation{Operation: &pb.MultiOperation_Set{Set: set}}
 }
 
-// OpDelete deletes a node that has the version and no children.
+// OpDelete deletes a znode that has the version and no children.
 func OpDelete(path string, version uint32) Op {
 	deletion := &pb.Delete{Path: path, Version: int32(version)}
 	return &pb.MultiOperation{Operation: &pb.MultiOperation_Delete{Delete: deletion}}
 }
 
-// OpCheck fails unless the node exists with the version.
+// OpCheck fails unless the znode exists with the version.
 func OpCheck(path string, version uint32) Op {
 	check := &pb.Check{Path: path, Version: int32(version)}
 	return &pb.MultiOperation{Operation: &pb.MultiOperation_Check{Check: check}}
@@ -62,21 +62,21 @@ type writer struct {
 	session string
 }
 
-// Create creates a node, or fails with [ErrNodeExists].
+// Create creates a znode, or fails with [ErrNodeExists].
 func (w writer) Create(ctx context.Context, path string, data []byte, flags ...Flag) (Node, error) {
 	create := &pb.Request_Create{Create: OpCreate(path, data, flags...).GetCreate()}
 	response, receipt, err := w.client.execute(ctx, &pb.Request{Operation: create}, w.once())
 	return nodeOf(response.GetNode(), receipt), err
 }
 
-// Set replaces a node's data. The version is a Stat.Version or [AnyVersion].
+// Set replaces a znode's data. The version is a Stat.Version or [AnyVersion].
 func (w writer) Set(ctx context.Context, path string, data []byte, version uint32) (Node, error) {
 	set := &pb.Request_Set{Set: OpSet(path, data, version).GetSet()}
 	response, receipt, err := w.client.execute(ctx, &pb.Request{Operation: set}, w.once())
 	return nodeOf(response.GetNode(), receipt), err
 }
 
-// Delete deletes a node without children. The version is a Stat.Version or [AnyVersion].
+// Delete deletes a znode without children. The version is a Stat.Version or [AnyVersion].
 func (w writer) Delete(ctx context.Context, path string, version uint32) error {
 	deletion := &pb.Request_Delete{Delete: OpDelete(path, version).GetDelete()}
 	_, _, err := w.client.execute(ctx, &pb.Request{Operation: deletion}, w.once())

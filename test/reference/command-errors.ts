@@ -21,7 +21,7 @@ export const startCodes: CodeGroup = {
       "A later release wrote the data, which is left unchanged. Run that release, or restore a " +
       "backup.",
     LOST:
-      "All voters of a cluster have lost their data, while another region still has a copy. " +
+      "All voters of a cluster have lost their data, while another region still has a mirror. " +
       "Start them with `--restore`.",
     PORT_IN_USE: "Another process listens on one of the node's ports. Stop it, or change the port.",
     SEALED: "The data is encrypted with a key that the node lacks. Add it to `encryption.keys`.",
@@ -39,7 +39,7 @@ export const migrationCodes: CodeGroup = {
   texts: {
     CONFLICT:
       "The target holds other data or belongs to another migration, or a backend cannot give up " +
-      "its authority yet. The message names the obstacle.",
+      "the primary role yet. The message names the obstacle.",
     IO: "The source or the backend cannot be read. Check its address and credentials.",
     TAKEN_OVER: "Another process has continued this migration. Run only one at a time.",
   } satisfies Record<Exclude<MigrationErrorCode, "INTERRUPTED">, string>,
@@ -65,6 +65,6 @@ export const generalCodes: CodeGroup = {
       "The backup or promoted site lacks a zone. Use a complete one, or pass `--without ZONE`.",
     INTERNAL: "An unexpected error, which is a bug. The message holds the stack trace to report.",
     INTERRUPTED: "A signal ended the command before it finished.",
-    IO: "A file, a data directory or a backup store cannot be read or written.",
+    IO: "A file, a data directory or a backup location cannot be read or written.",
   },
 };

@@ -91,7 +91,7 @@ function electionText(config: NodeConfig): string {
     return code(String(electionTicks * tickMs));
   });
   const global = `${primary}, ${secondary} and ${witness}`;
-  return `${regional} in a region, and ${global} for the global voter groups, in order`;
+  return `${regional} in a region, and ${global} for the global sites, in order`;
 }
 
 function below(parent: string, values: object): Readonly<Record<string, string>> {

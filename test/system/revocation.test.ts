@@ -34,7 +34,7 @@ test("watch, changes and a continuous backup exit with the cause of a revocation
   await meridianOk(["token", "rm", "ci", "--file", secrets]);
   for (const command of commands) {
     expect(await command.ended).toBe(6);
-    expect(command.stderr).toMatch(/the token "ci" is unknown.*present a valid token/);
+    expect(command.stderr).toMatch(/the bearer token "ci" is unknown.*present a valid token/);
   }
 });
 
@@ -94,7 +94,7 @@ test("with certificates a backup is whole, or names the remedy", async () => {
   await client.create(`${home}/own`, "x", { access });
   const refused = await backup("web");
   expect(refused.code).toBe(6);
-  expect(refused.stderr).toMatch(/access control list of a node below \/ .*admin role/);
+  expect(refused.stderr).toMatch(/access control list of a znode below \/ .*admin role/);
   const zone = ["/patients", "--consistency", "regional", "--home", "local"];
   expect(await run("root", "zone", "put", ...zone, "--residency", "local")).toMatchObject({
     code: 0,

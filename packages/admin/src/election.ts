@@ -61,10 +61,10 @@ export class Election {
    */
   explained(refusal: MeridianError): MeridianError {
     if (this.#holder === "") return refusal;
-    const none = "no voter in another group is reachable";
-    const why = `no voter in another group was elected: ${[...this.#refusals.values()].join("; ")}`;
+    const none = "no voter in another site is reachable";
+    const why = `no voter in another site was elected: ${[...this.#refusals.values()].join("; ")}`;
     const outcome = this.#refusals.size === 0 ? none : why;
-    const held = `leadership is held by group ${this.#holder}`;
+    const held = `leadership is held by site ${this.#holder}`;
     const message = `${this.#options.cluster}: no leader; ${held}, and ${outcome}`;
     return new MeridianError("NOT_LEADER", message, { cause: refusal });
   }

@@ -124,7 +124,7 @@ const cases: Readonly<Record<string, Case>> = {
       "it is not known whether global can accept writes: a majority of its voters is not " +
         "responding; it was last current 40 s ago",
       `b ${cutOff}`,
-      "the copies of global, a, c in b are up to 40 s old",
+      "the mirrors of global, a, c in b are up to 40 s old",
     ],
   },
   "a region that is cut off, seen from both sides": {
@@ -136,21 +136,21 @@ const cases: Readonly<Record<string, Case>> = {
     says: [
       "too few regions can acknowledge writes in the zone /safe (acks: 1)",
       `c ${cutOff}`,
-      "the copies of c in a, b are up to 40 s old",
-      "the copies of global, a, b in c are up to 40 s old",
+      "the mirrors of c in a, b are up to 40 s old",
+      "the mirrors of global, a, b in c are up to 40 s old",
       "g3 knows no leader of global",
     ],
   },
-  "a one-way cut": { stale: ["b<a"], bad: "b<a", says: ["the copy of a in b is 40 s old"] },
+  "a one-way cut": { stale: ["b<a"], bad: "b<a", says: ["the mirror of a in b is 40 s old"] },
   "a link that never worked": {
     said: { b1: { mirrors: [], unmirrored: ["a"] } },
     bad: "b<a",
-    says: ["b has no copy of a yet"],
+    says: ["b has no mirror of a yet"],
   },
   "a copy in progress": {
     said: { b1: { mirrors: [{ origin: "a", copying: true, copiedNodes: 7 }] } },
     bad: "b<a",
-    says: ["the copy of a in b is in progress: 7 nodes have arrived"],
+    says: ["the mirror of a in b is resyncing: 7 znodes have arrived"],
   },
   "a follower behind a slow link": {
     said: { a3: { ageMs: 25_000 } },
@@ -176,7 +176,7 @@ const cases: Readonly<Record<string, Case>> = {
   "a stale edge": {
     said: { e1: { ageMs: 25_000 } },
     bad: "e1",
-    says: ["the edge e1 is stale: its copy of a is 25 s old"],
+    says: ["the edge e1 is stale: its mirror of a is 25 s old"],
   },
   "a killed majority of a region": {
     killed: ["a2", "a3"],
@@ -190,7 +190,7 @@ const cases: Readonly<Record<string, Case>> = {
       `the zone /a is stranded in a; if a ${repair.replace("/b", "/a")}`,
       `a2 is not responding: ${refused}`,
       `a3 is not responding: ${refused}`,
-      "the edge e1 is stale: its copy of a is 40 s old",
+      "the edge e1 is stale: its mirror of a is 40 s old",
     ],
   },
   "two killed groups of the global tier": {
@@ -276,7 +276,7 @@ const cases: Readonly<Record<string, Case>> = {
   "a backend that is away": {
     said: { b1: { backends: [{ ...etcd, state: "away", reason: "no answer" }] } },
     bad: "/b",
-    says: ["b cannot use etcd://e, the authority for /b/etcd: no answer"],
+    says: ["b cannot use etcd://e, the primary backend for /b/etcd: no answer"],
   },
   "a node of another platform": {
     said: { "": { platform: "ours" }, c1: { platform: "theirs" } },
@@ -329,7 +329,7 @@ test("a root that has failed over is one finding, however many backends it has",
   });
   const fleet = polledFleet({ said: { b1: { backends } } });
   expect(fleetHealth(fleet).findings).toMatchObject([
-    { text: "meridian is the authority for /b/etcd instead of etcd://e" },
+    { text: "meridian is the primary backend for /b/etcd instead of etcd://e" },
   ]);
   const stores = [
     { name: "meridian", role: "authority" },

@@ -296,8 +296,8 @@ test("when no voter is elected the release says who holds leadership and who ref
   await expect(operator.release()).rejects.toMatchObject({
     code: "NOT_LEADER",
     description:
-      "global: no leader; leadership is held by group p, " +
-      "and no voter in another group was " +
+      "global: no leader; leadership is held by site p, " +
+      "and no voter in another site was " +
       "elected: a was not elected; b: the connection broke; c was not elected",
   });
   expect(asked).toBeGreaterThan(1);
@@ -308,7 +308,7 @@ test("when no voter is elected the release says who holds leadership and who ref
   await expect(alone.operator.release()).rejects.toMatchObject({
     code: "NOT_LEADER",
     description: expect.stringMatching(
-      /held by group p, and no voter in another group is reachable$/,
+      /held by site p, and no voter in another site is reachable$/,
     ),
   });
 });

@@ -49,6 +49,6 @@ test.each([
 test("a leadership hold makes its region indispensable", () => {
   expect(marginIn("... ... .", "b")).toEqual({
     survives: "any node",
-    warning: "Losing region b would stop strict writes. Voter group b holds leadership.",
+    warning: "Losing region b would stop strict writes. Site b holds leadership.",
   });
 });

@@ -130,7 +130,7 @@ export function lackInWords({ path, cause, home, residency }: Lack, region = "it
       return `${path}, which came to ${home} later; its former home's backup may have it`;
     case "uncopied":
       return (
-        `${path}: ${region} has no complete copy of ${home} yet; back it up from that region, ` +
+        `${path}: ${region} has no complete mirror of ${home} yet; back it up from that region, ` +
         "or retry later"
       );
     default:

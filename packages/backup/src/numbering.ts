@@ -55,7 +55,7 @@ export async function skipTo(meridian: NumberingClient, path: string, next: numb
     next > passedMax ? "the counter is too large" : await passOver(meridian, path, [next - 1]);
   if (reason === undefined) return;
   throw new Error(
-    `the node was created, but its sequence counter could not be advanced to ${next}: ${reason}`,
+    `the znode was created, but its sequence counter could not be advanced to ${next}: ${reason}`,
   );
 }
 

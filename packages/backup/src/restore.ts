@@ -112,12 +112,12 @@ async function reset(
   const isSameKind = (now.data === nullData) === (bytes === nullData);
   if (isSameKind && Buffer.compare(now.data, bytes) === 0) return "unchanged";
   if (now.stat.ephemeralOwner !== 0) {
-    throw new Error("a session or a lease owns this node now: restore it when that has ended");
+    throw new Error("a session or a lease owns this znode now: restore it when that has ended");
   }
   const missing = node.access ?? (now.stat.aversion === 0 ? undefined : node.laterAccess);
   // This client counts as anyone, and has just read the node.
   if (!permits(missing, permission.read, [])) {
-    throw new Error("anyone may read this node now, unlike its copy: delete it, and repeat");
+    throw new Error("anyone may read this znode now, unlike in the backup: delete it, and repeat");
   }
   // A key that was put on a mere parent is later than the backup, and stays.
   const isParent = container === true && bytes.byteLength === 0;

@@ -224,11 +224,11 @@ test("leadership is held by the group that leads, or by that of a region", async
     ],
   });
   expect(await cluster.run("global", "hold")).toBe(0);
-  expect(written.out).toMatch(/leadership stays in group primary/);
+  expect(written.out).toMatch(/leadership stays in site primary/);
   expect(await cluster.run("global", "hold", "--region", "eu-central")).toBe(0);
-  expect(written.out).toMatch(/leadership is held by group secondary/);
+  expect(written.out).toMatch(/leadership is held by site secondary/);
   expect(await cluster.run("global", "hold", "--region", "apac")).toBe(2);
-  expect(written.err).toMatch(/apac has no voter group; .*groups: us-east, eu-central/);
+  expect(written.err).toMatch(/apac has no site of voters; .*sites: us-east, eu-central/);
   expect(await cluster.run("global", "release")).toBe(0);
 });
 
@@ -263,8 +263,8 @@ test("a release after which no voter could be elected says why, and the shell ge
     throw new MeridianError("CHANGE_EARLY", "s1 was not elected", { hint: "not-elected" });
   });
   const message =
-    "global: no leader; leadership is held by group primary, and no voter in another " +
-    "group was elected: s1 was not elected";
+    "global: no leader; leadership is held by site primary, and no voter in another " +
+    "site was elected: s1 was not elected";
   expect(await cluster.run("global", "release", "--timeout", "1000")).toBe(3);
   expect(written.err).toContain(`meridian: ${message} [NOT_LEADER]\n`);
   written.out = "";

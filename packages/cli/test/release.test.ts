@@ -86,7 +86,7 @@ test("a release without a quorum ends at its deadline, and changes nothing", asy
   expect(await scene.clock.settled(failure)).toMatchObject({
     code: "NOT_LEADER",
     description: expect.stringMatching(
-      /group primary, and no voter in another group was elected: secondary-1 campaigned/,
+      /site primary, and no voter in another site was elected: secondary-1 campaigned/,
     ),
   });
   await group.boot("witness-1");

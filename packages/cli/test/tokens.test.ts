@@ -22,7 +22,7 @@ test("a token is printed once, and its file holds only a hash", async () => {
   const text = written.out.trim();
   expect(text).toMatch(/^mrd_ci_[0-9a-f]{64}$/);
   expect(readFileSync(file, "utf8")).not.toContain(text.slice("mrd_ci_".length));
-  await expect(create("ci", options)).rejects.toThrow(`has a token for ci`);
+  await expect(create("ci", options)).rejects.toThrow(`has a bearer token for ci`);
   remove("ci", options);
   expect(JSON.parse(readFileSync(file, "utf8"))).toEqual({ tokens: [] });
 });

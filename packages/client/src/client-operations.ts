@@ -95,7 +95,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     return encodeToken(this.#context.token.list());
   }
 
-  /** Ensures that this client's reads reflect at least the state that the token covers. */
+  /** Ensures that this client's reads reflect at least the state that the causal token covers. */
   observe(token: string): void {
     this.#context.token.addAll(decodeToken(token));
   }
@@ -108,7 +108,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     this.#context.token.clear(cluster);
   }
 
-  /** Creates a node. */
+  /** Creates a znode. */
   async create(
     path: string,
     data?: string | Uint8Array,
@@ -118,7 +118,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     return written(await this.#write(path, request, options), this.#settling);
   }
 
-  /** Replaces the data of a node. */
+  /** Replaces the data of a znode. */
   async set(
     path: string,
     data: string | Uint8Array,
@@ -128,7 +128,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     return written(await this.#write(path, request, options), this.#settling);
   }
 
-  /** Deletes a childless node or, with `recursive`, a node and everything below it. */
+  /** Deletes a childless znode or, with `recursive`, a znode and everything below it. */
   async delete(path: string, options: DeleteOptions = {}): Promise<Done> {
     const { recursive = false, ...how } = options;
     if (recursive) return await this.#deleteSubtree(path, how);
@@ -164,14 +164,14 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     return new FinishedMulti(answer, this.#settling, paths);
   }
 
-  /** Reads a node. */
+  /** Reads a znode. */
   async get(path: string, options: ReadOptions = {}): Promise<NodeValue> {
     const cache = this.#near(path, options);
     if (cache !== undefined) return cache.read(path);
     return nodeValue(await this.#read(path, options, () => getDraft(path)));
   }
 
-  /** Checks whether a node exists. */
+  /** Checks whether a znode exists. */
   async exists(path: string, options: ReadOptions = {}): Promise<Existence> {
     const cache = this.#near(path, options);
     if (cache !== undefined) return cache.existence(path);
@@ -179,7 +179,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
   }
 
   /**
-   * Lists the children of a node, as they were at one moment unless the result `isMixed`. The data
+   * Lists the children of a znode, as they were at one moment unless the result `isMixed`. The data
    * and Stat of a child that begins another zone are read from that zone.
    */
   async children(path: string, options: ChildrenOptions = {}): Promise<ChildList> {
@@ -203,8 +203,8 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
   }
 
   /**
-   * Advances the client's token to the latest state committed by the path's owner. Later reads
-   * reflect at least that state, wherever they are served.
+   * Advances the client's causal token to the latest state committed by the path's owner. Later
+   * reads reflect at least that state, wherever they are served.
    */
   async sync(path: string, options: OperationOptions = {}): Promise<Done> {
     this.assertOpen();
@@ -225,15 +225,15 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     return listReceipts(this.#context, options);
   }
 
-  /** Watches a node, or with `recursive` the node and everything below it. */
+  /** Watches a znode, or with `recursive` the znode and everything below it. */
   watch(path: string, options: WatchOptions = {}): Watch {
     this.assertOpen();
     return this.#streams.watch(path, options);
   }
 
   /**
-   * Streams committed changes, transaction by transaction, starting from a token, a snapshot or the
-   * current position. Use it to keep a copy of the data elsewhere.
+   * Streams committed changes, transaction by transaction, starting from a resume token, a snapshot
+   * or the current position. Use it to keep a copy of the data elsewhere.
    * @throws {MeridianError} BAD_ARGUMENTS when no single cluster holds all prefixes, or `from` is
    * not a token of the followed cluster; REGION_UNAVAILABLE when that cluster is not known.
    */
@@ -262,7 +262,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
   }
 
   /**
-   * Starts new sessions after SESSION_EXPIRED. The ephemeral nodes of the expired sessions are
+   * Starts new sessions after SESSION_EXPIRED. The ephemeral znodes of the expired sessions are
    * gone.
    */
   renew(): void {
@@ -275,7 +275,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     return () => this.#context.listeners.delete(listener);
   }
 
-  /** Ends all sessions and watches. The sessions' ephemeral nodes and locks are released. */
+  /** Ends all sessions and watches. The sessions' ephemeral znodes and locks are released. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -309,7 +309,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     if (path === "/") throw new MeridianError("BAD_PATH", "the root cannot be deleted");
     if (topology.directory.zones.hasZonesBelow(path)) {
       const message =
-        `${path} contains other zones: delete the nodes of each zone separately, ` +
+        `${path} contains other zones: delete the znodes of each zone separately, ` +
         "and a store with `meridian store rm NAME --delete-data`";
       throw new MeridianError("UNSUPPORTED", message);
     }

@@ -58,7 +58,7 @@ export class Meridian extends ClientOperations {
   }
 
   /**
-   * A fair lock: the client with the lowest-numbered node under `path` holds it. Requires a strict
+   * A fair lock: the client with the lowest-numbered znode under `path` holds it. Requires a strict
    * or regional zone.
    */
   lock(path: string): Lock {
@@ -94,21 +94,21 @@ export class Meridian extends ClientOperations {
   }
 
   /**
-   * A leader election: the client with the lowest-numbered node under `path` is the leader.
+   * A leader election: the client with the lowest-numbered znode under `path` is the leader.
    * Requires a strict or regional zone.
    */
   election(path: string): Election {
     return new Election(this.#recipes, path);
   }
 
-  /** Keeps a local copy of a node and everything below it, which can be read synchronously. */
+  /** Keeps a local cache of a znode and everything below it, which can be read synchronously. */
   cachedSubtree(path: string, options?: CachedSubtreeOptions): CachedSubtree {
     return new CachedSubtree(this.#recipes, path, options);
   }
 
   /**
-   * Caches a node and everything below it in this process. Reads from the cache, and this client's
-   * eventual reads, then return immediately. Resolves when the copy is complete.
+   * Caches a znode and everything below it in this process. Reads from the cache, and this client's
+   * eventual reads, then return immediately. Resolves when the cache is complete.
    * @throws {MeridianError} TOO_LARGE when the subtree exceeds the limits; DEADLINE on timeout; any
    * error that a read returns.
    */
@@ -120,8 +120,8 @@ export class Meridian extends ClientOperations {
   }
 
   /**
-   * Maintains a node across sessions, recreating it as needed until it is closed. Requires a strict
-   * or regional zone.
+   * Maintains a znode across sessions, recreating it as needed until it is closed. Requires a
+   * strict or regional zone.
    */
   persistentNode(
     path: string,
@@ -147,7 +147,9 @@ export class Meridian extends ClientOperations {
     return new ReplicatedMap(this.#recipes, path);
   }
 
-  /** Reads the values that regions wrote to a node concurrently, and resolves them to one value. */
+  /**
+   * Reads the values that regions wrote to a znode concurrently, and resolves them to one value.
+   */
   siblings(path: string): Siblings {
     return new Siblings(this.#recipes, path);
   }
@@ -210,7 +212,7 @@ export class Meridian extends ClientOperations {
     return new Homes(this.#recipes, path);
   }
 
-  /** The members of a group. Joining requires a strict or regional zone. */
+  /** The members of a membership list. Joining requires a strict or regional zone. */
   membership(path: string): Membership {
     return new Membership(this.#recipes, path);
   }
@@ -221,9 +223,9 @@ export class Meridian extends ClientOperations {
   }
 
   /**
-   * Creates another client over the same connections, with its own sessions, watches and token, for
-   * parts of a program that must not share locks. Each client is closed separately; closing the
-   * last one also closes the connections.
+   * Creates another client over the same connections, with its own sessions, watches and causal
+   * token, for parts of a program that must not share locks. Each client is closed separately;
+   * closing the last one also closes the connections.
    */
   sibling(options: SiblingOptions = {}): Meridian {
     this.assertOpen();
@@ -231,7 +233,7 @@ export class Meridian extends ClientOperations {
   }
 
   /**
-   * Ends all sessions and watches. The sessions' ephemeral nodes and locks are released. The
+   * Ends all sessions and watches. The sessions' ephemeral znodes and locks are released. The
    * connections are also closed unless a sibling still uses them.
    */
   override async close(): Promise<void> {

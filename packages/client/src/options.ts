@@ -13,7 +13,7 @@ export interface SessionEvent {
   /**
    * The session's new state. `opened`: the cluster has created the session. `detached`, `attached`:
    * its connection was lost, or was restored to the same or another node. `expired`: the session
-   * has ended, and its ephemeral nodes and locks are gone. `renewed`: a new session replaces it,
+   * has ended, and its ephemeral znodes and locks are gone. `renewed`: a new session replaces it,
    * and `opened` follows. `closed`: the client was closed.
    */
   readonly state: SessionState;
@@ -89,9 +89,9 @@ export interface ConnectOptions {
    */
   readonly tls?: ClientCertificates | (() => ClientCertificates) | undefined;
   /**
-   * Token that identifies the caller, signed by a trusted issuer or created by `meridian token
-   * create`. If a function is given, it is called for each request, so it can return a renewed
-   * token. Without `tls`, the token is sent only to the local machine.
+   * Bearer token that identifies the caller, signed by a trusted issuer or created by `meridian
+   * token create`. If a function is given, it is called for each request, so it can return a
+   * renewed token. Without `tls`, the token is sent only to the local machine.
    */
   readonly bearerToken?: string | (() => string) | undefined;
   /**
@@ -107,7 +107,7 @@ export interface ConnectOptions {
 
 /**
  * Options for a sibling client, which shares the connections of an existing client. All other
- * settings are inherited from the existing client, as is the token by default.
+ * settings are inherited from the existing client, as is the causal token by default.
  */
 export type SiblingOptions = Pick<
   ConnectOptions,
@@ -159,7 +159,7 @@ export interface ChildrenOptions extends ReadOptions {
   readonly startAfter?: string | undefined;
 }
 
-/** The type of a node to create. */
+/** The type of a znode to create. */
 export type CreateModeName =
   | "persistent"
   | "ephemeral"
@@ -169,7 +169,7 @@ export type CreateModeName =
   | "ttl"
   | "ttl-sequential";
 
-/** An ACL entry, as in ZooKeeper: the permissions that an identity has on a node. */
+/** An ACL entry, as in ZooKeeper: the permissions that an identity has on a znode. */
 export interface AccessEntry {
   /** The authentication scheme: `world`, `ip`, `digest` or `x509`. */
   readonly scheme: string;
@@ -185,46 +185,46 @@ export interface AccessEntry {
   readonly permissions: number;
 }
 
-/** The kind of node to create, given as a mode or as individual properties. */
+/** The kind of znode to create, given as a mode or as individual properties. */
 export interface CreateTraits {
-  /** The node's type. Cannot be combined with `ephemeral`, `sequential` or `ttlMs`. */
+  /** The znode's type. Cannot be combined with `ephemeral`, `sequential` or `ttlMs`. */
   readonly mode?: CreateModeName | undefined;
-  /** Whether the node is deleted when its session ends. */
+  /** Whether the znode is deleted when its session ends. */
   readonly ephemeral?: boolean | undefined;
-  /** Appends a ten-digit sequence number from the parent's counter to the node's name. */
+  /** Appends a ten-digit sequence number from the parent's counter to the znode's name. */
   readonly sequential?: boolean | undefined;
-  /** The node's TTL: it is deleted after being unchanged and childless for this long. */
+  /** The znode's TTL: it is deleted after being unchanged and childless for this long. */
   readonly ttlMs?: number | undefined;
   /**
-   * Sequence number of the node's first sequential child. It must be below 2^30, and defaults to 0.
-   * Containers and eventual zones reject this option with UNSUPPORTED. Servers that run earlier
+   * Sequence number of the znode's first sequential child. It must be below 2^30, and defaults to
+   * 0. Containers and eventual zones reject this option with UNSUPPORTED. Servers that run earlier
    * releases ignore it, so `cversion` stays 0.
    */
   readonly sequenceStart?: number | undefined;
   /**
-   * Version of a node that takes the place of one elsewhere. It defaults to 0. Eventual and
+   * Version of a znode that takes the place of one elsewhere. It defaults to 0. Eventual and
    * provisional writes reject it with UNSUPPORTED. Servers that run earlier releases ignore it.
    */
   readonly versionStart?: number | undefined;
-  /** Creates missing ancestors in the same transaction, as empty persistent nodes. */
+  /** Creates missing ancestors in the same transaction, as empty persistent znodes. */
   readonly parents?: boolean | undefined;
-  /** Access control list of the node. By default, every client has full access. */
+  /** Access control list of the znode. By default, every client has full access. */
   readonly access?: readonly AccessEntry[] | undefined;
 }
 
-/** Options for creating a node. */
+/** Options for creating a znode. */
 export interface CreateOptions extends OperationOptions, CreateTraits {}
 
-/** Options for a write that may be conditional on the node's version. */
+/** Options for a write that may be conditional on the znode's version. */
 export interface VersionOptions extends OperationOptions {
-  /** Required version of the node's data. The default, -1, matches any version. */
+  /** Required version of the znode's data. The default, -1, matches any version. */
   readonly version?: number | undefined;
 }
 
-/** Options for deleting a node. */
+/** Options for deleting a znode. */
 export interface DeleteOptions extends VersionOptions {
   /**
-   * Also deletes everything below the node: in one transaction for up to 127 nodes, otherwise in
+   * Also deletes everything below the znode: in one transaction for up to 127 znodes, otherwise in
    * batches, children before their parents. `deadlineMs` then applies to each batch.
    */
   readonly recursive?: boolean | undefined;

@@ -20,7 +20,7 @@ export interface Runtime {
   defer(callback: () => void): void;
   /** A random number in [0, 1), for jitter and for breaking ties. */
   random(): number;
-  /** Unpredictable bytes, for session ids, secrets and the names of lock nodes. */
+  /** Unpredictable bytes, for session ids, secrets and the names of lock znodes. */
   randomBytes(length: number): Uint8Array;
 }
 

@@ -181,14 +181,14 @@ test("an invalid configuration is refused with its problem", () => {
   const problems: [Configuration, string | undefined][] = [
     [plain, undefined],
     [{ ...plain, groups: [] }, undefined],
-    [majority([]), "a group has no voters"],
+    [majority([]), "a site has no voters"],
     [majority(["a", "a"]), "a voter is listed twice"],
     [majority(["a"], ["a"]), "a learner is also a voter"],
     [majority(["a"], ["l", "l"]), "a learner is listed twice"],
     [{ ...plain, witnesses: ["x"] }, "a witness is not a voter"],
     [{ ...plain, witnesses: ["b"] }, undefined],
     [{ ...plain, witnesses: ["a", "b"] }, "every voter is a witness"],
-    [{ ...plain, groups: [group("g", ["a"]), group("g", ["b"])] }, "two groups share a name"],
+    [{ ...plain, groups: [group("g", ["a"]), group("g", ["b"])] }, "two sites share a name"],
     [{ ...plain, groups: [group("g", ["a"], 0)] }, "a weight is not a positive integer"],
     [{ ...plain, groups: [], outgoingGroups: plain.groups }, "the change would leave no voters"],
   ];

@@ -117,7 +117,7 @@ test("a region that is down already has the repairs that were foretold for it", 
   expect(repairs(without("a"), "a")).toEqual({
     "/regions/a": "meridian zone move /regions/a --lost --yes",
     "/orders": "meridian zone move /orders --lost --yes",
-    "/private": "no other region has a copy: bring a back, or restore a backup",
+    "/private": "no other region has a mirror: bring a back, or restore a backup",
   });
   expect(outcome(without("a"), "a")).toMatchObject({ "/shared": [0, 20] });
 });

@@ -144,7 +144,7 @@ function healthFamilies(health: JudgedHealth | undefined): readonly Family[] {
     },
     {
       name: "meridian_mirror_stale",
-      help: "1 while this node's mirror of another cluster is stale, missing or being copied.",
+      help: "1 while this node's mirror of another cluster is stale, missing or resyncing.",
       type: "gauge",
       samples: samplesOf("origin", health?.staleMirrors),
     },
@@ -294,7 +294,7 @@ function backendFamilies({ backends = [] }: NodeStatus): readonly Family[] {
     },
     {
       name: "meridian_backend_authority",
-      help: "1 if the backend is the authority for its root, 0 if it is a standby.",
+      help: "1 if this is the primary backend for its root, 0 if it is a standby.",
       type: "gauge",
       samples: backends.map(({ name: backend = "", authority }) => ({
         labels: { backend },
@@ -453,7 +453,7 @@ function limitFamilies({ connections, droppedLogLines = 0 }: ProcessFacts): read
     ),
     {
       name: "meridian_port_connections_refused_total",
-      help: "Connections that the process closed for lack of room.",
+      help: "Connections that the process closed for lack of capacity.",
       type: "counter",
       samples: [{ value: refused }],
     },

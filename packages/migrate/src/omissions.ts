@@ -27,7 +27,7 @@ const unseen: Readonly<Record<ImportSource["kind"], Omission>> = {
   },
   zookeeper: {
     kind: "containers",
-    message: "containers and TTL nodes, if there are any, become ordinary nodes and never expire",
+    message: "containers and TTL znodes, if there are any, become ordinary znodes and never expire",
   },
   consul: {
     kind: "hidden",
@@ -62,7 +62,7 @@ export function flagsOf(keys: Flagged): readonly Omission[] {
 /** Counts nodes, and lists the first few. */
 export function named(paths: readonly string[], count: number = paths.length): string {
   const more = count > namedMax ? `, and ${count - namedMax} more` : "";
-  return `${counted(count, "node")}: ${paths.toSorted().slice(0, namedMax).join(", ")}${more}`;
+  return `${counted(count, "znode")}: ${paths.toSorted().slice(0, namedMax).join(", ")}${more}`;
 }
 
 function unseenAt(address: string): Omission {

@@ -74,7 +74,7 @@ export function encodeRecord(record: MoveRecord): string {
   if (record.others.length > othersMax) {
     const [first = ""] = record.others;
     const more = record.others.length - 1;
-    const found = `${first} and ${more} other nodes were written by other clients`;
+    const found = `${first} and ${more} other znodes were written by other clients`;
     const message = `${found}: choose another path, or replace them with --overwrite`;
     throw new MigrationError("CONFLICT", message);
   }

@@ -52,7 +52,7 @@ export async function survey(
       (data.byteLength > dataBytesMax
         ? `it is ${data.byteLength} bytes; the limit is ${dataBytesMax}`
         : present !== undefined && present !== digestOf(data)
-          ? "a different node exists at this path; use --overwrite to replace it"
+          ? "a different znode exists at this path; use --overwrite to replace it"
           : undefined);
     return reason === undefined ? [] : [{ path, reason }];
   });
@@ -75,8 +75,8 @@ export function overQuota(
   const isAbove = isWithin(plan.to, path);
   const [nodesLeft, bytesLeft] = [nodesMax - nodes, bytesMax - bytes];
   if (!isAbove || (plan.nodes <= nodesLeft && plan.bytes <= bytesLeft)) return [];
-  const left = [`${nodesLeft} nodes`, `${bytesLeft} bytes`].filter((it) => !it.startsWith("Inf"));
-  return [{ path, reason: `its quota has room for ${left.join(" and ")}` }];
+  const left = [`${nodesLeft} znodes`, `${bytesLeft} bytes`].filter((it) => !it.startsWith("Inf"));
+  return [{ path, reason: `its quota has space for ${left.join(" and ")}` }];
 }
 
 /** Returns what the copy adds to each server's tree. The heap counts twice, for its garbage. */

@@ -132,7 +132,7 @@ export class TableHandover {
       const implied = roots.filter((path) => present.ownership(path).zone === zone).length;
       const { nodes = 0 } = (await owner.digest(prefix)) ?? {};
       if (nodes > implied) {
-        return `the global tier already has nodes in ${prefix} (${nodes - implied})`;
+        return `the global tier already has znodes in ${prefix} (${nodes - implied})`;
       }
     }
     return undefined;

@@ -71,7 +71,7 @@ export function concernsOf(
     concerns.push(`${certificate} expired on ${own.validTo}; ${remedy}`);
   }
   if (holder === "node" && identityOfPem(tls.certificate, files) === undefined) {
-    const consequence = "so every caller with a certificate from its authority has full access";
+    const consequence = "so every caller with a certificate from its CA has full access";
     concerns.push(
       `${certificate} contains no identity (meridian://…), ${consequence}; set \`tls.identities\``,
     );

@@ -154,7 +154,7 @@ test("a connection ends when its authority is no longer trusted", async () => {
   renew(both);
   renew(next.certificate);
   await expect.poll(() => ended).toEqual([join(path, "old.pem")]);
-  expect(reasons).toEqual([expect.stringContaining('"old" is signed by an authority')]);
+  expect(reasons).toEqual([expect.stringContaining('"old" is signed by a CA')]);
 });
 
 test("certificates saved with a byte order mark are read", async () => {

@@ -115,11 +115,11 @@ const kinds: Readonly<Record<string, readonly [() => Promise<Case>, RegExp, RegE
   ],
   "a certificate from another authority": [
     () => refusedByName(issue({}, { by: stranger })),
-    /UNAUTHENTICATED.*"ann" is signed by an authority .* not trust \("Meridian shop"\)/,
+    /UNAUTHENTICATED.*"ann" is signed by a CA .* not trust \("Meridian shop"\)/,
   ],
   "a certificate signed by itself": [
     () => refusedByName(signedByItself()),
-    /UNAUTHENTICATED.*"mallory" is self-signed; the platform's authority must issue it/,
+    /UNAUTHENTICATED.*"mallory" is self-signed; the platform's CA must issue it/,
   ],
   "the certificate of an authority": [
     () => refusedByName(Promise.resolve(authority)),
@@ -159,7 +159,7 @@ const kinds: Readonly<Record<string, readonly [() => Promise<Case>, RegExp, RegE
       caller: await issue({}, { by: stranger }),
       roots: stranger,
     }),
-    /signed by an authority that this client does not trust; pass its root certificate/,
+    /signed by a CA that this client does not trust; pass its root certificate/,
     /aborted the TLS handshake/,
   ],
 };

@@ -267,7 +267,7 @@ test("a static token's streams end when it loses a group, and when it is revoked
   ]);
   writeFileSync(secrets, JSON.stringify({ tokens: [{ ...kept, groups: [] }] }));
   await expect.poll(() => ended, { timeout: 20_000 }).toMatchObject({ code: "REGION_UNAVAILABLE" });
-  expect(String(ended)).toContain("the caller's token has expired or changed");
+  expect(String(ended)).toContain("the caller's bearer token has expired or changed");
   ended = undefined;
   channel.session({ onFrame: () => (frames += 1), onClose: (error) => (ended = error) });
   await expect.poll(() => seen.at(-1)).toEqual(["user:ci"]);
@@ -275,13 +275,13 @@ test("a static token's streams end when it loses a group, and when it is revoked
   await expect.poll(() => ended, { timeout: 60_000 }).toMatchObject({ code: "REGION_UNAVAILABLE" });
   const refused = channel.execute({ create: { path: "/a" } });
   await expect(refused).rejects.toThrow(
-    /UNAUTHENTICATED.*the token "ci" is unknown or revoked.*present a valid token/,
+    /UNAUTHENTICATED.*the bearer token "ci" is unknown or revoked.*present a valid token/,
   );
 });
 
 test("a token is not sent beyond this machine in plain text", async () => {
   const channel = openChannel("db.example.net:7400", { bearer: () => "secret" });
-  const refusal = "refusing to send a token to db.example.net:7400 in plain text; use `tls`";
+  const refusal = "refusing to send a bearer token to db.example.net:7400 in plain text; use `tls`";
   await expect(channel.status()).rejects.toThrow(refusal);
   const ended = new Promise((resolve) => {
     channel.session({ onFrame: () => undefined, onClose: resolve });

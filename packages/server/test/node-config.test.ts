@@ -147,7 +147,7 @@ test("rules across keys are checked: membership, groups, data, regions", () => {
     "node.yaml:8:3: cluster: must include this node (us-west-9)",
   ]);
   expect(problems(`${valid}group: primary\n`)).toEqual([
-    "node.yaml:14:8: group: only global voters and witnesses have a voter group; remove this key",
+    "node.yaml:14:8: group: only global voters and witnesses have a site; remove this key",
   ]);
   expect(problems(valid.replace("data: ./data\n", ""))).toEqual([
     "node.yaml:2:1: data: missing; a regional-voter needs a data directory",

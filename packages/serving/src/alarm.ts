@@ -45,8 +45,9 @@ export function alarmOf(kind: AlarmKind, node: string, names: string = "its peer
     "memory-low": `${node} is running out of memory for its tree: ${memory}`,
     "memory-full": `${node} has no memory for writes that add data: ${memory}`,
     "memory-exhausted": `${node} has no memory for changes from other regions: ${memory}`,
-    "connections-low": `${node} is running out of room for connections: ${connections}`,
-    "connections-full": `${node} has no room for connections and refuses clients: ${connections}`,
+    "connections-low": `${node} is running out of headroom for connections: ${connections}`,
+    "connections-full":
+      `${node} has no headroom for connections ` + `and refuses clients: ${connections}`,
     "files-damaged": `${node} is rewriting damaged files: do not restart it, and check its disk`,
     "data-differs":
       `${node} holds other data than a member with the same log: ` +
@@ -58,7 +59,7 @@ export function alarmOf(kind: AlarmKind, node: string, names: string = "its peer
       `${node} cannot read a damaged value: check its disk; ` +
       "without other members, write or delete the key again, or restore a backup",
     "revisions-dropped":
-      `${node} has dropped old revisions of ${names} for lack of room: ` +
+      `${node} has dropped old revisions of ${names} for lack of space: ` +
       "compact the store more often, or add disk space and raise `limits.historyBytes`",
     "dns-failing": `${node} cannot resolve ${names}: check its DNS servers and their records`,
     "door-failing": `${node} cannot open or change its door of ${names}: see \`meridian store ls\``,

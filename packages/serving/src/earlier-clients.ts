@@ -53,7 +53,7 @@ export function refuseStrandedSession(tree: Tree, session: number): Refusal | un
   const { clusters, coming } = tree.branchesOf(session);
   const group = [...clusters, ...coming].find((cluster) => isUnknown(tree, cluster));
   if (group === undefined) return undefined;
-  return { code: "SESSION_EXPIRED", message: `its nodes move to group ${group}, ${remedy}` };
+  return { code: "SESSION_EXPIRED", message: `its znodes move to group ${group}, ${remedy}` };
 }
 
 const remedy = "which this client cannot reach: upgrade its SDK";

@@ -24,7 +24,7 @@ export function refuseElsewhere(
   const ownership = tree.ownership(path);
   if (isHeldAt(place, ownership)) {
     if (member.reads?.(path) !== false) return undefined;
-    const message = `${place.node} has a partial copy of the tree that does not include ${path}`;
+    const message = `${place.node} has a partial mirror of the tree that does not include ${path}`;
     return { code: "MOVED", message, hint: place.cluster };
   }
   const message = `${path} is in zone ${ownership.zone.prefix}, which ${place.node} may not hold`;

@@ -50,7 +50,7 @@ function writersOf({ consistency, home = "" }: ZoneSettings): string {
   if (consistency === "eventual")
     return "Every region accepts writes and replicates them to the others.";
   const owner = home === "{region}" ? "The region in the path" : home;
-  return `${owner} accepts all writes; other regions have read-only copies.`;
+  return `${owner} accepts all writes; other regions have read-only mirrors.`;
 }
 
 function effectOnWriters(before: ZoneSettings | undefined, after: ZoneSettings): readonly string[] {
@@ -64,7 +64,7 @@ function effectOnConflicts(
 ): readonly string[] {
   const [old, now] = [conflictOf(before), conflictOf(after)];
   if (now === undefined || old === now) return [];
-  const effect = `When several regions write to a node concurrently, ${outcomes[now]}.`;
+  const effect = `When several regions write to a znode concurrently, ${outcomes[now]}.`;
   if (after.consistency !== "eventual" || (old ?? "lww") === now) return [effect];
   const exchange = "Regions exchange the zone's data again; reads are not interrupted.";
   const parts = "Replicated sets and maps that were written under `lww` can be used only under it.";
@@ -93,10 +93,10 @@ function effectOfResidency(
 ): readonly string[] {
   const [old, now] = [before?.residency, after.residency];
   if (String(old) === String(now)) return [];
-  if (now === undefined || now === "all") return ["All regions may copy the data again."];
+  if (now === undefined || now === "all") return ["All regions may mirror the data again."];
   const where = now.join(", ");
   return [
-    `The data is restricted to ${where}; other regions purge their copies, including from disk.` +
+    `The data is restricted to ${where}; other regions purge their mirrors, including from disk.` +
       " Witnesses of a former home keep their logs.",
   ];
 }
@@ -131,7 +131,7 @@ function effectOfEdge(
   { edge: now = "mirror" }: EdgeSettings,
 ): readonly string[] {
   if (old === now) return [];
-  if (now === "mirror") return ["Edges copy all of the data."];
+  if (now === "mirror") return ["Edges mirror all of the data."];
   if (now === "on-demand") return ["Edges cache only the data that their clients read."];
   return ["Edges store none of the data: their clients are served by regional nodes."];
 }

@@ -41,7 +41,7 @@ export interface ZoneSettings extends ResidencySettings, AckSettings, EdgeSettin
   /** In strict zones, how a region handles writes while it is cut off. */
   readonly degraded?: "refuse" | "provisional";
   /**
-   * Regions whose copies serve reads. A strict zone with a home defaults to none, and reaches no
+   * Regions whose mirrors serve reads. A strict zone with a home defaults to none, and reaches no
    * other region. Other zones reach all regions that their `residency` permits.
    */
   readonly replicate?: "all" | "none" | readonly string[];
@@ -68,7 +68,7 @@ export interface ZoneSettings extends ResidencySettings, AckSettings, EdgeSettin
   readonly nextResidency?: readonly string[];
   /** The record of the last move. */
   readonly moved?: MovedHome;
-  /** Clusters that keep a copy because the zone is moving to them, or has left them. */
+  /** Clusters that keep a mirror because the zone is moving to them, or has left them. */
   readonly copiedBy?: readonly string[];
   /** The former homes that still serve etcd stores in the zone, by root. */
   readonly stores?: Readonly<Record<string, string>>;
@@ -81,7 +81,7 @@ export type ZoneChange = Partial<Omit<ZoneSettings, "prefix">>;
 
 /** The residency settings of a zone, as given by callers. */
 export interface ResidencySettings {
-  /** Regions that may store the zone's data and node names. `all` lifts the restriction. */
+  /** Regions that may store the zone's data and znode names. `all` lifts the restriction. */
   readonly residency?: "all" | readonly string[];
   /**
    * How callers in other regions are handled. With `routed`, the default, a permitted region serves

@@ -120,7 +120,9 @@ test("without a successor, only the root's writes and strict reads fail", async 
   first.setAway(true);
   const write = client.set(a, "2");
   expect(await outcome(write)).toBe("UNKNOWN");
-  expect(write.response?.error?.message).toMatch(/first, the authority .* no server answers there/);
+  expect(write.response?.error?.message).toMatch(
+    /first, the primary backend .* no server answers there/,
+  );
   expect(await outcome(client.get(a, Consistency.STRICT))).toBe("STALE");
   expect(await outcome(client.get(a, Consistency.REGIONAL))).toBe("");
   expect(await outcome(client.create("/regions/eu-west/b"))).toBe("");

@@ -98,7 +98,7 @@ export class Readers {
     if (answer?.error === undefined) return answer;
     const code = errorCodeName(answer.error.code);
     must(code === "STALE" || code === "NO_NODE", () => `${place.node} answers ${code}`);
-    if (answer.error.message.includes("part of a new copy")) this.#counter.count("staleReads");
+    if (answer.error.message.includes("part of a resync")) this.#counter.count("staleReads");
     return undefined;
   }
 

@@ -36,7 +36,7 @@ test("a residency that only a move's copy is outside of has to wait", async () =
   const { stage, client, done } = await staged([inEurope]);
   await done(client.zones.move("/z", "jobs"));
   const restrict = () => done(client.zones.put("/z", { residency: ["us-west"] }));
-  await expect(restrict()).rejects.toThrow(/group europe keeps a copy .* try again/);
+  await expect(restrict()).rejects.toThrow(/group europe keeps a mirror .* try again/);
   await stage.scene.run(30_000);
   await restrict();
 });

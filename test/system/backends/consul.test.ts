@@ -198,7 +198,7 @@ test("a move names the keys with flags, and its source is not imported again", a
   const address = `consul://${server}/app/`;
   await using cluster = await Cluster.start(scratch, 1, { backend: { address, root } });
   await level(cluster);
-  const told = `only Consul stores the flags of 1 node: ${root}/app/a\n`;
+  const told = `only Consul stores the flags of 1 znode: ${root}/app/a\n`;
   for (const command of ["backends check", `migrate plan ${address}`, "backends switch meridian"]) {
     expect((await cluster.run(command.split(" "))).stderr).toContain(told);
   }

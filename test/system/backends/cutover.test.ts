@@ -93,7 +93,7 @@ test("without the role admin a cutover succeeds, and says what it left undone", 
   await meridian(["context", "add", "app", ...place, ...shown], { environment });
   const args = ["migrate", "cutover", source, ...atOnce, "--abandon-sessions"];
   const over = await meridian(args, { environment });
-  expect(over).toMatchObject({ code: 0, stdout: expect.stringContaining("has all 2 nodes") });
+  expect(over).toMatchObject({ code: 0, stdout: expect.stringContaining("has all 2 znodes") });
   expect(over.stderr).toContain("users and roles are not moved");
   expect(over.stderr).toMatch(/doors may report revisions below the source's \d+: .*admin/);
 });

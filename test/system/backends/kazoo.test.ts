@@ -34,7 +34,7 @@ test("kazoo moves from ZooKeeper without a second leader or a failed write", asy
 
   expect(await front.takeOver()).toMatchObject({
     code: 0,
-    stderr: expect.stringMatching(/^meridian: containers and TTL nodes.*\n$/),
+    stderr: expect.stringMatching(/^meridian: containers and TTL znodes.*\n$/),
   });
   await application.untilRounds();
   await zookeeper[Symbol.asyncDispose]();

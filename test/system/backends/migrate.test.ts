@@ -65,7 +65,7 @@ test("etcd is followed under load, also after the command was killed", async (co
   await copied(second);
   await load.more(100);
   const during = await run("migrate", "verify", source);
-  expect(during.stdout).toMatch(/^\/regions\/local\/etcd: all \d+ nodes match\n$/);
+  expect(during.stdout).toMatch(/^\/regions\/local\/etcd: all \d+ znodes match\n$/);
 
   const path = "/regions/local/etcd/load/0/0";
   await run("set", path, "by hand", "--create");
@@ -113,7 +113,7 @@ test("ZooKeeper goes over with its data, lists and numbers", async (context) => 
   await using follower = start("migrate", "follow", source, target, ...auth);
   await until("the copy", 30_000, async () => {
     const { stdout } = await run("migrate", "verify", source, target, ...auth);
-    return stdout.includes("nodes match") || undefined;
+    return stdout.includes("znodes match") || undefined;
   });
   writer.stdin.end();
   const written = await until("the end of the writes", 30_000, () => {

@@ -76,7 +76,7 @@ test("a new authority costs no operation, and the old one counts no more", async
   });
   await step(() => replace("ca.pem", newRoot));
   const late = connect({ endpoints, region, tls: { ...former, authority: newRoot } });
-  await expect(late).rejects.toThrow(/"app" is signed by an authority/);
+  await expect(late).rejects.toThrow(/"app" is signed by a CA/);
   expect(await load.stop()).toEqual({ failures: [], lostSessions: [], lost: [] });
   // Only a new connection shows which certificates a client has.
   await Promise.all(cluster.nodes.map((node) => node.stop("SIGKILL")));

@@ -53,7 +53,7 @@ test("a server with crowded ports raises an alarm, and goes on storing", async (
   await until("silent callers are turned away", 30_000, () => {
     return silent.filter(({ closed }) => !closed).length < openFiles / 3 || undefined;
   });
-  const text = "local-1 has no room for connections";
+  const text = "local-1 has no headroom for connections";
   expect(server.output).toContain(text);
   const page = await (await fetch(`http://127.0.0.1:${base + 2}/metrics`)).text();
   expect(page).toMatch(/^meridian_alarm\{.*kind="connections-full".*\} 1$/m);

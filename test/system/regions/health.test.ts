@@ -44,7 +44,7 @@ test("a one-way cut, a stale edge and a wrong clock are named, and cost no readi
   platform.setClock(3_600_000);
   const problems = [
     /^b is cut off from the global tier/,
-    /^the copies of (global, a|a, global) in b are up to .* old$/,
+    /^the mirrors of (global, a|a, global) in b are up to .* old$/,
     /^the clock of a3 is 60 min ahead of its cluster/,
     /^the edge e1 is stale/,
   ];

@@ -48,7 +48,7 @@ test("it does not begin anew beside copies of its data, and comes back from one"
 
   await using second = start();
   expect(await second.ended).toBe(1);
-  expect(second.stderr).toMatch(/eu-west has lost its data: us-west has a copy .*--restore/);
+  expect(second.stderr).toMatch(/eu-west has lost its data: us-west has a mirror .*--restore/);
 
   const backup = join(scratch.path, "copy");
   const environment = { MERIDIAN_ENDPOINTS: endpointsOf("us-west", port).join(",") };

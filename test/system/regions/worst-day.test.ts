@@ -56,7 +56,7 @@ test("status names each cluster that takes no writes; the global tier is recover
   cpSync(`${dataOf(sole.name)}.copy`, dataOf(sole.name), { recursive: true });
   sole.start();
   expect(await sole.ended(60_000)).toBe(1);
-  expect(sole.output).toMatch(/is an outdated copy.*us-west has a copy .*--restore/);
+  expect(sole.output).toMatch(/is an outdated copy.*us-west has a mirror .*--restore/);
 
   expect(await run("global", "hold", "--group", "primary")).toMatchObject({ code: 0 });
   const survivor = named("eu-west-global-1");

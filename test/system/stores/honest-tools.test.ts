@@ -30,7 +30,7 @@ test("a lifted bound, a store at another home and swapped sites are named", asyn
     stores: { app: { protocol: "etcd", port: platform.storePort, home: "global" } },
   });
   const diff = await platform.must("fleet", "diff", join(platform.scratch.path, "fleet.yaml"));
-  expect(diff).toContain("a-global-1: its voter group is primary");
+  expect(diff).toContain("a-global-1: its site is primary");
   expect(diff).toContain("store app: home is a, but the file specifies global");
   await platform.render();
 });

@@ -166,7 +166,8 @@ export class RegisterCheck {
     const { value, from } = answer;
     this.#saw(client, value);
     const text =
-      `a read in ${region} did not return a write, ` + "although it carried that write's token";
+      `a read in ${region} did not return a write, ` +
+      "although it carried that write's causal token";
     const broken = { region, text, evidence: { written, value, from } };
     this.#tally.note("read your writes", value < written ? broken : undefined);
   }

@@ -114,7 +114,7 @@ function staleGroup(group: readonly MirrorHealth[]): readonly Finding[] {
   const names = (key: "origin" | "region") => [...new Set(group.map((it) => it[key]))].join(", ");
   const oldestMs = Math.max(...group.map(({ ageMs }) => ageMs ?? Infinity));
   const age = oldestMs === Infinity ? "stale or missing" : `up to ${durationText(oldestMs)} old`;
-  const text = `the copies of ${names("origin")} in ${names("region")} are ${age}`;
+  const text = `the mirrors of ${names("origin")} in ${names("region")} are ${age}`;
   const isOneHolder = names("region") === first.region;
   return [fault("mirror-stale", isOneHolder ? first.region : first.origin, text)];
 }
@@ -144,7 +144,7 @@ function absentRegions({ nodes }: FleetStatus): readonly Finding[] {
 /** The roots whose authority is not the preferred store. */
 function movedAuthorities(fleet: FleetStatus): readonly Finding[] {
   return backendRoots(fleet).flatMap(({ region, root, authority, successor }) => {
-    const text = `${authority} is the authority for ${root} instead of ${successor}`;
+    const text = `${authority} is the primary backend for ${root} instead of ${successor}`;
     return successor === "" ? [] : [notice("authority-moved", region, text)];
   });
 }

@@ -66,7 +66,7 @@ function failoverHealth(
   const heldBy = holdAt(leader);
   if (heldBy !== "") {
     const remedy = `until \`${groupCommand("release", name)}\``;
-    return { verdict: "bad", reason: `voter group ${heldBy} holds leadership ${remedy}` };
+    return { verdict: "bad", reason: `site ${heldBy} holds leadership ${remedy}` };
   }
   const { leaderRegion, progress, failoverReady } = cluster;
   const voters = votersOf(cluster);

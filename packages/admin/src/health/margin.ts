@@ -58,7 +58,7 @@ export function marginOf(
   const out = voters.filter((voter) => !working.includes(voter)).map(({ node }) => node);
   const causes = [
     ...(out.length === 0 ? [] : [`Out of service: ${listed(out, "and")}.`]),
-    ...(heldBy === "" ? [] : [`Voter group ${heldBy} holds leadership.`]),
+    ...(heldBy === "" ? [] : [`Site ${heldBy} holds leadership.`]),
   ];
   const warning = `Losing ${listed(fatal, "or")} would stop ${writes}. ${causes.join(" ")}`;
   return { survives, warning };

@@ -33,7 +33,7 @@ export function mirrorHealths(
         ({ name }) => name !== region && (followsAll || name === "global"),
       );
       return origins.map(({ name: origin }) => {
-        const reason = `${region} is not responding: its copy of ${origin} is of unknown age`;
+        const reason = `${region} is not responding: its mirror of ${origin} is of unknown age`;
         const figures = { ageMs: undefined, behind: undefined, isCopying: false };
         return { region, origin, ...figures, verdict: "unknown", reason };
       });

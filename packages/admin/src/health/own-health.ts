@@ -76,10 +76,10 @@ export function ownMirrors(status: IStatusResponse, holder: string): readonly Ow
     const { origin, copying: isCopying } = mirror;
     const ageMs = ageOf(mirror.stalenessMs);
     const known = { origin, isCopying, ageMs: ageMs === Infinity ? undefined : ageMs };
-    const copy = `the copy of ${origin} in ${holder}`;
+    const copy = `the mirror of ${origin} in ${holder}`;
     if (isCopying) {
       const reads = mirror.unreadable ? "; reads of it fail with STALE until then" : "";
-      const progress = `${copy} is in progress: ${mirror.copiedNodes} nodes have arrived`;
+      const progress = `${copy} is resyncing: ${mirror.copiedNodes} znodes have arrived`;
       return { ...known, ...pending(status, `${progress}${reads}`) };
     }
     if (ageMs <= healthLimits.staleMs) return { ...known, ...good };
@@ -90,7 +90,7 @@ export function ownMirrors(status: IStatusResponse, holder: string): readonly Ow
   });
   const missing = status.unmirrored.filter((name) => !copies.some(({ origin }) => origin === name));
   const absent = missing.map((origin): OwnMirror => {
-    const judged = pending(status, `${holder} has no copy of ${origin} yet`);
+    const judged = pending(status, `${holder} has no mirror of ${origin} yet`);
     return { origin, isCopying: false, ageMs: undefined, ...judged };
   });
   return [...copies, ...absent];
@@ -131,7 +131,7 @@ function memberStanding(status: IStatusResponse): Standing {
 
 function edgeStanding(status: IStatusResponse): Standing {
   const { node, cluster, appliedIndex, mirrors } = status;
-  if (appliedIndex === 0) return ["behind", pending(status, `the edge ${node} has no copy yet`)];
+  if (appliedIndex === 0) return ["behind", pending(status, `the edge ${node} has no mirror yet`)];
   // An earlier release reports no age of its own. No mirror is newer than the stream that feeds it.
   const ages = status.ageMs > 0 ? [status.ageMs] : mirrors.map(({ stalenessMs }) => stalenessMs);
   if (ages.length === 0) {
@@ -140,7 +140,7 @@ function edgeStanding(status: IStatusResponse): Standing {
   const ageMs = ageOf(Math.min(...ages));
   if (ageMs <= healthLimits.staleMs) return ["behind", good];
   const age = ageMs === Infinity ? "of unknown age" : `${durationText(ageMs)} old`;
-  const reason = `the edge ${node} is stale: its copy of ${cluster} is ${age}`;
+  const reason = `the edge ${node} is stale: its mirror of ${cluster} is ${age}`;
   return ["behind", { verdict: "bad", reason }];
 }
 
@@ -198,7 +198,7 @@ export function awayText(
   region: string,
   { name, root, reason, authority }: IBackendStatus,
 ): string {
-  const part = authority === name || authority === "" ? "the authority" : "a standby";
+  const part = authority === name || authority === "" ? "the primary backend" : "a standby";
   return `${region} cannot use ${name}, ${part} for ${root}: ${reason}`;
 }
 

@@ -105,7 +105,7 @@ async function grow(stage: Stage): Promise<LargeTree> {
   // nodes.
   await warmUp(stage, system, few);
   const empty = await memoryOf(system.servers);
-  stage.say(`creating ${znodes} nodes`);
+  stage.say(`creating ${znodes} znodes`);
   const load = { ...create, keys: znodes, warmUpSeconds: 0, seconds: 0 };
   const { seconds: createSeconds } = await stage.load(system, load);
   await pause(restSeconds * 1_000, signal);
@@ -120,7 +120,7 @@ async function grow(stage: Stage): Promise<LargeTree> {
     (sum(full, "residentBytes") - sum(empty, "residentBytes")) /
     system.servers.length /
     (znodes - few);
-  stage.say(`${round(bytesPerNode)} bytes per node; ${mebibytes(full)}`);
+  stage.say(`${round(bytesPerNode)} bytes per znode; ${mebibytes(full)}`);
   const { restartMs, server } = await restart(stage, system, znodes);
   const restarted = await memoryOf([server]);
   stage.say(`restarted in ${Math.round(restartMs)} ms; ` + mebibytes(restarted));
@@ -188,7 +188,7 @@ async function restart(
   const startedAtMs = performance.now();
   server.start();
   await until(
-    { what: "the restarted server has all nodes", deadlineMs: restartMsMax, signal },
+    { what: "the restarted server has all znodes", deadlineMs: restartMsMax, signal },
     async () => {
       const held = await heldNodes(system.name, server);
       return held !== undefined && held >= nodes ? true : undefined;

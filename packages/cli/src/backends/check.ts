@@ -56,7 +56,7 @@ function notesOf(row: RegionBackend): readonly string[] {
   const waits = obstacle === "" ? "" : `, blocked: ${obstacle}`;
   return [
     reason && `${name}: ${reason}`,
-    authority === "meridian" && `meridian is the authority for ${root}`,
+    authority === "meridian" && `meridian is the primary backend for ${root}`,
     successor && `${root} is switching to ${successor}${waits}`,
     held && `failover of ${root} is suspended until \`meridian backends release\``,
     lost > 0 && `${counted(lost, "value")} overwritten in ${name}; see \`meridian journal ls\``,
@@ -86,7 +86,7 @@ export async function checkBackend(
   const { answerMs, nodes, region, capabilities } = found;
   const rows = [
     ["response time", `${answerMs} ms`],
-    ["has", counted(nodes, "node")],
+    ["has", counted(nodes, "znode")],
     ["used by", region ?? "no region"],
     ...Object.entries(capabilities),
   ];

@@ -56,7 +56,7 @@ export async function switchAuthority(to: string, options: AuthorityOptions): Pr
   const done = await handOver(to, options);
   if (options.output === "json") await printJson(done);
   else {
-    await print(`${to} is the authority for ${done.root}, in epoch ${done.epoch}\n`);
+    await print(`${to} is the primary backend for ${done.root}, in epoch ${done.epoch}\n`);
     for (const { message } of done.omissions) note(message);
   }
   return exitCodes.ok;
@@ -74,7 +74,7 @@ export async function holdAuthority(
   else if (hold === "release") await print(`automatic failover of ${root} is enabled again\n`);
   else
     await print(
-      `${authority} remains the authority for ${root} until \`meridian backends release\`\n`,
+      `${authority} remains the primary backend for ${root} until \`meridian backends release\`\n`,
     );
   return exitCodes.ok;
 }
@@ -105,7 +105,7 @@ export async function handOver(to: string, options: AuthorityOptions): Promise<H
     throw new CommandError(
       exitCodes.conflict,
       "CONFLICT",
-      `${from} remains the authority for ${root}: ${obstacle}`,
+      `${from} remains the primary backend for ${root}: ${obstacle}`,
     );
   }
 }

@@ -26,7 +26,7 @@ export class OldMirrors {
       if (ageMs <= ageMsMax) this.#old.delete(origin);
       else if (!this.#old.has(origin)) {
         this.#old.add(origin);
-        const cause = `its copy in ${this.#region} may be over ${ageMsMax / 1_000} s old`;
+        const cause = `its mirror in ${this.#region} may be over ${ageMsMax / 1_000} s old`;
         note(
           `the backup may lack the latest writes of ${origin}: ${cause}; see \`meridian status\``,
         );

@@ -63,7 +63,7 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
       present,
     });
     const margins = await countRestore(location, manifest);
-    const onProgress = (done: number): void => note(`${done} of ${chosen.length} nodes`);
+    const onProgress = (done: number): void => note(`${done} of ${chosen.length} znodes`);
     const plain = await restoreBackup(
       meridian,
       { nodes: chosen, table, path },
@@ -120,7 +120,7 @@ async function load(backup: BackupMoment, { location, moment, path, present }: S
   for (const lack of lacks) note(`${manifest.id} lacks ${lackInWords(lack, manifest.region)}`);
   noteLeaderless(manifest);
   if (chosen.length === 0 && stores.isEmpty)
-    throw usageError(`${manifest.id} contains no nodes at or below ${path}`);
+    throw usageError(`${manifest.id} contains no znodes at or below ${path}`);
   return { stores, chosen, lacks, table: nodes.get(zonesPath), atMs };
 }
 

@@ -75,7 +75,7 @@ export async function issue(name: string, options: IssueOptions): Promise<ExitCo
   for (const each of hosts) checkHost(each);
   const platform = options.platform ?? platformOf(directory);
   if (options.platform === undefined && !isIdentityPart(platform)) {
-    const called = `the authority in ${directory.path} is named "${platform}"`;
+    const called = `the CA in ${directory.path} is named "${platform}"`;
     throw usageError(`${called}, which is not a platform name; add --platform NAME`);
   }
   checkPart("--platform", platform);

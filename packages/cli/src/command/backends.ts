@@ -44,11 +44,12 @@ function addAuthorityCommands(backends: Command): void {
     return outputOption(platformOptions(command));
   };
   add(
-    "switch <store>",
-    "transfer the authority for a root's writes to a backend or to meridian",
+    "switch <backend>",
+    "make another backend, or meridian, the primary backend of a root",
     `
-The new store is compared with the current one first, while writes continue. The
-switch is refused while clients of the current authority hold leases or sessions
+The primary backend orders a root's writes; tables show its role as authority.
+The new one is compared with the current one first, while writes continue. The
+switch is refused while clients of the current one hold leases or sessions
 there.
 
 Examples:

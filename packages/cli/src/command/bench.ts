@@ -52,10 +52,10 @@ function addRun(bench: Command): void {
       1,
     )
     .option("--value-bytes <n>", "size of each value", wholeNumber(0, 1 << 20), 256)
-    .option("--keys <n>", "number of nodes to use", wholeNumber(1, countMax), 1_000)
+    .option("--keys <n>", "number of znodes to use", wholeNumber(1, countMax), 1_000)
     .option(
       "--prefix <path>",
-      "parent path of the nodes; its zone determines the tier (default: the caller's region)",
+      "parent path of the znodes; its zone determines the tier (default: the caller's region)",
     )
     .addOption(
       new Option("--consistency <level>", "read consistency (default: the zone's)").choices([
@@ -65,11 +65,11 @@ function addRun(bench: Command): void {
         "quorum",
       ]),
     )
-    .option("--keep", "do not delete the nodes afterwards")
+    .option("--keep", "do not delete the znodes afterwards")
     .addHelpText(
       "after",
       `
-With --rate, latency is measured from each operation's scheduled start. The nodes are deleted at
+With --rate, latency is measured from each operation's scheduled start. The znodes are deleted at
 the end.
 
 Examples:
@@ -135,14 +135,14 @@ function addCompare(bench: Command): void {
       "--systems <names>",
       "with --regions: any of zookeeper-door, zookeeper, etcd-door, etcd, sdk, plain",
     )
-    .option("--seconds <n>", "duration of each turn", wholeNumber(1, secondsMax), 1)
+    .option("--seconds <n>", "duration of each round", wholeNumber(1, secondsMax), 1)
     .option(
       "--warm-up <n>",
       "warm-up time in seconds, before each row",
       wholeNumber(0, secondsMax),
       2,
     )
-    .option("--rounds <n>", "number of turns per system and row", wholeNumber(1, 1_000), 4)
+    .option("--rounds <n>", "number of rounds per system and row", wholeNumber(1, 1_000), 4)
     .option("--data <dir>", "data directory (default: the temporary directory)")
     .option("--base-port <n>", "first of the 200 ports to use", wholeNumber(1024, 65_000), 17_600)
     .option("--from <file>", "read the JSON output of an earlier run instead of measuring")

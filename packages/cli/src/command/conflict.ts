@@ -9,7 +9,7 @@ const loadSiblings = () => import("../data/siblings.ts");
 
 /** Adds the commands that inspect and resolve concurrent writes from different regions. */
 export function addConflictCommands(program: Command): void {
-  dataCommand(program, "siblings <path>", "list the conflicting values of a node", [
+  dataCommand(program, "siblings <path>", "list the conflicting values of a znode", [
     "siblings /drafts/1",
     "siblings /drafts/1 -o json",
   ]).action(async (path: string, options: DataOptions) => {
@@ -18,7 +18,7 @@ export function addConflictCommands(program: Command): void {
   writeCommand(
     program,
     "resolve <path> <value>",
-    "replace the conflicting values of a node with one value",
+    "replace the conflicting values of a znode with one value",
     ["resolve /drafts/1 'the text of both'"],
   ).action(async (path: string, value: string, options: DataOptions) => {
     process.exitCode = await (await loadSiblings()).resolve(path, value, options);
@@ -75,7 +75,7 @@ Examples:
   ]).action(async (id: string, options: DataOptions) => {
     process.exitCode = await (await loadJournal()).show(id, options);
   });
-  dataCommand(journal, "restore <id>", "write a discarded value back to its node", [
+  dataCommand(journal, "restore <id>", "write a discarded value back to its znode", [
     "journal restore apac-1234-0a1b2c3d",
   ]).action(async (id: string, options: DataOptions) => {
     process.exitCode = await (await loadJournal()).restore(id, options);

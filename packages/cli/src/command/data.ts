@@ -23,26 +23,26 @@ export function addDataCommands(program: Command): void {
 }
 
 function addReads(program: Command): void {
-  readCommand(program, "get <path>", "print the data of a node", [
+  readCommand(program, "get <path>", "print the data of a znode", [
     "get /global/flags/dark-mode",
     "get /shared/likes/42 --consistency eventual --max-staleness 500 -o json",
     "get /global/flags/dark-mode --region apac --consistency strict",
   ]).action(async (path: string, options: ReadOptions) => {
     process.exitCode = await (await loadRead()).get(path, options);
   });
-  readCommand(program, "exists <path>", "check whether a node exists (exit code 4 if not)", [
+  readCommand(program, "exists <path>", "check whether a znode exists (exit code 4 if not)", [
     "exists /services/web",
     "exists /services/web && echo yes",
   ]).action(async (path: string, options: ReadOptions) => {
     process.exitCode = await (await loadRead()).exists(path, options);
   });
-  readCommand(program, "stat <path>", "print the metadata of a node", [
+  readCommand(program, "stat <path>", "print the metadata of a znode", [
     "stat /services/web",
     "stat / -o json",
   ]).action(async (path: string, options: ReadOptions) => {
     process.exitCode = await (await loadRead()).stat(path, options);
   });
-  readCommand(program, "ls [path]", "list the children of a node, sorted by name", [
+  readCommand(program, "ls [path]", "list the children of a znode, sorted by name", [
     "ls /",
     "ls -l /services",
     "ls -R /config --with-data",
@@ -52,7 +52,7 @@ function addReads(program: Command): void {
     .option("-R, --recursive", "list all descendants, with relative paths")
     .addOption(new Option("-r").hideHelp())
     .option("-l, --stats", "include version, size, child count and modification time")
-    .option("--with-data", "include the data of each node")
+    .option("--with-data", "include the data of each znode")
     .option("--limit <n>", "maximum number of entries (default: all)", wholeNumber(1, maxMs))
     .option("--after <name>", "start after this name, for paging")
     .action(async (path: string | undefined, options: ListOptions) => {
@@ -69,58 +69,58 @@ function addReads(program: Command): void {
 }
 
 function addWrites(program: Command): void {
-  writeCommand(program, "set <path> <data>", "replace the data of a node", [
+  writeCommand(program, "set <path> <data>", "replace the data of a znode", [
     "set /global/flags/dark-mode off",
     "set /global/flags/dark-mode off --version 3",
     "set /app/config - --create < config.json",
   ])
-    .option("--version <n>", "fail unless the node has this version", wholeNumber(-1, maxMs))
-    .option("--create", "create the node and its parents if they do not exist")
+    .option("--version <n>", "fail unless the znode has this version", wholeNumber(-1, maxMs))
+    .option("--create", "create the znode and its parents if they do not exist")
     .action(async (path: string, data: string, options: WriteOptions & { create?: true }) => {
       process.exitCode = await (await loadWrite()).set(path, data, options);
     });
   writeCommand(
     program,
     "put <path> <data>",
-    "write a node, creating it and its parents if needed",
+    "write a znode, creating it and its parents if needed",
     ["put /hello world", "put /app/config - < config.json"],
   )
     .option(
       "--version <n>",
-      "fail unless the node exists with this version",
+      "fail unless the znode exists with this version",
       wholeNumber(-1, maxMs),
     )
     .action(async (path: string, data: string, options: WriteOptions) => {
       const how = options.version === undefined ? { ...options, create: true as const } : options;
       process.exitCode = await (await loadWrite()).set(path, data, how);
     });
-  writeCommand(program, "create <path> [data]", "create a node", [
+  writeCommand(program, "create <path> [data]", "create a znode", [
     "create /app '' ",
     "create /app/config/limits 10 --parents",
     "create /queue/job- payload --sequential",
     "create /services/web/me 10.0.0.7:80 --ephemeral     (until Ctrl-C)",
   ])
     .option("-p, --parents", "create missing parents")
-    .option("-e, --ephemeral", "keep running until interrupted, then delete the node")
+    .option("-e, --ephemeral", "keep running until interrupted, then delete the znode")
     .option("-s, --sequential", "append a ten-digit sequence number to the name")
-    .option("--container", "delete the node automatically after its last child is deleted")
+    .option("--container", "delete the znode automatically after its last child is deleted")
     .option(
       "--ttl <time>",
-      "delete the node after it has had no changes and no children for this long, such as 30s",
+      "delete the znode after it has had no changes and no children for this long, such as 30s",
       duration(1),
     )
     .action(async (path: string, data: string | undefined, options: CreateOptions) => {
       process.exitCode = await (await loadWrite()).create(path, data ?? "", options);
     });
-  dataCommand(program, "delete <path>", "delete a node or a subtree", [
+  dataCommand(program, "delete <path>", "delete a znode or a subtree", [
     "delete /app/config/limits",
     "delete /app/config/limits --version 4",
     "rm -r /app",
   ])
     .alias("rm")
     .addOption(new Option("-r, --recursive", "also delete all descendants").conflicts("version"))
-    .option("-f, --force", "succeed if the node does not exist")
-    .option("--version <n>", "fail unless the node has this version", wholeNumber(-1, maxMs))
+    .option("-f, --force", "succeed if the znode does not exist")
+    .option("--version <n>", "fail unless the znode has this version", wholeNumber(-1, maxMs))
     .action(async (path: string, options: DeleteOptions) => {
       process.exitCode = await (await loadWrite()).remove(path, options);
     });
@@ -140,7 +140,7 @@ Operations, whose paths must all belong to one cluster:
   create PATH [DATA] [--sequential --parents --ephemeral --container --ttl MS]
   set PATH DATA [--version N]
   delete PATH [--version N]
-  check PATH VERSION            (-1 checks only that the node exists)
+  check PATH VERSION            (-1 checks only that the znode exists)
 
 JSON input is an array, or one object per line. Data is text or base64:
   [{"kind":"check","path":"/a","version":3},
@@ -148,7 +148,7 @@ JSON input is an array, or one object per line. Data is text or base64:
    {"kind":"create","path":"/a/job-","mode":"persistent-sequential"}]
 
 Modes are persistent, ephemeral, persistent-sequential, ephemeral-sequential,
-container, ttl and ttl-sequential (the last two with "ttlMs"). Ephemeral nodes
+container, ttl and ttl-sequential (the last two with "ttlMs"). Ephemeral znodes
 exist until the command is interrupted.
 
 If one operation fails, none is applied. With -o json, "parts" in the error

@@ -33,7 +33,7 @@ function addWatch(program: Command): void {
     .addOption(
       new Option(
         "--depth <depth>",
-        "watch the node and its children, or the whole subtree (default: subtree)",
+        "watch the znode and its children, or the whole subtree (default: subtree)",
       ).choices(["self", "subtree"]),
     )
     .addOption(new Option("--recursive", "same as `--depth subtree`").conflicts("depth"))
@@ -42,7 +42,7 @@ function addWatch(program: Command): void {
         .choices(["data", "child", "exists", "persistent", "persistent-recursive"])
         .conflicts(["depth", "recursive"]),
     )
-    .option("--from <token>", "resume after the event with this token, without gaps")
+    .option("--from <token>", "continue after the event with this resume token, without gaps")
     .addHelpText(
       "after",
       `
@@ -73,7 +73,7 @@ function addChanges(program: Command): void {
     .option(
       "--from <now|beginning|token>",
       "where to start: now, from a snapshot of the current data, " +
-        "or after the event with this token",
+        "or after the event with this resume token",
     )
     .option("--prefix <path>", "include only this subtree (repeatable)", collect)
     .option("--cluster <cluster>", "cluster to follow (default: the caller's region)")
@@ -86,7 +86,7 @@ function addChanges(program: Command): void {
 Prints one line per change: the cluster and index of its transaction, its type,
 the path and the version. With -o json, prints one line per transaction. Each
 transaction is delivered exactly once, across node failures and reconnects. To
-resume, even days later, pass the token of the last processed event to --from.
+resume, even days later, pass the resume token of the last processed event to --from.
 If that history has been compacted, the stream sends a snapshot, marked as such.
 If it was abandoned, the stream fails with FORKED (exit code 1).`,
     );
@@ -100,7 +100,7 @@ If it was abandoned, the stream fails with FORKED (exit code 1).`,
 function eventOptions(command: Command): Command {
   return command
     .option("--with-data", "include the new data in events")
-    .option("--with-token", "print each event's token, for use with --from")
+    .option("--with-token", "print each event's resume token, for use with --from")
     .option("--count <n>", "exit after this many events", wholeNumber(1, 2 ** 31 - 1))
     .addOption(new Option("--once", "exit after the first event or snapshot").conflicts("count"));
 }

@@ -66,7 +66,7 @@ function addSessionCommands(program: Command): void {
   ).addHelpText(
     "after",
     `
-Shows each session's timeout, idle time and ephemeral nodes, the node that
+Shows each session's timeout, idle time and ephemeral znodes, the node that
 serves it, and the client's location. Then shows totals for each node, including
 watches without a session.
 
@@ -81,7 +81,7 @@ Examples:
   });
   inCluster(sessions.command("end"))
     .argument("<session>", "session ID", wholeNumber(1, 2 ** 52))
-    .description("end a session, deleting its ephemeral nodes and releasing its locks")
+    .description("end a session, deleting its ephemeral znodes and releasing its locks")
     .addHelpText("after", "\nExamples:\n  $ meridian sessions end 4503599627370495")
     .action(async (session: number, own: Options & SessionsChoice) => {
       // Options given before `end` are parsed as options of `sessions`, but apply here too.
@@ -201,7 +201,7 @@ function addDashboard(program: Command): void {
     .addHelpText(
       "after",
       `
-The dashboard requires a login if the command uses a certificate or a token,
+The dashboard requires a login if the command uses a certificate or a bearer token,
 listens beyond loopback, or has --host. Open the printed URL to log in.
 
 Examples:

@@ -15,14 +15,14 @@ export function addImportCommand(program: Command): void {
     "import consul://10.0.0.6:8500/app/",
   ]);
   sourceOptions(command)
-    .option("--delete", "delete nodes under the path that are not in the source")
+    .option("--delete", "delete znodes under the path that are not in the source")
     .addHelpText(
       "after",
       `
 Without a path or --store, the data is imported under the root of the matching
 door in --region. Import once while the application runs, then stop it and
 import again with --delete: the second run writes only the differences.
-Ephemeral nodes and leased keys are skipped; their owners must recreate them.
+Ephemeral znodes and leased keys are skipped; their owners must recreate them.
 After a \`migrate cutover\` of the same data, the import is refused with exit
 code 5.`,
     )

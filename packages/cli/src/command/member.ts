@@ -22,9 +22,9 @@ export function addMemberCommands(program: Command): void {
 
 /** Adds `global hold` and `global release`. */
 export function addHoldCommands(global: Command): void {
-  const hold = globalCommand(global, "hold", "pin leadership to one voter group until released")
-    .option("--group <group>", "voter group (default: that of the current leader)")
-    .option("--region <region>", "select the voter group in this region");
+  const hold = globalCommand(global, "hold", "pin leadership to one site until released")
+    .option("--group <group>", "name of the site (default: that of the current leader)")
+    .option("--region <region>", "select the site in this region");
   examples(hold, "global hold", "global hold --region us-east");
   outputOption(hold).action(async ({ region, group, output, ...choice }: Options & NewMember) => {
     const { hold: run } = await load();
@@ -33,8 +33,8 @@ export function addHoldCommands(global: Command): void {
   const release = globalCommand(global, "release", "release the leadership hold");
   release.addHelpText(
     "after",
-    "\nIf there is no leader because the pinned group is down, the command asks voters of " +
-      "the other groups to campaign, one at a time. The winner releases the hold.",
+    "\nIf there is no leader because the pinned site is down, the command asks voters of " +
+      "the other sites to campaign, one at a time. The winner releases the hold.",
   );
   examples(release, "global release", "global release --timeout 120000 -o json");
   outputOption(release).action(async ({ output, ...choice }: Options) => {
@@ -46,7 +46,7 @@ function addList(member: Command): void {
   const command = groupCommand(
     member,
     "list",
-    "list the members with their voting status, group and lag",
+    "list the members with their voting status, site and lag",
   );
   examples(command, "member list --region us-west", "member list --cluster global -o json");
   command.action(async ({ output, ...choice }: Options) => {
@@ -62,7 +62,7 @@ function addAdd(member: Command): void {
     )
     .option(
       "--group <group>",
-      "in a group: voter group to join on promotion (default: based on its region)",
+      "in a group: site to join on promotion (default: based on its region)",
     )
     .option(
       "--witness",
@@ -85,7 +85,7 @@ function addPromote(member: Command): void {
     "promote <node...>",
     "promote learners to voters in one configuration change",
   )
-    .option("--group <group>", "global tier: voter group (default: the one given to `member add`)")
+    .option("--group <group>", "global tier: site (default: the one given to `member add`)")
     .option("--remove <node...>", "members to remove in the same change")
     .option("--wait", "wait for lagging learners to catch up instead of failing");
   examples(

@@ -43,7 +43,7 @@ are unaffected until then. To cancel a migration, delete the copy.`,
       "after",
       `
 After an interruption, run the command again: it writes only the differences.
-Ephemeral nodes and leased keys are skipped; their owners must recreate them.`,
+Ephemeral znodes and leased keys are skipped; their owners must recreate them.`,
     )
     .action(async (source: string, path: string | undefined, options: FollowOptions) => {
       const { follow } = await import("../migrate/follow.ts");
@@ -52,7 +52,7 @@ Ephemeral nodes and leased keys are skipped; their owners must recreate them.`,
   sourceCommand(
     migrate,
     "verify",
-    "list the nodes that differ from the source, while writes continue",
+    "list the znodes that differ from the source, while writes continue",
     ["migrate verify etcd://10.0.0.8:2379 --region us-west"],
   ).action(async (source: string, path: string | undefined, options: FollowOptions) => {
     const { verify } = await import("../migrate/verify.ts");
@@ -78,7 +78,7 @@ function addCutover(migrate: Command): void {
     .option("--quiet <time>", "how long the source must be free of writes", duration(0), 3_000)
     .option(
       "--abandon-sessions",
-      "proceed even if leases or sessions in the source still own nodes",
+      "proceed even if leases or sessions in the source still own znodes",
     )
     .addHelpText(
       "after",
@@ -104,5 +104,5 @@ function sourceCommand(
 
 const overwriteFlag: readonly [string, string] = [
   "--overwrite",
-  "overwrite nodes that other clients changed in Meridian",
+  "overwrite znodes that other clients changed in Meridian",
 ];

@@ -75,10 +75,10 @@ function addCheck(program: Command): void {
     .addHelpText(
       "after",
       `
-Writes increasing numbers to nodes of its own, then reads and watches them in up
+Writes increasing numbers to znodes of its own, then reads and watches them in up
 to seven regions. It writes to the global tier, each group, and each region that
 has the zone /meridian-checks/REGION, and lists what it leaves out. It also
-compares nodes with their mirrors, and replicas with each other. Each cluster
+compares znodes with their mirrors, and replicas with each other. Each cluster
 gets at most about eight operations per second. A violation is recorded as an
 event with evidence, and the exit code is 1. It is 8 if a cluster has no leader,
 or if a region or a cluster that it writes to could not be checked.

@@ -6,7 +6,7 @@ export const exitCodeMeanings: Readonly<Record<ExitCode, string>> = {
   1: "any other failure",
   2: "invalid arguments or input",
   3: "unavailable, or timed out",
-  4: "no such node",
+  4: "no such znode",
   5: "conflict with the current state, such as a wrong version",
   6: "denied by authentication, access rules or data residency",
   7: "the requested consistency is unavailable",

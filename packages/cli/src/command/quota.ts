@@ -11,7 +11,7 @@ const load = () => import("../data/quota.ts");
 export function addQuotaCommands(program: Command): void {
   const quota = program
     .command("quota")
-    .description("manage quotas on the node count and size of subtrees")
+    .description("manage quotas on the znode count and size of subtrees")
     .addHelpText(
       "after",
       `
@@ -29,11 +29,11 @@ Examples:
   ]).action(async (path: string | undefined, options: DataOptions) => {
     process.exitCode = await (await load()).list(path, options);
   });
-  dataCommand(quota, "set <path>", "limit the node count or size of a subtree", [
+  dataCommand(quota, "set <path>", "limit the znode count or size of a subtree", [
     "quota set /services/web --nodes 1000",
     "quota set /services/web --nodes 1000 --bytes 64MiB",
   ])
-    .option("--nodes <n>", "maximum number of nodes, including the root of the subtree", nodesOf)
+    .option("--nodes <n>", "maximum number of znodes, including the root of the subtree", nodesOf)
     .option("--bytes <n>", "maximum size of data and paths, such as 64MiB or 1GB", sizeFrom)
     .action(async (path: string, { nodes, bytes, ...options }: DataOptions & QuotaBounds) => {
       process.exitCode = await (await load()).put(path, { nodes, bytes }, options);

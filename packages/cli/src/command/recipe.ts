@@ -51,7 +51,7 @@ function recipe(
 Environment of the command:
   $MERIDIAN_FENCING_TOKEN  a number that increases with each holder; make the
                            protected resource reject lower ones
-  $MERIDIAN_HELD_NODE      path of the holder's node; a multi that checks it
+  $MERIDIAN_HELD_NODE      path of the holder's znode; a multi that checks it
                            succeeds only while it is held
 
 The command gets SIGTERM, then SIGKILL after two seconds, if the lock or

@@ -56,7 +56,7 @@ export function addStoreCommands(program: Command): void {
   ])
     .option("--to <cluster>", "a region, a group or `global`; the current home cancels a move")
     .addOption(new Option("--dry-run", "show what would move; change nothing").conflicts("lost"))
-    .option("--lost", "the home region is lost: promote the best copy; leases and sessions end")
+    .option("--lost", "the home region is lost: promote the best mirror; leases and sessions end")
     .option("--yes", "with --lost: accept the data loss")
     .action(async (name: string, options: DataOptions & MoveFlags) => {
       process.exitCode = await (await load()).move(name, options);
@@ -76,7 +76,7 @@ function addSet(store: Command): void {
   ]).option("--port <n>", "new port of its doors; open connections stay", wholeNumber(1, 65_535));
   withSettings(set)
     .addOption(new Option("--allow-all", "admit every certificate").conflicts("allow"))
-    .option("--no-own-tls", "use the nodes' certificate and authority")
+    .option("--no-own-tls", "use the nodes' certificate and CA")
     .option("--no-sasl", "turn SASL logins off")
     .option("--no-super-user", "have no SASL superuser")
     .option("--no-super-digest", "have no super digest")
@@ -92,7 +92,7 @@ function withSettings(command: Command): Command {
   return command
     .option("--quota <size>", "maximum size of keys and values, such as 2GiB, or `none`", quotaFrom)
     .option("--allow <names...>", "common names or identities of the certificates that may connect")
-    .option("--own-tls", "use the certificate and authority in the nodes' `doors.certificates`")
+    .option("--own-tls", "use the certificate and CA in the nodes' `doors.certificates`")
     .addOption(certs.choices(["required", "none"]))
     .addOption(reads.choices(["owner", "local"]))
     .option("--watch-progress <time>", "etcd: interval of progress notifications", duration(100))

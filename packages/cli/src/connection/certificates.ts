@@ -74,7 +74,7 @@ export function chooseToken(file: string | undefined): void {
       throw usageError(`cannot read ${file}: ${(error as Error).message}`);
     }
     if (/^[\w.~+/=-]+$/.test(text)) return text;
-    throw usageError(`${file} contains no token; create one with \`meridian token create\``);
+    throw usageError(`${file} contains no bearer token; create one with \`meridian token create\``);
   };
   read();
   bearer = read;

@@ -66,7 +66,7 @@ export function fleetActions(choice: PlatformChoice): readonly Action[] {
       label: "End session {target}",
       isDestructive: true,
       effect: () =>
-        "The session's ephemeral nodes are deleted, so it loses its locks, leaderships and group " +
+        "The session's ephemeral znodes are deleted, so it loses its locks, leaderships and " +
         "memberships. The client is notified and can open a new session.",
       run: async (target) => {
         const [cluster = "", session] = target.split("/");

@@ -73,13 +73,13 @@ export function causeOf({ reason, region, lostTo }: LostValue): string {
     case "earlier write":
       return `${lostTo} wrote earlier`;
     case "deletion":
-      return `${lostTo} deleted the node`;
+      return `${lostTo} deleted the znode`;
     case "region priority":
       return `${lostTo} has priority in this zone`;
     case "resolved":
       return `a client in ${lostTo} replaced it with another value`;
     case "provisional":
-      return `another client wrote the node while ${region} was cut off`;
+      return `another client wrote the znode while ${region} was cut off`;
     case "refused by the owner":
       return `it was written while ${region} was cut off, and was later rejected`;
     case "away for too long":

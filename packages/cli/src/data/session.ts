@@ -126,11 +126,11 @@ export async function untilInterrupted(
   interrupted: Promise<unknown>,
   session: number,
 ): Promise<void> {
-  note("the node will exist until this command is interrupted (Ctrl-C)");
+  note("the znode will exist until this command is interrupted (Ctrl-C)");
   const ended = new Promise<never>((_, reject) => {
     meridian.onSession(({ sessionId, state }) => {
       if (sessionId !== session || state !== "expired") return;
-      const message = "the session ended and the node was deleted";
+      const message = "the session ended and the znode was deleted";
       reject(new CommandError(exitCodes.failure, "SESSION_EXPIRED", message));
     });
   });
@@ -149,7 +149,7 @@ export async function reading<T>(consistency: string | undefined, read: Promise<
   } catch (error) {
     if (hasCode(error, "GLOBAL_UNAVAILABLE")) {
       const { exitCode, code, message: why, retryable } = failureOf(error);
-      const message = `${why}; use --consistency regional to read this region's copy, if any`;
+      const message = `${why}; use --consistency regional to read this region's mirror, if any`;
       throw new CommandError(exitCode, code, message, { cause: error, retryable });
     }
     if (consistency === undefined || !hasCode(error, "UNSUPPORTED")) throw error;

@@ -21,7 +21,7 @@ export async function set(
   const { create: mayCreate, version } = options;
   if (mayCreate === true && version !== undefined) {
     throw usageError(
-      "--create and --version are mutually exclusive: a new node has no version yet",
+      "--create and --version are mutually exclusive: a new znode has no version yet",
     );
   }
   const data = await dataOf(argument, path);
@@ -33,7 +33,7 @@ export async function set(
             meridian.set(path, data, { version }),
             version === undefined
               ? "use --create to create it"
-              : "--version requires an existing node",
+              : "--version requires an existing znode",
           );
     await printWritten(meridian, done, options, versionText(done));
   });

@@ -108,7 +108,7 @@ export async function hold(
   if (found.isRegion) throw usageError(`${found.cluster} is a region; --cluster must name a group`);
   const group = wanted.group ?? groupToHold(await found.operator.membership(), wanted.region);
   const { membership, changed } = await withProgress(found, found.operator.hold(group));
-  const text = `leadership stays in group ${group} until the hold is released`;
+  const text = `leadership stays in site ${group} until the hold is released`;
   if (membership !== undefined) await show(membership, output, { changed, text });
   return exitCodes.ok;
 }
@@ -167,7 +167,7 @@ async function show(membership: IMembership, output: Output, result: ShownResult
   if (changed !== undefined)
     await print(`${changed ? text : "nothing to do: already in the requested state"}\n\n`);
   const led = leader === "" ? "no leader" : `leader ${leader}`;
-  const held = heldBy === "" ? "" : `; leadership is held by group ${heldBy}`;
+  const held = heldBy === "" ? "" : `; leadership is held by site ${heldBy}`;
   const open = changing ? "; a membership change is in progress" : "";
   await print(`${cluster}: ${led}, term ${term}${held}${open}\n`);
   const head = ["MEMBER", "STANDING", "GROUP", "REGION", "STATE", "BEHIND", "ADDRESS"];
@@ -198,9 +198,9 @@ function groupToHold(
   if (found !== undefined) return found.group;
   const regions = [...new Set(voters.map((member) => member.region))].join(", ");
   if (region === undefined) {
-    throw usageError(`${groupInWords(cluster)} has no leader; select a group with --group`);
+    throw usageError(`${groupInWords(cluster)} has no leader; select a site with --group`);
   }
-  throw usageError(`${region} has no voter group; regions with voter groups: ${regions}`);
+  throw usageError(`${region} has no site of voters; regions with sites: ${regions}`);
 }
 
 function listed(nodes: readonly string[]): string {

@@ -43,7 +43,7 @@ export async function remove(
     const loss =
       `no response from ${silent.join(", ")}: ` + `writes that exist only in ${name} will be lost`;
     for (const region of plan.torn)
-      note(`${region} is amid a copy of ${name}: unless that ends, it may keep half of a multi`);
+      note(`${region} is amid a resync of ${name}: unless that ends, it may keep half of a multi`);
     if (silent.length > 0 && !yes && !dryRun) throw usageError(`${loss}; confirm with --yes`);
     if (silent.length > 0) note(loss);
     if (dryRun) return plan;

@@ -43,7 +43,7 @@ export async function move(
     done.push(step);
     note(steps[step]);
   };
-  const onCopying = (nodes: number): void => note(`${to} has copied ${counted(nodes, "node")}`);
+  const onCopying = (nodes: number): void => note(`${to} has copied ${counted(nodes, "znode")}`);
   const moved = await withMeridian(options, ({ zones }) =>
     zones.move(prefix, to, { onStep, onCopying }),
   );
@@ -57,7 +57,7 @@ export async function move(
     const { from, nodes, pauseMs } = moved;
     const pause = pauseMs === undefined ? "" : `; writes paused for at most ${pauseMs} ms`;
     // A zone has at least its root, so 0 means that the home has not told.
-    const size = nodes === 0 ? "" : `: ${counted(nodes, "node")}`;
+    const size = nodes === 0 ? "" : `: ${counted(nodes, "znode")}`;
     const result = from === to ? `remains in ${to}` : `moved from ${from} to ${to}`;
     await print(line`${prefix} ${result}${size}${pause}\n`);
   }
@@ -77,7 +77,7 @@ export function storesInWords({ stores = {} }: Pick<HomeMovePlan, "stores">): re
 async function preview(prefix: string, to: string, options: DataOptions): Promise<ExitCode> {
   const plan = await withMeridian(options, ({ zones }) => zones.planMove(prefix, to));
   for (const text of storesInWords(plan)) note(text);
-  const size = counted(plan.nodes, "node");
+  const size = counted(plan.nodes, "znode");
   if (options.output === "json") await printJson(plan);
   else {
     const lines = [`${prefix} would move from ${plan.from} to ${to}: ${size}`, ...plan.effects];
@@ -101,14 +101,16 @@ async function giveUp(
   const moved = await zones.moveLost(prefix, plan.to);
   if (output === "json") await printJson(moved);
   else
-    await print(line`the home of ${prefix} is now ${moved.to} (${counted(moved.nodes, "node")})\n`);
+    await print(
+      line`the home of ${prefix} is now ${moved.to} (${counted(moved.nodes, "znode")})\n`,
+    );
   return exitCodes.ok;
 }
 
 function lossOf({ prefix, from, to, ephemerals, kept, isTorn }: LostHome): string {
   const seconds = (kept.ageMs / 1_000).toFixed(1);
   const position = `position ${kept.index} of ${from}, which is ${seconds} s old`;
-  const ends = ephemerals === 0 ? "" : `, along with ${counted(ephemerals, "ephemeral node")}`;
-  const torn = isTorn ? `; ${to} was copying ${from} anew, and may keep half of a multi` : "";
+  const ends = ephemerals === 0 ? "" : `, along with ${counted(ephemerals, "ephemeral znode")}`;
+  const torn = isTorn ? `; ${to} was resyncing ${from}, and may keep half of a multi` : "";
   return `${to} has ${prefix} up to ${position}: later writes will be lost${ends}${torn}`;
 }

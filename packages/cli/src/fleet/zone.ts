@@ -72,7 +72,7 @@ export async function show(path: string, options: DataOptions): Promise<ExitCode
   }
   if (options.output === "json") await printJson({ path, zone });
   else {
-    const copies = zone.copiedBy?.map((cluster) => `${cluster} keeps a copy because of a move`);
+    const copies = zone.copiedBy?.map((cluster) => `${cluster} keeps a mirror because of a move`);
     const notes = [...(copies ?? []), ...storesInWords(zone)].map((text) => line`${text}\n`);
     await print([tableOf([zone]), ...notes].join(""));
   }
@@ -89,7 +89,7 @@ function showingCopy(meridian: Meridian, { output }: DataOptions, path?: string)
     const { zoneOf } = await import("@meridian/client/rules");
     const zones = JSON.parse(copy.text) as readonly ZoneSettings[];
     await print(tableOf(path === undefined ? zones : [zoneOf(zones, path) ?? []].flat()));
-    note(`this is the copy in ${copy.receipt.servedBy.region}, which may lack the latest changes`);
+    note(`this is the mirror in ${copy.receipt.servedBy.region}, which may lack recent changes`);
     throw error;
   };
 }
@@ -182,7 +182,7 @@ async function tell(plan: ZonePlan, { output }: DataOptions): Promise<ExitCode> 
 }
 
 function rangeInWords({ path, from, to, gaining, losing, size }: ZoneRange): string {
-  const amount = size && `${counted(size.nodes, "node")}, ${counted(size.bytes, "byte")}`;
+  const amount = size && `${counted(size.nodes, "znode")}, ${counted(size.bytes, "byte")}`;
   return [
     line`${path}: ${amount ?? "size unknown"}\n`,
     from === to
@@ -196,7 +196,7 @@ function rangeInWords({ path, from, to, gaining, losing, size }: ZoneRange): str
 function planInWords(plan: ZonePlan): string {
   const ranges = plan.ranges?.map(rangeInWords) ?? [];
   const effects = plan.effects.map((effect) => line`${effect}\n`);
-  const looked = plan.nodes === 0 ? "" : `Nodes checked: ${plan.nodes}.\n`;
+  const looked = plan.nodes === 0 ? "" : `Znodes checked: ${plan.nodes}.\n`;
   const misfits = plan.misfits.map(({ path, reason }) => line`  ${path}: ${reason}\n`);
   if (misfits.length > 0) misfits.unshift("The change would be rejected:\n");
   const zone = plan.after === undefined ? "" : tableOf([plan.after]);

@@ -29,7 +29,7 @@ export async function importData(
   if (options.delete === true && (path ?? options.store) === undefined) {
     throw usageError(
       "--delete requires a target path, " +
-        "under which it deletes the nodes that are not in the source",
+        "under which it deletes the znodes that are not in the source",
     );
   }
   const target = await targetOf(address, path, options);
@@ -69,6 +69,6 @@ function reportProgress(what: string): (count: number) => void {
   return (count) => {
     if (count < reported + progressEvery) return;
     reported = count;
-    note(`${count} nodes ${what}`);
+    note(`${count} znodes ${what}`);
   };
 }

@@ -57,5 +57,5 @@ export async function followBackend(
 }
 
 function textOf({ name, state, reason, authority }: RegionBackend): string {
-  return `${name} is ${state}${reason && ` (${reason})`}; ${authority} is the authority`;
+  return `${name} is ${state}${reason && ` (${reason})`}; ${authority} is the primary backend`;
 }

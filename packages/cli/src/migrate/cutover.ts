@@ -59,7 +59,7 @@ export async function cutover(
     if (notRaised !== undefined) note(`${notRaised}; do not use them as fencing tokens`);
     if (done.abandoned > 0) {
       note(
-        `abandoned ${counted(done.abandoned, "node")} owned by leases or sessions at ${address}`,
+        `abandoned ${counted(done.abandoned, "znode")} owned by leases or sessions at ${address}`,
       );
     }
     const doors = await doorsFor(options, move);
@@ -74,7 +74,7 @@ export async function cutover(
   const { kind } = parseSource(address);
   const system = { consul: "Consul", etcd: "etcd", zookeeper: "ZooKeeper" }[kind];
   await print(
-    `${to} has all ${nodes} nodes; ` +
+    `${to} has all ${nodes} znodes; ` +
       `the cutover finished ${(pauseMs / 1000).toFixed(1)} s after the last write\n`,
   );
   if (kind === "consul")
@@ -103,7 +103,7 @@ function stepsOf(address: string, options: CutoverOptions, line: StatusLine, sig
       else line.note(`${address} is still in use, ${waiting}: ${text}`);
       isWaitTold = true;
     },
-    onComparing: (nodes: number) => line.show(`comparing ${nodes} nodes`),
+    onComparing: (nodes: number) => line.show(`comparing ${nodes} znodes`),
     onLateWrite: (at: string | undefined) => line.note(`${address} is still changing: ${at}`),
     onAway: (reason: string) => line.note(`${reason}; retrying`),
   };

@@ -51,11 +51,11 @@ export async function follow(
         const counts = { nodes: mirror.wanted.size, written: mirror.written, kept };
         const state = { to: move.to, ...counts, behindMs };
         if (kind === "whole") {
-          line.note(`all ${state.nodes} nodes are in ${move.to}; ${written} were written`);
+          line.note(`all ${state.nodes} znodes are in ${move.to}; ${written} were written`);
           line.note("replicating changes until interrupted");
         }
         const age = behindMs < lateMs ? "up to date" : `${durationText(behindMs)} behind`;
-        line.show(`${counted(counts.nodes, "node")}, ${counts.written} written; ${age}`);
+        line.show(`${counted(counts.nodes, "znode")}, ${counts.written} written; ${age}`);
         if (isJson && (kind === "whole" || Date.now() - toldMs > tellMs)) {
           toldMs = Date.now();
           await printJson({ event: kind === "whole" ? "copied" : "following", ...state });

@@ -67,7 +67,7 @@ export async function plan(
       ...rowsOf(found),
       ["memory", `${megabytes(needed)} on each server${free ?? "; how much is free is not known"}`],
       ["pause", `writes pause for about ${Math.ceil(pauseMs / 1_000)} s at the cutover`],
-      ["incompatible", counted(misfits.length, "node")],
+      ["incompatible", counted(misfits.length, "znode")],
     ];
     await print(rows.map(([name = "", text]) => `${name.padEnd(14)}${text}\n`).join(""));
     const lines = misfits.map((each) => [each.path, each.reason]);
@@ -81,9 +81,9 @@ export async function plan(
 /** Returns table rows that describe what will happen to the source's nodes. */
 function rowsOf(found: Survey & { to: string; backendOf: string | undefined }): string[][] {
   const { to, nodes, bytes, ofSessions, withAccessLists, backendOf } = found;
-  const size = `${counted(nodes, "node")} with ${megabytes(bytes)}`;
-  const owned = counted(ofSessions, "ephemeral node");
-  const guarded = counted(withAccessLists, "node");
+  const size = `${counted(nodes, "znode")} with ${megabytes(bytes)}`;
+  const owned = counted(ofSessions, "ephemeral znode");
+  const guarded = counted(withAccessLists, "znode");
   if (backendOf !== undefined) {
     return [
       ["backend", `${size}, already kept in sync by ${backendOf} at ${to}`],

@@ -18,7 +18,7 @@ export class StatusLine implements Disposable {
   }
 
   /** Shows how many nodes of the source have been read. */
-  readonly showRead = (count: number): void => this.show(`${count} nodes read`);
+  readonly showRead = (count: number): void => this.show(`${count} znodes read`);
 
   /** Prints a message above the status line. */
   note(message: string): void {

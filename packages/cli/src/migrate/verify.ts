@@ -30,7 +30,7 @@ export async function verify(
   stop.abort();
   line.clear();
   if (options.output === "json") await printJson({ from: address, to, nodes, differences });
-  else if (differences.length === 0) await print(`${to}: all ${nodes} nodes match\n`);
+  else if (differences.length === 0) await print(`${to}: all ${nodes} znodes match\n`);
   else
     await print(
       table(

@@ -41,7 +41,7 @@ const inBytes: readonly string[] = ["tree", "heap", "data", "memory", "disk"];
 const assumptions = [
   "writes that add data are refused at the limits of tree, heap and disk",
   "each measure follows a line, for at most ten times the length of its history",
-  "new nodes have paths and access lists like the present ones",
+  "new znodes have paths and access lists like the present ones",
   "a process can use the memory of its machine or container, and one CPU core",
 ];
 

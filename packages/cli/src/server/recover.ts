@@ -49,7 +49,7 @@ function linesOf(recovery: Recovery, isDryRun: boolean): readonly string[] {
   const { removed, ahead, tables, silent } = recovery;
   const time = lastWriteMs === 0 ? "" : `, written ${new Date(lastWriteMs).toISOString()}`;
   return [
-    `kept: ${counted(znodes, "node")} up to index ${lastIndex}${time}`,
+    `kept: ${counted(znodes, "znode")} up to index ${lastIndex}${time}`,
     ...tables.map((path) => `kept: ${path}, which is newer in another region`),
     `lost: all writes that ${cluster} acknowledged after index ${lastIndex}`,
     ...ahead.map(
@@ -58,7 +58,7 @@ function linesOf(recovery: Recovery, isDryRun: boolean): readonly string[] {
     ...silent.map(
       (region) => `unknown: ${region} is not responding; it may have newer zones or access rules`,
     ),
-    `ended: ${counted(sessions, "session")}, with ephemeral nodes, locks and leases`,
+    `ended: ${counted(sessions, "session")}, with ephemeral znodes, locks and leases`,
     `removed: ${removed.join(", ") || "no member"}`,
     isDryRun
       ? "nothing was changed"

@@ -30,7 +30,8 @@ export async function create(
   const tokens = read(file);
   if (tokens.some((token) => token.name === name)) {
     throw usageError(
-      `${file} already has a token for ${name}; revoke it with \`meridian token rm ${name}\``,
+      `${file} already has a bearer token for ${name}; ` +
+        `revoke it with \`meridian token rm ${name}\``,
     );
   }
   const { text, kept } = createSecretToken({ name, groups, from: new Date(), days });
@@ -45,7 +46,7 @@ export async function create(
 export function remove(name: string, { file }: TokensOptions): ExitCode {
   const tokens = read(file);
   const others = tokens.filter((token) => token.name !== name);
-  if (others.length === tokens.length) throw usageError(`${file} has no token for ${name}`);
+  if (others.length === tokens.length) throw usageError(`${file} has no bearer token for ${name}`);
   write(file, others);
   return exitCodes.ok;
 }

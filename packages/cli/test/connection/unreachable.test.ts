@@ -21,7 +21,7 @@ function failing(...reasons: string[]): Promise<never> {
 
 test.each([
   "the caller used plain text, but this port requires TLS",
-  "no connection: the node's certificate is signed by an authority that this client does not trust",
+  "no connection: the node's certificate is signed by a CA that this client does not trust",
 ])("a TLS failure is named, even if the first node is down: %s", async (reason) => {
   await expect(failing("connection refused", reason)).rejects.toMatchObject({
     exitCode: 3,

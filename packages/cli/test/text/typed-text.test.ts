@@ -68,7 +68,7 @@ test.each(["app/a", "./app/a", "/app/a/", "//app//a", "“/app/a”"])(
 
 test("a path with a wildcard is answered with the one that covers it", () => {
   expect(wildcardAdvice("/app/*")).toBe(
-    "/app/* matches only a node named *; use /app to cover the whole subtree",
+    "/app/* matches only a znode named *; use /app to cover the whole subtree",
   );
   expect(wildcardAdvice("/**")).toMatch("; use / to cover");
   expect(wildcardAdvice("/app/a*")).toBe(undefined);

@@ -18,7 +18,7 @@ export interface NearCacheOptions {
    * s, so a smaller value sends many reads to a server.
    */
   readonly maxStalenessMs?: number | undefined;
-  /** Maximum number of nodes. A larger subtree fails with TOO_LARGE. Defaults to 100,000. */
+  /** Maximum number of znodes. A larger subtree fails with TOO_LARGE. Defaults to 100,000. */
   readonly nodesMax?: number | undefined;
   /**
    * Maximum size in bytes, including names and overhead. A larger subtree fails with TOO_LARGE.
@@ -36,13 +36,13 @@ const maxStalenessMsDefault = 5_000;
 const ageMs = 10;
 
 /**
- * A copy of frequently read nodes in this process, kept up to date by a watch. `get` and `children`
- * are synchronous and can serve millions of calls per second. The cache also serves the client's
- * eventual reads below its path.
+ * A cache of frequently read znodes in this process, kept up to date by a watch. `get` and
+ * `children` are synchronous and can serve millions of calls per second. The cache also serves the
+ * client's eventual reads below its path.
  *
  * Results are never older than what the client has seen or written, and never exceed the staleness
- * bound. When the copy is too stale, `get` and `children` throw STALE, and the client's reads go to
- * a server.
+ * bound. When the cache is too stale, `get` and `children` throw STALE, and the client's reads go
+ * to a server.
  */
 export class NearCache implements AsyncDisposable {
   readonly path: string;
@@ -86,7 +86,7 @@ export class NearCache implements AsyncDisposable {
     this.#onClose = onClose;
   }
 
-  /** Number of nodes in the cache. */
+  /** Number of znodes in the cache. */
   get size(): number {
     return this.#subtree.size;
   }
@@ -107,10 +107,10 @@ export class NearCache implements AsyncDisposable {
   }
 
   /**
-   * Returns a node, or undefined if it does not exist. The data is shared between readers and must
+   * Returns a znode, or undefined if it does not exist. The data is shared between readers and must
    * not be modified.
-   * @throws {MeridianError} STALE when the copy is too stale or is behind what the client has seen.
-   * After the cache has terminated, throws the error that terminated it.
+   * @throws {MeridianError} STALE when the cache is too stale or is behind what the client has
+   * seen. After the cache has terminated, throws the error that terminated it.
    */
   get(path: string): NodeValue | undefined {
     const node = this.#nodeAt(path);
@@ -118,7 +118,7 @@ export class NearCache implements AsyncDisposable {
   }
 
   /**
-   * Names of the children in UTF-16 code unit order, or undefined if the node does not exist.
+   * Names of the children in UTF-16 code unit order, or undefined if the znode does not exist.
    * @throws {MeridianError} the same errors as `get`.
    */
   children(path: string): readonly string[] | undefined {
@@ -198,7 +198,7 @@ export class NearCache implements AsyncDisposable {
     if (why === undefined) return;
     // If the subtree is closed or too large, this call throws the more specific error.
     this.#subtree.get(this.path);
-    throw new MeridianError("STALE", `the copy of ${this.path} ${why}`);
+    throw new MeridianError("STALE", `the cache of ${this.path} ${why}`);
   }
 
   /** Why the cache cannot serve reads, or undefined if it can. */

@@ -74,7 +74,7 @@ function encode(version: number, positions: readonly Position[]): string {
 }
 
 /**
- * Decodes the positions of a token, sorted by cluster name.
+ * Decodes the positions of a causal token, sorted by cluster name.
  * @throws {MeridianError} BAD_ARGUMENTS for text that is not a token.
  */
 export function decodeToken(token: string): readonly Position[] {
@@ -98,7 +98,8 @@ export function decodeStreamToken(token: string): StreamPlace {
   if (token === "") return { positions: [], cluster: undefined };
   if (typeof token !== "string" || !/^[A-Za-z0-9_-]+$/.test(token)) {
     throw invalidArgument(
-      "a token must be the complete string returned by a client, an event or a command",
+      "a causal or resume token must be the complete string " +
+        "returned by a client, an event or a command",
       token,
     );
   }
@@ -119,7 +120,11 @@ export function decodeStreamToken(token: string): StreamPlace {
 
 function malformed(cause?: unknown): MeridianError {
   const options = cause === undefined ? {} : { cause };
-  return new MeridianError("BAD_ARGUMENTS", "the token is malformed or truncated", options);
+  return new MeridianError(
+    "BAD_ARGUMENTS",
+    "the causal or resume token is malformed or truncated",
+    options,
+  );
 }
 
 /** Indexes go up to 2^53 - 1, beyond the range of 32-bit shifts. */

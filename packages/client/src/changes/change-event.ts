@@ -14,18 +14,18 @@ export type ChangesEvent =
   | TransactionEvent
   | BookmarkEvent;
 
-/** A change to one node. */
+/** A change to one znode. */
 export class NodeChange {
   readonly kind: "created" | "changed" | "deleted";
   readonly path: string;
   /** The data after the change, or undefined for a deletion. The consumer owns the buffer. */
   readonly data: Uint8Array | undefined;
-  /** The Stat after the change. For a deletion, the node's last Stat, if known. */
+  /** The Stat after the change. For a deletion, the znode's last Stat, if known. */
   readonly stat: Stat | undefined;
-  /** Whether the node is deleted automatically once its last child is deleted. */
+  /** Whether the znode is deleted automatically once its last child is deleted. */
   readonly isContainer: boolean;
   /**
-   * The node's TTL: it is deleted after being unchanged and childless for this long. 0 means no
+   * The znode's TTL: it is deleted after being unchanged and childless for this long. 0 means no
    * TTL.
    */
   readonly ttlMs: number;
@@ -43,7 +43,7 @@ export class NodeChange {
     this.ttlMs = change.ttlMs;
   }
 
-  /** The node's access control list, or undefined if it is unrestricted. */
+  /** The znode's access control list, or undefined if it is unrestricted. */
   get access(): readonly AccessEntry[] | undefined {
     return this.#rest.access?.entries;
   }
@@ -77,16 +77,15 @@ class StreamEvent {
   }
 
   /**
-   * Token to resume from. A stream started from this token reports exactly the events after this
-   * one. It is "" within a snapshot, because an interrupted snapshot must restart from the
-   * beginning. It is also a causal token: a read that passes it as `after` reflects at least this
-   * event.
+   * The resume token. A stream started from this token reports exactly the events after this one.
+   * It is "" within a snapshot, because an interrupted snapshot must restart from the beginning. It
+   * is also a causal token: a read that passes it as `after` reflects at least this event.
    */
   get token(): string {
     return encodeStreamToken(this.#resumeFrom);
   }
 
-  /** The positions in the token, starting with the followed cluster's. */
+  /** The positions in the resume token, starting with the followed cluster's. */
   get resumeFrom(): readonly Position[] {
     return this.#resumeFrom;
   }
@@ -94,13 +93,14 @@ class StreamEvent {
 
 /**
  * Marks the start of a snapshot. The consumer must discard its state for the followed paths. The
- * events up to `snapshot-end` contain every existing node.
+ * events up to `snapshot-end` contain every existing znode.
  */
 export class SnapshotEvent extends StreamEvent {
   readonly kind = "snapshot" as const;
   /**
    * Why the snapshot was sent. `start`: the caller requested it. `compacted`: the cluster no longer
-   * retains the history after the token, so the changes in between are not reported individually.
+   * retains the history after the resume token, so the changes in between are not reported
+   * individually.
    */
   readonly reason: "start" | "compacted";
 
@@ -110,7 +110,7 @@ export class SnapshotEvent extends StreamEvent {
   }
 }
 
-/** A batch of nodes in a snapshot. Parents come before their children. */
+/** A batch of znodes in a snapshot. Parents come before their children. */
 export class SnapshotPartEvent extends StreamEvent {
   readonly kind = "snapshot-part" as const;
 
@@ -118,7 +118,7 @@ export class SnapshotPartEvent extends StreamEvent {
     super([], nodes);
   }
 
-  /** The nodes, as changes of kind "created". */
+  /** The znodes, as changes of kind "created". */
   get nodes(): readonly NodeChange[] {
     return this.changes;
   }
@@ -162,8 +162,8 @@ export class TransactionEvent extends StreamEvent {
   }
 
   /**
-   * Whether the changes are the differences that a new copy of the origin has brought. They stand
-   * for any number of transactions, and are empty if those cancel out. To get each one, follow the
+   * Whether the changes are the differences that a resync of the origin has brought. They stand for
+   * any number of transactions, and are empty if those cancel out. To get each one, follow the
    * origin itself.
    */
   get isCopy(): boolean {
@@ -178,7 +178,7 @@ export class TransactionEvent extends StreamEvent {
 
 /**
  * A progress notification: all earlier changes have been reported. Bookmarks also arrive when
- * nothing changes, so that consumers of idle paths have a recent token.
+ * nothing changes, so that consumers of idle paths have a recent resume token.
  */
 export class BookmarkEvent extends StreamEvent {
   readonly kind = "bookmark" as const;

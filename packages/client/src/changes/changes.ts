@@ -33,30 +33,33 @@ export type Inventory = IInventory;
 /** Options for a change stream. */
 export interface ChangesOptions {
   /**
-   * Where the stream starts. With an event's token, it starts directly after that event. With a
-   * client's token, it starts after the last change that the client has seen in the followed
-   * cluster. "start" begins with a snapshot. "now", the default, begins with the next change.
+   * Where the stream starts. With an event's resume token, it starts directly after that event.
+   * With a client's causal token, it starts after the last change that the client has seen in the
+   * followed cluster. "start" begins with a snapshot. "now", the default, begins with the next
+   * change.
    */
   readonly from?: string | undefined;
-  /** Reports only nodes at or below these paths. Defaults to everything in the followed cluster. */
+  /**
+   * Reports only znodes at or below these paths. Defaults to everything in the followed cluster.
+   */
   readonly prefix?: string | readonly string[] | undefined;
   /**
-   * The cluster to follow: a group or a region. Defaults to the token's cluster. Without a token,
-   * defaults to the caller's region, which mirrors the other clusters, or to the owning cluster if
-   * the paths are not replicated to that region.
+   * The cluster to follow: a group or a region. Defaults to the resume token's cluster. Without a
+   * token, defaults to the caller's region, which mirrors the other clusters, or to the owning
+   * cluster if the paths are not replicated to that region.
    */
   readonly cluster?: string | undefined;
   /** Reports only transactions that originated in the followed cluster. Defaults to false. */
   readonly ownOnly?: boolean | undefined;
   /**
-   * Whether to continue with a snapshot when the history after the token is no longer retained.
-   * Defaults to true. If false, the stream ends with COMPACTED.
+   * Whether to continue with a snapshot when the history after the resume token is no longer
+   * retained. Defaults to true. If false, the stream ends with COMPACTED.
    */
   readonly snapshots?: boolean | undefined;
   /**
-   * Ends the stream with PERMISSION_DENIED when it reaches a node that an ACL hides from the
-   * caller, instead of omitting that node. Admins, and all callers without TLS, receive such nodes.
-   * Defaults to false.
+   * Ends the stream with PERMISSION_DENIED when it reaches a znode that an ACL hides from the
+   * caller, instead of omitting that znode. Admins, and all callers without TLS, receive such
+   * znodes. Defaults to false.
    */
   readonly complete?: boolean | undefined;
   /**
@@ -177,8 +180,8 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
   }
 
   /**
-   * Token after the last event that `next` returned, or "" if resuming requires a snapshot. A
-   * consumer that must not lose events should save the event's token only after processing it.
+   * Resume token after the last event that `next` returned, or "" if resuming requires a snapshot.
+   * A consumer that must not lose events should save the event's token only after processing it.
    */
   get token(): string {
     return encodeStreamToken(this.#taken);
@@ -384,7 +387,7 @@ function clusterOf(place: StreamPlace, wanted: string | undefined, usual: string
   if (place.positions.length === 0) return followed;
   const isItsOwn = place.cluster === undefined || place.cluster === followed;
   if (isItsOwn && place.positions.some(({ cluster }) => cluster === followed)) return followed;
-  const message = `the token has no position for ${followed}, the cluster being followed`;
+  const message = `the resume token has no position for ${followed}, the cluster being followed`;
   throw new MeridianError("BAD_ARGUMENTS", message);
 }
 
@@ -399,6 +402,7 @@ function comparable(seen: readonly Position[], followed: string): readonly Posit
 
 function compacted(cluster: string): MeridianError {
   const message =
-    `${cluster} has compacted the changes after the token; ` + `restart the stream from "start"`;
+    `${cluster} has compacted the changes after the resume token; ` +
+    `restart the stream from "start"`;
   return new MeridianError("COMPACTED", message);
 }

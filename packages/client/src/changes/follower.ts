@@ -348,7 +348,7 @@ function elsewhere(cluster: string): MeridianError {
 function forked(fork: Position | undefined): MeridianError {
   const shared = fork === undefined || fork.index === 0 ? "" : encodeToken([fork]);
   const message =
-    "the token belongs to a history that was abandoned; " +
+    "the resume token belongs to a history that was abandoned; " +
     (shared === ""
       ? 'restart the stream from "start"'
       : "the error's hint contains the last common position");

@@ -75,5 +75,5 @@ export function listed<T>(from: { readonly isMixed?: boolean }, entries: readonl
 /** The error of an operation that needs the data of a withheld child. */
 export function unreadable(parent: string, name: string, code: MeridianErrorCode): MeridianError {
   const cause = `the result needs the data of ${joinPath(parent, name)}, which is withheld`;
-  return new MeridianError(code, `${cause}: read that node to see why`);
+  return new MeridianError(code, `${cause}: read that znode to see why`);
 }

@@ -208,11 +208,11 @@ function modeName(traits: CreateTraits): CreateModeName {
   if (mode !== undefined) {
     if (ephemeral || sequential)
       throw badArguments(
-        "mode already determines the type of the node: omit ephemeral and sequential",
+        "mode already determines the type of the znode: omit ephemeral and sequential",
       );
     return mode;
   }
-  if (ttlMs !== undefined && ephemeral) throw badArguments("an ephemeral node cannot have a ttl");
+  if (ttlMs !== undefined && ephemeral) throw badArguments("an ephemeral znode cannot have a ttl");
   if (ttlMs !== undefined) return sequential ? "ttl-sequential" : "ttl";
   if (ephemeral) return sequential ? "ephemeral-sequential" : "ephemeral";
   return sequential ? "persistent-sequential" : "persistent";

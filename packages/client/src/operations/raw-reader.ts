@@ -23,7 +23,7 @@ export class RawReader {
   }
 
   /**
-   * Reads a node. `consistency` is the protocol's enum value. `settle` is called once, with an
+   * Reads a znode. `consistency` is the protocol's enum value. `settle` is called once, with an
    * error or the response.
    */
   get(path: string, consistency: number, settle: Settle): void {

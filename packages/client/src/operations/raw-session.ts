@@ -41,7 +41,7 @@ export class RawSession {
     });
   }
 
-  /** Creates a node. See `submit`. */
+  /** Creates a znode. See `submit`. */
   create(path: string, data: Uint8Array, mode: number, settle: Settle): void {
     const create = {
       path,
@@ -57,17 +57,17 @@ export class RawSession {
     this.submit(createRequest(create), settle);
   }
 
-  /** Replaces the data of a node, regardless of its version. See `submit`. */
+  /** Replaces the data of a znode, regardless of its version. See `submit`. */
   set(path: string, data: Uint8Array, settle: Settle): void {
     this.submit(setRequest({ path, data, isNull: false, version: -1 }), settle);
   }
 
-  /** Deletes a node, regardless of its version. See `submit`. */
+  /** Deletes a znode, regardless of its version. See `submit`. */
   delete(path: string, settle: Settle): void {
     this.submit(deleteRequest({ path, version: -1 }), settle);
   }
 
-  /** Reads a node. `consistency` is the protocol's enum value. See `submit`. */
+  /** Reads a znode. `consistency` is the protocol's enum value. See `submit`. */
   get(path: string, consistency: number, settle: Settle): void {
     const request = draftRequest();
     request.get = { path, withState: false };

@@ -14,7 +14,7 @@ import { textOf } from "./text.ts";
 
 /** The result of a create or a set. */
 export interface Written {
-  /** The path of the node. For a sequential node, it includes the ten-digit sequence number. */
+  /** The path of the znode. For a sequential znode, it includes the ten-digit sequence number. */
   readonly path: string;
   readonly stat: Stat;
   readonly receipt: Receipt;
@@ -33,7 +33,7 @@ export interface Done {
   readonly settled: Promise<SettledState>;
 }
 
-/** One of several values that regions wrote to a node concurrently. */
+/** One of several values that regions wrote to a znode concurrently. */
 export interface Sibling {
   readonly data: Uint8Array;
   /** The data as UTF-8 text. */
@@ -44,7 +44,7 @@ export interface Sibling {
   readonly timeMs: number;
 }
 
-/** A node as returned by a read. The data is a copy that the caller owns. */
+/** A znode as returned by a read. The data is a copy that the caller owns. */
 export class NodeValue {
   readonly path: string;
   readonly data: Uint8Array;
@@ -82,12 +82,12 @@ export class NodeValue {
 /** The result of an existence check. */
 export interface Existence {
   readonly exists: boolean;
-  /** The node's Stat, or undefined if the node does not exist. */
+  /** The znode's Stat, or undefined if the znode does not exist. */
   readonly stat: Stat | undefined;
   readonly receipt: Receipt;
 }
 
-/** A child of a node. */
+/** A child of a znode. */
 export interface Child {
   readonly name: string;
   /** The child's Stat, if stats or data were requested. */
@@ -101,7 +101,7 @@ export interface Child {
   readonly withheld?: MeridianErrorCode;
 }
 
-/** The children of a node, sorted by name in UTF-16 code unit order. */
+/** The children of a znode, sorted by name in UTF-16 code unit order. */
 export interface ChildList {
   readonly names: readonly string[];
   /** The children in the order of `names`, with their Stat and data if requested. */
@@ -223,14 +223,14 @@ export function receipt({ response, stream, owner, isAheadOfWatch }: Answer): Re
 /** Builds the result of a create or a set. */
 export function written(answer: Answer, settling: Settling): Written {
   const { node } = answer.response;
-  if (node === undefined) throw malformed("the node");
+  if (node === undefined) throw malformed("the znode");
   return new WrittenNode(answer, settling, node);
 }
 
 /** Builds the result of `get`. */
 export function nodeValue(answer: Answer): NodeValue {
   const { node } = answer.response;
-  if (node === undefined) throw malformed("the node");
+  if (node === undefined) throw malformed("the znode");
   // Copy the data, so that a small value does not keep its large frame in memory.
   const data = node.isNull ? nullData : new Uint8Array(node.data);
   const siblings = node.siblings.map(siblingOf);

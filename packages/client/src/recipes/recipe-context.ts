@@ -40,7 +40,7 @@ export interface RecipeClient {
   exists(path: string, options?: ReadOptions): Promise<Existence>;
   children(path: string, options?: ChildrenOptions & Pinned): Promise<ChildList>;
   watch(path: string, options?: WatchOptions): Watch;
-  /** Ensures that reads reflect at least the state that the token covers. */
+  /** Ensures that reads reflect at least the state that the causal token covers. */
   observe(token: string): void;
   /** Calls `listener` on every session change, until the returned function is called. */
   onSession(listener: (event: SessionEvent) => void): () => void;

@@ -10,7 +10,7 @@ export interface GatherOptions extends OperationOptions {
   readonly onUnanswered?: ((region: string, error: Error) => void) | undefined;
   /**
    * Called for each page from which a region has left entries out. The cause is "residency" if they
-   * may not enter the caller's region, or "dropped" if the oldest had to make room.
+   * may not enter the caller's region, or "dropped" if the oldest were deleted to free space.
    */
   readonly onOmitted?: ((region: string, cause: string) => void) | undefined;
 }

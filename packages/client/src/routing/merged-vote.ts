@@ -62,7 +62,7 @@ export function mergedVote(votes: readonly Vote[], policy: ZonePolicy): Vote | u
 function deleted(stated: readonly StatedVote[]): Vote | undefined {
   const absent = stated.find(({ vote }) => vote.error !== undefined) ?? stated[0];
   if (absent === undefined) return undefined;
-  const path = absent.vote.response.node?.path ?? "the node";
+  const path = absent.vote.response.node?.path ?? "the znode";
   const error = absent.vote.error ?? new MeridianError("NO_NODE", `${path} was deleted`);
   return { ...absent.vote, error };
 }

@@ -248,7 +248,7 @@ export function sessionExpired(cluster: string, why: string): MeridianError {
   return new MeridianError(
     "SESSION_EXPIRED",
     `the session with ${cluster} has expired (${why}); ` +
-      "its ephemeral nodes and locks are gone; call renew() to start a new one",
+      "its ephemeral znodes and locks are gone; call renew() to start a new one",
   );
 }
 

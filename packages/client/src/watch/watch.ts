@@ -43,14 +43,17 @@ export type WatchKindName = "data" | "child" | "exists" | "persistent" | "persis
 
 /** Options for a watch. */
 export interface WatchOptions {
-  /** Watches the node and everything below it. Shorthand for `kind: "persistent-recursive"`. */
+  /** Watches the znode and everything below it. Shorthand for `kind: "persistent-recursive"`. */
   readonly recursive?: boolean | undefined;
   /**
-   * The kind of watch. The default, "persistent", reports changes to the node and to its set of
+   * The kind of watch. The default, "persistent", reports changes to the znode and to its set of
    * children until the watch is closed.
    */
   readonly kind?: WatchKindName | undefined;
-  /** Reports all changes after this token. By default, the watch starts at the current position. */
+  /**
+   * Reports all changes after this resume or causal token. By default, the watch starts at the
+   * current position.
+   */
   readonly from?: string | undefined;
   /**
    * Consistency level of the watch. The default, "regional", uses the cluster of the caller's
@@ -60,7 +63,7 @@ export interface WatchOptions {
   /** Whether events carry the data. Defaults to true. */
   readonly withData?: boolean | undefined;
   /**
-   * Ends the watch with an error, instead of skipping the event, when a change affects a node that
+   * Ends the watch with an error, instead of skipping the event, when a change affects a znode that
    * the caller may not read. The watch starts in a region that may hold every zone below its path,
    * and ends with RESIDENCY_DENIED instead of omitting one. Defaults to false.
    */
@@ -84,7 +87,7 @@ export class WatchEvent {
   /** Position of the change in the history of the owning cluster. */
   readonly position: Position | undefined;
   /**
-   * Whether the caller may already have seen this change, or a later state of the node. The event
+   * Whether the caller may already have seen this change, or a later state of the znode. The event
    * may also be new, so apply it to a copy, but check before repeating a side effect.
    */
   readonly maybeSeen: boolean;
@@ -104,8 +107,8 @@ export class WatchEvent {
   }
 
   /**
-   * Token to resume from. A watch started from it misses nothing after this event. If more events
-   * of the transaction follow, that watch reports the whole transaction with `maybeSeen`.
+   * The resume token. A watch started from it misses nothing after this event. If more events of
+   * the transaction follow, that watch reports the whole transaction with `maybeSeen`.
    */
   get token(): string {
     return encodeWatchToken(this.#resumeFrom, this.#overhang);
@@ -119,7 +122,7 @@ export class WatchEvent {
     return this.data === undefined ? undefined : textOf(this.path, this.data);
   }
 
-  /** The positions in the token. */
+  /** The positions in the resume token. */
   get resumeFrom(): readonly Position[] {
     return this.#resumeFrom;
   }
@@ -172,7 +175,7 @@ const bufferMax = 16_384;
  * position, on another node if necessary, so events are never lost. When that is impossible, it
  * ends with an error such as COMPACTED or FORKED. When events are not read fast enough, it ends
  * with OVERLOADED. A new watch can continue from `token`. When the caller's bearer token becomes
- * invalid or the caller loses access to the node, the watch ends with PERMISSION_DENIED,
+ * invalid or the caller loses access to the znode, the watch ends with PERMISSION_DENIED,
  * RESIDENCY_DENIED or UNAUTHENTICATED.
  */
 export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable, OrderedWatch {
@@ -271,7 +274,9 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     else this.#subscribe();
   }
 
-  /** Token after the last event that was read. A new watch started from it misses nothing. */
+  /**
+   * Resume token after the last event that was read. A new watch started from it misses nothing.
+   */
   get token(): string {
     if (this.#unread > 0) return this.#read?.token ?? encodeWatchToken(...this.#beforeUnread);
     const reached = this.#reached.list();
@@ -611,6 +616,7 @@ function kindName(kind: number): WatchEvent["kind"] {
 
 function overloaded(path: string, token: string): MeridianError {
   const message =
-    `the events of ${path} were not read fast enough; ` + "resume the watch from the token";
+    `the events of ${path} were not read fast enough; ` +
+    "continue the watch from the resume token";
   return new MeridianError("OVERLOADED", message, { hint: token });
 }

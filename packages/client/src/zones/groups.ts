@@ -6,7 +6,7 @@ import { changeCluster, type RegionChange, type RegionMember } from "./regions.t
 /** A voter or witness of a group. */
 export interface GroupVoter extends Omit<RegionMember, "isObserver"> {
   readonly region: string;
-  /** The member's voter group, such as `primary`. */
+  /** The member's site, such as `primary`. */
   readonly group: string;
   /** Whether the member only votes and stores the log. Defaults to false. */
   readonly isWitness?: boolean;

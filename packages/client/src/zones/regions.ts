@@ -34,7 +34,7 @@ export interface RegionChange {
   readonly obstacles: readonly string[];
   /** Regions that do not respond. */
   readonly silent: readonly string[];
-  /** Regions amid a copy of the region. After a forced removal, they may keep half of a multi. */
+  /** Regions amid a resync of the region. After a forced removal, they may keep half of a multi. */
   readonly torn: readonly string[];
   /** The platform's regions after the change. */
   readonly regions: readonly string[];

@@ -21,7 +21,7 @@ export type MoveStep = "sealed" | "drained" | "switched" | "started" | "taken ba
 export interface HomeMoveOptions extends OperationOptions {
   /** Called after each step. */
   readonly onStep?: ((step: MoveStep) => void) | undefined;
-  /** Called now and then while the new home receives a large zone, with its nodes so far. */
+  /** Called now and then while the new home receives a large zone, with its znodes so far. */
   readonly onCopying?: ((nodes: number) => void) | undefined;
 }
 
@@ -32,12 +32,12 @@ export interface HomeMovePlan {
   readonly from: string;
   /** The zone's home after the move. */
   readonly to: string;
-  /** Number of nodes in the zone. */
+  /** Number of znodes in the zone. */
   readonly nodes: number;
   /** Size of the zone, in bytes. */
   readonly bytes: number;
   /**
-   * Number of ephemeral nodes. They move with their sessions, but are deleted if the home is lost.
+   * Number of ephemeral znodes. They move with their sessions, but are deleted if the home is lost.
    */
   readonly ephemerals: number;
   /** The etcd stores in the zone that the new home does not serve: their clusters, by root. */
@@ -65,7 +65,7 @@ export interface LostHome extends HomeMovePlan {
     /** Time since the last update from the lost home, in milliseconds. */
     readonly ageMs: number;
   };
-  /** Whether the new home was amid a copy of the lost home, and so may have half of a multi. */
+  /** Whether the new home was amid a resync of the lost home, and so may have half of a multi. */
   readonly isTorn: boolean;
 }
 

@@ -1,7 +1,7 @@
 import type { ZoneSettings } from "@meridian/zones";
 import type { ZoneRange } from "./zone-ranges.ts";
 
-/** A node whose data is incompatible with a zone change. */
+/** A znode whose data is incompatible with a zone change. */
 export interface Misfit {
   readonly path: string;
   readonly reason: string;
@@ -17,12 +17,12 @@ export interface ZonePlan {
    * applies.
    */
   readonly after: ZoneSettings | undefined;
-  /** Number of nodes that were checked. */
+  /** Number of znodes that were checked. */
   readonly nodes: number;
   /** Up to ten reasons why the change would be rejected. Empty if it can be applied. */
   readonly misfits: readonly Misfit[];
   /** Further effects, one sentence each. */
   readonly effects: readonly string[];
-  /** The paths whose owner, copies or kind of values would change. Set only by `Zones.plan`. */
+  /** The paths whose owner, mirrors or kind of values would change. Set only by `Zones.plan`. */
   readonly ranges?: readonly ZoneRange[];
 }

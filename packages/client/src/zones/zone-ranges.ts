@@ -20,7 +20,7 @@ export interface ZoneRange {
   readonly gaining: readonly string[];
   /** The clusters that stop storing the range. */
   readonly losing: readonly string[];
-  /** Its nodes, and the bytes of their values. Absent if no cluster has measured them. */
+  /** Its znodes, and the bytes of their values. Absent if no cluster has measured them. */
   readonly size?: { readonly nodes: number; readonly bytes: number };
 }
 

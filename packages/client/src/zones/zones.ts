@@ -130,7 +130,7 @@ export class Zones {
 
   /**
    * Reports the effects of abandoning a zone's lost home, without doing so. If `to` is undefined,
-   * the region with the most recent copy takes over.
+   * the region with the most recent mirror takes over.
    * @throws {MeridianError} BAD_ARGUMENTS, with the cause, when the operation would be refused, for
    * example while the home still responds; REGION_UNAVAILABLE while the regions that do not
    * respond may be the only ones with a write that was acknowledged under `acks`.
@@ -140,9 +140,10 @@ export class Zones {
   }
 
   /**
-   * Abandons a lost home. The region with the most recent copy takes over, and unreplicated writes
-   * are lost; they are recorded in the lost home's journal if it returns. Templates are handled as
-   * in `move`. Rejects with the same errors as `planLost`, and with UNKNOWN as `move` does.
+   * Abandons a lost home. The region with the most recent mirror takes over, and unreplicated
+   * writes are lost; they are recorded in the lost home's journal if it returns. Templates are
+   * handled as in `move`. Rejects with the same errors as `planLost`, and with UNKNOWN as `move`
+   * does.
    */
   moveLost(prefix: string, to?: string, options: OperationOptions = {}): Promise<LostHome> {
     return moveLost(this.#context, { prefix, to }, options);

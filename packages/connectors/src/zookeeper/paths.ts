@@ -24,7 +24,7 @@ export class ZookeeperPaths {
 
   /** The note's location, for messages. */
   get notePlace(): string {
-    return `node ${this.note}`;
+    return `znode ${this.note}`;
   }
 
   /** Whether a Meridian path is in the backend's scope. */

@@ -87,7 +87,7 @@ function refuseOwning(known: KnownNodes, parts: readonly PlacedPart[]): void {
   });
   if (beyond.length === 0) return;
   const reason =
-    `would take the paths of Meridian's ephemeral nodes beyond ${ownedBytesMax} bytes, ` +
+    `would take the paths of Meridian's ephemeral znodes beyond ${ownedBytesMax} bytes, ` +
     "the most that a ZooKeeper session can safely own";
   const paths = beyond.map(({ of }) => of);
   throw new RefusedNodesError(paths, reason, "TOO_LARGE");

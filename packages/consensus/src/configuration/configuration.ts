@@ -82,9 +82,9 @@ export function configurationProblem(configuration: Configuration): string | und
   if (heldBy === undefined) return undefined;
   // A change that removes the group that holds leadership must release or reassign the hold.
   const holder = groups.find(({ name }) => name === heldBy);
-  if (holder === undefined) return "the group that holds leadership does not exist";
+  if (holder === undefined) return "the site that holds leadership does not exist";
   if (holder.voters.every((id) => witnesses.includes(id))) {
-    return "the group that holds leadership has no voter that is eligible to lead";
+    return "the site that holds leadership has no voter that is eligible to lead";
   }
   return undefined;
 }
@@ -108,7 +108,7 @@ export function transitionProblem(from: Configuration, to: Configuration): strin
   if (isJoint(to)) {
     return sameGroups(from.groups, to.outgoingGroups)
       ? undefined
-      : "the outgoing groups differ from the current ones";
+      : "the outgoing sites differ from the current ones";
   }
   return changedVoters(from.groups, to.groups) <= 1
     ? undefined
@@ -117,11 +117,11 @@ export function transitionProblem(from: Configuration, to: Configuration): strin
 
 function groupsProblem(groups: readonly VoterGroup[]): string | undefined {
   const names = new Set(groups.map((group) => group.name));
-  if (names.size !== groups.length) return "two groups share a name";
+  if (names.size !== groups.length) return "two sites share a name";
   const voters = groups.flatMap((group) => group.voters);
   if (new Set(voters).size !== voters.length) return "a voter is listed twice";
   for (const { voters: members, weight } of groups) {
-    if (members.length === 0) return "a group has no voters";
+    if (members.length === 0) return "a site has no voters";
     if (!Number.isSafeInteger(weight) || weight <= 0) return "a weight is not a positive integer";
   }
   return undefined;

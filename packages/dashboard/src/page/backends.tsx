@@ -47,7 +47,7 @@ function notesOf({ root, successor, obstacle, held }: Root): readonly string[] {
   return [
     ...(successor === ""
       ? []
-      : [`The authority for ${root} is switching to ${successor}${waits}.`]),
+      : [`The primary backend for ${root} is switching to ${successor}${waits}.`]),
     ...(held ? [`Failover of ${root} is suspended.`] : []),
   ];
 }

@@ -75,7 +75,7 @@ function NodeDetails(props: {
   const { children, data, encoding, siblings, stat, more } = node;
   const age =
     node.stalenessMs < 2 ** 40 ? `at most ${duration(node.stalenessMs)} old` : "of unknown age";
-  const read = `read at ${timeOfDay(node.readAtMs)} from a copy ${age}`;
+  const read = `read at ${timeOfDay(node.readAtMs)} from a replica ${age}`;
   const below = node.path === "/" ? "" : node.path;
   return (
     <div class="columns">

@@ -78,7 +78,7 @@ export function Sessions(props: {
       />
       {answer === undefined || answer.sessions.length === 0 ? null : (
         <Table
-          heads={["session", "cluster", "client", "region", "ephemeral nodes", "last seen", ""]}
+          heads={["session", "cluster", "client", "region", "ephemeral znodes", "last seen", ""]}
         >
           {answer.sessions.map((session) => (
             <tr>

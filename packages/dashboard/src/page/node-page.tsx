@@ -77,7 +77,7 @@ function factsOf(node: NodeRow, view: View): readonly Fact[] {
   const { report, role, group, cluster, region, address, state } = node;
   const place: readonly Fact[] = [
     ["state", state === "unknown" ? "not known" : state],
-    ["role", group === "" ? role : `${role}, group ${group}`],
+    ["role", group === "" ? role : `${role}, site ${group}`],
     ["cluster", cluster],
     ["region", region],
     ["address", address],

@@ -21,7 +21,7 @@ export function Replication({ view }: { readonly view: View }): JSX.Element {
   return (
     <>
       <section>
-        <h2>Staleness in seconds: each row's copy of each column</h2>
+        <h2>Staleness in seconds: each row's mirror of each column</h2>
         <AgeMatrix view={view} />
       </section>
       <section>

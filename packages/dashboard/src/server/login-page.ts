@@ -1,7 +1,7 @@
 /** Renders the page for a visitor without a login. `problem` says why the last attempt failed. */
 export function loginPage(takesTokens: boolean, problem: string | undefined): string {
   const ways = takesTokens
-    ? ", or enter a platform token. You then have the permissions of that token."
+    ? ", or enter a bearer token. You then have the permissions of that token."
     : ", or enter the secret from the end of that address.";
   return `<!doctype html>
 <html lang="en">
@@ -18,7 +18,7 @@ export function loginPage(takesTokens: boolean, problem: string | undefined): st
       <h1>Log in to Meridian</h1>
       <p>Open the address that the command printed when it started${ways}</p>
       <form method="post" action="/login">
-        <label for="token">${takesTokens ? "Token" : "Secret"}</label>
+        <label for="token">${takesTokens ? "Bearer token" : "Secret"}</label>
         <input id="token" name="token" type="password" autocomplete="off" required autofocus />
         <button type="submit">Log in</button>
       </form>

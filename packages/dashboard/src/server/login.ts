@@ -85,10 +85,11 @@ export class Login {
   async #admit(given: string): Promise<TokenVisit> {
     if (this.#isSecret(given)) return this.#own;
     if (this.#tokens === undefined) {
-      const why = "token login requires TLS on the platform, and TLS or loopback for the dashboard";
+      const why =
+        "a bearer token requires TLS on the platform, and TLS or loopback for the dashboard";
       throw new HttpRefusal(401, `the secret is incorrect, and ${why}`);
     }
-    if (!/^[\w.~+/=-]+$/.test(given)) throw new HttpRefusal(401, "the token is malformed");
+    if (!/^[\w.~+/=-]+$/.test(given)) throw new HttpRefusal(401, "the bearer token is malformed");
     return await this.#tokens.ofToken(given);
   }
 

@@ -132,10 +132,14 @@ function checkCopies(region: string, { mirrors, clusters }: FleetHealth): Result
   const own = mirrors.filter(({ region: holder, origin }) => {
     return holder === region && !clusters.some(({ name, isLost }) => name === origin && isLost);
   });
-  if (own.length === 0) return ["none", "–", "no copies of a running cluster"];
+  if (own.length === 0) return ["none", "–", "no mirrors of a running cluster"];
   const { verdict, reason } = worst(own);
   if (verdict !== "good") return verdict === "bad" ? ["bad", "stale", reason] : notKnown(reason);
-  return ["good", "ok", `oldest copy: ${inWords(Math.max(...own.map(({ ageMs = 0 }) => ageMs)))}`];
+  return [
+    "good",
+    "ok",
+    `oldest mirror: ${inWords(Math.max(...own.map(({ ageMs = 0 }) => ageMs)))}`,
+  ];
 }
 
 function checkLoad(nodes: readonly JudgedNode[]): Result {

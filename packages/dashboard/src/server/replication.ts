@@ -92,7 +92,7 @@ export function expectedLosses(fleet: FleetStatus, health: FleetHealth): readonl
     const entries = worstOfBest(choices.map((each) => each.map(({ behind }) => behind)));
     const ageMs = worstOfBest(choices.map((each) => each.map((copy) => copy.ageMs)));
     if (entries !== undefined) return { ...known, entries, ageMs };
-    const reason = leader === "" ? judged.reason : `no other region reports a copy of ${cluster}`;
+    const reason = leader === "" ? judged.reason : `no other region reports a mirror of ${cluster}`;
     return { ...known, entries, ageMs, reason };
   });
 }

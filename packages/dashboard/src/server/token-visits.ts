@@ -99,7 +99,7 @@ export class TokenVisits {
 
   async #check(token: string, key: string): Promise<Entry> {
     const refusal = await this.#access.refusalOf(token).catch((error: Error) => {
-      throw new HttpRefusal(503, `the token cannot be checked: ${error.message}`);
+      throw new HttpRefusal(503, `the bearer token cannot be checked: ${error.message}`);
     });
     const known = this.#byToken.get(key);
     if (refusal !== undefined) {
@@ -114,7 +114,10 @@ export class TokenVisits {
   #begin(token: string): Entry {
     if (this.#isClosed) throw new HttpRefusal(503, "the dashboard is stopping");
     if (this.#byToken.size >= visitsMax) {
-      throw new HttpRefusal(503, `the limit of ${visitsMax} logged-in tokens has been reached`);
+      throw new HttpRefusal(
+        503,
+        `the limit of ${visitsMax} logged-in bearer tokens has been reached`,
+      );
     }
     const visit = new Visit(this.#access.platformOf(token), "token", this.#rules);
     const nowMs = performance.now();

@@ -33,7 +33,7 @@ test("keys that a large copy has torn are unavailable, and their revisions then 
 
   for (const part of parts.slice(0, -1)) apply(tree, part);
   const amid = tree.appliedIndex;
-  expect(() => readNow(place, all)).toThrow("only part of a new copy of eu");
+  expect(() => readNow(place, all)).toThrow("only part of a resync of eu");
   expect(readNow(place, { from: "/own", to: "/own\0" })).toEqual([]);
 
   for (const part of parts.slice(-1)) apply(tree, part);

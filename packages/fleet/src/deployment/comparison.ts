@@ -64,7 +64,7 @@ async function compareNodes(fleet: Fleet, running: RunningPlatform, found: Compa
   for (const { node, there, report } of await Promise.all(asked)) {
     const { name, group = "", addressFrom = {} } = node;
     if (group !== "" && there.group !== "" && there.group !== group) {
-      const text = `its voter group is ${there.group}, but the file specifies ${group}`;
+      const text = `its site is ${there.group}, but the file specifies ${group}`;
       found.unapplied.push(`${name}: ${text}`);
     }
     for (const region of changedKeys(addressFrom, there.addressFrom)) {

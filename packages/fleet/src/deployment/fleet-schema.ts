@@ -106,9 +106,9 @@ const site = z.strictObject({
   voters: count(1, 9).default(5).describe("Number of voters."),
 });
 const group = z.strictObject({
-  primary: site.describe("Voter group that normally leads."),
-  secondary: site.describe("Voter group that takes over if the primary is lost."),
-  tertiary: site.optional().describe("Third voter group, in the place of `witnesses`."),
+  primary: site.describe("Site that normally leads."),
+  secondary: site.describe("Site that takes over if the primary is lost."),
+  tertiary: site.optional().describe("Third site, in the place of `witnesses`."),
   witnesses: z
     .array(name)
     .min(1)

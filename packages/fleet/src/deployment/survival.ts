@@ -58,7 +58,9 @@ function unevenBackends(fleet: Fleet): readonly string[] {
     const [first = "", ...others] = voters.map(({ name }) => name);
     const odd = others.find((name) => listOf(name) !== listOf(first));
     const text = `${first} and ${odd} list different backends`;
-    return odd === undefined ? [] : [`${text}: a change of leader would change the authority`];
+    return odd === undefined
+      ? []
+      : [`${text}: a change of leader would change the primary backend`];
   });
 }
 

@@ -60,7 +60,7 @@ export function platformOfFile(file: string, wan: string): FoundPlatform {
   };
   return {
     platform: withDeclaredStores(platform, fleet),
-    assumptions: [`copies lag by one round trip: ${times.source}`],
+    assumptions: [`mirrors lag by one round trip: ${times.source}`],
     problems: [],
     unknown: [],
     clientsIn: () => undefined,
@@ -133,7 +133,7 @@ function platformOfFleet(
       verdictOn: (prefix) => health.zones?.find((it) => it.prefix === prefix)?.verdict ?? "unknown",
     },
     assumptions: [
-      "copies keep their current replication lag",
+      "mirrors keep their current replication lag",
       ...nodes.flatMap(({ node, isDown }) => {
         if (!isDown) return [];
         const state = fleet.unreachable.includes(node) ? "not responding" : "out of service";

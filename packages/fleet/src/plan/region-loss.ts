@@ -253,7 +253,7 @@ function regionalLoss(
     .toSorted((a, b) => b.prefix.length - a.prefix.length);
   const restore = (cluster: string): string => `bring ${cluster} back, or restore a backup`;
   if (loss.loss === "all")
-    return [stopped("", `no other region has a copy: ${restore(home)}`), loss];
+    return [stopped("", `no other region has a mirror: ${restore(home)}`), loss];
   const isRegional = keeper?.consistency === "regional";
   if (!(isRegional ? then.serves(keeper.home) : then.canLead)) {
     const owner = isRegional ? keeper.home : "the global tier";
@@ -348,7 +348,7 @@ class Survivors {
     const elected = this.leader();
     if (elected === undefined) {
       const remedy = this.#rescue();
-      const advice = "no voter group with data is left: bring one back, or restore a backup";
+      const advice = "no site with data is left: bring one back, or restore a backup";
       return stopped(remedy, remedy === "" ? advice : "");
     }
     if (elected.region === before.leader()?.region) return noPause;

@@ -137,10 +137,10 @@ export class ForcedPromotion {
     if (configuration.witnesses.includes(place.node)) throw refused("witnesses have no tree");
     const strays = group.voters.filter((voter) => (regionOf(voter) ?? region) !== region);
     if (strays.length > 0)
-      throw refused(`the group has voters in other regions: ${strays.join(", ")}`);
+      throw refused(`the site has voters in other regions: ${strays.join(", ")}`);
     if (configuration.groups.length < 2 && !isRepeated) {
       throw refused(
-        "the cluster has only one voter group, " +
+        "the cluster has only one site, " +
           "whose majority can elect a leader without a forced promotion",
       );
     }
@@ -218,7 +218,7 @@ export class ForcedPromotion {
     if (!request.begin) return "";
     const { groups, witnesses } = configurationCodec.decode(request.configuration);
     const isMember = groups.some(({ voters }) => voters.includes(place.node));
-    if (!isMember || witnesses.length > 0) return "it is not in that group";
+    if (!isMember || witnesses.length > 0) return "it is not in that site";
     if (isBefore(request.floor ?? none, offer.snapshot)) return "its snapshot is too new";
     if (isBefore(offer.last, request.ceiling ?? none)) return "its log is too short";
     return "";
@@ -302,6 +302,6 @@ function tooFew(
   const why = reasons.length === 0 ? "" : ` (${reasons.join("; ")})`;
   const message =
     `cannot start a new incarnation: ${count} of the ${voters.length} voters of ` +
-    `group ${name} can take part, but a majority is required${why}`;
+    `site ${name} can take part, but a majority is required${why}`;
   return new MeridianError("REGION_UNAVAILABLE", message);
 }

@@ -234,7 +234,7 @@ test("no group is put in force without need, by a minority, or against the word"
   expect(await attempt("secondary-1", { region: "us-east", acceptLoss: true })).toMatch(/is in/u);
   group.crash("secondary-2");
   group.crash("secondary-3");
-  expect(await attempt("secondary-1")).toMatch(/1 of the 3 voters of group secondary/u);
+  expect(await attempt("secondary-1")).toMatch(/1 of the 3 voters of site secondary/u);
   expect(group.member("secondary-1").incarnation).toBe(1);
 });
 

@@ -147,14 +147,14 @@ type ErrorCode int32
 const (
 	// No error.
 	ErrorCode_ERROR_CODE_UNSPECIFIED ErrorCode = 0
-	// The node or its parent does not exist. Create it first, or pass `parents: true` to `create`.
+	// The znode or its parent does not exist. Create it first, or pass `parents: true` to `create`.
 	ErrorCode_ERROR_CODE_NO_NODE ErrorCode = 1
-	// The node already exists. Use `set`, or choose another name.
+	// The znode already exists. Use `set`, or choose another name.
 	ErrorCode_ERROR_CODE_NODE_EXISTS ErrorCode = 2
-	// The node's version differs from the expected one, or a fencing guard has seen a higher token.
-	// Read the node again, then decide whether to retry.
+	// The znode's version differs from the expected one, or a fencing guard has seen a higher fencing
+	// token. Read the znode again, then decide whether to retry.
 	ErrorCode_ERROR_CODE_BAD_VERSION ErrorCode = 3
-	// The node has children. Delete them first, or delete recursively.
+	// The znode has children. Delete them first, or delete recursively.
 	ErrorCode_ERROR_CODE_NOT_EMPTY ErrorCode = 4
 	// The parent is ephemeral, and cannot have children. Choose another parent.
 	ErrorCode_ERROR_CODE_NO_CHILDREN_FOR_EPHEMERALS ErrorCode = 5
@@ -167,7 +167,8 @@ const (
 	// The subtree's quota is used up, or the cluster's disk or memory is full. Delete data, or raise
 	// the limit.
 	ErrorCode_ERROR_CODE_QUOTA_EXCEEDED ErrorCode = 9
-	// The session has ended, and its ephemeral nodes are deleted. Call `renew()`, then recreate them.
+	// The session has ended, and its ephemeral znodes are deleted. Call `renew()`, then recreate
+	// them.
 	ErrorCode_ERROR_CODE_SESSION_EXPIRED ErrorCode = 10
 	// The node is not the leader, and cannot forward the request. `hint` names the leader, if known.
 	// The SDK tries another node.
@@ -191,18 +192,20 @@ const (
 	ErrorCode_ERROR_CODE_RESIDENCY_DENIED ErrorCode = 19
 	// The caller's role, an access rule or an ACL forbids the operation. Ask an admin for access.
 	ErrorCode_ERROR_CODE_PERMISSION_DENIED ErrorCode = 20
-	// The caller presented no valid certificate or token, or a revoked one. Supply or renew it.
+	// The caller presented no valid certificate or bearer token, or a revoked one. Supply or renew
+	// it.
 	ErrorCode_ERROR_CODE_UNAUTHENTICATED ErrorCode = 21
 	// The zone or the server does not support the operation. Use another zone or a weaker
 	// consistency, or finalize the upgrade.
 	ErrorCode_ERROR_CODE_UNSUPPORTED ErrorCode = 22
 	// The node is busy, or the caller exceeded its limits. Retry after the given delay. A watch that
-	// is read too slowly also ends with this code; `hint` then holds the token to resume from.
+	// is read too slowly also ends with this code; `hint` then holds the resume token.
 	ErrorCode_ERROR_CODE_OVERLOADED ErrorCode = 23
 	// The deadline passed, and the operation had no effect. Try again, with a longer deadline if
 	// needed. A gRPC deadline that passes without this code leaves the effect open.
 	ErrorCode_ERROR_CODE_DEADLINE ErrorCode = 24
-	// The write may or may not have been applied. Read the node before deciding whether to repeat it.
+	// The write may or may not have been applied. Read the znode before deciding whether to repeat
+	// it.
 	ErrorCode_ERROR_CODE_UNKNOWN ErrorCode = 25
 	// Stored data is damaged. A member repairs itself from its peers where it can; check its disk.
 	ErrorCode_ERROR_CODE_CORRUPT ErrorCode = 26
@@ -451,26 +454,26 @@ func (x *Error) GetHint() string {
 	return ""
 }
 
-// The metadata of a node, like ZooKeeper's Stat.
+// The metadata of a znode, like ZooKeeper's Stat.
 type Stat struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Log index of the node's creation, in the owning cluster.
+	// Log index of the znode's creation, in the owning cluster.
 	Czxid uint64 `protobuf:"varint,1,opt,name=czxid,proto3" json:"czxid,omitempty"`
-	// Log index of the last change to the node's data.
+	// Log index of the last change to the znode's data.
 	Mzxid uint64 `protobuf:"varint,2,opt,name=mzxid,proto3" json:"mzxid,omitempty"`
-	// Log index of the last change to the node's set of children.
+	// Log index of the last change to the znode's set of children.
 	Pzxid uint64 `protobuf:"varint,3,opt,name=pzxid,proto3" json:"pzxid,omitempty"`
 	// Creation time in Unix milliseconds, by the clock of the server that accepted the write.
 	CtimeMs uint64 `protobuf:"varint,4,opt,name=ctime_ms,json=ctimeMs,proto3" json:"ctime_ms,omitempty"`
 	// Time of the last change to the data, measured like `ctime_ms`.
 	MtimeMs uint64 `protobuf:"varint,5,opt,name=mtime_ms,json=mtimeMs,proto3" json:"mtime_ms,omitempty"`
-	// Number of changes to the data since the node was created.
+	// Number of changes to the data since the znode was created.
 	Version uint32 `protobuf:"varint,6,opt,name=version,proto3" json:"version,omitempty"`
 	// Number of changes to the set of children.
 	Cversion uint32 `protobuf:"varint,7,opt,name=cversion,proto3" json:"cversion,omitempty"`
 	// Number of changes to the access control list.
 	Aversion uint32 `protobuf:"varint,8,opt,name=aversion,proto3" json:"aversion,omitempty"`
-	// Session that owns the node if it is ephemeral; otherwise 0.
+	// Session that owns the znode if it is ephemeral; otherwise 0.
 	EphemeralOwner uint64 `protobuf:"varint,9,opt,name=ephemeral_owner,json=ephemeralOwner,proto3" json:"ephemeral_owner,omitempty"`
 	// Size of the data in bytes.
 	DataLength uint32 `protobuf:"varint,10,opt,name=data_length,json=dataLength,proto3" json:"data_length,omitempty"`
@@ -480,10 +483,10 @@ type Stat struct {
 	Origin string `protobuf:"bytes,12,opt,name=origin,proto3" json:"origin,omitempty"`
 	// Version vector of the current value. Set only in eventual zones.
 	Vector []*VectorEntry `protobuf:"bytes,13,rep,name=vector,proto3" json:"vector,omitempty"`
-	// Fencing token of an ephemeral node that moved here with its zone from another home. If 0, the
+	// Fencing token of an ephemeral znode that moved here with its zone from another home. If 0, the
 	// token is derived from `czxid`.
 	FencingToken uint64 `protobuf:"varint,14,opt,name=fencing_token,json=fencingToken,proto3" json:"fencing_token,omitempty"`
-	// Set only in a store that has moved, for a node that a former home wrote.
+	// Set only in a store that has moved, for a znode that a former home wrote.
 	Former        *FormerZxids `protobuf:"bytes,15,opt,name=former,proto3" json:"former,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -800,7 +803,7 @@ func (x *VectorEntry) GetCounter() uint64 {
 	return 0
 }
 
-// The access control list of a node.
+// The access control list of a znode.
 type AccessList struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The grants. Any operation that no entry permits is denied.
@@ -846,7 +849,7 @@ func (x *AccessList) GetEntries() []*AccessEntry {
 	return nil
 }
 
-// The permissions granted to an identity or a group of identities.
+// The permissions granted to an identity or a set of identities.
 type AccessEntry struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Bit mask: 1 read, 2 write, 4 create children, 8 delete children, 16 change the list.
@@ -911,14 +914,14 @@ func (x *AccessEntry) GetId() string {
 	return ""
 }
 
-// A node with its data.
+// A znode with its data.
 type Node struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absolute path.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
-	// The node's data.
+	// The znode's data.
 	Data []byte `protobuf:"bytes,2,opt,name=data,proto3" json:"data,omitempty"`
-	// The node's metadata.
+	// The znode's metadata.
 	Stat *Stat `protobuf:"bytes,3,opt,name=stat,proto3" json:"stat,omitempty"`
 	// All concurrent values, starting with the one in `data`. Set only by Get, in eventual zones that
 	// keep concurrent writes. Empty if there is only one value.
@@ -1005,7 +1008,7 @@ func (x *Node) GetWithheld() ErrorCode {
 	return ErrorCode_ERROR_CODE_UNSPECIFIED
 }
 
-// One of several values that regions wrote to a node concurrently.
+// One of several values that regions wrote to a znode concurrently.
 type Sibling struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The value.
@@ -1137,10 +1140,10 @@ type ZoneMove struct {
 	Nodes uint64 `protobuf:"varint,4,opt,name=nodes,proto3" json:"nodes,omitempty"`
 	// Total size of the znodes' data.
 	Bytes uint64 `protobuf:"varint,5,opt,name=bytes,proto3" json:"bytes,omitempty"`
-	// Number of ephemeral nodes in the zone.
+	// Number of ephemeral znodes in the zone.
 	Ephemerals uint64 `protobuf:"varint,6,opt,name=ephemerals,proto3" json:"ephemerals,omitempty"`
 	// Last completed step: sealed, drained, switched, started or "taken back". It is copying while a
-	// new home receives its first copy, and empty in a dry run.
+	// new home receives the zone's data, and empty in a dry run.
 	Step string `protobuf:"bytes,7,opt,name=step,proto3" json:"step,omitempty"`
 	// ID of the move, as in `Zone.moving.id`.
 	Id string `protobuf:"bytes,8,opt,name=id,proto3" json:"id,omitempty"`
@@ -1148,11 +1151,11 @@ type ZoneMove struct {
 	PauseMs uint64 `protobuf:"varint,9,opt,name=pause_ms,json=pauseMs,proto3" json:"pause_ms,omitempty"`
 	// If the previous home was lost: the last position of its history that the new home has.
 	Kept *Position `protobuf:"bytes,10,opt,name=kept,proto3" json:"kept,omitempty"`
-	// Age of the new home's copy at `kept`, in milliseconds.
+	// Age of the new home's mirror at `kept`, in milliseconds.
 	KeptAgeMs uint64 `protobuf:"varint,11,opt,name=kept_age_ms,json=keptAgeMs,proto3" json:"kept_age_ms,omitempty"`
 	// The etcd stores in the zone that the new home does not serve: their clusters, by root.
 	Stores map[string]string `protobuf:"bytes,12,rep,name=stores,proto3" json:"stores,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// Whether the new home was amid a copy of the lost home, and so may have half of a multi.
+	// Whether the new home was amid a resync of the lost home, and so may have half of a multi.
 	IsTorn        bool `protobuf:"varint,13,opt,name=is_torn,json=isTorn,proto3" json:"is_torn,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1291,8 +1294,8 @@ type RegionChange struct {
 	Silent []string `protobuf:"bytes,3,rep,name=silent,proto3" json:"silent,omitempty"`
 	// Regions of the platform after the change.
 	Regions []string `protobuf:"bytes,4,rep,name=regions,proto3" json:"regions,omitempty"`
-	// Regions that are amid a copy of the region. If a forced removal ends that copy, they keep what
-	// has arrived of its eventual data, which may be half of a multi.
+	// Regions that are amid a resync of the region. If a forced removal ends that resync, they keep
+	// what has arrived of its eventual data, which may be half of a multi.
 	Torn          []string `protobuf:"bytes,5,rep,name=torn,proto3" json:"torn,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1443,7 +1446,7 @@ type GroupVoter struct {
 	Node string `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
 	// Region of the member.
 	Region string `protobuf:"bytes,2,opt,name=region,proto3" json:"region,omitempty"`
-	// Voter group of the member, such as primary.
+	// Site of the member, such as primary.
 	Group string `protobuf:"bytes,3,opt,name=group,proto3" json:"group,omitempty"`
 	// Whether the member is a witness, which stores the log but serves no clients.
 	IsWitness bool `protobuf:"varint,4,opt,name=is_witness,json=isWitness,proto3" json:"is_witness,omitempty"`

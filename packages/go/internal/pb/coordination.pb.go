@@ -78,23 +78,23 @@ func (SessionStep) EnumDescriptor() ([]byte, []int) {
 	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{0}
 }
 
-// How a node is created.
+// How a znode is created.
 type CreateMode int32
 
 const (
 	// Same as persistent.
 	CreateMode_CREATE_MODE_UNSPECIFIED CreateMode = 0
-	// The node exists until it is deleted.
+	// The znode exists until it is deleted.
 	CreateMode_CREATE_MODE_PERSISTENT CreateMode = 1
-	// The node is deleted when its session ends.
+	// The znode is deleted when its session ends.
 	CreateMode_CREATE_MODE_EPHEMERAL CreateMode = 2
 	// Persistent, with ten digits from the parent's sequence counter appended to the name.
 	CreateMode_CREATE_MODE_PERSISTENT_SEQUENTIAL CreateMode = 3
 	// Ephemeral, with ten digits from the parent's sequence counter appended to the name.
 	CreateMode_CREATE_MODE_EPHEMERAL_SEQUENTIAL CreateMode = 4
-	// The leader deletes the node some time after its last child is deleted.
+	// The leader deletes the znode some time after its last child is deleted.
 	CreateMode_CREATE_MODE_CONTAINER CreateMode = 5
-	// The leader deletes the node once it has been unchanged and childless for its time to live.
+	// The leader deletes the znode once it has been unchanged and childless for its time to live.
 	CreateMode_CREATE_MODE_TTL CreateMode = 6
 	// Like TTL, with ten digits from the parent's sequence counter appended to the name.
 	CreateMode_CREATE_MODE_TTL_SEQUENTIAL CreateMode = 7
@@ -161,15 +161,15 @@ type WatchKind int32
 const (
 	// Same as persistent-recursive.
 	WatchKind_WATCH_KIND_UNSPECIFIED WatchKind = 0
-	// Fires once, when the node's data changes or the node is deleted.
+	// Fires once, when the znode's data changes or the znode is deleted.
 	WatchKind_WATCH_KIND_DATA WatchKind = 1
-	// Fires once, when a child is created or deleted, or the node is deleted.
+	// Fires once, when a child is created or deleted, or the znode is deleted.
 	WatchKind_WATCH_KIND_CHILD WatchKind = 2
-	// Fires once, when the node is created, changed or deleted.
+	// Fires once, when the znode is created, changed or deleted.
 	WatchKind_WATCH_KIND_EXISTS WatchKind = 3
-	// Reports changes to the node and its set of children until the watch is cancelled.
+	// Reports changes to the znode and its set of children until the watch is cancelled.
 	WatchKind_WATCH_KIND_PERSISTENT WatchKind = 4
-	// Reports changes to the node and all its descendants until the watch is cancelled.
+	// Reports changes to the znode and all its descendants until the watch is cancelled.
 	WatchKind_WATCH_KIND_PERSISTENT_RECURSIVE WatchKind = 5
 )
 
@@ -220,13 +220,14 @@ func (WatchKind) EnumDescriptor() ([]byte, []int) {
 	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{2}
 }
 
-// How a watch handles nodes that an access control list or a residency rule hides from the caller.
+// How a watch handles znodes that an access control list or a residency rule hides from the caller.
 type HiddenNodes int32
 
 const (
-	// The watch skips hidden nodes below its path, and ends with an error if its own node is hidden.
+	// The watch skips hidden znodes below its path, and ends with an error if its own znode is
+	// hidden.
 	HiddenNodes_HIDDEN_NODES_UNSPECIFIED HiddenNodes = 0
-	// The watch also continues if an access control list hides its own node, as in ZooKeeper.
+	// The watch also continues if an access control list hides its own znode, as in ZooKeeper.
 	HiddenNodes_HIDDEN_NODES_SKIP HiddenNodes = 1
 	// The watch ends with an error instead of skipping an event or omitting a zone.
 	HiddenNodes_HIDDEN_NODES_REFUSE HiddenNodes = 2
@@ -340,13 +341,13 @@ type EventKind int32
 const (
 	// Never sent.
 	EventKind_EVENT_KIND_UNSPECIFIED EventKind = 0
-	// The node was created.
+	// The znode was created.
 	EventKind_EVENT_KIND_CREATED EventKind = 1
-	// The node's data changed.
+	// The znode's data changed.
 	EventKind_EVENT_KIND_CHANGED EventKind = 2
-	// The node was deleted.
+	// The znode was deleted.
 	EventKind_EVENT_KIND_DELETED EventKind = 3
-	// The node's set of children changed.
+	// The znode's set of children changed.
 	EventKind_EVENT_KIND_CHILDREN EventKind = 4
 )
 
@@ -852,17 +853,17 @@ type isRequest_Operation interface {
 }
 
 type Request_Create struct {
-	// Creates a node.
+	// Creates a znode.
 	Create *Create `protobuf:"bytes,10,opt,name=create,proto3,oneof"`
 }
 
 type Request_Set struct {
-	// Replaces the data of a node.
+	// Replaces the data of a znode.
 	Set *SetData `protobuf:"bytes,11,opt,name=set,proto3,oneof"`
 }
 
 type Request_Delete struct {
-	// Deletes a node.
+	// Deletes a znode.
 	Delete *Delete `protobuf:"bytes,12,opt,name=delete,proto3,oneof"`
 }
 
@@ -872,17 +873,17 @@ type Request_Multi struct {
 }
 
 type Request_Get struct {
-	// Reads a node.
+	// Reads a znode.
 	Get *Get `protobuf:"bytes,14,opt,name=get,proto3,oneof"`
 }
 
 type Request_Exists struct {
-	// Checks whether a node exists.
+	// Checks whether a znode exists.
 	Exists *Exists `protobuf:"bytes,15,opt,name=exists,proto3,oneof"`
 }
 
 type Request_Children struct {
-	// Lists the children of a node.
+	// Lists the children of a znode.
 	Children *Children `protobuf:"bytes,16,opt,name=children,proto3,oneof"`
 }
 
@@ -927,17 +928,17 @@ type Request_GetAccess struct {
 }
 
 type Request_Ephemerals struct {
-	// Lists the session's own ephemeral nodes.
+	// Lists the session's own ephemeral znodes.
 	Ephemerals *Ephemerals `protobuf:"bytes,52,opt,name=ephemerals,proto3,oneof"`
 }
 
 type Request_Descendants struct {
-	// Counts the descendants of a node.
+	// Counts the descendants of a znode.
 	Descendants *Descendants `protobuf:"bytes,53,opt,name=descendants,proto3,oneof"`
 }
 
 type Request_ZoneDigest struct {
-	// Computes a digest of the serving cluster's copy of a zone.
+	// Computes a digest of the serving cluster's replica of a zone.
 	ZoneDigest *DigestZone `protobuf:"bytes,80,opt,name=zone_digest,json=zoneDigest,proto3,oneof"`
 }
 
@@ -948,7 +949,7 @@ type Request_FitZones struct {
 }
 
 type Request_KeepSessions struct {
-	// Keeps another cluster's sessions alive here, when a zone with their ephemeral nodes moves to
+	// Keeps another cluster's sessions alive here, when a zone with their ephemeral znodes moves to
 	// this cluster. Allowed only without a session.
 	KeepSessions *KeepSessions `protobuf:"bytes,83,opt,name=keep_sessions,json=keepSessions,proto3,oneof"`
 }
@@ -1057,8 +1058,8 @@ func (*Request_Recall) isRequest_Operation() {}
 
 func (*Request_LeaseZones) isRequest_Operation() {}
 
-// Adds to a counter. The response's node has the new value as its data. In an eventual zone that
-// does not merge counters, that node is the serving region's share, with the sum of all shares.
+// Adds to a counter. The response's `node` has the new value as its data. In an eventual zone that
+// does not merge counters, that znode is the serving region's share, with the sum of all shares.
 type Addition struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Path of the counter.
@@ -1293,7 +1294,7 @@ type ReadPart struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absolute path.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
-	// Reads the names of the node's children instead of its data.
+	// Reads the names of the znode's children instead of its data.
 	IsChildren    bool `protobuf:"varint,2,opt,name=is_children,json=isChildren,proto3" json:"is_children,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1344,7 +1345,7 @@ func (x *ReadPart) GetIsChildren() bool {
 }
 
 // Records that a session has a branch: a session with the same ID at another cluster, which owns
-// ephemeral nodes there.
+// ephemeral znodes there.
 type AddBranch struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Cluster that holds the branch.
@@ -1393,9 +1394,9 @@ func (x *AddBranch) GetCluster() string {
 // The clusters at which a session has branches.
 type Branches struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Clusters that were recorded with `AddBranch`, or that own ephemeral nodes of the session.
+	// Clusters that were recorded with `AddBranch`, or that own ephemeral znodes of the session.
 	Clusters []string `protobuf:"bytes,1,rep,name=clusters,proto3" json:"clusters,omitempty"`
-	// Clusters to which ephemeral nodes of the session are moving.
+	// Clusters to which ephemeral znodes of the session are moving.
 	Coming        []string `protobuf:"bytes,2,rep,name=coming,proto3" json:"coming,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1656,7 +1657,7 @@ func (x *FitZones) GetEverywhere() bool {
 	return false
 }
 
-// Computes a digest of the serving cluster's copy of the zone that contains a path.
+// Computes a digest of the serving cluster's replica of the zone that contains a path.
 type DigestZone struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A path in the zone.
@@ -1839,28 +1840,28 @@ func (x *ListLosses) GetAfter() string {
 	return ""
 }
 
-// Creates a node.
+// Creates a znode.
 type Create struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absolute path. For sequential modes, the prefix of the path.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	// Initial data.
 	Data []byte `protobuf:"bytes,2,opt,name=data,proto3" json:"data,omitempty"`
-	// Kind of node to create.
+	// Kind of znode to create.
 	Mode CreateMode `protobuf:"varint,3,opt,name=mode,proto3,enum=meridian.v1.CreateMode" json:"mode,omitempty"`
 	// Time to live, for the TTL modes.
 	TtlMs uint64 `protobuf:"varint,4,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
-	// Creates missing ancestors as empty persistent nodes, in the same transaction.
+	// Creates missing ancestors as empty persistent znodes, in the same transaction.
 	Parents bool `protobuf:"varint,5,opt,name=parents,proto3" json:"parents,omitempty"`
-	// The node's access control list. If absent, the node is unrestricted. Ancestors created by
+	// The znode's access control list. If absent, the znode is unrestricted. Ancestors created by
 	// `parents` are always unrestricted.
 	Access *AccessList `protobuf:"bytes,6,opt,name=access,proto3" json:"access,omitempty"`
 	// If `data` is empty, stores null data, which ZooKeeper clients distinguish from empty data.
 	IsNull bool `protobuf:"varint,7,opt,name=is_null,json=isNull,proto3" json:"is_null,omitempty"`
-	// Sequence number of the node's first sequential child; less than 2^30. Not allowed for
+	// Sequence number of the znode's first sequential child; less than 2^30. Not allowed for
 	// containers or in eventual zones.
 	SequenceStart uint32 `protobuf:"varint,8,opt,name=sequence_start,json=sequenceStart,proto3" json:"sequence_start,omitempty"`
-	// Version of the new node, which takes the place of one elsewhere; less than 2^31. Not allowed
+	// Version of the new znode, which takes the place of one elsewhere; less than 2^31. Not allowed
 	// in eventual zones or in provisional writes.
 	VersionStart  uint32 `protobuf:"varint,9,opt,name=version_start,json=versionStart,proto3" json:"version_start,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1960,12 +1961,12 @@ func (x *Create) GetVersionStart() uint32 {
 	return 0
 }
 
-// Replaces the access control list of a node.
+// Replaces the access control list of a znode.
 type SetAccess struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absolute path.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
-	// The new access control list. If absent, the node becomes unrestricted.
+	// The new access control list. If absent, the znode becomes unrestricted.
 	Access *AccessList `protobuf:"bytes,2,opt,name=access,proto3" json:"access,omitempty"`
 	// Expected `aversion`, or -1 to match any.
 	Version       int32 `protobuf:"zigzag32,3,opt,name=version,proto3" json:"version,omitempty"`
@@ -2024,7 +2025,7 @@ func (x *SetAccess) GetVersion() int32 {
 	return 0
 }
 
-// Reads the access control list of a node.
+// Reads the access control list of a znode.
 type GetAccess struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absolute path.
@@ -2070,7 +2071,7 @@ func (x *GetAccess) GetPath() string {
 	return ""
 }
 
-// Lists the ephemeral nodes of the stream's session.
+// Lists the ephemeral znodes of the stream's session.
 type Ephemerals struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Lists only paths that start with this prefix.
@@ -2116,12 +2117,12 @@ func (x *Ephemerals) GetPrefix() string {
 	return ""
 }
 
-// Counts the descendants of a node.
+// Counts the descendants of a znode.
 type Descendants struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absolute path.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
-	// Whether to count the nodes that a copy of their values would not replace.
+	// Whether to count the znodes that a copy of their values would not replace.
 	WithBound     bool `protobuf:"varint,2,opt,name=with_bound,json=withBound,proto3" json:"with_bound,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2171,14 +2172,14 @@ func (x *Descendants) GetWithBound() bool {
 	return false
 }
 
-// Replaces the data of a node.
+// Replaces the data of a znode.
 type SetData struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absolute path.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	// New data.
 	Data []byte `protobuf:"bytes,2,opt,name=data,proto3" json:"data,omitempty"`
-	// Expected version, or -1 to match any. The default of 0 matches only a node that is unchanged
+	// Expected version, or -1 to match any. The default of 0 matches only a znode that is unchanged
 	// since its creation.
 	Version int32 `protobuf:"zigzag32,3,opt,name=version,proto3" json:"version,omitempty"`
 	// If `data` is empty, stores null data.
@@ -2245,12 +2246,12 @@ func (x *SetData) GetIsNull() bool {
 	return false
 }
 
-// Deletes a node that has no children.
+// Deletes a znode that has no children.
 type Delete struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absolute path.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
-	// Expected version, or -1 to match any. The default of 0 matches only a node that is unchanged
+	// Expected version, or -1 to match any. The default of 0 matches only a znode that is unchanged
 	// since its creation.
 	Version       int32 `protobuf:"zigzag32,2,opt,name=version,proto3" json:"version,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -2306,7 +2307,7 @@ type Check struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absolute path.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
-	// Expected version, or -1 to check only that the node exists.
+	// Expected version, or -1 to check only that the znode exists.
 	Version       int32 `protobuf:"zigzag32,2,opt,name=version,proto3" json:"version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2521,17 +2522,17 @@ type MultiOperation_Check struct {
 }
 
 type MultiOperation_Create struct {
-	// Creates a node.
+	// Creates a znode.
 	Create *Create `protobuf:"bytes,2,opt,name=create,proto3,oneof"`
 }
 
 type MultiOperation_Set struct {
-	// Replaces the data of a node.
+	// Replaces the data of a znode.
 	Set *SetData `protobuf:"bytes,3,opt,name=set,proto3,oneof"`
 }
 
 type MultiOperation_Delete struct {
-	// Deletes a node.
+	// Deletes a znode.
 	Delete *Delete `protobuf:"bytes,4,opt,name=delete,proto3,oneof"`
 }
 
@@ -2589,7 +2590,7 @@ func (x *Base) GetData() []byte {
 	return nil
 }
 
-// Reads a node.
+// Reads a znode.
 type Get struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absolute path.
@@ -2645,7 +2646,7 @@ func (x *Get) GetWithState() bool {
 	return false
 }
 
-// Checks whether a node exists.
+// Checks whether a znode exists.
 type Exists struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absolute path.
@@ -2691,7 +2692,7 @@ func (x *Exists) GetPath() string {
 	return ""
 }
 
-// Lists the children of a node, ordered by name.
+// Lists the children of a znode, ordered by name.
 type Children struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absolute path.
@@ -2909,7 +2910,7 @@ type Watch struct {
 	From []*Position `protobuf:"bytes,3,rep,name=from,proto3" json:"from,omitempty"`
 	// Includes the new data in events.
 	WithData bool `protobuf:"varint,4,opt,name=with_data,json=withData,proto3" json:"with_data,omitempty"`
-	// How the watch handles nodes that are hidden from the caller.
+	// How the watch handles znodes that are hidden from the caller.
 	Hidden HiddenNodes `protobuf:"varint,5,opt,name=hidden,proto3,enum=meridian.v1.HiddenNodes" json:"hidden,omitempty"`
 	// Declares that the caller never resumes the watch. The watch receives no progress notifications,
 	// and ends with MOVED on a server that would miss some of its events.
@@ -3285,7 +3286,7 @@ type Response struct {
 	ReceiptId string `protobuf:"bytes,8,opt,name=receipt_id,json=receiptId,proto3" json:"receipt_id,omitempty"`
 	// Number of other regions that have persisted the write, in zones that require acknowledgements.
 	Acks uint32 `protobuf:"varint,60,opt,name=acks,proto3" json:"acks,omitempty"`
-	// For Get with `with_state`: an encoded ReplicatedValue, even if the node was deleted. Empty if
+	// For Get with `with_state`: an encoded ReplicatedValue, even if the znode was deleted. Empty if
 	// the path was never written.
 	State []byte `protobuf:"bytes,61,opt,name=state,proto3" json:"state,omitempty"`
 	// Offset added to this cluster's indexes to form fencing tokens, in zones whose home has moved.
@@ -3584,7 +3585,7 @@ type Response_Node struct {
 }
 
 type Response_Exists struct {
-	// Result of Exists. Its Stat is absent if the node does not exist.
+	// Result of Exists. Its Stat is absent if the znode does not exist.
 	Exists *ExistsResult `protobuf:"bytes,11,opt,name=exists,proto3,oneof"`
 }
 
@@ -3743,9 +3744,9 @@ type ReadResult struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Set if this read failed.
 	Error *Error `protobuf:"bytes,1,opt,name=error,proto3" json:"error,omitempty"`
-	// The node's data and Stat.
+	// The znode's data and Stat.
 	Node *Node `protobuf:"bytes,2,opt,name=node,proto3" json:"node,omitempty"`
-	// The node's children, in `names`.
+	// The znode's children, in `names`.
 	Children      *ChildrenResult `protobuf:"bytes,3,opt,name=children,proto3" json:"children,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3809,7 +3810,7 @@ type ReceiptList struct {
 	Receipts []*WriteReceipt `protobuf:"bytes,1,rep,name=receipts,proto3" json:"receipts,omitempty"`
 	// Whether older writes follow the last one listed.
 	More bool `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
-	// Why writes may be missing: the oldest settled ones were "dropped" to make room.
+	// Why writes may be missing: the oldest settled ones were "dropped" to free space.
 	Omitted       []string `protobuf:"bytes,3,rep,name=omitted,proto3" json:"omitted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3871,7 +3872,7 @@ type WriteReceipt struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// ID of the write.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	// Path of the target node.
+	// Path of the target znode.
 	Path string `protobuf:"bytes,2,opt,name=path,proto3" json:"path,omitempty"`
 	// Kind of write: create, set or delete.
 	Kind string `protobuf:"bytes,3,opt,name=kind,proto3" json:"kind,omitempty"`
@@ -3965,7 +3966,7 @@ type LossList struct {
 	// Whether older values follow the last one listed.
 	More bool `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
 	// Why values may be missing: "residency" keeps some out of the caller's region, or the oldest
-	// were "dropped" to make room. Empty if the list has all that the caller has the right to read.
+	// were "dropped" to free space. Empty if the list has all that the caller has the right to read.
 	Omitted       []string `protobuf:"bytes,3,rep,name=omitted,proto3" json:"omitted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4027,7 +4028,7 @@ type LostValue struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// ID of the value, which is the same in all regions.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	// Path of the node that the value was written to.
+	// Path of the znode that the value was written to.
 	Path string `protobuf:"bytes,2,opt,name=path,proto3" json:"path,omitempty"`
 	// The value.
 	Data []byte `protobuf:"bytes,3,opt,name=data,proto3" json:"data,omitempty"`
@@ -4140,12 +4141,12 @@ func (x *LostValue) GetIsDeletion() bool {
 	return false
 }
 
-// The current access control list of a node.
+// The current access control list of a znode.
 type AccessResult struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The access control list. Absent if the node is unrestricted.
+	// The access control list. Absent if the znode is unrestricted.
 	Access *AccessList `protobuf:"bytes,1,opt,name=access,proto3" json:"access,omitempty"`
-	// Stat of the node.
+	// Stat of the znode.
 	Stat          *Stat `protobuf:"bytes,2,opt,name=stat,proto3" json:"stat,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4195,32 +4196,32 @@ func (x *AccessResult) GetStat() *Stat {
 	return nil
 }
 
-// A summary of a cluster's copy of a zone.
+// A summary of a cluster's replica of a zone.
 type ZoneDigest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Digest of the zone's contents. Clusters with identical copies have the same digest.
+	// Digest of the zone's contents. Clusters with identical replicas have the same digest.
 	Digest string `protobuf:"bytes,1,opt,name=digest,proto3" json:"digest,omitempty"`
-	// Number of nodes.
+	// Number of znodes.
 	Nodes uint64 `protobuf:"varint,2,opt,name=nodes,proto3" json:"nodes,omitempty"`
-	// Total size of the nodes' data.
+	// Total size of the znodes' data.
 	Bytes uint64 `protobuf:"varint,3,opt,name=bytes,proto3" json:"bytes,omitempty"`
-	// Number of ephemeral nodes.
+	// Number of ephemeral znodes.
 	Ephemerals uint64 `protobuf:"varint,4,opt,name=ephemerals,proto3" json:"ephemerals,omitempty"`
 	// Version of the zone table in effect at the cluster.
 	ZonesVersion uint32 `protobuf:"varint,5,opt,name=zones_version,json=zonesVersion,proto3" json:"zones_version,omitempty"`
-	// Number of ephemeral nodes whose sessions are unknown to the cluster.
+	// Number of ephemeral znodes whose sessions are unknown to the cluster.
 	Strangers uint64 `protobuf:"varint,6,opt,name=strangers,proto3" json:"strangers,omitempty"`
 	// The cluster's backend that orders the writes in the zone, or empty if there is none.
 	Backend string `protobuf:"bytes,7,opt,name=backend,proto3" json:"backend,omitempty"`
-	// Whether the copy mixes two states of the zone, because a large snapshot has arrived in part.
+	// Whether the replica mixes two states of the zone, because a large snapshot has arrived in part.
 	IsTorn bool `protobuf:"varint,8,opt,name=is_torn,json=isTorn,proto3" json:"is_torn,omitempty"`
 	// Roots of the etcd stores in the zone.
 	Stores []string `protobuf:"bytes,9,rep,name=stores,proto3" json:"stores,omitempty"`
-	// Whether the cluster serves sessions or etcd stores from its copy of the zone.
+	// Whether the cluster serves sessions or etcd stores from its replica of the zone.
 	IsInUse bool `protobuf:"varint,10,opt,name=is_in_use,json=isInUse,proto3" json:"is_in_use,omitempty"`
-	// Whether a session of plain calls owns nodes both in the zone and outside of it.
+	// Whether a session of plain calls owns znodes both in the zone and outside of it.
 	SplitsSession bool `protobuf:"varint,11,opt,name=splits_session,json=splitsSession,proto3" json:"splits_session,omitempty"`
-	// Number of nodes received of a snapshot of the zone's home that has not ended.
+	// Number of znodes received of a snapshot of the zone's home that has not ended.
 	ArrivingNodes uint64 `protobuf:"varint,12,opt,name=arriving_nodes,json=arrivingNodes,proto3" json:"arriving_nodes,omitempty"`
 	// Summary of the sessions of the store at the path while it moves, and of its numbering.
 	StoreDigest string `protobuf:"bytes,13,opt,name=store_digest,json=storeDigest,proto3" json:"store_digest,omitempty"`
@@ -4228,7 +4229,8 @@ type ZoneDigest struct {
 	StoreRevision uint64 `protobuf:"varint,14,opt,name=store_revision,json=storeRevision,proto3" json:"store_revision,omitempty"`
 	// Number of the cluster's sessions. Each of these answers visits them all.
 	Sessions uint64 `protobuf:"varint,15,opt,name=sessions,proto3" json:"sessions,omitempty"`
-	// The regions of whose eventual data the cluster has applied only a part of a copy, in any zone.
+	// The regions of whose eventual data the cluster has applied only a part of a resync, in any
+	// zone.
 	TornBy        []string `protobuf:"bytes,16,rep,name=torn_by,json=tornBy,proto3" json:"torn_by,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4376,10 +4378,10 @@ func (x *ZoneDigest) GetTornBy() []string {
 	return nil
 }
 
-// The nodes that are incompatible with a zone table.
+// The znodes that are incompatible with a zone table.
 type ZoneFit struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Up to ten incompatible nodes. Empty if all data is compatible.
+	// Up to ten incompatible znodes. Empty if all data is compatible.
 	Misfits []*ZoneMisfit `protobuf:"bytes,1,rep,name=misfits,proto3" json:"misfits,omitempty"`
 	// The data in each range that the table concerns, once for each cluster that has measured it.
 	Sizes []*RangeSize `protobuf:"bytes,2,rep,name=sizes,proto3" json:"sizes,omitempty"`
@@ -4522,7 +4524,7 @@ func (x *RangeSize) GetUsedIndex() uint64 {
 	return 0
 }
 
-// A list of node paths.
+// A list of znode paths.
 type PathsResult struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The paths, in ascending UTF-16 code unit order.
@@ -4568,12 +4570,12 @@ func (x *PathsResult) GetPaths() []string {
 	return nil
 }
 
-// A count of nodes.
+// A count of znodes.
 type CountResult struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The number of nodes.
+	// The number of znodes.
 	Count uint64 `protobuf:"varint,1,opt,name=count,proto3" json:"count,omitempty"`
-	// With `with_bound`: how many of the node and its descendants have an access control list, a TTL
+	// With `with_bound`: how many of the znode and its descendants have an access control list, a TTL
 	// or a session.
 	Bound uint64 `protobuf:"varint,2,opt,name=bound,proto3" json:"bound,omitempty"`
 	// Whether `bound` was counted. Servers of earlier releases ignore `with_bound`.
@@ -4636,7 +4638,7 @@ func (x *CountResult) GetHasBound() bool {
 // Result of Exists.
 type ExistsResult struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The node's Stat. Absent if the node does not exist.
+	// The znode's Stat. Absent if the znode does not exist.
 	Stat          *Stat `protobuf:"bytes,1,opt,name=stat,proto3" json:"stat,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4804,7 +4806,7 @@ func (x *MultiResult) GetParts() []*MultiPart {
 // The result of one operation of a multi.
 type MultiPart struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// For Create and Set: the node's path and Stat.
+	// For Create and Set: the znode's path and Stat.
 	Node *Node `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
 	// Why the operation failed. Set only on the failed operation.
 	Code ErrorCode `protobuf:"varint,2,opt,name=code,proto3,enum=meridian.v1.ErrorCode" json:"code,omitempty"`
@@ -4966,18 +4968,18 @@ type WatchEvent struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Kind of event.
 	Kind EventKind `protobuf:"varint,1,opt,name=kind,proto3,enum=meridian.v1.EventKind" json:"kind,omitempty"`
-	// Path of the affected node.
+	// Path of the affected znode.
 	Path string `protobuf:"bytes,2,opt,name=path,proto3" json:"path,omitempty"`
-	// The node's data, if it was requested and the node was created or changed.
+	// The znode's data, if it was requested and the znode was created or changed.
 	Data []byte `protobuf:"bytes,3,opt,name=data,proto3" json:"data,omitempty"`
-	// The node's Stat, if the node was created or changed.
+	// The znode's Stat, if the znode was created or changed.
 	Stat *Stat `protobuf:"bytes,4,opt,name=stat,proto3" json:"stat,omitempty"`
 	// Position of the change in its cluster's history.
 	Position *Position `protobuf:"bytes,5,opt,name=position,proto3" json:"position,omitempty"`
 	// Zero-based index of the change within its transaction.
 	Place uint32 `protobuf:"varint,20,opt,name=place,proto3" json:"place,omitempty"`
-	// The watcher may already have seen this change, or a later state of the node. The event may also
-	// be new, so apply it to a copy, but check before repeating a side effect.
+	// The watcher may already have seen this change, or a later state of the znode. The event may
+	// also be new, so apply it to a copy, but check before repeating a side effect.
 	MaybeSeen     bool `protobuf:"varint,21,opt,name=maybe_seen,json=maybeSeen,proto3" json:"maybe_seen,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5072,15 +5074,16 @@ type CallOptions struct {
 	// The response must reflect at least these positions. `token` is the simpler way to say so.
 	After []*Position `protobuf:"bytes,3,rep,name=after,proto3" json:"after,omitempty"`
 	// The `token` of an earlier response, from any node or from the SDK. A read reflects at least the
-	// state that it covers, and the response's token covers it too. A write to an eventual zone
-	// follows that state; without it, the write goes on, or fails with STALE if it depends on it.
+	// state that it covers, and the response's causal token covers it too. A write to an eventual
+	// zone follows that state; without it, the write goes on, or fails with STALE if it depends on
+	// it.
 	Token string `protobuf:"bytes,4,opt,name=token,proto3" json:"token,omitempty"`
 	// The caller's region, for residency. A region in the caller's certificate takes precedence.
 	Region string `protobuf:"bytes,5,opt,name=region,proto3" json:"region,omitempty"`
 	// Writes only: a unique ID of at most 128 bytes that the caller chooses, such as a UUID. A write
 	// that is sent again unchanged, to any node, is applied once and gets the first result.
 	RequestId string `protobuf:"bytes,6,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
-	// Writes only: a session from `Recipes.OpenSession`, which owns the ephemeral nodes that the
+	// Writes only: a session from `Recipes.OpenSession`, which owns the ephemeral znodes that the
 	// write creates. The write fails if the session has ended.
 	Session       string `protobuf:"bytes,7,opt,name=session,proto3" json:"session,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -5291,8 +5294,8 @@ type WatchRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The watch to start.
 	Watch *Watch `protobuf:"bytes,1,opt,name=watch,proto3" json:"watch,omitempty"`
-	// Options of the call. With `token`, the watch starts right after the state that the token
-	// covers. With a strict `consistency`, the cluster that owns the path serves it.
+	// Options of the call. With `token`, the watch starts right after the state that this causal
+	// token covers. With a strict `consistency`, the cluster that owns the path serves it.
 	Options       *CallOptions `protobuf:"bytes,2,opt,name=options,proto3" json:"options,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5413,8 +5416,8 @@ type MoveZone struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Prefix of the zone.
 	Prefix string `protobuf:"bytes,1,opt,name=prefix,proto3" json:"prefix,omitempty"`
-	// New home. Naming the current home cancels a move in progress. With `lost`, defaults to
-	// the region with the best copy.
+	// New home. Naming the current home cancels a move in progress. With `lost`, defaults to the
+	// region with the best mirror.
 	To string `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"`
 	// Declares the current home lost.
 	Lost bool `protobuf:"varint,3,opt,name=lost,proto3" json:"lost,omitempty"`

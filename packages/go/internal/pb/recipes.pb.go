@@ -24,7 +24,7 @@ const (
 // Opens a session.
 type OpenSessionRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A path in the zone in which the session will own nodes, such as that of a lock. The node need
+	// A path in the zone in which the session will own znodes, such as that of a lock. The znode need
 	// not exist. The strict zones of one group count as one.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	// Requested timeout. 0 selects 10 seconds.
@@ -364,7 +364,7 @@ func (x *ReleaseResponse) GetToken() string {
 // Asks for a lock or a leadership.
 type LockRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Path of the lock or election, in a strict or regional zone. Missing nodes are created.
+	// Path of the lock or election, in a strict or regional zone. Missing znodes are created.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	// The session, opened for the zone of `path`.
 	Session string `protobuf:"bytes,2,opt,name=session,proto3" json:"session,omitempty"`
@@ -449,10 +449,11 @@ type LockResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Whether the session holds the lock. False only with `try_only`.
 	Held bool `protobuf:"varint,1,opt,name=held,proto3" json:"held,omitempty"`
-	// Path of the holder's ephemeral node. A Multi that checks it writes only while the lock is held.
+	// Path of the holder's ephemeral znode. A Multi that checks it writes only while the lock is
+	// held.
 	Node string `protobuf:"bytes,2,opt,name=node,proto3" json:"node,omitempty"`
-	// Greater than the token of every earlier holder. Pass it to whatever the lock protects, which
-	// must refuse a token lower than the highest that it has seen.
+	// Greater than the fencing token of every earlier holder. Pass it to whatever the lock protects,
+	// which must refuse a token lower than the highest that it has seen.
 	FencingToken uint64 `protobuf:"varint,3,opt,name=fencing_token,json=fencingToken,proto3" json:"fencing_token,omitempty"`
 	// The causal token.
 	Token         string `protobuf:"bytes,4,opt,name=token,proto3" json:"token,omitempty"`
@@ -525,8 +526,8 @@ type UnlockRequest struct {
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	// The session that asked for it.
 	Session string `protobuf:"bytes,2,opt,name=session,proto3" json:"session,omitempty"`
-	// The token that Lock returned, so that a delayed copy of this call cannot release a later hold
-	// of the same session. With 0, the session leaves whatever place it has.
+	// The fencing token that Lock returned, so that a delayed copy of this call cannot release a
+	// later hold of the same session. With 0, the session leaves whatever place it has.
 	FencingToken uint64 `protobuf:"varint,3,opt,name=fencing_token,json=fencingToken,proto3" json:"fencing_token,omitempty"`
 	// Options of the call.
 	Options       *CallOptions `protobuf:"bytes,4,opt,name=options,proto3" json:"options,omitempty"`
@@ -599,7 +600,7 @@ type LeaderRequest struct {
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	// Waits until the leader's fencing token differs from `known_fencing_token`.
 	Wait bool `protobuf:"varint,2,opt,name=wait,proto3" json:"wait,omitempty"`
-	// With `wait`: the token in the last answer, or 0 to wait until there is a leader.
+	// With `wait`: the fencing token in the last answer, or 0 to wait until there is a leader.
 	KnownFencingToken uint64 `protobuf:"varint,3,opt,name=known_fencing_token,json=knownFencingToken,proto3" json:"known_fencing_token,omitempty"`
 	// Options of the call. The read is always strict.
 	Options       *CallOptions `protobuf:"bytes,4,opt,name=options,proto3" json:"options,omitempty"`
@@ -668,7 +669,7 @@ func (x *LeaderRequest) GetOptions() *CallOptions {
 // The leader of an election.
 type LeaderResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Path of the leader's node. Empty if there is no leader.
+	// Path of the leader's znode. Empty if there is no leader.
 	Node string `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
 	// The data that the leader passed to Campaign.
 	Data []byte `protobuf:"bytes,2,opt,name=data,proto3" json:"data,omitempty"`
@@ -741,7 +742,7 @@ func (x *LeaderResponse) GetToken() string {
 // Adds to a counter.
 type AddRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Path of the counter. Missing nodes are created.
+	// Path of the counter. Missing znodes are created.
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	// The amount, which may be negative. Amounts and values are at most 2^53 - 1 in magnitude.
 	Amount int64 `protobuf:"zigzag64,2,opt,name=amount,proto3" json:"amount,omitempty"`

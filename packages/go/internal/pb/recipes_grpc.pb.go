@@ -36,15 +36,15 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // Sessions, locks, elections and counters as plain calls, at any regional node or edge. They use
-// the nodes and fencing tokens of the SDK's recipes, so that both kinds of client queue together.
+// the znodes and fencing tokens of the SDK's recipes, so that both kinds of client queue together.
 //
 // A call that fails with gRPC's UNAVAILABLE, DEADLINE_EXCEEDED or UNKNOWN may be repeated unchanged
 // at any node. Add needs `options.request_id` for that. A call for a session that has ended fails
 // with SESSION_EXPIRED (gRPC's FAILED_PRECONDITION).
 type RecipesClient interface {
-	// Opens a session, which owns locks, leaderships and ephemeral nodes. It ends when it is closed,
+	// Opens a session, which owns locks, leaderships and ephemeral znodes. It ends when it is closed,
 	// when no KeepAlive has reached it for its timeout, or when its zone is taken over from a lost
-	// region. If its zone moves, it follows only if it owns a node there. Only the identity that
+	// region. If its zone moves, it follows only if it owns a znode there. Only the identity that
 	// opened it can use it. Eventual zones have no such sessions.
 	OpenSession(ctx context.Context, in *OpenSessionRequest, opts ...grpc.CallOption) (*OpenSessionResponse, error)
 	// Renews a session; call it every third of the timeout. After a success, the session lasts for
@@ -191,15 +191,15 @@ func (c *recipesClient) GetCounter(ctx context.Context, in *GetCounterRequest, o
 // for forward compatibility.
 //
 // Sessions, locks, elections and counters as plain calls, at any regional node or edge. They use
-// the nodes and fencing tokens of the SDK's recipes, so that both kinds of client queue together.
+// the znodes and fencing tokens of the SDK's recipes, so that both kinds of client queue together.
 //
 // A call that fails with gRPC's UNAVAILABLE, DEADLINE_EXCEEDED or UNKNOWN may be repeated unchanged
 // at any node. Add needs `options.request_id` for that. A call for a session that has ended fails
 // with SESSION_EXPIRED (gRPC's FAILED_PRECONDITION).
 type RecipesServer interface {
-	// Opens a session, which owns locks, leaderships and ephemeral nodes. It ends when it is closed,
+	// Opens a session, which owns locks, leaderships and ephemeral znodes. It ends when it is closed,
 	// when no KeepAlive has reached it for its timeout, or when its zone is taken over from a lost
-	// region. If its zone moves, it follows only if it owns a node there. Only the identity that
+	// region. If its zone moves, it follows only if it owns a znode there. Only the identity that
 	// opened it can use it. Eventual zones have no such sessions.
 	OpenSession(context.Context, *OpenSessionRequest) (*OpenSessionResponse, error)
 	// Renews a session; call it every third of the timeout. After a success, the session lasts for

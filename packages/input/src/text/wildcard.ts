@@ -6,7 +6,7 @@ export function wildcardAdvice(path: string): string | undefined {
   const [, parent, stars] = /^(.*)\/(\*+)$/.exec(path) ?? [];
   if (parent === undefined) return undefined;
   return (
-    `${path} matches only a node named ${stars}; ` +
+    `${path} matches only a znode named ${stars}; ` +
     `use ${parent || "/"} to cover the whole subtree`
   );
 }

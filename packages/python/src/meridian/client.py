@@ -80,7 +80,7 @@ class Client(Nodes):
         return self._connection.seen.token()
 
     def observe(self, token: str) -> None:
-        """Makes later reads reflect at least the state that another client's token covers."""
+        """Makes later reads reflect at least what another client's causal token covers."""
         self._connection.seen.observe(token)
 
     def forget(self) -> None:
@@ -90,7 +90,7 @@ class Client(Nodes):
     def watch(
         self, path: str, *, recursive: bool = False, after: str = "", level: Level | None = None
     ) -> Watch:
-        """Reports every change after this call, or `after` the token of a receipt or a watch."""
+        """Reports every change after this call, or `after` the `token` of a receipt or a watch."""
         kind = pb.WATCH_KIND_PERSISTENT_RECURSIVE if recursive else pb.WATCH_KIND_PERSISTENT
         watch, options = pb.Watch(path=path, kind=kind, with_data=True), self._options(level)
         options.token = after

@@ -43,7 +43,7 @@ _CHANNEL = [
 
 @dataclass(frozen=True)
 class Tls:
-    """The contents of PEM files. Without an authority, gRPC's default ones are trusted."""
+    """The contents of PEM files. Without `authority`, gRPC's default CAs are trusted."""
 
     authority: bytes | None = None
     certificate: bytes | None = None

@@ -75,14 +75,14 @@ class Nodes:
     def get(
         self, path: str, level: Level | None = None, max_staleness: float | None = None
     ) -> Node:
-        """Reads a node, or raises NoNodeError."""
+        """Reads a znode, or raises NoNodeError."""
         answer, receipt = self._execute(self._options(level, max_staleness), get=pb.Get(path=path))
         return Node(path, answer.node.data, answer.node.stat, receipt)
 
     def exists(
         self, path: str, level: Level | None = None, max_staleness: float | None = None
     ) -> Node | None:
-        """Reads a node without its data, if there is one."""
+        """Reads a znode without its data, if there is one."""
         options = self._options(level, max_staleness)
         answer, receipt = self._execute(options, exists=pb.Exists(path=path))
         found = answer.exists
@@ -120,17 +120,17 @@ class Nodes:
         return int(self._connection.call("GetCounter", request).value)
 
     def create(self, path: str, data: bytes = b"", **flags: bool) -> Node:
-        """Creates a node. The flags are `parents`, `sequential` and, in a session, `ephemeral`."""
+        """Creates a znode. The flags are `parents`, `sequential` and, in a session, `ephemeral`."""
         answer, receipt = self._execute(self._once(), create=Op.create(path, data, **flags).create)
         return Node(answer.node.path, b"", answer.node.stat, receipt)
 
     def set(self, path: str, data: bytes, version: int = -1) -> Node:
-        """Replaces a node's data. A version of -1 matches any."""
+        """Replaces a znode's data. A version of -1 matches any."""
         answer, receipt = self._execute(self._once(), set=Op.set(path, data, version).set)
         return Node(path, b"", answer.node.stat, receipt)
 
     def delete(self, path: str, version: int = -1) -> None:
-        """Deletes a node without children. A version of -1 matches any."""
+        """Deletes a znode without children. A version of -1 matches any."""
         self._execute(self._once(), delete=Op.delete(path, version).delete)
 
     def multi(self, *operations: pb.MultiOperation) -> list[Node]:

@@ -51,7 +51,7 @@ class Loss:
 
 
 class Session(Nodes):
-    """Owns ephemeral nodes, and renews itself until it is closed or `lost`. Thread-safe."""
+    """Owns ephemeral znodes, and renews itself until it is closed or `lost`. Thread-safe."""
 
     def __init__(self, connection: Connection, on_closed: Callable[["Session"], None]) -> None:
         self._connection, self._on_closed = connection, on_closed

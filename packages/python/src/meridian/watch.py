@@ -25,7 +25,7 @@ class Event:
     data: bytes
     stat: Stat
     maybe_seen: bool = False
-    """Whether the caller may already have seen this change, or a later state of the node."""
+    """Whether the caller may already have seen this change, or a later state of the znode."""
 
 
 class Watch:

@@ -73,7 +73,7 @@ export class Backends {
     }
     if (this.#regionLog.member.lacking().has("authorities")) {
       const remedy = "upgrade all members of the region, then run `meridian fleet finalize`";
-      throw new MeridianError("UNSUPPORTED", `the authority cannot change yet: ${remedy}`);
+      throw new MeridianError("UNSUPPORTED", `the primary backend cannot change yet: ${remedy}`);
     }
     await root.ask(to === "" ? undefined : to, hold === "" ? undefined : hold === "hold");
     return { root: root.plan.name, backends: root.plan.backends.map(({ name }) => name) };
@@ -112,7 +112,7 @@ export class Backends {
       names.length === 0
         ? `${cluster} has no backend: see \`backend\` in the configuration`
         : named.length > 0 && only === undefined
-          ? `"${to}" is not a store of ${cluster}: specify one of ${stores.join(", ")}`
+          ? `"${to}" is not a backend of ${cluster}: specify one of ${stores.join(", ")}`
           : `specify one of the roots of ${cluster}: ${names.join(", ")}`;
     throw new MeridianError("BAD_ARGUMENTS", fault);
   }
@@ -137,6 +137,6 @@ export class Backends {
       if (this.#isStopped) return;
     }
     if (isNewEpoch)
-      this.#log.warn({ root }, `transferring the authority for ${root} to ${ownStore}`);
+      this.#log.warn({ root }, `switching the primary backend for ${root} to ${ownStore}`);
   }
 }

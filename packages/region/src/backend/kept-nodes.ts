@@ -92,10 +92,10 @@ export class KeptNodes {
   #add(reasons: Map<string, string>, max: number, path: string, reason: string): void {
     if (!reasons.has(path)) {
       if (reasons.size >= max) {
-        throw new Error(`more than ${max} nodes cannot be copied; for example, ${path} ${reason}`);
+        throw new Error(`more than ${max} znodes cannot be copied; for example, ${path} ${reason}`);
       }
       if (reasons.size < listedMax) {
-        this.#log.warn({ path, reason }, "a node differs from its copy in the backend");
+        this.#log.warn({ path, reason }, "a znode differs from its copy in the backend");
       }
     }
     reasons.set(path, reason);

@@ -98,7 +98,7 @@ export class Replay {
     }
     if (kind === "check") return superseded(node);
     if (kind === "delete") return this.#delete(write, node);
-    if (node === undefined) return outcomeOf("REJECTED", "the node was deleted");
+    if (node === undefined) return outcomeOf("REJECTED", "the znode was deleted");
     const conflict = this.#options.policyOf(path);
     const isCondition = write.isConditional === true || kind === "create";
     return isCondition && choosesValue({ conflict })
@@ -109,7 +109,7 @@ export class Replay {
   /** Deletes a node that other clients wrote concurrently, provided that the delete is newer. */
   #delete(write: ProvisionalWrite, node: OwnedNode | undefined): Outcome {
     if (write.isConditional === true) return superseded(node);
-    if (node === undefined) return outcomeOf("COMMITTED", "the node had already been deleted");
+    if (node === undefined) return outcomeOf("COMMITTED", "the znode had already been deleted");
     if (write.timeMs <= node.mtimeMs) return superseded(node);
     const obstacle = this.#obstacleOf(write);
     if (obstacle !== undefined) return outcomeOf("REJECTED", obstacle);
@@ -157,7 +157,7 @@ export class Replay {
       return "its parent was deleted";
     }
     const hasChildren = kind === "delete" && (this.nodes.get(path)?.numChildren ?? 0) > 0;
-    return hasChildren ? "the node has children" : undefined;
+    return hasChildren ? "the znode has children" : undefined;
   }
 
   #apply({ kind, path, parents, timeMs: writtenMs }: ProvisionalWrite, data: Uint8Array): void {
@@ -210,7 +210,7 @@ export class Replay {
   }
 }
 
-const merged = outcomeOf("MERGED", "another client had written to the node in the meantime");
+const merged = outcomeOf("MERGED", "another client had written to the znode in the meantime");
 
 function outcomeOf(state: Outcome["state"], detail = ""): Outcome {
   return { state, detail, lostToMs: 0 };
@@ -219,7 +219,7 @@ function outcomeOf(state: Outcome["state"], detail = ""): Outcome {
 function superseded(node: OwnedNode | undefined): Outcome {
   return {
     state: "SUPERSEDED",
-    detail: "another client wrote to the node",
+    detail: "another client wrote to the znode",
     lostToMs: node?.mtimeMs ?? 0,
   };
 }

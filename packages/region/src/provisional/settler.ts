@@ -227,7 +227,9 @@ export class Settler {
     if (outdated.has(code) && this.#attempts < attemptsMax) return [];
     this.#attempts = 0;
     const detail =
-      code === "BAD_VERSION" ? "the node keeps changing because of concurrent writes" : description;
+      code === "BAD_VERSION"
+        ? "the znode keeps changing because of concurrent writes"
+        : description;
     return [{ index: first.index, state: "REJECTED", detail, lostToMs: 0 }];
   }
 

@@ -58,7 +58,7 @@ export class LeadershipTransfer {
     const startedAtMs = this.#clock.nowMs();
     const begun = this.#replica.transferLeadership(target);
     if (begun === "held") {
-      const message = `leadership is held by a group that does not include ${target}`;
+      const message = `leadership is held by a site that does not include ${target}`;
       const { cluster } = this.#replica.tree;
       const advice = `release it first (meridian global release --cluster ${cluster})`;
       throw new MeridianError("CHANGE_REFUSED", `${message}: ${advice}`, { hint: begun });
@@ -130,7 +130,7 @@ export class LeadershipTransfer {
     const [best] = voters;
     if (best !== undefined) return best;
     const wanted = node === "" ? `region ${region}` : node;
-    const message = `${wanted} has no voter that can become the leader of this group`;
+    const message = `${wanted} has no voter that can become the leader of this cluster`;
     throw new MeridianError("BAD_ARGUMENTS", message);
   }
 

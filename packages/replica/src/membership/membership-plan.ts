@@ -155,7 +155,7 @@ class Draft {
     const present = this.#groupOf(node);
     if (present !== undefined) {
       if (wanted === "" || wanted === present) return;
-      const message = `${node} is a voter in group ${present}, not a learner`;
+      const message = `${node} is a voter in site ${present}, not a learner`;
       throw new Refused("unknown-group", `${message}: demote it first to move it to ${wanted}`);
     }
     this.#mustBeMember(node);
@@ -205,7 +205,7 @@ class Draft {
     }
     const { heldBy } = this.#configuration;
     if (heldBy !== undefined && !groups.some(({ name }) => name === heldBy)) {
-      const message = `leadership is held by group ${heldBy}, which would have no voter left`;
+      const message = `leadership is held by site ${heldBy}, which would have no voter left`;
       const advice = "release it first (meridian global release, with the same --cluster)";
       throw new Refused("held", `${message}: ${advice}`);
     }
@@ -269,7 +269,7 @@ class Draft {
   #noGroup(node: NodeId, group: string): Refused {
     const names = [...this.#voters.keys()].join(", ");
     const found = group === "" ? "found none" : `found ${group}`;
-    const message = `expected a voter group for ${node}, one of ${names}; ${found}`;
+    const message = `expected a site for ${node}, one of ${names}; ${found}`;
     return new Refused("unknown-group", message);
   }
 }

@@ -45,7 +45,7 @@ function newMember(node: INodeAddress, { cluster, tier }: Place): NewMember {
   if (!roles.includes(role)) {
     throw bad(`expected the role of ${node.node} to be one of ${named(roles)}, found ${role}`);
   }
-  if (group !== "") mustBeName(group, "for a voter group");
+  if (group !== "") mustBeName(group, "for a site");
   for (const text of [address, ...Object.values(addressFrom)]) mustBeAddress(text, node.node);
   for (const from of Object.keys(addressFrom)) mustBeName(from, "for a region");
   return { node: node.node, region, role, group, address, addressFrom: { ...addressFrom } };

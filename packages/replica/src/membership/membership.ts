@@ -306,16 +306,16 @@ export class Membership implements MembershipHandlers {
     const found = groups.find(({ name }) => name === group);
     if (found === undefined) {
       const names = groups.map(({ name }) => name).join(", ");
-      const message = `expected a voter group, one of ${names}; found ${group}`;
+      const message = `expected a site, one of ${names}; found ${group}`;
       return { kind: "refused", reason: "unknown-group", message };
     }
     if (found.voters.every((voter) => witnesses.includes(voter))) {
-      const message = `group ${group} has only witnesses, which cannot hold leadership`;
+      const message = `site ${group} has only witnesses, which cannot hold leadership`;
       return { kind: "refused", reason: "witness", message };
     }
     const { leader = "" } = this.#replica.soft;
     if (!found.voters.includes(leader)) {
-      const message = `the leader ${leader} is not in group ${group}`;
+      const message = `the leader ${leader} is not in site ${group}`;
       const command = `meridian global transfer --cluster ${this.#replica.tree.cluster}`;
       const advice = `transfer the leadership there first (${command})`;
       return { kind: "refused", reason: "held", message: `${message}: ${advice}` };
@@ -422,7 +422,7 @@ function learnerBehind({ progress, lastIndex }: Status, to: Configuration): Meri
 
 function inFlight({ outgoingGroups }: Configuration): MeridianError {
   const what =
-    outgoingGroups.length > 0 ? "the group is in a joint configuration" : "not committed";
+    outgoingGroups.length > 0 ? "the cluster is in a joint configuration" : "not committed";
   return early(
     "in-flight",
     `another membership change is in progress (${what}): wait until it completes`,

@@ -315,7 +315,7 @@ export class Puller {
   #askRanges(): void {
     const { replica, clock } = this.#options;
     if (this.#seeding || !this.connected) return;
-    if (this.#needsWhole) this.#follower.restart("a zone needs a new copy");
+    if (this.#needsWhole) this.#follower.restart("a zone needs a resync");
     else this.#follower.request(this.#ranges.due(replica.tree, clock.nowMs()));
   }
 

@@ -97,7 +97,7 @@ export class SessionKeeper {
     const failed = sent.find((outcome) => outcome.status === "rejected");
     if (failed === undefined) return;
     const fields = { region: cluster, error: String(failed.reason) };
-    log.warn(fields, "failed to renew sessions that own nodes in another region");
+    log.warn(fields, "failed to renew sessions that own znodes in another region");
   }
 
   async #send(

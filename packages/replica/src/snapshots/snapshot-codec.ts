@@ -208,7 +208,7 @@ function decodeHeader(header: ISnapshotHeader): SnapshotRecord {
 
 function decodeNode(node: ISnapshotNode): SnapshotRecord {
   const { change, nextSequence, createdRevision: created, modifiedRevision: modified } = node;
-  if (change === undefined) throw new Error("the snapshot contains a node without its state");
+  if (change === undefined) throw new Error("the snapshot contains a znode without its state");
   const known = decodeChange(change);
   if (modified === 0) return { kind: "node", change: known, nextSequence };
   const stat = { ...known.stat, revisions: { created, modified } };

@@ -89,11 +89,11 @@ export function identitiesOfSecret(
 ): readonly string[] {
   const [, name = "", secret = ""] = form.exec(text) ?? [];
   const kept = tokens.find((token) => token.name === name);
-  if (kept === undefined) throw new Error(`the token "${name}" is unknown or revoked`);
+  if (kept === undefined) throw new Error(`the bearer token "${name}" is unknown or revoked`);
   const hash = Buffer.from(kept.hash, "base64");
   const given = hashOf(secret, Buffer.from(kept.salt, "base64"));
   if (hash.byteLength !== given.byteLength || !timingSafeEqual(hash, given)) {
-    throw new Error(`the secret does not match the token "${name}"`);
+    throw new Error(`the secret does not match the bearer token "${name}"`);
   }
   if (Date.parse(kept.expires) <= nowMs) {
     throw new Error(

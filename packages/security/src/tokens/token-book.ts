@@ -132,7 +132,7 @@ export function readSecretTokens(path: string): SecretTokens {
       return { tokens: value.tokens };
     }
   } catch (error) {
-    throw new Error(`cannot read the tokens in ${path}: ${(error as Error).message}`, {
+    throw new Error(`cannot read the bearer tokens in ${path}: ${(error as Error).message}`, {
       cause: error,
     });
   }

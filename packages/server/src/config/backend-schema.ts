@@ -78,7 +78,7 @@ export const backendPolicySchema: z.ZodType<BackendPolicy> = z.strictObject({
     .min(500)
     .max(600_000)
     .exactOptional()
-    .describe("Fails over when the authority has not responded for this long."),
+    .describe("Fails over when the primary backend has not responded for this long."),
   errors: z
     .int()
     .min(1)

@@ -73,7 +73,7 @@ function faultOf(
   if (twice)
     return `${twice.node} is in two clusters: rename it, or set its \`memberOf\` to ${name}`;
   const odd = members.find(({ role, group }) => tierOf(role) !== "global" || group === undefined);
-  if (odd) return `${odd.node} must be a global-voter or a witness, with a voter group`;
+  if (odd) return `${odd.node} must be a global-voter or a witness, with a site in \`group\``;
   const voters = members.map(({ region, role, group = "" }) => {
     return { region, group, isWitness: role === "witness" };
   });

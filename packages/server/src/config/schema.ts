@@ -76,7 +76,7 @@ const member = z
     node: name.describe("Name of the member."),
     region: name.describe("Region of the member."),
     role: z.enum(roles).describe("Role of the member."),
-    group: name.optional().describe("Voter group of a global voter or witness."),
+    group: name.optional().describe("Site of a global voter or witness."),
     address: reachable.describe("Address at which nodes and clients reach the member."),
     addressFrom: z
       .record(name, reachable)
@@ -132,7 +132,9 @@ export const nodeConfigSchema: z.ZodType<NodeDocument> = z
     role: z
       .enum(roles)
       .describe("Role of this node, which determines its tier and whether it votes."),
-    group: name.optional().describe("Voter group. Required for global voters and witnesses only."),
+    group: name
+      .optional()
+      .describe("Its site, such as `primary`. Required for global voters and witnesses only."),
     memberOf: name
       .optional()
       .describe("Group of a global voter or witness. Defaults to the global tier."),
@@ -195,7 +197,7 @@ export const nodeConfigSchema: z.ZodType<NodeDocument> = z
       ),
     backendPolicy: backendPolicySchema
       .optional()
-      .describe("When the authority fails over to the next entry of `backend`."),
+      .describe("When the primary backend fails over to the next entry of `backend`."),
     timeouts: timeoutsSchema.default({}).describe("Timeouts, in milliseconds."),
     limits: limitsSchema.default({}).describe("Resource limits of this node."),
     tls: tlsSchema
@@ -264,12 +266,12 @@ function* rulesOfRole(config: NodeDocument): Iterable<BrokenRule> {
   const { role, group, data, encryption, reads, cluster, regions, doors: opened } = config;
   const tier = tierOf(role);
   if (tier === "global" && group === undefined) {
-    yield { path: ["group"], message: `missing; a ${role} needs a voter group` };
+    yield { path: ["group"], message: `missing; a ${role} needs a site` };
   }
   if (tier !== "global" && group !== undefined) {
     yield {
       path: ["group"],
-      message: "only global voters and witnesses have a voter group; remove this key",
+      message: "only global voters and witnesses have a site; remove this key",
     };
   }
   if (tier === "edge") {
@@ -336,7 +338,7 @@ function* rulesOfCluster(config: NodeDocument): Iterable<BrokenRule> {
     own.region !== region ||
     own.group !== (tierOf(role) === "global" ? group : undefined)
   ) {
-    const message = "this node's entry differs from the top-level region, role or group";
+    const message = "this node's entry differs from the top-level region, role or `group`";
     yield { path: ["cluster", self], message };
   }
   const seen = new Set<string>();
@@ -352,7 +354,7 @@ function* rulesOfCluster(config: NodeDocument): Iterable<BrokenRule> {
       const message = `all members of this cluster must be in ${region}, found ${entry.region}`;
       yield { path: ["cluster", index, "region"], message };
     } else if (tierOf(role) === "global" && entry.group === undefined) {
-      yield { path: ["cluster", index], message: `${entry.node} needs a voter group` };
+      yield { path: ["cluster", index], message: `${entry.node} needs a site in \`group\`` };
     }
   }
 }

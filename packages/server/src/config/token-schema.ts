@@ -30,19 +30,21 @@ const issuer = z.strictObject({
     .min(1)
     .optional()
     .describe(
-      "Claim that lists the caller's groups: a name, or a path such as `realm_access.roles`.",
+      "Claim that lists the caller's user groups: a name, or a path such as `realm_access.roles`.",
     ),
 });
 
 /** The `tokens` section of a node's configuration. */
 export const tokensSchema: z.ZodType<TokenSettings> = z
   .strictObject({
-    issuers: z.array(issuer).default([]).describe("Trusted issuers of signed tokens (JWT)."),
-    secrets: filePath.optional().describe("File of static tokens from `meridian token create`."),
+    issuers: z.array(issuer).default([]).describe("Trusted issuers of signed bearer tokens (JWT)."),
+    secrets: filePath
+      .optional()
+      .describe("File of static bearer tokens from `meridian token create`."),
     admins: z
       .array(z.string().regex(/^(?:user|group):./, "user:NAME or group:NAME"))
       .default([])
-      .describe("Token holders with the admin role, as `user:NAME` or `group:NAME`."),
+      .describe("Holders of bearer tokens with the admin role, as `user:NAME` or `group:NAME`."),
   })
   .refine(
     ({ issuers, secrets }) => issuers.length > 0 || secrets !== undefined,

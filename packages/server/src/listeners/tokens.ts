@@ -19,7 +19,7 @@ export async function tokensOf(config: NodeConfig, log: Log): Promise<TokenBook 
       onFault: ({ message }) =>
         log.warn(
           { error: message },
-          "failed to reload the tokens and keys; keeping the previous ones",
+          "failed to reload the bearer tokens and keys; keeping the previous ones",
         ),
     });
   } catch (error) {

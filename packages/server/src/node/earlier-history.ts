@@ -90,7 +90,7 @@ function lost(
   // A region follows every group, even if it stores none of its zones.
   const [has, source, where] =
     memberOf === undefined
-      ? ["has a copy of the cluster's data", "create one from the copy", region]
+      ? ["has a mirror of the cluster's data", "create one from the mirror", region]
       : [
           "has followed the group",
           "only zones with `replicate` can be saved, from a region that mirrors them",

@@ -46,7 +46,7 @@ const watchBytes = 24 * 1024;
 
 const unread: Refusal = {
   code: "OVERLOADED",
-  message: "this node has no room for unread events: resume the watch from the last token",
+  message: "this node has no memory for unread events: continue from the last resume token",
 };
 
 /**
@@ -221,6 +221,6 @@ function left({ node }: ClusterMember): MeridianError {
 }
 
 function lost({ node }: ClusterMember): MeridianError {
-  const message = `${node} stopped serving the watch: resume it from the last token`;
+  const message = `${node} stopped serving the watch: continue it from the last resume token`;
   return new MeridianError("REGION_UNAVAILABLE", message);
 }

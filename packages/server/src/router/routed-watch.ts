@@ -179,7 +179,7 @@ function whileRouted(stream: WatchStream, route: () => string, view: NodeView): 
     send(frame) {
       try {
         if (view.directory !== checked && route() !== first) {
-          const message = "other clusters now serve the watch: resume it from the last token";
+          const message = "other clusters now serve the watch: continue from the last resume token";
           throw new MeridianError("REGION_UNAVAILABLE", message);
         }
       } catch (error) {

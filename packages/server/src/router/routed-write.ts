@@ -78,7 +78,7 @@ function clustersOf(
   if (isConditional(operation.request) && basis.length === 0) {
     const message =
       `each region counts its own versions of ${path}, and a write with a request id may go to ` +
-      "another: pass the token of the read in options.token, or match any version";
+      "another: pass the causal token of the read in options.token, or match any version";
     throw new MeridianError("BAD_ARGUMENTS", message);
   }
   // Regions do not share request ids, so every node must choose the same region for one request.
@@ -132,5 +132,5 @@ function whyNotElsewhere(pass: Pass): string | undefined {
     );
   }
   if (!isConditional(operation.request)) return undefined;
-  return "a write with a version stays in its region: read the node in another, and write there";
+  return "a write with a version stays in its region: read the znode in another, and write there";
 }

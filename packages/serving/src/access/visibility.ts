@@ -244,9 +244,9 @@ export function isOpenToAll(tree: Tree, changes: readonly Change[]): boolean {
 export function refuseIncomplete(root: string, cause: ReturnType<typeof hiddenBy>): Refusal {
   const guard = cause === "store" || cause === "secret" ? "the store" : "the access control list";
   return denied(
-    `${guard} of a node below ${root} does not permit reading it, ` +
-      "so the copy would be incomplete; choose a path without such nodes, " +
-      "or make a backup with a certificate or token that has the admin role",
+    `${guard} of a znode below ${root} does not permit reading it, ` +
+      "so the copy would be incomplete; choose a path without such znodes, " +
+      "or make a backup with a certificate or bearer token that has the admin role",
   );
 }
 

@@ -34,7 +34,7 @@ const ended: Refusal = { code: "SESSION_EXPIRED", message: "the session has ende
 /** The new home of some of the session's nodes may take over without hearing of a renewal. */
 const leaving: Refusal = {
   code: "MOVED",
-  message: "nodes of the session are moving",
+  message: "znodes of the session are moving",
   retryAfterMs: 50,
 };
 const defaultTimeoutMs = 10_000;

@@ -85,7 +85,7 @@ export class WriteOrder {
   #reach(path: string, position: IPosition, withinMs: number): Promise<Refusal | undefined> {
     const message =
       `${path} was not written: ${this.#member.place.cluster} has not received all that the ` +
-      `token covers of ${position.cluster}; try again later, or without the token`;
+      `causal token covers of ${position.cluster}; try again later, or without the token`;
     const stale: Refusal = { code: "STALE", message, hint: position.cluster };
     return new Promise((resolve) => {
       const cancel = this.#clock.after(withinMs, () => resolve(stale));

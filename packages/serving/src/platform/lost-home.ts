@@ -173,7 +173,7 @@ function lostZone(
   }
   const any = regions.find((region) => region !== known?.home && mayHold(known ?? {}, region));
   if (to === "" && any === undefined && known?.consistency === "regional") {
-    throw refused(`no region other than ${known.home} may hold ${prefix}, so there is no copy`);
+    throw refused(`no region other than ${known.home} may hold ${prefix}, so there is no mirror`);
   }
   return movableZone(settled, prefix, to || (any ?? ""), regions);
 }
@@ -193,19 +193,19 @@ async function bestCopy(
   const found = (await Promise.all(answers)).flat().filter(({ kept }) => kept.index > 0);
   const [best] = found.toSorted((a, b) => byHistory(a, b) || +a.copy.isTorn - +b.copy.isTorn);
   if (best === undefined) {
-    const message = `no reachable region has a copy of ${prefix}: ${others.join(", ")}`;
+    const message = `no reachable region has a mirror of ${prefix}: ${others.join(", ")}`;
     throw new MeridianError("REGION_UNAVAILABLE", message);
   }
   refuseSilentHolders(zone, found, regions);
   if (to === "" && best.copy.isTorn) {
     throw refused(
-      `${best.region} has the best copy of ${prefix}, but was copying ${home} anew and may have ` +
+      `${best.region} has the best mirror of ${prefix}, but was resyncing ${home} and may have ` +
         `half of a multi: wait for ${home}, or accept that with \`--to ${best.region}\``,
     );
   }
   const wanted = to === "" ? best : found.find(({ region }) => region === to);
   if (wanted === undefined) {
-    throw new MeridianError("REGION_UNAVAILABLE", `${to} is unreachable or has no copy`);
+    throw new MeridianError("REGION_UNAVAILABLE", `${to} is unreachable or has no mirror`);
   }
   if (byHistory(wanted, best) === 0) return wanted;
   const lack = `${to} has the history of ${home} up to ${wanted.kept.index}`;
@@ -231,7 +231,7 @@ function refuseSilentHolders(
   if (silent.length === 0) return;
   const message =
     `acknowledged writes of ${prefix} may be only in ${silent.join(", ")}, where no complete ` +
-    "copy responds: try again when one does, or accept their loss with " +
+    "mirror responds: try again when one does, or accept their loss with " +
     `\`meridian zone put ${prefix} --acks async\``;
   throw new MeridianError("REGION_UNAVAILABLE", message);
 }

@@ -108,7 +108,9 @@ export class MoveCopies {
     if (clock.nowMs() < this.#nextAtMs || !member.tree.holding.isSelective) return;
     this.#nextAtMs = Infinity;
     void this.#release()
-      .catch((error: unknown) => log.warn({ error: String(error) }, "failed to end a zone's copy"))
+      .catch((error: unknown) =>
+        log.warn({ error: String(error) }, "failed to end a zone's mirror"),
+      )
       .finally(() => (this.#nextAtMs = clock.nowMs() + lookPeriodMs));
   }
 

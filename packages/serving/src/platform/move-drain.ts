@@ -51,7 +51,10 @@ export async function approach(
     const old = await asked.copy(from, prefix, untilMs);
     if (old.backend !== "") {
       const remedy = `run \`meridian backends switch meridian --region ${from}\` first`;
-      throw new MeridianError("BAD_ARGUMENTS", `${old.backend} is the authority there: ${remedy}`);
+      throw new MeridianError(
+        "BAD_ARGUMENTS",
+        `${old.backend} is the primary backend there: ${remedy}`,
+      );
     }
     for (;;) {
       const copy = await asked.copy(to, prefix, untilMs);
@@ -116,7 +119,7 @@ export function drain(
 export function refuseSplit({ splitsSession }: ZoneCopy): void {
   if (!splitsSession) return;
   const cause =
-    "a session of plain gRPC calls, or of a store, owns nodes both in this zone and in another";
+    "a session of plain gRPC calls, or of a store, owns znodes both in this zone and in another";
   throw new MeridianError("BAD_ARGUMENTS", `${cause}: let its program open one for each zone`);
 }
 
@@ -146,7 +149,7 @@ function unequal(from: string, to: string, { old, copy }: Drained): MeridianErro
     const message = `${to} has not received the store's sessions, or their ids are in use there`;
     return new MeridianError("REGION_UNAVAILABLE", message);
   }
-  const found = `${copy.nodes} of the ${old.nodes} nodes in ${from}`;
+  const found = `${copy.nodes} of the ${old.nodes} znodes in ${from}`;
   const owners = `unknown sessions, or by leases whose ids are in use in ${to}`;
   const unknown = copy.strangers === 0 ? "" : `, ${copy.strangers} owned by ${owners}`;
   return new MeridianError("REGION_UNAVAILABLE", `${to} has received only ${found}${unknown}`);

@@ -56,8 +56,8 @@ export function refuseLostHistory(
   if (seen.incarnation > incarnation && index > 0 && isRestored(tree, from)) return undefined;
   if (hasReturned(member, seen, index)) return undefined;
   const message =
-    `the token refers to position ${seen.index} of ${from}, which was lost: only its data up ` +
-    `to ${index} remains. To continue with that data, call forget("${from}")`;
+    `the causal token refers to position ${seen.index} of ${from}, which was lost: ` +
+    `only its data up to ${index} remains. To continue with that data, call forget("${from}")`;
   return { code: "CAUSALITY_LOST", message };
 }
 

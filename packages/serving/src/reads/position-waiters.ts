@@ -95,7 +95,7 @@ export function behind(node: string, position: IPosition): Refusal {
 /** The refusal of a position that its cluster has never reached. */
 export function unheardOf({ cluster, index }: IPosition, appliedIndex: number): Refusal {
   const message =
-    `the token refers to position ${index} of ${cluster}, which has only reached ` +
+    `the causal token refers to position ${index} of ${cluster}, which has only reached ` +
     `${appliedIndex}: it comes from another platform or from a lost history`;
   return { code: "CAUSALITY_LOST", message };
 }

@@ -26,7 +26,7 @@ const partBytes = 160;
 
 const tooLarge = (bytesMax: number): Refusal => ({
   code: "TOO_LARGE",
-  message: `the results of a multi read exceed ${bytesMax} bytes: read fewer nodes at once`,
+  message: `the results of a multi read exceed ${bytesMax} bytes: read fewer znodes at once`,
 });
 
 /** Rejects a multi read that would be too large regardless of its results. */

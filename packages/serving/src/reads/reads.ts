@@ -454,7 +454,8 @@ export class Reads {
       if (reached === "forked") {
         const { cluster, incarnation } = position;
         const message =
-          `the token refers to incarnation ${incarnation} of ${cluster}, ` + "which was abandoned";
+          `the causal token refers to incarnation ${incarnation} of ${cluster}, ` +
+          "which was abandoned";
         return done({ code: "CAUSALITY_LOST", message });
       }
       if (reached === "behind") {

@@ -17,8 +17,8 @@ export function refuseTorn(
     const origin = tree.copies[test](path, isDeep);
     if (origin === undefined) continue;
     const message =
-      `${place.node} has only part of a new copy of ${origin}: ` +
-      `read ${path} in another region, or retry when the copy has ended`;
+      `${place.node} has only part of a resync of ${origin}: ` +
+      `read ${path} in another region, or retry when the resync has ended`;
     return { code: "STALE", message, hint: origin };
   }
   return undefined;

@@ -137,7 +137,7 @@ function faultOfSize(tree: Tree, record: StoreRecord, part: ContentPart): string
   for (const { path, bytesMax = Infinity, nodesMax = Infinity } of [wished, ...tree.quotas()]) {
     const isOver = bytes > bytesMax || nodeCount + part.nodes.length > nodesMax;
     if (!isOver || !isWithin(root, path)) continue;
-    const limit = bytes > bytesMax ? `${bytesMax} bytes` : `${nodesMax} nodes`;
+    const limit = bytes > bytesMax ? `${bytesMax} bytes` : `${nodesMax} znodes`;
     return `the content for store ${name} exceeds the ${limit} of ${path}: raise its quota`;
   }
   return undefined;

@@ -101,7 +101,7 @@ function faultOfNode({ mode, ttlMs, stat }: Change, isRoot: boolean): string | u
     return `doors support revisions up to ${revisionMax}`;
   if (stat.version < 0) return "its version must be below 2^31";
   if (mode.startsWith("ephemeral") !== (stat.ephemeralOwner !== 0))
-    return "a node is ephemeral exactly if it has a lease";
-  if (mode.startsWith("ttl") !== ttlMs > 0) return "a node has a TTL exactly if it is a ttl node";
+    return "a znode is ephemeral exactly if it has a lease";
+  if (mode.startsWith("ttl") !== ttlMs > 0) return "a znode has a TTL exactly if it is a ttl znode";
   return isRoot && /container|ttl/.test(mode) ? "the root must be persistent" : undefined;
 }

@@ -160,7 +160,7 @@ function refuseNumbering(
   if (!zone.prefix.endsWith(regionTemplate) || tree.ownership(parent).cluster === cluster)
     return undefined;
   const cause = `the children of ${parent} are in ${zone.prefix}, which has another home`;
-  const message = `${cause}: put sequential nodes and locks one level down`;
+  const message = `${cause}: put sequential znodes and locks one level down`;
   return { code: "UNSUPPORTED", message };
 }
 

@@ -57,8 +57,8 @@ export function faultOfGroupSites(
     if (missing.length === 0) continue;
     const name = group === globalCluster ? "the global tier" : `group ${group}`;
     if (zone.consistency !== "strict" || group !== groupOf(zone)) {
-      const wait = "try again when `meridian zone show` no longer lists that copy";
-      return `${name} keeps a copy in ${listOf(missing)} because of a move: ${wait}`;
+      const wait = "try again when `meridian zone show` no longer lists that mirror";
+      return `${name} keeps a mirror in ${listOf(missing)} because of a move: ${wait}`;
     }
     const remedy = "permit every site of it, witnesses included, or choose another home";
     return `${name} also stores the log of strict zones in ${listOf(missing)}: ${remedy}`;

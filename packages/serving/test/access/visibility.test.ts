@@ -264,7 +264,7 @@ describe("a complete change stream", () => {
     await node.settle();
     for (const { text, code, frames } of [tail, posing, snapshot]) {
       expect(code).toBe(denied);
-      expect(text).toMatch(/access control list of a node below \/app .*admin role/);
+      expect(text).toMatch(/access control list of a znode below \/app .*admin role/);
       expect(frames.some(({ seed }) => seed?.last)).toBe(false);
       const reached = Math.max(...frames.map(({ bookmark }) => bookmark?.position?.index ?? 0));
       expect(reached).toBeLessThan(node.tree.appliedIndex);

@@ -27,7 +27,7 @@ export function adminCalls(handlers: AdminHandlers): readonly UnaryCall[] {
     ...(handlers.stores === undefined ? [] : storeCalls(handlers.stores)),
     operatorCall(AdminService.quotas, (_, caller) => {
       if (handlers.quotas !== undefined) return handlers.quotas(caller);
-      throw new MeridianError("UNSUPPORTED", "this node is not a member of a group");
+      throw new MeridianError("UNSUPPORTED", "this node is not a member of a cluster");
     }),
     operatorCall(AdminService.doors, (_, caller) => handlers.doors?.(caller) ?? { doors: [] }),
     operatorCall(AdminService.audit, (request, caller) => {
@@ -42,7 +42,7 @@ export function adminCalls(handlers: AdminHandlers): readonly UnaryCall[] {
       if (handlers.standForElection !== undefined) {
         return handlers.standForElection(request, caller);
       }
-      throw new MeridianError("UNSUPPORTED", "this node is not a member of a group");
+      throw new MeridianError("UNSUPPORTED", "this node is not a member of a cluster");
     }),
     operatorCall(AdminService.changeAuthority, (request, caller) => {
       if (handlers.changeAuthority !== undefined) return handlers.changeAuthority(request, caller);
@@ -58,7 +58,7 @@ export function adminCalls(handlers: AdminHandlers): readonly UnaryCall[] {
     }),
     operatorCall(AdminService.forcePromote, (request, caller) => {
       if (handlers.forcePromote !== undefined) return handlers.forcePromote(request, caller);
-      throw new MeridianError("UNSUPPORTED", "this node is not a voter of any group");
+      throw new MeridianError("UNSUPPORTED", "this node is not a voter of any cluster");
     }),
   ];
 }

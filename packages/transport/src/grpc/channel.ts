@@ -65,7 +65,7 @@ export function openChannel(address: string, options: ChannelOptions = {}): Chan
   const settings = clientOptions(2 * messageBytesMax, windowBytes);
   const { connectMs = CONNECT_MS, tls, bearer, platformId, isNode = false } = options;
   if (bearer !== undefined && tls === undefined && !isLoopback(via)) {
-    const message = `refusing to send a token to ${address} in plain text; use \`tls\``;
+    const message = `refusing to send a bearer token to ${address} in plain text; use \`tls\``;
     const refused = new RefusedConnector(new MeridianError("UNAUTHENTICATED", message));
     return new ConnectedChannel(address, refused, messageBytesMax);
   }

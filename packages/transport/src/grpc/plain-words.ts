@@ -24,7 +24,7 @@ const handshakeReasons: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /self-signed certificate|unable to (?:verify|get) .*certificate|certificate signature failure/,
-    "the node's certificate is signed by an authority that this client does " +
+    "the node's certificate is signed by a CA that this client does " +
       "not trust; pass its root certificate as `authority`",
   ],
   [

@@ -35,15 +35,13 @@ export function certificateFault(code: string, certificate: ShownCertificate | n
     return `${whose} is not valid before ${dateOf(from)}; compare the clocks of both machines`;
   }
   if (code === "DEPTH_ZERO_SELF_SIGNED_CERT") {
-    return `${whose} is self-signed; the platform's authority must issue it`;
+    return `${whose} is self-signed; the platform's CA must issue it`;
   }
   if (code === "INVALID_PURPOSE") {
     return `${whose} is not a client certificate; create one with \`meridian certs issue\``;
   }
   if (foreign.has(code)) {
-    return (
-      `${whose} is signed by an authority that this node ` + `does not trust (${named(issuer?.CN)})`
-    );
+    return `${whose} is signed by a CA that this node does not trust (${named(issuer?.CN)})`;
   }
   return `${whose} cannot be used: ${code}`;
 }

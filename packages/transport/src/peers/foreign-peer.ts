@@ -15,7 +15,7 @@ const departedHint = "departed";
 
 /** The error that rejects a node that was removed from the group. */
 export function departed(node: string): ForeignPeerError {
-  return new ForeignPeerError(`"${node}" was removed from the group`, departedHint);
+  return new ForeignPeerError(`"${node}" was removed from the cluster`, departedHint);
 }
 
 /** The error hint for rejecting a node from an abandoned incarnation of the cluster. */

@@ -63,7 +63,7 @@ export interface IStatusResponse {
   readonly tier: number;
   /** Role of the node: global-voter, witness, regional-voter, regional-observer or edge. */
   readonly role: string;
-  /** Voter group, for global voters and witnesses. */
+  /** Site, for global voters and witnesses. */
   readonly group: string;
   /** Cluster that the node belongs to or follows. */
   readonly cluster: string;
@@ -134,7 +134,7 @@ export interface IStatusResponse {
    * has not caught up since it started. 0 if the node's release does not report it.
    */
   readonly ageMs: number;
-  /** Regional members only: clusters that the region follows, but has no copy of yet. */
+  /** Regional members only: clusters that the region follows, but has no mirror of yet. */
   readonly unmirrored: readonly string[];
   /** How far the machine's clock is ahead of the time that the member trusts; negative if behind. */
   readonly clockAheadMs: number;
@@ -177,7 +177,7 @@ export interface IStatusResponse {
   readonly platform: string;
   /** Number of times that the member has found damage in its files since startup. */
   readonly damagesFound: number;
-  /** The voter group that holds leadership, or empty. No other group takes over by itself. */
+  /** The site that holds leadership, or empty. No other site takes over by itself. */
   readonly heldBy: string;
   /** Members only: version of the zone table. 0 if the node's release does not report it. */
   readonly zonesVersion: number;
@@ -751,13 +751,13 @@ export interface IBackendStatus {
   /** Znodes that differ because one side cannot store them. At most a few hundred are listed. */
   readonly kept: readonly IKeptNode[];
   /**
-   * Store that orders the writes under the root: a backend's name, or meridian. The other backends
-   * are standbys.
+   * The primary backend, which orders the writes under the root: a backend's name, or meridian. The
+   * other backends are standbys.
    */
   readonly authority: string;
-  /** Epoch of the authority, which increases with each change of authority. */
+  /** Epoch of the primary backend, which increases with each change of primary backend. */
   readonly epoch: number;
-  /** Store that the authority is moving to. Empty if no change is pending. */
+  /** The next primary backend. Empty if no change is pending. */
   readonly successor: string;
   /** What the pending change is waiting for. */
   readonly obstacle: string;
@@ -770,7 +770,7 @@ export interface IBackendStatus {
    * leader moved to the conflict journal.
    */
   readonly lost: number;
-  /** Znodes whose keys in Consul have flags, which no other store gets. At most a few hundred. */
+  /** Znodes whose keys in Consul have flags, which no other backend gets. At most a few hundred. */
   readonly flagged: readonly string[];
   /** Number of such znodes. */
   readonly flaggedCount: number;
@@ -921,11 +921,11 @@ export function readBackendStatus(r: Reader): IBackendStatus {
   };
 }
 
-/** Requests a change of authority, or a failover hold. */
+/** Requests a change of primary backend, or a failover hold. */
 export interface IChangeAuthorityRequest {
   /** Root path. May be empty if the region has only one root, or if `to` identifies it. */
   readonly root: string;
-  /** The new authority: a backend's name, or meridian. If empty, the authority is unchanged. */
+  /** The new primary backend: a backend's name, or meridian. If empty, it is unchanged. */
   readonly to: string;
   /** Change to the failover hold: hold or release. If empty, the hold is unchanged. */
   readonly hold: string;
@@ -1232,11 +1232,11 @@ export interface IMirrorStatus {
   readonly receivedBytes: number;
   /** Incarnation of the origin that `index` belongs to. */
   readonly incarnation: number;
-  /** Whether the node has received part of a new copy of the origin, and awaits the rest. */
+  /** Whether the node has received part of a resync of the origin, and awaits the rest. */
   readonly copying: boolean;
-  /** Nodes of that copy that have arrived. */
+  /** Znodes of that resync that have arrived. */
   readonly copiedNodes: number;
-  /** Whether reads of the copied data get STALE until the copy ends, instead of the old state. */
+  /** Whether reads of the mirrored data get STALE until the resync ends, instead of the old state. */
   readonly unreadable: boolean;
 }
 /** Codec of MirrorStatus. */
@@ -1598,7 +1598,7 @@ export interface INodeAddress {
   readonly tier: number;
   /** Role of the node. */
   readonly role: string;
-  /** Voter group of the node. */
+  /** Site of the node. */
   readonly group: string;
   /** The node's default host:port. */
   readonly address: string;
@@ -1746,7 +1746,7 @@ export interface IZone {
    * covered the same paths.
    */
   readonly fence: number;
-  /** Clusters that keep a copy because the zone is moving to them, or has moved away from them. */
+  /** Clusters that keep a mirror because the zone is moving to them, or has moved away from them. */
   readonly copiedBy: readonly string[];
   /** The etcd stores in the zone that a former home serves: their clusters, by root. */
   readonly stores: Readonly<Record<string, string>>;
@@ -2240,7 +2240,7 @@ export interface IZonePlan {
   readonly misfits: readonly IZoneMisfit[];
   /** Other consequences of the change, one sentence each. */
   readonly effects: readonly string[];
-  /** The paths whose owner, copies or kind of values would change. Set only by PlanZone. */
+  /** The paths whose owner, mirrors or kind of values would change. Set only by PlanZone. */
   readonly ranges: readonly IZoneRange[];
 }
 /** Codec of ZonePlan. */
@@ -2805,11 +2805,11 @@ export interface IMembership {
   readonly leader: string;
   /** Raft term. */
   readonly term: number;
-  /** Voter group that the leadership is pinned to. Empty if there is no hold. */
+  /** Site that the leadership is pinned to. Empty if there is no hold. */
   readonly heldBy: string;
   /** Whether a change is in progress: it is uncommitted, or the configuration is joint. */
   readonly changing: boolean;
-  /** The members: voters first, ordered by group, and then learners. */
+  /** The members: voters first, ordered by site, and then learners. */
   readonly members: readonly IGroupMembership[];
   /** How long the member held the request; see `wait_ms`. */
   readonly heldMs: number;
@@ -2978,7 +2978,7 @@ export interface IGroupMembership {
   readonly region: string;
   /** Role of the member: global-voter, witness, regional-voter or regional-observer. */
   readonly role: string;
-  /** Voter group. For a global learner, the group that it will join. */
+  /** Site. For a global learner, the site that it will join. */
   readonly group: string;
   /** host:port of the member, if known. */
   readonly address: string;
@@ -3197,7 +3197,7 @@ export function readChangeMembersRequest(r: Reader): IChangeMembersRequest {
 export interface IPromotion {
   /** Name of the learner. */
   readonly node: string;
-  /** Voter group. Defaults to the group that the learner was added for, or to the only group. */
+  /** Site. Defaults to the site that the learner was added for, or to the only site. */
   readonly group: string;
 }
 /** Codec of Promotion. */
@@ -3286,7 +3286,7 @@ export function readChangeMembersResponse(r: Reader): IChangeMembersResponse {
 
 /** Requests a leadership hold, or its release. */
 export interface IHoldLeadershipRequest {
-  /** Voter group to pin the leadership to. If empty, releases the hold. */
+  /** Site to pin the leadership to. If empty, releases the hold. */
   readonly group: string;
 }
 /** Codec of HoldLeadershipRequest. */
@@ -3434,11 +3434,11 @@ export function readStandForElectionResponse(r: Reader): IStandForElectionRespon
   return { leader: leaderValue, term: termValue };
 }
 
-/** Requests a forced promotion of one voter group. */
+/** Requests a forced promotion of one site. */
 export interface IForcePromoteRequest {
-  /** Region of the group. It must be the region of the node that is called. */
+  /** Region of the site. It must be the region of the node that is called. */
   readonly region: string;
-  /** Must be true. Accepts the loss of acknowledged writes that this group lacks. */
+  /** Must be true. Accepts the loss of acknowledged writes that this site lacks. */
   readonly acceptLoss: boolean;
 }
 /** Codec of ForcePromoteRequest. */
@@ -3696,7 +3696,7 @@ export interface ISessionStatus {
   readonly sessionId: number;
   /** Time without a heartbeat after which the session expires. */
   readonly timeoutMs: number;
-  /** Number of ephemeral nodes that the session owns. */
+  /** Number of ephemeral znodes that the session owns. */
   readonly ephemerals: number;
   /** Sequence number of the session's last applied write. */
   readonly appliedSequence: number;
@@ -4795,9 +4795,9 @@ export function readUsageResponse(r: Reader): IUsageResponse {
 export interface IGrowthBound {
   /** The resource: tree (its memory), heap or disk. */
   readonly resource: string;
-  /** What the tree needs now. On a disk, that is the room for its next snapshot and for deletes. */
+  /** What the tree needs now. On a disk, that is the space for its next snapshot and for deletes. */
   readonly usedBytes: number;
-  /** What the tree may use. On a disk, that is the room that is left. */
+  /** What the tree may use. On a disk, that is the space that is left. */
   readonly maxBytes: number;
   /** What one more znode of the present average adds to `used_bytes`, without its data. */
   readonly bytesPerZnode: number;
@@ -5202,7 +5202,7 @@ export interface IMoveZoneRequest {
   readonly prefix: string;
   /**
    * New home region. Naming the current home cancels a move in progress. With `lost`, defaults to
-   * the region with the best copy.
+   * the region with the best mirror.
    */
   readonly to: string;
   /** Declares the current home lost. Writes that exist only there are lost with it. */
@@ -5532,7 +5532,7 @@ export interface IStore {
   readonly quotaBytes: number;
   /** Common names or identities of the certificates that may connect. If empty, all may. */
   readonly allow: readonly string[];
-  /** Whether its doors have a certificate and a client authority of their own. */
+  /** Whether its doors have a certificate and a client CA of their own. */
   readonly ownTls: boolean;
   /** host:port of its open doors. Ignored in requests. */
   readonly endpoints: readonly string[];
@@ -6121,7 +6121,7 @@ export interface IRestoreStoreRequest {
   readonly id: string;
   /** Begins, and cancels another restore of the store that has not been committed. */
   readonly begin: IRestoreBegin | undefined;
-  /** Adds content, of at most 512 KiB unless it is a single node. */
+  /** Adds content, of at most 512 KiB unless it is a single znode. */
   readonly part: IStorePart | undefined;
   /** Replaces the store's content, and waits up to a second for that. */
   readonly commit: IRestoreCommit | undefined;
@@ -6330,11 +6330,11 @@ export function readRestoreCancel(r: Reader): IRestoreCancel {
   return {};
 }
 
-/** Some of a store's content. All leases come before the first node that has one. */
+/** Some of a store's content. All leases come before the first znode that has one. */
 export interface IStorePart {
   /** Number of the part, from 1. */
   readonly number: number;
-  /** Nodes in tree order: the root first, and each node before its children and later siblings. */
+  /** Znodes in tree order: the root first, and each znode before its children and later siblings. */
   readonly nodes: readonly IStoreNode[];
   /** Leases of an etcd store. */
   readonly leases: readonly IStoreLease[];
@@ -6383,7 +6383,7 @@ export function readStorePart(r: Reader): IStorePart {
   return { number: numberValue, nodes: nodesValue, leases: leasesValue };
 }
 
-/** A znode of a store, or the node of an etcd key or of a parent of keys. */
+/** A znode of a store, or the znode of an etcd key or of a parent of keys. */
 export interface IStoreNode {
   /** Path below the store's root, which is "/". Of etcd's records, only /%!accounts is content. */
   readonly path: string;
@@ -6391,9 +6391,9 @@ export interface IStoreNode {
   readonly data: Uint8Array;
   /** Whether the data is ZooKeeper's null. */
   readonly isNull: boolean;
-  /** Its lifetime. It is EPHEMERAL exactly if the node has a lease. */
+  /** Its lifetime. It is EPHEMERAL exactly if the znode has a lease. */
   readonly mode: number;
-  /** Time to live of a TTL node. */
+  /** Time to live of a TTL znode. */
   readonly ttlMs: number;
   /** Its access control list, unless access is unrestricted. */
   readonly access: IAccessList | undefined;
@@ -6540,7 +6540,7 @@ export function readStoreLease(r: Reader): IStoreLease {
 export interface IRestoreStoreResponse {
   /** The store, once it serves the new content. */
   readonly store: IStore | undefined;
-  /** After the commit, the number of nodes that are not in place yet. */
+  /** After the commit, the number of znodes that are not in place yet. */
   readonly nodesLeft: number;
 }
 /** Codec of RestoreStoreResponse. */
@@ -6793,7 +6793,7 @@ export interface IStoreWorkResponse {
   readonly parts: number;
   /** How far that content has come, or empty if the home has none. */
   readonly phase: string;
-  /** Number of its nodes that are not in place. */
+  /** Number of its znodes that are not in place. */
   readonly nodesLeft: number;
 }
 /** Codec of StoreWorkResponse. */
@@ -6849,7 +6849,7 @@ export function readStoreWorkResponse(r: Reader): IStoreWorkResponse {
 export interface IStoreFactsRequest {
   /** Root of the store. */
   readonly root: string;
-  /** Whether to list the ephemeral nodes. */
+  /** Whether to list the ephemeral znodes. */
   readonly withPaths: boolean;
 }
 /** Codec of StoreFactsRequest. */
@@ -6889,7 +6889,7 @@ export function readStoreFactsRequest(r: Reader): IStoreFactsRequest {
 
 /** The figures of a store. */
 export interface IStoreFacts {
-  /** Number of its nodes. */
+  /** Number of its znodes. */
   readonly nodes: number;
   /** Size of their paths and data. */
   readonly bytes: number;
@@ -6897,13 +6897,13 @@ export interface IStoreFacts {
   readonly revision: number;
   /** Number of its sessions or leases. */
   readonly sessions: number;
-  /** Number of its ephemeral nodes. */
+  /** Number of its ephemeral znodes. */
   readonly ephemerals: number;
-  /** The sessions that own ephemeral nodes, if they were asked for. */
+  /** The sessions that own ephemeral znodes, if they were asked for. */
   readonly owners: readonly IEphemeralOwner[];
   /** Whether calls wait, because its content is being replaced. */
   readonly isSwitching: boolean;
-  /** Number of nodes that a restore has sent, and that are not in place yet. */
+  /** Number of znodes that a restore has sent, and that are not in place yet. */
   readonly incomingNodes: number;
   /** Whether a restore lost its home halfway. Calls wait until the next restore. */
   readonly isTorn: boolean;
@@ -7001,11 +7001,11 @@ export function readStoreFacts(r: Reader): IStoreFacts {
   };
 }
 
-/** A session and its ephemeral nodes in a store. */
+/** A session and its ephemeral znodes in a store. */
 export interface IEphemeralOwner {
   /** ID of the session. */
   readonly session: number;
-  /** Paths of the nodes. */
+  /** Paths of the znodes. */
   readonly paths: readonly string[];
 }
 /** Codec of EphemeralOwner. */
@@ -7087,7 +7087,7 @@ export const AdminService: {
   /** Lists the sessions of this node's cluster. Served by members that store the tree. */
   readonly sessions: Method<ISessionsRequest, ISessionsResponse>;
   /**
-   * Ends a session and deletes its ephemeral nodes. Served by members that store the tree; returns
+   * Ends a session and deletes its ephemeral znodes. Served by members that store the tree; returns
    * once committed. Ending an unknown session succeeds.
    */
   readonly endSession: Method<IEndSessionRequest, IEndSessionResponse>;
@@ -7099,20 +7099,20 @@ export const AdminService: {
    */
   readonly changeMembers: Method<IChangeMembersRequest, IChangeMembersResponse>;
   /**
-   * Pins the leadership to one voter group, or releases the hold. Call it on the leader. Returns
-   * once committed.
+   * Pins the leadership to one site, or releases the hold. Call it on the leader. Returns once
+   * committed.
    */
   readonly holdLeadership: Method<IHoldLeadershipRequest, IHoldLeadershipResponse>;
   /**
-   * Makes this voter campaign despite a leadership hold, for use when the group that holds
+   * Makes this voter campaign despite a leadership hold, for use when the site that holds
    * leadership is down. Returns once a leader is elected. Fails if this node cannot vote or still
    * hears from a leader.
    */
   readonly standForElection: Method<IStandForElectionRequest, IStandForElectionResponse>;
   /**
-   * Starts a new incarnation of the cluster with only this node's voter group, after the other
-   * groups are lost. Writes that exist only on those groups are lost. Call it on a voter of the
-   * group; a majority of the group must agree.
+   * Starts a new incarnation of the cluster with only this node's site, after the other sites are
+   * lost. Writes that exist only on those sites are lost. Call it on a voter of the site; a
+   * majority of the site must agree.
    */
   readonly forcePromote: Method<IForcePromoteRequest, IForcePromoteResponse>;
   /**
@@ -7147,8 +7147,8 @@ export const AdminService: {
   /** Returns this node's operation counts and cross-region traffic since it started. */
   readonly usage: Method<IUsageRequest, IUsageResponse>;
   /**
-   * Transfers the authority over a root to another store, or suspends failover. Call it on the
-   * region's leader. Returns once the request is committed; `Status` reports the progress.
+   * Switches a root's primary backend, or suspends failover. Call it on the region's leader.
+   * Returns once the request is committed; `Status` reports the progress.
    */
   readonly changeAuthority: Method<IChangeAuthorityRequest, IChangeAuthorityResponse>;
   /**

@@ -66,7 +66,7 @@ export interface IFollowFrame {
   readonly creditBytes: number;
   /** The consumer's monotonic clock in milliseconds. The producer echoes it in later bookmarks. */
   readonly sentAtMs: number;
-  /** The subtrees read since the last report. Sent only by edges that copy part of the tree. */
+  /** The subtrees read since the last report. Sent only by edges that mirror part of the tree. */
   readonly reads: readonly IPartReads[];
   /** Reports that the consumer has caught up after a snapshot, which the producer may now release. */
   readonly releasesCopy: boolean;
@@ -218,7 +218,7 @@ export interface IOpenChanges {
   readonly prefixes: readonly string[];
   /** Whether the consumer supports `ChangeFrame.packed`. */
   readonly unpacks: boolean;
-  /** Whether the consumer copies only the most frequently read subtrees. */
+  /** Whether the consumer mirrors only the most frequently read subtrees. */
   readonly chooses: boolean;
   /**
    * Set by edges that support the `edge` zone policy. An edge that omits it is sent a new snapshot
@@ -226,8 +226,8 @@ export interface IOpenChanges {
    */
   readonly edge: IEdgeParts | undefined;
   /**
-   * Omits nodes whose access control lists hide them from the caller. If false, the stream is
-   * complete: servers and admins receive such nodes, and any other caller's stream ends with
+   * Omits znodes whose access control lists hide them from the caller. If false, the stream is
+   * complete: servers and admins receive such znodes, and any other caller's stream ends with
    * PERMISSION_DENIED at the first one.
    */
   readonly skipsHidden: boolean;
@@ -249,7 +249,7 @@ export interface IOpenChanges {
    * producer does not follow, are ignored.
    */
   readonly after: readonly IPosition[];
-  /** Set by a region that takes STALE in place of a snapshot with part of a third region's copy. */
+  /** Set by a region that takes STALE in place of a snapshot with part of a third region's resync. */
   readonly needsWhole: boolean;
 }
 /** Codec of OpenChanges. */
@@ -412,7 +412,7 @@ export function readOpenChanges(r: Reader): IOpenChanges {
   };
 }
 
-/** The parts of `on-demand` zones that an edge copies. */
+/** The parts of `on-demand` zones that an edge mirrors. */
 export interface IEdgeParts {
   /** Roots of the copied subtrees. */
   readonly paths: readonly string[];
@@ -793,7 +793,7 @@ export interface IOpened {
    */
   readonly fork: IPosition | undefined;
   /**
-   * The most frequently read subtrees across all edges. Sent only to edges that copy part of the
+   * The most frequently read subtrees across all edges. Sent only to edges that mirror part of the
    * tree.
    */
   readonly popular: readonly IPartReads[];
@@ -1050,7 +1050,7 @@ export interface IOriginAge {
    * between the members of a region.
    */
   readonly covers: number;
-  /** The origin's subtrees whose authority is a backend. Their data may be older than `age_ms`. */
+  /** The origin's subtrees whose primary backend is external. Their data may be older than `age_ms`. */
   readonly backends: readonly IBackendAge[];
 }
 /** Codec of OriginAge. */

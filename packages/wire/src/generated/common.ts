@@ -47,16 +47,16 @@ export type Tier = (typeof Tier)[keyof typeof Tier];
 export const ErrorCode = {
   /** No error. */
   UNSPECIFIED: 0,
-  /** The node or its parent does not exist. Create it first, or pass `parents: true` to `create`. */
+  /** The znode or its parent does not exist. Create it first, or pass `parents: true` to `create`. */
   NO_NODE: 1,
-  /** The node already exists. Use `set`, or choose another name. */
+  /** The znode already exists. Use `set`, or choose another name. */
   NODE_EXISTS: 2,
   /**
-   * The node's version differs from the expected one, or a fencing guard has seen a higher token.
-   * Read the node again, then decide whether to retry.
+   * The znode's version differs from the expected one, or a fencing guard has seen a higher fencing
+   * token. Read the znode again, then decide whether to retry.
    */
   BAD_VERSION: 3,
-  /** The node has children. Delete them first, or delete recursively. */
+  /** The znode has children. Delete them first, or delete recursively. */
   NOT_EMPTY: 4,
   /** The parent is ephemeral, and cannot have children. Choose another parent. */
   NO_CHILDREN_FOR_EPHEMERALS: 5,
@@ -71,7 +71,10 @@ export const ErrorCode = {
    * the limit.
    */
   QUOTA_EXCEEDED: 9,
-  /** The session has ended, and its ephemeral nodes are deleted. Call `renew()`, then recreate them. */
+  /**
+   * The session has ended, and its ephemeral znodes are deleted. Call `renew()`, then recreate
+   * them.
+   */
   SESSION_EXPIRED: 10,
   /**
    * The node is not the leader, and cannot forward the request. `hint` names the leader, if known.
@@ -99,7 +102,10 @@ export const ErrorCode = {
   RESIDENCY_DENIED: 19,
   /** The caller's role, an access rule or an ACL forbids the operation. Ask an admin for access. */
   PERMISSION_DENIED: 20,
-  /** The caller presented no valid certificate or token, or a revoked one. Supply or renew it. */
+  /**
+   * The caller presented no valid certificate or bearer token, or a revoked one. Supply or renew
+   * it.
+   */
   UNAUTHENTICATED: 21,
   /**
    * The zone or the server does not support the operation. Use another zone or a weaker
@@ -108,7 +114,7 @@ export const ErrorCode = {
   UNSUPPORTED: 22,
   /**
    * The node is busy, or the caller exceeded its limits. Retry after the given delay. A watch that
-   * is read too slowly also ends with this code; `hint` then holds the token to resume from.
+   * is read too slowly also ends with this code; `hint` then holds the resume token.
    */
   OVERLOADED: 23,
   /**
@@ -116,7 +122,10 @@ export const ErrorCode = {
    * needed. A gRPC deadline that passes without this code leaves the effect open.
    */
   DEADLINE: 24,
-  /** The write may or may not have been applied. Read the node before deciding whether to repeat it. */
+  /**
+   * The write may or may not have been applied. Read the znode before deciding whether to repeat
+   * it.
+   */
   UNKNOWN: 25,
   /** Stored data is damaged. A member repairs itself from its peers where it can; check its disk. */
   CORRUPT: 26,
@@ -253,25 +262,25 @@ export function readError(r: Reader): IError {
   };
 }
 
-/** The metadata of a node, like ZooKeeper's Stat. */
+/** The metadata of a znode, like ZooKeeper's Stat. */
 export interface IStat {
-  /** Log index of the node's creation, in the owning cluster. */
+  /** Log index of the znode's creation, in the owning cluster. */
   readonly czxid: number;
-  /** Log index of the last change to the node's data. */
+  /** Log index of the last change to the znode's data. */
   readonly mzxid: number;
-  /** Log index of the last change to the node's set of children. */
+  /** Log index of the last change to the znode's set of children. */
   readonly pzxid: number;
   /** Creation time in Unix milliseconds, by the clock of the server that accepted the write. */
   readonly ctimeMs: number;
   /** Time of the last change to the data, measured like `ctime_ms`. */
   readonly mtimeMs: number;
-  /** Number of changes to the data since the node was created. */
+  /** Number of changes to the data since the znode was created. */
   readonly version: number;
   /** Number of changes to the set of children. */
   readonly cversion: number;
   /** Number of changes to the access control list. */
   readonly aversion: number;
-  /** Session that owns the node if it is ephemeral; otherwise 0. */
+  /** Session that owns the znode if it is ephemeral; otherwise 0. */
   readonly ephemeralOwner: number;
   /** Size of the data in bytes. */
   readonly dataLength: number;
@@ -282,11 +291,11 @@ export interface IStat {
   /** Version vector of the current value. Set only in eventual zones. */
   readonly vector: readonly IVectorEntry[];
   /**
-   * Fencing token of an ephemeral node that moved here with its zone from another home. If 0, the
+   * Fencing token of an ephemeral znode that moved here with its zone from another home. If 0, the
    * token is derived from `czxid`.
    */
   readonly fencingToken: number;
-  /** Set only in a store that has moved, for a node that a former home wrote. */
+  /** Set only in a store that has moved, for a znode that a former home wrote. */
   readonly former: IFormerZxids | undefined;
 }
 /** Codec of Stat. */
@@ -633,7 +642,7 @@ export function readVectorEntry(r: Reader): IVectorEntry {
   return { region: regionValue, counter: counterValue };
 }
 
-/** The access control list of a node. */
+/** The access control list of a znode. */
 export interface IAccessList {
   /** The grants. Any operation that no entry permits is denied. */
   readonly entries: readonly IAccessEntry[];
@@ -665,7 +674,7 @@ export function readAccessList(r: Reader): IAccessList {
   return { entries: entriesValue };
 }
 
-/** The permissions granted to an identity or a group of identities. */
+/** The permissions granted to an identity or a set of identities. */
 export interface IAccessEntry {
   /** Bit mask: 1 read, 2 write, 4 create children, 8 delete children, 16 change the list. */
   readonly permissions: number;
@@ -719,13 +728,13 @@ export function readAccessEntry(r: Reader): IAccessEntry {
   return { permissions: permissionsValue, scheme: schemeValue, id: idValue };
 }
 
-/** A node with its data. */
+/** A znode with its data. */
 export interface INode {
   /** Absolute path. */
   readonly path: string;
-  /** The node's data. */
+  /** The znode's data. */
   readonly data: Uint8Array;
-  /** The node's metadata. */
+  /** The znode's metadata. */
   readonly stat: IStat | undefined;
   /**
    * All concurrent values, starting with the one in `data`. Set only by Get, in eventual zones that
@@ -812,7 +821,7 @@ export function readNode(r: Reader): INode {
   };
 }
 
-/** One of several values that regions wrote to a node concurrently. */
+/** One of several values that regions wrote to a znode concurrently. */
 export interface ISibling {
   /** The value. */
   readonly data: Uint8Array;
@@ -909,11 +918,11 @@ export interface IZoneMove {
   readonly nodes: number;
   /** Total size of the znodes' data. */
   readonly bytes: number;
-  /** Number of ephemeral nodes in the zone. */
+  /** Number of ephemeral znodes in the zone. */
   readonly ephemerals: number;
   /**
    * Last completed step: sealed, drained, switched, started or "taken back". It is copying while a
-   * new home receives its first copy, and empty in a dry run.
+   * new home receives the zone's data, and empty in a dry run.
    */
   readonly step: string;
   /** ID of the move, as in `Zone.moving.id`. */
@@ -922,11 +931,11 @@ export interface IZoneMove {
   readonly pauseMs: number;
   /** If the previous home was lost: the last position of its history that the new home has. */
   readonly kept: IPosition | undefined;
-  /** Age of the new home's copy at `kept`, in milliseconds. */
+  /** Age of the new home's mirror at `kept`, in milliseconds. */
   readonly keptAgeMs: number;
   /** The etcd stores in the zone that the new home does not serve: their clusters, by root. */
   readonly stores: Readonly<Record<string, string>>;
-  /** Whether the new home was amid a copy of the lost home, and so may have half of a multi. */
+  /** Whether the new home was amid a resync of the lost home, and so may have half of a multi. */
   readonly isTorn: boolean;
 }
 /** Codec of ZoneMove. */
@@ -1071,8 +1080,8 @@ export interface IRegionChange {
   /** Regions of the platform after the change. */
   readonly regions: readonly string[];
   /**
-   * Regions that are amid a copy of the region. If a forced removal ends that copy, they keep what
-   * has arrived of its eventual data, which may be half of a multi.
+   * Regions that are amid a resync of the region. If a forced removal ends that resync, they keep
+   * what has arrived of its eventual data, which may be half of a multi.
    */
   readonly torn: readonly string[];
 }
@@ -1217,7 +1226,7 @@ export interface IGroupVoter {
   readonly node: string;
   /** Region of the member. */
   readonly region: string;
-  /** Voter group of the member, such as primary. */
+  /** Site of the member, such as primary. */
   readonly group: string;
   /** Whether the member is a witness, which stores the log but serves no clients. */
   readonly isWitness: boolean;

@@ -56,21 +56,21 @@ export const SessionStep = {
 /** A value of SessionStep. Decoded fields may contain other values from newer senders. */
 export type SessionStep = (typeof SessionStep)[keyof typeof SessionStep];
 
-/** How a node is created. */
+/** How a znode is created. */
 export const CreateMode = {
   /** Same as persistent. */
   UNSPECIFIED: 0,
-  /** The node exists until it is deleted. */
+  /** The znode exists until it is deleted. */
   PERSISTENT: 1,
-  /** The node is deleted when its session ends. */
+  /** The znode is deleted when its session ends. */
   EPHEMERAL: 2,
   /** Persistent, with ten digits from the parent's sequence counter appended to the name. */
   PERSISTENT_SEQUENTIAL: 3,
   /** Ephemeral, with ten digits from the parent's sequence counter appended to the name. */
   EPHEMERAL_SEQUENTIAL: 4,
-  /** The leader deletes the node some time after its last child is deleted. */
+  /** The leader deletes the znode some time after its last child is deleted. */
   CONTAINER: 5,
-  /** The leader deletes the node once it has been unchanged and childless for its time to live. */
+  /** The leader deletes the znode once it has been unchanged and childless for its time to live. */
   TTL: 6,
   /** Like TTL, with ten digits from the parent's sequence counter appended to the name. */
   TTL_SEQUENTIAL: 7,
@@ -84,25 +84,28 @@ export type CreateMode = (typeof CreateMode)[keyof typeof CreateMode];
 export const WatchKind = {
   /** Same as persistent-recursive. */
   UNSPECIFIED: 0,
-  /** Fires once, when the node's data changes or the node is deleted. */
+  /** Fires once, when the znode's data changes or the znode is deleted. */
   DATA: 1,
-  /** Fires once, when a child is created or deleted, or the node is deleted. */
+  /** Fires once, when a child is created or deleted, or the znode is deleted. */
   CHILD: 2,
-  /** Fires once, when the node is created, changed or deleted. */
+  /** Fires once, when the znode is created, changed or deleted. */
   EXISTS: 3,
-  /** Reports changes to the node and its set of children until the watch is cancelled. */
+  /** Reports changes to the znode and its set of children until the watch is cancelled. */
   PERSISTENT: 4,
-  /** Reports changes to the node and all its descendants until the watch is cancelled. */
+  /** Reports changes to the znode and all its descendants until the watch is cancelled. */
   PERSISTENT_RECURSIVE: 5,
 } as const;
 /** A value of WatchKind. Decoded fields may contain other values from newer senders. */
 export type WatchKind = (typeof WatchKind)[keyof typeof WatchKind];
 
-/** How a watch handles nodes that an access control list or a residency rule hides from the caller. */
+/** How a watch handles znodes that an access control list or a residency rule hides from the caller. */
 export const HiddenNodes = {
-  /** The watch skips hidden nodes below its path, and ends with an error if its own node is hidden. */
+  /**
+   * The watch skips hidden znodes below its path, and ends with an error if its own znode is
+   * hidden.
+   */
   UNSPECIFIED: 0,
-  /** The watch also continues if an access control list hides its own node, as in ZooKeeper. */
+  /** The watch also continues if an access control list hides its own znode, as in ZooKeeper. */
   SKIP: 1,
   /** The watch ends with an error instead of skipping an event or omitting a zone. */
   REFUSE: 2,
@@ -130,13 +133,13 @@ export type MultiOutcome = (typeof MultiOutcome)[keyof typeof MultiOutcome];
 export const EventKind = {
   /** Never sent. */
   UNSPECIFIED: 0,
-  /** The node was created. */
+  /** The znode was created. */
   CREATED: 1,
-  /** The node's data changed. */
+  /** The znode's data changed. */
   CHANGED: 2,
-  /** The node was deleted. */
+  /** The znode was deleted. */
   DELETED: 3,
-  /** The node's set of children changed. */
+  /** The znode's set of children changed. */
   CHILDREN: 4,
 } as const;
 /** A value of EventKind. Decoded fields may contain other values from newer senders. */
@@ -156,7 +159,10 @@ export interface IClientFrame {
    * those responses.
    */
   readonly acknowledged: number;
-  /** Ends the session through the log. The server deletes its ephemeral nodes and closes the stream. */
+  /**
+   * Ends the session through the log. The server deletes its ephemeral znodes and closes the
+   * stream.
+   */
   readonly goodbye: boolean;
   /**
    * Updates the visitor after it has authenticated with more identities than the hello lists.
@@ -493,19 +499,19 @@ export interface IRequest {
    * responds with MOVED if it cannot. Unary calls are routed, and need not set this.
    */
   readonly acceptsMirror: boolean;
-  /** Creates a node. */
+  /** Creates a znode. */
   readonly create: ICreate | undefined;
-  /** Replaces the data of a node. */
+  /** Replaces the data of a znode. */
   readonly set: ISetData | undefined;
-  /** Deletes a node. */
+  /** Deletes a znode. */
   readonly delete: IDelete | undefined;
   /** Applies several writes atomically. */
   readonly multi: IMulti | undefined;
-  /** Reads a node. */
+  /** Reads a znode. */
   readonly get: IGet | undefined;
-  /** Checks whether a node exists. */
+  /** Checks whether a znode exists. */
   readonly exists: IExists | undefined;
-  /** Lists the children of a node. */
+  /** Lists the children of a znode. */
   readonly children: IChildren | undefined;
   /** Catches up with the leader. */
   readonly sync: ISync | undefined;
@@ -523,11 +529,11 @@ export interface IRequest {
   readonly setAccess: ISetAccess | undefined;
   /** Reads an access control list. */
   readonly getAccess: IGetAccess | undefined;
-  /** Lists the session's own ephemeral nodes. */
+  /** Lists the session's own ephemeral znodes. */
   readonly ephemerals: IEphemerals | undefined;
-  /** Counts the descendants of a node. */
+  /** Counts the descendants of a znode. */
   readonly descendants: IDescendants | undefined;
-  /** Computes a digest of the serving cluster's copy of a zone. */
+  /** Computes a digest of the serving cluster's replica of a zone. */
   readonly zoneDigest: IDigestZone | undefined;
   /**
    * Checks whether the data is compatible with a proposed zone table. Requires permission to
@@ -535,7 +541,7 @@ export interface IRequest {
    */
   readonly fitZones: IFitZones | undefined;
   /**
-   * Keeps another cluster's sessions alive here, when a zone with their ephemeral nodes moves to
+   * Keeps another cluster's sessions alive here, when a zone with their ephemeral znodes moves to
    * this cluster. Allowed only without a session.
    */
   readonly keepSessions: IKeepSessions | undefined;
@@ -999,8 +1005,8 @@ export function readRequest(r: Reader): IRequest {
 }
 
 /**
- * Adds to a counter. The response's node has the new value as its data. In an eventual zone that
- * does not merge counters, that node is the serving region's share, with the sum of all shares.
+ * Adds to a counter. The response's `node` has the new value as its data. In an eventual zone that
+ * does not merge counters, that znode is the serving region's share, with the sum of all shares.
  */
 export interface IAddition {
   /** Path of the counter. */
@@ -1176,7 +1182,7 @@ export function readMultiRead(r: Reader): IMultiRead {
 export interface IReadPart {
   /** Absolute path. */
   readonly path: string;
-  /** Reads the names of the node's children instead of its data. */
+  /** Reads the names of the znode's children instead of its data. */
   readonly isChildren: boolean;
 }
 /** Codec of ReadPart. */
@@ -1212,7 +1218,7 @@ export function readReadPart(r: Reader): IReadPart {
 
 /**
  * Records that a session has a branch: a session with the same ID at another cluster, which owns
- * ephemeral nodes there.
+ * ephemeral znodes there.
  */
 export interface IAddBranch {
   /** Cluster that holds the branch. */
@@ -1244,9 +1250,9 @@ export function readAddBranch(r: Reader): IAddBranch {
 
 /** The clusters at which a session has branches. */
 export interface IBranches {
-  /** Clusters that were recorded with `AddBranch`, or that own ephemeral nodes of the session. */
+  /** Clusters that were recorded with `AddBranch`, or that own ephemeral znodes of the session. */
   readonly clusters: readonly string[];
-  /** Clusters to which ephemeral nodes of the session are moving. */
+  /** Clusters to which ephemeral znodes of the session are moving. */
   readonly coming: readonly string[];
 }
 /** Codec of Branches. */
@@ -1469,7 +1475,7 @@ export function readFitZones(r: Reader): IFitZones {
   return { table: tableValue, everywhere: everywhereValue };
 }
 
-/** Computes a digest of the serving cluster's copy of the zone that contains a path. */
+/** Computes a digest of the serving cluster's replica of the zone that contains a path. */
 export interface IDigestZone {
   /** A path in the zone. */
   readonly path: string;
@@ -1605,32 +1611,32 @@ export function readListLosses(r: Reader): IListLosses {
   return { path: pathValue, id: idValue, limit: limitValue, after: afterValue };
 }
 
-/** Creates a node. */
+/** Creates a znode. */
 export interface ICreate {
   /** Absolute path. For sequential modes, the prefix of the path. */
   readonly path: string;
   /** Initial data. */
   readonly data: Uint8Array;
-  /** Kind of node to create. */
+  /** Kind of znode to create. */
   readonly mode: number;
   /** Time to live, for the TTL modes. */
   readonly ttlMs: number;
-  /** Creates missing ancestors as empty persistent nodes, in the same transaction. */
+  /** Creates missing ancestors as empty persistent znodes, in the same transaction. */
   readonly parents: boolean;
   /**
-   * The node's access control list. If absent, the node is unrestricted. Ancestors created by
+   * The znode's access control list. If absent, the znode is unrestricted. Ancestors created by
    * `parents` are always unrestricted.
    */
   readonly access: IAccessList | undefined;
   /** If `data` is empty, stores null data, which ZooKeeper clients distinguish from empty data. */
   readonly isNull: boolean;
   /**
-   * Sequence number of the node's first sequential child; less than 2^30. Not allowed for
+   * Sequence number of the znode's first sequential child; less than 2^30. Not allowed for
    * containers or in eventual zones.
    */
   readonly sequenceStart: number;
   /**
-   * Version of the new node, which takes the place of one elsewhere; less than 2^31. Not allowed
+   * Version of the new znode, which takes the place of one elsewhere; less than 2^31. Not allowed
    * in eventual zones or in provisional writes.
    */
   readonly versionStart: number;
@@ -1727,11 +1733,11 @@ export function readCreate(r: Reader): ICreate {
   };
 }
 
-/** Replaces the access control list of a node. */
+/** Replaces the access control list of a znode. */
 export interface ISetAccess {
   /** Absolute path. */
   readonly path: string;
-  /** The new access control list. If absent, the node becomes unrestricted. */
+  /** The new access control list. If absent, the znode becomes unrestricted. */
   readonly access: IAccessList | undefined;
   /** Expected `aversion`, or -1 to match any. */
   readonly version: number;
@@ -1776,7 +1782,7 @@ export function readSetAccess(r: Reader): ISetAccess {
   return { path: pathValue, access: accessValue, version: versionValue };
 }
 
-/** Reads the access control list of a node. */
+/** Reads the access control list of a znode. */
 export interface IGetAccess {
   /** Absolute path. */
   readonly path: string;
@@ -1805,7 +1811,7 @@ export function readGetAccess(r: Reader): IGetAccess {
   return { path: pathValue };
 }
 
-/** Lists the ephemeral nodes of the stream's session. */
+/** Lists the ephemeral znodes of the stream's session. */
 export interface IEphemerals {
   /** Lists only paths that start with this prefix. */
   readonly prefix: string;
@@ -1834,11 +1840,11 @@ export function readEphemerals(r: Reader): IEphemerals {
   return { prefix: prefixValue };
 }
 
-/** Counts the descendants of a node. */
+/** Counts the descendants of a znode. */
 export interface IDescendants {
   /** Absolute path. */
   readonly path: string;
-  /** Whether to count the nodes that a copy of their values would not replace. */
+  /** Whether to count the znodes that a copy of their values would not replace. */
   readonly withBound: boolean;
 }
 /** Codec of Descendants. */
@@ -1876,14 +1882,14 @@ export function readDescendants(r: Reader): IDescendants {
   return { path: pathValue, withBound: withBoundValue };
 }
 
-/** Replaces the data of a node. */
+/** Replaces the data of a znode. */
 export interface ISetData {
   /** Absolute path. */
   readonly path: string;
   /** New data. */
   readonly data: Uint8Array;
   /**
-   * Expected version, or -1 to match any. The default of 0 matches only a node that is unchanged
+   * Expected version, or -1 to match any. The default of 0 matches only a znode that is unchanged
    * since its creation.
    */
   readonly version: number;
@@ -1935,12 +1941,12 @@ export function readSetData(r: Reader): ISetData {
   return { path: pathValue, data: dataValue, version: versionValue, isNull: isNullValue };
 }
 
-/** Deletes a node that has no children. */
+/** Deletes a znode that has no children. */
 export interface IDelete {
   /** Absolute path. */
   readonly path: string;
   /**
-   * Expected version, or -1 to match any. The default of 0 matches only a node that is unchanged
+   * Expected version, or -1 to match any. The default of 0 matches only a znode that is unchanged
    * since its creation.
    */
   readonly version: number;
@@ -1980,7 +1986,7 @@ export function readDelete(r: Reader): IDelete {
 export interface ICheck {
   /** Absolute path. */
   readonly path: string;
-  /** Expected version, or -1 to check only that the node exists. */
+  /** Expected version, or -1 to check only that the znode exists. */
   readonly version: number;
 }
 /** Codec of Check. */
@@ -2050,11 +2056,11 @@ export function readMulti(r: Reader): IMulti {
 export interface IMultiOperation {
   /** Checks a version. */
   readonly check: ICheck | undefined;
-  /** Creates a node. */
+  /** Creates a znode. */
   readonly create: ICreate | undefined;
-  /** Replaces the data of a node. */
+  /** Replaces the data of a znode. */
   readonly set: ISetData | undefined;
-  /** Deletes a node. */
+  /** Deletes a znode. */
   readonly delete: IDelete | undefined;
   /**
    * When settling a provisional write: the time of the client's write, in Unix milliseconds. 0
@@ -2178,7 +2184,7 @@ export function readBase(r: Reader): IBase {
   return { data: dataValue };
 }
 
-/** Reads a node. */
+/** Reads a znode. */
 export interface IGet {
   /** Absolute path. */
   readonly path: string;
@@ -2219,7 +2225,7 @@ export function readGet(r: Reader): IGet {
   return { path: pathValue, withState: withStateValue };
 }
 
-/** Checks whether a node exists. */
+/** Checks whether a znode exists. */
 export interface IExists {
   /** Absolute path. */
   readonly path: string;
@@ -2248,7 +2254,7 @@ export function readExists(r: Reader): IExists {
   return { path: pathValue };
 }
 
-/** Lists the children of a node, ordered by name. */
+/** Lists the children of a znode, ordered by name. */
 export interface IChildren {
   /** Absolute path. */
   readonly path: string;
@@ -2433,7 +2439,7 @@ export interface IWatch {
   readonly from: readonly IPosition[];
   /** Includes the new data in events. */
   readonly withData: boolean;
-  /** How the watch handles nodes that are hidden from the caller. */
+  /** How the watch handles znodes that are hidden from the caller. */
   readonly hidden: number;
   /**
    * Declares that the caller never resumes the watch. The watch receives no progress notifications,
@@ -2981,7 +2987,7 @@ export interface IResponse {
   /** Number of other regions that have persisted the write, in zones that require acknowledgements. */
   readonly acks: number;
   /**
-   * For Get with `with_state`: an encoded ReplicatedValue, even if the node was deleted. Empty if
+   * For Get with `with_state`: an encoded ReplicatedValue, even if the znode was deleted. Empty if
    * the path was never written.
    */
   readonly state: Uint8Array;
@@ -2997,7 +3003,7 @@ export interface IResponse {
    * the Stat.
    */
   readonly node: INode | undefined;
-  /** Result of Exists. Its Stat is absent if the node does not exist. */
+  /** Result of Exists. Its Stat is absent if the znode does not exist. */
   readonly exists: IExistsResult | undefined;
   /** Result of Children. */
   readonly children: IChildrenResult | undefined;
@@ -3365,9 +3371,9 @@ export function readReadResults(r: Reader): IReadResults {
 export interface IReadResult {
   /** Set if this read failed. */
   readonly error: IError | undefined;
-  /** The node's data and Stat. */
+  /** The znode's data and Stat. */
   readonly node: INode | undefined;
-  /** The node's children, in `names`. */
+  /** The znode's children, in `names`. */
   readonly children: IChildrenResult | undefined;
 }
 /** Codec of ReadResult. */
@@ -3420,7 +3426,7 @@ export interface IReceiptList {
   readonly receipts: readonly IWriteReceipt[];
   /** Whether older writes follow the last one listed. */
   readonly more: boolean;
-  /** Why writes may be missing: the oldest settled ones were "dropped" to make room. */
+  /** Why writes may be missing: the oldest settled ones were "dropped" to free space. */
   readonly omitted: readonly string[];
 }
 /** Codec of ReceiptList. */
@@ -3473,7 +3479,7 @@ export function readReceiptList(r: Reader): IReceiptList {
 export interface IWriteReceipt {
   /** ID of the write. */
   readonly id: string;
-  /** Path of the target node. */
+  /** Path of the target znode. */
   readonly path: string;
   /** Kind of write: create, set or delete. */
   readonly kind: string;
@@ -3562,7 +3568,7 @@ export interface ILossList {
   readonly more: boolean;
   /**
    * Why values may be missing: "residency" keeps some out of the caller's region, or the oldest
-   * were "dropped" to make room. Empty if the list has all that the caller has the right to read.
+   * were "dropped" to free space. Empty if the list has all that the caller has the right to read.
    */
   readonly omitted: readonly string[];
 }
@@ -3612,7 +3618,7 @@ export function readLossList(r: Reader): ILossList {
 export interface ILostValue {
   /** ID of the value, which is the same in all regions. */
   readonly id: string;
-  /** Path of the node that the value was written to. */
+  /** Path of the znode that the value was written to. */
   readonly path: string;
   /** The value. */
   readonly data: Uint8Array;
@@ -3719,11 +3725,11 @@ export function readLostValue(r: Reader): ILostValue {
   };
 }
 
-/** The current access control list of a node. */
+/** The current access control list of a znode. */
 export interface IAccessResult {
-  /** The access control list. Absent if the node is unrestricted. */
+  /** The access control list. Absent if the znode is unrestricted. */
   readonly access: IAccessList | undefined;
-  /** Stat of the node. */
+  /** Stat of the znode. */
   readonly stat: IStat | undefined;
 }
 /** Codec of AccessResult. */
@@ -3765,31 +3771,31 @@ export function readAccessResult(r: Reader): IAccessResult {
   return { access: accessValue, stat: statValue };
 }
 
-/** A summary of a cluster's copy of a zone. */
+/** A summary of a cluster's replica of a zone. */
 export interface IZoneDigest {
-  /** Digest of the zone's contents. Clusters with identical copies have the same digest. */
+  /** Digest of the zone's contents. Clusters with identical replicas have the same digest. */
   readonly digest: string;
-  /** Number of nodes. */
+  /** Number of znodes. */
   readonly nodes: number;
-  /** Total size of the nodes' data. */
+  /** Total size of the znodes' data. */
   readonly bytes: number;
-  /** Number of ephemeral nodes. */
+  /** Number of ephemeral znodes. */
   readonly ephemerals: number;
   /** Version of the zone table in effect at the cluster. */
   readonly zonesVersion: number;
-  /** Number of ephemeral nodes whose sessions are unknown to the cluster. */
+  /** Number of ephemeral znodes whose sessions are unknown to the cluster. */
   readonly strangers: number;
   /** The cluster's backend that orders the writes in the zone, or empty if there is none. */
   readonly backend: string;
-  /** Whether the copy mixes two states of the zone, because a large snapshot has arrived in part. */
+  /** Whether the replica mixes two states of the zone, because a large snapshot has arrived in part. */
   readonly isTorn: boolean;
   /** Roots of the etcd stores in the zone. */
   readonly stores: readonly string[];
-  /** Whether the cluster serves sessions or etcd stores from its copy of the zone. */
+  /** Whether the cluster serves sessions or etcd stores from its replica of the zone. */
   readonly isInUse: boolean;
-  /** Whether a session of plain calls owns nodes both in the zone and outside of it. */
+  /** Whether a session of plain calls owns znodes both in the zone and outside of it. */
   readonly splitsSession: boolean;
-  /** Number of nodes received of a snapshot of the zone's home that has not ended. */
+  /** Number of znodes received of a snapshot of the zone's home that has not ended. */
   readonly arrivingNodes: number;
   /** Summary of the sessions of the store at the path while it moves, and of its numbering. */
   readonly storeDigest: string;
@@ -3797,7 +3803,10 @@ export interface IZoneDigest {
   readonly storeRevision: number;
   /** Number of the cluster's sessions. Each of these answers visits them all. */
   readonly sessions: number;
-  /** The regions of whose eventual data the cluster has applied only a part of a copy, in any zone. */
+  /**
+   * The regions of whose eventual data the cluster has applied only a part of a resync, in any
+   * zone.
+   */
   readonly tornBy: readonly string[];
 }
 /** Codec of ZoneDigest. */
@@ -3948,9 +3957,9 @@ export function readZoneDigest(r: Reader): IZoneDigest {
   };
 }
 
-/** The nodes that are incompatible with a zone table. */
+/** The znodes that are incompatible with a zone table. */
 export interface IZoneFit {
-  /** Up to ten incompatible nodes. Empty if all data is compatible. */
+  /** Up to ten incompatible znodes. Empty if all data is compatible. */
   readonly misfits: readonly IZoneMisfit[];
   /** The data in each range that the table concerns, once for each cluster that has measured it. */
   readonly sizes: readonly IRangeSize[];
@@ -4075,7 +4084,7 @@ export function readRangeSize(r: Reader): IRangeSize {
   };
 }
 
-/** A list of node paths. */
+/** A list of znode paths. */
 export interface IPathsResult {
   /** The paths, in ascending UTF-16 code unit order. */
   readonly paths: readonly string[];
@@ -4109,12 +4118,12 @@ export function readPathsResult(r: Reader): IPathsResult {
   return { paths: pathsValue };
 }
 
-/** A count of nodes. */
+/** A count of znodes. */
 export interface ICountResult {
-  /** The number of nodes. */
+  /** The number of znodes. */
   readonly count: number;
   /**
-   * With `with_bound`: how many of the node and its descendants have an access control list, a TTL
+   * With `with_bound`: how many of the znode and its descendants have an access control list, a TTL
    * or a session.
    */
   readonly bound: number;
@@ -4165,7 +4174,7 @@ export function readCountResult(r: Reader): ICountResult {
 
 /** Result of Exists. */
 export interface IExistsResult {
-  /** The node's Stat. Absent if the node does not exist. */
+  /** The znode's Stat. Absent if the znode does not exist. */
   readonly stat: IStat | undefined;
 }
 /** Codec of ExistsResult. */
@@ -4311,7 +4320,7 @@ export function readMultiResult(r: Reader): IMultiResult {
 
 /** The result of one operation of a multi. */
 export interface IMultiPart {
-  /** For Create and Set: the node's path and Stat. */
+  /** For Create and Set: the znode's path and Stat. */
   readonly node: INode | undefined;
   /** Why the operation failed. Set only on the failed operation. */
   readonly code: number;
@@ -4469,19 +4478,19 @@ export function readWatchEvents(r: Reader): IWatchEvents {
 export interface IWatchEvent {
   /** Kind of event. */
   readonly kind: number;
-  /** Path of the affected node. */
+  /** Path of the affected znode. */
   readonly path: string;
-  /** The node's data, if it was requested and the node was created or changed. */
+  /** The znode's data, if it was requested and the znode was created or changed. */
   readonly data: Uint8Array;
-  /** The node's Stat, if the node was created or changed. */
+  /** The znode's Stat, if the znode was created or changed. */
   readonly stat: IStat | undefined;
   /** Position of the change in its cluster's history. */
   readonly position: IPosition | undefined;
   /** Zero-based index of the change within its transaction. */
   readonly place: number;
   /**
-   * The watcher may already have seen this change, or a later state of the node. The event may also
-   * be new, so apply it to a copy, but check before repeating a side effect.
+   * The watcher may already have seen this change, or a later state of the znode. The event may
+   * also be new, so apply it to a copy, but check before repeating a side effect.
    */
   readonly maybeSeen: boolean;
 }
@@ -4573,8 +4582,9 @@ export interface ICallOptions {
   readonly after: readonly IPosition[];
   /**
    * The `token` of an earlier response, from any node or from the SDK. A read reflects at least the
-   * state that it covers, and the response's token covers it too. A write to an eventual zone
-   * follows that state; without it, the write goes on, or fails with STALE if it depends on it.
+   * state that it covers, and the response's causal token covers it too. A write to an eventual
+   * zone follows that state; without it, the write goes on, or fails with STALE if it depends on
+   * it.
    */
   readonly token: string;
   /** The caller's region, for residency. A region in the caller's certificate takes precedence. */
@@ -4585,7 +4595,7 @@ export interface ICallOptions {
    */
   readonly requestId: string;
   /**
-   * Writes only: a session from `Recipes.OpenSession`, which owns the ephemeral nodes that the
+   * Writes only: a session from `Recipes.OpenSession`, which owns the ephemeral znodes that the
    * write creates. The write fails if the session has ended.
    */
   readonly session: string;
@@ -4775,9 +4785,9 @@ export function readExecuteResponse(r: Reader): IExecuteResponse {
   return { response: responseValue, servedBy: servedByValue, token: tokenValue };
 }
 
-/** Creates a node. */
+/** Creates a znode. */
 export interface ICreateRequest {
-  /** The node to create. */
+  /** The znode to create. */
   readonly create: ICreate | undefined;
   /** Options of the call. */
   readonly options: ICallOptions | undefined;
@@ -4821,9 +4831,9 @@ export function readCreateRequest(r: Reader): ICreateRequest {
   return { create: createValue, options: optionsValue };
 }
 
-/** Reads a node. */
+/** Reads a znode. */
 export interface IGetRequest {
-  /** The node to read. */
+  /** The znode to read. */
   readonly get: IGet | undefined;
   /** Read options. */
   readonly options: ICallOptions | undefined;
@@ -4863,9 +4873,9 @@ export function readGetRequest(r: Reader): IGetRequest {
   return { get: getValue, options: optionsValue };
 }
 
-/** Checks whether a node exists. */
+/** Checks whether a znode exists. */
 export interface IExistsRequest {
-  /** The node to check. */
+  /** The znode to check. */
   readonly exists: IExists | undefined;
   /** Read options. */
   readonly options: ICallOptions | undefined;
@@ -4909,9 +4919,9 @@ export function readExistsRequest(r: Reader): IExistsRequest {
   return { exists: existsValue, options: optionsValue };
 }
 
-/** Lists the children of a node. */
+/** Lists the children of a znode. */
 export interface IChildrenRequest {
-  /** The node whose children to list. */
+  /** The znode whose children to list. */
   readonly children: IChildren | undefined;
   /** Read options. */
   readonly options: ICallOptions | undefined;
@@ -4955,13 +4965,13 @@ export function readChildrenRequest(r: Reader): IChildrenRequest {
   return { children: childrenValue, options: optionsValue };
 }
 
-/** Replaces the data of a node. */
+/** Replaces the data of a znode. */
 export interface ISetRequest {
-  /** The node and its new data. */
+  /** The znode and its new data. */
   readonly set: ISetData | undefined;
   /** Options of the call. */
   readonly options: ICallOptions | undefined;
-  /** Matches any version of the node, as a `version` of -1 does. */
+  /** Matches any version of the znode, as a `version` of -1 does. */
   readonly anyVersion: boolean;
 }
 /** Codec of SetRequest. */
@@ -5006,13 +5016,13 @@ export function readSetRequest(r: Reader): ISetRequest {
   return { set: setValue, options: optionsValue, anyVersion: anyVersionValue };
 }
 
-/** Deletes a node. */
+/** Deletes a znode. */
 export interface IDeleteRequest {
-  /** The node to delete. */
+  /** The znode to delete. */
   readonly delete: IDelete | undefined;
   /** Options of the call. */
   readonly options: ICallOptions | undefined;
-  /** Matches any version of the node, as a `version` of -1 does. */
+  /** Matches any version of the znode, as a `version` of -1 does. */
   readonly anyVersion: boolean;
 }
 /** Codec of DeleteRequest. */
@@ -5158,8 +5168,8 @@ export interface IWatchRequest {
   /** The watch to start. */
   readonly watch: IWatch | undefined;
   /**
-   * Options of the call. With `token`, the watch starts right after the state that the token
-   * covers. With a strict `consistency`, the cluster that owns the path serves it.
+   * Options of the call. With `token`, the watch starts right after the state that this causal
+   * token covers. With a strict `consistency`, the cluster that owns the path serves it.
    */
   readonly options: ICallOptions | undefined;
 }
@@ -5266,8 +5276,8 @@ export interface IMoveZone {
   /** Prefix of the zone. */
   readonly prefix: string;
   /**
-   * New home. Naming the current home cancels a move in progress. With `lost`, defaults to
-   * the region with the best copy.
+   * New home. Naming the current home cancels a move in progress. With `lost`, defaults to the
+   * region with the best mirror.
    */
   readonly to: string;
   /** Declares the current home lost. */
@@ -5701,17 +5711,17 @@ export const CoordinationService: {
   readonly session: Method<IClientFrame, IServerFrame>;
   /** Executes one operation. Without a request ID, a write is attempted at most once. */
   readonly execute: Method<IExecuteRequest, IExecuteResponse>;
-  /** Creates a node. */
+  /** Creates a znode. */
   readonly create: Method<ICreateRequest, IExecuteResponse>;
-  /** Reads a node. */
+  /** Reads a znode. */
   readonly get: Method<IGetRequest, IExecuteResponse>;
-  /** Checks whether a node exists. */
+  /** Checks whether a znode exists. */
   readonly exists: Method<IExistsRequest, IExecuteResponse>;
-  /** Lists the children of a node. */
+  /** Lists the children of a znode. */
   readonly children: Method<IChildrenRequest, IExecuteResponse>;
-  /** Replaces the data of a node. */
+  /** Replaces the data of a znode. */
   readonly set: Method<ISetRequest, IExecuteResponse>;
-  /** Deletes a node that has no children. */
+  /** Deletes a znode that has no children. */
   readonly delete: Method<IDeleteRequest, IExecuteResponse>;
   /** Applies several writes atomically. */
   readonly multi: Method<IMultiRequest, IExecuteResponse>;

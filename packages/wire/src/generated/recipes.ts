@@ -11,7 +11,7 @@ import { readCallOptions, type ICallOptions, writeCallOptions } from "./coordina
 /** Opens a session. */
 export interface IOpenSessionRequest {
   /**
-   * A path in the zone in which the session will own nodes, such as that of a lock. The node need
+   * A path in the zone in which the session will own znodes, such as that of a lock. The znode need
    * not exist. The strict zones of one group count as one.
    */
   readonly path: string;
@@ -280,7 +280,7 @@ export function readReleaseResponse(r: Reader): IReleaseResponse {
 
 /** Asks for a lock or a leadership. */
 export interface ILockRequest {
-  /** Path of the lock or election, in a strict or regional zone. Missing nodes are created. */
+  /** Path of the lock or election, in a strict or regional zone. Missing znodes are created. */
   readonly path: string;
   /** The session, opened for the zone of `path`. */
   readonly session: string;
@@ -362,11 +362,14 @@ export function readLockRequest(r: Reader): ILockRequest {
 export interface ILockResponse {
   /** Whether the session holds the lock. False only with `try_only`. */
   readonly held: boolean;
-  /** Path of the holder's ephemeral node. A Multi that checks it writes only while the lock is held. */
+  /**
+   * Path of the holder's ephemeral znode. A Multi that checks it writes only while the lock is
+   * held.
+   */
   readonly node: string;
   /**
-   * Greater than the token of every earlier holder. Pass it to whatever the lock protects, which
-   * must refuse a token lower than the highest that it has seen.
+   * Greater than the fencing token of every earlier holder. Pass it to whatever the lock protects,
+   * which must refuse a token lower than the highest that it has seen.
    */
   readonly fencingToken: number;
   /** The causal token. */
@@ -428,8 +431,8 @@ export interface IUnlockRequest {
   /** The session that asked for it. */
   readonly session: string;
   /**
-   * The token that Lock returned, so that a delayed copy of this call cannot release a later hold
-   * of the same session. With 0, the session leaves whatever place it has.
+   * The fencing token that Lock returned, so that a delayed copy of this call cannot release a
+   * later hold of the same session. With 0, the session leaves whatever place it has.
    */
   readonly fencingToken: number;
   /** Options of the call. */
@@ -497,7 +500,7 @@ export interface ILeaderRequest {
   readonly path: string;
   /** Waits until the leader's fencing token differs from `known_fencing_token`. */
   readonly wait: boolean;
-  /** With `wait`: the token in the last answer, or 0 to wait until there is a leader. */
+  /** With `wait`: the fencing token in the last answer, or 0 to wait until there is a leader. */
   readonly knownFencingToken: number;
   /** Options of the call. The read is always strict. */
   readonly options: ICallOptions | undefined;
@@ -560,7 +563,7 @@ export function readLeaderRequest(r: Reader): ILeaderRequest {
 
 /** The leader of an election. */
 export interface ILeaderResponse {
-  /** Path of the leader's node. Empty if there is no leader. */
+  /** Path of the leader's znode. Empty if there is no leader. */
   readonly node: string;
   /** The data that the leader passed to Campaign. */
   readonly data: Uint8Array;
@@ -620,7 +623,7 @@ export function readLeaderResponse(r: Reader): ILeaderResponse {
 
 /** Adds to a counter. */
 export interface IAddRequest {
-  /** Path of the counter. Missing nodes are created. */
+  /** Path of the counter. Missing znodes are created. */
   readonly path: string;
   /** The amount, which may be negative. Amounts and values are at most 2^53 - 1 in magnitude. */
   readonly amount: number;
@@ -758,7 +761,7 @@ export function readCounterResponse(r: Reader): ICounterResponse {
 
 /**
  * Sessions, locks, elections and counters as plain calls, at any regional node or edge. They use
- * the nodes and fencing tokens of the SDK's recipes, so that both kinds of client queue together.
+ * the znodes and fencing tokens of the SDK's recipes, so that both kinds of client queue together.
  *
  * A call that fails with gRPC's UNAVAILABLE, DEADLINE_EXCEEDED or UNKNOWN may be repeated unchanged
  * at any node. Add needs `options.request_id` for that. A call for a session that has ended fails
@@ -766,9 +769,9 @@ export function readCounterResponse(r: Reader): ICounterResponse {
  */
 export const RecipesService: {
   /**
-   * Opens a session, which owns locks, leaderships and ephemeral nodes. It ends when it is closed,
+   * Opens a session, which owns locks, leaderships and ephemeral znodes. It ends when it is closed,
    * when no KeepAlive has reached it for its timeout, or when its zone is taken over from a lost
-   * region. If its zone moves, it follows only if it owns a node there. Only the identity that
+   * region. If its zone moves, it follows only if it owns a znode there. Only the identity that
    * opened it can use it. Eventual zones have no such sessions.
    */
   readonly openSession: Method<IOpenSessionRequest, IOpenSessionResponse>;

@@ -57,7 +57,7 @@ test.for([etcd, zookeeper, consul])(
     if (kind === zookeeper) node?.signal("SIGSTOP");
     await enders[kind.scheme](system.server);
     node?.signal("SIGCONT");
-    const isEnded = () => node?.output.includes("has lost their ephemeral nodes") || undefined;
+    const isEnded = () => node?.output.includes("has lost their ephemeral znodes") || undefined;
     await until("the leader ends the session", 90_000, isEnded);
     await level(cluster);
     await expect(

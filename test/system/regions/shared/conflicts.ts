@@ -97,7 +97,7 @@ test("after a partition all regions show the same, and tell what became of the r
     ["/fww/key", "late", "apac wrote earlier"],
     ["/region-priority/key", "late", "apac has priority"],
     ["/map/key", '{"c":1}', "eu-west wrote later"],
-    ["/late-lww/key", "early", "another client wrote the node while apac was cut off"],
+    ["/late-lww/key", "early", "another client wrote the znode while apac was cut off"],
     ["/late-map/key", '{"x":2}', "global wrote later"],
   ] as const) {
     const line = journal.split("\n").find((row) => row.includes(path));

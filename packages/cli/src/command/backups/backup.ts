@@ -19,7 +19,7 @@ export function addBackupCommands(program: Command): void {
     .addHelpText(
       "after",
       `
-Backups are stored in a directory, or in an S3-compatible store
+Backups are stored in a directory, or in an S3-compatible bucket
 (s3://BUCKET/FOLDER). S3 credentials, region and endpoint come from the same
 sources as in the AWS CLI: environment variables, a profile or a role. If the
 location contains {region}, \`create\` backs up each cluster to its own location.

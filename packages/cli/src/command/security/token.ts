@@ -28,7 +28,7 @@ Examples:
     );
   const placed = (command: Command): Command =>
     outputOption(command).addOption(
-      new Option("--file <file>", "file that stores the token hashes").default(
+      new Option("--file <file>", "file that stores the bearer tokens' hashes").default(
         existsSync(localTokens) ? localTokens : "tokens.json",
         "tokens.json, or the file of a local `meridian dev --secure`",
       ),
@@ -36,19 +36,19 @@ Examples:
   placed(
     token
       .command("create <name>")
-      .description("create a token and print it; it is shown only once"),
+      .description("create a bearer token and print it; it is shown only once"),
   )
-    .option("--group <name>", "group of the token's owner (repeatable)", collect)
+    .option("--group <name>", "user group of the bearer token's owner (repeatable)", collect)
     .option("--days <n>", "validity in days", wholeNumber(1, daysMax), 365)
     .action(async (name: string, options: TokensOptions & { days: number }) => {
       process.exitCode = await (await load()).create(name, options);
     });
-  placed(token.command("rm <name>").description("revoke a token")).action(
+  placed(token.command("rm <name>").description("revoke a bearer token")).action(
     async (name: string, options: TokensOptions) => {
       process.exitCode = (await load()).remove(name, options);
     },
   );
-  placed(token.command("ls").description("list the tokens, without their secrets")).action(
+  placed(token.command("ls").description("list the bearer tokens, without their secrets")).action(
     async (options: TokensOptions) => {
       process.exitCode = await (await load()).list(options);
     },

@@ -70,7 +70,7 @@ function addChanges(zone: Command): void {
   ])
     .option("--to <cluster>", "a region, a group or `global`; the current home cancels a move")
     .addOption(dryRun().conflicts("lost"))
-    .option("--lost", "the home region is lost: promote the best copy, and report the data loss")
+    .option("--lost", "the home region is lost: promote the best mirror, and report the data loss")
     .option("--yes", "with --lost: accept the data loss")
     .action(async (prefix: string, options: DataOptions & MoveFlags) => {
       const { move } = await import("../../fleet/zone-move.ts");
@@ -99,7 +99,7 @@ function settings(command: Command): Command {
       ]),
     )
     .option("--home <cluster>", "a regional zone's region, or {region}; a strict zone's group")
-    .option("--replicate <region,...>", "regions whose copies serve reads, or `all` or `none`")
+    .option("--replicate <region,...>", "regions whose mirrors serve reads, or `all` or `none`")
     .addOption(
       new Option(
         "--conflict <policy>",
@@ -144,7 +144,7 @@ function settings(command: Command): Command {
     )
     .addOption(
       new Option(
-        "--edge <copies>",
+        "--edge <mode>",
         "what edges replicate: everything (mirror), " +
           "only the data that their clients read (on-demand) or nothing",
       ).choices(["mirror", "on-demand", "none"]),

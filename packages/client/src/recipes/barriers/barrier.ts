@@ -7,7 +7,7 @@ import { untilDone } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 
 /**
- * A barrier that blocks clients while its node exists. Waiting requires no session, and survives
+ * A barrier that blocks clients while its znode exists. Waiting requires no session, and survives
  * connection loss.
  *
  * ```ts

@@ -16,7 +16,7 @@ const countMax = 1_000;
  * A barrier that opens when `count` clients have arrived, and lets them leave together. It can be
  * used repeatedly.
  *
- * Each client creates a numbered ephemeral node. A client that sees `count` nodes in a new round
+ * Each client creates a numbered ephemeral znode. A client that sees `count` znodes in a new round
  * stores the highest of their sequence numbers, and every client with that number or a lower one
  * may enter. The stored number has no effect on later rounds.
  *
@@ -140,10 +140,10 @@ export class DoubleBarrier extends Recipe {
  * participants have left.
  */
 export class Visit {
-  /** Path of the client's own node. */
+  /** Path of the client's own znode. */
   readonly path: string;
   /**
-   * Aborted when the session ends or the node is deleted. The other participants may then leave.
+   * Aborted when the session ends or the znode is deleted. The other participants may then leave.
    */
   readonly lost: AbortSignal;
   readonly #client: RecipeClient;

@@ -23,15 +23,15 @@ const deadlineFactor = 3;
  * An integer between -(2^53 - 1) and 2^53 - 1 that many clients can update concurrently. A missing
  * counter has the value 0, and the first update creates it.
  *
- * In strict and regional zones, the counter is a single node that stores the number as text. Each
+ * In strict and regional zones, the counter is a single znode that stores the number as text. Each
  * update is applied exactly once, even if connections, leaders and sessions change. If the outcome
  * cannot be determined, the update fails with UNKNOWN and is not retried. Concurrent updates from
  * one client are batched into one write.
  *
- * In eventual zones with the `counter` policy, the counter is also a single node, and the zone
+ * In eventual zones with the `counter` policy, the counter is also a single znode, and the zone
  * merges the regions' counts.
  *
- * In other eventual zones, each region keeps its count in its own child node, and the value is
+ * In other eventual zones, each region keeps its count in its own child znode, and the value is
  * their sum. Regions continue to count while they are cut off from each other, and later see the
  * exact sum. The value cannot be set in these zones, because no region knows the others' current
  * counts.

@@ -52,8 +52,8 @@ export interface FindOptions extends ReadOptions {
 }
 
 /**
- * A registry of services and their instances. An instance is an ephemeral node under its service's
- * node. It disappears with its session and is recreated in the next one. Registering requires a
+ * A registry of services and their instances. An instance is an ephemeral znode under its service's
+ * znode. It disappears with its session and is recreated in the next one. Registering requires a
  * strict or regional zone.
  */
 export class Discovery extends Recipe<RenewingContext> {

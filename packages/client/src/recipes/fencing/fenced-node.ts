@@ -15,11 +15,11 @@ export interface FencedValue {
 
 /**
  * A znode that refuses clients whose fencing token is lower than one it has seen. The lock may be
- * in any cluster. A child node stores the highest token, and every access verifies it in the same
+ * in any cluster. A child znode stores the highest token, and every access verifies it in the same
  * transaction. Of two concurrent clients, the one with the lower token always loses.
  *
- * If the lock and the node belong to the same cluster, `HeldLock.check` in a `multi` gives the same
- * protection at a lower cost.
+ * If the lock and the znode belong to the same cluster, `HeldLock.check` in a `multi` gives the
+ * same protection at a lower cost.
  *
  * ```ts
  * const balance = new FencedNode(meridian, "/accounts/17");
@@ -32,7 +32,7 @@ export class FencedNode {
   readonly #client: RecipeClient;
   readonly #tokenPath: string;
 
-  /** The node at `path` must exist. Its child `token` stores the highest token. */
+  /** The znode at `path` must exist. Its child `token` stores the highest fencing token. */
   constructor(client: RecipeClient, path: string) {
     this.#client = client;
     this.path = path;
@@ -40,8 +40,9 @@ export class FencedNode {
   }
 
   /**
-   * Reads the node with strict consistency. From then on, clients with a lower token are refused.
-   * @throws {StaleTokenError} when the node has seen a higher token.
+   * Reads the znode with strict consistency. From then on, clients with a lower fencing token are
+   * refused.
+   * @throws {StaleTokenError} when the znode has seen a higher token.
    */
   async read(token: number, options: OperationOptions = {}): Promise<FencedValue> {
     await this.#show(token, options, []);
@@ -51,8 +52,8 @@ export class FencedNode {
   }
 
   /**
-   * Replaces the data of the node.
-   * @throws {StaleTokenError} when the node has seen a higher token; nothing was written.
+   * Replaces the data of the znode.
+   * @throws {StaleTokenError} when the znode has seen a higher fencing token; nothing was written.
    * @throws {MeridianError} the same errors as `Meridian.multi`; UNKNOWN means that the data may
    * have been written.
    */

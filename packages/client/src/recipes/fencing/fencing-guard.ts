@@ -6,9 +6,9 @@ import { MeridianError } from "@meridian/wire";
  */
 export class StaleTokenError extends MeridianError {
   readonly resource: string;
-  /** The token that was refused. */
+  /** The fencing token that was refused. */
   readonly token: number;
-  /** The highest token that the resource has seen. */
+  /** The highest fencing token that the resource has seen. */
   readonly seen: number;
 
   constructor(resource: string, token: number, seen: number) {
@@ -20,11 +20,14 @@ export class StaleTokenError extends MeridianError {
   }
 }
 
-/** Stores the highest token of each resource, in memory or durably. */
+/** Stores the highest fencing token of each resource, in memory or durably. */
 export interface TokenStore {
-  /** Returns the highest stored token, or undefined if there is none. */
+  /** Returns the highest stored fencing token, or undefined if there is none. */
   read(resource: string): Promise<number | undefined>;
-  /** Resolves when the token is stored. After a restart, a guard knows only the stored tokens. */
+  /**
+   * Resolves when the fencing token is stored. After a restart, a guard knows only the stored
+   * tokens.
+   */
   write(resource: string, token: number): Promise<void>;
 }
 
@@ -45,14 +48,14 @@ export class FencingGuard {
   /** For each resource, the promise of the last pending access. */
   readonly #turns = new Map<string, Promise<void>>();
 
-  /** Without a store, the guard remembers tokens only for its own lifetime. */
+  /** Without `store`, the guard remembers fencing tokens only for its own lifetime. */
   constructor(store: TokenStore = new MemoryTokenStore()) {
     this.#store = store;
   }
 
   /**
-   * Runs `use` for the holder of a token. Accesses to one resource run one at a time, so no higher
-   * token can arrive during `use`.
+   * Runs `use` for the holder of a fencing token. Accesses to one resource run one at a time, so no
+   * higher token can arrive during `use`.
    * @throws {StaleTokenError} when the resource has seen a higher token; `use` does not run.
    * @throws {MeridianError} BAD_ARGUMENTS for a number that is not a token.
    */
@@ -79,7 +82,7 @@ export class FencingGuard {
   }
 
   /**
-   * Checks and records a token without accessing the resource.
+   * Checks and records a fencing token without accessing the resource.
    * @throws the same errors as `run`.
    */
   admit(resource: string, token: number): Promise<void> {
@@ -87,7 +90,7 @@ export class FencingGuard {
   }
 }
 
-/** Stores tokens in memory. */
+/** Stores fencing tokens in memory. */
 export class MemoryTokenStore implements TokenStore {
   readonly #tokens = new Map<string, number>();
 

@@ -10,7 +10,7 @@ const indexesPerIncarnation = 2 ** 43;
 const incarnationMax = 2 ** 10;
 
 /**
- * Computes the fencing token of a node. It increases with each node that a cluster creates, even
+ * Computes the fencing token of a znode. It increases with each znode that a cluster creates, even
  * across a leader change, a failover of the global tier, or a forced promotion, which starts a new
  * incarnation with lower indexes.
  *

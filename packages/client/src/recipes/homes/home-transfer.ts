@@ -46,7 +46,7 @@ export async function checkMovable(
   }
   const { bound = 0 } = count ?? {};
   if (bound > 0) {
-    const found = `${path} has nodes with an ACL, a TTL or a session (${bound})`;
+    const found = `${path} has znodes with an ACL, a TTL or a session (${bound})`;
     const message = `${found}, which a move would lose: remove them first`;
     throw new MeridianError("BAD_ARGUMENTS", message);
   }

@@ -18,7 +18,7 @@ export interface HomeDirectory {
   move(id: string, home: string, options: OperationOptions): Promise<unknown>;
 }
 
-/** The result of writing one of an entity's nodes. */
+/** The result of writing one of an entity's znodes. */
 export interface HomedWrite {
   readonly stat: Stat | undefined;
   readonly receipt: Receipt;
@@ -28,9 +28,9 @@ export interface HomedWrite {
 const attemptsBeforeTakeover = 6;
 
 /**
- * The data of one entity, wherever it is currently stored. Reads come from the nearest copy, as in
- * any regional zone, and writes go to the home region. Paths are relative to the entity; "" refers
- * to the entity's root node.
+ * The data of one entity, wherever it is currently stored. Reads come from the nearest replica, as
+ * in any regional zone, and writes go to the home region. Paths are relative to the entity; ""
+ * refers to the entity's root znode.
  */
 export class HomedEntity {
   readonly id: string;
@@ -44,14 +44,14 @@ export class HomedEntity {
     this.id = id;
   }
 
-  /** Reads one of the entity's nodes. Rejects with the same errors as `Meridian.get`. */
+  /** Reads one of the entity's znodes. Rejects with the same errors as `Meridian.get`. */
   get(path: string = "", options: ReadOptions = {}): Promise<NodeValue> {
     const { client } = this.#context;
     return this.#read(options, ({ data }, how) => client.get(data + below(path), how));
   }
 
   /**
-   * Lists the children of one of the entity's nodes. Rejects with the same errors as
+   * Lists the children of one of the entity's znodes. Rejects with the same errors as
    * `Meridian.children`.
    */
   children(path: string = "", options: ReadOptions = {}): Promise<ChildList> {
@@ -59,7 +59,7 @@ export class HomedEntity {
     return this.#read(options, ({ data }, how) => client.children(data + below(path), how));
   }
 
-  /** Creates a node within the entity, along with any missing parents. */
+  /** Creates a znode within the entity, along with any missing parents. */
   create(
     path: string,
     data: string | Uint8Array = "",
@@ -69,7 +69,7 @@ export class HomedEntity {
     return this.#write(options, (root) => ({ ...created, path: root + below(path) }));
   }
 
-  /** Replaces the data of one of the entity's nodes. Versions go on when the entity moves. */
+  /** Replaces the data of one of the entity's znodes. Versions go on when the entity moves. */
   set(
     path: string,
     data: string | Uint8Array,
@@ -80,7 +80,7 @@ export class HomedEntity {
     });
   }
 
-  /** Deletes one of the entity's nodes. The node must have no children. */
+  /** Deletes one of the entity's znodes. The znode must have no children. */
   delete(path: string, { version, ...options }: VersionOptions = {}): Promise<HomedWrite> {
     return this.#write(options, (root) => ({ kind: "delete", path: root + below(path), version }));
   }

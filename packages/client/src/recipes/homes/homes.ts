@@ -43,7 +43,7 @@ const rememberedMax = 10_000;
 
 /**
  * A directory of entities, such as users, that each have their own home region. The directory is in
- * a strict zone, has one node per entity, and is mirrored by every region. The data is stored in
+ * a strict zone, has one znode per entity, and is mirrored by every region. The data is stored in
  * the home region, under `/regions/REGION`.
  */
 export class Homes implements HomeDirectory {
@@ -140,7 +140,7 @@ export class Homes implements HomeDirectory {
    * Moves an entity with its data. Writes block during the move. An interrupted move is completed
    * by the next call, or by the next client that writes to the entity.
    * @throws {MeridianError} NO_NODE if the entity does not exist; BAD_ARGUMENTS for an unknown
-   * region, or for nodes with an ACL, a TTL or a session; RESIDENCY_DENIED if the new home would
+   * region, or for znodes with an ACL, a TTL or a session; RESIDENCY_DENIED if the new home would
    * lift a residency; UNSUPPORTED during an upgrade that is not finalized.
    */
   async move(id: string, region: string, options: OperationOptions = {}): Promise<void> {

@@ -19,7 +19,7 @@ export interface Contestant {
   readonly withheld?: MeridianErrorCode;
   /** The fencing token that the contender has, or will have, as the holder. */
   readonly fencingToken: number;
-  /** Id of the session that owns the node. */
+  /** Id of the session that owns the znode. */
   readonly session: number;
   /** When the contender joined, according to the leader's clock. For display only. */
   readonly sinceMs: number;

@@ -6,17 +6,17 @@ import type { HeldNode } from "./held-node.ts";
  * released or lost.
  */
 export abstract class Held implements AsyncDisposable {
-  /** Path of the client's own node. */
+  /** Path of the client's own znode. */
   readonly path: string;
   /**
-   * A token that increases with each new holder. A resource that refuses tokens lower than one it
-   * has seen is safe even from a holder that was paused long enough for another client to take
-   * over.
+   * A fencing token that increases with each new holder. A resource that refuses tokens lower than
+   * one it has seen is safe even from a holder that was paused long enough for another client to
+   * take over.
    */
   readonly fencingToken: number;
   /**
-   * Aborted when the session ends, the node is deleted, or the client may no longer watch the node.
-   * Another client may then be the holder. The loss is permanent.
+   * Aborted when the session ends, the znode is deleted, or the client may no longer watch the
+   * znode. Another client may then be the holder. The loss is permanent.
    */
   readonly lost: AbortSignal;
   readonly #node: HeldNode;
@@ -39,7 +39,7 @@ export abstract class Held implements AsyncDisposable {
 
   /**
    * An operation that makes a `multi` succeed only while this client is the holder. Within the
-   * node's cluster, it is as strong as a fencing token.
+   * znode's cluster, it is as strong as a fencing token.
    */
   get check(): MultiOperation {
     return { kind: "check", path: this.path };
@@ -47,8 +47,8 @@ export abstract class Held implements AsyncDisposable {
 
   /**
    * Releases the claim, so that the next waiter in the queue can proceed. Resolves when the servers
-   * have deleted the node, or at the latest when the session has ended. Never deletes another
-   * client's node.
+   * have deleted the znode, or at the latest when the session has ended. Never deletes another
+   * client's znode.
    */
   release(): Promise<void> {
     return this.#node.remove();

@@ -18,7 +18,7 @@ import { Held } from "./held.ts";
  *
  * ```ts
  * await using lock = await meridian.lock("/locks/billing").acquire({ deadlineMs: 5_000 });
- * await store.write(record, { fencingToken: lock.fencingToken, signal: lock.lost });
+ * await database.write(record, { fencingToken: lock.fencingToken, signal: lock.lost });
  * ```
  */
 export class Lock extends Recipe {
@@ -28,7 +28,7 @@ export class Lock extends Recipe {
   }
 
   /**
-   * Acquires the lock, waiting if necessary. On error, no node is left in the queue.
+   * Acquires the lock, waiting if necessary. On error, no znode is left in the queue.
    * @throws {MeridianError} UNSUPPORTED in an eventual zone; SESSION_EXPIRED when the client has
    * lost its position in the queue; DEADLINE after `deadlineMs`; the signal's abort reason.
    */

@@ -88,8 +88,8 @@ export class HeldWriteLock extends HeldLock {
 
   /**
    * Atomically downgrades the write lock to a read lock. Readers directly behind it in the queue
-   * may proceed. The token stays the same. To write again, the client must release the lock and
-   * reacquire it.
+   * may proceed. The fencing token stays the same. To write again, the client must release the lock
+   * and reacquire it.
    * @throws {MeridianError} the same errors as `Meridian.set`; UNKNOWN means that other readers may
    * have started.
    */

@@ -34,12 +34,12 @@ export class PermitsConflict extends MeridianError {
 const permitsMax = 1_000;
 
 /**
- * A fair semaphore. Each permit is a numbered slot, and a taken slot is a node with that number.
+ * A fair semaphore. Each permit is a numbered slot, and a taken slot is a znode with that number.
  * There can never be too many holders, no matter how long a holder is paused. Only the first client
  * in the queue looks for a free slot.
  *
  * The first client to use the semaphore sets the number of permits, which is stored in the
- * semaphore's node.
+ * semaphore's znode.
  *
  * ```ts
  * await using permit = await meridian.semaphore("/pools/license", 3).acquire();

@@ -13,39 +13,39 @@ import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 import { firstCreation } from "./first-creation.ts";
 import { PersistentNode } from "./persistent-node.ts";
 
-/** Options for joining a group. */
+/** Options for joining a membership list. */
 export interface JoinOptions extends WaitOptions {
-  /** The member's name in the group: one path component. Defaults to a random name. */
+  /** The member's name in the membership list: one path component. Defaults to a random name. */
   readonly name?: string | undefined;
   /** Data that other clients see, such as an address or a version. Empty by default. */
   readonly data?: string | Uint8Array | undefined;
 }
 
-/** A member of a group, as other clients see it. */
+/** A member of a membership list, as other clients see it. */
 export interface GroupMember {
   readonly name: string;
   readonly data: Uint8Array;
   readonly text: string;
-  /** Id of the session that owns the member's node. */
+  /** Id of the session that owns the member's znode. */
   readonly session: number;
   /** When the member joined or rejoined, according to the servers' clock. For display only. */
   readonly sinceMs: number;
 }
 
-/** A change in a group. */
+/** A change in a membership list. */
 export interface MembershipChange {
   /** The kind of change. `present` means that the member existed when the iteration began. */
   readonly kind: "present" | "joined" | "changed" | "left";
   /** The member after the change, or before it if it has left. */
   readonly member: GroupMember;
   /**
-   * Set on the first change after the group had to be read again. The differences come in no
-   * particular order, and lack members that came and went meanwhile.
+   * Set on the first change after the membership list had to be read again. The differences come in
+   * no particular order, and lack members that came and went meanwhile.
    */
   readonly followsGap?: true;
 }
 
-/** A group whose members are ephemeral nodes. Requires a strict or regional zone. */
+/** A membership list of ephemeral znodes. Requires a strict or regional zone. */
 export class Membership extends Recipe<RenewingContext> {
   /** Use `Meridian.membership` instead of calling this constructor. */
   constructor(context: RenewingContext, path: string) {
@@ -53,9 +53,9 @@ export class Membership extends Recipe<RenewingContext> {
   }
 
   /**
-   * Joins the group. Resolves when other clients can see the member. If its session ends, the
-   * member rejoins in the next one; use a lock if that must not happen. If the name is in use, the
-   * call waits until it is free. On error, the client is not a member.
+   * Joins the membership list. Resolves when other clients can see the member. If its session ends,
+   * the member rejoins in the next one; use a lock if that must not happen. If the name is in use,
+   * the call waits until it is free. On error, the client is not a member.
    * @throws {MeridianError} UNSUPPORTED in an eventual zone; BAD_PATH for an invalid name; DEADLINE
    * after `deadlineMs`; the signal's abort reason.
    */
@@ -116,7 +116,7 @@ export class Membership extends Recipe<RenewingContext> {
   }
 }
 
-/** This client's membership in a group, which lasts until it leaves. */
+/** This client's place in a membership list, which lasts until it leaves. */
 export class OwnMembership implements AsyncDisposable {
   readonly name: string;
   readonly #node: PersistentNode;
@@ -152,8 +152,8 @@ export class OwnMembership implements AsyncDisposable {
   }
 
   /**
-   * Leaves the group. Resolves once other clients can see that the member has left, or once its
-   * removal at the end of the session is guaranteed.
+   * Leaves the membership list. Resolves once other clients can see that the member has left, or
+   * once its removal at the end of the session is guaranteed.
    */
   leave(): Promise<void> {
     return this.#node.close();

@@ -16,14 +16,14 @@ import { requireOrder } from "../waiting/ordered-zone.ts";
 import { hasCode, mayPass } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 
-/** Options for a persistent node. */
+/** Options for a persistent znode. */
 export interface PersistentNodeOptions {
   /**
-   * The node's type. Defaults to "ephemeral". For a sequential node, the path is the prefix of its
-   * name, and every new node gets a new number.
+   * The znode's type. Defaults to "ephemeral". For a sequential znode, the path is the prefix of
+   * its name, and every new znode gets a new number.
    */
   readonly mode?: Exclude<CreateModeName, "ttl" | "ttl-sequential" | "container"> | undefined;
-  /** Closes the node when aborted. An ephemeral node is then deleted. */
+  /** Closes the znode when aborted. An ephemeral znode is then deleted. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -43,16 +43,16 @@ interface Waiter {
 }
 
 /**
- * Ensures that a node exists with the given data. The node is recreated when its session ends or
+ * Ensures that a znode exists with the given data. The znode is recreated when its session ends or
  * another client deletes it. Use a lock if the end of a session matters.
  *
- * The node belongs to a separate session, which is renewed automatically. If the path is occupied
- * by a node of another session, this client waits and never deletes it, even if that session was an
- * earlier one of its own. Data written by other clients is kept until the next `setData` or until
- * the node is recreated.
+ * The znode belongs to a separate session, which is renewed automatically. If the path is occupied
+ * by a znode of another session, this client waits and never deletes it, even if that session was
+ * an earlier one of its own. Data written by other clients is kept until the next `setData` or
+ * until the znode is recreated.
  */
 export class PersistentNode implements AsyncDisposable {
-  /** Resolves when the node is first created. Rejects if it can never be created. */
+  /** Resolves when the znode is first created. Rejects if it can never be created. */
   readonly ready: Promise<void>;
   readonly #client: RecipeClient;
   readonly #context: RecipeContext;
@@ -86,7 +86,7 @@ export class PersistentNode implements AsyncDisposable {
     data: string | Uint8Array,
     options: PersistentNodeOptions = {},
   ) {
-    requireOrder(context, path, "persistent nodes");
+    requireOrder(context, path, "persistent znodes");
     this.#renewing = context.renewing;
     const own = context.renewing.context;
     this.#client = own.client;
@@ -113,22 +113,22 @@ export class PersistentNode implements AsyncDisposable {
     this.#running = this.#run();
   }
 
-  /** Path of the node, or its prefix if the node is sequential and does not currently exist. */
+  /** Path of the znode, or its prefix if the znode is sequential and does not currently exist. */
   get path(): string {
     return this.#held?.path ?? this.#base;
   }
 
-  /** Whether the node exists, as far as this client knows. */
+  /** Whether the znode exists, as far as this client knows. */
   get isPresent(): boolean {
     return this.#held !== undefined;
   }
 
-  /** Id of the session that owns the node; 0 while it does not exist. */
+  /** Id of the session that owns the znode; 0 while it does not exist. */
   get sessionId(): number {
     return this.#held?.session ?? 0;
   }
 
-  /** The data that the node should have. */
+  /** The data that the znode should have. */
   get data(): Uint8Array {
     return this.#data;
   }
@@ -157,7 +157,7 @@ export class PersistentNode implements AsyncDisposable {
   }
 
   /**
-   * Calls `listener` when the node appears or disappears, until the returned function is called.
+   * Calls `listener` when the znode appears or disappears, until the returned function is called.
    */
   onPresence(listener: (isPresent: boolean) => void): () => void {
     this.#listeners.add(listener);
@@ -165,8 +165,8 @@ export class PersistentNode implements AsyncDisposable {
   }
 
   /**
-   * Stops maintaining the node, and deletes it if it is ephemeral and belongs to this client.
-   * Resolves once the node is deleted, or once its deletion at the end of the session is
+   * Stops maintaining the znode, and deletes it if it is ephemeral and belongs to this client.
+   * Resolves once the znode is deleted, or once its deletion at the end of the session is
    * guaranteed. Never rejects.
    */
   async close(): Promise<void> {

@@ -13,12 +13,14 @@ import { hasCode } from "../waiting/retry.ts";
  * Each item is acknowledged once.
  */
 export class QueueItem implements AsyncDisposable {
-  /** Path of the item's node. */
+  /** Path of the item's znode. */
   readonly path: string;
   readonly data: Uint8Array;
   /** Aborted when the session ends. Another client may then receive the item. */
   readonly lost: AbortSignal;
-  /** A token that increases each time the item is delivered. See `HeldLock.fencingToken`. */
+  /**
+   * A fencing token that increases each time the item is delivered. See `HeldLock.fencingToken`.
+   */
   readonly fencingToken: number;
   readonly #renewing: RenewingSessions;
   readonly #claim: HeldNode;

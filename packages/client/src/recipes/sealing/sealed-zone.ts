@@ -17,7 +17,7 @@ export interface SealedZoneOptions {
   readonly keys: string;
 }
 
-/** A decrypted node from a sealed zone. */
+/** A decrypted znode from a sealed zone. */
 export interface SealedValue {
   readonly data: Uint8Array;
   readonly text: string;
@@ -25,13 +25,13 @@ export interface SealedValue {
   readonly receipt: Receipt;
 }
 
-/** A change to a sealed node, decrypted. Deletions have no data. */
+/** A change to a sealed znode, decrypted. Deletions have no data. */
 export interface SealedEvent {
   readonly kind: "created" | "changed" | "deleted" | "children";
   readonly path: string;
   readonly data: Uint8Array | undefined;
   readonly text: string | undefined;
-  /** Token from which to resume the watch. */
+  /** Resume token of the watch. */
   readonly token: string;
 }
 
@@ -48,7 +48,7 @@ const keyName = "%sealed";
 const triesMax = 20;
 
 /**
- * Encrypts node data before it leaves this process. Servers, other regions and backups never see
+ * Encrypts znode data before it leaves this process. Servers, other regions and backups never see
  * the plaintext. Each zone has its own key, which is stored in the zone, sealed with the users'
  * keys. Adding a user key does not rewrite the data, and once all user keys are destroyed, no copy
  * can be read.
@@ -104,13 +104,13 @@ export class SealedZone {
     throw busy(this.path);
   }
 
-  /** Creates a node with encrypted data. Rejects with the same errors as `Meridian.create`. */
+  /** Creates a znode with encrypted data. Rejects with the same errors as `Meridian.create`. */
   create(path: string, data: string | Uint8Array = "", options?: CreateOptions): Promise<Written> {
     return this.#client.create(path, this.seal(path, data), options);
   }
 
   /**
-   * Encrypts data and replaces a node's data with it. Rejects with the same errors as
+   * Encrypts data and replaces a znode's data with it. Rejects with the same errors as
    * `Meridian.set`.
    */
   set(path: string, data: string | Uint8Array, options?: VersionOptions): Promise<Written> {
@@ -118,15 +118,15 @@ export class SealedZone {
   }
 
   /**
-   * Reads and decrypts a node.
-   * @throws {MeridianError} CORRUPT for data that was not sealed for this node.
+   * Reads and decrypts a znode.
+   * @throws {MeridianError} CORRUPT for data that was not sealed for this znode.
    */
   async get(path: string, options?: ReadOptions): Promise<SealedValue> {
     const { data: sealed, stat, receipt } = await this.#client.get(path, options);
     return withText(path, { data: this.unseal(path, sealed), stat, receipt });
   }
 
-  /** Watches a node and decrypts the data in its events. */
+  /** Watches a znode and decrypts the data in its events. */
   async *watch(path: string, options?: WatchOptions): AsyncGenerator<SealedEvent, undefined> {
     await using watch = this.#client.watch(path, options);
     for await (const { kind, path: changed, data: sealed, token } of watch) {

@@ -7,7 +7,7 @@ import { underFreshPolicy } from "../waiting/fresh-policy.ts";
 import { hasCode, mayPass } from "../waiting/retry.ts";
 import { Siblings } from "./siblings.ts";
 
-/** Concurrent values of one node, for the application to merge. */
+/** Concurrent values of one znode, for the application to merge. */
 export interface Conflict {
   readonly path: string;
   /** The conflicting values. There are at least two. */
@@ -24,7 +24,7 @@ export type ConflictResolver = (
 
 /** Options for resolving conflicts. */
 export interface ConflictWatchOptions extends Omit<CachedSubtreeOptions, "consistency"> {
-  /** Called if the resolver throws. The conflict stays unresolved until the node changes. */
+  /** Called if the resolver throws. The conflict stays unresolved until the znode changes. */
   readonly onError?: ((error: unknown, path: string) => void) | undefined;
 }
 

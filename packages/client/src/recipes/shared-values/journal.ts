@@ -16,7 +16,7 @@ import { type JsonValue, textOf } from "./parts.ts";
 export interface LostValue {
   /** Identifier that is the same in all regions. */
   readonly id: string;
-  /** Path of the node that the value was written to. */
+  /** Path of the znode that the value was written to. */
   readonly path: string;
   readonly data: Uint8Array;
   /** Region that wrote the value. */
@@ -99,8 +99,8 @@ export class DivergenceJournal {
   }
 
   /**
-   * Writes a losing value back to its node, making it the latest value. Restoring a map field puts
-   * it back into the map, and restoring a deletion deletes the node. Returns the restored entry.
+   * Writes a losing value back to its znode, making it the latest value. Restoring a map field puts
+   * it back into the map, and restoring a deletion deletes the znode. Returns the restored entry.
    * Rejects with the same errors as `get` and `Meridian.set`.
    */
   async restore(id: string, options: JournalOptions = {}): Promise<LostValue> {

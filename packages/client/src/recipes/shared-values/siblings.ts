@@ -7,8 +7,8 @@ import { underFreshPolicy } from "../waiting/fresh-policy.ts";
 import { readOwnNode } from "../waiting/own-node.ts";
 
 /**
- * The values that regions wrote to a node concurrently, in zones with the `siblings` or
- * `application` policy. In other zones a node has a single value.
+ * The values that regions wrote to a znode concurrently, in zones with the `siblings` or
+ * `application` policy. In other zones a znode has a single value.
  */
 export class Siblings extends Recipe {
   /** The node's version when the values were last read. */
@@ -21,7 +21,7 @@ export class Siblings extends Recipe {
 
   /**
    * Returns all values known to the caller's region, starting with the one that readers see.
-   * @throws {MeridianError} NO_NODE if the node does not exist.
+   * @throws {MeridianError} NO_NODE if the znode does not exist.
    */
   get(options: OperationOptions = {}): Promise<readonly Sibling[]> {
     return underFreshPolicy(this.context, this.path, () => this.#get(options));

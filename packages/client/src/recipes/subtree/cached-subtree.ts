@@ -20,7 +20,7 @@ export interface CachedSubtreeOptions {
    * caller's region.
    */
   readonly consistency?: Exclude<ReadConsistency, "quorum"> | undefined;
-  /** Maximum number of nodes. A larger subtree fails with TOO_LARGE. Defaults to 100,000. */
+  /** Maximum number of znodes. A larger subtree fails with TOO_LARGE. Defaults to 100,000. */
   readonly nodesMax?: number | undefined;
   /**
    * Maximum size in bytes, including names and overhead. A larger subtree fails with TOO_LARGE.
@@ -38,19 +38,19 @@ const bytesMax = 128 << 20;
 const bufferMax = 65_536;
 
 /**
- * A local copy of a node and everything below it, kept up to date by a watch and read
+ * A local cache of a znode and everything below it, kept up to date by a watch and read
  * synchronously. It survives connection loss, node failures and leader changes. If the watch cannot
- * resume, the subtree is reloaded. The old copy stays available in the meantime, and the
- * differences are then reported after a `reset`. The copy is always complete: it fails if the
- * subtree is too large or contains a node that the caller may not read.
+ * resume, the subtree is reloaded. The old cache stays available in the meantime, and the
+ * differences are then reported after a `reset`. The cache is always complete: it fails if the
+ * subtree is too large or contains a znode that the caller may not read.
  *
- * The copy always reflects a state that actually existed, and never goes back in time.
+ * The cache always reflects a state that actually existed, and never goes back in time.
  * `stalenessMs` is its maximum age, which is verified every two seconds. In eventual zones, regions
- * have no common order, so a node may briefly alternate between values until it is reread.
+ * have no common order, so a znode may briefly alternate between values until it is reread.
  */
 export class CachedSubtree implements AsyncIterable<SubtreeChange>, AsyncDisposable {
   readonly path: string;
-  /** Resolves when the copy is fully loaded. Rejects if it can never be loaded. */
+  /** Resolves when the cache is fully loaded. Rejects if it can never be loaded. */
   readonly ready: Promise<void>;
   readonly #client: RecipeClient;
   readonly #context: RecipeContext;
@@ -100,12 +100,12 @@ export class CachedSubtree implements AsyncIterable<SubtreeChange>, AsyncDisposa
     this.ready.catch(() => undefined);
   }
 
-  /** Whether the copy is complete and can be read. */
+  /** Whether the cache is complete and can be read. */
   get isReady(): boolean {
     return this.#isReady && this.#refusal === undefined;
   }
 
-  /** Number of nodes in the copy. */
+  /** Number of znodes in the cache. */
   get size(): number {
     return this.#mirror.table.size;
   }
@@ -115,14 +115,14 @@ export class CachedSubtree implements AsyncIterable<SubtreeChange>, AsyncDisposa
     return this.#mirror.table.bytes;
   }
 
-  /** Maximum age of the copy. Infinity before it is complete. */
+  /** Maximum age of the cache. Infinity before it is complete. */
   get stalenessMs(): number {
     return this.isReady ? this.#freshness.stalenessMs : Infinity;
   }
 
   /**
-   * The copy's causal token. The copy reflects at least the state that the token covers. The token
-   * is "" until the copy is complete.
+   * The cache's causal token. The cache reflects at least the state that the token covers. The
+   * token is "" until the cache is complete.
    */
   get token(): string {
     if (!this.isReady) return "";
@@ -135,7 +135,7 @@ export class CachedSubtree implements AsyncIterable<SubtreeChange>, AsyncDisposa
   }
 
   /**
-   * Returns a node, or undefined if it does not exist.
+   * Returns a znode, or undefined if it does not exist.
    * @throws {MeridianError} STALE before the copy is complete. After the copy has terminated,
    * throws the error that terminated it.
    */
@@ -144,20 +144,20 @@ export class CachedSubtree implements AsyncIterable<SubtreeChange>, AsyncDisposa
     return this.#mirror.table.get(path);
   }
 
-  /** Names of the children in UTF-16 code unit order, or undefined if the node does not exist. */
+  /** Names of the children in UTF-16 code unit order, or undefined if the znode does not exist. */
   children(path: string): readonly string[] | undefined {
     if (this.#refusal !== undefined) throw this.#refusal;
     return this.#mirror.table.children(path);
   }
 
-  /** All current nodes, sorted by path. */
+  /** All current znodes, sorted by path. */
   entries(): readonly CachedNode[] {
     if (this.#refusal !== undefined) throw this.#refusal;
     return [...this.#mirror.table.entries()].sort((a, b) => (a.path < b.path ? -1 : 1));
   }
 
   /**
-   * Yields every existing node as `initial`, and then every change. Each iteration is independent.
+   * Yields every existing znode as `initial`, and then every change. Each iteration is independent.
    * An iteration that reads too slowly fails with OVERLOADED, and the others continue.
    */
   [Symbol.asyncIterator](): AsyncIterableIterator<SubtreeChange> {
@@ -185,7 +185,7 @@ export class CachedSubtree implements AsyncIterable<SubtreeChange>, AsyncDisposa
     };
   }
 
-  /** Closes the copy, which can then no longer be read. */
+  /** Closes the cache, which can then no longer be read. */
   close(): void {
     this.#end(undefined);
   }
@@ -369,6 +369,6 @@ function isLastOfTransaction({ position, resumeFrom }: WatchEvent): boolean {
 function closed(path: string): MeridianError {
   return new MeridianError(
     "STALE",
-    `the copy of ${path} was closed and is no longer kept up to date`,
+    `the cache of ${path} was closed and is no longer kept up to date`,
   );
 }

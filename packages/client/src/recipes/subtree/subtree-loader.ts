@@ -188,9 +188,9 @@ export function assertBounds(
   bytesMax: number,
 ): void {
   if (table.size <= nodesMax && table.bytes <= bytesMax) return;
-  const found = `${table.size} nodes and about ${table.bytes} bytes`;
+  const found = `${table.size} znodes and about ${table.bytes} bytes`;
   const message =
-    `${path} has ${found}; ` + `the cache limit is ${nodesMax} nodes and ${bytesMax} bytes`;
+    `${path} has ${found}; ` + `the cache limit is ${nodesMax} znodes and ${bytesMax} bytes`;
   throw new MeridianError("TOO_LARGE", message);
 }
 
@@ -207,5 +207,5 @@ function ownPart(stat: {
 
 function hidden(path: string): MeridianError {
   const cause = `the access control list of ${path} does not permit reading it`;
-  return new MeridianError("PERMISSION_DENIED", `${cause}; cache a path without such nodes`);
+  return new MeridianError("PERMISSION_DENIED", `${cause}; cache a path without such znodes`);
 }

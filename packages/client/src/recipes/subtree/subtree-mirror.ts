@@ -7,16 +7,16 @@ import { type CachedNode, parentOf, SubtreeTable } from "./subtree-table.ts";
 /** A change to a cached subtree. */
 export interface SubtreeChange {
   /**
-   * The kind of change. `initial`: the node existed when the iteration began. `added`, `changed`,
-   * `removed`: the node was created, modified or deleted. `reset`: the watch could not resume, and
+   * The kind of change. `initial`: the znode existed when the iteration began. `added`, `changed`,
+   * `removed`: the znode was created, modified or deleted. `reset`: the watch could not resume, and
    * the subtree was read again. The differences follow, but not the changes in between.
    */
   readonly kind: "initial" | "added" | "changed" | "removed" | "reset";
-  /** Path of the node, or "" for a reset. */
+  /** Path of the znode, or "" for a reset. */
   readonly path: string;
-  /** The node after the change. Undefined for removed nodes and for a reset. */
+  /** The znode after the change. Undefined for removed znodes and for a reset. */
   readonly node: CachedNode | undefined;
-  /** The node before the change. Undefined for new nodes and for a reset. */
+  /** The znode before the change. Undefined for new znodes and for a reset. */
   readonly previous: CachedNode | undefined;
 }
 

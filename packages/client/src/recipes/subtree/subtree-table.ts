@@ -1,10 +1,10 @@
 import type { Stat } from "../../operations/receipt.ts";
 import { textOf } from "../../operations/text.ts";
 
-/** An immutable snapshot of a node in a cached subtree. Each change produces a new object. */
+/** An immutable snapshot of a znode in a cached subtree. Each change produces a new object. */
 export class CachedNode {
   readonly path: string;
-  /** The node's data. It is shared between readers and must not be modified. */
+  /** The znode's data. It is shared between readers and must not be modified. */
   readonly data: Uint8Array;
   readonly stat: Stat;
 

@@ -133,7 +133,7 @@ class Planner {
     const value = this.#tree.values.get(path);
     if (value !== undefined) return this.#replace(path, value, { data, owner });
     if (this.#tree.stat(path) !== undefined) {
-      throw cannot("a node that exists only as a parent cannot become a key");
+      throw cannot("a znode that exists only as a parent cannot become a key");
     }
     if (data === undefined || owner === undefined) throw refusal("keyNotFound");
     if (owner !== 0 && this.#owner !== 0 && owner !== this.#owner) {

@@ -45,7 +45,7 @@ export function refuseTorn(place: KeyPlace, range: KeyRange, revision?: number):
   }
   const origin = tornBy(place, range);
   if (origin !== undefined) {
-    const message = `meridian: this region has only part of a new copy of ${origin}; retry later`;
+    const message = `meridian: this region has only part of a resync of ${origin}; retry later`;
     throw new EtcdError(StatusCode.UNAVAILABLE, message, { meridianCode: "STALE" });
   }
   if (tornBy(place, range, revision) !== undefined) throw refusal("compacted");

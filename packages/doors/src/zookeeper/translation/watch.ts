@@ -180,7 +180,7 @@ function settle(
     if (missed !== undefined) drop();
     if (missed !== undefined || keep()) return missed;
   }
-  throw new Unanswerable(answer.error?.message ?? "the door has no room for more watches");
+  throw new Unanswerable(answer.error?.message ?? "the door has no capacity for more watches");
 }
 
 /** The type of the event that a watch has missed since an index, or since a zxid of `stat`. */

@@ -27,7 +27,7 @@ if _version_not_supported:
 
 class RecipesStub:
     """Sessions, locks, elections and counters as plain calls, at any regional node or edge. They use
-    the nodes and fencing tokens of the SDK's recipes, so that both kinds of client queue together.
+    the znodes and fencing tokens of the SDK's recipes, so that both kinds of client queue together.
 
     A call that fails with gRPC's UNAVAILABLE, DEADLINE_EXCEEDED or UNKNOWN may be repeated unchanged
     at any node. Add needs `options.request_id` for that. A call for a session that has ended fails
@@ -94,7 +94,7 @@ class RecipesStub:
 
 class RecipesServicer:
     """Sessions, locks, elections and counters as plain calls, at any regional node or edge. They use
-    the nodes and fencing tokens of the SDK's recipes, so that both kinds of client queue together.
+    the znodes and fencing tokens of the SDK's recipes, so that both kinds of client queue together.
 
     A call that fails with gRPC's UNAVAILABLE, DEADLINE_EXCEEDED or UNKNOWN may be repeated unchanged
     at any node. Add needs `options.request_id` for that. A call for a session that has ended fails
@@ -102,9 +102,9 @@ class RecipesServicer:
     """
 
     def OpenSession(self, request, context):
-        """Opens a session, which owns locks, leaderships and ephemeral nodes. It ends when it is closed,
+        """Opens a session, which owns locks, leaderships and ephemeral znodes. It ends when it is closed,
         when no KeepAlive has reached it for its timeout, or when its zone is taken over from a lost
-        region. If its zone moves, it follows only if it owns a node there. Only the identity that
+        region. If its zone moves, it follows only if it owns a znode there. Only the identity that
         opened it can use it. Eventual zones have no such sessions.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
@@ -248,7 +248,7 @@ def add_RecipesServicer_to_server(servicer, server):
  # This class is part of an EXPERIMENTAL API.
 class Recipes:
     """Sessions, locks, elections and counters as plain calls, at any regional node or edge. They use
-    the nodes and fencing tokens of the SDK's recipes, so that both kinds of client queue together.
+    the znodes and fencing tokens of the SDK's recipes, so that both kinds of client queue together.
 
     A call that fails with gRPC's UNAVAILABLE, DEADLINE_EXCEEDED or UNKNOWN may be repeated unchanged
     at any node. Add needs `options.request_id` for that. A call for a session that has ended fails

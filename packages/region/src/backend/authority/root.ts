@@ -158,7 +158,7 @@ export class Root implements LinkedRoot {
     const isChange = to !== undefined && to !== record.authority;
     if (!this.isRecorded || this.#isBusy) {
       const why = this.#isBusy ? "is changing" : "is still importing its first backend";
-      throw new MeridianError("OVERLOADED", `the authority for ${this.plan.name} ${why}`);
+      throw new MeridianError("OVERLOADED", `the primary backend for ${this.plan.name} ${why}`);
     }
     const tie = isChange ? this.#tie() : undefined;
     if (tie !== undefined) throw new MeridianError("NOT_EMPTY", tie);
@@ -218,7 +218,7 @@ export class Root implements LinkedRoot {
     if (outlasting !== undefined) this.#warnOfTimeout(authority, outlasting.timeoutMs);
     const sessions = this.#leases.endUnrenewed(authority, this.record.epoch);
     if (sessions.length === 0) return;
-    const error = `${this.record.authority} is unreachable and will delete their ephemeral nodes`;
+    const error = `${this.record.authority} is unreachable and will delete their ephemeral znodes`;
     this.#options.log.warn({ root: this.plan.name, error }, `expiring ${sessions.length} sessions`);
   }
 
@@ -228,7 +228,7 @@ export class Root implements LinkedRoot {
     const leaseMs = backend.leaseMs(timeoutMs);
     this.#options.log.warn(
       { root: this.plan.name, timeoutMs },
-      `a session would outlast its nodes in ${backend.name} if this region were lost: ` +
+      `a session would outlast its znodes in ${backend.name} if this region were lost: ` +
         `set timeouts.sessionMaxMs, and the TTL of leases, to at most ${leaseMs} ms`,
     );
   }
@@ -282,12 +282,12 @@ export class Root implements LinkedRoot {
     if (to !== undefined && to !== this.#reported) {
       log.warn(
         { root, error: incident },
-        `dry run: would transfer the authority for ${root} to ${to}`,
+        `dry run: would switch the primary backend for ${root} to ${to}`,
       );
     }
     this.#reported = to ?? "";
     if (this.#authority?.state !== "away") return;
-    const message = `${authority}, the authority for ${root}, is unreachable: ${incident}`;
+    const message = `${authority}, the primary backend for ${root}, is unreachable: ${incident}`;
     const offers = gate.waitingFor(this, Infinity);
     if (offers.length > 0) this.#begin(() => gate.reject(offers, { code: "UNKNOWN", message }));
   }
@@ -351,8 +351,8 @@ export class Root implements LinkedRoot {
         const { authority: before } = this.record;
         await this.#write(nextEpoch(regionLog, root, this.record, to, cause !== undefined), true);
         const error =
-          cause === undefined ? `the previous authority was ${before}` : `${before}: ${cause}`;
-        log.warn({ root, error }, `transferring the authority for ${root} to ${to}`);
+          cause === undefined ? `the primary backend was ${before}` : `${before}: ${cause}`;
+        log.warn({ root, error }, `switching the primary backend for ${root} to ${to}`);
         const isIdle = target?.state === "connected" && !target.memory.isOffering;
         if (!isIdle) void target?.interrupt();
       } finally {
@@ -388,7 +388,7 @@ export class Root implements LinkedRoot {
     this.#busy(work).catch((error: unknown) => {
       const { name: root } = this.plan;
       const fields = { root, error: (error as Error).message };
-      this.#options.log.info(fields, `cannot transfer the authority for ${root} yet`);
+      this.#options.log.info(fields, `cannot switch the primary backend for ${root} yet`);
     });
   }
 

@@ -141,7 +141,10 @@ function rejectionOf(
     const what = isTree
       ? "cannot change an ACL in a transaction: change it in the backend"
       : "does not support ACLs";
-    return { code: "UNSUPPORTED", message: `${name} is the authority for this write and ${what}` };
+    return {
+      code: "UNSUPPORTED",
+      message: `${name} is the primary backend for this write and ${what}`,
+    };
   }
   for (const write of writes) {
     const reason = oversize(backend, write);

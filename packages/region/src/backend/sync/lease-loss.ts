@@ -42,7 +42,7 @@ export class LeaseLoss {
   async #endOwners(paths: readonly string[]): Promise<void> {
     const { regionLog, log, backend } = this.#context;
     const owners = new Set(paths.map((path) => this.#own.at(path)?.stat.ephemeralOwner ?? 0));
-    const error = `${backend.name} has lost their ephemeral nodes, such as ${paths[0]}`;
+    const error = `${backend.name} has lost their ephemeral znodes, such as ${paths[0]}`;
     // One command ends as many sessions as it can.
     while (owners.size > 0) {
       log.warn({ error }, `expiring ${owners.size} sessions`);

@@ -54,7 +54,7 @@ export class TokenGate {
     } catch (error) {
       if (error instanceof MeridianError && error.code === "OVERLOADED") throw error;
       const { message: cause } = error as Error;
-      const message = `the caller's token was rejected: ${cause}; present a valid token`;
+      const message = `the caller's bearer token was rejected: ${cause}; present a valid token`;
       throw new MeridianError("UNAUTHENTICATED", message);
     }
     proved.set(call, identities);
@@ -93,7 +93,7 @@ export class TokenGate {
 
 /** Ends a stream with a status after which clients call again, with their current token. */
 function dismiss(call: object): void {
-  const details = "the caller's token has expired or changed; call again with a current one";
+  const details = "the caller's bearer token has expired or changed; call again with a current one";
   dismissCall(call, { code: grpcStatusOf("REGION_UNAVAILABLE"), details, metadata: null });
 }
 
