@@ -92,7 +92,7 @@ The floor is a bare Node program that replicates writes over HTTP/2 to a quorum 
 An interrupted run prints the figures so far.
 
 With --regions, one system at a time runs in network namespaces, between which packets are delayed.
-This takes about nine minutes, and needs Linux, root, Go and the selected systems.
+This takes about 17 minutes, and needs Linux, root, Go and the selected systems.
 With --failover, all rows take about four hours, and --systems also accepts etcd-short.
 
 Examples:
