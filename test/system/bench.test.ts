@@ -140,7 +140,7 @@ test("--from reads a result without spreads and processor times", async () => {
   writeFileSync(result, JSON.stringify({ rows: [row, { ...row, name: "read" }] }));
   const text = await meridianOk(["bench", "compare", "--from", result, "--only", "write"]);
   expect(text).not.toContain("read");
-  expect(text).toMatch(/^write +op\/s +30 +10 +– +3 × +– +3 +yes$/m);
+  expect(text).toMatch(/^write +op\/s +30 +10 +– +3 × +–$/m);
 });
 
 test("a page without markers is refused before anything is measured", async () => {

@@ -23,11 +23,19 @@ test("every line of the README and of the tour does what it says", async () => {
     .flatMap((page) => stepsOf(readFileSync(join(root, page), "utf8")))
     .filter(({ section }) => section !== backendSection);
   expect(steps.length).toBeGreaterThan(20);
-  shell = new Shell(root, { MERIDIAN_TOPOLOGY: join(platform().data, "topology.yaml") });
+  const { authority = "", certificate = "", key = "" } = platform().tlsFiles ?? {};
+  shell = new Shell(root, {
+    MERIDIAN_TOPOLOGY: join(platform().data, "topology.yaml"),
+    ETCDCTL_CACERT: authority,
+    ETCDCTL_CERT: certificate,
+    ETCDCTL_KEY: key,
+  });
   for (const [at, { section, line, prints }] of steps.entries()) {
     // The first line uses the real `npx`, to show that npm finds the command.
     if (at === 1) await shell.run(quickNpx);
-    const { output, code } = await typed(shell, line, prints);
+    // Another platform on this machine may have taken the first port for stores.
+    const [, door = ""] = /^etcdctl --endpoints ([^\s,]+)/m.exec(shell.output) ?? [];
+    const { output, code } = await typed(shell, line.replace("127.0.0.1:23790", door), prints);
     expect(output, `${section}: ${line}`).toContain(prints);
     expect(code, `${section}: ${line}\n${output}`).toBe(0);
   }

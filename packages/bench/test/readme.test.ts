@@ -5,7 +5,8 @@ import { expect, test } from "vitest";
 import { beginMarker, endMarker, hasMarkers, headOf } from "../src/report/markdown.ts";
 import { serviceNames, systemNames } from "../src/system.ts";
 
-const page = readFileSync(new URL("../../../docs/benchmarks/README.md", import.meta.url), "utf8");
+const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
+const page = read("docs/benchmarks/README.md");
 const table = page.slice(page.indexOf(beginMarker), page.indexOf(endMarker));
 
 function cellsOf(line: string): readonly string[] {
@@ -24,17 +25,23 @@ test("the page has a place for the table, and a table in it", () => {
   // The set of rows depends on when the table was generated, so only their format is checked.
   for (const cells of figures) {
     expect(cells[0]).toMatch(/^\S.* \(\S+\)$/);
-    expect(["yes", "no", "–"]).toContain(cells.at(-1));
-    for (const cell of cells.slice(1, -4)) expect(cell).toMatch(/^(–|[\d,.]+( \([\d,.]+ µs\))?)$/);
-    for (const cell of cells.slice(-4, -2))
-      expect(cell).toMatch(/^(–|[\d.]+ ×( \([\d.]+–[\d.]+\))?)$/);
+    for (const cell of cells.slice(1, -2)) expect(cell).toMatch(/^(–|[\d,.]+( \([\d,.]+ µs\))?)$/);
+    for (const cell of cells.slice(-2)) expect(cell).toMatch(/^(–|[\d.]+ ×( \([\d.]+–[\d.]+\))?)$/);
   }
   for (const line of lines) expect(cellsOf(line)).toHaveLength(head.length);
 });
 
 test("the README has a place for the short table", () => {
-  const readme = readFileSync(new URL("../../../README.md", import.meta.url), "utf8");
-  expect(hasMarkers(readme)).toBe(true);
+  expect(hasMarkers(read("README.md"))).toBe(true);
+});
+
+test("each pair of figures that the README quotes is in one row of the page that it links", () => {
+  const quoted = [...read("README.md").matchAll(/^\| .*\((docs\/benchmarks\/\w+\.md).*\d.*$/gm)];
+  expect(quoted.length).toBeGreaterThan(0);
+  for (const [line, path = ""] of quoted) {
+    const [, own, peer] = cellsOf(line).map((cell) => cell.split(" ")[0]?.replace(".", "\\."));
+    expect(read(path)).toMatch(new RegExp(`^\\|.* ${own} .*\\|.* ${peer} `, "m"));
+  }
 });
 
 test("the table says where and when it was taken, with which versions", () => {

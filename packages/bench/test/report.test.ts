@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { Comparison, MeasuredRow } from "../src/comparison/comparison.ts";
 import { median } from "../src/median.ts";
 import { caveatsOf } from "../src/report/caveats.ts";
-import { cellsOf, figure, times, verdict } from "../src/report/figure.ts";
+import { cellsOf, figure, times } from "../src/report/figure.ts";
 import {
   beginMarker,
   embed,
@@ -201,5 +201,4 @@ test("figures have three digits that count", () => {
   expect(figure(null)).toBe("–");
   expect(times(12.34)).toBe("12 ×");
   expect(times(0.987)).toBe("0.99 ×");
-  expect([true, false, null].map((met) => verdict({ met }))).toEqual(["yes", "no", "–"]);
 });

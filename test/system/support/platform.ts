@@ -286,6 +286,11 @@ export class Platform implements AsyncDisposable {
     return { nodes: told, clusters };
   }
 
+  /** The operator's certificate files, on a platform with certificates. */
+  get tlsFiles(): Ready["tls"] {
+    return this.#ready?.tls;
+  }
+
   /** Client options for a platform with certificates. */
   get #tls(): Tls | undefined {
     const files = this.#ready?.tls;

@@ -13,16 +13,8 @@ export function columnsOf(rows: readonly ReportRow[]): readonly SystemName[] {
   return rows.some(({ floor }) => typeof floor === "number") ? systemNames : serviceNames;
 }
 
-/** Returns the cells of a row: the figures, the ratios, the goal, and whether it is met. */
-export function cellsOf(
-  row: ReportRow,
-  columns: readonly SystemName[] = serviceNames,
-): readonly string[] {
-  return [...comparedCellsOf(row, columns), row.goal, verdict(row)];
-}
-
 /** Formats figures with CPU time, as in "1,200 (410 µs)", and ratios, as in "1.4 × (1.1–1.8)". */
-export function comparedCellsOf(
+export function cellsOf(
   row: ReportRow,
   columns: readonly SystemName[] = serviceNames,
 ): readonly string[] {
@@ -44,10 +36,4 @@ export function times(value: number | null): string {
 
 function twoDigits(value: number): number {
   return Number(value.toPrecision(2));
-}
-
-/** Returns a word that says whether a goal is met. */
-export function verdict({ met }: Pick<ReportRow, "met">): string {
-  if (met === null) return "–";
-  return met ? "yes" : "no";
 }

@@ -1,6 +1,6 @@
 import { serviceNames, type SystemName, systemTitles } from "../system.ts";
 import { caveatsOf } from "./caveats.ts";
-import { cellsOf, columnsOf, comparedCellsOf } from "./figure.ts";
+import { cellsOf, columnsOf, figure } from "./figure.ts";
 import type { Report, ReportRow } from "./report.ts";
 import { summaryOf } from "./summary.ts";
 
@@ -30,12 +30,13 @@ const titles: Readonly<Record<string, string>> = { ...systemTitles, node: "Node"
 export function markdownOf(report: Report): string {
   const columns = columnsOf(report.rows);
   const rows = report.rows.map((row) => [labelOf(row), ...cellsOf(row, columns)]);
-  return `${tableOf([headOf(columns), ...rows])}\n\n${notesOf(report)}\n\n${originOf(report)}\n`;
+  const notes = withCaveats(wrapped(legend), report);
+  return `${tableOf([headOf(columns), ...rows])}\n\n${notes}\n\n${originOf(report)}\n`;
 }
 
 /** Returns the column headings. The first column holds the row titles. */
 export function headOf(columns: readonly SystemName[]): readonly string[] {
-  return ["", ...columns.map((name) => systemTitles[name]), "× ZooKeeper", "× etcd", "goal", "met"];
+  return ["", ...columns.map((name) => systemTitles[name]), "× ZooKeeper", "× etcd"];
 }
 
 /** Whether a Markdown text contains table markers. */
@@ -70,16 +71,20 @@ export function replaceMarked(text: string, { begin, end }: Markers, markdown: s
   return `${before}${table}${text.slice(text.indexOf(end))}`;
 }
 
-/** Renders the summary table, which omits the floor and the goals. */
+/** Renders the summary table, which has only the figures of the three services. */
 function summaryMarkdownOf(report: Report): string {
-  const rows = summaryOf(report.rows).map((row) => [labelOf(row), ...comparedCellsOf(row)]);
-  return `${tableOf([headOf(serviceNames).slice(0, -2), ...rows])}\n\n${notesOf(report)}\n`;
+  const head = ["", ...serviceNames.map((name) => systemTitles[name])];
+  const rows = summaryOf(report.rows).map((row) => [
+    labelOf(row),
+    ...serviceNames.map((name) => figure(row[name] ?? null)),
+  ]);
+  return `${withCaveats(tableOf([head, ...rows]), report)}\n`;
 }
 
-/** Renders the legend, followed by a list of what the report lacks. */
-function notesOf(report: Report): string {
+/** Follows a text with a list of what the report lacks. */
+function withCaveats(text: string, report: Report): string {
   const caveats = caveatsOf(report).map((line) => `- ${line}`);
-  return [wrapped(legend), ...(caveats.length > 0 ? ["", ...caveats] : [])].join("\n");
+  return [text, ...(caveats.length > 0 ? ["", ...caveats] : [])].join("\n");
 }
 
 function labelOf({ title, unit }: ReportRow): string {

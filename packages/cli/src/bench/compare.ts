@@ -82,7 +82,7 @@ function chosenStarters(peers: string): readonly Starter[] {
 function textOf(report: Report): string {
   const columns = columnsOf(report.rows);
   const systems = columns.map((name) => name.toUpperCase());
-  const head = ["ROW", "UNIT", ...systems, "x ZK", "x ETCD", "GOAL", "MET"];
+  const head = ["ROW", "UNIT", ...systems, "x ZK", "x ETCD"];
   const lines = report.rows.map((row) => [row.name, row.unit, ...cellsOf(row, columns)]);
   return (
     table(head, lines) +
