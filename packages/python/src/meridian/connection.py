@@ -21,6 +21,7 @@ from .v1.coordination_pb2_grpc import CoordinationStub
 from .v1.recipes_pb2_grpc import RecipesStub
 
 TICK = 0.05  # A wait looks this often at the clock, and at whatever may end it.
+_WAKES_PER_SECOND = 1_000  # Of all waits in the process.
 PATIENCE = 2.0  # For one attempt. It doubles if no endpoint is that fast.
 FOREVER = 1e9
 _FAILBACK = 30  # After this, calls begin at the nearest endpoint again.
@@ -57,6 +58,21 @@ def stopwatch() -> Callable[[], float]:
     """
     monotonic, wall = time.monotonic(), time.time()
     return lambda: max(time.monotonic() - monotonic, time.time() - wall)
+
+
+_dozing: set[int] = set()
+
+
+def doze(event: threading.Event, limit: float = FOREVER) -> bool:
+    """Waits for an event for one tick, which grows with the number of waits, up to a second.
+
+    At the usual tick, a few hundred waits would leave the interpreter no time for renewals.
+    """
+    try:
+        _dozing.add(threading.get_ident())
+        return event.wait(min(max(TICK, len(_dozing) / _WAKES_PER_SECOND), 1, limit))
+    finally:
+        _dozing.discard(threading.get_ident())
 
 
 def milliseconds(seconds: float) -> int:
@@ -205,7 +221,7 @@ class Connection:
             future, done = rpc.future(request, metadata=metadata), threading.Event()
             try:
                 future.add_done_callback(lambda _: done.set())
-                while not done.wait(TICK):
+                while not doze(done):
                     check()
                 return future.result()
             finally:
@@ -220,6 +236,7 @@ class Connection:
 
 def _after_fork() -> None:
     """Replaces the mutexes that a thread of the parent may have held, and would never release."""
+    _dozing.clear()
     for connection in _connections:
         was_closed, connection.closed = connection.closed.is_set(), threading.Event()
         if was_closed:

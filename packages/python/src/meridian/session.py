@@ -7,7 +7,7 @@ import threading
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from .connection import FOREVER, PATIENCE, TICK, Connection, milliseconds, stopwatch
+from .connection import FOREVER, PATIENCE, Connection, doze, milliseconds, stopwatch
 from .errors import ClosedError, LockedError, MeridianError, SessionExpiredError
 from .nodes import Nodes, Op
 from .v1 import recipes_pb2 as pb
@@ -38,7 +38,7 @@ class Loss:
         elapsed, limit = stopwatch(), FOREVER if timeout is None else timeout
         # One long wait would not notice that the machine was suspended.
         while not self.is_set() and elapsed() < limit:
-            self._ended.wait(min(TICK, self._left(), limit - elapsed()))
+            doze(self._ended, min(self._left(), limit - elapsed()))
         return self.is_set()
 
     def _is_inherited(self) -> bool:
