@@ -25,7 +25,7 @@ export const plants: readonly DoorPlant[] = [
     // A long list of children is read in pages, each from a different point in time.
     name: "torn-list",
     file: "packages/serving/src/reads/read-children.ts",
-    find: "partsOf(visibleNames(tree, reader, path), stat)",
+    find: "partsOf(visibleNames(tree, reader, path, source), stat)",
     replace: `partsOf((function* () {
       for (let page = { names: [""], more: true }; page.more; yield* page.names) {
         page = tree.children(path, { after: page.names.at(-1), limit: 1000 });

@@ -374,3 +374,9 @@ test("a session is closed although its member is lost meanwhile", async () => {
     platform.scene.heal();
   }
 });
+
+test("a strict root lists the children that a template gives to another home", async () => {
+  const { client } = await started("/global", [{ ...far, prefix: "/global/teams/{region}" }]);
+  expect(await client.create("/teams/blue")).toBe(0);
+  expect(await client.children("/teams")).toEqual(["blue", "eu", "us"]);
+});

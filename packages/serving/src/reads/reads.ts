@@ -530,12 +530,14 @@ export class Reads {
     else if (!this.#awaitsNames(open, plan)) this.#list(open, plan, ageMs);
   }
 
-  /** Holds a client's strict list back if other clusters must name some of the children. */
+  /** Holds a client's list back if other clusters must name some of the children. */
   #awaitsNames(open: OpenRead, plan: Serve): boolean {
     const [{ request, reader, respond, paced }, { tree }] = [open, this.#member];
     if (tree.holding.zones.openTemplates.length === 0 || open.names || request.ownWork)
       return false;
-    const questions = plan.delivered === Consistency.STRICT ? questionsOf(tree, request) : none;
+    // A group mirrors no other home, so at any level its list would lack those children for good.
+    const isAsked = plan.delivered === Consistency.STRICT || tree.holding.isGroup;
+    const questions = isAsked ? questionsOf(tree, request) : none;
     if (questions.length === 0) return false;
     const answer = this.#answerLater(open, plan);
     const onNames = (names: WholeNames | Refusal): void => {
