@@ -151,6 +151,12 @@ export class Gateway {
     stream.once("close", () => gate.delete(reader));
   }
 
+  #count(request: http.IncomingMessage, response: http.ServerResponse, method?: Method): void {
+    const { meter } = this.#bounds;
+    if (method && request.method === "POST" && (meter.isRead || method.isResponseStream))
+      meter.watch(response, method, sentCodeOf);
+  }
+
   #accept(request: http.IncomingMessage, response: http.ServerResponse, carrier: object): void {
     const client = this.#clients.get(carrier);
     if (client === undefined) return void response.destroy();
@@ -159,9 +165,7 @@ export class Gateway {
     const [path = ""] = url.split("?", 1);
     const method = this.#methods.get(path.replace(prefix, "/v3/"));
     const kind = method?.isResponseStream === true ? "streams" : kindOf(method?.path ?? "");
-    const { meter } = this.#bounds;
-    if (method && request.method === "POST" && (meter.isRead || method.isResponseStream))
-      meter.watch(response, method, sentCodeOf);
+    this.#count(request, response, method);
     const caller = new HttpCaller(request, response, client, this.#bounds.admission);
     // The answer to a pipelined request waits for the earlier ones, so only a close frees it.
     const isPipelined = response.socket === null;
