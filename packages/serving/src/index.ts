@@ -80,7 +80,6 @@ export {
   sessionString,
 } from "./calls/call-digests.ts";
 export { notASession, refuseEventual } from "./calls/plain-sessions.ts";
-export { isRecursive } from "./watches/watch-events.ts";
 export { refuseUnheard } from "./watches/unheard-watch.ts";
 export { mayPass } from "./platform/passage.ts";
 export { identifierOf } from "./stores/identifier.ts";

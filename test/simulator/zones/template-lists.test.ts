@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { groupIn } from "../groups/plans.ts";
 import { homeIn } from "./policy.ts";
-import { a, b, c, staged } from "./staged.ts";
+import { a, b, c, eventsOf, staged } from "./staged.ts";
 
 const groups = [groupIn("europe", [b])];
 const strict = { consistency: "strict" } as const;
@@ -69,3 +69,21 @@ test("a list is refused if a residency keeps a name from its caller", async () =
   expect((await done(at(a).children("/z", strict))).names).toContain("blue");
   await expect(done(at(c).children("/z", strict))).rejects.toThrow(/a residency keeps the names/);
 });
+
+test.each(["before", "after"])(
+  "a strict watch that began %s a template reports its children",
+  async (time) => {
+    const { at, client, done, run } = await staged(strict);
+    const put = () => done(client.zones.put("/z/{region}", homeIn(b)));
+    if (time === "after") await put();
+    const watch = client.watch("/z", strict);
+    const events = eventsOf(watch);
+    await done(watch.ready);
+    if (time === "before") await put();
+    await run(15_000);
+    const { length } = events;
+    await done(at(b).create("/z/blue"));
+    await run(2_000);
+    expect(events.slice(length)).toEqual(["children /z"]);
+  },
+);

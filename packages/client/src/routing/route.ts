@@ -163,7 +163,7 @@ export function defaultConsistency(policy: ZonePolicy): Exclude<ReadConsistency,
 
 /**
  * The destinations of a watch, in order of preference. The watch falls back to the next when one is
- * unreachable. `below` are the zones below the path of a recursive watch.
+ * unreachable. `below` are the zones below the path that the watch reports.
  * @throws {MeridianError} UNSUPPORTED if no cluster has all its events; see also `readSteps`.
  */
 export function watchSteps(

@@ -1,4 +1,4 @@
-import type { Encodable, IZone } from "@meridian/wire";
+import { type Encodable, type IZone, WatchKind } from "@meridian/wire";
 import { beginsBelow, regionTemplate, ZoneMatcher } from "@meridian/zones";
 import { copiesWithin, type PolicyResidency } from "./residency.ts";
 
@@ -112,6 +112,23 @@ export class ZoneTable {
    */
   hasZonesBelow(path: string): boolean {
     return this.zonesBelow(path, [regionTemplate]).length > 0;
+  }
+
+  /**
+   * The zones below a path whose writes a watch of a `WatchKind` reports. A watch of children needs
+   * the templates that give a home to any name, because no zone table implies such children.
+   */
+  zonesWatched(path: string, kind: number, regions: readonly string[]): readonly ZonePolicy[] {
+    if (kind === WatchKind.DATA || kind === WatchKind.EXISTS) return [];
+    if (kind !== WatchKind.CHILD && kind !== WatchKind.PERSISTENT)
+      return this.zonesBelow(path, regions);
+    const above = path.split("/").filter((component) => component !== "");
+    return this.#patterns.filter(({ components, regionAt, home, residency }) => {
+      if (regionAt < 0 || home === regionTemplate || String(residency) === regionTemplate)
+        return false;
+      const isChild = components.length === above.length + 1 && beginsBelow(components, above);
+      return isChild && !regions.includes(above[regionAt] ?? "");
+    });
   }
 
   /** The zones that begin below a path. A template stands for its zone in each of the regions. */

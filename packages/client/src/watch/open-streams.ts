@@ -41,9 +41,9 @@ export class Streams {
         return topology.directory;
       },
       learnZones: () => topology.reach(0),
-      steps: (isRecursive, isRunning) => {
+      steps: (kind, isRunning) => {
         const { directory } = topology;
-        const below = isRecursive ? directory.zones.zonesBelow(path, directory.regions) : [];
+        const below = directory.zones.zonesWatched(path, kind, directory.regions);
         const policy = directory.zones.policyOf(path);
         // A later restriction ends the watch, whose token may have passed withheld writes.
         if (isWhole && !isRunning) needed = below;

@@ -145,7 +145,7 @@ export interface WatchContext {
    * Destinations for the watch under the present directory, in order of preference.
    * @throws {MeridianError} if there is none.
    */
-  steps(isRecursive: boolean, isRunning: boolean): readonly Step[];
+  steps(kind: number, isRunning: boolean): readonly Step[];
   pipeline(step: Step): Pipeline;
 }
 
@@ -237,7 +237,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
       throw invalidArgument(`kind must be one of ${Object.keys(kinds).join(", ")}`, this.#kind);
     }
     this.#directory = context.directory;
-    this.#steps = context.steps(this.isRecursive, false);
+    this.#steps = context.steps(kinds[this.#kind], false);
     this.#withData = o.withData ?? true;
     this.#hidden = o.complete === true ? HiddenNodes.REFUSE : HiddenNodes.UNSPECIFIED;
     this.#reached.addAll(from);
@@ -456,14 +456,15 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   }
 
   /**
-   * Resumes a recursive watch elsewhere if new zones rule its destination out.
+   * Resumes a watch elsewhere if new zones below it rule its destination out.
    * Returns whether it has left. Runs at each progress notification.
    */
   #reroute(progress: readonly Position[]): boolean {
     const { directory } = this.#context;
-    if (!this.isRecursive || directory === this.#directory) return false;
+    if (directory === this.#directory) return false;
     const owner = ownerOf(directory.zones.policyOf(this.path), directory);
-    const below = directory.zones.zonesBelow(this.path, directory.regions);
+    const below = directory.zones.zonesWatched(this.path, kinds[this.#kind], directory.regions);
+    if (!this.isRecursive && below.length === 0) return false;
     if (below.every((zone) => ownerOf(zone, directory) === owner)) {
       // After a move, the new home may no longer have the history of the old one.
       if (!progress.some(({ cluster }) => cluster === owner)) return false;
@@ -483,7 +484,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     this.#directory = directory;
     const here = nameOf(this.#steps[this.#step]?.destination);
     try {
-      this.#steps = this.#context.steps(this.isRecursive, this.#isRunning);
+      this.#steps = this.#context.steps(kinds[this.#kind], this.#isRunning);
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
       this.#end(error);

@@ -206,7 +206,9 @@ export class RequestRouter {
   #readAt(cluster: string, { request, spare }: Errand): Encodable<IRequest> {
     const { home, branches } = this.#options;
     const { seen } = branches;
-    const read = cluster === home ? request : { ...request, consistency: undefined };
+    // A region that stands in for a group, to watch a template's children, lists from its mirror.
+    const consistency = spare && request.children && Consistency.EVENTUAL;
+    const read = cluster === home ? request : { ...request, consistency };
     if (seen === undefined || (cluster !== home && spare === undefined)) return read;
     return { ...read, after: [...(request.after ?? []), ...seen] };
   }

@@ -375,8 +375,13 @@ test("a session is closed although its member is lost meanwhile", async () => {
   }
 });
 
-test("a strict root lists the children that a template gives to another home", async () => {
+test("a strict root lists and watches the children that a template gives to another home", async () => {
   const { client } = await started("/global", [{ ...far, prefix: "/global/teams/{region}" }]);
   expect(await client.create("/teams/blue")).toBe(0);
   expect(await client.children("/teams")).toEqual(["blue", "eu", "us"]);
+  expect(await client.create("/teams/red")).toBe(0);
+  expect(await client.children("/teams", true)).toEqual(["blue", "eu", "red", "us"]);
+  await client.create("/teams/green");
+  await eventually(() => client.events.length > 0);
+  expect(client.events).toEqual(["4 /teams"]);
 });

@@ -6,13 +6,7 @@ import {
   Repeats,
   watchSteps,
 } from "@meridian/client/rules";
-import {
-  encodeRefusal,
-  isRecursive,
-  noLeader,
-  refuseUnheard,
-  type SessionService,
-} from "@meridian/serving";
+import { encodeRefusal, noLeader, refuseUnheard, type SessionService } from "@meridian/serving";
 import type {
   Caller,
   CoordinationHandlers,
@@ -43,9 +37,9 @@ export function routedWatch(
     reached.addAll([...given.from, ...after, ...decodeToken(token)]);
     const repeats = new Repeats(token);
     const { path } = given;
-    const mayChange = isRecursive(given.kind) && isStrictPath(path, view);
+    const mayChange = isStrictPath(path, view);
     const route = (): string => {
-      if (spans(path, view)) return String(clustersOf(given, consistency, view) ?? "here");
+      if (spans(given, view)) return String(clustersOf(given, consistency, view) ?? "here");
       // A watch within one cluster follows its zone's moves, so its route has no name.
       return consistency === Consistency.STRICT ? "at the owner" : "here";
     };
@@ -101,10 +95,10 @@ function inTurnOf(caller: Caller, { clock }: RouterWays): Later {
   };
 }
 
-/** Whether a strict path has zones of other clusters below it. */
-function spans(path: string, { directory }: NodeView): boolean {
+/** Whether a watch of a strict path reports zones of other clusters. */
+function spans({ path, kind }: IWatch, { directory }: NodeView): boolean {
   const { zones, regions } = directory;
-  return needsRegion(zones.policyOf(path), directory, zones.zonesBelow(path, regions));
+  return needsRegion(zones.policyOf(path), directory, zones.zonesWatched(path, kind, regions));
 }
 
 /** Serves the watches that other nodes forward. */
@@ -148,7 +142,7 @@ function clustersOf(
   const { directory, node } = view;
   const isStrict = asked === Consistency.STRICT;
   const policy = directory.zones.policyOf(path);
-  const below = isRecursive(kind) ? directory.zones.zonesBelow(path, directory.regions) : [];
+  const below = directory.zones.zonesWatched(path, kind, directory.regions);
   const steps = watchSteps(policy, isStrict ? "strict" : "regional", directory, below, path);
   const isAtRegion = needsRegion(policy, directory, below);
   const isHere =

@@ -405,10 +405,13 @@ export class Reads {
   #awaitPositions(open: OpenRead, plan: Serve): void {
     const { request, respond, paced } = open;
     // Positions of clusters that this read does not touch must not delay it.
+    const homes = request.children && questionsOf(this.#member.tree, request);
     const concerns = (cluster: string): boolean =>
       plan.eventual
         ? !this.#member.tree.isGroup(cluster)
-        : cluster === plan.ageOf || takesProvisional(this.#member, cluster, pathOf(request));
+        : cluster === plan.ageOf ||
+          homes?.some((it) => it.cluster === cluster) === true ||
+          takesProvisional(this.#member, cluster, pathOf(request));
     const lost = refuseLostHistory(this.#member, pathOf(request), request.after);
     if (lost !== undefined) return refuse(request, respond, lost);
     const after = positionsAfterMove(this.#member, pathOf(request), request.after);

@@ -126,6 +126,7 @@ const tooMany: Refusal = {
 
 /** The other clusters that may have children of the znodes that a request lists. */
 export function questionsOf(tree: Tree, { children, multiRead }: IRequest): readonly Question[] {
+  if (tree.holding.zones.openTemplates.length === 0) return [];
   const lists = children ? [children] : (multiRead?.parts.filter((it) => it.isChildren) ?? []);
   const parents = lists.map(({ path }) => path).filter((path) => tree.stat(path) !== undefined);
   const paths = new Set(parents.flatMap((parent) => templatesBelow(tree, parent)));
@@ -136,12 +137,15 @@ export function questionsOf(tree: Tree, { children, multiRead }: IRequest): read
 }
 
 /** The children of a path at which a template begins, unless the table implies them. */
-function templatesBelow({ holding, regions }: Tree, parent: string): readonly string[] {
+export function templatesBelow(tree: Tree, parent: string): readonly string[] {
+  const { holding, regions } = tree;
+  if (holding.zones.openTemplates.length === 0) return [];
   const above = parent === "/" ? [""] : parent.split("/");
   return holding.zones.openTemplates
     .filter((parts) => parts.length === above.length + 1 && beginsBelow(parts, above))
     .filter((parts) => !regions.includes(above[parts.indexOf(regionTemplate)] ?? ""))
-    .map((parts) => joinPath(parent, parts.at(-1) ?? ""));
+    .map((parts) => joinPath(parent, parts.at(-1) ?? ""))
+    .filter((path) => homesOf(tree, path).length > 0);
 }
 
 /** The clusters that accept writes of a path. */

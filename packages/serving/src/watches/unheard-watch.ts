@@ -1,8 +1,9 @@
 import { Holding, isInGroup, type Zone } from "@meridian/tree";
-import { copiedHint, type IWatch } from "@meridian/wire";
+import { copiedHint, type IWatch, WatchKind } from "@meridian/wire";
 import { beginsBelow, zonesPath } from "@meridian/zones";
 import type { Clock } from "../clock.ts";
 import { refuseUncopied } from "../reads/missing-copy.ts";
+import { templatesBelow } from "../reads/template-children.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { isRecursive, type WatchSubject } from "./watch-events.ts";
@@ -31,7 +32,11 @@ export function refuseUnheard(
   };
   const gapsOf = (holder: Holding) =>
     (isRecursive(kind) ? gapsBelow(holder, path) : []).filter(counts);
-  const hears = (holder: Holding): boolean => holder.has(path) && gapsOf(holder).length === 0;
+  const hasChildEvents = kind === WatchKind.CHILD || kind === WatchKind.PERSISTENT;
+  const children = hasChildEvents ? templatesBelow(tree, path) : [];
+  const paths = [path, ...children.filter((it) => counts(tree.ownership(it).zone))];
+  const hears = (holder: Holding): boolean =>
+    paths.every((it) => holder.has(it)) && gapsOf(holder).length === 0;
   if (hears(holding)) return undefined;
   const hearing = [owner, ...tree.regions].filter((cluster) => {
     return hears(new Holding(holding.zones, { cluster, isGroup: tree.isGroup(cluster) }));
