@@ -13,6 +13,7 @@ inputs:
 plugins:
   - local: [go, tool, protoc-gen-go]
     out: .
+    include_imports: true
     opt: module=meridian.invalid/meridian.git/packages/go/internal/pb
   - local: [go, tool, protoc-gen-go-grpc]
     out: .
