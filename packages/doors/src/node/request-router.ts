@@ -225,7 +225,7 @@ export class RequestRouter {
       return;
     }
     if (hasWatch && !isHome) this.#watched.add(cluster);
-    if (isPart) return settle(response);
+    if (isPart) return settle(isHome ? response : { ...response, index: 0, changedIndex: 0 });
     if (error !== undefined && pointsElsewhere(error, cluster)) return this.#follow(errand, error);
     if (isHome) this.#finish(errand, response);
     else this.#comeHome(errand, cluster, response);
@@ -245,12 +245,14 @@ export class RequestRouter {
     const position = branches.see(cluster, response.index);
     const path = ownedPathOf(errand.request);
     if (code !== undefined || !errand.isWrite || path === undefined) {
-      return this.#finish(errand, { ...response, index: 0 });
+      return this.#finish(errand, { ...response, index: 0, changedIndex: 0 });
     }
     if (errand.spare !== undefined) this.#written.set(cluster, position);
     const [exists, after] = [{ path: response.node?.path || path }, [position]];
     const wait = { exists, after, consistency: Consistency.EVENTUAL, deadlineMs: mirrorMaxMs };
-    stream.submit(wait, ({ index }) => this.#finish(errand, { ...response, index }));
+    stream.submit(wait, ({ index, changedIndex }) =>
+      this.#finish(errand, { ...response, index, changedIndex }),
+    );
     stream.flush();
   }
 

@@ -385,3 +385,13 @@ test("a strict root lists and watches the children that a template gives to anot
   await eventually(() => client.events.length > 0);
   expect(client.events).toEqual(["4 /teams"]);
 });
+
+test("an answer of a cluster with a longer log holds up no later read at the home", async () => {
+  const { client } = await started("/global", [{ ...far, prefix: "/global/far" }]);
+  await client.create("/far/a");
+  for (let step = 0; step < 100; step += 1) await client.set("/far/a", "");
+  // A refused write puts the log past its last change, which answers then name.
+  expect(await client.create("/far/a")).toBe(errorCode.nodeExists);
+  expect(await client.get("/far/a")).toBe("");
+  expect([await client.create("/b"), await client.get("/b")]).toEqual([0, ""]);
+});
