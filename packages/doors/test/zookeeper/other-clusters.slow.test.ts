@@ -375,7 +375,7 @@ test("a session is closed although its member is lost meanwhile", async () => {
   }
 });
 
-test("a strict root lists and watches the children that a template gives to another home", async () => {
+test("a strict root lists and watches a template's children in another home", async () => {
   const { client } = await started("/global", [{ ...far, prefix: "/global/teams/{region}" }]);
   expect(await client.create("/teams/blue")).toBe(0);
   expect(await client.children("/teams")).toEqual(["blue", "eu", "us"]);
