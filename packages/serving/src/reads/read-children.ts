@@ -39,16 +39,16 @@ export function readWholeChildren(
 /** The current names of a znode's children, except those hidden by access rules. */
 export function visibleNames(
   tree: Tree,
-  { identities }: Reader,
+  reader: Reader,
   path: string,
   source: NameSource,
 ): Iterable<string> {
-  const [names, { rules }] = [source.childNames(path), tree];
-  if (rules === undefined || rules.permits(identities, "read", path)) return names;
+  const [names, rules] = [source.childNames(path), rulesBelow(tree, reader, path)];
+  if (rules === undefined) return names;
   return {
     *[Symbol.iterator]() {
       for (const name of names) {
-        if (rules.reaches(identities, "read", joinPath(path, name))) yield name;
+        if (rules.reaches(reader.identities, "read", joinPath(path, name))) yield name;
       }
     },
   };
