@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { root } from "./program.ts";
 
 /** The commits that count as released, oldest first. */
-export type Release = "8d1e7d4" | "da7fc5aa" | "52126d82" | "756d70c5" | "f158a394";
+export type Release = "8d1e7d4" | "da7fc5aa" | "52126d82" | "756d70c5" | "f158a394" | "b59ce3dc";
 const modules = join(root, "node_modules");
 
 /** Whether the earlier release can be built. A shallow clone does not contain its commit. */
