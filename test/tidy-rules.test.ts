@@ -11,6 +11,7 @@ import { allowanceBreaches, floorBreaches, floorTableBreaches } from "./tidy/flo
 import { crowdBreaches, readmeBreaches, topLevelBreaches } from "./tidy/layout.ts";
 import { livenessBreaches } from "./tidy/liveness.ts";
 import { declarationBreaches, pathBreaches } from "./tidy/names.ts";
+import { packingBreaches } from "./tidy/packing.ts";
 import { injectionBreaches, purityBreaches } from "./tidy/purity.ts";
 import { sizeBreaches } from "./tidy/sizes.ts";
 import { type Source, parse } from "./tidy/syntax.ts";
@@ -99,6 +100,18 @@ test("sizes are exact at their limits", () => {
   expect(sizes("f();\n".repeat(701))).toEqual(["a.ts:701: file of 701 lines, at most 700"]);
   expect(sizes(`//${"é".repeat(98)}`)).toEqual([]);
   expect(sizes(`\n//${"é".repeat(99)}`)).toEqual(["a.ts:2: line of 101 columns, at most 100"]);
+});
+
+test("packed assignments are found, and a swap is not", () => {
+  const text = `const [a, b] = [x, y];
+let [{ c }, d = 1] = [x, y] as const;
+if (x) [this.e, f] = [f, f + 1];
+[list[i], list[j]] = [list[j], list[i]];
+const [first, ...rest] = [...launcher, ...words];
+const [low, high] = [x, y].map(round);`;
+  expect(packingBreaches(source("a.ts", text))).toEqual(
+    [1, 2, 3].map((line) => `a.ts:${line}: packed assignments: write one statement for each`),
+  );
 });
 
 test("names without a meaning are refused", () => {

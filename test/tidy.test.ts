@@ -17,6 +17,7 @@ import {
 import { crowdBreaches, readmeBreaches, topLevelBreaches } from "./tidy/layout.ts";
 import { livenessBreaches, viewUsers } from "./tidy/liveness.ts";
 import { declarationBreaches, pathBreaches } from "./tidy/names.ts";
+import { packingBreaches } from "./tidy/packing.ts";
 import { injectionBreaches, purityBreaches } from "./tidy/purity.ts";
 import { type Breach, entries, files, read } from "./tidy/repository.ts";
 import { sizeBreaches } from "./tidy/sizes.ts";
@@ -110,6 +111,10 @@ test("each package declares the dependencies that it imports, no more and no few
 
 test("files, functions and lines stay short", () => {
   holds(written.flatMap(sizeBreaches));
+});
+
+test("each assignment has a statement of its own", () => {
+  holds(written.filter(isExported).flatMap(packingBreaches));
 });
 
 test("table cells stay short", () => {

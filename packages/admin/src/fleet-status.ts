@@ -42,8 +42,10 @@ const deadlineMs = 2_000;
 /** Deadline for fetching the member list from a reachable leader. */
 const membersMsMax = 700;
 
-/** The states of former members and of nodes that are waiting to join. */
-const [removed, waiting] = ["removed", "waiting"] as const;
+/** The state of a former member. */
+const removed = "removed";
+/** The state of a node that is waiting to join. */
+const waiting = "waiting";
 
 /**
  * Queries the status of every node in a topology, in parallel. Unreachable nodes are included in

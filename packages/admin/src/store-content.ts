@@ -55,7 +55,8 @@ const passing = /^(?:NOT_LEADER|\w+_UNAVAILABLE|DEADLINE|UNKNOWN|OVERLOADED)$/;
 export async function sendContent(content: StoreContent, options: SendingOptions): Promise<IStore> {
   const { name, id, create, call, onProgress } = options;
   const { protocol, revision, sequenceGaps } = content;
-  let [parts, sent] = [0, 0];
+  let parts = 0;
+  let sent = 0;
   try {
     await take({ begin: { protocol, revision, sequenceGaps, create } }, options);
     for (const part of partsOf(content)) {

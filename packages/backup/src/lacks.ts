@@ -49,7 +49,8 @@ export function splitLacks(
 ): readonly Lack[] {
   const outdated = lacks.filter(({ sinceMs }) => sinceMs !== undefined);
   if (outdated.length === 0) return [];
-  const [old, now] = [tableOf(before), tableOf(after)];
+  const old = tableOf(before);
+  const now = tableOf(after);
   if (typeof old === "string" || typeof now === "string") return [];
   const roots = now.roots(Object.keys(incarnations));
   return outdated.flatMap((lack) => {

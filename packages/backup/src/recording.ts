@@ -110,7 +110,8 @@ export class Recording {
 
   /** Whether this recording has caught up with the stream position of `other`. */
   hasReached(other: Recording): boolean {
-    const [own, others] = [this.#place, other.#place];
+    const own = this.#place;
+    const others = other.#place;
     if (others === undefined) return true;
     if (own === undefined || own.incarnation < others.incarnation) return false;
     return own.incarnation > others.incarnation || own.index >= others.index;

@@ -58,8 +58,10 @@ export class ServerChoice {
     for (const [place, server] of [...all.slice(this.#first), ...all.slice(0, this.#first)]) {
       if (chosen !== undefined) break;
       const attempt = open({ ...server, auth, tls }).then((connection) => {
-        if (chosen === undefined) [chosen, this.#first] = [connection, place + 1];
-        else connection[Symbol.dispose]();
+        if (chosen === undefined) {
+          chosen = connection;
+          this.#first = place + 1;
+        } else connection[Symbol.dispose]();
         return chosen;
       });
       attempts.push(attempt);

@@ -76,7 +76,9 @@ function joined([from, to, now]: readonly [Parts, Parts, Parts], isLater: boolea
   const lost = new Map<string, string>();
   const replaced = new Map<string, string>();
   for (const key of new Set([...from.keys(), ...to.keys()])) {
-    const [before, own, other] = [from.get(key), to.get(key), now.get(key)];
+    const before = from.get(key);
+    const own = to.get(key);
+    const other = now.get(key);
     if (own === before || own === other) continue;
     const isContested = other !== before && other !== undefined;
     if (own === undefined) {

@@ -39,7 +39,8 @@ export async function refuseLateImport(
   const isMoved = (address: string, at: string): boolean => {
     const moved = parseRecordedSource(address);
     if (moved.kind !== source.kind || (at !== to && !sharesServer(moved, source))) return false;
-    const [theirs, ours] = [startOf(moved, at), startOf(source, to)];
+    const theirs = startOf(moved, at);
+    const ours = startOf(source, to);
     return theirs.startsWith(ours) || ours.startsWith(theirs);
   };
   const check = async (at: string): Promise<void> => {

@@ -159,7 +159,8 @@ export class Mirror implements AsyncDisposable {
 
   /** Applies the source's access control lists, which restrict writes from then on. */
   async setAccess(): Promise<void> {
-    const [cluster, { nodes }] = [await this.home(), this.#target];
+    const cluster = await this.home();
+    const { nodes } = this.#target;
     // Skip ACLs set by an interrupted cutover, because they may deny this client further changes.
     const open = [...this.access].filter(([path]) => nodes.get(path)?.isGuarded === false);
     this.#target.expectsRefusal = true;

@@ -41,7 +41,8 @@ export async function atPresentHomes(
   const paths = new Set(concerned.map(({ path }) => path));
   const best = bestCopies(copies.values(), paths);
   const rehomed = nodes.flatMap((node) => {
-    const [copy, record] = [copies.get(node), present.get(entryOf(node))];
+    const copy = copies.get(node);
+    const record = present.get(entryOf(node));
     if (refused.has(entryOf(node))) return [];
     if (record === undefined) return node;
     if (copy === undefined || best.get(copy.entry)?.root !== copy.root) return [];

@@ -72,10 +72,8 @@ export class StoreRestores {
   /** Restores the stores in turn. A store that fails does not stop the others. */
   async run(meridian: Meridian, options: RunOptions): Promise<RestoredStores> {
     const stores: RestoredStore[] = [];
-    const [refused, unrestored]: [
-      { path: string; reason: string }[],
-      { path: string; reason: string }[],
-    ] = [[], []];
+    const refused: { path: string; reason: string }[] = [];
+    const unrestored: { path: string; reason: string }[] = [];
     for (const store of new Set([...this.#saved, ...this.#met])) {
       const { name, root: path, state } = store;
       try {

@@ -64,9 +64,11 @@ export async function restoreTable(
 function differences(table: Zones, backup: Zones): Unrestored["unrestored"] {
   const byPrefix = (zones: Zones) =>
     new Map(zones.map((it) => [it.prefix, new Map<string, unknown>(Object.entries(policyOf(it)))]));
-  const [present, saved] = [byPrefix(table), byPrefix(backup)];
+  const present = byPrefix(table);
+  const saved = byPrefix(backup);
   return [...new Set([...present.keys(), ...saved.keys()])].flatMap((path) => {
-    const [now, then] = [present.get(path), saved.get(path)];
+    const now = present.get(path);
+    const then = saved.get(path);
     if (then === undefined) return { path, reason: "kept this zone, which the backup lacks" };
     if (now === undefined) return { path, reason: "kept the outer zone in place of the backup's" };
     const old = [...new Set([...now.keys(), ...then.keys()])]
@@ -154,7 +156,8 @@ function weakens(now: ZoneSettings, other: ZoneSettings): boolean {
   if (acksOf(other) < acksOf(now)) return true;
   if (now.edge === "none" && other.edge !== "none") return true;
   if (now.outside === "refused" && other.outside !== "refused") return true;
-  const [{ residency: permitted = "all" }, { residency: wanted = "all" }] = [now, other];
+  const { residency: permitted = "all" } = now;
+  const { residency: wanted = "all" } = other;
   if (permitted === "all") return false;
   return wanted === "all" || wanted.some((region) => !permitted.includes(region));
 }

@@ -73,7 +73,8 @@ export function overQuota(
   plan: Survey & { readonly to: string },
 ): readonly RejectedNode[] {
   const isAbove = isWithin(plan.to, path);
-  const [nodesLeft, bytesLeft] = [nodesMax - nodes, bytesMax - bytes];
+  const nodesLeft = nodesMax - nodes;
+  const bytesLeft = bytesMax - bytes;
   if (!isAbove || (plan.nodes <= nodesLeft && plan.bytes <= bytesLeft)) return [];
   const left = [`${nodesLeft} znodes`, `${bytesLeft} bytes`].filter((it) => !it.startsWith("Inf"));
   return [{ path, reason: `its quota has space for ${left.join(" and ")}` }];

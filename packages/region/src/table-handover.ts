@@ -79,7 +79,8 @@ export class TableHandover {
   /** Runs both steps. Returns the reason if the handover is refused. */
   async #handOver(): Promise<string | undefined> {
     const { tree, region, owner, propose, clock, log } = this.#options;
-    const [{ version }, { zones }] = [tree().zones(), tree().holding];
+    const { version } = tree().zones();
+    const { zones } = tree().holding;
     if (zones.isMoving) return undefined;
     const text = zonesHandedOver(zones);
     const wanted = parseZones(text);

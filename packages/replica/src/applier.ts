@@ -101,7 +101,8 @@ export class Applier {
   #applySome(entries: readonly Entry[]): void {
     const { replica, raft, listeners, contact, queue, expiry, traced } = this.#parts;
     let index = this.tree.appliedIndex;
-    let [bytes, changes] = [0, 0];
+    let bytes = 0;
+    let changes = 0;
     listeners.isUnusual ||= this.tree.cluster === "";
     for (const entry of entries) {
       invariant(entry.index === index + 1, "entries are applied in order, without gaps");
@@ -141,7 +142,8 @@ export class Applier {
     // A replay is faster than the disk that takes its values, which would fill the memory.
     if (this.#options.storage.values.isBehind) return true;
     if (command === undefined) return false;
-    const [{ tree }, { operation }] = [this, command];
+    const { tree } = this;
+    const { operation } = command;
     if (writesZones(operation) && tree.nodeCount > stepChanges)
       return this.#countMoving(index) || index !== this.#pausedIndex;
     if (index === this.#pausedIndex) return false;
@@ -170,11 +172,9 @@ export class Applier {
    * are then busy at the same time, and a member does not count its own stall as silence.
    */
   #pauseBefore(entries: Entry[]): void {
-    [this.#committed, this.#pause, this.#pausedIndex] = [
-      entries,
-      "running",
-      entries[0]?.index ?? 0,
-    ];
+    this.#committed = entries;
+    this.#pause = "running";
+    this.#pausedIndex = entries[0]?.index ?? 0;
     this.#parts.onPause();
     this.#options.clock.after(pauseMs, () => {
       if (this.#pause === undefined || this.#stopped) return;
@@ -204,7 +204,8 @@ export class Applier {
     storage.values.releaseFormer();
     this.snapshots.onInstalled();
     const committed = this.#committed.filter((entry) => entry.index > mark.index);
-    [this.#committed, this.#pause] = [[], undefined];
+    this.#committed = [];
+    this.#pause = undefined;
     exchange.restored();
     for (const listener of listeners.all) listener.onRestored?.();
     if (committed.length > 0) this.#applySome(committed);

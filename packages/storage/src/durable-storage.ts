@@ -400,7 +400,8 @@ export class DurableStorage implements Storage {
     yield* table.verify();
     await this.#turns.take(async () => {
       this.#checkUsable(false);
-      const [member, state] = [this.#member, this.#state];
+      const member = this.#member;
+      const state = this.#state;
       const written = { member, state, births: this.#encodeBirths(), codec: this.#options.codec };
       await verifyState(this.#medium.files, table, written);
     });

@@ -29,7 +29,8 @@ export function writeUint32(target: Buffer, value: number, offset: number): numb
 
 /** Reads a number written by `writeUint53`. The caller must have verified the bytes. */
 export function readUint53(source: Buffer, offset: number): number {
-  const [high, low] = [source.readUInt32BE(offset), source.readUInt32BE(offset + 4)];
+  const high = source.readUInt32BE(offset);
+  const low = source.readUInt32BE(offset + 4);
   // V8 would box the result of the multiplication, and every index that is later derived from it.
   return high === 0 ? low : high * 0x1_0000_0000 + low;
 }

@@ -21,7 +21,9 @@ export function clientFramePortions(bytes: Buffer): Buffer[] | undefined {
   if (bytes.byteLength <= smallBytesMax) return undefined;
   const reader = protobuf.Reader.create(bytes);
   const portions: Buffer[] = [];
-  let [from, requests, lastField] = [0, 0, 0];
+  let from = 0;
+  let requests = 0;
+  let lastField = 0;
   try {
     while (reader.pos < reader.len) {
       const at = reader.pos;
@@ -33,7 +35,8 @@ export function clientFramePortions(bytes: Buffer): Buffer[] | undefined {
       if (field !== requestsField) continue;
       if (requests === portionRequests) {
         portions.push(bytes.subarray(from, at));
-        [from, requests] = [at, 0];
+        from = at;
+        requests = 0;
       }
       requests += 1;
     }

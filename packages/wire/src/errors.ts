@@ -15,10 +15,20 @@ interface Traits {
   readonly grpcStatus: number;
 }
 
-const [UNKNOWN, INVALID_ARGUMENT, DEADLINE_EXCEEDED, NOT_FOUND] = [2, 3, 4, 5];
-const [ALREADY_EXISTS, PERMISSION_DENIED, RESOURCE_EXHAUSTED] = [6, 7, 8];
-const [FAILED_PRECONDITION, ABORTED, OUT_OF_RANGE, UNIMPLEMENTED] = [9, 10, 11, 12];
-const [UNAVAILABLE, DATA_LOSS, UNAUTHENTICATED] = [14, 15, 16];
+const UNKNOWN = 2;
+const INVALID_ARGUMENT = 3;
+const DEADLINE_EXCEEDED = 4;
+const NOT_FOUND = 5;
+const ALREADY_EXISTS = 6;
+const PERMISSION_DENIED = 7;
+const RESOURCE_EXHAUSTED = 8;
+const FAILED_PRECONDITION = 9;
+const ABORTED = 10;
+const OUT_OF_RANGE = 11;
+const UNIMPLEMENTED = 12;
+const UNAVAILABLE = 14;
+const DATA_LOSS = 15;
+const UNAUTHENTICATED = 16;
 
 const final = (grpcStatus: number): Traits => ({ retryable: false, grpcStatus });
 const retry = (grpcStatus: number): Traits => ({ retryable: true, grpcStatus });

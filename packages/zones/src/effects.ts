@@ -62,7 +62,8 @@ function effectOnConflicts(
   before: ZoneSettings | undefined,
   after: ZoneSettings,
 ): readonly string[] {
-  const [old, now] = [conflictOf(before), conflictOf(after)];
+  const old = conflictOf(before);
+  const now = conflictOf(after);
   if (now === undefined || old === now) return [];
   const effect = `When several regions write to a znode concurrently, ${outcomes[now]}.`;
   if (after.consistency !== "eventual" || (old ?? "lww") === now) return [effect];
@@ -91,7 +92,8 @@ function effectOfResidency(
   before: ResidencySettings | undefined,
   after: ResidencySettings,
 ): readonly string[] {
-  const [old, now] = [before?.residency, after.residency];
+  const old = before?.residency;
+  const now = after.residency;
   if (String(old) === String(now)) return [];
   if (now === undefined || now === "all") return ["All regions may mirror the data again."];
   const where = now.join(", ");

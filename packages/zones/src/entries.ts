@@ -47,7 +47,8 @@ export function zonesRejoined(
 ): readonly ZoneEntry[] | undefined {
   const own = zones.find((zone) => zone.prefix === prefix);
   const others = zonesWith(zones, prefix, undefined);
-  const [implied, above] = [zoneAt(others, prefix), zoneOf(others, prefix)];
+  const implied = zoneAt(others, prefix);
+  const above = zoneOf(others, prefix);
   if (own === undefined || implied === undefined || above === undefined) return undefined;
   if (own.moved?.revision !== undefined || policyOf(own) !== policyOf(implied)) return undefined;
   const fence = Math.max(fenceOf(above), fenceOf(own));

@@ -97,7 +97,8 @@ export class LockQueue<Child extends QueueChild> {
     const others = this.#lines.get("unnumbered") ?? [];
     let next = 0;
     const merged = (this.#lines.get("numbered") ?? []).flatMap((entry) => {
-      const [first, rank] = [next, rankIn("unnumbered", entry.child)];
+      const first = next;
+      const rank = rankIn("unnumbered", entry.child);
       while ((others[next]?.rank ?? rank) < rank) next += 1;
       return [...others.slice(first, next), entry];
     });

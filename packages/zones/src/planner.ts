@@ -44,10 +44,13 @@ export function planChange(
   regions: readonly string[],
 ): readonly ChangedRange[] {
   return rootsOfChanges(old, now, regions).flatMap((path) => {
-    const [before, after] = [old.ownership(path), now.ownership(path)];
+    const before = old.ownership(path);
+    const after = now.ownership(path);
     if (isSame(before.zone, after.zone)) return [];
-    const [writers, next] = [writersOf(before, regions), writersOf(after, regions)];
-    const [held, holds] = [storersOf(before, regions), storersOf(after, regions)];
+    const writers = writersOf(before, regions);
+    const next = writersOf(after, regions);
+    const held = storersOf(before, regions);
+    const holds = storersOf(after, regions);
     const isMove = completesMove(old, before, after);
     const releasing = isMove ? [] : without(writers, next);
     return {
@@ -135,11 +138,13 @@ function conditionOf(
 ): ChangedRange["condition"] {
   if (before.cluster !== after.cluster) return "unmoved";
   if (after.cluster !== undefined) {
-    const [old, now = "lww"] = [conflictOf(before.zone), conflictOf(after.zone)];
+    const old = conflictOf(before.zone);
+    const now = conflictOf(after.zone) ?? "lww";
     return old !== now && typed.includes(now) ? "reread" : undefined;
   }
   if (staying.length === 0) return "purged";
-  const [old, now] = [before.zone.conflict, after.zone.conflict];
+  const old = before.zone.conflict;
+  const now = after.zone.conflict;
   const isTyped = typed.includes(old) || typed.includes(now);
   const hidesSiblings = keepsSiblings(old) && !keepsSiblings(now);
   return (old !== now && isTyped) || hidesSiblings ? "reread" : undefined;
@@ -161,7 +166,8 @@ function refusalOf(
 
 /** A new template inherits from one zone, but may also take paths from zones with names. */
 function liftedByTemplate(old: ZoneTable, path: string, after: Ownership): string | undefined {
-  const [before, { prefix, edge, acks }] = [old.ownership(path), after.zone];
+  const before = old.ownership(path);
+  const { prefix, edge, acks } = after.zone;
   const { zone: above } = old.ownership(prefix);
   if (!prefix.includes(regionTemplate) || above.prefix === prefix || above === before.zone)
     return undefined;

@@ -74,7 +74,8 @@ export class ConsistencyChecker {
     const clients = this.#clients;
     const rounds = [...this.#registers.values(), this.#mirrors].map(async (check) => {
       const turn = this.#turns.get(check) ?? 0;
-      const [writer, reader] = [clients[0], clients[turn % clients.length]];
+      const writer = clients[0];
+      const reader = clients[turn % clients.length];
       if (writer === undefined || reader === undefined || this.#busy.has(check)) return;
       this.#turns.set(check, turn + 1);
       this.#busy.add(check);

@@ -65,7 +65,8 @@ export class FleetEvents {
       return [...events.values()].map((event): SeenEvent => ({ ...event, node }));
     });
     const refusal = answers.find((answer) => answer instanceof Error);
-    const [unreachable, older] = [named("silent"), named("older")];
+    const unreachable = named("silent");
+    const older = named("older");
     return { events: mergeEvents(seen), unreachable, older, refusal };
   }
 

@@ -48,7 +48,8 @@ export function marginOf(
   const working = inService(voters, cluster, nodes);
   const heldBy = membership?.heldBy ?? "";
   if (!takesWrites(voters, working, heldBy)) return { survives: "no failure", warning: undefined };
-  const [now, planned] = [fatalLosses(voters, working, heldBy), fatalLosses(voters, voters, "")];
+  const now = fatalLosses(voters, working, heldBy);
+  const planned = fatalLosses(voters, voters, "");
   const survives =
     now.nodes.length > 0 ? "no failure" : now.regions.length > 0 ? "any node" : "any region";
   const isWorse = (kind: "nodes" | "regions") => now[kind].length > planned[kind].length;

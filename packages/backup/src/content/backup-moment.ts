@@ -171,7 +171,8 @@ export class BackupMoment {
       snapshotOf: first === region ? "home" : "mirror",
     } as const;
     const nodes = new StoreReplay(store);
-    let [coveredMs, endsInCopy] = [this.#claimedMs(store.home), false];
+    let coveredMs = this.#claimedMs(store.home);
+    let endsInCopy = false;
     for await (const { position, timeMs, nodes: all } of this.#transactions(store)) {
       const own = all.filter(({ path }) => isWithin(path, store.root));
       const [origin = "", index] = position.split("@");

@@ -26,7 +26,8 @@ export function differenceOf(next: Content, present: Held = { nodes: [], leases:
       .map(({ path }) => path)
       .sort(comparePaths)
       .map((path) => (isEtcd ? keyText(path) : path));
-  const [before, after] = [byPath(present), byPath(next)];
+  const before = byPath(present);
+  const after = byPath(next);
   const kept = [...after.values()].filter(({ path }) => before.has(path));
   const changed = kept.filter((node) => !isSame(node, before.get(node.path)));
   return {

@@ -35,7 +35,8 @@ export function storesIn(texts: readonly (string | undefined)[]): readonly Known
   const [stores = "[]", zones = "[]", quotas = "[]", platform = ""] = texts;
   const records = parsed(parseStores(stores)).filter(({ state }) => state !== "deleted");
   if (records.length === 0) return [];
-  const [table, limits] = [parsed(parseZones(zones)), parsed(parseQuotas(quotas))];
+  const table = parsed(parseZones(zones));
+  const limits = parsed(parseQuotas(quotas));
   return records.map((record) => {
     const { cluster, zone, residency } = table.ownership(record.root);
     const foreign = table.zones.find(

@@ -58,8 +58,10 @@ export class StoreReplay {
   /** Applies changes at or below the root. */
   apply(records: readonly NodeRecord[], origin: Origin): void {
     for (const record of records) {
-      const [path, change] = [record.path.slice(this.#store.root.length) || "/", exactOf(record)];
-      const [{ stat }, known] = [change, this.#entries.get(path)];
+      const path = record.path.slice(this.#store.root.length) || "/";
+      const change = exactOf(record);
+      const { stat } = change;
+      const known = this.#entries.get(path);
       if (stat === undefined)
         throw new OperatorError("INCOMPLETE", `the backup has no versions for ${record.path}`);
       if (record.data === undefined) {

@@ -11,12 +11,16 @@ type Entry = readonly [key: Buffer, value: Buffer];
 
 const magic = 0xed0cdaed;
 /** A page has a header, then one header for each element, then the keys and values. */
-const [headerBytes, elementBytes] = [16, 16];
+const headerBytes = 16;
+const elementBytes = 16;
 const pageKind = { branch: 0x01, leaf: 0x02 } as const;
-/** A meta page's fields, and the FNV-1a checksum after them. */
-const [metaBytes, sumBytes] = [56, 8];
+/** A meta page's fields. */
+const metaBytes = 56;
+/** The FNV-1a checksum after a meta page's fields. */
+const sumBytes = 8;
 /** `etcdctl snapshot save` appends a SHA-256 to whole pages. */
-const [sectorBytes, digestBytes] = [512, 32];
+const sectorBytes = 512;
+const digestBytes = 32;
 const chunkBytes = 1024 * 1024;
 
 /** Reads a bbolt database, version 2. Any method throws an `Error` that describes a damage. */
@@ -65,7 +69,8 @@ export class BoltReader {
   }
 
   *#entriesOf(page: Buffer, visited: Set<number>): Generator<Entry> {
-    const [kind, end] = [page.readUInt16LE(8), headerBytes + page.readUInt16LE(10) * elementBytes];
+    const kind = page.readUInt16LE(8);
+    const end = headerBytes + page.readUInt16LE(10) * elementBytes;
     const fault = `page ${page.readBigUInt64LE()} is damaged`;
     ensure((kind === pageKind.branch || kind === pageKind.leaf) && end <= page.length, fault);
     // The first key follows the last header, which reveals a damaged count.
@@ -135,7 +140,8 @@ function metaAt(file: RandomFile, offset: number) {
 }
 
 function matchesDigest(file: RandomFile): boolean {
-  const [hash, end] = [createHash("sha256"), file.bytes - digestBytes];
+  const hash = createHash("sha256");
+  const end = file.bytes - digestBytes;
   for (let at = 0; at < end; at += chunkBytes)
     hash.update(file.read(at, Math.min(chunkBytes, end - at)));
   return hash.digest().equals(file.read(end, digestBytes));

@@ -80,7 +80,8 @@ function contentIn(file: BoltReader): Content {
 
 /** The last version of each key by its node's path, and the file's revision. */
 function keysIn(file: BoltReader): { nodes: Map<string, ContentNode>; revision: number } {
-  const [nodes, decode] = [new Map<string, ContentNode>(), decoderOf("KeyValue")];
+  const nodes = new Map<string, ContentNode>();
+  const decode = decoderOf("KeyValue");
   let revision = 1;
   for (const [place, bytes] of file.bucket("key")) {
     revision = Number(place.readBigUInt64BE());
@@ -92,12 +93,14 @@ function keysIn(file: BoltReader): { nodes: Map<string, ContentNode>; revision: 
     ensure(record.key.length > 0, damage);
     nodes.delete(path);
     if (place.length > revisionKeyBytes) continue;
-    const [czxid, version] = [Number(record.created), Number(record.version) - 1];
+    const czxid = Number(record.created);
+    const version = Number(record.version) - 1;
     ensure(
       Number(record.modified) === revision && czxid > 0 && czxid <= revision && version >= 0,
       damage,
     );
-    const [node, lease] = [nodeAt(path, new Uint8Array(record.value), czxid), String(record.lease)];
+    const node = nodeAt(path, new Uint8Array(record.value), czxid);
+    const lease = String(record.lease);
     const leased = lease !== "0" && { lease, mode: CreateMode.EPHEMERAL };
     nodes.set(path, { ...node, ...leased, stat: { ...node.stat, mzxid: revision, version } });
   }
@@ -119,7 +122,8 @@ function leasesIn(file: BoltReader): readonly IStoreLease[] {
 
 /** The users and roles, as the door keeps them. */
 function accountsIn(file: BoltReader) {
-  const [userIn, roleIn] = [decoderOf("User"), decoderOf("Role")];
+  const userIn = decoderOf("User");
+  const roleIn = decoderOf("Role");
   const tableOf = <T>(bucket: string, convert: (bytes: Buffer) => T): Record<string, T> =>
     Object.fromEntries(
       Array.from(file.bucket(bucket), ([name, it]) => [String(name), convert(it)]),

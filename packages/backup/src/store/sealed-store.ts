@@ -4,7 +4,9 @@ import type { BackupStore } from "./store.ts";
 
 /** Magic bytes that start an encrypted file, followed by the key fingerprint, nonce and tag. */
 const magic = Buffer.from("MERIDIAN-SEALED1");
-const [fingerprintBytes, nonceBytes, tagBytes] = [8, 12, 16];
+const fingerprintBytes = 8;
+const nonceBytes = 12;
+const tagBytes = 16;
 const headerBytes = magic.length + fingerprintBytes + nonceBytes + tagBytes;
 const algorithm = "aes-256-gcm";
 

@@ -87,7 +87,8 @@ function seriesOf({ rows: chosen, columns }: FailoverOptions): readonly Series[]
       return { title, deploy, fault, columns: own, rows, results: [] };
     });
     const ofPeers = columns.flatMap((column): Series[] => {
-      const [deploy, title] = [peers[column], `${column}, ${fault}`];
+      const deploy = peers[column];
+      const title = `${column}, ${fault}`;
       return deploy
         ? [{ title, deploy, fault, columns: [column], rows: ofFault, results: [] }]
         : [];

@@ -51,7 +51,8 @@ function rowOf(measured: MeasuredRow): ReportRow {
   };
   const figures = medians(({ value }) => value);
   const processorUs = medians((sample) => sample.processorUs);
-  const [zookeeper, etcd] = [pairsOf(measured, "zookeeper"), pairsOf(measured, "etcd")];
+  const zookeeper = pairsOf(measured, "zookeeper");
+  const etcd = pairsOf(measured, "etcd");
   const ratios = { zookeeper: median(zookeeper), etcd: median(etcd) };
   const spreads = { zookeeper: spreadOf(zookeeper), etcd: spreadOf(etcd) };
   const met = row.judge({ ...figures, ratios, samples });

@@ -82,10 +82,8 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
         tellFaults([await send(name, content, create, choice)]);
       },
     });
-    const [refused, unrestored] = [
-      [...plain.refused, ...whole.refused],
-      [...plain.unrestored, ...whole.unrestored],
-    ];
+    const refused = [...plain.refused, ...whole.refused];
+    const unrestored = [...plain.unrestored, ...whole.unrestored];
     await tell(
       { id: manifest.id, at: new Date(atMs).toISOString(), ...plain, refused, unrestored, lacks },
       whole.stores,

@@ -8,7 +8,8 @@ import { duration, outputOption, platformOptions, type Output, wholeNumber } fro
 
 type Options = PlatformChoice & { readonly output: Output };
 
-const [dayMs, yearMs] = [86_400_000, 365 * 86_400_000];
+const dayMs = 86_400_000;
+const yearMs = 365 * 86_400_000;
 
 /** Kinds of events that nodes record. */
 const kinds: readonly string[] = [

@@ -88,7 +88,8 @@ async function missedZones(
   const known = tables.reduce((a, b) => (b.zonesVersion > a.zonesVersion ? b : a));
   const [then, now] = await Promise.all([directoryOf(known), directoryOf({ ...known, zones })]);
   return zones.flatMap(({ prefix, moved }) => {
-    const [old, own] = [then.zones.policyOf(prefix), now.zones.policyOf(prefix)];
+    const old = then.zones.policyOf(prefix);
+    const own = now.zones.policyOf(prefix);
     const matters = cluster === "global" ? [old, own].some(isInGroup) : own.home === cluster;
     const { since } = known.zones.find((it) => it.prefix === old.prefix)?.moved ?? {};
     const hasMoved = moved !== undefined && moved.since !== since;

@@ -108,16 +108,15 @@ async function tellPlan(
   now: Source | undefined,
   { output }: SourceOptions,
 ): Promise<ExitCode> {
-  const [difference, facts] = [differenceOf(source, now), factsOf(source)];
+  const difference = differenceOf(source, now);
+  const facts = factsOf(source);
   const ephemerals = now?.skipped ?? 0;
   if (output === "json")
     await printJson({ dryRun: true, source: facts, ...difference, ephemerals });
   else {
     const lines = (["created", "changed", "deleted"] as const).flatMap((kind) => {
-      const [keys, more] = [
-        difference[kind].slice(0, listedMax),
-        difference[kind].length - listedMax,
-      ];
+      const keys = difference[kind].slice(0, listedMax);
+      const more = difference[kind].length - listedMax;
       const shown = keys.map((key) => `${kind}  ${escapeJson(JSON.stringify(key)).slice(1, -1)}\n`);
       return more > 0 ? [...shown, `${kind}  and ${more} more; -o json lists all\n`] : shown;
     });

@@ -214,7 +214,8 @@ export async function callStores(
 
 /** The address of the first voter that responds, preferring the caller's region. */
 export async function nearestVoter(options: PlatformChoice): Promise<string> {
-  const [{ region }, { nodes }] = [findPlatform(options), await askTopology(options)];
+  const { region } = findPlatform(options);
+  const { nodes } = await askTopology(options);
   const voters = nodes
     .filter(({ role }) => role.endsWith("voter"))
     .toSorted((a, b) => Number(b.region === region) - Number(a.region === region));

@@ -31,8 +31,11 @@ export async function followBackend(
 ): Promise<number> {
   const { name, region, root: to } = backend;
   line.note(`${name} is a backend of ${region}, which already keeps it in sync at ${to}`);
-  let [known, told, event] = [backend, "", "copied"];
-  let [currentMs, tellAtMs] = [Date.now(), 0];
+  let known = backend;
+  let told = "";
+  let event = "copied";
+  let currentMs = Date.now();
+  let tellAtMs = 0;
   while (!signal.aborted) {
     const now = await stateNow(backend, options);
     known = now ?? known;
@@ -43,7 +46,8 @@ export async function followBackend(
     if (isCurrent) currentMs = Date.now();
     const isDue = Date.now() >= tellAtMs && (isCurrent || (now && event === "following"));
     if (options.output === "json" && isDue === true) {
-      const [{ state, authority, kept }, beganMs] = [known, Date.now()];
+      const { state, authority, kept } = known;
+      const beganMs = Date.now();
       const counts = { nodes: await countNodes(meridian, move), written: 0, kept: kept.length };
       await printJson({ event, to, ...counts, behindMs: beganMs - currentMs, state, authority });
       event = "following";

@@ -16,11 +16,13 @@ export async function targetOf(
   path: string | undefined,
   options: DataOptions & { readonly store?: string },
 ): Promise<string | undefined> {
-  const [source, { store }] = [parseSource(address), options];
+  const source = parseSource(address);
+  const { store } = options;
   if (path !== undefined && store !== undefined)
     throw usageError("give a path or --store, not both");
   if (path !== undefined || (source.kind === "consul" && store === undefined)) return path;
-  const [open, { region }] = [await visibleDoors(options), findPlatform(options)];
+  const open = await visibleDoors(options);
+  const { region } = findPlatform(options);
   const doors = open.filter((door) => {
     const isMeant = store === undefined ? door.region === region : door.store === store;
     return isMeant && door.system === source.kind;

@@ -236,7 +236,8 @@ export class Follower {
         const opening = events.onOpened(outcome === OpenOutcome.COMPACTED, at);
         if (opening === "elsewhere") return this.#fail(connection, undefined);
         this.#attempts.succeeded(connection.place);
-        [this.#behindSinceMs, this.omitted] = [undefined, []];
+        this.#behindSinceMs = undefined;
+        this.omitted = [];
         if (opening === "restart") this.restart();
         return;
       }

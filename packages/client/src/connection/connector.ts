@@ -143,7 +143,8 @@ export class Connector {
 
   /** Whether there is a stream, and the view does not know its node to lack a leader. */
   get mayBeLed(): boolean {
-    const [{ view }, place] = [this.#options.pool, this.stream?.place];
+    const { view } = this.#options.pool;
+    const place = this.stream?.place;
     if (place === undefined || place.role === "edge") return place !== undefined;
     view.doubt(place.cluster, view.contactOf(place));
     return !view.contactOf(place).isUnfit;
@@ -310,7 +311,8 @@ export class Connector {
 
   /** Leaves a working stream only for a member that answers. Its link may still be cut. */
   #moveOnceHeard(stream: NodeStream, member: Contact): void {
-    const [{ view }, { node, cluster }] = [this.#options.pool, member.way];
+    const { view } = this.#options.pool;
+    const { node, cluster } = member.way;
     view.doubt(cluster, member);
     this.#unlisten = view.listen(() => {
       if (this.#isMoving || this.#isClosed) return;

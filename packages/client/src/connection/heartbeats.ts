@@ -44,7 +44,8 @@ export class Heartbeats {
 
   #tick(): void {
     const { pooled, welcome, pingIntervalMs, heardAtMs, sentAtMs, confirmedAtMs } = this.#stream;
-    const [nowMs, restMs] = [this.#runtime.nowMs(), this.#restMs()];
+    const nowMs = this.#runtime.nowMs();
+    const restMs = this.#restMs();
     const isIdle = restMs > pingIntervalMs;
     pooled.transfers.passed(confirmedAtMs);
     if (isIdle && confirmedAtMs >= sentAtMs) return this.#rest(nowMs, sentAtMs + restMs);

@@ -66,7 +66,8 @@ export class LostRegions {
 
   #judge(region: string): void {
     const view = this.#view;
-    const [before, spares = []] = [this.#lost.get(region), this.#spares.get(region)];
+    const before = this.#lost.get(region);
+    const spares = this.#spares.get(region) ?? [];
     const ways = view.waysTo(region);
     if (ways.some(({ isFit, report }) => isFit && !before?.includes(report)))
       return void this.#lost.delete(region);

@@ -424,7 +424,8 @@ export class NodeStream {
    * on the connection in the meantime is such a node, and gets twice the time.
    */
   #limitMs(): number {
-    const [{ pingIntervalMs, pooled }, restMs] = [this, this.#events.restMs()];
+    const { pingIntervalMs, pooled } = this;
+    const restMs = this.#events.restMs();
     const idleMs = pooled.heardAtMs > this.#askedAtMs ? restMs : restMs / 2;
     if (restMs > pingIntervalMs) return Math.max(idleMs, this.#attachTimeoutMs);
     if (this.welcome === undefined) return this.#attachTimeoutMs;
@@ -433,7 +434,8 @@ export class NodeStream {
 
   #giveUp(isOutdone: boolean): void {
     const why = this.welcome === undefined ? "is not responding" : "stopped responding";
-    [this.hasStalled, this.isOutdone] = [true, isOutdone];
+    this.hasStalled = true;
+    this.isOutdone = isOutdone;
     this.fail(new MeridianError("REGION_UNAVAILABLE", `${describe(this.place)} ${why}`));
   }
 }

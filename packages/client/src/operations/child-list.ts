@@ -25,7 +25,8 @@ export async function joinPages(
   const first = await readPage(startAfter, Math.min(limit, size));
   if (!first.more) return first;
   const children = [...first.children];
-  let [more, isMixed] = [true, false];
+  let more = true;
+  let isMixed = false;
   for (
     let last = children.at(-1);
     more && last && children.length < limit;
@@ -43,7 +44,8 @@ export async function joinPages(
 
 /** Whether a later page is known to have been the same when the first was read. */
 function continues(first: ChildList, { stat, children, receipt }: ChildList): boolean {
-  const [from, to] = [first.receipt.position, receipt.position];
+  const from = first.receipt.position;
+  const to = receipt.position;
   if (from.cluster !== to.cluster || from.incarnation !== to.incarnation) return false;
   if (stat.pzxid !== first.stat.pzxid || stat.cversion !== first.stat.cversion) return false;
   // A node that came with its zone may have a higher zxid, from another log.

@@ -64,7 +64,8 @@ export async function gathered<T, Options extends GatherOptions>(
       regions.add(region);
       tell?.(region, cause);
     };
-  const [onUnanswered, onOmitted] = [noting(options.onUnanswered), noting(options.onOmitted)];
+  const onUnanswered = noting(options.onUnanswered);
+  const onOmitted = noting(options.onOmitted);
   const entries = await list({ ...options, onUnanswered, onOmitted });
   if (regions.size === 0) return entries;
   // Not enumerable, so that the list still equals a plain array.

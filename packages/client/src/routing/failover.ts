@@ -173,7 +173,8 @@ export class Failover {
 
   #noteZones(): void {
     const directory = this.#context.directory();
-    const [old, { zones, regions }] = [this.#zones, directory];
+    const old = this.#zones;
+    const { zones, regions } = directory;
     if (old === zones) return;
     this.#zones = zones;
     const eventual = zones.zonesBelow("/", regions).filter((it) => it.consistency === "eventual");

@@ -127,7 +127,8 @@ function compareLists(votes: readonly Vote[]): {
 
 function isSame(a: INode | undefined, b: INode): boolean {
   if (b.withheld) return a?.withheld === b.withheld;
-  const [first, second] = [a?.stat, b.stat];
+  const first = a?.stat;
+  const second = b.stat;
   if (first === undefined || second === undefined) return false;
   const { origin, mtimeMs } = first;
   if (origin !== second.origin || mtimeMs !== second.mtimeMs) return false;

@@ -18,7 +18,8 @@ function isSlip(a: string, b: string): boolean {
   while (from < a.length && a[from] === b[from]) from += 1;
   let end = 0;
   while (end < Math.min(a.length, b.length) - from && a.at(-1 - end) === b.at(-1 - end)) end += 1;
-  const [left, right] = [a.slice(from, a.length - end), b.slice(from, b.length - end)];
+  const left = a.slice(from, a.length - end);
+  const right = b.slice(from, b.length - end);
   // us-west-1 and us-west-2 are different regions, not a typo.
   if (/^\d*$/.test(left) && /^\d*$/.test(right) && left !== right) return false;
   if (left.length <= 1 && right.length <= 1) return true;

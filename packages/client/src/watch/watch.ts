@@ -299,7 +299,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     if (event === undefined) return { done: true, value: undefined };
     this.#unread -= 1;
     this.#read = this.#unread > 0 ? event : undefined;
-    const [{ token }, { position: at }] = [this.#context, event];
+    const { token } = this.#context;
+    const { position: at } = event;
     token.addAll(event.resumeFrom);
     // Within a transaction, the positions to resume from are still those before it.
     if (at !== undefined && at.index > 0) token.add(at.cluster, at.incarnation, at.index);

@@ -15,7 +15,8 @@ const defaultWaitMs = 60_000;
  */
 export function swapping({ before, after }: ZonePlan): ZoneSettings | undefined {
   if (before?.consistency !== "eventual" || after?.consistency !== "eventual") return undefined;
-  const [{ residency: old = "all" }, { residency: next = "all" }] = [before, after];
+  const { residency: old = "all" } = before;
+  const { residency: next = "all" } = after;
   if (old === "all" || next === "all" || next.some((it) => old.includes(it))) return undefined;
   return { ...after, residency: [...old, ...next], nextResidency: next };
 }

@@ -173,7 +173,8 @@ export class Zones {
 
   async #write(file: ZoneFile, plan: ZonePlan, options: OperationOptions): Promise<ZonePlan> {
     const { client, router } = this.#context;
-    const [{ zones, version }, { prefix, after }] = [file, plan];
+    const { zones, version } = file;
+    const { prefix, after } = plan;
     const approve = () => this.#judged(file, plan, options).then(refuseMisfits);
     if (!(await this.#isHandedOver(file, options))) {
       const check = () => surveyed(this.#context, zones, plan, options).then(refuseMisfits);
@@ -201,7 +202,8 @@ export class Zones {
     wish: ZonePlan,
     options: OperationOptions,
   ): Promise<{ readonly plan: ZonePlan; readonly entry: ZoneSettings | undefined }> {
-    const [plan, entry] = [await this.#judged(file, wish, options), swapping(wish)];
+    const plan = await this.#judged(file, wish, options);
+    const entry = swapping(wish);
     if (plan.misfits.length === 0 || entry === undefined) return { plan, entry: wish.after };
     const { misfits } = await this.#judged(file, { ...wish, after: entry }, options);
     return { plan: { ...plan, misfits }, entry };

@@ -34,7 +34,9 @@ import { ConsulSessions, sessionMsFor } from "./sessions.ts";
 /** Consul allows requests of 512 KiB, with values in base64. */
 const requestBytesMax = 512 * 1024;
 /** Transaction limits. A write takes up to two operations, so a batch has half as many nodes. */
-const [nodesMax, bytesMax, dataBytesMax] = [60, 300_000, 380_000];
+const nodesMax = 60;
+const bytesMax = 300_000;
+const dataBytesMax = 380_000;
 const pageMax = 500;
 /** Errors caused by a failed condition, or by a session that has just ended. */
 const conflicts = /is stale|modify index|exists|doesn't exist|already held|invalid session/;
@@ -242,7 +244,9 @@ class ConsulLink implements BackendConnection {
     operations: readonly Operation[],
     note: BackendNote,
   ): Promise<readonly ConsulPair[] | undefined> {
-    const [Key, Index, Flags] = [this.#paths.note, this.#noteIndex, `${this.#notes + 1}`];
+    const Key = this.#paths.note;
+    const Index = this.#noteIndex;
+    const Flags = `${this.#notes + 1}`;
     const noted = { Verb: "cas", Key, Value: encodeNote(note).toString("base64"), Index, Flags };
     const body = encodeWithFlags([noted, ...operations].map((KV) => ({ KV })));
     const pathsOf = (some: readonly Operation[]): readonly string[] => {
@@ -269,7 +273,8 @@ class ConsulLink implements BackendConnection {
   }
 
   #checkOf(path: string): Operation {
-    const [Key, known] = [this.#paths.at(path) ?? "", this.#known.get(path)];
+    const Key = this.#paths.at(path) ?? "";
+    const known = this.#known.get(path);
     if (known === undefined) return { Verb: "check-not-exists", Key };
     return { Verb: "check-index", Key, Index: known.ModifyIndex };
   }
@@ -320,7 +325,8 @@ class ConsulLink implements BackendConnection {
     if (this.#failure !== undefined) throw this.#failure;
     const now = new Map(pairs.map((pair) => [this.#paths.pathOf(pair.Key) ?? "", pair]));
     const differing = [...new Set([...this.#known.keys(), ...now.keys()])].filter((path) => {
-      const [known, pair] = [this.#known.get(path), now.get(path)];
+      const known = this.#known.get(path);
+      const pair = now.get(path);
       const isHeldAlike = (known?.Session ?? "") === (pair?.Session ?? "");
       return path !== "" && (known?.ModifyIndex !== pair?.ModifyIndex || !isHeldAlike);
     });

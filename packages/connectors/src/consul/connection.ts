@@ -87,7 +87,8 @@ export class ConsulConnection implements Disposable {
     const { method = "GET", body, withinMs = answerMsMax } = asked;
     const { host, port, auth, tls } = this.#place;
     const headers = auth === undefined ? {} : { "x-consul-token": auth };
-    const [agent, signal] = [this.#agent, this.#closing.signal];
+    const agent = this.#agent;
+    const signal = this.#closing.signal;
     const options = { host, port, method, path, headers, agent, signal, ...tls };
     return new Promise((resolve, reject) => {
       const fail = (cause: Error): void => {

@@ -38,9 +38,13 @@ const bytesMax = 1 << 20;
 const revisionBytes = 100;
 const range_end = Buffer.alloc(0);
 
-/** Enum values of etcd's `Compare`: results, then targets. */
-const [equal, less] = [0, 2];
-const [createRevision, modRevision, leaseId] = [1, 2, 4];
+/** Enum values of the result of etcd's `Compare`. */
+const equal = 0;
+const less = 2;
+/** Enum values of the target of etcd's `Compare`. */
+const createRevision = 1;
+const modRevision = 2;
+const leaseId = 4;
 
 /** Uses an etcd cluster as a region's backend. Keys map to paths as at a door with this `root`. */
 export function etcdBackend({ name, root, part, servers, place }: BackendOptions): Backend {
@@ -309,7 +313,8 @@ class EtcdLink implements BackendConnection {
     const nodes = await mapSome(kvs, async (kv): Promise<BackendNode | undefined> => {
       const path = this.#keys.pathOf(kv.key);
       if (path === undefined) return undefined;
-      const [revision, created] = [numberOf(kv.mod_revision), numberOf(kv.create_revision)];
+      const revision = numberOf(kv.mod_revision);
+      const created = numberOf(kv.create_revision);
       const lease = bigintOf(kv.lease);
       this.#known.set(path, { revision, created, lease });
       const owner = await this.#leases.ownerOf(lease, this.#claimedAt > 0);

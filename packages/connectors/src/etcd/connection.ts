@@ -105,7 +105,8 @@ export class EtcdConnection implements Disposable {
     at: number,
   ): AsyncGenerator<RangePage, undefined> {
     let { key } = range;
-    let [revision, limit] = [at, pageMax];
+    let revision = at;
+    let limit = pageMax;
     for (;;) {
       const answer = await this.range({ ...range, key, limit, revision }).catch(
         (error: unknown) => {

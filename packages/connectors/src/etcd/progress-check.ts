@@ -42,7 +42,8 @@ export class ProgressCheck {
    * @throws {Error} if etcd is unreachable, or has compacted the revision.
    */
   async confirms(revision: number): Promise<boolean> {
-    const [arrived, growth] = [this.#arrived, this.#growth];
+    const arrived = this.#arrived;
+    const growth = this.#growth;
     if (this.#isChecking || this.#missingAfter === arrived) return false;
     this.#isChecking = true;
     try {

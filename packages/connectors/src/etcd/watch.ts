@@ -6,7 +6,8 @@ import type { EtcdRange } from "./keys.ts";
 import { ProgressCheck } from "./progress-check.ts";
 
 /** Above this many events or bytes, the stream is paused until they are consumed. */
-const [eventsMax, eventBytesMax] = [10_000, 32 << 20];
+const eventsMax = 10_000;
+const eventBytesMax = 32 << 20;
 /** Retry interval for progress requests, which etcd ignores while a watch is lagging. */
 const progressMs = 20;
 /** Number of unanswered progress requests after which the watch is first reopened. */
@@ -77,7 +78,8 @@ export class EtcdWatch {
       if (this.#failure !== undefined) return reject(this.#failure);
       const done = (error?: Error): void => {
         clearInterval(this.#asking);
-        [this.#awaited, this.#asking] = [undefined, undefined];
+        this.#awaited = undefined;
+        this.#asking = undefined;
         if (error === undefined) resolve();
         else reject(error);
       };
@@ -112,7 +114,8 @@ export class EtcdWatch {
     stream.on("error", (error) => isUsed() && this.#end(refusalOf(error)));
     stream.on("end", () => isUsed() && this.#end(new Error("the server ended the watch")));
     stream.on("data", (response: WatchResponse) => isUsed() && this.#onResponse(response));
-    [this.#ids, this.#fragments] = [[], []];
+    this.#ids = [];
+    this.#fragments = [];
     const [keys] = this.#connection.hasEarlyProgress ? this.#ranges : [];
     this.#check = keys && new ProgressCheck(this.#connection, keys, this.#seen);
     for (const range of this.#ranges) {
@@ -199,13 +202,16 @@ export class EtcdWatch {
    * silent stream is replaced, and the new one gets time to catch up: twice as much each time.
    */
   #ask(): void {
-    let [patience, pause] = [unansweredMax, 0];
+    let patience = unansweredMax;
+    let pause = 0;
     const ask = (): void => {
       this.#unanswered += 1;
       if (this.#unanswered > patience) {
         const silent = this.#stream;
-        [this.#stream, this.#unanswered] = [this.#open(), 0];
-        [patience, pause] = [2 * patience, patience / 2];
+        this.#stream = this.#open();
+        this.#unanswered = 0;
+        pause = patience / 2;
+        patience = patience * 2;
         silent.cancel();
       } else if (this.#unanswered > pause) this.#stream.write({ progress_request: {} });
     };

@@ -33,11 +33,14 @@ import { aclsOf, partsOf, type PlacedPart, probeOf, refusals } from "./transacti
 
 /** Maximum nodes per batch. ZooKeeper limits only a multi's size, but this keeps batches short. */
 const nodesMax = 200;
-const [bytesMax, dataBytesMax] = [900_000, 1_040_000];
+const bytesMax = 900_000;
+const dataBytesMax = 1_040_000;
 /** ZooKeeper's default maximum session timeout, assumed until the server reports its own. */
 const usualSessionMs = 40_000;
-/** Limits on skipping sequence numbers: per multi, and per node (which takes half a minute). */
-const [skippedAtOnce, skippedMax] = [500, 1_000_000];
+/** The most sequence numbers that one multi skips. */
+const skippedAtOnce = 500;
+/** The most sequence numbers that are skipped per node, which takes half a minute. */
+const skippedMax = 1_000_000;
 const scanMsMin = 2_000;
 const data = new Uint8Array(0);
 
@@ -163,7 +166,9 @@ class ZookeeperLink implements BackendConnection {
   }
 
   async commit(transaction: BackendTransaction, note: BackendNote): Promise<Committed | undefined> {
-    const [paths, { known }, { session }] = [this.#paths, this.#reader, this.#connection];
+    const paths = this.#paths;
+    const { known } = this.#reader;
+    const { session } = this.#connection;
     const notePart = this.#notePart(note);
     const parts = partsOf({ paths, known }, transaction, notePart);
     const guarded = parts.map(({ kind, path }) =>
@@ -311,7 +316,8 @@ class ZookeeperLink implements BackendConnection {
 
   #notePart(note: BackendNote): MultiPart {
     const { session } = this.#connection;
-    const [path, version] = [this.#paths.note, this.#note?.version ?? 0];
+    const path = this.#paths.note;
+    const version = this.#note?.version ?? 0;
     return { kind: "set", path, data: encodeNote({ ...note, session }), version };
   }
 

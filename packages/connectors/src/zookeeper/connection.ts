@@ -19,7 +19,8 @@ import { readSessionId } from "./records.ts";
 
 /** Maximum response size. ZooKeeper's default limit is 1 MiB, but operators can raise it. */
 const answerBytesMax = 64 << 20;
-const [sessionMs, pingMs] = [60_000, 1_000];
+const sessionMs = 60_000;
+const pingMs = 1_000;
 /** Read timeout. A live server responds to every ping. */
 const silenceMs = 10_000;
 /** The id and password with which a client requests a new session. */
@@ -94,7 +95,8 @@ export class ZookeeperConnection implements Disposable {
         socket.once("close", () => fail());
         connection.#onGreeted = (packet) => {
           const from = new JuteReader(packet);
-          [, connection.timeoutMs] = [from.int(), from.int()];
+          from.int(); // The protocol version.
+          connection.timeoutMs = from.int();
           connection.session = readSessionId(from) + from.buffer().toString("hex");
           if (connection.timeoutMs <= 0)
             socket.destroy(new SessionExpiredError("the server refused the session"));

@@ -143,7 +143,8 @@ export class ZookeeperReader {
     const gone: string[] = [];
     const nodes: BackendNode[] = [];
     for (const [place, path] of due.entries()) {
-      const [known, now] = [this.known.get(path), found[place]];
+      const known = this.known.get(path);
+      const now = found[place];
       if (known !== undefined && isAnother(known, now?.known)) gone.push(this.#paths.here(path));
       if (now === undefined) this.known.delete(path);
       else {

@@ -76,10 +76,17 @@ export function readSessionId(from: JuteReader): string {
 
 /** The response to `exists`. */
 export const statResponse: Shape<ZookeeperStat> = answered((from) => {
-  const [czxid, mzxid] = [from.long(), from.long(), from.long(), from.long()];
-  const [version, cversion, aversion] = [from.int(), from.int(), from.int()];
+  const czxid = from.long();
+  const mzxid = from.long();
+  from.long(); // `ctime`
+  from.long(); // `mtime`
+  const version = from.int();
+  const cversion = from.int();
+  const aversion = from.int();
   const owner = readSessionId(from).replace(/^0+$/, "");
-  const [, numChildren, pzxid] = [from.int(), from.int(), from.long()];
+  from.int(); // `dataLength`
+  const numChildren = from.int();
+  const pzxid = from.long();
   // `cversion` counts each existing child once and each deleted child twice.
   return {
     czxid,

@@ -19,8 +19,10 @@ export type PlacedPart = MultiPart & { readonly of: string };
 const forbidden = /[\p{Cc}\u{e000}-\u{f8ff}\u{fff0}-\u{10ffff}]/u;
 /** Maximum multi size. ZooKeeper drops the connection of a request of 1 MiB by default. */
 const bytesMax = 1_048_000;
-/** Upper bounds for the encoding of an operation and of an ACL entry, without their contents. */
-const [partBytes, entryBytes] = [64, 12];
+/** Upper bound for the encoding of an operation, without its contents. */
+const partBytes = 64;
+/** Upper bound for the encoding of an ACL entry, without its contents. */
+const entryBytes = 12;
 /**
  * Maximum size of the paths that the leader's session owns. ZooKeeper logs the end of a session as
  * one record with all its paths. If that exceeds the size of a request, servers may fail to read

@@ -85,7 +85,8 @@ export function comesFirst(
 ): boolean {
   const { log } = core;
   if (index !== log.lastIndex || logTerm !== log.lastTerm) return log.isUpToDate(index, logTerm);
-  const [theirs, own] = [placeOf(core, from), placeOf(core, core.id)];
+  const theirs = placeOf(core, from);
+  const own = placeOf(core, core.id);
   return theirs === own ? from < core.id : theirs < own;
 }
 

@@ -12,7 +12,8 @@ export function permitCommits(core: Core, leader: Leader, site: SiteState): void
 
 /** On a follower: records the news of the leader's site, or of a neighbour's disk. */
 export function onDurable(core: Core, message: MessageOf<"permit" | "stored">): void {
-  const [{ site }, { type, from, index }] = [core, message];
+  const { site } = core;
+  const { type, from, index } = message;
   if (site === undefined || !core.voters.has(from)) return;
   if (type === "stored") site.stored.set(from, Math.max(index, site.stored.get(from) ?? 0));
   else if (from === core.leader) site.permittedIndex = Math.max(site.permittedIndex, index);

@@ -43,7 +43,8 @@ export function onSiteRead(
   core: Core,
   message: MessageOf<"confirm" | "confirm-answer" | "read-permit">,
 ): void {
-  const [{ id, term, role }, { from, context }] = [core, message];
+  const { id, term, role } = core;
+  const { from, context } = message;
   if (message.type === "confirm")
     return core.send({ type: "confirm-answer", from: id, to: from, term, context });
   if (role.kind !== "follower" || !role.reads.has(context)) return;

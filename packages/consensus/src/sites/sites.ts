@@ -36,7 +36,8 @@ export function subscribe(core: Core): void {
   if (leader === undefined || core.isWitness || core.lease !== undefined) return;
   const sinceTicks = now - (core.site?.subscribedTick ?? -Infinity);
   if (sinceTicks < renewalLeases * core.timing.leaseTicks) return;
-  const [own, leading] = [siteOf(core, id), siteOf(core, leader)];
+  const own = siteOf(core, id);
+  const leading = siteOf(core, leader);
   if (own === leading || quorum.reached((voter) => leading.includes(voter))) return;
   if (!quorum.reached((voter) => own.includes(voter) || leading.includes(voter))) return;
   (core.site ??= new SiteState()).subscribedTick = now;

@@ -158,7 +158,8 @@ function ratesOf(before: NodeUsage, now: NodeUsage): Partial<Sample> {
   const operations = total(now.operations) - total(before.operations);
   if (seconds <= 0 || operations < 0) return {};
   const requests = operations / seconds;
-  const [earlier, later] = [before.vitals, now.vitals];
+  const earlier = before.vitals;
+  const later = now.vitals;
   if (earlier === undefined || later === undefined) return { requests };
   const errors = (failures(later) - failures(earlier)) / seconds;
   const latencies = later.latencies

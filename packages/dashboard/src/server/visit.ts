@@ -177,7 +177,8 @@ export class Visit {
     if (!(spanMs > 0 && spanMs <= historyMs)) {
       throw new HttpRefusal(400, `spanMs must be a number above 0 and at most ${historyMs}`);
     }
-    const [region, node] = [about.get("region") ?? undefined, about.get("node") ?? undefined];
+    const region = about.get("region") ?? undefined;
+    const node = about.get("node") ?? undefined;
     sendGzipped(response, this.#observer.chart({ region, node }, spanMs));
   }
 

@@ -17,7 +17,8 @@ type Atlas = Parameters<typeof feature>[0] & {
   readonly objects: { readonly land: Parameters<typeof feature>[1] };
 };
 
-const [width, height] = [960, 460];
+const width = 960;
+const height = 460;
 
 /**
  * Longitude and latitude by region name prefix. Covers the regions of the local platform and the

@@ -117,7 +117,8 @@ export class EtcdDoor {
     const listened = await this.#port.listen(host, port, admissionOf(pipeline.admission, root));
     this.#port.secure(security);
     this.#address = advertise ?? formatAddress(host, listened);
-    const [before, way] = [this.#url, this.#way];
+    const before = this.#url;
+    const way = this.#way;
     this.#url = `${security?.tls === undefined ? "http" : "https"}://${this.#address}`;
     if (this.#url === before) return;
     if (way instanceof EtcdService) way.register(this.#options.node.place.node, this.#url);
@@ -150,7 +151,9 @@ export class EtcdDoor {
     this.#switching?.close();
     for (const finish of this.#lingering) finish();
     this.#port.disconnect();
-    [this.#way, this.#switching, this.#basis] = [undefined, undefined, []];
+    this.#way = undefined;
+    this.#switching = undefined;
+    this.#basis = [];
   }
 
   #adopt(connection: Connection): void {
@@ -201,8 +204,10 @@ export class EtcdDoor {
   /** Only the clients of a recorded store keep their connections. */
   #switchTo(way: EtcdService | ForwardingService | Relay): void {
     const { root, pipeline, storeId, clock } = this.#options;
-    const [old, switching] = [this.#way, this.#switching];
-    [this.#way, this.#departed] = [way, undefined];
+    const old = this.#way;
+    const switching = this.#switching;
+    this.#way = way;
+    this.#departed = undefined;
     const isKept = storeId !== undefined && !(way instanceof Relay);
     // The old way ends after this turn, in which it hands its watches over.
     const end = (): void => {

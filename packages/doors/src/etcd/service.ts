@@ -71,7 +71,8 @@ export class EtcdService {
     store: Store = new Store({ ...options, root, storeId }),
   ) {
     const { node, pipeline, random, clock } = options;
-    const [hub, members] = [new WatchHub(store), new Members(store)];
+    const hub = new WatchHub(store);
+    const members = new Members(store);
     const leaderStreams = new LeaderStreams(node);
     const askForLastWrite = lastWriteRequest(store);
     node.onTurnEnd(() => {
@@ -114,7 +115,8 @@ export class EtcdService {
     });
     const pages = pagesOf(store, () => this.#connections);
     this.#bounds = { clock, admission: admissionOf(pipeline.admission, root) };
-    [this.handlers, this.pages] = [handlers, pages];
+    this.handlers = handlers;
+    this.pages = pages;
     this.#store = store;
     this.#hub = hub;
     this.#members = members;

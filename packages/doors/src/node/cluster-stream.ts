@@ -259,7 +259,9 @@ export class ClusterStream {
         this.#vigil?.stop();
         this.#stream?.close();
       };
-      [this.#stay, this.#lose, this.#node] = [stay, lose, node];
+      this.#stay = stay;
+      this.#lose = lose;
+      this.#node = node;
       signal?.addEventListener("abort", () => lose(silent.toWire()));
       const handler = {
         onFrame: (frame: IServerFrame) => void (isCurrent() && this.#take(frame)),
@@ -279,7 +281,8 @@ export class ClusterStream {
     const limitMs = () => (this.#isAttached && !this.#isLeaving ? Infinity : responseTimeoutMs);
     let oldest: { readonly open: Open; readonly seenAtMs: number } | undefined;
     const waitedMs = (): number => {
-      const [[open], nowMs] = [this.#open.values(), this.#options.clock.nowMs()];
+      const [open] = this.#open.values();
+      const nowMs = this.#options.clock.nowMs();
       if (open !== oldest?.open) oldest = open && { open, seenAtMs: nowMs };
       return oldest === undefined ? -1 : nowMs - oldest.seenAtMs;
     };

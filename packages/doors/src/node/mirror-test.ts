@@ -26,7 +26,10 @@ export function mirrorTest(
   return (home, ageMaxMs = silentMs) => {
     // Until an upgrade is finalized, the log cannot record the home's `Numbering`.
     if (node.tree.cluster === "" || node.lacking.has("handovers")) return false;
-    if (zones !== node.tree.zonesInForce) [zones, owner] = [node.tree.zonesInForce, soleOwner()];
+    if (zones !== node.tree.zonesInForce) {
+      zones = node.tree.zonesInForce;
+      owner = soleOwner();
+    }
     return owner === home && node.ageMs(home) <= ageMaxMs;
   };
 }

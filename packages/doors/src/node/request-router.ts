@@ -135,8 +135,11 @@ export class RequestRouter {
     for (const errand of sent) this.#sent.delete(errand);
     for (const errand of [...this.#waiting, ...this.#returned]) {
       const [next, ...spare] = errand.cluster === cluster ? (errand.spare ?? []) : [];
-      if (next !== undefined)
-        [errand.cluster, errand.spare, this.#substitute] = [next, spare, next];
+      if (next !== undefined) {
+        errand.cluster = next;
+        errand.spare = spare;
+        this.#substitute = next;
+      }
     }
     const failed = new Set(this.#waiting.filter((errand) => this.#clusterOf(errand) === cluster));
     this.#waiting = this.#waiting.filter((errand) => !failed.has(errand));
@@ -191,7 +194,8 @@ export class RequestRouter {
    * create a node in one region, and be told by the next that there is none to delete.
    */
   #catchUp(errand: Errand, cluster: string, stream: ClusterStream): void {
-    const [exists, after] = [{ path: ownedPathOf(errand.request) }, [...this.#written.values()]];
+    const exists = { path: ownedPathOf(errand.request) };
+    const after = [...this.#written.values()];
     const wait = { exists, after, consistency: Consistency.EVENTUAL, deadlineMs: mirrorMaxMs };
     this.#isCatchingUp = true;
     stream.submit(wait, ({ error }) => {
@@ -248,7 +252,8 @@ export class RequestRouter {
       return this.#finish(errand, { ...response, index: 0, changedIndex: 0 });
     }
     if (errand.spare !== undefined) this.#written.set(cluster, position);
-    const [exists, after] = [{ path: response.node?.path || path }, [position]];
+    const exists = { path: response.node?.path || path };
+    const after = [position];
     const wait = { exists, after, consistency: Consistency.EVENTUAL, deadlineMs: mirrorMaxMs };
     stream.submit(wait, ({ index, changedIndex }) =>
       this.#finish(errand, { ...response, index, changedIndex }),

@@ -181,7 +181,8 @@ export class SessionLink {
     const mayResume = isFarHome || isFarBranch ? () => this.#mayResume(cluster) : undefined;
     // Without a mirror, the values that the client reads come from afar too.
     const isAlone = isFarHome && !clusters.isMirrored(cluster);
-    const [way, nextId] = [clusters.wayTo(cluster), () => this.nextId()];
+    const way = clusters.wayTo(cluster);
+    const nextId = () => this.nextId();
     const options = {
       clock: this.#ways.clock,
       random: this.#ways.random,

@@ -48,7 +48,8 @@ export class ClientIdentities {
 
   /** Whether the client has an identity that the accounts have ceased to grant. */
   get areOutdated(): boolean {
-    const [{ passwordOf, superUser, superDigest }, { proved }] = [this.#accounts, this];
+    const { passwordOf, superUser, superDigest } = this.#accounts;
+    const { proved } = this;
     if (passwordOf === undefined && proved.some((it) => it.startsWith("sasl:"))) return true;
     const supers = [superUser && `sasl:${superUser}`, superDigest && `digest:${superDigest}`];
     return proved.includes(superIdentity) && !proved.some((it) => supers.includes(it));

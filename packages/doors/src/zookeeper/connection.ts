@@ -364,7 +364,8 @@ export class ZookeeperConnection implements FlowOwner {
 
   /** Starts a batch of fully received requests, unless too many are outstanding. */
   #read(): void {
-    const [session, charges] = [this.session, this.#charges];
+    const session = this.session;
+    const charges = this.#charges;
     if (session === undefined || charges === undefined) return;
     this.#cost = 0;
     const rest = this.#startSome(session, charges);

@@ -147,7 +147,8 @@ export class DoorFacts {
 
   /** Counts of watching sessions, watched paths and watches. */
   async watchSummary(pace: Pace): Promise<Record<"sessions" | "paths" | "watches", number>> {
-    const [sessions, paths] = [new Set<number>(), new Set<string>()];
+    const sessions = new Set<number>();
+    const paths = new Set<string>();
     await this.#eachWatch(pace, (id, path) => sessions.add(id) && paths.add(path));
     return { sessions: sessions.size, paths: paths.size, watches: this.totals().watches };
   }

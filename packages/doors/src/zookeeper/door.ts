@@ -191,7 +191,8 @@ export class ZookeeperDoor {
     const { clusters } = this.#ways;
     const isMirrored = clusters.isMirrored(clusters.home);
     if (zones === this.#zones && isMirrored === this.#isMirrored) return;
-    [this.#zones, this.#isMirrored] = [zones, isMirrored];
+    this.#zones = zones;
+    this.#isMirrored = isMirrored;
     for (const { session } of this.#connections) session?.onZonesChanged();
   }
 

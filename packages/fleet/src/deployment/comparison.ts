@@ -68,7 +68,8 @@ async function compareNodes(fleet: Fleet, running: RunningPlatform, found: Compa
       found.unapplied.push(`${name}: ${text}`);
     }
     for (const region of changedKeys(addressFrom, there.addressFrom)) {
-      const [now = "not set", wanted = "none"] = [there.addressFrom[region], addressFrom[region]];
+      const now = there.addressFrom[region] ?? "not set";
+      const wanted = addressFrom[region] ?? "none";
       const text = `its address from ${region} is ${now}, but the file specifies ${wanted}`;
       found.settings.push(`${name}: ${text}`);
     }
@@ -78,7 +79,8 @@ async function compareNodes(fleet: Fleet, running: RunningPlatform, found: Compa
 }
 
 function compareReport(fleet: Fleet, node: string, report: NodeReport, found: Comparison): void {
-  const [{ platform: file }, { platformName: running }] = [fleet.document, report];
+  const { platform: file } = fleet.document;
+  const { platformName: running } = report;
   if (Object.keys(report.settingDigests).length === 0) {
     found.notes.push("nodes of an earlier release do not report their settings");
     return;

@@ -191,10 +191,12 @@ function checkAlike(fleet: Fleet, member: Container, model: Container): void {
     "metrics.certificates": container.config.metrics?.certificates,
     ...Object.fromEntries(container.listeners.map(({ key, port }) => [key, port])),
   });
-  const [own, wanted] = [traitsOf(member), traitsOf(model)];
+  const own = traitsOf(member);
+  const wanted = traitsOf(model);
   const key = Object.keys({ ...own, ...wanted }).find((each) => own[each] !== wanted[each]);
   if (key === undefined) return;
-  const [first, second] = [model.node, member.node];
+  const first = model.node;
+  const second = member.node;
   const message =
     `${first.name} and ${second.name} differ here, ` +
     "but all pods of a StatefulSet must be identical";

@@ -24,8 +24,10 @@ export interface ReplyMessage {
   readonly datagramBytesMax: number;
 }
 
-/** UDP payload limits: the default without EDNS, and the largest that avoids fragmentation. */
-const [bytesMin, bytesMax] = [512, 1_232];
+/** The UDP payload limit without EDNS. */
+const bytesMin = 512;
+/** The largest UDP payload that avoids fragmentation. */
+const bytesMax = 1_232;
 /** Response codes. The header holds the low four bits, and the OPT record the rest. */
 const codes = {
   NOERROR: 0,

@@ -88,7 +88,8 @@ export function nearestPlaces({ all, distanceMs }: Places, caller: string): read
     return isCutOff && region !== caller ? 1 : 0;
   };
   const compare = (a: Place, b: Place): number => {
-    const [near, far] = [distanceMs(caller, a.region), distanceMs(caller, b.region)];
+    const near = distanceMs(caller, a.region);
+    const far = distanceMs(caller, b.region);
     if (near !== far) return near < far ? -1 : 1;
     return a.region < b.region ? -1 : 1;
   };

@@ -67,7 +67,8 @@ export function bestPlacement(
   directSites: number = 1,
 ): PlacementCost | undefined {
   const ranked = triplesOf(regions).map(([primary, secondary, third]) => {
-    const [witnesses, direct] = [[third, third, third], [secondary, third].slice(0, directSites)];
+    const witnesses = [third, third, third];
+    const direct = [secondary, third].slice(0, directSites);
     const cost = costOf(times, { primary, secondary, witnesses }, callers, direct);
     // If the primary is lost, the secondary leads and needs the witnesses for a quorum.
     const after = { primary: secondary, secondary: third, witnesses };

@@ -51,7 +51,8 @@ export function lastShared(log: Log, { last, terms }: Fork): number {
  * Index of the first entry in `term` or a later term, or the last index plus one if there is none.
  */
 function firstOf(log: Log, term: number): number {
-  let [low, high] = [log.firstIndex(), log.lastIndex() + 1];
+  let low = log.firstIndex();
+  let high = log.lastIndex() + 1;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     if ((log.term(middle) ?? 0) >= term) high = middle;

@@ -132,7 +132,10 @@ function notUtf8(bytes: Uint8Array, firstLineNumber = 1): EncodingError {
       if (text === "") continue;
       letter = index + 1;
       column += 1;
-      if (text === "\n") [line, column] = [line + 1, 1];
+      if (text === "\n") {
+        line = line + 1;
+        column = 1;
+      }
     }
   } catch {
     // `letter` is now the offset of the invalid sequence.

@@ -20,7 +20,8 @@ export function parseJson(text: string): unknown {
 /** Describes a JSON syntax error and its position. */
 function faultOfJson(text: string): string {
   if (text.trim() === "") return "the input is empty";
-  let [whole, broken] = [0, text.length + 1];
+  let whole = 0;
+  let broken = text.length + 1;
   while (broken - whole > 1) {
     const middle = Math.floor((whole + broken) / 2);
     if (isBroken(text.slice(0, middle))) broken = middle;

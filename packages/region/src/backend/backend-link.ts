@@ -34,7 +34,8 @@ export interface BackendLinkOptions extends Pick<
   readonly mayConnect: () => boolean;
 }
 
-const [retryMsMin, retryMsMax] = [100, 1_000];
+const retryMsMin = 100;
+const retryMsMax = 1_000;
 const renewMs = 1_000;
 /**
  * Minimum interval between updates of the authority's note when only its native clients have
@@ -185,13 +186,15 @@ export class BackendLink {
 
   #onEnded(error: Error): void {
     this.#fail(this.#interruption, error);
-    [this.#fenced, this.store] = [undefined, undefined];
+    this.#fenced = undefined;
+    this.store = undefined;
     if (error instanceof Reconnect || this.#isStopped) return;
     if (error.message !== this.reason) {
       const message = `backend ${this.backend.name} is unavailable; retrying`;
       this.#context.log.warn({ error: error.message }, message);
     }
-    [this.state, this.reason] = ["away", error.message];
+    this.state = "away";
+    this.reason = error.message;
   }
 
   /** Serves one connection until it ends. */
@@ -236,7 +239,10 @@ export class BackendLink {
     const leases = new LeaseLoss(context, own, fenced, found);
     const importer = new Importer(context, own, kept, leases);
     const connected = { context, fenced, own, kept, importer };
-    [this.state, this.store, this.kept, this.#fenced] = ["comparing", store, kept, fenced];
+    this.state = "comparing";
+    this.store = store;
+    this.kept = kept;
+    this.#fenced = fenced;
     this.health.onUp();
     void this.#renew(connection, this.#interruption);
     const nodes = await reconcile(connected, found);
@@ -248,7 +254,8 @@ export class BackendLink {
       await writeBehind(connected);
     }
     await this.#step(connected, undefined);
-    [this.state, this.reason] = ["connected", ""];
+    this.state = "connected";
+    this.reason = "";
     log.info({ backend: backend.name, nodes }, "connected to the backend");
     for (;;) {
       this.#isWoken = false;
@@ -322,7 +329,8 @@ export class BackendLink {
       while (interruption.error === undefined) {
         const sentAtMs = clock.nowMs();
         await this.health.time(interruption.guard(connection.renew()));
-        [this.health.unrenewedMs, this.health.renewedAtMs] = [0, sentAtMs];
+        this.health.unrenewedMs = 0;
+        this.health.renewedAtMs = sentAtMs;
         this.#isProofDue = true;
         if (this.isInOffice) this.wake();
         await sleep(clock, renewMs);

@@ -74,7 +74,8 @@ export class Replay {
 
   /** A multi is atomic, so it fails as a whole instead of being merged. */
   #multi(parts: readonly ProvisionalWrite[]): Outcome {
-    const [nodes, length] = [new Map(this.nodes), this.operations.length];
+    const nodes = new Map(this.nodes);
+    const length = this.operations.length;
     for (const part of parts) {
       if (this.#holds(part) && this.#obstacleOf(part) === undefined) {
         this.#apply(part, part.data);
@@ -129,7 +130,8 @@ export class Replay {
     if (late.replaced) this.#replace(write, node, late.replaced, "later write");
     if (late.lost) {
       const { region } = this.#options;
-      const [stamp, lostTo] = [stampOf(ownMs, region), stampOf(otherMs, this.#options.group)];
+      const stamp = stampOf(ownMs, region);
+      const lostTo = stampOf(otherMs, this.#options.group);
       const id = lossId(path, region, index);
       this.losses.push({ id, path, data: late.lost, stamp, lostTo, reason: "later write" });
     }
@@ -193,10 +195,8 @@ export class Replay {
     reason: Loss["reason"],
   ): void {
     const { path, timeMs } = write;
-    const [stamp, lostTo] = [
-      stampOf(node.mtimeMs, this.#options.group),
-      stampOf(timeMs, this.#options.region),
-    ];
+    const stamp = stampOf(node.mtimeMs, this.#options.group);
+    const lostTo = stampOf(timeMs, this.#options.region);
     // Several writes may each replace a different field of the same map.
     const name = node.isOurs ? `${path} ${write.index}` : path;
     this.losses.push({

@@ -172,7 +172,8 @@ export class Settler {
     const { treeOf, region, replica } = this.#options;
     const writes = this.#nextWrites();
     const group = this.#groupOf(writes[0]);
-    const [owner, path] = [treeOf(group), markerPath(region, group)];
+    const owner = treeOf(group);
+    const path = markerPath(region, group);
     const [[marker = markerOf(undefined), ...others], regions, nodes] = await Promise.all([
       this.#markers(group, writes),
       owner.read(regionsPath, group === globalCluster ? Consistency.STRICT : Consistency.EVENTUAL),
@@ -237,7 +238,8 @@ export class Settler {
   #nextWrites(): readonly ProvisionalWrite[] {
     const writes: ProvisionalWrite[] = [];
     const paths = new Set<string>();
-    let [bytes, parts] = [0, 0];
+    let bytes = 0;
+    let parts = 0;
     for (const write of this.#options.replica.tree.provisional.pending()) {
       for (const { path, data, base } of partsOf(write)) {
         bytes += path.length + data.byteLength + base.byteLength;

@@ -84,7 +84,10 @@ export class Comparison {
       onApplied: (index) => {
         if (index >= (this.#awaited[0]?.index ?? Infinity)) this.#reach();
       },
-      onRestored: () => ([this.unjudged, this.#isDamaged] = [undefined, false]),
+      onRestored: () => {
+        this.unjudged = undefined;
+        this.#isDamaged = false;
+      },
       onSweep: () => this.#sweep(),
     });
   }
@@ -112,7 +115,8 @@ export class Comparison {
 
   /** On the leader: records a member's digest, and returns it with its verdict if it has one. */
   judge(member: NodeId, digest: IRoundDigest): IRoundDigest | undefined {
-    const [{ configuration }, nowMs] = [this.#replica, this.#options.clock.nowMs()];
+    const { configuration } = this.#replica;
+    const nowMs = this.#options.clock.nowMs();
     const verdict = this.#rounds.judge(member, digest, configuration, nowMs);
     return verdict && { ...digest, verdict };
   }
@@ -177,7 +181,8 @@ export class Comparison {
   }
 
   #recordDispute(): void {
-    const [{ storage, onFailure }, { isDisputed }] = [this.#options, this];
+    const { storage, onFailure } = this.#options;
+    const { isDisputed } = this;
     this.#isDisputeRecorded = isDisputed;
     storage.recordFinding({ isDisputed }).catch((error: unknown) => {
       if (!this.#isStopped) onFailure(error as Error);

@@ -42,7 +42,8 @@ export function verdictOn(member: NodeId, poll: Poll): Verdict | undefined {
 function verdictOnLoss(member: NodeId, whole: string, poll: Poll): Verdict | undefined {
   const { digests, configuration, leader, isClosed } = poll;
   const having = (digest: string) => [...digests.keys()].filter((it) => digests.get(it) === digest);
-  const [intact, lacking] = [having(whole), having(whole + lossMark).sort()];
+  const intact = having(whole);
+  const lacking = having(whole + lossMark).sort();
   const isQuorum = (nodes: readonly NodeId[]): boolean =>
     new Quorum(configuration).reached((it) => nodes.includes(it) || digests.get(it) === "");
   if (intact.length > 0 && isQuorum(intact)) return "outvoted";

@@ -122,7 +122,8 @@ export class TicketBook {
       this.#large.delete(oldest);
       this.#largeBytes -= oldest.bytes;
       this.#bytes -= oldest.bytes - kept.changeBytes;
-      [oldest.applied, oldest.bytes] = [undefined, kept.changeBytes];
+      oldest.applied = undefined;
+      oldest.bytes = kept.changeBytes;
     }
   }
 

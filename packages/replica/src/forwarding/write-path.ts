@@ -57,17 +57,20 @@ export class WritePath {
    * A ticket without a number, if the leader has promised to append writes in its term or never.
    */
   get ticket(): IWriteTicket | undefined {
-    const [{ queue, applier }, { term }] = [this.#parts, this.#member.soft];
+    const { queue, applier } = this.#parts;
+    const { term } = this.#member.soft;
     // The news of an election goes out before the leader's first turn.
     const isOwn = this.#member.isLeader && !this.#member.arbiter && !this.#options.witness;
     if (queue.boundTerm !== term && !isOwn) return undefined;
-    const [{ incarnation }, index] = [this.#options, applier.tree.appliedIndex];
+    const { incarnation } = this.#options;
+    const index = applier.tree.appliedIndex;
     return { number: 0, incarnation, term, index, isApplied: false };
   }
 
   /** Queues a write, unless its ticket has lapsed. Returns false if too many are pending. */
   submit(write: OfferedWrite): boolean {
-    const [{ ticket }, { incarnation }] = [write, this.#options];
+    const { ticket } = write;
+    const { incarnation } = this.#options;
     if (ticket?.isApplied === true) {
       const applied = this.#parts.applier.tickets.resultOf(ticket);
       write.done(applied === undefined ? { kind: "unknown" } : { kind: "applied", applied });

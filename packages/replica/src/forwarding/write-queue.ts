@@ -278,7 +278,8 @@ export class WriteQueue {
     if (lost.size === 0) return false;
     for (const write of lost) {
       this.#doubted.delete(write);
-      [write.sent, write.doubtedAtMs] = [false, undefined];
+      write.sent = false;
+      write.doubtedAtMs = undefined;
     }
     // They go to the end, because a rewind relies on the order in which writes were sent.
     const isKept = (write: PendingWrite): boolean => !lost.has(write);
@@ -335,7 +336,8 @@ export class WriteQueue {
    */
   #hasRoomFor(write: PendingWrite, issued: Issued | undefined): boolean {
     const { writesMax, writeBytesMax, waitMaxMs } = this.#limits;
-    const [{ size }, { session, charge, bytes }] = [this, write];
+    const { size } = this;
+    const { session, charge, bytes } = write;
     const allBytes = this.#bytes + bytes.byteLength;
     if (size >= writesMax || allBytes > writeBytesMax) return false;
     if (allBytes > this.#narrowBytes && this.#isTooWide(write)) return false;

@@ -54,7 +54,8 @@ export class ClusterAlarms {
         `${this.#cluster} is rejecting writes: ` + `the disk of ${stalled} is full or stalled`;
       return { refusal, isExhausted: true };
     }
-    const [memory, disk] = [having(fullMemory).join(", "), blocking(fullDisk).join(", ")];
+    const memory = having(fullMemory).join(", ");
+    const disk = blocking(fullDisk).join(", ");
     if (memory === "" && disk === "") return healthy;
     const cause = memory === "" ? `the disk of ${disk}` : `the memory of ${memory}`;
     const exhausted = [...having(["memory-exhausted"]), ...blocking(["disk-exhausted"])];

@@ -136,7 +136,8 @@ export class MemberHealth {
 
   /** Dropped revisions never return, so the disk must have lacked room for a while. */
   #fitHistory(): void {
-    const [{ versions }, { historyRoom }] = [this.#replica.tree, this.capacity];
+    const { versions } = this.#replica.tree;
+    const { historyRoom } = this.capacity;
     const nowMs = this.#options.clock.nowMs();
     if (versions.total.bytes <= historyRoom.bytes) this.#hadRoomAtMs = nowMs;
     const isLasting = nowMs - this.#hadRoomAtMs >= crowdedMs;
@@ -145,7 +146,8 @@ export class MemberHealth {
 
   /** The kinds of alarms whose conditions hold now. */
   #present(): readonly AlarmKind[] {
-    const [replica, { storage, comparison }] = [this.#replica, this.#options];
+    const replica = this.#replica;
+    const { storage, comparison } = this.#options;
     const { disk, memory } = this.capacity;
     const kinds: AlarmKind[] = replica.isDiskFailing ? ["disk-stalled"] : [];
     if (replica.diskPace.state !== "sound") kinds.push("disk-slow");
@@ -160,7 +162,8 @@ export class MemberHealth {
 
   /** Hands over if a quorum has sound disks; otherwise writes would be as slow under any leader. */
   #leaveSlowDisk(): void {
-    const [{ configuration }, nowMs] = [this.#replica, this.#options.clock.nowMs()];
+    const { configuration } = this.#replica;
+    const nowMs = this.#options.clock.nowMs();
     if (this.#members.hasQuorumWithout(poorLeader, configuration, nowMs)) void this.#leave("disk");
   }
 

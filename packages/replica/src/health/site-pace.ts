@@ -117,7 +117,8 @@ export class SitePace {
 
   #judge(links: readonly Contact[]): void {
     const { replica, place } = this.#member;
-    const [ownMs, usualMs] = [this.#toQuorum(delayOf), this.#toQuorum((it) => it.usualMs)];
+    const ownMs = this.#toQuorum(delayOf);
+    const usualMs = this.#toQuorum((it) => it.usualMs);
     this.quorumMs = ownMs;
     const better = links.find(({ way, report: { quorumMs = 0 } }) => {
       const mayLead = !replica.configuration.witnesses.includes(way.node);

@@ -371,7 +371,8 @@ export class LeaderContact {
    * echo is not of this process. A faster clock on the follower may put it slightly in the future.
    */
   #echoed(echoMs: number): number {
-    const [atMs, nowMs] = [echoMs - this.#lifeMs, this.#clock.nowMs()];
+    const atMs = echoMs - this.#lifeMs;
+    const nowMs = this.#clock.nowMs();
     const isOwn = atMs >= this.#startedAtMs && atMs <= nowMs + sameMs;
     return isOwn ? Math.min(atMs, nowMs) : -Infinity;
   }

@@ -58,7 +58,8 @@ export class LeaderWatch {
 
   /** Call this before a long command. A leader then asks its voters for more patience at once. */
   beforeStall(): void {
-    const [{ node, timing }, nowMs] = [this.#options, this.#time.nowMs()];
+    const { node, timing } = this.#options;
+    const nowMs = this.#time.nowMs();
     const isStated = nowMs < this.#slowUntilMs;
     this.#slowUntilMs = nowMs + timing.tickMs * timing.heartbeatTicks;
     if (!isStated && this.#member.soft.leader === node) this.#statePace(true);
@@ -93,7 +94,8 @@ export class LeaderWatch {
     const siteOf = (node: NodeId): number => {
       return this.#member.configuration.groups.findIndex(({ voters }) => voters.includes(node));
     };
-    const [own, other] = [siteOf(this.#options.node), siteOf(peer)];
+    const own = siteOf(this.#options.node);
+    const other = siteOf(peer);
     if (own !== other && Math.min(own, other) >= 0) this.#outbox.pace(peer, 0);
   }
 
@@ -109,7 +111,8 @@ export class LeaderWatch {
 
   #statePace(beats: boolean): void {
     const { node, timing } = this.#options;
-    const [{ lastIndex }, nowMs] = [this.#raft, this.#time.nowMs()];
+    const { lastIndex } = this.#raft;
+    const nowMs = this.#time.nowMs();
     if (this.#use.isRead || lastIndex !== this.#use.lastIndex)
       this.#use = { lastIndex, isRead: false, untilMs: nowMs + inUseMs };
     // The pace slows only with a heartbeat, which keeps the promise of the frame before it.
@@ -145,7 +148,8 @@ export class LeaderWatch {
    */
   #suspect(leader: NodeId, spreadMs: number): void {
     if (!this.#raft.reportGone(leader)) return;
-    [this.#suspected, this.#watched] = [this.#watched, undefined];
+    this.#suspected = this.#watched;
+    this.#watched = undefined;
     const { node } = this.#options;
     const sites = this.#member.configuration.groups.map(({ voters }) => {
       return voters.filter((voter) => voter !== leader).sort();

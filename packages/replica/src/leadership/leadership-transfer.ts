@@ -103,7 +103,8 @@ export class LeadershipTransfer {
   async drain(): Promise<void> {
     if (!this.#membership.retire() && this.#replica.unrepeatable.length === 0) return;
     await sleep(this.#clock, noticeMs);
-    const [writes, untilMs] = [this.#replica.unrepeatable, this.#clock.nowMs() + handOverMaxMs];
+    const writes = this.#replica.unrepeatable;
+    const untilMs = this.#clock.nowMs() + handOverMaxMs;
     // oxlint-disable-next-line no-await-in-loop -- this polls
     do await sleep(this.#clock, pollMs);
     while (writes.some(({ settled }) => !settled) && this.#clock.nowMs() < untilMs);

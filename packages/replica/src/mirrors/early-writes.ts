@@ -80,7 +80,8 @@ export class EarlyWrites {
       const index = Math.max(early?.index ?? 0, this.#heardIndex);
       this.#wait ??= { sinceMs: this.#clock.nowMs(), index, epoch };
       if (!this.#hasTableOf(this.#wait.sinceMs)) return true;
-      [this.#clearedIndex, this.#clearedEpoch] = [this.#wait.index, this.#wait.epoch];
+      this.#clearedIndex = this.#wait.index;
+      this.#clearedEpoch = this.#wait.epoch;
     }
     this.#wait = undefined;
     return false;

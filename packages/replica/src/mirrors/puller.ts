@@ -288,13 +288,12 @@ export class Puller {
   /** Confirms a write at once if it waits for this region, and other progress now and then. */
   #confirm(settlement: Settlement): void {
     const { origin, region, replica, clock } = this.#options;
-    const [owed, cursor] = [settlement.owedTo(origin), replica.tree.cursors().get(origin)];
+    const owed = settlement.owedTo(origin);
+    const cursor = replica.tree.cursors().get(origin);
     if (owed === undefined || cursor === undefined || !this.connected) return;
-    const [index, atMs, last] = [
-      replica.contact.coverage.reach(cursor),
-      clock.nowMs(),
-      this.#confirmed,
-    ];
+    const index = replica.contact.coverage.reach(cursor);
+    const atMs = clock.nowMs();
+    const last = this.#confirmed;
     const isOwed = owed > last.index && index > last.index;
     if (!isOwed && atMs - last.atMs < confirmMs) return;
     this.#confirmed = { index, atMs };
@@ -395,7 +394,8 @@ export class Puller {
     let start = 0;
     for (const [place, next] of transactions.entries()) {
       if (next !== early && (place === 0 || tableIn(next) === undefined)) continue;
-      const [run, end] = [transactions.slice(start, place), next.index - 1];
+      const run = transactions.slice(start, place);
+      const end = next.index - 1;
       // The cursor may have to pass a release before the table for `next` is applied.
       this.#arrivals.push({
         bytes: 0,

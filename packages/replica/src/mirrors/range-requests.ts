@@ -34,7 +34,8 @@ export class RangeRequests {
     const before = this.#asked;
     this.#asked = new Map();
     return lacks.slice(0, rangesMax).flatMap(({ prefix, afterPath }) => {
-      const [asked, epoch] = [before.get(prefix), holding.zones.epochOf(prefix)];
+      const asked = before.get(prefix);
+      const epoch = holding.zones.epochOf(prefix);
       const isRunning = asked?.epoch === epoch && nowMs - asked.atMs < silenceMs;
       if (!isRunning) return this.#ask({ prefix, epoch, afterPath }, nowMs);
       this.#asked.set(prefix, asked);

@@ -53,11 +53,13 @@ export class SessionKeeper {
   look(): void {
     const { member, clock } = this.#options;
     this.#stores.look();
-    const [{ tree }, nowMs] = [member, clock.nowMs()];
+    const { tree } = member;
+    const nowMs = clock.nowMs();
     if (tree.zonesInForce === this.#zones && nowMs - this.#lookedAtMs < periodMs) return;
     this.#zones = tree.zonesInForce;
     this.#lookedAtMs = nowMs;
-    const [moving, departed] = [tree.movingSessions(), tree.departedSessions()];
+    const moving = tree.movingSessions();
+    const departed = tree.departedSessions();
     // At the new home, the old home's keepalives may not have arrived yet.
     for (const { id } of moving.get(tree.cluster) ?? []) member.touch(id);
     for (const cluster of new Set([...moving.keys(), ...departed.keys(), ...this.#abroad.keys()])) {
@@ -80,7 +82,10 @@ export class SessionKeeper {
     const abroad: Abroad = this.#abroad.get(cluster) ?? none;
     this.#abroad.set(cluster, abroad);
     const open = moving.length > 0;
-    if (open) [abroad.moved, abroad.graceUntilMs] = [moving, clock.nowMs() + graceMs];
+    if (open) {
+      abroad.moved = moving;
+      abroad.graceUntilMs = clock.nowMs() + graceMs;
+    }
     if (abroad.isBusy) return;
     const { moved } = abroad;
     if (clock.nowMs() > abroad.graceUntilMs) abroad.moved = [];

@@ -57,7 +57,8 @@ export class ExpiryProposer {
   /** Proposes the expirations that are due, unless the previous batch is still pending. */
   run(): void {
     const { tree: treeNow, clock, propose, term: termNow } = this.#options;
-    const [tree, term] = [treeNow(), termNow()];
+    const tree = treeNow();
+    const term = termNow();
     // Proposals from an earlier term may never be applied.
     if (term === undefined || (term === this.#term && this.#index > tree.appliedIndex)) return;
     this.#term = term;

@@ -26,7 +26,9 @@ export class SnapshotDecoder {
    * @throws {Error} if a record is in an unknown format from a newer release.
    */
   decode(recordsMax: number): number {
-    const [records, node, listed] = [this.#records, this.#node, this.#listed];
+    const records = this.#records;
+    const node = this.#node;
+    const listed = this.#listed;
     for (let count = 0; count < recordsMax; count += 1) {
       if (this.#from === undefined) return count;
       const to = records.end(this.#from);

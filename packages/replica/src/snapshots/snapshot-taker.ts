@@ -204,7 +204,8 @@ export class SnapshotTaker {
 
   /** Takes a snapshot that frees many values, or that spares a restart from storing them again. */
   #tendValues(applied: AppliedLog): void {
-    const [balance, { appliedIndex, footprint }] = [this.#balance, this.#tree()];
+    const balance = this.#balance;
+    const { appliedIndex, footprint } = this.#tree();
     balance.configure(applied.configurationAt(appliedIndex));
     if (this.#busy || this.#stopped || this.#grown() <= 0) return;
     const { referringBytes, deadBytes, doubledBytes } = balance;
@@ -254,7 +255,8 @@ export class SnapshotTaker {
   #purge(applied: AppliedLog): void {
     const { storage } = this.#options;
     const { residueIndex, appliedIndex } = this.#tree();
-    const [first, saved] = [storage.log.firstIndex(), storage.log.snapshot()?.index ?? 0];
+    const first = storage.log.firstIndex();
+    const saved = storage.log.snapshot()?.index ?? 0;
     if (saved >= Math.max(first, residueIndex)) {
       void this.#run(() => storage.compact(first <= residueIndex ? residueIndex : saved));
     } else if (appliedIndex > saved) this.#begin(applied);
@@ -264,7 +266,8 @@ export class SnapshotTaker {
   #purgeWitness(applied: AppliedLog, safeIndex: number): void {
     if (!this.holdsResidue) return;
     const { storage } = this.#options;
-    const [first, saved] = [storage.log.firstIndex(), storage.log.snapshot()?.index ?? 0];
+    const first = storage.log.firstIndex();
+    const saved = storage.log.snapshot()?.index ?? 0;
     if (saved >= first) return void this.#run(() => storage.compact(saved));
     const index = first <= this.leaderResidueIndex ? this.leaderResidueIndex : safeIndex;
     if (index < first || index > safeIndex || !this.#isStored(applied, index)) return;
@@ -406,7 +409,8 @@ export class SnapshotTaker {
     const { storage, clock } = this.#options;
     const snapshot = this.#tree().snapshot();
     this.#balance.configure(configuration);
-    const [{ isInline }, settle] = [this.#balance, this.#balance.begin()];
+    const { isInline } = this.#balance;
+    const settle = this.#balance.begin();
     const erases = (storage.log.snapshot()?.index ?? 0) < this.#tree().residueIndex;
     const values = storage.values.list({ erases });
     const entryBytes = this.#entryBytes;
@@ -432,7 +436,8 @@ export class SnapshotTaker {
 
   /** Stores the old revisions as the earlier release reads them. */
   async #keepWayBack(label: string, erases: boolean): Promise<void> {
-    const [{ pages, log }, source] = [this.#options.storage, this.#tree().versions.export()];
+    const { pages, log } = this.#options.storage;
+    const source = this.#tree().versions.export();
     // The former pages may have data or a key that must leave the disk.
     const former = erases || this.#rewrite ? undefined : log.snapshot();
     if (source) await pages?.keepEarlier?.(label, former && labelOf(former), source);

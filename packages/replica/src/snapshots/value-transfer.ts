@@ -13,16 +13,21 @@ export async function* sendValues(
   values: readonly StoredValue[],
   clock: Clock,
 ): AsyncGenerator<readonly Uint8Array[]> {
-  let [batch, bytes] = [[] as Uint8Array[], 0];
+  let batch = [] as Uint8Array[];
+  let bytes = 0;
   for (const value of values) {
     await value.prefetch();
-    const [whole, low, high] = [value.read(), value.low >>> 0, value.high >>> 0];
+    const whole = value.read();
+    const low = value.low >>> 0;
+    const high = value.high >>> 0;
     for (let at = 0; at < whole.byteLength; at += batchBytes) {
-      const [data, more] = [whole.subarray(at, at + batchBytes), at + batchBytes < whole.length];
+      const data = whole.subarray(at, at + batchBytes);
+      const more = at + batchBytes < whole.length;
       batch.push(SnapshotRecord.encode({ listed: { data, low, high, more } }));
       if ((bytes += data.byteLength) < batchBytes) continue;
       yield batch;
-      [batch, bytes] = [[], 0];
+      batch = [];
+      bytes = 0;
       await yieldTurn(clock);
     }
   }

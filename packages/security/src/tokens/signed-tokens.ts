@@ -51,7 +51,8 @@ export class SignedTokens {
     const opening = issuers.map(async (each) => {
       const { issuer, jwks } = each;
       const name = `${issuer} ${jwks}`;
-      const [cache, former] = [cacheOf(name), cacheOf(issuer)];
+      const cache = cacheOf(name);
+      const former = cacheOf(issuer);
       // Earlier releases name the file of an issuer's only key set by the issuer.
       if (cache !== undefined && former !== undefined && existsSync(former)) {
         const hasOthers = issuers.some((other) => other.issuer === issuer && other.jwks !== jwks);

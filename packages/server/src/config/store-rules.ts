@@ -29,7 +29,8 @@ export function storeFaults(nodes: readonly NodeConfig[]): readonly StoreFault[]
   const faults = new Map<string, StoreFault>();
   const distinct = new Map(nodes.toReversed().map((it) => [JSON.stringify(it.stores), it]));
   for (const config of distinct.values()) {
-    const [wishes, zones] = [storeWishes(config.stores), zonesOf(config)];
+    const wishes = storeWishes(config.stores);
+    const zones = zonesOf(config);
     for (const [at, wish] of wishes.entries()) {
       const { home: _home, quotaBytes: _quota, strictReads: _reads, ...record } = wish;
       const message =

@@ -87,7 +87,8 @@ export function unappliedStores(
 }
 
 function unappliedOf(wish: StoreWish, there: RunningStore): readonly string[] {
-  const [{ name }, { state }] = [wish, there];
+  const { name } = wish;
+  const { state } = there;
   if (state === "creating") return ["it is still being created"];
   if (state === "removed" || state === "deleting")
     return [`its state is ${state}, and nodes that run with this file create it again`];
@@ -100,7 +101,8 @@ function unappliedOf(wish: StoreWish, there: RunningStore): readonly string[] {
   const flagsOf = ({ key, wanted }: Mismatch) => storeSettings[key]?.flags?.(wanted, wish);
   const told = (some: readonly Mismatch[], remedy: string): readonly string[] =>
     some.length === 0 ? [] : [[...some.map(inWords), remedy].join("; ")];
-  const [settable, moved] = [all.filter(flagsOf), all.filter(({ key }) => key === "home")];
+  const settable = all.filter(flagsOf);
+  const moved = all.filter(({ key }) => key === "home");
   const fixed = all.filter((it) => !settable.includes(it) && !moved.includes(it));
   return [
     ...told(fixed, "no command changes that: correct the file, or create another store"),
@@ -125,7 +127,8 @@ function compare(
       const names = [...new Set(values)].map((it) => (it.includes(",") ? `"${it}"` : it));
       return (key === "priority" ? names : names.toSorted()).join() || usual;
     };
-    const [wanted, found] = [textIn(file), textIn(running)];
+    const wanted = textIn(file);
+    const found = textIn(running);
     return wanted === found ? [] : { key, wanted, found };
   });
 }

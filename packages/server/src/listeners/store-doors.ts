@@ -141,7 +141,8 @@ export class StoreDoors {
   }
 
   async #apply(record: StoreRecord, old: Entry): Promise<Entry> {
-    const [node, { name: store, port, version }] = [this.#node, record];
+    const node = this.#node;
+    const { name: store, port, version } = record;
     let files: StoreFiles | undefined;
     try {
       files = await openFiles(record, this.#config.doors.certificates, node, old.files);
@@ -213,7 +214,8 @@ function securityOf(
 
 /** An earlier plan without the certificates and superusers that a record has taken away. */
 function narrowed(plan: DoorPlan, record: StoreRecord): DoorPlan {
-  const [{ security, accounts }, { allow: wanted = [] }] = [plan, record];
+  const { security, accounts } = plan;
+  const { allow: wanted = [] } = record;
   const allow = wanted.filter((name) => security?.allow?.includes(name) !== false);
   const kept = (key: "superUser" | "superDigest") =>
     accounts?.[key] === record[key] ? record[key] : undefined;

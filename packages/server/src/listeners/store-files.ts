@@ -54,7 +54,8 @@ async function certificatesOf(
   { log, security }: Pick<DoorNode, "log" | "security">,
 ): Promise<StoreFiles["tls"]> {
   const { concernsOf, watchCertificates } = await import("@meridian/security");
-  const [all, hasAuthority] = [storeTlsFiles(folder, store), noClientCerts !== true];
+  const all = storeTlsFiles(folder, store);
+  const hasAuthority = noClientCerts !== true;
   const files = hasAuthority ? all : { ...all, authority: all.certificate };
   const watched = watchCertificates(files, ({ message: error }) => {
     log.error({ store, error }, "failed to reload the certificates of a store");

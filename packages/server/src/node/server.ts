@@ -88,8 +88,10 @@ export async function startServer(
   const events = watchEvents(journal, member, (it) => growth?.look(it, meter));
   const stopEvents = disposers.defer(() => events.stop());
 
-  const [doors, hasData] = [new Doors(config), config.role !== "witness"];
-  const [relayed, uses] = [member && new RelayedDoors(member), new StoreUses(pipeline)];
+  const doors = new Doors(config);
+  const hasData = config.role !== "witness";
+  const relayed = member && new RelayedDoors(member);
+  const uses = new StoreUses(pipeline);
   const parts = { ...context, doors, uses, relayed, events, storage: data?.storage };
   const withAlarms = watchProcess(config, tier, parts, disposers);
   const services = withAlarms(servicesOf(config, tier, parts, disposers));
@@ -194,7 +196,8 @@ function servicesOf(
   services = withRecipes(services, { ...means, ways, log: context.log });
   services = withDetours(services, means.node, ways);
   services = withZones(services, { region, channelTo: channels.to });
-  const [{ stores: declared }, { stores } = {}] = [config, services.admin];
+  const declared = config.stores;
+  const stores = services.admin?.stores;
   if (declared && member && stores)
     disposers.defer(createDeclaredStores(declared, member, stores, context.log));
   if (member) disposers.defer(logUnapplied(config, member, context.log));

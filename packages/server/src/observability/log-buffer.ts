@@ -11,9 +11,12 @@ export interface LogOutlet {
 /** Maximum size of the lines that wait for the reader. */
 export const logBytesMax: number = 1 << 20;
 /** The delay of a retry doubles between these bounds while the reader takes nothing. */
-const [retryMsMin, retryMsMax] = [5, 500];
-/** At exit, the reader is given up after this long without progress, or this long in all. */
-const [exitSilenceMs, exitMsMax] = [1_000, 5_000];
+const retryMsMin = 5;
+const retryMsMax = 500;
+/** At exit, the reader is given up after this long without progress. */
+const exitSilenceMs = 1_000;
+/** At exit, the reader is given up after this long in all. */
+const exitMsMax = 5_000;
 
 /**
  * Passes lines to a reader without ever waiting for it. A line is written at once if the reader

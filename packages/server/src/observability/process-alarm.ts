@@ -44,7 +44,8 @@ export class ProcessAlarm {
 
   /** Raises these conditions and clears the others. It logs and records each start and end. */
   set(...conditions: readonly (Condition | undefined)[]): void {
-    const [before, { node, region }] = [this.#raised, this.#place];
+    const before = this.#raised;
+    const { node, region } = this.#place;
     const keyOf = ({ kind, about }: Condition): string =>
       `${this.#keyPrefix}${node}/${about ?? kind.replace(/^\w+-/, "")}/`;
     this.#raised = new Map(conditions.flatMap((it) => (it ? [[keyOf(it), it] as const] : [])));
@@ -88,7 +89,8 @@ export function limitedStoresOf(uses: StoreUses, node: string): readonly Conditi
   const limited = uses.all().filter(({ isAtLimit }) => isAtLimit);
   return limited.slice(0, limitsMax).map((use) => {
     const { store, resource, caller, count } = use;
-    const [about, fields] = [`${resource} of ${store}`, { store, resource, caller, count }];
+    const about = `${resource} of ${store}`;
+    const fields = { store, resource, caller, count };
     const { kind, text } = uses.alarmOf(use, node);
     const tenantText = uses.alarmOf({ ...use, caller: "" }, node).text;
     return { kind, text: visible(text), tenantText, level: "warning", about, fields };

@@ -145,7 +145,8 @@ export class Contender {
     const { data, session } = this.#request;
     const create = { path, data, mode: CreateMode.EPHEMERAL_SEQUENTIAL, parents: true };
     this.#call.caller.signal.throwIfAborted();
-    [this.#hasWritten, this.#claim] = [true, undefined];
+    this.#hasWritten = true;
+    this.#claim = undefined;
     const { response } = await this.#call.write({ create }, session);
     this.#claim = { path: response.node?.path ?? "", version: 0 };
     this.#known = response.node;
@@ -155,7 +156,8 @@ export class Contender {
   async #adopt(path: string): Promise<void> {
     const { data, session } = this.#request;
     this.#call.caller.signal.throwIfAborted();
-    [this.#hasWritten, this.#claim] = [true, undefined];
+    this.#hasWritten = true;
+    this.#claim = undefined;
     try {
       const { response } = await this.#call.write({ set: { path, data, version: -1 } }, session);
       this.#claim = { path, version: response.node?.stat?.version ?? 0 };

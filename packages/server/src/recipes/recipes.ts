@@ -48,7 +48,8 @@ type Surroundings = Pick<RecipeMeans, "log"> & { readonly node: QueueNode };
 
 /** Adds the Recipes service to services that route. It keeps no state of its own. */
 export function withRecipes(services: Services, means: RecipeMeans): Services {
-  const [{ coordination }, { node, clock, randomBytes, log }] = [services, means];
+  const { coordination } = services;
+  const { node, clock, randomBytes, log } = means;
   if (coordination === undefined || node === undefined) return services;
   const served = <In extends { readonly options: ICallOptions | undefined }, Out>(
     handle: (call: RecipeCall, request: In) => Promise<Out>,
@@ -106,16 +107,21 @@ export function withRecipes(services: Services, means: RecipeMeans): Services {
     resign: unlocking,
     leader: queued(leader),
     add: served(async (call, request) => ({ value: await add(call, request) })),
-    getCounter: served(async (call, { path }) => {
-      const { takesPart, tree } = node;
-      if (takesPart && tree.cluster !== "") {
-        return { value: await getCounter(call, path, tree.ownership(path).zone) };
-      }
-      const { code, message } = notAdmitted(node);
-      throw new MeridianError(code, message);
-    }),
+    getCounter: served(async (call, { path }) => ({ value: await counterAt(call, path, node) })),
   };
   return { ...services, recipes };
+}
+
+/** Reads a counter. @throws {MeridianError} if the node does not know the zones yet. */
+function counterAt(
+  call: RecipeCall,
+  path: string,
+  node: ServingNode,
+): ReturnType<typeof getCounter> {
+  const { takesPart, tree } = node;
+  if (takesPart && tree.cluster !== "") return getCounter(call, path, tree.ownership(path).zone);
+  const { code, message } = notAdmitted(node);
+  throw new MeridianError(code, message);
 }
 
 /** Has a session's owner act on it, and returns its timeout. Every step may be repeated. */

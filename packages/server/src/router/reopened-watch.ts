@@ -49,10 +49,12 @@ function reopening(
   later: Later,
   judge: (attempt: Attempt) => Error | undefined | "again",
 ): WatchHandler {
-  let [hasStarted, hasEvents] = [false, false];
+  let hasStarted = false;
+  let hasEvents = false;
   let cancel: (() => void) | undefined;
   const reopen = (): void => {
-    [hasStarted, hasEvents] = [false, false];
+    hasStarted = false;
+    hasEvents = false;
     try {
       handler = open(stream);
     } catch (error) {

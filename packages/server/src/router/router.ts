@@ -117,7 +117,9 @@ export class Router {
   }
 
   #reply(given: UnaryOperation, caller: Caller, seen: PositionMap): Promise<Reply> {
-    const [view, forwarder, clock] = [this.#view, this.#forwarder, this.#clock];
+    const view = this.#view;
+    const forwarder = this.#forwarder;
+    const clock = this.#clock;
     const signal = (): AbortSignal => caller.signal;
     const subject = subjectOf(given.request);
     const leftMs = given.deadlineAtMs - clock.nowMs();

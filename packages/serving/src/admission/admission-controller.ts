@@ -160,7 +160,8 @@ export class AdmissionController implements AdmissionControl {
     } finally {
       this.#isRunning = false;
     }
-    const [tookMs, waitedMs] = [this.#clock.nowMs() - beganMs, beganMs - (sinceMs ?? beganMs)];
+    const tookMs = this.#clock.nowMs() - beganMs;
+    const waitedMs = beganMs - (sinceMs ?? beganMs);
     if (waitedMs > strain.waitedMs) this.#strainedAtMs = beganMs;
     this.#time.record(owner, waitedMs, tookMs, beganMs + tookMs);
     this.#spentMs += tookMs;

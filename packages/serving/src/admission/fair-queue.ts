@@ -92,7 +92,8 @@ export class FairQueue<Item> {
     if (heap.length === 0) return first;
     let at = 0;
     for (;;) {
-      const [left, right] = [heap[2 * at + 1], heap[2 * at + 2]];
+      const left = heap[2 * at + 1];
+      const right = heap[2 * at + 2];
       const lower = left && right && isBefore(right, left) ? right : left;
       if (lower === undefined || isBefore(last, lower)) break;
       heap[at] = lower;

@@ -74,7 +74,8 @@ export class WriteWindow {
    */
   enter(weight: number): (hasPassed: boolean) => void {
     this.#notePeriod();
-    const [period, sinceMs] = [this.#period, this.#clock.nowMs()];
+    const period = this.#period;
+    const sinceMs = this.#clock.nowMs();
     this.#inFlight += weight;
     return (hasPassed) => {
       this.#inFlight -= weight;
@@ -85,7 +86,10 @@ export class WriteWindow {
 
   #notePeriod(): void {
     const period = Math.floor(this.#clock.wallMs() / periodMs);
-    if (period !== this.#period) [this.#period, this.#usualMs] = [period, Infinity];
+    if (period !== this.#period) {
+      this.#period = period;
+      this.#usualMs = Infinity;
+    }
   }
 
   #hasRoom(): boolean {
@@ -142,7 +146,8 @@ export function flowOf(operation: Operation, connection: string): string {
 export function weightOf(operation: Operation, { values }: Tree): number {
   if (values.mayDeleteMore(operation, countedKeysMax)) return countedKeysMax;
   if (operation.kind !== "values") return 1;
-  let [changes, bytes] = [0, 0];
+  let changes = 0;
+  let bytes = 0;
   for (const step of operation.operations) {
     if (step.kind === "put") bytes += step.data?.byteLength ?? 0;
     if (step.kind === "put" || step.kind.startsWith("clear")) changes += 1;

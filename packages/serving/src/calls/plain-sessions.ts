@@ -106,7 +106,8 @@ export class PlainSessions {
    * has proposed as silent, and the barrier reveals an expiry that it has applied.
    */
   async #renew(name: SessionName, use: SessionUse): Promise<number | Refusal> {
-    const [member, sinceMs] = [this.#member, this.#clock.nowMs()];
+    const member = this.#member;
+    const sinceMs = this.#clock.nowMs();
     const isKnown = member.tree.session(name.id) !== undefined;
     const before = isKnown ? this.#find(name) : await this.#findCurrent(name, use);
     if ("code" in before) return before;

@@ -129,7 +129,8 @@ export class UnaryCalls {
     const principal = this.principalOf(call, sender);
     if (request === undefined && ticket !== undefined) return await this.#fateOf(ticket);
     if (request === undefined) throw new MeridianError("BAD_ARGUMENTS", "no operation was given");
-    const [{ traceparent }, { memory }] = [request, sender];
+    const { traceparent } = request;
+    const { memory } = sender;
     const flow = this.#pipeline.admission.flow(principal);
     const deadlineAtMs = this.#deadlineOf(sender);
     const operation = {

@@ -108,7 +108,8 @@ export class Bookmarks {
       const backends = all?.filter((subtree) => follows(this.#open, subtree));
       return { ...place, origin: cluster, ageMs: ageOf(this.#member, cluster), backends };
     });
-    const [echoMs, heldMs] = [this.#echoMs, Math.ceil(this.#clock.nowMs() - this.#echoedAtMs)];
+    const echoMs = this.#echoMs;
+    const heldMs = Math.ceil(this.#clock.nowMs() - this.#echoedAtMs);
     const seen = isAll && ownOnly ? this.#seen() : [];
     const quorumAgeMs = ownOnly ? this.#quorumAgeMs() : 0;
     const zonesSeen = seen.length === 0 ? 0 : 1 + tree.zones().version;

@@ -55,7 +55,8 @@ export class Inventory {
   next(): Encodable<IInventory> | undefined {
     if (!this.#open.takesInventory) return this.#nextOmitted();
     const { tree } = this.#member;
-    [this.#torn, this.#jumps] = [tornIn(tree), jumpsIn(tree)];
+    this.#torn = tornIn(tree);
+    this.#jumps = jumpsIn(tree);
     const withheld = this.#withheld();
     const losses = this.#nextLosses();
     const reached = [positionOf(this.#member), ...tree.cursors().values()];

@@ -122,7 +122,8 @@ export class Handover {
    * @throws {MeridianError} BAD_ARGUMENTS if the step is refused.
    */
   async run(command: Command, propose: Propose): Promise<boolean> {
-    const [driver, first] = [this.#driver, this.#first];
+    const driver = this.#driver;
+    const first = this.#first;
     await this.#awaitRivals();
     const judgement = await this.#judge(first);
     if (!this.#isCurrent(first)) return false;
@@ -206,7 +207,8 @@ export class Handover {
     invariant(tables[0] === zones, "a handover decides on the table in force");
     const isClosed = zones.placements.closed.some(({ epoch }) => epoch === this.closedAt);
     invariant(isClosed || releases.size === 0, "a release counts only while its range is closed");
-    const [next, brought] = [nextPlacements(tables, ranges, releases), this.#brought];
+    const next = nextPlacements(tables, ranges, releases);
+    const brought = this.#brought;
     const placements = brought === undefined ? next : adopting(next, brought);
     // A region without placements may have yet to finalize its upgrade.
     const text = tableText(

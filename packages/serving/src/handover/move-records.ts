@@ -18,7 +18,8 @@ export function withPresentMoves(
   [old, now]: readonly [ZoneTable, ZoneTable],
 ): readonly ZoneEntry[] {
   return entries.map((entry) => {
-    const [before, after] = [old.ownership(entry.prefix), now.ownership(entry.prefix)];
+    const before = old.ownership(entry.prefix);
+    const after = now.ownership(entry.prefix);
     const own = before.zone.prefix === entry.prefix ? before.zone : undefined;
     if (own !== undefined && before.cluster === after.cluster)
       return staying(entry, own, after.zone);

@@ -79,7 +79,9 @@ export function rebased(
   present: readonly ZoneEntry[],
 ): readonly ZoneEntry[] {
   const byPrefix = (entries: readonly ZoneEntry[]) => new Map(entries.map((it) => [it.prefix, it]));
-  const [before, now, next] = [byPrefix(base), byPrefix(present), byPrefix(wished)];
+  const before = byPrefix(base);
+  const now = byPrefix(present);
+  const next = byPrefix(wished);
   for (const prefix of new Set([...before.keys(), ...now.keys()])) {
     const entry = now.get(prefix);
     if (JSON.stringify(entry) === JSON.stringify(before.get(prefix))) continue;

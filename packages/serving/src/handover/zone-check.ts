@@ -185,7 +185,8 @@ export class ZoneCheck {
     const { member, clock } = this.#options;
     try {
       const { incarnation } = await this.#asked.copy(cluster, zonesPath, clock.nowMs() + silentMs);
-      const [request, untilMs] = [{ fitZones: { table } }, clock.nowMs() + silentMs];
+      const request = { fitZones: { table } };
+      const untilMs = clock.nowMs() + silentMs;
       const { response } = await this.#asked.ask(cluster, request, untilMs, answerMaxMs);
       const { misfits = [], sizes = [] } = response?.zoneFit ?? {};
       return {
@@ -283,7 +284,8 @@ function holdersOf(
     before.cluster === after.cluster && [before, after].every(({ zone }) => zone.acks);
   const mirrorsOf = ({ zone, residency, cluster = "" }: Ownership) =>
     isAcked ? otherHolders({ ...zone, residency }, cluster, regions) : [];
-  const [old, now] = [mirrorsOf(before), mirrorsOf(after)];
+  const old = mirrorsOf(before);
+  const now = mirrorsOf(after);
   return {
     leaving: old.filter((it) => !now.includes(it)),
     remaining: old.filter((it) => now.includes(it)),

@@ -124,7 +124,8 @@ export class MoveCopies {
     });
     const verdicts = await Promise.all(copies.map((it) => this.#isUnused(it.zone, it.cluster)));
     const unused = copies.filter((_, at) => verdicts[at]);
-    const [before, nowMs] = [this.#unusedSinceMs, clock.nowMs()];
+    const before = this.#unusedSinceMs;
+    const nowMs = clock.nowMs();
     this.#unusedSinceMs = new Map(unused.map(({ key }) => [key, before.get(key) ?? nowMs]));
     const due = unused.filter(({ key }) => nowMs - (before.get(key) ?? nowMs) >= unusedMs);
     await tables.edit(theNode, () => {

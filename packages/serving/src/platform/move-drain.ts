@@ -82,7 +82,9 @@ export function drain(
 ): Promise<Drained | undefined> {
   const untilMs = clock.nowMs() + drainMaxMs;
   return new Promise((resolve, reject) => {
-    let [open, size, pauseMs] = [0, first.nodes, pauseMsAfter(first)];
+    let open = 0;
+    let size = first.nodes;
+    let pauseMs = pauseMsAfter(first);
     let cancel = (): void => undefined;
     const end = (settle: () => void): void => {
       cancel();
@@ -94,7 +96,8 @@ export function drain(
         asked.copy(from, prefix, untilMs),
         asked.copy(to, prefix, untilMs),
       ]);
-      [open, size] = [open - 1, old.nodes];
+      open = open - 1;
+      size = old.nodes;
       pauseMs = Math.max(pauseMsAfter(old), pauseMsAfter(copy));
       // The new home would delete ephemeral nodes whose sessions are unknown to it.
       const hasSessions =

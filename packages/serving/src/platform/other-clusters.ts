@@ -287,7 +287,8 @@ export class OtherClusters {
     options: ClusterCallOptions,
   ): Promise<Contact | undefined> {
     const { deadlineAtMs, signal, isSilent, isDirect } = options;
-    const [{ view }, { clock }] = [this, this.#options];
+    const { view } = this;
+    const { clock } = this.#options;
     const sinceMs = clock.nowMs();
     const isAwaited = (it: Contact): boolean => {
       const isOverdue = it.isSuspected && clock.nowMs() - sinceMs >= delayedMs;
@@ -334,7 +335,8 @@ export class OtherClusters {
     options: Ticketed & { readonly tried: ReadonlySet<string> },
   ): Promise<T> {
     const { deadlineAtMs, signal, isRepeatable, tried, ticket } = options;
-    const [{ view }, { clock }] = [this, this.#options];
+    const { view } = this;
+    const { clock } = this.#options;
     const sinceMs = clock.nowMs();
     const abandoned = new AbortController();
     // A call that cannot move on gives its member time to find the leader and learn its fate.
@@ -414,7 +416,8 @@ export class OtherClusters {
   }
 
   #examine(contact: Contact, leave: (hasSpare: boolean) => void): void {
-    const [{ view }, { cluster }] = [this, contact.way];
+    const { view } = this;
+    const { cluster } = contact.way;
     view.use(cluster);
     view.doubt(cluster, contact);
     const isNeedless =

@@ -123,7 +123,8 @@ export class ZoneMoves {
     const { prefix, to } = homes;
     const { zones } = member.tree.holding;
     this.#refuseSplit(homes, old);
-    const [zone, move] = [this.#movable(prefix, to), { ...homes, id: "rehearsal" }];
+    const zone = this.#movable(prefix, to);
+    const move = { ...homes, id: "rehearsal" };
     if (zone.moving !== undefined || member.lacking?.has("handovers") === true) return;
     const entry = switched(member.tree, zone, move, { old, copy: old });
     const table = utf8Bytes(JSON.stringify(zonesWith(tables.zones, prefix, entry)));
@@ -178,7 +179,8 @@ export class ZoneMoves {
     await this.#rehearse(homes, await asked.copy(from, prefix, untilMs));
     await asked.ask(to, { zoneDigest: { path: prefix } }, copiedMs);
     await tables.edit(caller, () => {
-      const [zone, { zones }] = [this.#movable(prefix, to), tables];
+      const zone = this.#movable(prefix, to);
+      const { zones } = tables;
       if (zone.copiedBy?.includes(to) === true) return undefined;
       return {
         [zonesPath]: zonesWith(zones, prefix, copiedTo(zone, zoneAt(zones, prefix) ?? zone, to)),

@@ -60,7 +60,8 @@ export class PositionWaiters {
   }
 
   #release(cluster: string, due: (waiter: Waiter) => boolean, end: WaitEnd): void {
-    const [kept, ended]: [Waiter[], Waiter[]] = [[], []];
+    const kept: Waiter[] = [];
+    const ended: Waiter[] = [];
     let lowest = Infinity;
     for (const waiter of this.#clusters.get(cluster) ?? []) {
       if (due(waiter)) ended.push(waiter);

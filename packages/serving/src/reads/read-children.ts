@@ -43,7 +43,8 @@ export function visibleNames(
   path: string,
   source: NameSource,
 ): Iterable<string> {
-  const [names, rules] = [source.childNames(path), rulesBelow(tree, reader, path)];
+  const names = source.childNames(path);
+  const rules = rulesBelow(tree, reader, path);
   if (rules === undefined) return names;
   return {
     *[Symbol.iterator]() {
@@ -56,11 +57,15 @@ export function visibleNames(
 
 function* partsOf(all: Iterable<string>, stat: Stat): LaterParts {
   let names: string[] = [];
-  let [bytes, sentBytes, numChildren] = [0, 0, 0];
+  let bytes = 0;
+  let sentBytes = 0;
+  let numChildren = 0;
   for (const name of all) {
     if (bytes >= partBytes) {
       yield { children: { names, more: true } };
-      [names, bytes, sentBytes] = [[], 0, sentBytes + bytes];
+      sentBytes = sentBytes + bytes;
+      names = [];
+      bytes = 0;
     }
     if (sentBytes > wholeBytesMax) {
       const message = `the list of children exceeds ${wholeBytesMax} bytes`;
@@ -94,7 +99,8 @@ function readQueue(tree: Tree, reader: Reader, request: IChildren): Encodable<IR
   // A queue without its hidden contenders would look free.
   const hidden = refuseHidden(tree, reader, "stat", { path });
   if (hidden !== undefined) return { error: encodeRefusal(hidden) };
-  const [stat, names] = [tree.stat(path), excerptFor(tree, request)];
+  const stat = tree.stat(path);
+  const names = excerptFor(tree, request);
   if (stat === undefined || names === undefined) return readPage(tree, reader, request, tree);
   const above = tree.ownership(path);
   const children = names.map((name) => readChild(tree, reader, request, name, above));

@@ -295,7 +295,8 @@ export class Reads {
    * Computes the digest of this cluster's copy of a zone, once the requested positions are reached.
    */
   #digest({ request, reader, deadlineAtMs, respond, isGone }: OpenRead): void {
-    const [member, path] = [this.#member, pathOf(request)];
+    const member = this.#member;
+    const path = pathOf(request);
     const answer = (late?: Refusal): void => {
       const refusal = late ?? refuseUnmerged(member, request.after);
       if (refusal !== undefined) return refuse(request, respond, refusal);
@@ -469,7 +470,8 @@ export class Reads {
           else if (end === "late") done(behind(this.#member.place.node, position));
           else done(unheardOf(position, this.#member.tree.appliedIndex));
         };
-        const [sinceMs, { deadlineAtMs, isGone }] = [this.#clock.nowMs(), bounds];
+        const sinceMs = this.#clock.nowMs();
+        const { deadlineAtMs, isGone } = bounds;
         return this.#waiters.wait(cluster, { index, sinceMs, deadlineAtMs, isGone, done: onEnd });
       }
     }
@@ -544,7 +546,8 @@ export class Reads {
 
   /** Holds a client's list back if other clusters must name some of the children. */
   #awaitsNames(open: OpenRead, plan: Serve): boolean {
-    const [{ request, reader, respond, paced }, { tree }] = [open, this.#member];
+    const { request, reader, respond, paced } = open;
+    const { tree } = this.#member;
     if (tree.holding.zones.openTemplates.length === 0 || open.names || request.ownWork)
       return false;
     // Without a mirror, a list at any level would lack those children for good.

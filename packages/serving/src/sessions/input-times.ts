@@ -30,7 +30,8 @@ export class InputTimes {
   notice(nowMs: number): Encodable<IServerFrame>["renewal"] {
     if (nowMs - this.#noticedAtMs < noticeMs) return undefined;
     this.#noticedAtMs = nowMs;
-    const [afterMs, atMs] = [nowMs - this.#readAtMs, nowMs - this.#openedAtMs];
+    const afterMs = nowMs - this.#readAtMs;
+    const atMs = nowMs - this.#openedAtMs;
     return { request: this.#readId, afterMs: Math.floor(afterMs), atMs: Math.floor(atMs) };
   }
 }

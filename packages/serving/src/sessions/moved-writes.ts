@@ -54,7 +54,8 @@ export class MovedWrites {
   }
 
   #isSameZone(a: string, b: string): boolean {
-    const [one, other] = [this.#tree().ownership(a), this.#tree().ownership(b)];
+    const one = this.#tree().ownership(a);
+    const other = this.#tree().ownership(b);
     return one.cluster === other.cluster && one.zone.prefix === other.zone.prefix;
   }
 }

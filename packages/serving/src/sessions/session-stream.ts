@@ -129,7 +129,8 @@ export class SessionStream
     this.client = charges;
     this.flow = caller.door === undefined ? charges.flow : admitAll.flow(charges);
     this.#input = new SessionInput(this.flow, this);
-    const [onReport, hold] = [this.#onReport.bind(this), () => charges.hold("watches")];
+    const onReport = this.#onReport.bind(this);
+    const hold = () => charges.hold("watches");
     this.#watches = new SessionWatches(host, this.#packer, onReport, this, hold);
     this.#writes = new SessionWrites(host, this, this.#order, (call, response) =>
       this.#settle(call, response),
@@ -210,7 +211,8 @@ export class SessionStream
     this.attachment = hello.attachment;
     const { way, identities, address } = this.#principal;
     const visitor = mayBringVisitors(this.peer) ? hello.visitor : undefined;
-    const [own, region] = [visitor?.identities ?? identities, regionOf(this.peer, hello.region)];
+    const own = visitor?.identities ?? identities;
+    const region = regionOf(this.peer, hello.region);
     this.#principal = this.#host.pipeline.identify(way, own, address, region);
     const isDoor = (this.peer.door ?? visitor) !== undefined;
     const refused = this.#principal.account?.enter(this) ?? this.client.enter(hello, own, isDoor);
@@ -488,7 +490,8 @@ export class SessionStream
   /** Ends the watches of a client that is not reading, and eventually its stream. */
   #bound(): void {
     if (this.#closed) return;
-    const [{ scheduler }, isWaiting] = [this.#host, !this.#packer.isEmpty];
+    const { scheduler } = this.#host;
+    const isWaiting = !this.#packer.isEmpty;
     const hasUnread = this.#stream.bufferedBytes > unchargedBytes;
     scheduler.block(this, isWaiting, hasUnread);
     if (!isWaiting && !hasUnread) this.#reader = undefined;

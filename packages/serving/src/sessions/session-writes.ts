@@ -158,7 +158,8 @@ export class SessionWrites {
   }
 
   #refuseFull(operation: Operation): Refusal | undefined {
-    const [{ writes }, { client, session }] = [this.#node, this.#stream];
+    const { writes } = this.#node;
+    const { client, session } = this.#stream;
     const full = writes.refuseGrowth(operation);
     if (full !== undefined || client.store === undefined) return full;
     return writes.refuseEphemerals(operation, session, client);

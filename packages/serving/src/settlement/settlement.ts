@@ -239,7 +239,8 @@ export class Settlement {
     changes?: UnsettledWrite["changes"],
     isWide = true,
   ): void {
-    const [incarnation, index] = [at?.incarnation ?? 0, at?.index || Infinity];
+    const incarnation = at?.incarnation ?? 0;
+    const index = at?.index || Infinity;
     if (changes === undefined) followed.run = newRun();
     else followed.run.lastWrite = index;
     const dueAtMs = this.#clock.nowMs() + settleMs;

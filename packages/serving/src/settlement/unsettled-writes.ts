@@ -70,7 +70,8 @@ export class UnsettledWrites {
       let depth: number = kind === "created" || kind === "deleted" ? depths.stat : depths.list;
       let at = parentOf(path);
       while (this.#file(keyOf(at, depth), queued) && at !== "/") {
-        [at, depth] = [parentOf(at), Math.min(depth + 1, depths.subtree)];
+        at = parentOf(at);
+        depth = Math.min(depth + 1, depths.subtree);
       }
     }
   }

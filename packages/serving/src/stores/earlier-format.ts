@@ -86,7 +86,8 @@ export class EarlierFormat {
 
   /** Compacts an empty root, whose history may have the keys of a deleted store. */
   async #hidePast(root: string): Promise<void> {
-    const [path, children] = [`${root}/${compactionMark}`, await this.#list(root)];
+    const path = `${root}/${compactionMark}`;
+    const children = await this.#list(root);
     if (children.some((child) => !child.path.startsWith(`${root}/%!`))) return;
     await this.#execute(path, { delete: { path, version: -1 } });
     const made = await this.#execute(path, { create: { path } });
@@ -100,7 +101,8 @@ export class EarlierFormat {
       if (attempt > 0) await sleep(clock, retryMs);
       if (!(await this.#isCurrent(storesPath)) || !(await this.#isCurrent(path))) continue;
       if (member.tree.stores.hasStates) break;
-      const [tables, version] = [edit(member.tree), member.tree.stat(path)?.version];
+      const tables = edit(member.tree);
+      const version = member.tree.stat(path)?.version;
       if (!(path in tables)) return tables;
       const data = utf8Bytes(JSON.stringify(tables[path], path === storesPath ? keys : undefined));
       const write =

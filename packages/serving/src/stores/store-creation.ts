@@ -26,7 +26,8 @@ export function creation(around: Surroundings, wish: IStore, restore?: Restore):
   const { tree, nodes } = around;
   const { table, records } = tree.stores;
   const { id, name, quotaBytes } = wish;
-  const [root, protocol] = [wish.root || `/stores/${name}`, wish.protocol as "etcd" | "zookeeper"];
+  const root = wish.root || `/stores/${name}`;
+  const protocol = wish.protocol as "etcd" | "zookeeper";
   const revives = revivedBy(records, { name, root, protocol }, restore === undefined);
   const others = records.filter((it) => it !== revives);
   const isFree = revives?.name === name && others.every(({ port }) => port !== revives.port);

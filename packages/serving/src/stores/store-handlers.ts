@@ -16,7 +16,8 @@ export function storeHandlers(
   writes: Writes,
   reconciler: StoreReconciler,
 ): StoreHandlers {
-  const [wishes, home] = [new StoreWishes(context), new StoreHome(context, writes)];
+  const wishes = new StoreWishes(context);
+  const home = new StoreHome(context, writes);
   const call = (caller: Caller): StoreCall => new StoreCall(context, caller);
   return {
     async list(request, caller) {

@@ -71,7 +71,8 @@ export class StoreHome {
 
   #refuseObstacles({ name, root }: StoreRecord): void {
     const { member } = this.#context;
-    const [backend, mark] = [member.backendIn?.(root), `${root}/${switchMark}`];
+    const backend = member.backendIn?.(root);
+    const mark = `${root}/${switchMark}`;
     const { cluster } = member.place;
     const remedy = `run \`meridian backends switch meridian --region ${cluster}\` first`;
     if (backend !== undefined) throw refused(`${backend} has the data of store ${name}: ${remedy}`);

@@ -60,7 +60,8 @@ function idOf(text: string): bigint {
 
 function changeOf(record: StoreRecord, node: IStoreNode, ephemeralOwner: number): Change {
   const path = node.path === "/" ? record.root : record.root + node.path;
-  const [mode, data] = [modeOf(node.mode), dataOf(node)];
+  const mode = modeOf(node.mode);
+  const data = dataOf(node);
   if (mode === undefined || node.stat === undefined)
     throw refused(`${quote(node.path)} needs a mode and a stat`);
   const { czxid, mzxid, pzxid, ctimeMs, mtimeMs, version, cversion, aversion } = node.stat;

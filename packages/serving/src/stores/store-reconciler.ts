@@ -61,7 +61,8 @@ export class StoreReconciler {
     for (;;) {
       const record = member.tree.stores.records.find((it) => it.id === id);
       if (record === undefined || !isInTransition(record)) return;
-      const [key, known] = [keyOf(member.tree, id), this.#attempts.get(id)];
+      const key = keyOf(member.tree, id);
+      const known = this.#attempts.get(id);
       const fresh = { key, sinceMs: clock.nowMs(), nodes: 0, fault: "" };
       const attempt = known?.key === key ? known : fresh;
       this.#attempts.set(id, attempt);
@@ -134,8 +135,10 @@ export class StoreReconciler {
     const { root } = record;
     const { cluster = "" } = member.tree.ownership(root);
     const facts = await measureStore(this.#context, cluster, { root, withPaths: false });
-    if (facts !== undefined && facts.incomingNodes > attempt.nodes)
-      [attempt.nodes, attempt.sinceMs] = [facts.incomingNodes, clock.nowMs()];
+    if (facts !== undefined && facts.incomingNodes > attempt.nodes) {
+      attempt.nodes = facts.incomingNodes;
+      attempt.sinceMs = clock.nowMs();
+    }
     if (clock.nowMs() - attempt.sinceMs < silentCallerMs) return "waiting";
     return await this.#write(attempt, unrestored(record, "its content has stopped arriving"));
   }

@@ -34,7 +34,8 @@ export async function viewsOf(
   const uses = shownUses(nodes);
   return records.map((record) => {
     const { root, name, state, creation } = record;
-    const [home, facts] = [homeOf(root), figures.get(root)];
+    const home = homeOf(root);
+    const facts = figures.get(root);
     const { moving, strictReads = "owner" } = zones.ownership(root).zone;
     const own = hasDoors(record) ? open.filter(({ store }) => store === name) : [];
     const doorFaults = hasDoors(record) ? nodes.flatMap((it) => faultAt(it, record) ?? []) : [];

@@ -21,11 +21,13 @@ export function harmedStores(
 /** A store's zone holds the record of its moves, so it lasts as long as the store. */
 function harmTo(record: StoreRecord, old: ZoneTable, now: ZoneTable): string | undefined {
   const { root, state } = record;
-  const [before, after] = [old.ownership(root), now.ownership(root)];
+  const before = old.ownership(root);
+  const after = now.ownership(root);
   if (before.zone.prefix !== root || before.cluster === undefined) return undefined;
   if (after.zone.prefix !== root || after.cluster === undefined)
     return "needs this zone: run `meridian store rm` first";
-  const [last, next] = [before.zone.moved, after.zone.moved];
+  const last = before.zone.moved;
+  const next = after.zone.moved;
   const isMove = next?.from === before.cluster && JSON.stringify(last) !== JSON.stringify(next);
   if (before.cluster !== after.cluster && !isMove)
     return "would leave its leases, sessions and revisions behind: use `meridian store move`";

@@ -114,7 +114,8 @@ export class FramePacker {
    */
   dropReports(): ReadonlyMap<number, WatchReport> {
     const lost = new Map<number, WatchReport>();
-    const [items, sizes] = [this.#items, this.#sizes];
+    const items = this.#items;
+    const sizes = this.#sizes;
     this.#clearSaid();
     for (const [at, one] of items.entries()) {
       if (!(one instanceof AddressedReport)) this.#add(one, sizes[at] ?? 0);
@@ -152,7 +153,8 @@ export class FramePacker {
       this.#clearSaid();
       return packFrame(welcome, items);
     }
-    let [end, bytes] = [0, 0];
+    let end = 0;
+    let bytes = 0;
     for (const one of this.#items) {
       const next = this.#sizes[end] ?? 0;
       if (bytes + next > bytesMax && end > 0) break;

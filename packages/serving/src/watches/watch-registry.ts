@@ -167,7 +167,8 @@ export class WatchRegistry {
     if (gaps === this.#gaps && unseen === this.#unseen) return;
     const known = new Set([...this.#gaps, ...this.#unseen]);
     const added = [...gaps, ...unseen].filter((gap) => !known.has(gap));
-    [this.#gaps, this.#unseen] = [gaps, unseen];
+    this.#gaps = gaps;
+    this.#unseen = unseen;
     if (added.length === 0) return;
     this.#endAll(({ path, kind }) => {
       return !isOnce(kind) && added.some((gap) => isInGap(gap, path, isRecursive(kind)));
@@ -221,7 +222,8 @@ export class WatchRegistry {
 /** Creates a watch that is not live yet. */
 export function watchOf(id: number, request: IWatch, sink: WatchSink): RegisteredWatch {
   const { path, kind, withData, hidden, isUnresumable } = request;
-  const [bytes, seen] = [bytesOfWatch(request), undefined];
+  const bytes = bytesOfWatch(request);
+  const seen = undefined;
   return { id, path, kind, withData, hidden, isUnresumable, sink, seen, bytes, place: 0 };
 }
 

@@ -83,7 +83,8 @@ function takesProvisional(
   const { zone } = tree.ownership(path);
   // The client's table may be newer, and the client may still reach the owner.
   if (zone.degraded !== "provisional") return false;
-  const [group, same] = [groupOf(zone), groupOf(tree.ownership(first).zone)];
+  const group = groupOf(zone);
+  const same = groupOf(tree.ownership(first).zone);
   return group === same && tree.holding.has(path) && member.isCutOff?.(group) === true;
 }
 
@@ -156,7 +157,8 @@ function refuseNumbering(
   { path, mode }: Extract<Operation, { kind: "create" }>,
 ): Refusal | undefined {
   if (!mode.endsWith("sequential")) return undefined;
-  const [{ cluster, zone }, parent] = [tree.ownership(path), parentOf(path)];
+  const { cluster, zone } = tree.ownership(path);
+  const parent = parentOf(path);
   if (!zone.prefix.endsWith(regionTemplate) || tree.ownership(parent).cluster === cluster)
     return undefined;
   const cause = `the children of ${parent} are in ${zone.prefix}, which has another home`;

@@ -183,7 +183,8 @@ export class Writes {
    * outside of stores counts as one more store.
    */
   refuseStoreGrowth(path: string, usedMax: number = 1): string | undefined {
-    const [{ tree, place }, scarce] = [this.#member, this.#scarce()];
+    const { tree, place } = this.#member;
+    const scarce = this.#scarce();
     const root = scarce.length === 0 ? undefined : tree.stores.sharingAt(path);
     if (root === undefined) return undefined;
     const lacking = scarce.find(({ used, isMemory }) => {
@@ -228,7 +229,8 @@ export class Writes {
 
   /** What each store takes of the tree's bound, once memory or disk is low. */
   dataUses(): readonly ResourceUse[] {
-    const [{ tree }, [scarce]] = [this.#member, this.#scarce()];
+    const { tree } = this.#member;
+    const [scarce] = this.#scarce();
     if (scarce === undefined) return [];
     const roots = [...tree.stores.records.map(({ root }) => root), "/"].flatMap((path) => {
       return tree.stores.sharingAt(path) ?? [];

@@ -101,7 +101,8 @@ export class DirectoryFiles implements Files {
 /** Durably moves a file or folder, if it exists, into another folder in the same directory. */
 export async function moveInto(directory: string, name: string, place: string): Promise<void> {
   await attempt(async () => {
-    const [from, folder] = [join(directory, name), join(directory, place)];
+    const from = join(directory, name);
+    const folder = join(directory, place);
     if (!existsSync(from)) return;
     await mkdir(folder, { recursive: true });
     await rm(join(folder, name), { recursive: true, force: true });

@@ -341,10 +341,8 @@ function checkEntries(extent: LogExtent, entries: readonly Entry[]): void {
     // The message is built only on failure: building it for every entry would cost more than the
     // check.
     if (before !== undefined && (entry.index !== before.index + 1 || entry.term < before.term)) {
-      const [found, expected] = [
-        `${entry.index} of ${entry.term}`,
-        `${before.index} of ${before.term}`,
-      ];
+      const found = `${entry.index} of ${entry.term}`;
+      const expected = `${before.index} of ${before.term}`;
       invariant(false, `entry ${found} follows ${expected}`);
     }
     before = entry;

@@ -29,7 +29,8 @@ export class MemoryRecords {
 
   /** Keys in `[from, to)`, in ascending order. */
   keys(from: Buffer, to: Buffer): Buffer[] {
-    const [first, end] = [from.toString("latin1"), to.toString("latin1")];
+    const first = from.toString("latin1");
+    const end = to.toString("latin1");
     const keys = [...this.#visible.keys()].filter((key) => key >= first && key < end);
     return keys.toSorted(byCodeUnit).map((key) => Buffer.from(key, "latin1"));
   }

@@ -68,7 +68,8 @@ export class EarlierFiles {
     return this.#turns.take(async () => {
       await mkdir(this.#options.directory, { recursive: true });
       const note = (await this.#noteOf(former)) ?? { text: "", first: 0, next: 0, files: [] };
-      const [steps, path] = [source({ ...note }), this.#pathOf(`note-${label}`)];
+      const steps = source({ ...note });
+      const path = this.#pathOf(`note-${label}`);
       let step = steps.next();
       for (; step.done !== true; step = steps.next()) {
         const page = this.#encode(note.next, placeOfPage(note.next), ...step.value);
@@ -99,7 +100,8 @@ export class EarlierFiles {
   }
 
   async #append(note: PageNote, page: Buffer): Promise<void> {
-    const [{ files }, { bytesMax }] = [note, this.#options];
+    const { files } = note;
+    const { bytesMax } = this.#options;
     let file = files.at(-1);
     const isFull = (file?.ends.at(-1) ?? 0) + page.length > bytesMax / filesMax;
     if (file === undefined || isFull || file.first + file.ends.length !== note.next) {

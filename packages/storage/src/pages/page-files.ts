@@ -233,7 +233,8 @@ export class PageFiles implements Pages {
     const file = this.#files.findLast(({ first }) => first <= number);
     if (file === undefined) return undefined;
     const at = number - file.first;
-    const [from, to] = [file.ends[at - 1] ?? 0, file.ends[at] ?? 0];
+    const from = file.ends[at - 1] ?? 0;
+    const to = file.ends[at] ?? 0;
     const data = Buffer.allocUnsafeSlow(to - from);
     try {
       return readSync(file.handle.fd, data, 0, data.length, from) === data.length

@@ -56,7 +56,8 @@ export function verifyRecords(
   log: StoredLog,
   from: number,
 ): { readonly bytes: number; readonly next: number } {
-  let [bytes, next] = [0, Math.max(from, log.firstIndex())];
+  let bytes = 0;
+  let next = Math.max(from, log.firstIndex());
   while (bytes < stepBytes && next <= log.lastIndex()) {
     const record = log.verify(next);
     bytes += Math.max(record.bytes, readBytesMin);

@@ -16,7 +16,10 @@ export interface SealingKey {
  * mistaken for sealed values.
  */
 const magic = Buffer.from("MERSEALED1");
-const [idBytes, saltBytes, nonceBytes, tagBytes] = [8, 16, 12, 16];
+const idBytes = 8;
+const saltBytes = 16;
+const nonceBytes = 12;
+const tagBytes = 16;
 const namedBytes = magic.length + idBytes + saltBytes;
 const prefixBytes = namedBytes + 4;
 const headerBytes = prefixBytes + nonceBytes + tagBytes;

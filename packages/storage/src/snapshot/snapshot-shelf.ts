@@ -95,13 +95,15 @@ export class SnapshotShelf {
 
   /** Makes a snapshot current. The result deletes what it replaces, once the change is durable. */
   show(snapshot: WrittenSnapshot): () => void {
-    const [{ census, isOwn, ...description }, before] = [snapshot, this.current];
+    const { census, isOwn, ...description } = snapshot;
+    const before = this.current;
     this.current = description;
     this.#values.listed = census.values;
     return () => {
       this.#remove(before);
       this.#values.adopt(census, isOwn);
-      const [{ pages }, { index, term }] = [this.#medium, snapshot.mark];
+      const { pages } = this.#medium;
+      const { index, term } = snapshot.mark;
       if (pages) this.#owner.inBackground(pages.dropEarlier(`${index}-${term}`));
       for (const staged of this.#staged)
         if (staged !== snapshot && staged.mark.index <= this.index) this.discard(staged);

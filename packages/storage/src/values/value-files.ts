@@ -56,8 +56,11 @@ export class ValueFiles implements Values {
   #isClosed = false;
 
   private constructor(medium: Medium, cipher: Cipher | undefined) {
-    const [reader, key] = [new ValueReader(medium.files, cipher), cipher?.ids[0] ?? ""];
-    [this.#medium, this.#reader, this.#key] = [medium, reader, key];
+    const reader = new ValueReader(medium.files, cipher);
+    const key = cipher?.ids[0] ?? "";
+    this.#medium = medium;
+    this.#reader = reader;
+    this.#key = key;
     this.#ground = {
       files: medium.files,
       cipher,
@@ -80,7 +83,8 @@ export class ValueFiles implements Values {
     table: SnapshotFile | undefined,
     cipher: Cipher | undefined,
   ): Promise<ValueFiles> {
-    const [values, { files }] = [new ValueFiles(medium, cipher), medium];
+    const values = new ValueFiles(medium, cipher);
+    const { files } = medium;
     if (table !== undefined) await values.#load(table);
     const needed = new Set([table, ...values.#files].map((file) => file?.name));
     for (const name of (await files.list()).filter((it) => it.startsWith(valueFilePrefix))) {
@@ -212,7 +216,8 @@ export class ValueFiles implements Values {
     const { files, cipher } = this.#ground;
     await checkFileSize(files, table);
     const read = await decodeTable(readSnapshotFile(files, table, cipher), this.#reader);
-    [this.listed, this.#files] = [read.values, new Set(read.files)];
+    this.listed = read.values;
+    this.#files = new Set(read.files);
     // A table has the key of its files, since a snapshot moves the values of other keys.
     for (const file of this.#files) await checkFileSize(files, file, true);
   }

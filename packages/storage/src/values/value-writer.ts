@@ -123,8 +123,11 @@ export class ValueWriter {
       // The deletion may have come before the file was created.
       if (file.isDeleted) await this.#ground.files.remove(file.name);
     }
-    for (const { value, at: placed } of this.#waiting.splice(0, some.length))
-      [value.file, value.at, value.unwritten] = [file, placed, undefined];
+    for (const { value, at: placed } of this.#waiting.splice(0, some.length)) {
+      value.file = file;
+      value.at = placed;
+      value.unwritten = undefined;
+    }
     this.waitingBytes -= bytes;
     // Even an empty value needs its file.
     this.#unsyncedBytes += bytes + 1;

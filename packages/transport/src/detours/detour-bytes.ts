@@ -61,7 +61,8 @@ export class DetourBytes implements ByteStream {
       return DetourFrame.decode(bytes);
     } catch (cause) {
       if (!(cause instanceof WireError)) throw cause;
-      const [events, error] = [this.#events, new MeridianError("BAD_ARGUMENTS", cause.message)];
+      const events = this.#events;
+      const error = new MeridianError("BAD_ARGUMENTS", cause.message);
       this.#events = undefined;
       this.#outer.abort(error);
       events?.ended(error);

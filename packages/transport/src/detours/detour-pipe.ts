@@ -58,7 +58,8 @@ export class DetourPipe {
           resolve();
         },
       });
-      [this.#far, this.#earlyBytes] = [far, 0];
+      this.#far = far;
+      this.#earlyBytes = 0;
       if (this.#isOver) return far.abort(tooSlow());
       for (const message of this.#early.splice(0)) this.#pass(message, far);
       if (this.#hasEnded) far.end();

@@ -81,7 +81,8 @@ function answer(call: Call, reflection: Reflection | undefined): void {
   }
   if (call.cancelled) return;
   const { requestDeserialize, responseSerialize } = reflection.definition;
-  const [bytes, charge] = [new ServerBytes(call, requestBytesMax), chargeOf(call)];
+  const bytes = new ServerBytes(call, requestBytesMax);
+  const charge = chargeOf(call);
   const listeners = new Map<string, (request?: object) => void>();
   reflection.handle({
     on: (event: string, listener: (request?: object) => void) => listeners.set(event, listener),
@@ -89,7 +90,8 @@ function answer(call: Call, reflection: Reflection | undefined): void {
   });
   /** Requests that wait for their turn, or for the client to read the last answer. */
   const requests: Buffer[] = [];
-  let [isBusy, hasEnded] = [false, false];
+  let isBusy = false;
+  let hasEnded = false;
   const step = (): void => {
     const request = charge?.isOver === true ? undefined : requests.shift();
     if (request === undefined) return;

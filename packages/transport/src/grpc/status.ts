@@ -33,7 +33,8 @@ const descriptionBytesMax = 800;
 function shortened(error: MeridianError): MeridianError {
   const { code, description, hint, retryAfterMs, causalToken } = error;
   if (Buffer.byteLength(description) <= descriptionBytesMax) return error;
-  const [bytes, half] = [Buffer.from(description), descriptionBytesMax / 2];
+  const bytes = Buffer.from(description);
+  const half = descriptionBytesMax / 2;
   const ends = [bytes.subarray(0, half), bytes.subarray(-half)];
   return new MeridianError(code, ends.join("…"), { hint, retryAfterMs, causalToken });
 }

@@ -69,7 +69,8 @@ export class Charge implements Holding, Revocable {
 
   /** Like `take`, for a pool that may be overdrawn. See `Pool.lends`. */
   borrow(size: number, isSmall: boolean): boolean {
-    const [pool, account] = [this.#pool, this.#own()];
+    const pool = this.#pool;
+    const account = this.#own();
     const hasRoom =
       !this.#isCapped(0, 1) && (pool.fits(account, size) || pool.lends(account, isSmall));
     if (hasRoom) this.#change(size, 1);

@@ -106,7 +106,8 @@ export class Pool {
    * `isSmall` says the same of one session of the caller.
    */
   lends(account: Account, isSmall: boolean): boolean {
-    const [{ store }, capacity] = [account, this.capacity()];
+    const { store } = account;
+    const capacity = this.capacity();
     const share = capacity / (1 + countOthers(this.stores.values(), store));
     if (store.size < share) return true;
     if (store.size > overdraftFactor * capacity) return false;

@@ -160,7 +160,8 @@ export class Contact {
     this.#leaderlessSinceMs = report.leader === "" ? sinceMs : Infinity;
     const isNews = report.leader !== this.report.leader || this.#askedAtMs >= this.#refusedAtMs;
     if (isNews) this.#refusedAtMs = -Infinity;
-    [this.report, this.#owedSinceMs] = [report, Infinity];
+    this.report = report;
+    this.#owedSinceMs = Infinity;
   }
 
   /** Forgets what only further probes could keep true. */

@@ -187,7 +187,8 @@ export class Liveness {
     const inquiry = this.#inquiries.get(cluster) ?? new Inquiry();
     if (inquiry.members.length === 0) inquiry.members = this.#membersOf(cluster);
     this.#inquiries.set(cluster, inquiry);
-    const [{ untilMs }, endMs] = [inquiry, this.time.nowMs() + forMs];
+    const { untilMs } = inquiry;
+    const endMs = this.time.nowMs() + forMs;
     untilMs.some = Math.max(untilMs.some, endMs);
     if (!isDirect) untilMs.detours = Math.max(untilMs.detours, endMs);
     return inquiry;
@@ -272,7 +273,8 @@ export class Liveness {
   }
 
   #sweep(cluster: string, inquiry: Inquiry): void {
-    const [nowMs, { subjects }] = [this.time.nowMs(), inquiry];
+    const nowMs = this.time.nowMs();
+    const { subjects } = inquiry;
     const before = [...inquiry.ways, ...subjects.keys()];
     if (nowMs >= inquiry.untilMs.some) {
       this.#inquiries.delete(cluster);

@@ -50,7 +50,8 @@ export class Picker {
     const troubled = contacts.filter((it) => this.isShunned(it) || it.isSuspected);
     const keyed = contacts.map((contact) => {
       const { way, isDetour, suspicion } = contact;
-      const [isWished, failure] = [way.node === node, this.#failureOf(contact)];
+      const isWished = way.node === node;
+      const failure = this.#failureOf(contact);
       // When a region is lost, its five voters must not be tried one by one.
       const isTainted = !isWished && troubled.some((it) => it.way.region === way.region);
       const harm = harmOf(contact, failure > 0, isTainted);

@@ -58,7 +58,10 @@ class FadingPeak {
   }
 
   add(ms: number, nowMs: number): void {
-    if (ms > 0 && ms <= delayMsMax && ms > this.at(nowMs)) [this.#ms, this.#atMs] = [ms, nowMs];
+    if (ms > 0 && ms <= delayMsMax && ms > this.at(nowMs)) {
+      this.#ms = ms;
+      this.#atMs = nowMs;
+    }
   }
 
   at(nowMs: number): number {

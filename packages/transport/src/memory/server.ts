@@ -100,7 +100,8 @@ export class MemoryServer {
   #open(end: ConnectionEnd, opening: Opening, from: string): boolean {
     const { peers } = this.#services;
     const { path, deadlineMs, consumed } = opening;
-    const [call, stream] = [this.#calls.get(path), this.#streams.get(path)];
+    const call = this.#calls.get(path);
+    const stream = this.#streams.get(path);
     const caller = new MemoryCaller(from, end, this.#clock, deadlineMs);
     if (call !== undefined) answer(end, call, caller);
     else if (stream !== undefined) stream(end, caller);

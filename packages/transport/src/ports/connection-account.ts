@@ -118,7 +118,9 @@ export class ConnectionAccount {
   /** Adapts to the current limit, and returns the state. Call it about once a second. */
   look(): ConnectionCounts {
     this.#measure();
-    const [clients, clientsMax, share] = [this.#clients.size, this.clientsMax, this.#share];
+    const clients = this.#clients.size;
+    const clientsMax = this.clientsMax;
+    const share = this.#share;
     const isFull = share >= 1 || this.#clock.nowMs() - this.#refusedAtMs < refusedMs;
     const room = isFull ? "full" : share >= lowShare ? "low" : "ample";
     return { clients, clientsMax, refused: this.#refused, room };

@@ -79,11 +79,13 @@ export class ReadGate {
   }
 
   #startSome(): void {
-    [this.#isScheduled, this.#sinceMs] = [false, undefined];
+    this.#isScheduled = false;
+    this.#sinceMs = undefined;
     let left = this.#batch;
     for (const reader of this.#stopped) {
       if (left === 0) return this.#schedule();
-      [left, this.#batch] = [left - 1, this.#batch + 1];
+      left = left - 1;
+      this.#batch = this.#batch + 1;
       this.#stopped.delete(reader);
       this.#reading.add(reader);
       reader.start();

@@ -96,7 +96,8 @@ export class OpenRequests<Value extends object> {
   }
 
   #grow(): void {
-    const [numbers, values] = [this.#numbers, this.#values];
+    const numbers = this.#numbers;
+    const values = this.#values;
     this.#resize(2 * values.length);
     for (const [from, value] of values.entries()) {
       if (value === undefined) continue;

@@ -54,7 +54,8 @@ export function exportSealedHistory(
   state: SealedPlace,
   stores: readonly (readonly [string, StoreHistory])[],
 ): SealedHistoryExport {
-  const [place, lists] = [placeOf(state), [] as (readonly VersionPage[])[]];
+  const place = placeOf(state);
+  const lists = [] as (readonly VersionPage[])[];
   let floor = 0;
   for (const [root, store] of stores) {
     const others = stores.flatMap(([other]) => (other === root ? [] : other));
@@ -74,7 +75,8 @@ export function exportSealedHistory(
     let number = former.next;
     for (const page of pagesOf(merged(lists.map((list) => entriesOf(list, from))))) {
       if (typeof page === "number") {
-        [history.floor, history.pages] = [page, []];
+        history.floor = page;
+        history.pages = [];
         continue;
       }
       history.pages.push([number, page.count, page.localIndex(0), page.localIndex(page.count - 1)]);

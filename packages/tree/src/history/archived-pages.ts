@@ -113,7 +113,8 @@ export class ArchivedPages {
   }
 
   #indexOf(isTrue: (page: Archived) => boolean): number {
-    let [low, high] = [0, this.#pages.length];
+    let low = 0;
+    let high = this.#pages.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       const page = this.#pages[middle];

@@ -56,7 +56,8 @@ export class HistoryMarks {
     if (marks === undefined) return Infinity;
     if (marks.incarnation !== incarnation) return 0;
     if (index >= marks.newest) return Infinity;
-    let [low, high] = [0, marks.indexes.length];
+    let low = 0;
+    let high = marks.indexes.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((marks.indexes[middle] ?? Infinity) <= index) low = middle + 1;

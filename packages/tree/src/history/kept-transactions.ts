@@ -126,7 +126,8 @@ export class KeptTransactions {
 
   /** Returns a sequence number at or shortly before the first transaction after a local index. */
   after(index: number): number {
-    let [low, high] = [this.#first, this.#end];
+    let low = this.#first;
+    let high = this.#end;
     // Usually there are few or no later transactions.
     if (low < high && this.localIndex(high - 1) <= index) return high;
     if (low === high || this.localIndex(low) > index) return this.#archived?.after(index) ?? low;
@@ -271,7 +272,8 @@ export class KeptTransactions {
 
   /** Finds the page that contains `place`, by binary search. */
   #pageOf(place: number): PlacedPage {
-    let [low, high] = [0, this.#pages.length];
+    let low = 0;
+    let high = this.#pages.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((this.#pages[middle]?.first ?? Infinity) <= place) low = middle + 1;

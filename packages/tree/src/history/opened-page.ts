@@ -14,7 +14,8 @@ export class OpenedPage {
 
   /** Returns the position within the page of the first transaction after a local index. */
   after(index: number): number {
-    let [low, high] = [0, this.page.count];
+    let low = 0;
+    let high = this.page.count;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (this.page.localIndex(middle) <= index) low = middle + 1;

@@ -251,7 +251,8 @@ export class TransactionPage {
 
   /** Moves to a larger buffer. The offsets of data count from the end, and so stay valid. */
   grow(capacityBytes: number): void {
-    const [bytes, added] = [new Uint8Array(capacityBytes), capacityBytes - this.capacityBytes];
+    const bytes = new Uint8Array(capacityBytes);
+    const added = capacityBytes - this.capacityBytes;
     bytes.set(this.#bytes.subarray(0, this.#numbersEnd * 8));
     bytes.set(this.#bytes.subarray(this.#bytesStart), this.#bytesStart + added);
     this.#numbers = new Float64Array(bytes.buffer, 0, Math.floor(capacityBytes / 8));
@@ -373,7 +374,9 @@ export class TransactionPage {
 
   /** Computes each transaction's start offsets from the stored counts. */
   #findStarts(): void {
-    let [at, text, trait] = [0, 0, 0];
+    let at = 0;
+    let text = 0;
+    let trait = 0;
     while (text < this.#texts.length) {
       this.#starts.push(at, text, trait);
       const count = this.#number(at + 4);
@@ -410,8 +413,10 @@ export class TransactionPage {
     let at = this.#starts[start] ?? 0;
     let text = this.#starts[start + 1] ?? 0;
     let trait = this.#starts[start + 2] ?? 0;
-    const [index, incarnation] = [this.#number(at), this.#number(at + 2)];
-    const [timeMs, count] = [this.#number(at + 3), this.#number(at + 4)];
+    const index = this.#number(at);
+    const incarnation = this.#number(at + 2);
+    const timeMs = this.#number(at + 3);
+    const count = this.#number(at + 4);
     const origin = this.#texts[text] ?? "";
     at += headLength;
     const changes: Change[] = [];

@@ -9,8 +9,10 @@ interface Entry {
   readonly name: string;
 }
 
-/** Estimated heap of an empty index, and of an entry or a noted change apart from its text. */
-const [indexBytes, entryBytes] = [2_048, 200];
+/** Estimated heap of an empty index. */
+const indexBytes = 2_048;
+/** Estimated heap of an entry or a noted change, apart from its text. */
+const entryBytes = 200;
 /** Ranks begin with a digit. */
 const lastRank = "~";
 
@@ -88,7 +90,9 @@ export class QueueIndex {
     if (this.bytes <= this.#bytesMax) return;
     this.#lines.clear();
     this.#entries.clear();
-    [this.isWhole, this.bytes, this.#changed.length] = [false, indexBytes, 0];
+    this.isWhole = false;
+    this.bytes = indexBytes;
+    this.#changed.length = 0;
   }
 }
 

@@ -72,7 +72,8 @@ function isInNetwork(identity: string, network: string): boolean {
   const address = identity.slice("ip:".length);
   const [base = "", bits] = network.split("/");
   if (bits === undefined) return address === base;
-  const [one, other] = [numberOf(address), numberOf(base)];
+  const one = numberOf(address);
+  const other = numberOf(base);
   if (one === undefined || other === undefined) return address === base;
   const size = 2 ** (32 - Number(bits));
   return Math.floor(one / size) === Math.floor(other / size);

@@ -37,16 +37,23 @@ export function differences<Node extends { readonly path: string }>(
 /** Splits items into writes, in order. An item that exceeds the limits by itself is alone. */
 export function batchesOf<Item>(items: readonly Item[], limits: BatchLimits<Item>): Item[][] {
   const batches: Item[][] = [];
-  let [batch, count, bytes]: [Item[], number, number] = [[], 0, 0];
+  let batch: Item[] = [];
+  let count: number = 0;
+  let bytes: number = 0;
   for (const item of items) {
-    const [last, parts, size] = [batch.at(-1), limits.countOf?.(item) ?? 1, limits.bytesOf(item)];
+    const last = batch.at(-1);
+    const parts = limits.countOf?.(item) ?? 1;
+    const size = limits.bytesOf(item);
     const isFull = count + parts > limits.countMax || bytes + size > limits.bytesMax;
     if (last === undefined || isFull || limits.isApart?.(last, item) === true) {
-      [batch, count, bytes] = [[], 0, 0];
+      batch = [];
+      count = 0;
+      bytes = 0;
       batches.push(batch);
     }
     batch.push(item);
-    [count, bytes] = [count + parts, bytes + size];
+    count = count + parts;
+    bytes = bytes + size;
   }
   return batches;
 }

@@ -37,7 +37,8 @@ export class FreshData {
 
   #settleFirst(): void {
     const at = this.#first % nodesMax;
-    const [node, data] = [this.#nodes[at], this.#data[at]];
+    const node = this.#nodes[at];
+    const data = this.#data[at];
     this.#nodes[at] = undefined;
     this.#data[at] = undefined;
     this.#first += 1;

@@ -90,7 +90,8 @@ function mix(hash: Hash, word: number): void {
 
 /** Like `mix` for each whole word, with the lanes in registers. */
 function mixWords(hash: Hash, view: DataView): void {
-  let [low, high] = [hash.low | 0, hash.high | 0];
+  let low = hash.low | 0;
+  let high = hash.high | 0;
   for (let place = 0, last = view.byteLength - 4; place <= last; place += 4) {
     const word = view.getInt32(place, true);
     const spread = Math.imul(word, 0xcc9e2d51);
@@ -99,7 +100,8 @@ function mixWords(hash: Hash, view: DataView): void {
     low = (Math.imul((one << 13) | (one >>> 19), 5) + 0xe6546b64) | 0;
     high = (other << 7) | (other >>> 25);
   }
-  [hash.low, hash.high] = [low, high];
+  hash.low = low;
+  hash.high = high;
 }
 
 function finish(lane: number): number {

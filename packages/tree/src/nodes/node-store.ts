@@ -230,7 +230,9 @@ export class NodeStore {
   /** Gives a node the numbers of its store's former home. No hash covers them. */
   renumber(node: Znode, former: Znode["former"]): void {
     if (node.touched < this.#moment) this.#views.keep(node, this.#nodes.size);
-    [node.touched, node.revisions, node.former] = [this.#moment, undefined, former];
+    node.touched = this.#moment;
+    node.revisions = undefined;
+    node.former = former;
   }
 
   /** Replaces the data of a node. The caller must call `touch` first. */

@@ -35,7 +35,8 @@ export class NodeTally {
    * Nodes may change between two calls. One with an outdated hash is added when it is hashed.
    */
   count(top: Znode | undefined, nodesMax: number): boolean {
-    const [walk, end] = [this.#walk, this.visited + nodesMax];
+    const walk = this.#walk;
+    const end = this.visited + nodesMax;
     if (walk === undefined) return true;
     const visit = (node: Znode): boolean => {
       if (!node.unhashed) this.add(node);

@@ -57,8 +57,10 @@ interface Offspring {
 /** Bits of `#place` that hold the length of data in a slab. */
 const lengthBits = 13;
 const lengthMask = 2 ** lengthBits - 1;
-/** Values of `#place` for data that has an array of its own, and for a `StoredValue`. */
-const [nowhere, away] = [-1, -2];
+/** Value of `#place` for data that has an array of its own. */
+const nowhere = -1;
+/** Value of `#place` for a `StoredValue`. */
+const away = -2;
 const dayMs = 86_400_000;
 
 /**

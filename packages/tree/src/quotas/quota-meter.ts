@@ -238,7 +238,8 @@ export function isTight(
 /** Whether a write might exceed a quota, ignoring the space that it frees by replacing data. */
 function isTightFor(quotas: QuotaMeter, operation: Operation): boolean {
   const parts = operation.kind === "multi" ? operation.operations : [operation];
-  let [nodes, bytes] = [0, 0];
+  let nodes = 0;
+  let bytes = 0;
   for (const part of parts) {
     if (part.kind !== "create" && part.kind !== "set") continue;
     const count = part.kind === "create" && part.parents ? part.path.split("/").length - 1 : 1;

@@ -45,7 +45,8 @@ function parseQuota(value: unknown): Quota | string {
   if (typeof path !== "string") return "path must be a string";
   const fault = validatePrefix(path);
   if (fault !== undefined) return fault;
-  const [nodesMax, bytesMax] = [fields.get("nodesMax"), fields.get("bytesMax")];
+  const nodesMax = fields.get("nodesMax");
+  const bytesMax = fields.get("bytesMax");
   if (!isBound(nodesMax)) return "nodesMax must be an integer above 0";
   if (!isBound(bytesMax)) return "bytesMax must be an integer above 0";
   if (nodesMax === undefined && bytesMax === undefined) {

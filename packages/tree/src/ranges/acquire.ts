@@ -49,7 +49,8 @@ export function acquireRanges(
   const prefixes = new Set([...changed, ...skipped, ...lacks.all.map(({ prefix }) => prefix)]);
   const next = [...prefixes].flatMap((prefix): readonly Lack[] => {
     if (!stores(holding, prefix)) return [];
-    const [old, now] = [before.ownership(prefix), zones.ownership(prefix)];
+    const old = before.ownership(prefix);
+    const now = zones.ownership(prefix);
     const placement = emptiedSince(state, before, prefix);
     const wasStored = stores(held, prefix);
     const isFollowed = wasStored || isUnusedTemplate(held, placement);

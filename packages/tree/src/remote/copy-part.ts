@@ -76,7 +76,8 @@ function applyTable(
   table: readonly Difference[],
 ): readonly Transaction[] {
   const version = (): number => state.nodes.get(zonesPath)?.version ?? 0;
-  const [before, { epoch }] = [version(), state.zones.placements];
+  const before = version();
+  const { epoch } = state.zones.placements;
   const applied = apply(state, timeMs, seed, table);
   const { holding, zones, regionList, fixed } = state;
   if (epoch > 0 || version() - before < tablesPerReturn) return applied;

@@ -45,7 +45,8 @@ export function flaggingSkips(
   const before = new Map<string, Stat | undefined>();
   for (const change of differences) {
     const { path } = change;
-    const [node, { cluster }] = [state.nodes.get(path), state.zones.ownership(path)];
+    const node = state.nodes.get(path);
+    const { cluster } = state.zones.ownership(path);
     // An eventual zone promises no intermediate values, and nor does the first copy of a node.
     if (cluster === undefined) continue;
     if (state.cursors.has(cluster) || (node !== undefined && continues(state, node, change))) {

@@ -80,7 +80,8 @@ export function secretAbroad({ secret }: Pick<Session, "secret">): Uint8Array {
 
 /** Whether two secrets prove ownership of the same session, or of a copy of it. */
 export function isSameSecret(one: Uint8Array, other: Uint8Array): boolean {
-  const [a, b] = [secretAbroad({ secret: one }), secretAbroad({ secret: other })];
+  const a = secretAbroad({ secret: one });
+  const b = secretAbroad({ secret: other });
   return a.byteLength === b.byteLength && a.every((byte, place) => byte === b[place]);
 }
 

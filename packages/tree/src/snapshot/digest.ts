@@ -23,7 +23,8 @@ export interface CheckedDigest {
 
 /** See `Tree.beginDigest`. */
 export function beginDigest(state: State, renewed: number): () => CheckedDigest | undefined {
-  const [finish, step] = [withoutNodes(state), state.nodes.freezeHash(renewed)];
+  const finish = withoutNodes(state);
+  const step = state.nodes.freezeHash(renewed);
   return () => {
     const nodes = step();
     return nodes && { digest: finish(nodes.sum), isDamaged: nodes.isDamaged };

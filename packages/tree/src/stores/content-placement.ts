@@ -35,7 +35,8 @@ export function placeNodes(
   const placement = new Placement(state, draft, record);
   let isWhole = false;
   while (!isWhole && placement.hasRoom) {
-    const [wanted, present] = [incoming.next, placement.after(incoming.progress.lastPath)];
+    const wanted = incoming.next;
+    const present = placement.after(incoming.progress.lastPath);
     if (present && (wanted === undefined || comparePaths(present.path, wanted.path) < 0)) {
       placement.removeLeafOf(present);
     } else if (wanted !== undefined) {

@@ -94,7 +94,8 @@ export class Incoming {
   /** The present state, which later changes leave alone. Each record has one node or lease. */
   records(): Iterable<IncomingRecord> {
     const empty = { kind: "incoming", progress: this.progress, nodes: [], leases: [] } as const;
-    const [nodes, leases] = [this.#nodes.slice(this.#placed), [...this.leases.values()]];
+    const nodes = this.#nodes.slice(this.#placed);
+    const leases = [...this.leases.values()];
     return (function* () {
       yield empty;
       for (const lease of leases) yield { ...empty, leases: [lease] };

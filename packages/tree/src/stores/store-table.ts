@@ -39,7 +39,8 @@ export function parseStores(text: string): readonly StoreRecord[] | string {
     return "the table of stores must be JSON";
   }
   if (!Array.isArray(table)) return "the table of stores must be a JSON array";
-  const [stores, present]: [StoreRecord[], StoreRecord[]] = [[], []];
+  const stores: StoreRecord[] = [];
+  const present: StoreRecord[] = [];
   for (const given of table as readonly StoreDraft[]) {
     const fault = faultOfStore(given, given?.state === "deleted" ? [] : present);
     if (fault !== undefined) return fault;

@@ -116,7 +116,8 @@ export class Stores {
   }
 
   #renewGuard(): void {
-    const [{ table, records }, { rules }] = [this, this.#state];
+    const { table, records } = this;
+    const { rules } = this.#state;
     if (this.#guarded?.[0] === table && this.#guarded[1] === rules) return;
     this.#guarded = [table, rules];
     const guard = new StoreGuard(table, rules?.table);
@@ -192,9 +193,11 @@ export class Stores {
     const { sessions, nodes } = this.#state;
     const wholeBytes = heapBytes + dataBytes - (isMemory ? storedBytes : 0);
     const roots = root === "" ? this.records.map((it) => it.root) : [root];
-    let [bytes, sessionBytes] = [0, 0];
+    let bytes = 0;
+    let sessionBytes = 0;
     for (const each of roots) {
-      const [size, next] = [this.sizeOf(each), this.incoming.get(each)];
+      const size = this.sizeOf(each);
+      const next = this.incoming.get(each);
       sessionBytes += heapOfSessions(sessions.useOf(each));
       bytes += size.nodes * heapBytesPerNode + size.bytes + size.accessBytes;
       bytes += size.storedNodes * heapBytesPerStored;
@@ -203,7 +206,8 @@ export class Stores {
     }
     // The footprint counts paths twice, and a store's size once.
     const allBytes = wholeBytes - nodes.pathLength;
-    const [all, own] = [(bytes + sessionBytes) / allBytes, sessionBytes / allBytes];
+    const all = (bytes + sessionBytes) / allBytes;
+    const own = sessionBytes / allBytes;
     if (root !== "") return { all, sessions: own };
     return { all: 1 - all, sessions: heapOfSessions(sessions) / allBytes - own };
   }

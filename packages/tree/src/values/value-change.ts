@@ -32,7 +32,8 @@ export function valueChangesOf(
     if (former !== undefined) next += 1;
     if (!isWithin(path, within)) continue;
     if (kind !== "created" && former === undefined) return undefined;
-    const [before, after] = [valueIn(former, leased), valueIn(change, leased)];
+    const before = valueIn(former, leased);
+    const after = valueIn(change, leased);
     if ((before ?? after) !== undefined) found.push({ path, before, after, change });
   }
   return found;

@@ -77,7 +77,8 @@ export class StoreHistory implements HistorySize {
   dropFirst(cut: StoreHistory["cut"]): void {
     const page = this.pages.shift();
     if (page === undefined) return;
-    [this.floor, this.cut] = [page.lastIndex, cut];
+    this.floor = page.lastIndex;
+    this.cut = cut;
     this.#ground.opened.delete(page);
     this.#count(page, -1);
   }
@@ -86,13 +87,15 @@ export class StoreHistory implements HistorySize {
   clear(floor: number): void {
     while (this.pages.length > 0) this.dropFirst(undefined);
     this.#dropOpen();
-    [this.floor, this.cut] = [floor, undefined];
+    this.floor = floor;
+    this.cut = undefined;
   }
 
   /** See `ValueReader.since`. The events of a part take about as much as a page. */
   partAt(path: string, index: number, end: number): HistoryPart {
     const entries: HistoryEntry[] = [];
-    let [bytes, through] = [0, index];
+    let bytes = 0;
+    let through = index;
     for (const opened of this.#pagesAfter(index, path)) {
       for (let place = opened.after(index); place < opened.page.count; place += 1) {
         const next = opened.page.localIndex(place);
@@ -100,14 +103,17 @@ export class StoreHistory implements HistorySize {
         if (isFull && next > through) return { entries, through };
         const entry = opened.at(place);
         entries.push(entry);
-        [bytes, through] = [bytes + eventBytesOf(entry.transaction), next];
+        bytes = bytes + eventBytesOf(entry.transaction);
+        through = next;
       }
     }
     return { entries, through: end };
   }
 
   *#pagesAfter(index: number, path: string): Generator<OpenedPage> {
-    const [{ pages }, { opened }, open] = [this, this.#ground, this.#open];
+    const { pages } = this;
+    const { opened } = this.#ground;
+    const open = this.#open;
     for (const page of pages.slice(pages.findLastIndex((it) => it.lastIndex <= index) + 1)) {
       if (page.paths?.mayHave(path) === false) continue;
       yield opened.get(page, () => new OpenedPage(openPage(page)));
@@ -130,7 +136,8 @@ export class StoreHistory implements HistorySize {
     if (this.#open === undefined) return;
     this.#ground.opened.delete(this.#open);
     this.#open.clear();
-    [this.#open, this.#replacedBytes] = [undefined, 0];
+    this.#open = undefined;
+    this.#replacedBytes = 0;
   }
 
   #count(page: VersionPage, sign: 1 | -1): void {

@@ -158,7 +158,9 @@ export class StoreVersions {
   /** Drops all histories. */
   clear(): void {
     for (const [, store] of this.#stores.entries()) store.clear(0);
-    [this.#stores, this.#begun, this.limited] = [new RootMap(), 0, []];
+    this.#stores = new RootMap();
+    this.#begun = 0;
+    this.limited = [];
   }
 
   /** The present state. A tree without a `ValueStore` has no place for it in a snapshot. */
@@ -178,7 +180,8 @@ export class StoreVersions {
 
   /** Drops the histories that a snapshot has for unmarked roots, whose writes would go unseen. */
   finishRestore(): void {
-    const [restored, { nodes, appliedIndex }] = [this.#stores, this.#state];
+    const restored = this.#stores;
+    const { nodes, appliedIndex } = this.#state;
     this.#stores = new RootMap();
     for (const [root, store] of restored.entries()) {
       if (nodes.versioned.rootOf(root) === root) this.#stores.set(root, store);

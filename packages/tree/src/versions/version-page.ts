@@ -37,7 +37,8 @@ export function sealPage(
   store: ValueStore | undefined,
 ): VersionPage {
   const [[numbers = nothing, values = nothing], text] = page.archived();
-  const [packed, encoded] = [packWords(numbers), utf8Bytes(text)];
+  const packed = packWords(numbers);
+  const encoded = utf8Bytes(text);
   const data = new Uint8Array(headBytes + packed.length + values.length + encoded.length);
   const head = new DataView(data.buffer);
   head.setUint32(0, numbers.length + values.length);
@@ -57,7 +58,8 @@ export function sealPage(
 export function openPage(sealed: VersionPage): TransactionPage {
   const data = readStored(sealed.content);
   const head = new DataView(data.buffer, data.byteOffset);
-  const [bytes, packedEnd] = [new Uint8Array(head.getUint32(0)), headBytes + head.getUint32(4)];
+  const bytes = new Uint8Array(head.getUint32(0));
+  const packedEnd = headBytes + head.getUint32(4);
   const numbersEnd = unpackWords(data.subarray(headBytes, packedEnd), bytes);
   const end = packedEnd + bytes.length - numbersEnd;
   bytes.set(data.subarray(packedEnd, end), numbersEnd);

@@ -92,7 +92,8 @@ function evictFromGroup(state: ResidentState, before: ZoneTable): boolean {
   if (!zones.isRestricted || state.founding === undefined) return false;
   const isAway = (path: string): boolean => holding.bars(path);
   const roots = allRoots(state, before).filter((root) => {
-    const [old, now] = [before.ownership(root).residency, zones.ownership(root)];
+    const old = before.ownership(root).residency;
+    const now = zones.ownership(root);
     return isAway(root) && (old?.some((region) => !mayHold(now, region)) ?? true);
   });
   if (roots.length === 0) return false;

@@ -29,7 +29,8 @@ export function keepTokens(
   const ephemerals = nodes.ephemerals().sort((a, b) => (a.path < b.path ? -1 : 1));
   for (const node of ephemerals) {
     const { path, czxid, fencingToken } = node;
-    const [old, now] = [before.ownership(path), zones.ownership(path)];
+    const old = before.ownership(path);
+    const now = zones.ownership(path);
     const isHome = now.cluster === cluster;
     if (fencingToken !== undefined || !(isHome || goesOn(now.zone))) continue;
     const token =
@@ -72,7 +73,8 @@ export function fetchTokens(mirror: Owner, before: ZoneTable): void {
   const { nodes, zones, completeAfter } = mirror;
   if (!zones.isFenced && !before.isFenced) return;
   for (const { path, fencingToken } of nodes.ephemerals()) {
-    const [old, now] = [before.ownership(path), zones.ownership(path)];
+    const old = before.ownership(path);
+    const now = zones.ownership(path);
     const { cluster = "" } = now;
     if (fencingToken !== undefined || old.cluster !== cluster) continue;
     if (before.fenceAt(path) !== zones.fenceAt(path) && completeAfter.has(cluster))

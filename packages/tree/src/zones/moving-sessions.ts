@@ -83,7 +83,8 @@ export function branchesOf(
   id: number,
   isUnrecorded: boolean,
 ): Branches {
-  const [clusters, coming] = [new Set(sessions.get(id)?.branches), new Set<string>()];
+  const clusters = new Set(sessions.get(id)?.branches);
+  const coming = new Set<string>();
   // A region that left cleanly has handed over all its nodes. The sessions of a lost region end
   // with it.
   for (const { region, state, isLost } of regionList) {

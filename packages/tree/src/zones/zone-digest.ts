@@ -48,7 +48,8 @@ export function digestZone(
 ): ZoneDigest {
   const { nodes, fixed } = state;
   nodes.hash();
-  const [{ tally, top }, hasEpoch] = [tallyOf(state, path), sealed.placements.epoch > 0];
+  const { tally, top } = tallyOf(state, path);
+  const hasEpoch = sealed.placements.epoch > 0;
   tally.count(nodes.get(top), Infinity);
   const sum = { ...(hasEpoch ? tally.sum : tally.ownSum) };
   for (const root of [...fixed].filter(tally.includes).flatMap((it) => nodes.get(it) ?? [])) {

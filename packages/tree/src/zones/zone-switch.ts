@@ -51,7 +51,8 @@ export function switchZones(state: ZonedState, draft: Draft): boolean {
   keepTokens(state, before, draft, (zone) => goesOn(zone) || isHandedOver(state, before, zone));
   keepLostWrites(state, before, draft.timeMs);
   ensureRoots(state, draft);
-  const [{ epoch: old }, { epoch }] = [before.placements, state.zones.placements];
+  const { epoch: old } = before.placements;
+  const { epoch } = state.zones.placements;
   if (old + epoch > 0) acquireRanges(state, before, draft, goesOn);
   if (!hasEpochs(before, state.zones)) forgetCursors(state, before, goesOn);
   if (old === 0) copyReturned(state, before);
@@ -76,7 +77,8 @@ function isHandedOver({ zones }: ZonedState, before: ZoneTable, { prefix, moved 
 
 /** Whether epochs tell all that has changed between two tables of the same cluster. */
 function hasEpochs(before: ZoneTable, now: ZoneTable): boolean {
-  const [{ epoch: old }, { epoch }] = [before.placements, now.placements];
+  const { epoch: old } = before.placements;
+  const { epoch } = now.placements;
   if (before.ownership(zonesPath).cluster !== now.ownership(zonesPath).cluster) return false;
   return old === 0 ? epoch === 1 : epoch > 0;
 }
@@ -123,7 +125,8 @@ export function fixRoots(state: ZonedState): void {
  */
 function oustHolders({ nodes, sessions, zones }: ZonedState, before: ZoneTable): void {
   for (const { path, owner = 0 } of nodes.ephemerals()) {
-    const [old, now] = [before.ownership(path), zones.ownership(path)];
+    const old = before.ownership(path);
+    const now = zones.ownership(path);
     if (old.cluster === now.cluster) continue;
     const { moved } = now.zone;
     if (moved?.isLost === true || moved?.from !== old.cluster) sessions.oust(owner);
@@ -138,7 +141,8 @@ function noteGroupBranches(state: ZonedState, before: ZoneTable): void {
   const { nodes, sessions, zones, cluster } = state;
   if (!zones.usesGroups) return;
   for (const { path, owner = 0 } of nodes.ephemerals()) {
-    const [{ zone }, session] = [zones.ownership(path), sessions.get(owner)];
+    const { zone } = zones.ownership(path);
+    const session = sessions.get(owner);
     if (session === undefined || isGuestOrCopy(session) || isPlainSession(session)) continue;
     const hasLeft = zone.home !== cluster && zone.home !== before.ownership(path).cluster;
     if (hasLeft && isInGroup(zone)) sessions.addBranch(owner, zone.home);

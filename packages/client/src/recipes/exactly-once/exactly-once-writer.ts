@@ -93,7 +93,8 @@ export class ExactlyOnceWriter {
 
   /** Removes and returns the writes for the next multi. */
   #nextJobs(): readonly Job[] {
-    let [count, bytes] = [0, 0];
+    let count = 0;
+    let bytes = 0;
     for (const { write } of this.#waiting) {
       const fits = count < jobsMax && bytes + write.bytes <= bytesMax && !write.isConditional;
       if (count > 0 && !fits) break;

@@ -28,7 +28,8 @@ export async function checkMovable(
   isBegun: boolean = false,
 ): Promise<void> {
   const path = from.data;
-  const [old, now] = [router.policyOf(path), router.policyOf(to.data)];
+  const old = router.policyOf(path);
+  const now = router.policyOf(to.data);
   if (old.residency !== undefined && now.residency === undefined) {
     const message = `${old.prefix} has a residency, and ${now.prefix} has none: give it one first`;
     throw new MeridianError("RESIDENCY_DENIED", message);

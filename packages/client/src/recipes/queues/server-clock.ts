@@ -44,12 +44,14 @@ export class ServerClock {
 
   async #measure(signal: AbortSignal): Promise<void> {
     const { runtime, suspensions } = this.#renewing.context;
-    let [leastMs, mostMs] = [-Infinity, Infinity];
+    let leastMs = -Infinity;
+    let mostMs = Infinity;
     for (let count = 0; count < writesMax && mostMs - leastMs > slowMs; count += 1) {
       const sentAtMs = runtime.nowMs();
       const toldMs = await this.#write(signal);
       if (runtime.nowMs() - sentAtMs > mostMs - leastMs) continue;
-      [leastMs, mostMs] = [toldMs - runtime.nowMs(), toldMs - sentAtMs];
+      leastMs = toldMs - runtime.nowMs();
+      mostMs = toldMs - sentAtMs;
     }
     const heardAtMs = runtime.nowMs();
     const suspendedMs = suspensions.totalMs(heardAtMs);

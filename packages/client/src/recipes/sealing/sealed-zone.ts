@@ -194,7 +194,8 @@ async function write(
   record: KeyRecord,
   version: number | undefined,
 ): Promise<boolean> {
-  const [node, data] = [`${path}/${keyName}`, JSON.stringify(record)];
+  const node = `${path}/${keyName}`;
+  const data = JSON.stringify(record);
   try {
     if (version === undefined) await client.create(node, data, { parents: true });
     else await client.set(node, data, { version });

@@ -127,7 +127,8 @@ export class CachedSubtree implements AsyncIterable<SubtreeChange>, AsyncDisposa
   get token(): string {
     if (!this.isReady) return "";
     this.#flush();
-    const [token, { implied }] = [this.#watch?.token ?? "", this.#freshness];
+    const token = this.#watch?.token ?? "";
+    const { implied } = this.#freshness;
     if (implied.length === 0) return token;
     const reached = new PositionMap();
     reached.addAll([...decodeToken(token), ...implied]);

@@ -134,7 +134,8 @@ export class SubtreeLoader {
   /** Whether a child may be a placeholder, which servers of earlier releases do not mark. */
   #isElsewhere(child: string, parent: string): boolean {
     const { router } = this.#context;
-    const [own, above] = [router.policyOf(child), router.policyOf(parent)];
+    const own = router.policyOf(child);
+    const above = router.policyOf(parent);
     if (own.prefix === above.prefix) return false;
     if (own.residency !== undefined) return true;
     return this.#options.consistency === "strict" || isInGroup(own) || isInGroup(above);

@@ -181,11 +181,13 @@ export class AuthService {
     call: EtcdCall,
   ): Promise<object> {
     if (!perm) throw refusal("permissionNotGiven");
-    const [from, to] = [keyOf(perm.key), keyOf(perm.range_end)];
+    const from = keyOf(perm.key);
+    const to = keyOf(perm.range_end);
     const hasKeys = to === "" || to === "\0" || from < to;
     if (from === "" || !hasKeys) throw refusal("invalidManagement");
     const { permType = 0 } = perm;
-    const [key, range_end] = [base64(perm.key), base64(perm.range_end)];
+    const key = base64(perm.key);
+    const range_end = base64(perm.range_end);
     return this.#change(call, ({ roles }) => {
       const grants = [...grantsOf(roles, name)];
       const known = grants.findIndex((one) => isSame(one, key, range_end));
@@ -196,7 +198,8 @@ export class AuthService {
 
   revokePermission(request: Permission & OfRole, call: EtcdCall): Promise<object> {
     const { role } = request;
-    const [key, end] = [base64(request.key), base64(request.range_end)];
+    const key = base64(request.key);
+    const end = base64(request.range_end);
     return this.#change(call, ({ roles }) => {
       const grants = grantsOf(roles, role);
       const left = grants.filter((one) => !isSame(one, key, end));

@@ -3,7 +3,8 @@ import { promisify } from "node:util";
 import { BcryptThread, isBcrypt } from "./bcrypt.ts";
 
 const derive = promisify<string, Buffer, number, Buffer>(scrypt);
-const [saltBytes, hashBytes] = [16, 32];
+const saltBytes = 16;
+const hashBytes = 32;
 /** All doors share it, as they share the threads that run scrypt. */
 const bcrypt = new BcryptThread();
 

@@ -98,7 +98,8 @@ export class RuleGuard {
 
   /** Whether the stores that a range reaches permit its use. */
   storesPermit(identities: readonly string[], use: KeyUse, range: KeyRange): boolean {
-    const [{ stores }, { root }] = [this, this.#store];
+    const { stores } = this;
+    const { root } = this.#store;
     if (stores === undefined) return true;
     const caller = [...identities, noRole];
     const directory = directoryOf(root, range);
@@ -140,7 +141,8 @@ function meets(root: string, range: KeyRange, path: string): boolean {
 
 /** An empty end means a single key, and "\0" means no upper bound. */
 function rangeOf({ key, range_end: rangeEnd }: Keys): KeyRange {
-  const [from, end] = [keyOf(key), rangeEnd === undefined ? "" : keyOf(rangeEnd)];
+  const from = keyOf(key);
+  const end = rangeEnd === undefined ? "" : keyOf(rangeEnd);
   if (end === "") return { from, to: `${from}\0` };
   return { from, to: end === "\0" ? undefined : end };
 }

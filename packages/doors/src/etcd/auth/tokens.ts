@@ -71,7 +71,8 @@ export class Tokens {
 }
 
 function isSame(one: string, other: string): boolean {
-  const [given, right] = [Buffer.from(one), Buffer.from(other)];
+  const given = Buffer.from(one);
+  const right = Buffer.from(other);
   return given.byteLength === right.byteLength && timingSafeEqual(given, right);
 }
 

@@ -113,7 +113,8 @@ function costOf({ success, failure, value }: Asked): RequestCost {
   if (success === undefined || failure === undefined) {
     return { operations: 1, bytes: value?.byteLength ?? 0 };
   }
-  const [one, other] = [costOfAll(success), costOfAll(failure)];
+  const one = costOfAll(success);
+  const other = costOfAll(failure);
   return {
     operations: Math.max(1, one.operations, other.operations),
     bytes: Math.max(one.bytes, other.bytes),

@@ -12,7 +12,8 @@ import { clusterVersion, serverVersion } from "./version.ts";
 /** etcd's `AlarmType.NOSPACE`. */
 const noSpace = 1;
 /** etcd's `AlarmAction`. */
-const [list, activate] = [0, 1];
+const list = 0;
+const activate = 1;
 
 interface AlarmRequest {
   readonly action?: number;
@@ -87,7 +88,8 @@ export class MaintenanceService {
   }
 
   async hash(_request: object, call: EtcdCall): Promise<object> {
-    const [header, { revision }] = [this.#store.header(), this.#store];
+    const header = this.#store.header();
+    const { revision } = this.#store;
     return { header, hash: await inTurns(call.request.caller, this.#hashAt(revision)) };
   }
 
@@ -97,7 +99,8 @@ export class MaintenanceService {
     call: EtcdCall,
   ): Promise<object> {
     await this.#store.catchUp();
-    const [at, { revisions }] = [numberOf(wanted), this.#store];
+    const at = numberOf(wanted);
+    const { revisions } = this.#store;
     revisions.check(at);
     const hashed = at <= 0 ? revisions.inHeader(revisions.current) : at;
     return {

@@ -28,7 +28,8 @@ export class Members {
     const isLatest = (): boolean => this.#publishing.get(node) === url;
     if (isLatest() || this.#publishing.size >= membersMax) return;
     this.#publishing.set(node, url);
-    const [path, data] = [this.#pathOf(node), Buffer.from(url)];
+    const path = this.#pathOf(node);
+    const data = Buffer.from(url);
     void this.#update(signal, ({ values }) => {
       if (!isLatest()) return [];
       const known = values.get(path);

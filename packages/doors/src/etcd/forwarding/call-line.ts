@@ -144,7 +144,8 @@ export class CallLine {
 
   #flush(): void {
     const requests = this.#unsent;
-    [this.#unsent, this.#unsentBytes] = [[], 0];
+    this.#unsent = [];
+    this.#unsentBytes = 0;
     if (requests.length > 0) this.#frames.send({ requests, revision: this.#share.revision });
   }
 

@@ -44,7 +44,8 @@ export class ForwardedStream implements StreamEnds {
 
   /** Serves the stream until it ends, at the mirror for as long as that can. */
   async run(lines: OwnerLines, mirror: Errand["mirror"]): Promise<void> {
-    const [call, resumption] = [this.#call, this.#resumption];
+    const call = this.#call;
+    const resumption = this.#resumption;
     resumption.attach(this);
     call.listen({
       onMessage: (request) => {
@@ -155,7 +156,8 @@ export class ForwardedStream implements StreamEnds {
         this.received(lengthOf(parts));
       };
       const served = { line, call: line.begin(this.#caller, { onMessage, onEnd }) };
-      [this.#served, this.#takenBytes] = [served, 0];
+      this.#served = served;
+      this.#takenBytes = 0;
       const cancel = (): void => (line.cancel(served.call), onEnd(signal.reason as Error));
       signal.addEventListener("abort", cancel);
       for (const request of requests) this.toMember(request);

@@ -86,7 +86,8 @@ export class ForwardingService {
     });
     const admission = admissionOf(options.pipeline.admission, options.root);
     this.#bounds = { clock: options.clock, admission, isFar: true };
-    [this.handlers, this.pages] = [{ unary, streams }, Object.fromEntries(pages)];
+    this.handlers = { unary, streams };
+    this.pages = Object.fromEntries(pages);
     void this.#lines.announce([]);
   }
 

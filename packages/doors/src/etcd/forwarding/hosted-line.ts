@@ -94,7 +94,8 @@ export class HostedLine {
     if (frame.revision <= Math.max(service.revision, this.#awaited)) {
       return frame.requests.forEach((request) => this.#take(request));
     }
-    [this.#behind, this.#awaited] = [[frame], frame.revision];
+    this.#behind = [frame];
+    this.#awaited = frame.revision;
     void service.reach(frame.revision).then(() => {
       const frames = this.#behind ?? [];
       this.#behind = undefined;
@@ -153,7 +154,8 @@ export class HostedLine {
     if (this.#isLeaving) return this.#outbox.end({ call, isUndone: true, error: "it is stopping" });
     const { service, methods } = this.#parts;
     const { path, address, token, traceparent } = given;
-    const [method, stream] = [methods.get(path), service.handlers.streams.get(path)];
+    const method = methods.get(path);
+    const stream = service.handlers.streams.get(path);
     const client = this.#clientOf(given);
     const kind = stream === undefined ? kindOf(path) : "streams";
     const charge = client.charges.begin(kind, path, token.length + traceparent.length);
@@ -171,14 +173,16 @@ export class HostedLine {
     if (method === undefined || stream === undefined)
       return void this.#serve(call, hosted, given, message);
     const served = this.#streamOf(call, hosted, method);
-    [hosted.method, hosted.input] = [method, new StreamInput(served, method)];
+    hosted.method = method;
+    hosted.input = new StreamInput(served, method);
     stream(served as never);
   }
 
   #clientOf(given: IRelayedCaller): HostedClient {
     const known = this.#clients.get(given.address);
     if (known !== undefined) return known;
-    const [flow, calls] = [this.#parts.admission.flow(given), new Set<number>()];
+    const flow = this.#parts.admission.flow(given);
+    const calls = new Set<number>();
     const charges = new OpenCalls(flow, () => {
       if (this.#clients.get(given.address)?.calls === calls) this.#clients.delete(given.address);
       for (const call of calls) {
@@ -211,7 +215,8 @@ export class HostedLine {
 
   async #answer(call: number, path: string, message: Uint8Array, { caller, charge }: Hosted) {
     const { service, methods } = this.#parts;
-    const [method, handler] = [methods.get(path), service.handlers.unary.get(path)];
+    const method = methods.get(path);
+    const handler = service.handlers.unary.get(path);
     const answer = await admitted(caller, message.byteLength, () => {
       if (!this.#calls.has(call)) throw refusal("timeout");
       if (method && handler)

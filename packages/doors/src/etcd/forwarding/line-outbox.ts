@@ -191,7 +191,8 @@ function cut(parts: Buffer[], bytesMax: number): Buffer {
 
 /** The hub gives all watches of a change the same objects. */
 function isSame(one: WatchResponse, other: WatchResponse): boolean {
-  const [{ events = [] }, { events: others = [] }] = [one, other];
+  const { events = [] } = one;
+  const { events: others = [] } = other;
   if (one.header.revision !== other.header.revision || one.fragment !== other.fragment)
     return false;
   return (

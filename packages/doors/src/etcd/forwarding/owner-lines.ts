@@ -88,8 +88,10 @@ export class OwnerLines {
         return await use(...given);
       } finally {
         // A stream that was served for a while begins its wait anew.
-        if (clock.nowMs() - beganAtMs > (errand.isStream ? servedMs : patienceMs))
-          [sinceMs, retry] = [clock.nowMs(), undefined];
+        if (clock.nowMs() - beganAtMs > (errand.isStream ? servedMs : patienceMs)) {
+          sinceMs = clock.nowMs();
+          retry = undefined;
+        }
       }
     };
     const attempt: Attempt<T> = async (member, limits) => {

@@ -24,7 +24,8 @@ export function* makeRoomForDeleted(
   { root, tree }: KeyPlace,
   deletes: readonly DeleteRangeRequest[],
 ): Steps<void> {
-  let [keys, bytes] = [0, 0];
+  let keys = 0;
+  let bytes = 0;
   for (const [at, request] of deletes.entries()) {
     if (at > 0) yield;
     tree.values.visitKeys(root, rangeOfRequest(request), (key, value) => {

@@ -128,7 +128,8 @@ export class KeyValueService {
     let mayLog = true;
     // The call may have waited since its turn, together with many others.
     const compared = comparedRanges(request);
-    const [isCheap, isWide] = [compared.length === 0, areWide(this.#store, compared)];
+    const isCheap = compared.length === 0;
+    const isWide = areWide(this.#store, compared);
     const attempt = () => this.#attempt(request, { isCurrent, mayLog }, call);
     const retry = () => admitted(caller, 0, attempt);
     const queued = () => (hasLeft(call) ? Promise.reject(refusal("timeout")) : retry());
@@ -179,7 +180,8 @@ export class KeyValueService {
     { isCurrent, mayLog }: { readonly isCurrent: boolean; readonly mayLog: boolean },
     call: WriteCall,
   ): Promise<TxnResponse | "stale" | "overtaken"> {
-    const [store, { caller }] = [this.#store, call.request];
+    const store = this.#store;
+    const { caller } = call.request;
     const draft = this.#draft(request, isCurrent);
     if (draft === undefined || (draft.isRead && !isCurrent)) return "stale";
     const { seen } = draft;

@@ -38,7 +38,8 @@ export function sendAll<Request, Response>(
   messagesOf: (request: Request) => AsyncIterable<Response>,
   patience?: { readonly clock: Clock; readonly forMs: number },
 ): void {
-  let [isAsked, isClosed] = [false, false];
+  let isAsked = false;
+  let isClosed = false;
   let resume = (): void => undefined;
   const drained = (): Promise<void> =>
     new Promise((resolve, reject) => {

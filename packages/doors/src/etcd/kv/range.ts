@@ -93,7 +93,9 @@ export function overlap(one: KeyRange, other: KeyRange): KeyRange {
 }
 
 /** etcd's sort targets CREATE, MOD and VALUE. */
-const [byCreation, byModification, byValue] = [2, 3, 4];
+const byCreation = 2;
+const byModification = 3;
+const byValue = 4;
 
 /**
  * Rejects sorting or filtering by revision on keys that have moved to another cluster. A read of
@@ -174,11 +176,9 @@ export function* makeRoom(keys: PastKeys, from: Key, limit: number, size: Answer
 
 function* select(store: Store, request: RangeRequest, keys: PastKeys, size: AnswerSize) {
   const { sort_order: order = 0, sort_target: target = 0 } = request;
-  const [from, limit, tests] = [
-    keyOf(request.key),
-    numberOf(request.limit),
-    testsOf(store, request),
-  ];
+  const from = keyOf(request.key);
+  const limit = numberOf(request.limit);
+  const tests = testsOf(store, request);
   if (request.count_only === true) return { ...(yield* keys.read(from, 0)), more: false };
   const isByKey = target === 0 && order !== 2;
   // As in etcd, a sort target without a sort order sorts only the returned page.

@@ -91,7 +91,8 @@ function checkWrites(operations: readonly RequestOperation[]): Writes {
   const writes = new Writes();
   for (const { request_delete_range: remove } of operations) {
     if (!remove) continue;
-    const [from, to] = [keyOf(remove.key), keyOf(remove.range_end)];
+    const from = keyOf(remove.key);
+    const to = keyOf(remove.range_end);
     // An end of "\0" normally means no upper bound, but etcd takes it literally in this check.
     writes.deletes.push(to === "" ? onlyKey(from) : { from, to });
   }

@@ -26,7 +26,8 @@ export function loggedSteps(store: Store, request: TxnRequest): ValueOperation[]
 }
 
 function stepsOf(store: Store, request: TxnRequest): ValueOperation[] {
-  const [success, failure] = [branchOf(store, request.success), branchOf(store, request.failure)];
+  const success = branchOf(store, request.success);
+  const failure = branchOf(store, request.failure);
   return [
     ...request.compare.map((compare) => comparisonOf(store, compare)),
     { kind: "branch", successSteps: success.length, failureSteps: failure.length },
@@ -36,7 +37,8 @@ function stepsOf(store: Store, request: TxnRequest): ValueOperation[] {
 }
 
 function comparisonOf(store: Store, compare: Compare): ValueOperation {
-  const [range, test] = [rangeOfRequest(compare), testOf(compare)];
+  const range = rangeOfRequest(compare);
+  const test = testOf(compare);
   if (isOneKey(range)) return { kind: "compare", path: store.pathOf(range.from), test };
   return { kind: "compare-keys", root: store.root, range, test };
 }

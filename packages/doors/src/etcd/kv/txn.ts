@@ -189,10 +189,12 @@ function stepsOf({ operations }: Branch): readonly RequestOperation[] {
 export function checkCompared(store: Store, request: TxnRequest): void {
   const ranges = comparedRanges(request);
   if (ranges.length === 0) return;
-  let [sum, most] = [0, 0];
+  let sum = 0;
+  let most = 0;
   for (const range of ranges.length > 1 ? ranges : []) {
     const length = countNow(store, range, comparedKeysMax + 1);
-    [sum, most] = [sum + length, Math.max(most, length)];
+    sum = sum + length;
+    most = Math.max(most, length);
     if (sum - most > comparedKeysMax) throw refusal("tooManyOperations");
   }
   let leftBytes = comparedBytesMax;

@@ -30,7 +30,8 @@ export class LeaseAccess {
    */
   async claim(owner: number, { request }: EtcdCall): Promise<void> {
     if (this.#guard.rules === undefined) return;
-    const [path, data] = [this.#pathOf(owner), Buffer.from(this.#guard.nameOf(request.caller))];
+    const path = this.#pathOf(owner);
+    const data = Buffer.from(this.#guard.nameOf(request.caller));
     refuse(await this.#store.write([{ kind: "put", path, data, owner }]));
   }
 

@@ -76,7 +76,8 @@ export class ForeignZones {
     if (!this.hasForeignIndexes) return;
     const owners = new Map<number, number>();
     for (const { value } of readNow(this.#place, range)) {
-      const [{ created }, { ephemeralOwner }] = [revisionsOf(value.stat), value.stat];
+      const { created } = revisionsOf(value.stat);
+      const { ephemeralOwner } = value.stat;
       if (ephemeralOwner === 0) continue;
       if ((owners.get(created) ?? ephemeralOwner) !== ephemeralOwner) {
         const message =

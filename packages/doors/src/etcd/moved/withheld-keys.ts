@@ -76,7 +76,8 @@ export class WithheldKeys {
       const key = keyAt(root, path);
       if (key === undefined) return false;
       // "0" is the character after the slash.
-      const [first, end] = [`${key}/`, `${key}0`];
+      const first = `${key}/`;
+      const end = `${key}0`;
       if (from >= key && to !== undefined && to <= end) return from === key || to > first;
       return from < end && (to === undefined || to > (from <= key ? key : first));
     });

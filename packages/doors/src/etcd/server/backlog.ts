@@ -31,7 +31,8 @@ export class Backlog {
 
   /** Adds a message. On false, the node has refused it, and the stream must end. */
   add(bytes: number): boolean {
-    const [before, after] = [this.#excessBytes, this.#excessBytes + bytes];
+    const before = this.#excessBytes;
+    const after = this.#excessBytes + bytes;
     if (after > 0 && !this.#own().take(Math.min(bytes, after), Number(before <= 0))) return false;
     this.#excessBytes = after;
     return true;

@@ -47,7 +47,8 @@ export class CallMeter {
   /** The series in Prometheus's text format. */
   lines(): string {
     this.isRead = true;
-    const [handled, seconds] = ["grpc_server_handled_total", "grpc_server_handling_seconds"];
+    const handled = "grpc_server_handled_total";
+    const seconds = "grpc_server_handling_seconds";
     const all = [...this.#methods].map(([method, it]) => ({ labels: labelsOf(method), ...it }));
     const counts = all.flatMap(({ labels, byCode }) => {
       return [...byCode].map(([code, count]) => {

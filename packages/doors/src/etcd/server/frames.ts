@@ -33,7 +33,8 @@ export class FrameReader {
     const bytes = this.#begun?.isEmpty === false ? this.#begun.add(chunk) : chunk;
     if (bytes === undefined) return [];
     const found: Buffer[] = [];
-    let [at, wanted] = [0, prefixBytes];
+    let at = 0;
+    let wanted = prefixBytes;
     while (bytes.byteLength - at >= prefixBytes) {
       if (bytes[at] !== 0) throw compressed(this.#encoding);
       const length = bytes.readUInt32BE(at + 1);

@@ -126,7 +126,8 @@ export class Gateway {
     });
     this.#streams = http2.createServer((request, response) => {
       // Node.js gives both objects the same methods as their HTTP/1.1 counterparts.
-      const [asked, answer] = [request, response] as unknown[];
+      const asked: unknown = request;
+      const answer: unknown = response;
       this.#accept(asked as http.IncomingMessage, answer as http.ServerResponse, request.stream);
     });
   }

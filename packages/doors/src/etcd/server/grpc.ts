@@ -308,7 +308,8 @@ class GrpcStream implements StreamCall<object, object> {
       return this.#write(frame, frame.byteLength);
     }
     const parts = isEncoded ? message.parts : encodeParts(response, message);
-    const [bytes, all] = [lengthOf(parts), joinedIfSmall(framedParts(parts))];
+    const bytes = lengthOf(parts);
+    const all = joinedIfSmall(framedParts(parts));
     for (const part of all.slice(0, -1)) this.#stream.write(part);
     // `ForwardedStream` counts the large messages that it passes on.
     const ownBytes = isEncoded ? Math.min(bytes, largeMessageBytes) : bytes - largeBytesOf(message);

@@ -92,7 +92,8 @@ export class ResponseLines {
   }
 
   #awaitMemory(line: Waiting): void {
-    const [caller, { bytes }] = [this.#caller, line];
+    const caller = this.#caller;
+    const { bytes } = line;
     const onTurn = (isGranted: boolean): void => {
       if (this.#isGone) return;
       if (isGranted) caller.flow.run(requestCost + bytes, () => this.#writeSome());

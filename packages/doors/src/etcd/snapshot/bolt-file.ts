@@ -28,7 +28,8 @@ export const runBytes: number = 256 * 1024;
 
 const pageBytes = 4_096;
 /** A page has a header, then one header for each element, then the keys and values. */
-const [headerBytes, elementBytes] = [16, 16];
+const headerBytes = 16;
+const elementBytes = 16;
 const pageKind = { branch: 0x01, leaf: 0x02, meta: 0x04, freelist: 0x10 } as const;
 /** Two meta pages and the list of free pages come first. */
 const freelistPage = 2;
@@ -87,7 +88,8 @@ class Layout {
     }
     while (level.length > 1) {
       // Equal parts leave no branch with a single child, which bbolt does not allow.
-      const [children, count] = [level, Math.ceil(level.length / branchChildrenMax)];
+      const children = level;
+      const count = Math.ceil(level.length / branchChildrenMax);
       const startOf = (part: number): number => Math.floor((part * children.length) / count);
       level = Array.from({ length: count }, (_, part) => {
         return this.#branch(children.slice(startOf(part), startOf(part + 1)));
@@ -134,7 +136,8 @@ class Layout {
     count: number,
     put: (page: Buffer, element: number, at: number) => number,
   ): Node {
-    const [id, length] = [this.end, Math.ceil((headerBytes + bytes) / pageBytes)];
+    const id = this.end;
+    const length = Math.ceil((headerBytes + bytes) / pageBytes);
     const write = (page: Buffer): void => {
       beginPage(page, id, kind, count);
       let at = headerBytes + count * elementBytes;
@@ -167,7 +170,8 @@ function metaPage(id: number, root: number, end: number): Buffer {
   const meta = page.subarray(headerBytes);
   for (const [at, field] of [0xed0cdaed, 2, pageBytes, 0].entries())
     meta.writeUInt32LE(field, 4 * at);
-  const [sequence, transaction] = [0, id];
+  const sequence = 0;
+  const transaction = id;
   for (const [at, field] of [root, sequence, freelistPage, end, transaction].entries())
     meta.writeBigUInt64LE(BigInt(field), 16 + 8 * at);
   let sum = 0xcbf29ce484222325n;

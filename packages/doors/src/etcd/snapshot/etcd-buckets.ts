@@ -78,11 +78,13 @@ function* versionsOf(keys: readonly SavedKey[], revision: number): Steps<readonl
   yield;
   const order = [...keys.keys()].sort((a, b) => (revisions[a] ?? 0) - (revisions[b] ?? 0));
   const entries: BoltEntry[] = [];
-  let [last, place] = [0, 0];
+  let last = 0;
+  let place = 0;
   for (const at of order) {
     if (entries.length % entriesPerStep === 0) yield;
     const saved = keys[at] as SavedKey;
-    [last, place] = [saved.mod_revision, saved.mod_revision === last ? place + 1 : 0];
+    place = saved.mod_revision === last ? place + 1 : 0;
+    last = saved.mod_revision;
     entries.push(versionOf(saved, place));
   }
   if (last < revision) entries.push(markOf(revision));

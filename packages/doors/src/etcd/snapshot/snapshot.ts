@@ -50,7 +50,8 @@ export class Snapshots {
       const state = await this.#state(caller, holding, stored);
       const buckets = await admitted(caller, 0, () => inTurns(caller, etcdBuckets(state)));
       const { bytes, pages } = await admitted(caller, 0, () => inTurns(caller, boltFile(buckets)));
-      const [hash, unsent] = [createHash("sha256"), pages[Symbol.iterator]()];
+      const hash = createHash("sha256");
+      const unsent = pages[Symbol.iterator]();
       for (let left = bytes; left > 0;) {
         // oxlint-disable-next-line no-await-in-loop -- other clients are served between two blobs
         const some = await admitted(caller, runBytes, () => unsent.next().value as Buffer);
@@ -72,7 +73,8 @@ export class Snapshots {
     const [{ revision }, leases, accounts] = await admitted(caller, 0, () => {
       return [store.header(), this.#leases(), this.#book.present] as const;
     });
-    const [keys, values] = [[] as SavedKey[], [] as SavedKey["value"][]];
+    const keys = [] as SavedKey[];
+    const values = [] as SavedKey["value"][];
     const take = (value: Value): void => {
       if (value.stored !== undefined) held.push(value.stored);
       values.push(value.stored ?? value.data);

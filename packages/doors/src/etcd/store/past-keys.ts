@@ -165,7 +165,8 @@ export class PastKeys {
       if (next !== from) yield;
       yield* this.#catchUp();
       const range: KeyRange = { from: next, to: this.range.to };
-      let [present, last] = [0, undefined as Key | undefined];
+      let present = 0;
+      let last = undefined as Key | undefined;
       this.#tree.values.visitKeys(this.#place.root, range, (key) => {
         present += 1;
         if (present === countedKeys) last = key;

@@ -118,7 +118,8 @@ export class Revisions {
    * result is valid only until the next revision jump, so it must not be cached.
    */
   upTo(shown: number): number {
-    const [{ tree, root }, arrival] = [this.#place, this.#arrival];
+    const { tree, root } = this.#place;
+    const arrival = this.#arrival;
     const index = indexUpTo(tree.jumps, shown);
     // The present revision of an idle store may be older than the history.
     if (index >= (tree.ranges.lastWriteAt(root) ?? Infinity))
@@ -130,7 +131,8 @@ export class Revisions {
   /** Rejects a compacted or future revision; 0 means the current one. @throws {EtcdError} */
   check(shown: number): void {
     if (shown <= 0) return;
-    const [revision, { current }] = [this.upTo(shown), this];
+    const revision = this.upTo(shown);
+    const { current } = this;
     if (revision > current) throw refusal("futureRevision");
     if (revision < current && revision < this.first) throw refusal("compacted");
   }
@@ -152,7 +154,10 @@ export class Revisions {
   /** The keys of a range at a revision, reusing the state of its earlier pages. */
   at(revision: number, range: KeyRange): PastKeys {
     const { tree } = this.#place;
-    if (this.#pagedTree?.deref() !== tree) [this.#paged, this.#pagedTree] = [[], new WeakRef(tree)];
+    if (this.#pagedTree?.deref() !== tree) {
+      this.#paged = [];
+      this.#pagedTree = new WeakRef(tree);
+    }
     const known = this.#paged.findLast((keys) => {
       return (
         keys.revision === revision && keys.range.to === range.to && hasKey(keys.range, range.from)

@@ -499,7 +499,8 @@ export class Store {
 
   #enter({ operation, identities, call }: Write, untilMs: number): Promise<Applied> {
     const { region } = this.node.place;
-    const [ticket, traceparent] = [call?.request.caller.ticket, call?.traceparent];
+    const ticket = call?.request.caller.ticket;
+    const traceparent = call?.traceparent;
     const client = call && { store: this.root, identities, address: call.request.caller.address };
     const isDropped = call && (() => hasLeft(call));
     const write = { operation, identities, region, traceparent, ticket, client, isDropped };

@@ -510,7 +510,8 @@ function isSmall(
   { way }: Caller,
 ): boolean {
   const sharedBytesMin = way === "etcd-json" ? Infinity : largeMessageBytes;
-  let [bytes, cost] = [0, 0];
+  let bytes = 0;
+  let cost = 0;
   for (const { event, replaced } of events) {
     const own = event.kv.value?.byteLength ?? 0;
     const former = wantsBefore && replaced ? dataLengthOf(replaced) : 0;

@@ -5,7 +5,8 @@ import { numberOf } from "../protocol/integers.ts";
 import type { WatchCreateRequest, WatchEvent } from "../protocol/messages.ts";
 import type { KeyEvent } from "./events.ts";
 
-const [noPut, noDelete] = [0, 1];
+const noPut = 0;
+const noDelete = 1;
 /** The heap that a watch takes apart from its keys, with its permit and its place in the index. */
 const watchBytes = 800;
 

@@ -67,7 +67,8 @@ export class JuteWriter {
     packet.writeInt32BE(this.#end - 4, 0);
     if (this.#large === undefined) return packet;
     const parts: Uint8Array[] = [];
-    let [from, length] = [0, this.#end - 4];
+    let from = 0;
+    let length = this.#end - 4;
     for (const { at, value } of this.#large) {
       parts.push(packet.subarray(from, at), value);
       from = at;

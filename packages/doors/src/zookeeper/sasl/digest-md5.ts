@@ -100,6 +100,7 @@ function hexOf(bytes: string): string {
 }
 
 function isSame(expected: string, given: string): boolean {
-  const [one, other] = [Buffer.from(expected), Buffer.from(given)];
+  const one = Buffer.from(expected);
+  const other = Buffer.from(given);
   return one.byteLength === other.byteLength && timingSafeEqual(one, other);
 }

@@ -34,7 +34,8 @@ export class SaslLogin {
 
   /** Processes the client's next token. ZooKeeper's protocol does not name the mechanism. */
   take(token: Uint8Array): LoginStep {
-    const [state, { passwordOf }] = [this.#state, this.#accounts];
+    const state = this.#state;
+    const { passwordOf } = this.#accounts;
     this.#state = { kind: "over" };
     if (state.kind === "new" && token[0] === gssapiTag) {
       const remedy = "use DIGEST-MD5, or a certificate with the ACL scheme x509";

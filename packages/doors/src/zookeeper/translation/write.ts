@@ -171,7 +171,8 @@ function wantedOf(
   if (isTooLarge(data)) return errorCode.marshallingError;
   const list = identities.listOf(acl);
   if (list === undefined) return errorCode.invalidAcl;
-  const [node, isNull] = [paths.toNode(path), data === undefined];
+  const node = paths.toNode(path);
+  const isNull = data === undefined;
   return (
     system.refuse(node, "create") || {
       path: node,

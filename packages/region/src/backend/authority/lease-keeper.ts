@@ -13,8 +13,10 @@ const marginMs = 2_000;
 const patienceMs = 2_000;
 /** The least time that is assumed to have passed since an earlier leader's last renewal. */
 const electionMs = 2_000;
-/** Interval between the records of renewals, and the prefix of their names in the log. */
-const [recordMs, mark] = [5_000, "renewed:"];
+/** Interval between the records of renewals. */
+const recordMs = 5_000;
+/** Prefix of the names of those records in the log. */
+const mark = "renewed:";
 
 /** A lease or session that belongs to a backend's native client, with one of its nodes. */
 export interface Holder {

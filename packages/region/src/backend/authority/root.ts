@@ -340,7 +340,8 @@ export class Root implements LinkedRoot {
   #handOver(to: string, cause: string | undefined): void {
     const { regionLog, gate, log } = this.#options;
     const { name: root } = this.plan;
-    const [from, target] = [this.#authority, this.#links.get(to)];
+    const from = this.#authority;
+    const target = this.#links.get(to);
     this.#isHandingOver = true;
     this.#begin(async () => {
       try {

@@ -38,7 +38,8 @@ export class Batch {
    * session are excluded too.
    */
   isNext({ session, command }: Offer): boolean {
-    const [isFirst, earlier] = [!this.#last.has(session), this.#last.get(session)];
+    const isFirst = !this.#last.has(session);
+    const earlier = this.#last.get(session);
     // The tree would answer the second copy of a write with the result of the first.
     if (command.request !== undefined && this.#requests.has(command.request.key)) return false;
     if (session === 0) return true;

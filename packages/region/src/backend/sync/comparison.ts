@@ -71,7 +71,8 @@ export class Comparison {
   }
 
   #hasChanged(own: OwnNode | undefined, node: BackendNode): boolean {
-    const [base, { path, created }] = [this.#base, node];
+    const base = this.#base;
+    const { path, created } = node;
     if (this.#isAhead(path)) return true;
     if (own === undefined) return created <= base.revision || base.mayHaveHad(node);
     return own.stat.mzxid > base.index || this.#own.ownerOf(own) === "meridian";

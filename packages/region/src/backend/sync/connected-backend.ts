@@ -26,7 +26,8 @@ export async function absorb(
   fenced.isNoteOld = true;
   if (fenced.epoch !== undefined) return await importer.follow(changes);
   // Only each node's latest state is used, so a busy client cannot outrun the leader.
-  const [gone, nodes] = [new Set<string>(), new Map<string, BackendNode>()];
+  const gone = new Set<string>();
+  const nodes = new Map<string, BackendNode>();
   for (const change of changes) {
     for (const path of change.gone) {
       gone.add(path);

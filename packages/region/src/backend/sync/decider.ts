@@ -38,7 +38,8 @@ export class Decider {
     const { gate, root, regionLog, backlog, guard } = this.#connected.context;
     const offers = gate.claim(root);
     if (offers.length === 0) return false;
-    [this.#isCurrent, this.#offersMax] = [false, Infinity];
+    this.#isCurrent = false;
+    this.#offersMax = Infinity;
     const open = (): readonly Offer[] => offers.filter(({ isResolved }) => !isResolved);
     try {
       await guard(regionLog.settled());
@@ -94,7 +95,10 @@ export class Decider {
       return await gate.reject(batch.length > 1 ? [] : offers, { code: error.code, message });
     }
     if (committed !== undefined) return await this.#apply(batch, committed, number);
-    for (const offer of offers) [offer.sentIn, offer.conflicts] = [0, offer.conflicts + 1];
+    for (const offer of offers) {
+      offer.sentIn = 0;
+      offer.conflicts = offer.conflicts + 1;
+    }
     const message =
       "the write keeps conflicting with concurrent " + `writes by clients of ${backend.name}`;
     const starved = offers.slice(0, 1).filter(({ conflicts }) => conflicts >= conflictsMax);

@@ -55,7 +55,8 @@ export class Importer {
         const mayRecur = change.revision > 0 || step.portion[0]?.node === undefined;
         if (!isFull && !(this.#own.backend.isTree && mayRecur)) continue;
         await this.#append(window);
-        [window, bytes] = [[], 0];
+        window = [];
+        bytes = 0;
       }
     }
     await this.#append(window);
@@ -80,7 +81,8 @@ export class Importer {
     const isSame = (item: Imported): boolean => this.#isSame(item);
     const nodesMax = this.#own.backend.nodesMax / 4;
     for (const portion of portionsOf({ gone, nodes }, { nodesMax, isSame })) {
-      const [winners, losers] = [portion.filter(wins), portion.filter((item) => !wins(item))];
+      const winners = portion.filter(wins);
+      const losers = portion.filter((item) => !wins(item));
       losers.push(...(await this.#offer(winners)));
       await this.lose(losers, change.revision);
       for (const { path } of losers) backlog.add(path);

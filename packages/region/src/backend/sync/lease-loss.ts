@@ -46,7 +46,8 @@ export class LeaseLoss {
     // One command ends as many sessions as it can.
     while (owners.size > 0) {
       log.warn({ error }, `expiring ${owners.size} sessions`);
-      const [sessions, { term }] = [[...owners], regionLog.member];
+      const sessions = [...owners];
+      const { term } = regionLog.member;
       const expiry = { kind: "expire-sessions", sessions, term, isWhole: true } as const;
       await regionLog.append([regionLog.commandOf(expiry)]);
       for (const session of sessions) if (!regionLog.tree.session(session)) owners.delete(session);

@@ -113,7 +113,8 @@ export class CallCharge {
   }
 
   #revoke(holding: Holding): void {
-    const [stream, { call }] = [this.#stream, this];
+    const stream = this.#stream;
+    const { call } = this;
     if (this.#isRevoked) return;
     this.#isRevoked = true;
     if (call === undefined) return refuseStream(stream, overloadOf(holding));
