@@ -1,26 +1,4 @@
-/** Runs one round of the `npm run robustness` faults. */
-import { expect, test } from "vitest";
+/** One round of faults under the clients of both doors, at the home of their data. */
+import { testFaultRounds } from "./fault-round.ts";
 
-import { missingPrograms } from "../../robustness/clients/programs.ts";
-import { run } from "../../robustness/run.ts";
-import { printFigure } from "../support/figures.ts";
-import { Scratch } from "../support/scratch.ts";
-
-const seed = 1;
-
-test.for([
-  { where: "at home", isFar: false },
-  { where: "far from a strict root", isFar: true },
-  { where: "at the mirror of a strict root", isFar: true, isStill: true },
-])(
-  `clients of all kinds share data through faults $where, with seed ${seed}`,
-  async ({ isFar, isStill = false }, context) => {
-    const install = missingPrograms();
-    context.skip(install !== undefined, `needs kazoo and Go: ${install}`);
-    await using scratch = new Scratch("robustness");
-    const say = (line: string): void => console.info(line);
-    const { findings, counts } = await run({ seed, seconds: 20, isFar, isStill, scratch, say });
-    printFigure("checked", JSON.stringify(counts));
-    expect(findings).toEqual([]);
-  },
-);
+testFaultRounds([{ where: "at home", isFar: false }]);
