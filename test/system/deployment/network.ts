@@ -1,7 +1,7 @@
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 
-type Family = "IPv4" | "IPv6";
+export type Family = "IPv4" | "IPv6";
 
 /** Whether this process may create network namespaces. */
 export function permitsNetworks(): boolean {
