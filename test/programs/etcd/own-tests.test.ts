@@ -7,15 +7,14 @@ import { expect, onTestFinished, test } from "vitest";
 
 import { printFigure } from "../../system/support/figures.ts";
 import { succeeds } from "../../system/support/installed.ts";
+import { mostlyPasses, verdictsAtEtcd } from "./control.ts";
 import { differences as atHome, farAway, namesOf } from "./differences.ts";
-import { buildSuite, type EtcdTest, type Outcome, runTest } from "./suite.ts";
+import { buildSuite, runAll } from "./suite.ts";
 
-/** Number of tests that run at once. Most of them wait for leases and elections. */
-const lanes = 4;
 const chosen = new RegExp(process.env["MERIDIAN_ETCD_TESTS"] ?? "");
 
-/** The outcomes at etcd, which both places are compared with. */
-let control: ReturnType<typeof runAll> | undefined;
+/** The verdicts at etcd, which both places are compared with. */
+let control: ReturnType<typeof verdictsAtEtcd> | undefined;
 
 test.for([
   { where: "at home", flags: [], differences: atHome },
@@ -26,11 +25,11 @@ test.for([
   async ({ flags, differences }, context) => {
     context.skip(!succeeds("go", "version"), "needs Go: apt-get install golang-go");
     const tests = (await buildSuite()).filter(({ name }) => chosen.test(name));
-    const atEtcd = await (control ??= runAll(tests));
-    const passing = tests.filter(({ name }) => atEtcd.get(name)?.verdict === "passed");
+    const atEtcd = await (control ??= verdictsAtEtcd(tests));
+    const passing = tests.filter(({ name }) => atEtcd.get(name) === "passed");
     const atDoor = await runAll(passing, await startHost(flags));
     const failed = [...atDoor].filter(([, { verdict }]) => verdict !== "passed");
-    const broken = [...atEtcd].filter(([, { verdict }]) => verdict === "failed");
+    const broken = [...atEtcd].filter(([, verdict]) => verdict === "failed");
     printFigure("etcd", `passes ${passing.length} of ${tests.length}`);
     for (const [name] of broken) printFigure("fails at etcd", name);
     printFigure("the door", `passes ${passing.length - failed.length} of those`);
@@ -47,20 +46,9 @@ test.for([
     const certain = differences.filter(({ isRace }) => !isRace).flatMap(namesOf);
     const mended = certain.filter((name) => atDoor.get(name)?.verdict === "passed");
     expect.soft(mended, "known differences that are gone").toEqual([]);
-    expect(passing.length).toBeGreaterThan(0.9 * (passing.length + broken.length));
+    expect(mostlyPasses(atEtcd), "etcd passes over 90 % of its tests").toBe(true);
   },
 );
-
-async function runAll(tests: readonly EtcdTest[], doorHost?: string) {
-  const [left, outcomes] = [[...tests], new Map<string, Outcome>()];
-  const lane = async (): Promise<void> => {
-    for (let next = left.shift(); next !== undefined; next = left.shift()) {
-      outcomes.set(next.name, await runTest(next, doorHost));
-    }
-  };
-  await Promise.all(Array.from({ length: lanes }, lane));
-  return outcomes;
-}
 
 /** Starts `door-host.ts`, and returns its address. It ends with its standard input. */
 async function startHost(flags: readonly string[]): Promise<string> {

@@ -10,6 +10,9 @@ const run = promisify(execFile);
 const module = "go.etcd.io/etcd/tests/v3@v3.7.4";
 const directory = join(homedir(), ".cache/meridian-programs/etcd-3.7-tests");
 
+/** Number of tests that run at once. Most of them wait for leases and elections. */
+const lanes = 4;
+
 /** The packages that test through a client. `integration` also has tests of the server's parts. */
 const packages: Readonly<Record<string, RegExp>> = {
   common: /_test/,
@@ -75,8 +78,30 @@ export async function buildSuite(): Promise<readonly EtcdTest[]> {
   return Object.entries(packages).flatMap(([folder, files]) => testsOf(folder, files));
 }
 
-/** Runs a test in a process of its own: on doors of the given host, or else on etcd. */
-export async function runTest({ name, folder }: EtcdTest, doorHost = ""): Promise<Outcome> {
+/** Returns the versions of the built suite: its own, Go's, and its modules', with etcd's server. */
+export async function suiteVersions(): Promise<readonly string[]> {
+  const { stdout: go } = await run("go", ["version"], { cwd: directory });
+  return [module, go, readFileSync(join(directory, "go.mod"), "utf8")];
+}
+
+/** Runs tests on doors of the given host, or else on etcd. Returns their outcomes by name. */
+export async function runAll(
+  tests: readonly EtcdTest[],
+  doorHost?: string,
+): Promise<ReadonlyMap<string, Outcome>> {
+  const left = [...tests];
+  const outcomes = new Map<string, Outcome>();
+  const lane = async (): Promise<void> => {
+    for (let next = left.shift(); next !== undefined; next = left.shift()) {
+      outcomes.set(next.name, await runTest(next, doorHost));
+    }
+  };
+  await Promise.all(Array.from({ length: lanes }, lane));
+  return outcomes;
+}
+
+/** Runs a test in a process of its own. */
+async function runTest({ name, folder }: EtcdTest, doorHost = ""): Promise<Outcome> {
   const [program, test] = name.split(".");
   const flags = ["-test.v", "-test.timeout=120s", `-test.run=^${test}$`];
   const env = { ...process.env, MERIDIAN_DOOR_HOST: doorHost };
