@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
-import { hasEarlierRelease } from "../system/support/earlier-release.ts";
-import { measure, measureRelease } from "./counts/child.ts";
-import { grown } from "./counts/comparison.ts";
-import { lastRelease } from "./release/released-counts.ts";
+import { baseline } from "./baseline/baseline.ts";
+import { baselineOf, hasBaseline } from "./baseline/record.ts";
+import { measure } from "./counts/child.ts";
+import { grown, summaryOf } from "./counts/comparison.ts";
 
-test("no operation takes over 10 % more than in the last release", async ({ skip }) => {
-  skip(!hasEarlierRelease(lastRelease), `needs commit ${lastRelease} in the repository's history`);
-  expect(grown(await measureRelease([]), await measure([]))).toEqual([]);
+test("no operation takes over 10 % more than in the baseline", async ({ skip }) => {
+  skip(!hasBaseline(), `needs commit ${baseline} in the repository's history`);
+  const measured = await measure([]);
+  expect(grown(await baselineOf("counts"), measured.map(summaryOf))).toEqual([]);
 }, 900_000);

@@ -13,6 +13,7 @@ const totals: Readonly<Record<string, readonly number[]>> = {
   "write by promises": [10, 10, 64, 0, 30],
   "read at a follower": [10, 11, 4, 0, 0],
   "strict read": [10, 11, 67, 0, 0],
+  "cached read": [0, 0, 0, 0, 0],
   watch: [20, 220, 126, 0, 60],
   regions: [6, 6, 202, 14, 90],
   global: [4, 4, 62, 82, 28],

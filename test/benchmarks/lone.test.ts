@@ -1,12 +1,13 @@
 import { expect, test } from "vitest";
-import { hasEarlierRelease } from "../system/support/earlier-release.ts";
+import { baseline } from "./baseline/baseline.ts";
+import { baselineOf, hasBaseline } from "./baseline/record.ts";
 import { count, grown } from "./lone/cost.ts";
-import { lastRelease, releasedCounts } from "./release/released-counts.ts";
 
-test("no lone operation takes over 10 % more than in the last release", async ({ skip }) => {
+test("no lone operation takes over 10 % more than in the baseline", async ({ skip }) => {
   skip(process.platform !== "linux", "needs /proc");
-  skip(!hasEarlierRelease(lastRelease), `needs commit ${lastRelease} in the repository's history`);
-  const [released, counted] = [await releasedCounts("lone", count), await count()];
-  expect(Object.keys(counted)).toEqual(Object.keys(released));
-  expect(grown(released, counted)).toEqual([]);
+  skip(!hasBaseline(), `needs commit ${baseline} in the repository's history`);
+  const former = await baselineOf("lone");
+  const counted = await count();
+  expect(Object.keys(counted)).toEqual(Object.keys(former));
+  expect(grown(former, counted)).toEqual([]);
 }, 900_000);

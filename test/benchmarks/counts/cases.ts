@@ -80,6 +80,12 @@ export const cases: readonly Case[] = [
     start: () => sessions({ at: ["follower"], outstanding: 100, issue: getting("STRICT") }),
   },
   {
+    name: "cached read",
+    operation: "a read from a near cache",
+    operations: 10_000,
+    start: cached,
+  },
+  {
     name: "watch",
     operation: "a change of which 100 watchers on ten connections are told",
     operations: 20,
@@ -216,6 +222,18 @@ async function promised(): Promise<Work> {
         (error: unknown) => settle(error as Parameters<Settle>[0], undefined, undefined),
       );
     });
+  return { ground: stage, run };
+}
+
+async function cached(): Promise<Work> {
+  const { stage } = await seeded();
+  const client = await stage.client("caching", stage.nodes(stage.group(0)).follower);
+  const cache = await stage.scene.clock.settled(client.nearCache(root));
+  const run = async (count: number): Promise<void> => {
+    for (let place = 0; place < count; place += 1) {
+      if (cache.get(pathOf(place)) === undefined) throw new Error("the cache lacks a key");
+    }
+  };
   return { ground: stage, run };
 }
 

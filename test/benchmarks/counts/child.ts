@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { releasedCounts, type Sources } from "../release/released-counts.ts";
+import { countBaseline, type Sources } from "../baseline/baseline.ts";
 import type { Measured } from "./worker.ts";
 
 /**
@@ -28,7 +28,7 @@ export const loaders: readonly string[] = [
   "--import",
   "tsx",
   "--import",
-  `${import.meta.dirname}/../release/sources.mjs`,
+  `${import.meta.dirname}/../baseline/sources.mjs`,
   "--import",
   `${import.meta.dirname}/plain-names.mjs`,
   "--conditions=@meridian/source",
@@ -50,7 +50,7 @@ export function measure(
   });
 }
 
-/** Like `measure`, for the last release. */
-export function measureRelease(names: readonly string[]): Promise<readonly Measured[]> {
-  return releasedCounts(JSON.stringify(names), (sources) => measure(names, sources));
+/** Like `measure`, for the baseline. */
+export function measureBaseline(names: readonly string[]): Promise<readonly Measured[]> {
+  return countBaseline(JSON.stringify(names), (sources) => measure(names, sources));
 }

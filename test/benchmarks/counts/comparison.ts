@@ -1,4 +1,4 @@
-import { growthOf, isOverBudget } from "../release/budget.ts";
+import { growthOf, isOverBudget } from "../baseline/budget.ts";
 import { type Counter, counters, exactCounters } from "./counter.ts";
 import type { Measured } from "./worker.ts";
 
@@ -8,8 +8,24 @@ const resolution = 0.01;
 const pieceBytes = 2 * Buffer.poolSize;
 const memory = new Set<Counter>(["heapBytes", "bufferBytes"]);
 
+/** What a comparison needs of a measurement. */
+export interface Summary extends Omit<Measured, "calls"> {
+  /** Calls by package. */
+  readonly packages: Readonly<Record<string, number>>;
+}
+
+/** Sums a measurement's calls by package. */
+export function summaryOf({ calls, ...totals }: Measured): Summary {
+  const packages: Record<string, number> = {};
+  for (const [key, count] of Object.entries(calls)) {
+    const name = key.slice(0, key.indexOf("/"));
+    packages[name] = Math.round(((packages[name] ?? 0) + count) * 1_000) / 1_000;
+  }
+  return { ...totals, packages };
+}
+
 /** Returns one line for each count that is over budget. Both lists have the same workloads. */
-export function grown(was: readonly Measured[], is: readonly Measured[]): readonly string[] {
+export function grown(was: readonly Summary[], is: readonly Summary[]): readonly string[] {
   return is.flatMap((one) => {
     const former = was.find(({ name }) => name === one.name);
     if (former === undefined) throw new Error(`"${one.name}" has no counts to compare with`);
@@ -22,7 +38,10 @@ export function grown(was: readonly Measured[], is: readonly Measured[]): readon
 }
 
 /** Lists the counters of one workload that are over budget. Exact counters have none. */
-export function overBudget(was: Measured, is: Measured): readonly Counter[] {
+export function overBudget(
+  was: Pick<Summary, "counts">,
+  is: Omit<Summary, "packages">,
+): readonly Counter[] {
   return counters.filter((counter) => {
     if (exactCounters.includes(counter)) return false;
     const least = memory.has(counter) ? pieceBytes / is.operations : resolution;
@@ -31,19 +50,9 @@ export function overBudget(was: Measured, is: Measured): readonly Counter[] {
 }
 
 /** Lists the packages whose call counts have increased. */
-function whereGrown(was: Measured, is: Measured): string {
-  const former = byPackage(was);
-  return Object.entries(byPackage(is))
+function whereGrown({ packages: former }: Summary, is: Summary): string {
+  return Object.entries(is.packages)
     .filter(([name, calls]) => calls > (former[name] ?? 0))
     .map(([name, calls]) => `, ${name} ${former[name] ?? 0} → ${calls}`)
     .join("");
-}
-
-function byPackage({ calls }: Measured): Record<string, number> {
-  const sums: Record<string, number> = {};
-  for (const [key, count] of Object.entries(calls)) {
-    const name = key.slice(0, key.indexOf("/"));
-    sums[name] = Math.round(((sums[name] ?? 0) + count) * 1_000) / 1_000;
-  }
-  return sums;
 }

@@ -1,16 +1,17 @@
 import { parseArgs } from "node:util";
-import { measure, measureRelease } from "./child.ts";
-import { grown } from "./comparison.ts";
+import { baselineOf } from "../baseline/record.ts";
+import { measure, measureBaseline } from "./child.ts";
+import { grown, summaryOf } from "./comparison.ts";
 import { counters } from "./counter.ts";
 import type { Measured } from "./worker.ts";
 
-const usage = `Counts what fixed workloads take, and compares with the last release.
+const usage = `Counts what fixed workloads take, and compares with the baseline.
 
-  npm run benchmark:counts -- [NAME...] [--release] [--functions]
+  npm run benchmark:counts -- [NAME...] [--baseline] [--functions]
 
   NAME          workloads; default: all
-  --release     prints the counts of the last release instead
-  --functions   prints calls by function: compare with --release to see what was added
+  --baseline    prints the counts of the baseline instead
+  --functions   prints calls by function: compare with --baseline to see what was added
 
 Status: 0; 1 when a count is over budget; 2 when nothing could be counted.
 `;
@@ -20,17 +21,17 @@ async function main(argv: readonly string[]): Promise<number> {
   const flag = { type: "boolean" } as const;
   const { values, positionals } = parseArgs({
     args: [...argv],
-    options: { release: flag, functions: flag, help: flag },
+    options: { baseline: flag, functions: flag, help: flag },
     allowPositionals: true,
   });
   if (values.help === true) {
     process.stdout.write(usage);
     return 0;
   }
-  const measured = await (values.release === true ? measureRelease : measure)(positionals);
+  const measured = await (values.baseline === true ? measureBaseline : measure)(positionals);
   if (values.functions === true) process.stdout.write(functionsOf(measured));
   else process.stdout.write(tableOf(measured));
-  const lines = grown(await measureRelease(positionals), measured);
+  const lines = grown(await baselineOf("counts"), measured.map(summaryOf));
   for (const line of lines) process.stderr.write(`${line}\n`);
   return lines.length === 0 ? 0 : 1;
 }

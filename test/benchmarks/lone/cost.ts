@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
+import type { Sources } from "../baseline/baseline.ts";
+import { growthOf, isOverBudget } from "../baseline/budget.ts";
 import { loaders } from "../counts/child.ts";
-import { growthOf, isOverBudget } from "../release/budget.ts";
-import type { Sources } from "../release/released-counts.ts";
 
 /** Calls of one function: its file, its name and their number. */
 export type Calls = readonly [file: string, name: string, count: number];
@@ -62,7 +62,10 @@ export function count(sources: Sources = {}, starts = 1): Promise<Counted> {
 }
 
 /** Returns one line for each count that is over budget. */
-export function grown(was: Counted, is: Counted): readonly string[] {
+export function grown(
+  was: Readonly<Record<string, Cost>>,
+  is: Readonly<Record<string, Cost>>,
+): readonly string[] {
   return Object.entries(is).flatMap(([name, cost]) =>
     (["calls", "functions", "bytes"] as const).flatMap((counter) => {
       const former = was[name]?.[counter] ?? 0;

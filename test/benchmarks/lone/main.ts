@@ -1,17 +1,18 @@
 import { parseArgs } from "node:util";
-import { releasedCounts } from "../release/released-counts.ts";
+import { countBaseline } from "../baseline/baseline.ts";
+import { baselineOf } from "../baseline/record.ts";
 import { type Calls, count, grown } from "./cost.ts";
 
-const usage = `Counts what a lone operation takes, and compares with the last release.
+const usage = `Counts what a lone operation takes, and compares with the baseline.
 
-  npm run benchmark:lone -- [--release] [--functions]
+  npm run benchmark:lone -- [--baseline] [--functions]
 
-  --release     prints the counts of the last release instead
+  --baseline    prints the counts of the baseline instead
   --functions   prints the calls by file and function too
 `;
 
 const flag = { type: "boolean" } as const;
-const { values } = parseArgs({ options: { release: flag, functions: flag, help: flag } });
+const { values } = parseArgs({ options: { baseline: flag, functions: flag, help: flag } });
 
 /** One line for each file, the busiest first. */
 function linesOf(each: readonly Calls[]): readonly string[] {
@@ -26,13 +27,13 @@ function linesOf(each: readonly Calls[]): readonly string[] {
 
 if (values.help === true) process.stdout.write(usage);
 else {
-  const counted = await (values.release === true ? releasedCounts("lone", count) : count());
+  const counted = await (values.baseline === true ? countBaseline("lone", count) : count());
   for (const [name, { calls, functions, bytes, each }] of Object.entries(counted)) {
     const head = `${name}: ${calls} calls, ${functions} functions, ${bytes} bytes`;
     const lines = values.functions === true ? linesOf(each) : [];
     process.stdout.write(`${[head, ...lines].join("\n")}\n`);
   }
-  const lines = grown(await releasedCounts("lone", count), counted);
+  const lines = grown(await baselineOf("lone"), counted);
   for (const line of lines) process.stderr.write(`${line}\n`);
   process.exitCode = lines.length === 0 ? 0 : 1;
 }

@@ -7,7 +7,7 @@ import { ZookeeperFrames, zookeeperRequest } from "../../system/support/zookeepe
 export type Ports = Readonly<Record<"SDK" | "ZooKeeper" | "etcd", string>>;
 
 /** What a client does. A lock turn takes a free lock and releases it. */
-export type Operations = Readonly<Record<"write" | "read" | "lock turn", () => Promise<unknown>>>;
+type Operations = Readonly<Record<"write" | "read" | "lock turn", () => Promise<unknown>>>;
 
 /** Connects a client. `name` keeps apart the nodes of several clients of the SDK. */
 type Connect = (address: string, name: string) => Promise<Operations>;

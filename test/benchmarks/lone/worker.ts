@@ -11,7 +11,8 @@ import { stopTime } from "../still-time.ts";
 import { Turns } from "./turns.ts";
 import { type Ports, ways } from "./ways.ts";
 
-const [warmUps, operations] = [3, 10];
+const warmUps = 3;
+const operations = 10;
 
 const scratch = new Scratch("lone");
 const firstPort = await claimPorts("servers");

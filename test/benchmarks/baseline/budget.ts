@@ -1,4 +1,4 @@
-/** The share by which a count may exceed that of the last release. */
+/** The share by which a count may exceed that of the baseline. */
 const budget = 0.1;
 
 /**
