@@ -9,7 +9,7 @@ import { clusterNameBreaches } from "./tidy/clusters.ts";
 import { docstringBreaches } from "./tidy/docstrings.ts";
 import { allowanceBreaches, floorBreaches, floorTableBreaches } from "./tidy/floors.ts";
 import { crowdBreaches, readmeBreaches, topLevelBreaches } from "./tidy/layout.ts";
-import { livenessBreaches } from "./tidy/liveness.ts";
+import { livenessBreaches, unusedEntryBreaches } from "./tidy/liveness.ts";
 import { declarationBreaches, pathBreaches } from "./tidy/names.ts";
 import { packingBreaches } from "./tidy/packing.ts";
 import { injectionBreaches, purityBreaches } from "./tidy/purity.ts";
@@ -294,6 +294,24 @@ test.each([
   ["channel.members();", 1],
   ["new Liveness({ probe: () => channel.members() }); retry.later(again);", 0],
 ])("a user of the view with `%s` has %i breaches", (text, count) => {
-  const path = "packages/client/src/watch/watch.ts";
-  expect(livenessBreaches(parse({ path, text }))).toHaveLength(count);
+  const user = `import { Vigil } from "@meridian/transport"; ${text}`;
+  expect(livenessBreaches(source("packages/client/src/a.ts", user))).toHaveLength(count);
+});
+
+test.each([
+  ["const ceilingMs = holdMinMs * 2 ** Math.min(refusals, 8);", 1],
+  ["pauseMs = Math.min(2 * pauseMs, pauseMaxMs);", 1],
+  ["pauseMs *= 2;", 1],
+  ["channel.members();", 1],
+  ["clock.after(50, expire); const mask = 2 ** bits - 1;", 0],
+])("any other source of a server with `%s` has %i breaches", (text, count) => {
+  expect(livenessBreaches(source("packages/serving/src/a.ts", text))).toHaveLength(count);
+});
+
+test("an exception to the rule on liveness covers one mechanism, and must be used", () => {
+  const path = "packages/replica/src/recovery/file-care.ts";
+  const unused = expect.stringContaining("file-care has no backoff");
+  expect(livenessBreaches(source(path, "pauseMs *= 2; channel.members();"))).toHaveLength(1);
+  expect(unusedEntryBreaches([source(path, "pauseMs *= 2;")])).not.toContainEqual(unused);
+  expect(unusedEntryBreaches([source(path, "")])).toContainEqual(unused);
 });

@@ -15,7 +15,7 @@ import {
   packageOf,
 } from "./tidy/floors.ts";
 import { crowdBreaches, readmeBreaches, topLevelBreaches } from "./tidy/layout.ts";
-import { livenessBreaches, viewUsers } from "./tidy/liveness.ts";
+import { livenessBreaches, unusedEntryBreaches } from "./tidy/liveness.ts";
 import { declarationBreaches, pathBreaches } from "./tidy/names.ts";
 import { packingBreaches } from "./tidy/packing.ts";
 import { injectionBreaches, purityBreaches } from "./tidy/purity.ts";
@@ -83,9 +83,8 @@ test("drivers and tiers are handed time and chance", () => {
   holds(written.flatMap(injectionBreaches));
 });
 
-test("the users of the view have no timer, probe or backoff of their own", () => {
-  expect(paths).toEqual(expect.arrayContaining([...viewUsers]));
-  holds(written.flatMap(livenessBreaches));
+test("only the view decides who is alive, and every exception is used", () => {
+  holds([...written.flatMap(livenessBreaches), ...unusedEntryBreaches(written)]);
 });
 
 test("clusters are told apart by their properties", () => {

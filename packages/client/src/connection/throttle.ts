@@ -1,3 +1,4 @@
+import { Retry } from "@meridian/transport";
 import type { MeridianError } from "@meridian/wire";
 import type { Runtime } from "../runtime.ts";
 import type { Outbox } from "./outbox.ts";
@@ -7,7 +8,8 @@ import { SendWindow } from "./send-window.ts";
 
 /** Shortest pause after a refusal. */
 export const holdMinMs: number = 20;
-const holdMaxMs = 500;
+/** The pauses after refusals in a row. They double, so that an overloaded cluster recovers soon. */
+const holds = { minMs: 2 * holdMinMs, maxMs: 500, growth: 2, spreadsWish: true };
 /** A request that would wait longer than this for an overloaded cluster is refused. */
 export const heldMaxMs: number = 500;
 
@@ -15,6 +17,7 @@ export const heldMaxMs: number = 500;
 export class Throttle {
   readonly #runtime: Runtime;
   readonly #outbox: Outbox;
+  readonly #retry: Retry;
   readonly #onResume: (refusal: MeridianError) => void;
   /** Undefined until the cluster first reports an overload. */
   #window: SendWindow | undefined;
@@ -24,16 +27,15 @@ export class Throttle {
    */
   #behind = 0;
   #refusedOrder = Infinity;
-  #refusals = 0;
   #hold: MeridianError | undefined;
   /** Set after a refusal. Requests are then sent one at a time until one succeeds. */
   #isCautious = false;
-  #cancelHold: () => void = () => undefined;
 
   /** `onResume` is called when a pause ends, with the refusal that caused it. */
   constructor(runtime: Runtime, outbox: Outbox, onResume: (refusal: MeridianError) => void) {
     this.#runtime = runtime;
     this.#outbox = outbox;
+    this.#retry = new Retry(runtime, holds);
     this.#onResume = onResume;
   }
 
@@ -71,7 +73,7 @@ export class Throttle {
 
   /** Records that the cluster has served a request. */
   succeeded(): void {
-    this.#refusals = 0;
+    this.#retry.reset();
     this.#isCautious = false;
     this.#window?.answered();
   }
@@ -97,22 +99,17 @@ export class Throttle {
       this.#window ??= new SendWindow();
       this.#window.refused(this.#outbox.inflight, this.#behind, pending.sentAtMs, runtime.nowMs());
     }
-    this.#refusals += 1;
-    const ceilingMs = Math.min(holdMaxMs, holdMinMs * 2 ** Math.min(this.#refusals, 8));
-    // Add jitter, so that clients that were refused together do not retry together.
-    const part = 0.5 + runtime.random() / 2;
-    const delayMs = Math.max(error.retryAfterMs * (0.5 + part), ceilingMs * part);
     this.#hold = error;
     this.#isCautious ||= !isTooMuch;
-    this.#cancelHold = runtime.after(delayMs, () => {
+    this.#retry.later(() => {
       this.#hold = undefined;
       this.#outbox.retryRefused();
       this.#onResume(error);
-    });
+    }, error.retryAfterMs);
   }
 
   /** Stops the timer. */
   close(): void {
-    this.#cancelHold();
+    this.#retry.cancel();
   }
 }

@@ -4,6 +4,13 @@ import type { TransportClock } from "../clock.ts";
 export interface RetryBounds {
   readonly minMs: number;
   readonly maxMs: number;
+  /** The factor by which each delay exceeds the one before. Defaults to 1.5. */
+  readonly growth?: number;
+  /**
+   * Whether a server's wish is lengthened by up to half. An overloaded server asks all its callers
+   * for the same delay.
+   */
+  readonly spreadsWish?: boolean;
 }
 
 /** The reasons to try again. */
@@ -24,7 +31,7 @@ export interface RetryWorld extends Pick<TransportClock, "after"> {
 }
 
 /**
- * Schedules the attempts of one caller. The delays grow by half, with jitter, so that callers that
+ * Schedules the attempts of one caller. The delays grow, with jitter, so that callers that
  * failed together do not return together. The news of a leader ends a delay.
  */
 export class Retry {
@@ -45,12 +52,15 @@ export class Retry {
 
   /** The longest that the next delay can be, unless a server asks for more. */
   get ceilingMs(): number {
-    return Math.min(this.#bounds.maxMs, this.#bounds.minMs * 1.5 ** this.attempts);
+    const { minMs, maxMs, growth = 1.5 } = this.#bounds;
+    return Math.min(maxMs, minMs * growth ** this.attempts);
   }
 
   /** Draws the next delay. `askedMs` is a server's wish. */
   nextMs(askedMs: number = 0): number {
-    const delayMs = Math.max(askedMs, this.ceilingMs * (0.5 + this.#world.random() / 2));
+    const part = 0.5 + this.#world.random() / 2;
+    const wishMs = this.#bounds.spreadsWish === true ? askedMs * (0.5 + part) : askedMs;
+    const delayMs = Math.max(wishMs, this.ceilingMs * part);
     this.attempts += 1;
     return delayMs;
   }
