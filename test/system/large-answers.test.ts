@@ -130,7 +130,9 @@ async function shrink(platform: StorePlatform, node: string): Promise<ChildProce
     stdio: ["ignore", "ignore", log],
   });
   closeSync(log);
-  onTestFinished(async () => void (child.kill("SIGKILL") && (await once(child, "close"))));
+  onTestFinished(async () => {
+    if (child.kill("SIGKILL")) await once(child, "close");
+  });
   return child;
 }
 

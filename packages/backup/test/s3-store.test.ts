@@ -204,7 +204,10 @@ test("a continuous backup retries whatever fails, until it is stopped", async ()
   withKeys();
   const stop = new AbortController();
   const reasons: string[] = [];
-  const onRetry = (reason: string) => void (reasons.push(reason) === 3 && stop.abort());
+  const onRetry = (reason: string) => {
+    reasons.push(reason);
+    if (reasons.length === 3) stop.abort();
+  };
   const store = await openStore("s3://copies", { persistsUntil: stop.signal, onRetry });
   await store.write("a", content);
   await store.write("b", content);

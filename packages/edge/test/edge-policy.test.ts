@@ -112,7 +112,9 @@ test("an edge sends watchers and followers of such a zone, or of one above it, o
   const outcomes: (number | undefined)[] = [];
   for (const prefixes of [[], ["/vault/keys"], ["/open"]]) {
     const stream = scene.network.openChannel("reader", "edge").follow({
-      onFrame: ({ opened }) => void (opened && outcomes.push(opened.outcome)),
+      onFrame: ({ opened }) => {
+        if (opened) outcomes.push(opened.outcome);
+      },
       onClose: () => undefined,
     });
     stream.send({ open: { consumer: "reader", region: "us-west", prefixes }, creditBytes: 1_000 });

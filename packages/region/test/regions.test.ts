@@ -236,13 +236,10 @@ test("two regions that write the same path converge, cut off from each other or 
       scene.link(europe.names, west.names, { cut });
       for (const [place, client] of clients.entries()) {
         const value = `${place} ${round}`;
-        const writes = [
-          client.set("/shared/a", value),
-          client.create(`/shared/${place}-${round}`, value),
-          client.write({ delete: { path: `/shared/${1 - place}-${round - 1}`, version: -1 } }),
-        ];
+        void client.set("/shared/a", value);
+        void client.create(`/shared/${place}-${round}`, value);
+        void client.write({ delete: { path: `/shared/${1 - place}-${round - 1}`, version: -1 } });
         await scene.run(Math.floor(scene.random() * 200));
-        void writes;
       }
       await scene.run(Math.floor(scene.random() * 6_000));
     }

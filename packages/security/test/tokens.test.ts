@@ -102,7 +102,8 @@ test.each([
   await rotate();
   if (!isSaved) mkdirSync(join(data, `${readdirSync(data)[0]}.part`));
   using _later = vi.spyOn(Date, "now").mockReturnValue(Date.now() + 31_000);
-  await Promise.allSettled([first.verify(await sign({}, { key: others.privateKey, kid }))]);
+  const rotated = await sign({}, { key: others.privateKey, kid });
+  await Promise.allSettled([first.verify(rotated)]);
   close();
   const restarted = await book(settings, data);
   await expect(restarted.verify(await sign())).rejects.toThrow(/no such key|cannot be verified/);

@@ -46,8 +46,11 @@ test("a lost group is promised no copy: a region follows it without its zones", 
   const status = () => Promise.resolve({ mirrors: [{ origin: "solo", index: 7 }] });
   const connect = (() => ({ status })) as unknown as EarlierHistoryOptions["connect"];
   const member = { ...config, role: "global-voter", memberOf: "solo" } as const;
+  let isNone: boolean | undefined;
   const { message } = await new Promise<Error>((onLost) => {
-    void new EarlierHistory({ config: member, connect, onLost, appliedIndex: () => 0 }).isNone;
+    const history = new EarlierHistory({ config: member, connect, onLost, appliedIndex: () => 0 });
+    isNone = history.isNone;
   });
+  expect(isNone).toBe(false);
   expect(message).toMatch(/has followed the group .* only zones with `replicate`/);
 });

@@ -120,7 +120,9 @@ async function inject(kind: string, random: Random, parts: Parts): Promise<Recov
     leading,
     other,
     holdMs: holdMs.min + random.below(holdMs.max - holdMs.min),
-    untilSdkServed: async (when) => void (await untilServed(when, "sdk")),
+    untilSdkServed: async (when) => {
+      await untilServed(when, "sdk");
+    },
   });
   const endedMs = performance.now();
   const servedMs = await untilServed(`after its ${seconds(endedMs - startedMs)}`);

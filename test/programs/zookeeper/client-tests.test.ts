@@ -65,6 +65,8 @@ async function startFarDoor(scratch: Scratch): Promise<{ port: number; servers: 
     using _session = await ZookeeperFrames.open(zookeeper.listen);
     return true;
   });
-  const stop = async () => void (await Promise.all(servers.map((it) => it.stop("SIGKILL"))));
+  const stop = async () => {
+    await Promise.all(servers.map((it) => it.stop("SIGKILL")));
+  };
   return { port: base + 2, servers: { [Symbol.asyncDispose]: stop } };
 }

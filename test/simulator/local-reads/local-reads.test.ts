@@ -292,8 +292,9 @@ test("a promoted member does not hand out the zone table of its last snapshot", 
   const offered: number[] = [];
   for (let tries = 0; tries < 500 && offered.length === 0; tries += 1) {
     const stream = follow({
-      onFrame: ({ opened }) =>
-        void (opened?.position?.incarnation === 2 && offered.push(opened.position.index)),
+      onFrame: ({ opened }) => {
+        if (opened?.position?.incarnation === 2) offered.push(opened.position.index);
+      },
       onClose: () => {},
     });
     stream.send({ open: { consumer: "red" } });

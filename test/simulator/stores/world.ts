@@ -86,7 +86,8 @@ export class World {
     const { clock } = this.scene;
     for (const untilMs = clock.nowMs() + maxMs; ; await this.pause(200)) {
       try {
-        return void (await check());
+        await check();
+        return;
       } catch (error) {
         if (clock.nowMs() > untilMs) throw error;
       }

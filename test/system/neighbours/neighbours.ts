@@ -95,7 +95,9 @@ async function etcdClientOn(
   await watch.upTo("created");
   let count = 0;
   return {
-    write: async () => void (await call(line, "Put", { key, value: `v${(count += 1)}.`, lease })),
+    write: async () => {
+      await call(line, "Put", { key, value: `v${(count += 1)}.`, lease });
+    },
     async visit() {
       const { TTL } = await call(line, "LeaseKeepAlive", { ID: lease });
       if (TTL === undefined) throw new Error("the lease has ended");

@@ -43,7 +43,11 @@ function start(
     surroundings,
   );
   server.start();
-  return Object.assign(server, { [Symbol.asyncDispose]: async () => void (await server.stop()) });
+  return Object.assign(server, {
+    [Symbol.asyncDispose]: async () => {
+      await server.stop();
+    },
+  });
 }
 
 const refusalOf = (call: Promise<unknown>): Promise<string> =>

@@ -33,7 +33,9 @@ test("neither a region nor the global tier goes back to its older zones", async 
   const a = new Server(scratch, { name: "a-1", ...regional }, configOf(regional, {}));
   const g = new Server(scratch, { name: "g-1", ...global }, configOf(global));
   await using _running = {
-    [Symbol.asyncDispose]: async () => void (await Promise.all([a.stop(), g.stop()])),
+    [Symbol.asyncDispose]: async () => {
+      await Promise.all([a.stop(), g.stop()]);
+    },
   };
   const ok = (line: string, prints = ""): Promise<string> => {
     return until(`meridian ${line}`, 20_000, async () => {

@@ -230,6 +230,8 @@ function startPlatform(scratch: Scratch, port: number): readonly Server[] & Asyn
     return new Server(scratch, { name: own.node, address: listen }, JSON.stringify(settings));
   });
   for (const server of servers) server.start();
-  const stop = async (): Promise<void> => void (await Promise.all(servers.map((it) => it.stop())));
+  const stop = async (): Promise<void> => {
+    await Promise.all(servers.map((it) => it.stop()));
+  };
   return Object.assign(servers, { [Symbol.asyncDispose]: stop });
 }

@@ -148,7 +148,9 @@ export class MixedLoad {
         const { text } = await client.get(`${home}/value`, { consistency: "strict" });
         if (Number(text) < known) throw new Error(`read ${text} after ${known} was acknowledged`);
       }),
-      this.#repeat("read", async () => void (await client.children(home, { limit: 5 }))),
+      this.#repeat("read", async () => {
+        await client.children(home, { limit: 5 });
+      }),
       this.#repeat("lock", async () => {
         await using lock = await client.lock(`${home}/lock`).acquire();
         if (!lock.isHeld) throw new Error("a lock was lost at once");

@@ -17,7 +17,8 @@ export function startSmallestPlatform(
     return new Server(scratch, { name, address }, text, { programOf });
   });
   for (const node of nodes) node.start();
-  const stop = async (): Promise<void> =>
-    void (await Promise.all(nodes.map((node) => node.stop())));
+  const stop = async (): Promise<void> => {
+    await Promise.all(nodes.map((node) => node.stop()));
+  };
   return Object.assign(nodes, { [Symbol.asyncDispose]: stop });
 }

@@ -58,7 +58,9 @@ export function fleetActions(choice: PlatformChoice): readonly Action[] {
       // Offer the release even if the hold state is unknown, since it may restore writes.
       appliesTo: (region, view) => view.heldBy !== "" && globalVoters(region, view).length > 0,
       effect: () => "Any region with voters of the global tier can become the leader again.",
-      run: async () => void (await (await globalGroup(choice)).release()),
+      run: async () => {
+        await (await globalGroup(choice)).release();
+      },
     },
     {
       name: "end-session",

@@ -78,7 +78,10 @@ export class Visit {
     requireMethod(exchange, "GET");
     if (path === "/api/stream") return this.#stream(response);
     if (path === "/api/effect") return this.#tellEffect(searchParams, response);
-    if (path === "/api/offers") return void (await reply(response, this.#offers(searchParams)));
+    if (path === "/api/offers") {
+      await reply(response, this.#offers(searchParams));
+      return;
+    }
     if (path === "/api/history") return this.#sendHistory(searchParams, response);
     if (path === "/api/map") {
       const regions = (this.#observer.view?.regions ?? []).map(({ name }) => name);
@@ -206,7 +209,10 @@ export class Visit {
       throw new HttpRefusal(415, "send JSON, with content-type: application/json");
     }
     const call = { node, method, request: isPost ? await readJson(request) : {} };
-    if (!changes) return void (await reply(response, gateway.call(call)));
+    if (!changes) {
+      await reply(response, gateway.call(call));
+      return;
+    }
     await this.#change(exchange, { action: method, target: node }, () => gateway.call(call));
   }
 

@@ -36,7 +36,10 @@ export class InnerHost implements NodeHost {
 
   /** Starts the nodes. Rejects on failure, which would otherwise go unreported. */
   async start(): Promise<void> {
-    if (this.#running !== undefined) return void (await this.#running);
+    if (this.#running !== undefined) {
+      await this.#running;
+      return;
+    }
     const running = this.#options.start();
     this.#running = running;
     const node = await running;

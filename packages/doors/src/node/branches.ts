@@ -167,7 +167,12 @@ export class Branches {
     const streams = this.#stop();
     let left = streams.length;
     if (left === 0) done();
-    for (const stream of streams) stream.leave(() => void ((left -= 1) === 0 && done()));
+    for (const stream of streams) {
+      stream.leave(() => {
+        left -= 1;
+        if (left === 0) done();
+      });
+    }
   }
 
   /** Closes the streams. The sessions remain until they expire. */

@@ -264,7 +264,9 @@ export class ClusterStream {
       this.#node = node;
       signal?.addEventListener("abort", () => lose(silent.toWire()));
       const handler = {
-        onFrame: (frame: IServerFrame) => void (isCurrent() && this.#take(frame)),
+        onFrame: (frame: IServerFrame) => {
+          if (isCurrent()) this.#take(frame);
+        },
         onPart: () => this.#vigil?.heard(),
         onClose: (error: Error | undefined) => lose(reasonOf(error)),
       };

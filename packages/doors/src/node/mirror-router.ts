@@ -220,7 +220,10 @@ export class MirrorRouter {
     const late = this.#watchesAt === "mirror" ? this.#held.findIndex(isAhead) : -1;
     for (const { deliver } of this.#held.splice(0, late < 0 ? Infinity : late)) deliver();
     const index = this.#held[0]?.index;
-    if (index === undefined) return void (this.#waiting.length > 0 && this.#flushSoon());
+    if (index === undefined) {
+      if (this.#waiting.length > 0) this.#flushSoon();
+      return;
+    }
     const wait = { ...existence(this.#options.root), deadlineMs: waitMs };
     this.#stream?.submit({ ...wait, after: this.#after(index) }, (response) => {
       if (isUnfit(response)) return this.#onUnfit();

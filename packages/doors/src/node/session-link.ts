@@ -291,7 +291,10 @@ export class SessionLink {
       settle(failed ?? { ...own, paths: { paths: paths.toSorted() } });
     };
     for (const stream of streams) {
-      stream.submit(request, (answer) => void (answers.push(answer) && finish()));
+      stream.submit(request, (answer) => {
+        answers.push(answer);
+        finish();
+      });
       stream.flush();
     }
     finish();

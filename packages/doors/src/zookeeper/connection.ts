@@ -347,7 +347,9 @@ export class ZookeeperConnection implements FlowOwner {
       },
       outlet: {
         write: (packet) => this.#write(packet),
-        resume: () => void (this.#unread.isHeld && this.#advance()),
+        resume: () => {
+          if (this.#unread.isHeld) this.#advance();
+        },
         silenceMs: () => this.#clock.nowMs() - this.#writtenAtMs,
         idleMs: () => (this.#unread.isHeld ? 0 : this.#clock.nowMs() - this.#heardAtMs),
         end: (reason) => this.end(reason),

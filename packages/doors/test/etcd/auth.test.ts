@@ -79,7 +79,9 @@ async function signIn(name: string): Promise<{ root: string; user: string }> {
   await call("Auth/UserGrantRole", { user: name, role: name });
   await call("Auth/AuthEnable", {});
   const root = await tokenOf("root", "secret");
-  onTestFinished(async () => void (await call("Auth/AuthDisable", {}, root)));
+  onTestFinished(async () => {
+    await call("Auth/AuthDisable", {}, root);
+  });
   return { root, user: await tokenOf(name, "pw") };
 }
 

@@ -11,6 +11,10 @@ export function joinSettlement(
   const leases = new ReadLeases(member, settlement, replica.contact.lease, log);
   settlement.spread = (marks) => replica.spreadMarks(marks);
   replica.contact.onMarks = (marks) => settlement.hear(marks, true);
-  replica.listen({ onSweep: () => void (settlement.isInUse && leases.renew()) });
+  replica.listen({
+    onSweep: () => {
+      if (settlement.isInUse) leases.renew();
+    },
+  });
   return leases;
 }

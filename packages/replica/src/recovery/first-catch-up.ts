@@ -23,14 +23,19 @@ export class FirstCatchUp {
     this.#clock = clock;
     this.#startedAtMs = clock.nowMs();
     this.#storedCommit = recovering || commitIndex === 0 ? undefined : commitIndex;
-    replica.listen({ onStanding: () => void this.isDone });
+    replica.listen({ onStanding: () => this.#review() });
   }
 
   /**
    * Whether the tree has caught up at least once. Remains true if the member falls behind later.
    */
   get isDone(): boolean {
-    return (this.#isDone ||= this.#hasCaughtUp());
+    this.#review();
+    return this.#isDone;
+  }
+
+  #review(): void {
+    this.#isDone ||= this.#hasCaughtUp();
   }
 
   #hasCaughtUp(): boolean {

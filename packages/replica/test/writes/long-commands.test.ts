@@ -86,7 +86,11 @@ test("a leader whom a large delete takes 600 ms longer than the others stays", a
   const { scene, group, replica } = stage;
   const [{ term }, { clock }] = [replica.status(), group.life(replica.node)];
   const index = stage.clear("\0", "\u00ff");
-  replica.listen({ onApplied: (at) => void (at === index && clock.pause()) });
+  replica.listen({
+    onApplied: (at) => {
+      if (at === index) clock.pause();
+    },
+  });
   await scene.run(600);
   clock.resume();
   await scene.run(1_000);

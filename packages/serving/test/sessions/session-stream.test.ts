@@ -11,20 +11,10 @@ const session = 7;
 const secret = new Uint8Array(16);
 const hello = { sessionId: session, secret, timeoutMs: 0, create: false, region: "r" };
 
-/** Opens a session stream, and records when the node touches the session and what it sends. */
-function scene() {
-  const clock = Object.assign(new VirtualClock(), { defer: () => undefined });
-  const sent: Encodable<IServerFrame>[] = [];
-  const touchedAtMs: number[] = [];
-  let isClosed = false;
-  const member = {
-    vouches: true,
-    leader: "a",
-    tree: new Tree(),
-    touch: (id: number) => void (id === session && touchedAtMs.push(clock.nowMs())),
-  };
+/** A host that does nothing but have the member and the clock. */
+function hostOf(member: object, clock: VirtualClock): StreamHost {
   const pipeline = new Pipeline(member as ServingNode, clock as never, Math.random, {}, {});
-  const host = {
+  return {
     member,
     clock,
     writes: { gate: () => ({ clear: () => undefined }) },
@@ -40,14 +30,32 @@ function scene() {
     open: () => undefined,
     forget: () => undefined,
   } as unknown as StreamHost;
+}
+
+/** Opens a session stream, and records when the node touches the session and what it sends. */
+function scene() {
+  const clock = Object.assign(new VirtualClock(), { defer: () => undefined });
+  const sent: Encodable<IServerFrame>[] = [];
+  const touchedAtMs: number[] = [];
+  let isClosed = false;
+  const member = {
+    vouches: true,
+    leader: "a",
+    tree: new Tree(),
+    touch: (id: number) => {
+      if (id === session) touchedAtMs.push(clock.nowMs());
+    },
+  };
   const stream = {
     bufferedBytes: 0,
     // Only notices are recorded, not the frames of the packer.
-    send: (frame) => void (frame.responses ?? sent.push(frame)),
+    send: (frame) => {
+      if (frame.responses === undefined) sent.push(frame);
+    },
     sendEncoded: () => undefined,
     close: () => void (isClosed = true),
   } satisfies AcceptedStream<Encodable<IServerFrame>>;
-  const own = new SessionStream(host, stream, {});
+  const own = new SessionStream(hostOf(member, clock), stream, {});
   const frame = (content: Encodable<IClientFrame>): void => {
     own.onFrame(ClientFrame.decode(ClientFrame.encode(content)));
   };

@@ -108,8 +108,12 @@ export class ConnectionAccount {
       return undefined;
     }
     return {
-      asMember: () => void (this.#remove(entry) && (this.#own += 1)),
-      asOperator: () => void (this.#guests.has(entry) && this.#addGuest(entry, operatorMs)),
+      asMember: () => {
+        if (this.#remove(entry)) this.#own += 1;
+      },
+      asOperator: () => {
+        if (this.#guests.has(entry)) this.#addGuest(entry, operatorMs);
+      },
       asClient: () => !this.#guests.has(entry) || this.#settle(entry),
       leave: () => void this.#remove(entry),
     };

@@ -37,7 +37,9 @@ function scene(limit = 1024) {
     if (caller.seat !== undefined) open.add(caller);
     return caller;
   };
-  const hangUp = (caller: Caller): void => void (open.delete(caller) && caller.seat?.leave());
+  const hangUp = (caller: Caller): void => {
+    if (open.delete(caller)) caller.seat?.leave();
+  };
   const crowd = (port: PortRules, count: number, store?: string) =>
     Array.from({ length: count }, () => call(port, store));
   return { clock, ledger, open, system, account, used, call, hangUp, crowd };

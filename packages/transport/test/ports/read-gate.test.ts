@@ -54,7 +54,11 @@ test("a stopped HTTP/2 connection is not read until it is started", async () => 
   const stopped = dial();
   const [session] = (await once(server, "session")) as [http2.Http2Session];
   const other = dial();
-  onTestFinished(() => void [stopped.destroy(), other.destroy(), server.close()]);
+  onTestFinished(() => {
+    stopped.destroy();
+    other.destroy();
+    server.close();
+  });
   await ask(stopped, "/before");
   await ask(other, "/before");
   const reader = readerOf(session);

@@ -59,7 +59,9 @@ test("no detour leads through a region that a zone of the cluster is kept from",
   const regions = await tierRegions();
   const zone = "/partial-cut-restricted";
   await outside.zones.put(zone, { consistency: "strict", residency: [...regions, own] });
-  onTestFinished(async () => void (await outside.zones.remove(zone)));
+  onTestFinished(async () => {
+    await outside.zones.remove(zone);
+  });
   await until("the region knows the zone", 30_000, () =>
     inside.get(zone, { consistency: "strict" }),
   );

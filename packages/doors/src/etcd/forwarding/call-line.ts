@@ -167,7 +167,10 @@ export class CallLine {
       const parts = this.#parts.get(call) ?? [];
       parts.push(Buffer.from(message.buffer, message.byteOffset, message.byteLength));
       const isWanted = call === 0 || this.#calls.has(call);
-      if (response.more) return void (isWanted && this.#parts.set(call, parts));
+      if (response.more) {
+        if (isWanted) this.#parts.set(call, parts);
+        return;
+      }
       this.#parts.delete(call);
       if (call === 0) this.#share.onShared(this, parts, idsOfRuns(watches));
       else this.#calls.get(call)?.onMessage(parts);

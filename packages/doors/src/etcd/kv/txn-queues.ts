@@ -43,7 +43,9 @@ export class TxnQueues {
     // The attempt's own caller handles the error.
     const tail = outcome.then(rest, () => undefined);
     this.#tails.set(queue, tail);
-    const forget = (): void => void (this.#tails.get(queue) === tail && this.#tails.delete(queue));
+    const forget = (): void => {
+      if (this.#tails.get(queue) === tail) this.#tails.delete(queue);
+    };
     try {
       return await outcome;
     } finally {
