@@ -106,7 +106,7 @@ async function expectToOutlast(
     await until("a write", 30_000, () => contest.hasWritten(next.region, madeMs) || undefined);
     const tookMs = performance.now() - beganMs;
     const what = `${fault} while ${leader.region} leads`;
-    printFigure(`${what} (target: 30 s)`, `goes on after ${(tookMs / 1000).toFixed(1)} s`);
+    printFigure(what, `goes on after ${(tookMs / 1000).toFixed(1)} s`);
     await sleep(Math.max(leaseMs - tookMs, 2_000));
     const acknowledged = [...contest.acknowledged];
     const stored = new Set(await next.read());

@@ -109,7 +109,7 @@ test("a leader whose disk fills up hands over, and catches up later", async (con
   const [filledMs, count] = [performance.now(), writes.count];
   await until("writes go on", 30_000, () => writes.count > count + 20 || undefined);
   const pauseMs = performance.now() - filledMs;
-  printFigure("writes go on (target: 10 s)", `after ${(pauseMs / 1000).toFixed(1)} s`);
+  printFigure("writes go on", `after ${(pauseMs / 1000).toFixed(1)} s`);
 
   expect(await typeBlock(section, 0, runner(cluster))).toMatchObject({ code: 0 });
   expect(await cluster.run(["status"])).toMatchObject({ code: 8 });

@@ -32,7 +32,7 @@ test("hundreds of sessions outlive the leader, and the nodes of killed clients g
   expect(report.expired).toBe(0);
   expect(report.wrongValues).toBe(0);
   printFigure("one event to 300 watchers", `${Math.round(Math.max(...report.fanOutMs))} ms`);
-  const late = `${Math.round(report.ephemeralsLateMs)} ms after the timeout, promised 2000 ms`;
+  const late = `${Math.round(report.ephemeralsLateMs)} ms after the timeout`;
   printFigure("ephemeral nodes of killed clients are gone", late);
 });
 

@@ -25,7 +25,7 @@ export async function sickSite(layout: Layout, ailment: Ailment, forMs: number):
       return lead.region === "east" ? undefined : lead;
     });
   });
-  printFigure("the lead has left (target: 10 s)", `after ${Math.round(elapsedMs)} ms`);
+  printFigure("the lead has left", `after ${Math.round(elapsedMs)} ms`);
   // While the sick site leads, a write can outlast etcd's timeout.
   await writers.untilAllWrite();
   printFigure("writes that failed until then", `${writers.failures.splice(0).length}`);

@@ -18,7 +18,7 @@ import {
 import { claimPorts, Scratch } from "../support/scratch.ts";
 
 const memoryBytesMax = 1.8e9;
-/** The target is 40% of a core for all processes. A process that spins takes all it can get. */
+/** These bounds find a process that spins. The count "at rest" guards what idling takes. */
 const restShareMax = 1.5;
 const processRestShareMax = 0.5;
 /** The length of a window in which an idle platform is measured, and the maximum windows. */
@@ -52,16 +52,16 @@ afterAll(async () => {
 test("npm start serves, rests cheaply and leaves nothing after SIGINT", async (context) => {
   context.skip(!hasProcessTable, "needs /proc");
   await using platform = await Platform.start(scratch, { byNpm: true });
-  printFigure("npm start until it serves (promised: 15 s)", seconds(platform.readyMs));
+  printFigure("npm start until it serves", seconds(platform.readyMs));
   const client = await platform.connect("eu-west");
   for (const [path, data] of Object.entries(written)) await client.create(path, data);
   const shares = await restingShares(platform);
   const share = sum(shares);
   const bytes = residentBytes(platform.processes());
-  printFigure("at rest (promised: 40 % of a core)", `${(share * 100).toFixed(1)} %`);
+  printFigure("at rest", `${(share * 100).toFixed(1)} %`);
   printFigure("memory (promised: 1.8 GB)", `${(bytes / 1e9).toFixed(2)} GB`);
   const { elapsedMs } = await timed(() => platform.stop("SIGINT"));
-  printFigure("SIGINT until the end (promised: 2 s)", seconds(elapsedMs));
+  printFigure("SIGINT until the end", seconds(elapsedMs));
   await holdsNothing(platform);
   expect(bytes).toBeLessThan(memoryBytesMax);
   expect(share).toBeLessThan(restShareMax);
@@ -101,7 +101,7 @@ test("nothing is left behind, and nothing lost, when the supervisor is killed", 
 test("SIGTERM ends a platform with nothing to complain of, and leaves nothing", async () => {
   const platform = running(third ?? second);
   const { value, elapsedMs } = await timed(() => platform.stop("SIGTERM"));
-  printFigure("SIGTERM until the end (promised: 2 s)", seconds(elapsedMs));
+  printFigure("SIGTERM until the end", seconds(elapsedMs));
   expect(value).toEqual({ code: 0, signal: null });
   await holdsNothing(platform);
 });

@@ -62,7 +62,7 @@ test("the reads of a region go on after the death of its edge", async () => {
     longestMs = Math.max(longestMs, performance.now() - lastMs);
     lastMs = performance.now();
   }
-  printFigure("longest pause of eventual reads (promised: 3 s)", `${Math.round(longestMs)} ms`);
+  printFigure("longest pause of eventual reads", `${Math.round(longestMs)} ms`);
   await until("the edge serves again", restartMsMax, () => servedBy("edge"));
 
   async function servedBy(tier: string): Promise<true | undefined> {
@@ -93,10 +93,7 @@ async function losesNode(name: string, region: string, writes: AcknowledgedWrite
   });
   await sleep(aroundMs);
   const pauseMs = writes.longestPauseMs(killedMs);
-  printFigure(
-    `longest pause after kill -9 of ${name} (promised: 3 s)`,
-    `${Math.round(pauseMs)} ms`,
-  );
+  printFigure(`longest pause after kill -9 of ${name}`, `${Math.round(pauseMs)} ms`);
 }
 
 async function holdsWord(writes: AcknowledgedWrites, region: string): Promise<void> {

@@ -1,4 +1,4 @@
-/** Prints a measurement next to its target, so that it appears in the log of every run. */
+/** Prints a measurement for the log of a run. It promises nothing: only an assertion can. */
 export function printFigure(what: string, figure: string): void {
   console.info(`${what}: ${figure}`);
 }

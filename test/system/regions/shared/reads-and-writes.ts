@@ -58,7 +58,7 @@ test("an eventual read crosses no region", async () => {
     expect(read.value.receipt.servedBy).toMatchObject({ region: "us-west", tier: "edge" });
     timesMs.push(read.elapsedMs);
   }
-  printTimes("eventual read at an edge (promised: under 5 ms)", timesMs);
+  printTimes("eventual read at an edge", timesMs);
 });
 
 test("a near cache answers without waiting, and has own writes", async () => {
@@ -76,7 +76,7 @@ test("a near cache answers without waiting, and has own writes", async () => {
   const { user, system } = process.cpuUsage(before);
   expect(read).toBe(500_000);
   const rate = Math.round((500_000 * 1_000_000) / (user + system));
-  printFigure("reads of a near cache (promised: over 1,000,000/s)", `${rate}/s`);
+  printFigure("reads of a near cache", `${rate}/s`);
   for (let count = 1; count <= 8; count += 1) {
     await client.set(path, `${count}`);
     expect((await client.get(path, eventual)).text).toBe(`${count}`);
@@ -135,7 +135,7 @@ test("an eventual read crosses no region after a strict one, whatever came betwe
     expect(read.value.receipt.servedBy).toMatchObject({ region: "us-west", tier: "edge" });
     timesMs.push(read.elapsedMs);
   }
-  printTimes("eventual read after a strict one (promised: under 5 ms)", timesMs);
+  printTimes("eventual read after a strict one", timesMs);
 });
 
 test("a token of one region's client is honoured by the others", async () => {
@@ -159,7 +159,7 @@ test("a regional write at home crosses no region", async () => {
     expect(value.receipt.servedBy.region).toBe("eu-west");
     timesMs.push(elapsedMs);
   }
-  printTimes("regional write at home (promised: under 30 ms)", timesMs);
+  printTimes("regional write at home", timesMs);
 });
 
 test("a regional write comes to another region's mirror", async () => {
@@ -179,7 +179,7 @@ test("a regional write comes to another region's mirror", async () => {
     );
     timesMs.push(elapsedMs);
   }
-  printTimes(`eu-west to a mirror in apac (promised: ${delayMs + 200} ms)`, timesMs);
+  printTimes(`eu-west to a mirror in apac, ${delayMs} ms away`, timesMs);
   expect((await away.get(path, { consistency: "regional" })).text).toBe("14");
 });
 

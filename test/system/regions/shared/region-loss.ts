@@ -24,7 +24,7 @@ test("when the primary region dies the secondary takes over, and nothing is lost
   const killedMs = performance.now();
   const survivor = await platform().connect("eu-west");
   const first = await timed(() => survivor.create("/global/after", "", { deadlineMs }));
-  printFigure("strict write after the primary died (promised: 15 s)", ms(first.elapsedMs));
+  printFigure("strict write after the primary died", ms(first.elapsedMs));
   const leader = await until("the status names the new leader", 30_000, () => otherLeader());
   expect(leader.leaderRegion).toBe("eu-central");
   await writes.untilNext();
@@ -54,7 +54,7 @@ test("the old primary comes back as a follower, and leads again after a transfer
   await sleep(aroundMs);
   await writes.stop();
   const pauseMs = writes.longestPauseMs(movedMs);
-  printFigure("transfer (promised: 2 s)", `${ms(value.pauseMs)}, ${ms(pauseMs)} without an answer`);
+  printFigure("transfer", `${ms(value.pauseMs)}, ${ms(pauseMs)} without an answer`);
   expect(value.region).toBe("us-east");
   expect(await leadingRegion()).toBe("us-east");
   await holdsWord(writes);
