@@ -3,7 +3,7 @@
  * fails. Exits with status 1 if any step fails.
  *
  * `npm run check:fast` takes less than a minute and is meant for use before a commit. It lints only
- * the files that differ from `main`, and enforces the repository rules.
+ * the files that differ from `main`, and omits the checks of unused code and of the protocol.
  */
 import { execFileSync, spawn } from "node:child_process";
 import { availableParallelism } from "node:os";
@@ -12,7 +12,11 @@ import { delimiter, resolve } from "node:path";
 const root = resolve(import.meta.dirname, "..");
 const isFast = process.argv.includes("--fast");
 const lint = ["lint", "oxlint", "--type-aware", "--deny-warnings"];
-const rules = ["vitest", "run", "--config", "test/vitest.config.ts", "--project", "repository"];
+const format = ["format", "oxfmt", "--check", "."];
+const vitest = ["vitest", "run", "--config", "test/vitest.config.ts"];
+const rules = ["rules", ...vitest, "--project", "repository"];
+/** The protocol of the last release, as `buf build` wrote it. A shallow clone has it too. */
+const releasedProtocol = "test/compatibility/fixtures/protocol.binpb";
 const generated = [
   ["generated code", "node", "packages/wire/generate.mjs", "--check"],
   ["reference", "node", "--import", "tsx", "test/reference/main.ts", "--check"],
@@ -24,14 +28,17 @@ const generated = [
  */
 const first = [["types", "tsc", "-b", "packages"]];
 
+/** The longest steps come first, so that all cores finish at about the same time. */
 const others = isFast
-  ? [["format", "oxfmt", "--check", "."], ...lintChanged(), ["rules", ...rules], ...generated]
+  ? [rules, ...lintChanged(), format, ...generated]
   : [
-      ["format", "oxfmt", "--check", "."],
       [...lint, "packages", "test", "deploy"],
+      rules,
       ["unused code", "knip", "--no-progress", "--no-config-hints"],
+      format,
       ...generated,
       ["protocol", "buf", "lint", "protos"],
+      ["compatibility", "buf", "breaking", "protos", "--against", releasedProtocol],
     ];
 
 /** Returns the step that lints files that differ from `main`, or no step if there are none. */
@@ -45,20 +52,16 @@ function lintChanged() {
   return sources.length === 0 ? [] : [[...lint, ...sources]];
 }
 
-/** Advisory steps: they suggest cleanups but never fail the check. */
-const advice = new Set(["unused code"]);
-
-/** Runs one step. @returns {Promise<boolean>} true if it succeeded or is advisory */
+/** Runs one step. @returns {Promise<boolean>} true if it succeeded */
 async function run([name, command, ...args]) {
   const startedMs = performance.now();
   const { status, output } = await execute(command, args);
   const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
-  const isAdvice = advice.has(name);
-  const verdict = status === 0 ? "ok" : isAdvice ? "advice" : "FAILED";
+  const verdict = status === 0 ? "ok" : "FAILED";
   process.stdout.write(`${name.padEnd(16)}${verdict.padEnd(8)}${seconds.padStart(6)} s\n`);
   if (status === 0) return true;
   process.stdout.write(`  $ ${command} ${args.join(" ")}\n${output.replace(/^/gm, "  ")}\n`);
-  return isAdvice;
+  return false;
 }
 
 /** Runs a command, and never rejects. @returns {Promise<{ status: number, output: string }>} */

@@ -38,7 +38,7 @@ export interface Codec<T> {
 }
 
 /** Limits the nested messages of one `decode`. Two bytes on the wire can take 400 in the heap. */
-export interface PartsBudget {
+interface PartsBudget {
   /** `decode` subtracts one for each nested message. */
   left: number;
 }

@@ -39,7 +39,7 @@ export const backendRoot = "/regions/us-west/kept";
 export const backendDoorRoot = "/regions/eu-west/backend";
 
 /** The URL of the backend. */
-export function backendOf(basePort: number): string {
+function backendOf(basePort: number): string {
   return `etcd://${addressOf("backend", basePort)}/app/`;
 }
 

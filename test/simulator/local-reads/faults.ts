@@ -3,7 +3,7 @@ import { type Stage, writerRegions } from "../writers/stage.ts";
 import type { Setting, Work } from "./work.ts";
 
 /** A fault's target: the owner of a zone, and a region. */
-export interface Target extends Setting {
+interface Target extends Setting {
   readonly work: Work;
   readonly owner: string;
   readonly region: string;

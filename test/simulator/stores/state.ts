@@ -6,7 +6,7 @@ export const ballast = { key: "/ballast", bytes: 256 * 1024 };
 export const looseKeys = ["/a", "/c", `${head}/child`];
 
 /** A write. The model learns its revision or zxid from the first answer that shows it. */
-export interface Write {
+interface Write {
   revision?: number;
 }
 

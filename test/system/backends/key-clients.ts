@@ -9,7 +9,7 @@ import { pythonWith } from "../support/installed.ts";
 import type { Scratch } from "../support/scratch.ts";
 import { base64 } from "./real-etcd.ts";
 
-export interface Found {
+interface Found {
   readonly text: string;
   readonly version: number;
   readonly isOwned: boolean;

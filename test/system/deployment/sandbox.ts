@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { root } from "../support/program.ts";
 
 /** A host directory that is mounted in a sandbox. */
-export interface Mount {
+interface Mount {
   readonly source: string;
   readonly target: string;
   readonly isWritable: boolean;

@@ -9,7 +9,7 @@ import { type NodeHealth, nodeHealth } from "./node-health.ts";
 import { type ZoneHealth, zoneHealths } from "./zone-health.ts";
 
 /** Whether a group would survive the loss of its leader's region. */
-export interface Failover extends Judgement {
+interface Failover extends Judgement {
   /** If it would, the other clusters that would stop. Absent if there are none. */
   readonly stops?: readonly string[];
 }

@@ -20,7 +20,7 @@ export interface StoredValue {
 type KnownValue = Omit<StoredValue, "prefetch">;
 
 /** Takes new values. They are readable at once, and durable once a snapshot lists them. */
-export interface ValueSink {
+interface ValueSink {
   /** The caller must not modify `data` afterwards. */
   put(data: Uint8Array, hash: Pick<StoredValue, "low" | "high">): StoredValue;
   /** Resolves once more may be put. @throws {StorageError} FULL (retryable), IO. */
