@@ -2,4 +2,5 @@
 export { platformOf } from "../src/listeners/door-owner.ts";
 export { unlistClosedDoors } from "../src/listeners/member-list.ts";
 export { withDetours } from "../src/router/detours.ts";
+export { refusalToken } from "../src/router/refusal-token.ts";
 export { withRouting } from "../src/router/routing.ts";
