@@ -88,20 +88,14 @@ function mix(hash: Hash, word: number): void {
   hash.high = (other << 7) | (other >>> 25);
 }
 
-/** Like `mix` for each whole word, with the lanes in registers. */
+/** Mixes in each whole word. It works on a local copy of the hash, which V8 keeps in registers. */
 function mixWords(hash: Hash, view: DataView): void {
-  let low = hash.low | 0;
-  let high = hash.high | 0;
+  const lanes = { low: hash.low | 0, high: hash.high | 0 };
   for (let place = 0, last = view.byteLength - 4; place <= last; place += 4) {
-    const word = view.getInt32(place, true);
-    const spread = Math.imul(word, 0xcc9e2d51);
-    const one = low ^ Math.imul((spread << 15) | (spread >>> 17), 0x1b873593);
-    const other = Math.imul(high ^ word, 0x01000193);
-    low = (Math.imul((one << 13) | (one >>> 19), 5) + 0xe6546b64) | 0;
-    high = (other << 7) | (other >>> 25);
+    mix(lanes, view.getInt32(place, true));
   }
-  hash.low = low;
-  hash.high = high;
+  hash.low = lanes.low;
+  hash.high = lanes.high;
 }
 
 function finish(lane: number): number {
