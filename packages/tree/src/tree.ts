@@ -1,17 +1,5 @@
 import { applyCommand } from "./apply-command.ts";
-import { concurrentValues, type ReplicatedValue, type Version } from "@meridian/merge";
-import {
-  type EdgeCopies,
-  type Ownership,
-  type Zone,
-  zonesPath,
-  type ZoneTable,
-} from "@meridian/zones";
-import type { AccessRules } from "./access/access-rules.ts";
-import type { Authorities } from "./authority/authorities.ts";
-import type { Jumps } from "./authority/jumps.ts";
 import { type Rehearse, rehearse } from "./authority/rehearsal.ts";
-import type { Absence } from "./zones/absences.ts";
 import type { Change, Position, Transaction } from "./change.ts";
 import type { Command, Operation } from "./command.ts";
 import type { Failure, Refused } from "./failure.ts";
@@ -20,12 +8,8 @@ import type { HistoryRead, LastMerge } from "./history/history.ts";
 import { type Footprint, footprintOf, isGrowth } from "./footprint.ts";
 import { foresee, refuseSize } from "./nodes/node-commands.ts";
 import { type RecordRefusal, refuseRecordWrite, type Writer } from "./records/record-write.ts";
-import type { Loss } from "./zones/journal.ts";
-import { allNames, type ChildrenPage, type NamesPage, pageOfNames } from "./nodes/child-names.ts";
-import { provisionalNode } from "./provisional/provisional-commands.ts";
-import type { ProvisionalNode, ProvisionalWrites } from "./provisional/provisional-writes.ts";
 import type { TreeOptions } from "./tree-options.ts";
-import { isTight, type QuotaUsage } from "./quotas/quota-meter.ts";
+import { isTight } from "./quotas/quota-meter.ts";
 import { importSealedHistory, type SealedHistoryImport } from "./earlier/sealed-history.ts";
 import type { StoredValue } from "./nodes/stored-value.ts";
 import type { PlainNode } from "./nodes/plain-node.ts";
@@ -35,28 +19,14 @@ import { rangesOf, type TreeRanges } from "./ranges/tree-ranges.ts";
 import type { Applied } from "./result.ts";
 import { type SeedFilter, type SeedRange, seedRanges } from "./remote/seed.ts";
 import type { Copies } from "./remote/copies.ts";
-import type { Session } from "./sessions/session-table.ts";
 import { type SnapshotRecord, takeSnapshot, type TreeSnapshot } from "./snapshot/snapshot.ts";
 import type { Stores } from "./stores/stores.ts";
 import { State, type TreeLimits } from "./state.ts";
-import type { AccessList } from "./nodes/access-list.ts";
-import { countBelow, countBound } from "./nodes/subtree-walk.ts";
-import type { Stat } from "./nodes/stat.ts";
-import {
-  type Branches,
-  branchesOf,
-  departedSessions,
-  movingSessions,
-} from "./zones/moving-sessions.ts";
 import { digestZone, type ZoneDigest } from "./zones/zone-digest.ts";
-import { type ZoneFit, zoneFit } from "./zones/zone-fit.ts";
-import type { RegionEntry } from "./zones/region-list.ts";
-import { standInFor } from "./zones/withheld-writes.ts";
 import { ValueReader } from "./values/reader.ts";
 import { Znode } from "./nodes/znode.ts";
 import { mirrorNodes, mirrorProgress, mirrorTransaction } from "./remote/edge-mirror.ts";
-import type { Holding } from "./groups/holding.ts";
-import { usersOf, type ZoneUsers } from "./groups/zone-users.ts";
+import { PlacementView } from "./zones/placement-view.ts";
 
 /** Builds a tree from a snapshot's records, which must be added in order. */
 export interface TreeRestorer {
@@ -73,8 +43,11 @@ export interface TreeRestorer {
  * The state machine of a cluster: it takes committed commands and returns results and changes. The
  * same commands produce the same tree on every replica. One tree holds the nodes that the cluster
  * owns, its mirrors of other clusters, and the eventual zones. The zone table distinguishes them.
+ *
+ * This class has the commands, the history, digests and snapshots. It inherits the other reads from
+ * `ContentView` and `PlacementView`.
  */
-export class Tree {
+export class Tree extends PlacementView {
   /** The snapshots of other clusters that have arrived in part. */
   readonly copies: Readonly<Pick<Copies, "all" | "hasTorn" | "tornAt" | "mixedAt">>;
   readonly ranges: TreeRanges;
@@ -97,7 +70,9 @@ export class Tree {
   #digested: { index: number; path: string; digest: ZoneDigest } | undefined;
 
   constructor({ incarnation = 1, limits = {}, archive, values }: TreeOptions = {}) {
-    this.#state = new State(limits, incarnation, archive, values);
+    const state = new State(limits, incarnation, archive, values);
+    super(state);
+    this.#state = state;
     this.versions = this.#state.versions;
     this.values = new ValueReader(this.#state);
     this.copies = this.#state.copies;
@@ -159,124 +134,9 @@ export class Tree {
     return this.#state.nodes.catchUp(nodesMax);
   }
 
-  /** Name of the cluster, or "" before it is bootstrapped. */
-  get cluster(): string {
-    return this.#state.cluster;
-  }
-
-  /**
-   * The cluster's incarnation, which a forced promotion increments. Indexes of different
-   * incarnations are not comparable.
-   */
-  get incarnation(): number {
-    return this.#state.incarnation;
-  }
-
-  /** Whether any zone is restricted to some regions. */
-  get isRestricted(): boolean {
-    return this.#state.zones.isRestricted;
-  }
-
-  /**
-   * Last index whose log entry may hold data that is not allowed in this region, or 0. A snapshot
-   * at or after this index holds no such data.
-   */
-  get residueIndex(): number {
-    return this.#state.residueIndex;
-  }
-
-  /**
-   * Last index at which the history was cut, for example when a residency rule evicted data from
-   * this region, or 0. Followers and watchers must reconnect.
-   */
-  get evictedIndex(): number {
-    return this.#state.evictedIndex;
-  }
-
-  /**
-   * Whether a region that has followed this cluster up to `index` is missing data that it is now
-   * allowed to hold. With `fetches`, it gets ranges by itself where the tables have epochs.
-   */
-  lacks(region: string, index: number, fetches: boolean = false): boolean {
-    return this.#state.admissions.lacks(region, index, fetches);
-  }
-
-  /** Whether some zone is not fully copied to edges. */
-  get sparesEdges(): boolean {
-    return this.#state.zones.sparesEdges;
-  }
-
-  /** Returns how edges copy a path and its subtree; see `ZoneTable.copiesAtEdges`. */
-  copiesAtEdges(path: string): EdgeCopies {
-    return this.#state.zones.copiesAtEdges(path);
-  }
-
-  /**
-   * Whether an edge that has followed this cluster up to an index needs a new snapshot, because the
-   * set of data that it may hold has grown or shrunk. With `drops`, the edge itself drops the data
-   * that it may no longer hold.
-   */
-  lacksAtEdge(index: number, drops: boolean): boolean {
-    return this.#state.admissions.lacksAtEdge(index, drops);
-  }
-
-  /** All regions that have a regional cluster. */
-  get regions(): readonly string[] {
-    const state = this.#state;
-    if (state.founding !== undefined) return state.regions;
-    return (this.children("/regions")?.names ?? []).filter((name) => !state.isRemoved(name));
-  }
-
-  /** The groups, and the added or removed regions. The array is replaced when the list changes. */
-  get regionList(): readonly RegionEntry[] {
-    return this.#state.regionList;
-  }
-
-  /** What this tree stores. The object is replaced when the zone table changes. */
-  get holding(): Holding {
-    return this.#state.holding;
-  }
-
-  /** Whether a cluster is a group, as the global tier is, and not a region. */
-  isGroup(cluster: string): boolean {
-    return this.#state.isGroup(cluster);
-  }
-
-  /** Finds what ties the zone of a path to this cluster. It visits every session. */
-  usersOf(path: string): ZoneUsers {
-    return usersOf(this.#state, path, this.stores.at(path) !== undefined);
-  }
-
-  /** Whether a region or group was removed from the platform. */
-  isRemoved(region: string): boolean {
-    return this.#state.isRemoved(region);
-  }
-
-  /** Whether this region is leaving the platform or has left it, and so accepts no writes. */
-  get isClosed(): boolean {
-    return this.#state.isClosed;
-  }
-
-  /**
-   * Returns a replacement for a command that refers to data that this log may not hold. Returns
-   * undefined for any other command.
-   */
-  standInFor(command: Command): Command | undefined {
-    return standInFor(this.#state.holding, command);
-  }
-
   /** Index of the last entry that was applied or skipped. */
   get appliedIndex(): number {
     return this.#state.appliedIndex;
-  }
-
-  get nodeCount(): number {
-    return this.#state.nodes.size;
-  }
-
-  /** Total size of the data in all nodes, in bytes. */
-  get dataBytes(): number {
-    return this.#state.nodes.dataBytes;
   }
 
   /** Estimates of the tree's memory and disk usage. */
@@ -287,161 +147,6 @@ export class Tree {
   /** Whether a write would grow the tree. */
   isGrowth(operation: Operation, exceptLocks: boolean = false): boolean {
     return isGrowth(this.#state.nodes, operation, exceptLocks);
-  }
-
-  /** Whether any zone requires writes to be acknowledged by other regions. */
-  get asksAcks(): boolean {
-    return this.#state.zones.asksAcks;
-  }
-
-  /** Number of tombstones retained for eventual zones. */
-  get tombstoneCount(): number {
-    return this.#state.eventual.tombstoneCount;
-  }
-
-  /** Regions that are or were marked as away. */
-  get absences(): readonly Absence[] {
-    return this.#state.absences.list;
-  }
-
-  /** Whether a region's changes are ignored up to `index` in its log; see `Absence`. */
-  excludes(region: string, index: number): boolean {
-    return this.#state.absences.excludes(region, index);
-  }
-
-  /** Values that lost to concurrent writes, oldest first. */
-  losses(): IterableIterator<Loss> {
-    return this.#state.journal.entries();
-  }
-
-  /** Provisional writes that this region accepted for other clusters, with their outcomes. */
-  get provisional(): Omit<ProvisionalWrites, "add" | "settle" | "hide"> {
-    return this.#state.provisional;
-  }
-
-  /**
-   * Returns a node with the pending provisional writes applied, or undefined if there are none.
-   * `node` is undefined if the writes delete it.
-   */
-  provisionalNode(path: string): { readonly node: ProvisionalNode | undefined } | undefined {
-    const state = this.#state;
-    if (state.provisional.pendingCount === 0) return undefined;
-    if (state.provisional.latest(path) === undefined) return undefined;
-    return { node: provisionalNode(state, path) };
-  }
-
-  /**
-   * Returns a node's concurrent values from different regions, with the visible one first. Returns
-   * an empty list if the node does not exist or has only one value.
-   */
-  concurrentValues(path: string): readonly Version[] {
-    const { nodes, zones } = this.#state;
-    const merged = nodes.get(path)?.merged;
-    return merged === undefined ? [] : concurrentValues(zones.ownership(path).zone, merged);
-  }
-
-  /**
-   * Returns the replicated state of a node or tombstone in an eventual zone, as used in merges with
-   * other regions. Returns undefined if the path was never written or its zone has a single owner.
-   */
-  replicatedValue(path: string): ReplicatedValue | undefined {
-    const { zone } = this.ownership(path);
-    return zone.consistency === "eventual" ? this.#state.eventual.stateOf(path, zone) : undefined;
-  }
-
-  get sessionCount(): number {
-    return this.#state.sessions.size;
-  }
-
-  session(id: number): Session | undefined {
-    return this.#state.sessions.get(id);
-  }
-
-  /** Whether a session's numbered write has been applied, so that a retry changes nothing. */
-  hasAnswered({ session, sequence }: Command): boolean {
-    const { sessions } = this.#state;
-    return sessions.get(session) !== undefined && sessions.recall(session, sequence) !== undefined;
-  }
-
-  sessions(): IterableIterator<Session> {
-    return this.#state.sessions.values();
-  }
-
-  /** Returns a node's data and Stat. The caller must not modify the data. */
-  get(path: string): { readonly data: Uint8Array; readonly stat: Stat } | undefined {
-    const node = this.#state.nodes.get(path);
-    return node === undefined ? undefined : { data: node.data, stat: node.stat() };
-  }
-
-  /** Number of nodes below a path, counted one by one; undefined if it does not exist. */
-  countBelow(path: string): number | undefined {
-    const node = this.#state.nodes.get(path);
-    return node && countBelow(node);
-  }
-
-  /** See `countBound`. */
-  countBound(path: string): number | undefined {
-    const node = this.#state.nodes.get(path);
-    return node && countBound(node);
-  }
-
-  /** The access rules, or undefined if access is unrestricted. */
-  get rules(): AccessRules | undefined {
-    return this.#state.rules;
-  }
-
-  /**
-   * Whether an existing node may have a restrictive access control list. False positives are
-   * possible.
-   */
-  get isGuarded(): boolean {
-    return this.#state.nodes.isGuarded;
-  }
-
-  /** Access control list of an existing node. If undefined, access is unrestricted. */
-  accessOf(path: string): AccessList | undefined {
-    return this.#state.nodes.get(path)?.acl;
-  }
-
-  stat(path: string): Stat | undefined {
-    return this.#state.nodes.get(path)?.stat();
-  }
-
-  /** Returns one page of a node's child names, in code unit order. */
-  children(path: string, page: ChildrenPage = {}): NamesPage | undefined {
-    const node = this.#state.nodes.get(path);
-    return node && pageOfNames(node, page);
-  }
-
-  /** Returns a point-in-time list of a node's child names, readable while the tree changes. */
-  childNames(path: string): Iterable<string> {
-    return allNames(this.#state.nodes.get(path));
-  }
-
-  /** The current zones. The array is replaced when the table changes. */
-  get zonesInForce(): readonly Zone[] {
-    return this.#state.zones.zones;
-  }
-
-  /** Judges this cluster's data against a proposed zone table. */
-  zoneFit(table: ZoneTable): ZoneFit {
-    return zoneFit(this.#state, table);
-  }
-
-  /** The zone table and its version. */
-  zones(): { readonly zones: readonly Zone[]; readonly version: number } {
-    const { zones, nodes } = this.#state;
-    return { zones: zones.zones, version: nodes.get(zonesPath)?.version ?? 0 };
-  }
-
-  /** Describes what a recent entry changed in the zone table; undefined if that is not known. */
-  zoneChangeAt(index: number): string | undefined {
-    return this.#state.zoneChanges.at(index);
-  }
-
-  /** The quotas of this cluster with their usage, in table order. */
-  quotas(): readonly QuotaUsage[] {
-    return this.#state.nodes.quotas.usages();
   }
 
   /** Returns a refusal if a client's write exceeds the size limits, otherwise undefined. */
@@ -471,39 +176,6 @@ export class Tree {
   /** Lets `play` tentatively apply commands, one after another. The tree is left unchanged. */
   rehearse<Outcome>(play: (attempt: Rehearse) => Outcome): Outcome {
     return rehearse(this.#state, play);
-  }
-
-  /** The roots whose authority is, or once was, a backend, and the numberings of mirrors. */
-  get authorities(): Pick<Authorities, "all" | "get" | "gaps" | "addGap" | "numberings"> {
-    return this.#state.authorities;
-  }
-
-  /** The offsets that convert this log's indexes to the revisions and zxids that doors report. */
-  get jumps(): Jumps {
-    return this.#state.authorities.jumps;
-  }
-
-  /** See `SessionTable.hasHashedLeases`. */
-  get hasHashedLeases(): boolean {
-    return this.#state.sessions.hasHashedLeases;
-  }
-
-  /** Returns the sequence number for a node's next sequential child, or 0 for a missing node. */
-  nextSequence(path: string): number {
-    return this.#state.nodes.get(path)?.nextSequence ?? 0;
-  }
-
-  /** Returns the cluster that accepts writes to a path, and the path's zone. */
-  ownership(path: string): Ownership {
-    return this.#state.zones.ownership(path);
-  }
-
-  /**
-   * Position up to which each other cluster has been replicated. Index 0 means that the mirror's
-   * age is unknown and it needs a new snapshot.
-   */
-  cursors(): ReadonlyMap<string, Position> {
-    return this.#state.cursors;
   }
 
   /** While set, up to 64 MiB more history stay in memory, for consumers that read a snapshot. */
@@ -597,37 +269,6 @@ export class Tree {
    */
   eventualDigest(prefix: string): string {
     return hexOf(this.#state.eventual.digest(prefix));
-  }
-
-  /**
-   * Returns the offset added to this cluster's indexes to form fencing tokens, if the path has
-   * moved here.
-   */
-  fenceAt(path: string): number {
-    const { zones, cluster } = this.#state;
-    if (!zones.isFenced) return 0;
-    return zones.ownership(path).cluster === cluster ? zones.fenceAt(path) : 0;
-  }
-
-  /**
-   * Sessions whose ephemeral nodes are moving to other clusters with their zones, keyed by the new
-   * home.
-   */
-  movingSessions(): ReadonlyMap<string, ReadonlySet<Session>> {
-    return movingSessions(this.#state);
-  }
-
-  /**
-   * Sessions of etcd and ZooKeeper clients whose ephemeral nodes have moved to other clusters,
-   * keyed by the current home.
-   */
-  departedSessions(): ReadonlyMap<string, ReadonlySet<Session>> {
-    return departedSessions(this.#state);
-  }
-
-  /** The other clusters in which a session owns ephemeral nodes, or soon will. */
-  branchesOf(session: number, isUnrecorded: boolean = false): Branches {
-    return branchesOf(this.#state, session, isUnrecorded);
   }
 
   /**
