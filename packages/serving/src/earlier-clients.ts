@@ -7,7 +7,7 @@ import {
   type ITopologyResponse,
   Tier,
 } from "@meridian/wire";
-import { pathOf } from "./reads/reads.ts";
+import { pathOf } from "./reads/open-read.ts";
 import { encodeRefusal, type Refusal } from "./refusal.ts";
 
 /**

@@ -16,8 +16,8 @@ export const copyPlants: readonly Plant[] = [
     name: "torn-copy-read",
     what: "reads are answered while a large copy is applied part by part",
     file: "packages/serving/src/reads/reads.ts",
-    find: "const stale = torn ?? this.#refuseStale(",
-    replace: "const stale = this.#refuseStale(",
+    find: "const stale = torn ?? refuseStale(",
+    replace: "const stale = refuseStale(",
     ...found,
   },
   {

@@ -50,7 +50,7 @@ export const localReadPlants: readonly Plant[] = [
   {
     name: "read-lease-without-quorum",
     what: "a member grants a lease on strict reads without a read index",
-    file: "packages/serving/src/reads/reads.ts",
+    file: "packages/serving/src/reads/platform-reads.ts",
     find: "this.#member.barrier(deadlineAtMs, grant);",
     replace: "grant(true);",
     scenario: "local-reads",

@@ -89,7 +89,7 @@ export const platformPlants: readonly Plant[] = [
   {
     name: "token-not-waited-for",
     what: "a mirror that is behind a token answers all the same",
-    file: "packages/serving/src/reads/reads.ts",
+    file: "packages/serving/src/reads/read-positions.ts",
     find: '      if (reached === "behind") {',
     replace: '      if (reached === "behind" && position.index < 0) {',
     scenario: "platform",

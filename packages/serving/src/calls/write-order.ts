@@ -89,10 +89,15 @@ export class WriteOrder {
     const stale: Refusal = { code: "STALE", message, hint: position.cluster };
     return new Promise((resolve) => {
       const cancel = this.#clock.after(withinMs, () => resolve(stale));
-      this.#pipeline.reads.reach(path, [position], this.#clock.nowMs() + withinMs, (refusal) => {
-        cancel();
-        resolve(refusal?.code === "STALE" ? stale : refusal);
-      });
+      this.#pipeline.reads.positions.reach(
+        path,
+        [position],
+        this.#clock.nowMs() + withinMs,
+        (refusal) => {
+          cancel();
+          resolve(refusal?.code === "STALE" ? stale : refusal);
+        },
+      );
     });
   }
 }

@@ -1,14 +1,5 @@
 import type { AdmissionControl, Caller, FrameHandler, FrameStream } from "@meridian/transport";
-import {
-  type EdgeConsumer,
-  type HistoryEntry,
-  isWithin,
-  mayHold,
-  type Position,
-  selectedBy,
-  type Transaction,
-  validatePath,
-} from "@meridian/tree";
+import { mayHold, type Position, validatePath } from "@meridian/tree";
 import {
   type Encodable,
   type IChangeFrame,
@@ -23,14 +14,12 @@ import { refuseOutdated } from "../access/outdated-rules.ts";
 import { mayHide, refuseHidden } from "../access/visibility.ts";
 import type { CallerAccount } from "../callers/caller-account.ts";
 import type { CallerAccounts } from "../callers/caller-accounts.ts";
-import type { ChangePacker, FrameContent } from "./change-packer.ts";
+import type { ChangePacker } from "./change-packer.ts";
 import { type Clock, inTurn } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { Bookmarks } from "./bookmarks.ts";
 import { ConsumerCharge } from "./consumer-charge.ts";
-import { copyNotice } from "./copy-notice.ts";
-import { edgeOf, withinEdge } from "./edge-filter.ts";
-import { costOf, frameBytesMax, isApart } from "./frame-sizes.ts";
+import { frameBytesMax } from "./frame-sizes.ts";
 import { Inventory } from "./inventory.ts";
 import type { OversizedChanges } from "./oversized-changes.ts";
 import type { Popularity } from "./popularity.ts";
@@ -54,18 +43,11 @@ import {
 } from "./stream-opening.ts";
 import type { Refusal } from "../refusal.ts";
 import { stuckMs } from "../streams/stuck.ts";
-import type { TracedChange } from "../traces/traces.ts";
 import { HeldStream } from "../settlement/held-output.ts";
 import type { Settlement } from "../settlement/settlement.ts";
 import { depths } from "../settlement/unsettled-writes.ts";
+import { HistoryFrames } from "./history-frames.ts";
 
-/**
- * While another region lags by more than this many indexes, a frame that has reached
- * `frameBytesMin` ends at the next aligned index (see `isApart`). Regions that resume from
- * different indexes therefore soon receive identical frames, which are encoded only once.
- */
-const backlogIndexes = 256;
-const frameBytesMin = 16 * 1024;
 /**
  * How long a new stream to another region is paced. During this time, the node pauses after each
  * backlog frame for several times as long as the frame took. The other region cannot merge any
@@ -96,23 +78,6 @@ export interface Feed {
   forget(consumer: Consumer): void;
 }
 
-/** The transactions that follow index `from`. */
-interface Batch {
-  readonly from: number;
-  readonly indexes: readonly number[];
-  readonly costBytes: number;
-  /** Whether consumers with the same filter share this batch. */
-  readonly isShared: boolean;
-}
-
-/** Changes for one frame. */
-interface NextTransactions {
-  readonly content: FrameContent;
-  readonly costBytes: number;
-  /** The changes that belong to recorded traces. */
-  readonly traces: readonly TracedChange[];
-}
-
 /**
  * One consumer's stream. The history is read only as far as the consumer's credit allows, so no
  * changes are buffered.
@@ -132,11 +97,9 @@ export class Consumer implements FrameHandler<IFollowFrame> {
   /** This stream's entry in the caller's account. */
   readonly #use = { watchCount: 1 };
   #open: IOpenChanges | undefined;
-  /** The edge's details; undefined unless the consumer is an edge. */
-  #edge: EdgeConsumer | undefined;
   #access: StreamAccess | undefined;
-  /** The test for the paths that a consuming cluster stores, and the key of that selection. */
-  #selected: { readonly has: (path: string) => boolean; readonly key: string } | undefined;
+  /** Undefined until the request is accepted. */
+  #history: HistoryFrames | undefined;
   /** What the stream omits; undefined for clusters and edges, which follow the zone table. */
   #inventory: Inventory | undefined;
   /** The index up to which the local history has been sent or filtered out. */
@@ -197,9 +160,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
       this.#charge = new ConsumerCharge(flow, pump, (error) => this.#end(error));
       if (!this.#charge.open(byteLength)) return;
     }
-    this.#edge = edgeOf(this.#open);
-    const { selection } = open;
-    this.#selected = selection && { has: selectedBy(selection), key: JSON.stringify(selection) };
+    this.#history = new HistoryFrames(this.#feed, this.#member, this.#open, this.#bookmarks);
     if (open.takesInventory || !open.unpacks)
       this.#inventory = new Inventory(this.#member, access, open);
     this.#begin(this.#open, access);
@@ -355,13 +316,15 @@ export class Consumer implements FrameHandler<IFollowFrame> {
 
   #sendTransactions(access: StreamAccess): boolean {
     for (let part = 0; part < partsMax && this.#mayGoOn && this.#hasMore; part += 1) {
-      const next = this.#nextTransactions(access);
+      const bytesMax = Math.min(this.#credit, this.#roomBytes, frameBytesMax);
+      const next = this.#history?.next(access, this.#cursor, bytesMax);
       if (next === undefined || "code" in next) {
         if (next === undefined) this.cut();
         else this.#refuse(next);
         return false;
       }
       const { content, costBytes, traces } = next;
+      this.#cursor = next.to;
       if (costBytes === 0) continue;
       this.#credit -= costBytes;
       this.#account?.received(costBytes);
@@ -573,128 +536,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     this.#copy = undefined;
   }
 
-  /**
-   * Reads the transactions for one frame, from at most one part of the history. The cost is zero if
-   * no change passes the filter. Returns undefined if the consumer needs a snapshot. All
-   * transactions of one local index stay together, because a cursor cannot point between them.
-   */
-  #nextTransactions(access: StreamAccess): NextTransactions | Refusal | undefined {
-    const from = this.#cursor;
-    const indexes: number[] = [];
-    const { tree } = this.#member;
-    const history = tree.changesSince(from);
-    if (history.outcome !== "continue") return undefined;
-    const [entries, isWhole] = this.#lessWithheld(history.transactions, access);
-    const transactions: Transaction[] = [];
-    const bytesMax = Math.min(this.#credit, this.#roomBytes, frameBytesMax);
-    let costBytes = 0;
-    let read = this.#cursor;
-    let isShared = isWhole;
-    let isAll = history.next === undefined;
-    const evenBytes = this.#isBacklogged ? Math.min(frameBytesMin, bytesMax) : bytesMax;
-    for (const { index, transaction } of entries) {
-      if (index !== read && costBytes >= (isApart(read, index) ? evenBytes : bytesMax)) {
-        isAll = false;
-        break;
-      }
-      read = index;
-      const asked = this.#filter(transaction);
-      const passed = asked ? access.pass(tree, asked) : copyNotice(tree, transaction, this.#open);
-      // The key includes the region, and residency treats all callers in a region alike.
-      isShared &&= passed === asked || (access.isExempt && asked !== undefined);
-      if (passed === undefined) continue;
-      if ("code" in passed) return passed;
-      indexes.push(index);
-      costBytes += costOf(passed);
-      transactions.push(passed);
-    }
-    this.#cursor = isAll ? tree.appliedIndex : read;
-    if (costBytes === 0) return { content: {}, costBytes, traces: [] };
-    return this.#pack(access, transactions, { from, indexes, costBytes, isShared });
-  }
-
-  /** What another cluster is sent of some history, and whether that is the same for all regions. */
-  #lessWithheld(
-    entries: readonly HistoryEntry[],
-    { region }: StreamAccess,
-  ): readonly [readonly HistoryEntry[], boolean] {
-    const admissions = this.#member.tree.ranges.admissionsAfter(this.#cursor);
-    if (admissions === undefined || this.#open?.ownOnly !== true) return [entries, true];
-    const due = entries.map(({ index, transaction }) => {
-      return { index, transaction: admissions.lessWithheld(region, index, transaction) };
-    });
-    return [due, false];
-  }
-
-  /** Packs the transactions at `indexes` into a frame's content; undefined if they do not fit. */
-  #pack(
-    { identities }: StreamAccess,
-    transactions: readonly Transaction[],
-    { from, indexes, costBytes, isShared }: Batch,
-  ): NextTransactions | undefined {
-    const { packer, oversized } = this.#feed;
-    const following = this.#open && { open: this.#open, identities };
-    const end = { costBytes, index: indexes.at(-1) ?? from };
-    if (following && oversized.detect(following, transactions, end)) return undefined;
-    const isBackup = this.#open?.takesInventory === true;
-    const content =
-      isShared && !isBackup
-        ? packer.transactions(this.#keySince(from), transactions, costBytes, this.#isFar)
-        : packer.unshared(transactions, isBackup);
-    return { content, costBytes, traces: this.#tracesOf(from, indexes) };
-  }
-
-  get #isBacklogged(): boolean {
-    return this.#isFar && this.#member.tree.appliedIndex - this.#cursor > backlogIndexes;
-  }
-
-  /** The cache key for this consumer's changes between an index and the cursor. */
-  #keySince(from: number): string {
-    const { ownOnly, prefixes = [], region = "" } = this.#open ?? {};
-    const { tree } = this.#member;
-    const within = tree.isRestricted ? region : "";
-    const edge = tree.sparesEdges ? this.#edge : undefined;
-    // A path may contain spaces and commas.
-    return (
-      JSON.stringify([ownOnly, from, this.#cursor, prefixes, within, edge]) +
-      (this.#selected?.key ?? "")
-    );
-  }
-
-  /** The changes after index `from` that belong to recorded traces. */
-  #tracesOf(from: number, indexes: readonly number[]): readonly TracedChange[] {
-    const traces = this.#member.tracedSince?.(from, this.#open?.ownOnly === true) ?? [];
-    return traces.length === 0 ? traces : traces.filter(({ index }) => indexes.includes(index));
-  }
-
-  /** Whether the consumer is in another region and reads packed frames. */
   get #isFar(): boolean {
-    const { region = "", unpacks = false } = this.#open ?? {};
-    return unpacks && region !== this.#member.place.region;
-  }
-
-  #filter(transaction: Transaction): Transaction | undefined {
-    const { ownOnly = false, prefixes = [] } = this.#open ?? {};
-    if (ownOnly && transaction.origin !== this.#member.place.cluster) {
-      if (this.#member.tree.asksAcks) this.#bookmarks.isAwaited ||= this.#isAwaiting(transaction);
-      return undefined;
-    }
-    const { tree } = this.#member;
-    const permitted = this.#edge ? withinEdge(tree, transaction, this.#edge) : transaction;
-    const selected = this.#selected;
-    if (permitted === undefined || (prefixes.length === 0 && !selected)) return permitted;
-    if (permitted.changes.length === 0) return permitted;
-    const changes = permitted.changes.filter(({ path }) => {
-      if (selected?.has(path) === false) return false;
-      return prefixes.length === 0 || prefixes.some((prefix) => isWithin(path, prefix));
-    });
-    return changes.length === 0 ? undefined : { ...permitted, changes };
-  }
-
-  /** Whether the consumer's region acknowledges a transaction only after it is replicated here. */
-  #isAwaiting({ origin, changes }: Transaction): boolean {
-    const { tree } = this.#member;
-    if (origin !== this.#open?.region) return false;
-    return changes.some(({ path }) => tree.ownership(path).zone.acks !== undefined);
+    return this.#history?.isFar === true;
   }
 }

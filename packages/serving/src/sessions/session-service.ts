@@ -187,7 +187,7 @@ export class SessionService implements StreamHost {
 
   /** Sends the collected output at the end of a turn. */
   onTurnEnd(): void {
-    this.reads.settle();
+    this.reads.positions.settle();
     if (this.#awaitingLeader.size > 0 && this.member.vouches) this.#releaseAnswers();
     // Writes may be waiting for their zone's new owner.
     if (this.member.tree.zonesInForce !== this.#zones) this.#tellZones();
@@ -291,7 +291,7 @@ export class SessionService implements StreamHost {
   stop(): void {
     this.#cancelSweeps();
     this.#opening.stop();
-    this.reads.expire(Infinity);
+    this.reads.positions.expire(Infinity);
     this.drain({ code: "NOT_LEADER", message: "this node is stopping: reconnect to another node" });
   }
 
@@ -358,7 +358,7 @@ export class SessionService implements StreamHost {
 
   #sweep(): void {
     const nowMs = this.clock.nowMs();
-    this.reads.expire(nowMs);
+    this.reads.positions.expire(nowMs);
     if (this.settlement.isPending) this.settlement.sweep();
     this.scheduler.watch(nowMs);
     this.#checkAge();

@@ -7,14 +7,12 @@ import {
   largeMessageBytes,
 } from "@meridian/transport";
 import {
-  Consistency,
   type Encodable,
   type IClientFrame,
   type IHello,
   type IRequest,
   type IResponse,
   type IServerFrame,
-  type IWatch,
   type IWelcome,
   MeridianError,
 } from "@meridian/wire";
@@ -22,11 +20,7 @@ import { mayBringVisitors } from "../access/identities.ts";
 import { invariant } from "../invariant.ts";
 import type { Principal, RequestBatch } from "../pipeline/call.ts";
 import { type MeridianCall, meridianProtocol } from "../pipeline/meridian-protocol.ts";
-import { noAnswerMemory } from "../reads/answer-size.ts";
-import { PacedReads } from "../reads/paced-reads.ts";
-import { readEphemerals } from "../reads/read-access.ts";
-import type { LaterParts, Respond } from "../reads/respond.ts";
-import type { EarlyBarrier } from "../reads/reads.ts";
+import type { LaterParts } from "../reads/respond.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import { regionOf } from "../residency.ts";
 import { FramePacker } from "../streams/frame-packer.ts";
@@ -35,21 +29,20 @@ import { unchargedBytes } from "../streams/running-charge.ts";
 import { ReaderProgress } from "../streams/stuck.ts";
 import { SessionWatches, tooSlow } from "../watches/session-watches.ts";
 import type { Progress } from "../watches/watch-origins.ts";
-import { defaultDeadlineMs } from "../writes/writes.ts";
 import { InputTimes } from "./input-times.ts";
 import type { ReadingStream } from "./reader-balance.ts";
 import { type InputOwner, isHeartbeat, isWrite, SessionInput } from "./session-input.ts";
-import { SessionMemory } from "./session-memory.ts";
 import { SessionOrder } from "./session-order.ts";
 import { SessionWrites } from "./session-writes.ts";
 import { StreamCharges } from "./stream-charges.ts";
 import type { HostOf } from "./stream-host.ts";
-import { refuseGroupRead, refuseStrandedSession, withoutGroups } from "../earlier-clients.ts";
+import { refuseStrandedSession, withoutGroups } from "../earlier-clients.ts";
 import * as limits from "./stream-limits.ts";
 import { HeldResponses } from "../settlement/held-responses.ts";
 import { waitForResponse } from "../settlement/sights.ts";
 import { sessionEnds } from "../settlement/unsettled-writes.ts";
 import { Announcements } from "./announcements.ts";
+import { type ReadsOwner, SessionReads } from "./session-reads.ts";
 
 /** The dependencies of a client stream. */
 export type StreamHost = HostOf<SessionStream>;
@@ -59,7 +52,7 @@ export type StreamHost = HostOf<SessionStream>;
  * are applied in the order in which the client issued them, and its reads wait for earlier writes.
  */
 export class SessionStream
-  implements FrameHandler<IClientFrame>, ScheduledStream, InputOwner, ReadingStream
+  implements FrameHandler<IClientFrame>, ScheduledStream, InputOwner, ReadingStream, ReadsOwner
 {
   /** The client's host:port. */
   readonly address: string;
@@ -84,6 +77,7 @@ export class SessionStream
   readonly #order = new SessionOrder();
   readonly #packer = new FramePacker();
   readonly #watches: SessionWatches;
+  readonly #reads: SessionReads;
   readonly #writes: SessionWrites;
   #hello: IHello | undefined;
   #principal: Principal;
@@ -96,18 +90,6 @@ export class SessionStream
   #open = 0;
   /** The open calls that have a span; undefined until the first such call. */
   #traced: Set<MeridianCall> | undefined;
-  /** Reads that are waiting for the client to consume earlier output. */
-  readonly #paced = new PacedReads(() => this.#holdsReads);
-  /**
-   * Reads whose read index or position has been reached, and that are now waiting for the client.
-   */
-  readonly #ready = new PacedReads(() => this.#holdsReads);
-  readonly #isGone = (): boolean => this.#closed;
-  readonly #outlet = { paced: this.#ready, memory: () => this.#openMemory(), isGone: this.#isGone };
-  /** Undefined until the first large answer or replay. */
-  #memory: SessionMemory | undefined;
-  /** A door's requests behind a read that waits for memory, which must not see later writes. */
-  #behind: PacedReads | undefined;
   #closed = false;
   /** Undefined unless a sweep has found the client behind with its reading. */
   #reader: ReaderProgress | undefined;
@@ -132,8 +114,14 @@ export class SessionStream
     const onReport = this.#onReport.bind(this);
     const hold = () => charges.hold("watches");
     this.#watches = new SessionWatches(host, this.#packer, onReport, this, hold);
+    this.#reads = new SessionReads(host, this, {
+      order: this.#order,
+      packer: this.#packer,
+      watches: this.#watches,
+      transport: stream,
+    });
     this.#writes = new SessionWrites(host, this, this.#order, (call, response) =>
-      this.#settle(call, response),
+      this.settle(call, response),
     );
   }
 
@@ -251,9 +239,8 @@ export class SessionStream
 
   /** Sends the next part once the client has read the previous one. */
   onDrain(): void {
-    this.#memory?.onDrain(this.#packer.hasLongAnswer);
-    const hasReads = !this.#paced.isEmpty || !this.#ready.isEmpty;
-    if (hasReads || !this.#packer.isEmpty || this.#watches.isCatchingUp) this.#flushSoon();
+    const hasReads = this.#reads.onDrain();
+    if (hasReads || !this.#packer.isEmpty || this.#watches.isCatchingUp) this.flushSoon();
   }
 
   onClose(): void {
@@ -263,10 +250,7 @@ export class SessionStream
     this.#order.clear();
     this.#writes.close();
     this.#packer.clear();
-    this.#paced.clear();
-    this.#ready.clear();
-    this.#behind?.clear();
-    this.#memory?.release();
+    this.#reads.close();
     this.#input.close();
     this.client.release();
     for (const call of this.#traced ?? []) call.abandon();
@@ -291,7 +275,7 @@ export class SessionStream
     this.#announce = new Announcements(this.#host.member, this.#stream, welcome);
     // The welcome is sent with the stream's next slice, because one turn may open a thousand
     // sessions.
-    this.#flushSoon();
+    this.flushSoon();
   }
 
   /** Sends an empty frame, so that a waiting client knows that its request arrived. */
@@ -360,39 +344,14 @@ export class SessionStream
     this.#send();
     for (let part = 0; this.#watches.isCatchingUp && !this.#isBlocked; part += 1) {
       if (part === limits.catchUpsMax) {
-        this.#flushSoon();
+        this.flushSoon();
         break;
       }
-      if (!this.#catchUp()) break;
+      if (!this.#reads.catchUp()) break;
       this.#send();
     }
     this.#bound();
-    this.#ready.resume();
-    this.#paced.resume();
-    if (this.#paced.isEmpty) this.#behind?.resume();
-  }
-
-  /** Queues the next missed events. Returns false if they wait for memory. */
-  #catchUp(): boolean {
-    const step = (): void => this.#watches.catchUp(this.#host.scheduler.windowBytes(this.store));
-    return this.#openMemory().replay(step, (isNow) => (isNow ? this.flush() : this.#flushSoon()));
-  }
-
-  #openMemory(): SessionMemory {
-    if (this.#memory !== undefined) return this.#memory;
-    const isDoor = this.#isDoor;
-    const memory = new SessionMemory(this.client.flow, {
-      unreadBytes: () => this.#packer.bytes + this.#stream.bufferedBytes,
-      onTurn: (isGranted, answer) => {
-        // A door would repeat the read out of order. ZooKeeper's clients reconnect instead.
-        if (isDoor && !isGranted) this.farewell(noAnswerMemory);
-        answer();
-      },
-      cut: () => this.reset(),
-    });
-    if (isDoor) this.#behind = new PacedReads(() => memory.isWaiting);
-    if (this.#closed) memory.release();
-    return (this.#memory = memory);
+    this.#reads.resume();
   }
 
   /** Resets a stream whose client has stopped reading, and bounds the output queued for it. */
@@ -409,7 +368,7 @@ export class SessionStream
   }
 
   #endIfStranded(): void {
-    if (this.session === 0 || this.#hello?.knowsGroups === true) return;
+    if (this.session === 0 || this.knowsGroups) return;
     const refusal = refuseStrandedSession(this.#host.member.tree, this.session);
     if (refusal !== undefined) this.farewell(refusal);
   }
@@ -420,13 +379,19 @@ export class SessionStream
     if (this.#watches.size > 0 && this.#packer.reports === 0) this.#watches.progress(progress);
   }
 
-  get #isDoor(): boolean {
+  /** Whether the client can follow a zone to a group. */
+  get knowsGroups(): boolean {
+    return this.#hello?.knowsGroups === true;
+  }
+
+  /** Whether a door is the client, in this process or another. */
+  get isDoor(): boolean {
     return (this.peer.door ?? this.#hello?.visitor) !== undefined;
   }
 
   /** One turn may apply thousands of writes, so their reports are charged before it ends. */
   #onReport(wait: Promise<unknown> | undefined): void {
-    this.#flushSoon(wait);
+    this.flushSoon(wait);
     if (this.#packer.size % 64 === 0) this.#chargeOutput();
   }
 
@@ -434,7 +399,8 @@ export class SessionStream
     return (this.#held ??= new HeldResponses(() => this.#closed || this.onDrain()));
   }
 
-  #flushSoon(wait?: Promise<unknown>): void {
+  /** Schedules a flush. With `wait`, later output is held back until that has resolved. */
+  flushSoon(wait?: Promise<unknown>): void {
     if (wait !== undefined) this.#holding.until(wait);
     this.#host.scheduler.soon(this);
   }
@@ -509,7 +475,7 @@ export class SessionStream
     let bytes = this.#packer.size * limits.itemBytes;
     if (this.#reader?.isSlow === true) {
       const sentBytes = this.#stream.bufferedBytes + (this.#held?.bytes ?? 0);
-      bytes += Math.max(0, this.#packer.responseBytes + sentBytes - (this.#memory?.bytes ?? 0));
+      bytes += Math.max(0, this.#packer.responseBytes + sentBytes - this.#reads.memoryBytes);
     }
     if (!this.#closed) this.client.update(bytes);
   }
@@ -540,21 +506,22 @@ export class SessionStream
     const call = pipeline.begin(meridianProtocol, this.#principal, request, request.traceparent);
     if (call.isTraced) (this.#traced ??= new Set()).add(call);
     this.#open += 1;
-    if (call.refusal !== undefined) return this.#refuse(call, call.refusal);
+    if (call.refusal !== undefined) return this.refuse(call, call.refusal);
     const isFree = batch === undefined || (this.peer.door ?? request.ping) !== undefined;
     const full = isFree ? undefined : this.client.begin(call, batch);
     if (full !== undefined) return this.#turnAway(call, full);
-    if (this.#behind?.isHolding === true && request.ping === undefined) {
-      this.#behind.add(this.#execute.bind(this, call, nowMs));
+    const { behind } = this.#reads;
+    if (behind?.isHolding === true && request.ping === undefined) {
+      behind.add(this.#execute.bind(this, call, nowMs));
     } else this.#execute(call, nowMs);
   }
 
   /** Answers a request that the ledger has no room for. A door would repeat it out of order. */
   #turnAway(call: MeridianCall, refusal: Refusal): void {
     const { unwatch } = call.request;
-    if (unwatch !== undefined && this.#watches.has(unwatch.watch)) return this.#read(call, 0);
-    if (this.#isDoor) this.farewell(refusal);
-    this.#refuse(call, refusal);
+    if (unwatch !== undefined && this.#watches.has(unwatch.watch)) return this.#reads.read(call, 0);
+    if (this.isDoor) this.farewell(refusal);
+    this.refuse(call, refusal);
   }
 
   #execute(call: MeridianCall, nowMs: number): void {
@@ -564,101 +531,27 @@ export class SessionStream
       return this.#writes.write(call);
     }
     if (request.ping !== undefined) {
-      if (!request.ping.withBranches) return this.#settle(call, {});
-      return this.#settle(call, { branches: this.#host.member.tree.branchesOf(this.session) });
+      if (!request.ping.withBranches) return this.settle(call, {});
+      return this.settle(call, { branches: this.#host.member.tree.branchesOf(this.session) });
     }
     if (request.addBranch !== undefined) return this.#writes.addBranch(call, request.addBranch);
     this.reads += 1;
-    const deadlineAtMs = this.#host.reads.deadlineAtMs(request, defaultDeadlineMs, nowMs);
-    if (this.#order.isSettled && !this.#paced.isHolding) this.#read(call, deadlineAtMs);
-    else this.#readLater(call, deadlineAtMs);
+    this.#reads.start(call, nowMs);
   }
 
-  #refuse(call: MeridianCall, refusal: Refusal): void {
+  /** Answers a request with a refusal. */
+  refuse(call: MeridianCall, refusal: Refusal): void {
     const { request } = call;
     if (isWrite(request)) {
       // A denied write is not retried, so later writes need not wait for it.
       if (refusal.code === "PERMISSION_DENIED") this.#writes.letOthersPass(request);
       else this.#writes.noteRefused(request);
     }
-    this.#settle(call, { error: encodeRefusal(refusal) });
+    this.settle(call, { error: encodeRefusal(refusal) });
   }
 
-  #readLater(call: MeridianCall, deadlineAtMs: number): void {
-    const early = this.#host.reads.beginBarrier(call.request, deadlineAtMs);
-    const read = (): void => this.#read(call, deadlineAtMs, early);
-    this.#order.afterWrites(() => {
-      // Cancel a watch that is catching up right away; otherwise the cancel would wait for it.
-      const { unwatch } = call.request;
-      const isAtOnce = unwatch !== undefined && this.#watches.isLate(unwatch.watch);
-      if (!isAtOnce && this.#paced.isHolding) this.#paced.add(read);
-      else read();
-    });
-  }
-
-  /** Whether reads must wait, for missed events or for a client that is reading slowly. */
-  get #holdsReads(): boolean {
-    if (this.#watches.isCatchingUp || this.#packer.hasLongAnswer) return true;
-    if (this.#memory?.isWaiting === true) return true;
-    // A count takes long and its answer is small. A door sends one at a time.
-    if (this.#packer.hasCount && !this.#isDoor) return true;
-    return this.#packer.bytes + this.#stream.bufferedBytes > limits.pacedBytesMin;
-  }
-
-  #read(call: MeridianCall, deadlineAtMs: number, early?: EarlyBarrier): void {
-    const { watch, unwatch, ephemerals, after } = call.request;
-    const { reads, member } = this.#host;
-    if (unwatch !== undefined) {
-      this.#watches.end(unwatch.watch);
-      return this.#settle(call, {});
-    }
-    if (ephemerals !== undefined) {
-      return this.#settle(call, readEphemerals(member.tree, this, ephemerals));
-    }
-    if (this.#hello?.knowsGroups !== true && member.tree.holding.isSelective) {
-      const refusal = refuseGroupRead(member.tree, call.request);
-      if (refusal !== undefined) return this.#refuse(call, refusal);
-    }
-    if (watch === undefined) {
-      const respond: Respond = (response, rest) => this.#answerRead(call, response, rest);
-      return reads.execute(call.request, call.caller, deadlineAtMs, respond, this.#outlet, early);
-    }
-    const refused = this.#watches.refuse(watch) ?? call.caller.account?.refuseWatch();
-    if (refused !== undefined) return this.#refuse(call, refused);
-    const open = (refusal: Refusal | undefined): void => {
-      if (this.#closed) return;
-      if (refusal !== undefined) this.#refuse(call, refusal);
-      // Another watch may have been opened while this one waited for a position.
-      else if (this.#watches.isCatchingUp) this.#paced.add(() => this.#openWatch(call, watch));
-      else this.#openWatch(call, watch);
-    };
-    reads.reach(watch.path, after, deadlineAtMs, open, this.#isGone);
-  }
-
-  /** Responds to a read. Its watch starts from the state that the response reflects. */
-  #answerRead(call: MeridianCall, response: Encodable<IResponse>, rest?: LaterParts): void {
-    const { id, thenWatch } = call.request;
-    if (thenWatch !== undefined && response.error === undefined && !this.#closed) {
-      const refusal = call.caller.account?.refuseWatch() ?? this.#watches.openNow(id, thenWatch);
-      if (refusal !== undefined) return this.#refuse(call, refusal);
-    }
-    this.#settle(call, response, rest);
-  }
-
-  #openWatch(call: MeridianCall, watch: IWatch): void {
-    const { member, reads } = this.#host;
-    const { id, consistency } = call.request;
-    const isStrict = consistency === Consistency.STRICT && !watch.isUnresumable;
-    const refusal = this.#watches.open(id, watch, isStrict);
-    if (refusal !== undefined) return this.#refuse(call, refusal);
-    this.#settle(call, { index: member.tree.appliedIndex });
-    if (this.#watches.isCatchingUp) this.#catchUp();
-    const { path, from } = watch;
-    const isGone = (): boolean => !this.#watches.has(id);
-    reads.doubt(path, from, () => this.#watches.fork(id, path), isGone);
-  }
-
-  #settle(
+  /** Completes a request, and queues its response. */
+  settle(
     call: MeridianCall,
     response: Encodable<IResponse>,
     rest?: LaterParts,
@@ -677,17 +570,17 @@ export class SessionStream
       this.#announce?.zones();
       return this.#stream.send({ responses: [{ ...response, id }] });
     }
-    const isPlain = response.error === undefined || this.#hello?.knowsGroups === true;
+    const isPlain = response.error === undefined || this.knowsGroups;
     const told = isPlain ? response : withoutGroups(this.#host.member.tree, response);
     this.#packer.respond(this.#withChange(told.id === id ? told : { ...told, id }), rest);
-    this.#flushSoon();
+    this.flushSoon();
   }
 
   /** Responds once the writes that the response reveals have settled. */
   #settleLater(call: MeridianCall, response: Encodable<IResponse>, rest?: LaterParts): void {
     const wait = waitForResponse(this.#host.settlement, call.request, response);
-    const respond = (): void => this.#settle(call, response, rest, true);
-    const isOrdered = this.#isDoor || rest !== undefined;
+    const respond = (): void => this.settle(call, response, rest, true);
+    const isOrdered = this.isDoor || rest !== undefined;
     if (wait === undefined) respond();
     else this.#holding.delay(wait, { request: call.request, response, isOrdered }, respond);
   }

@@ -108,7 +108,7 @@ test("waiting reads are refused, unlike pings and cancels, and end with the stre
   await client.ask([{ ping: {} }, { unwatch: { watch: 1 } }]);
   expect([client.seen.answers, node.watches.size]).toEqual([3, 0]);
   let isDropped = false;
-  node.reads.reach(
+  node.reads.positions.reach(
     "/",
     after,
     Infinity,
