@@ -1,35 +1,21 @@
-import { type Configuration, membersOf, type Random, votersOf } from "@meridian/consensus";
-import type { Storage } from "@meridian/storage";
-import type {
-  Caller,
-  Channel,
-  PeerHandler,
-  PeerMember,
-  PeerTransport,
-  Services,
-} from "@meridian/transport";
-import { type Lacking, type Operation, platformOf, type Position, type Tree } from "@meridian/tree";
+import { type Configuration, membersOf, votersOf } from "@meridian/consensus";
+import type { Caller, PeerMember, Services } from "@meridian/transport";
+import { type Lacking, platformOf, type Position, type Tree } from "@meridian/tree";
 import {
-  Command,
   type Encodable,
   type IBackendAge,
   type IMeetResponse,
   type IStatusResponse,
   MeetOutcome,
 } from "@meridian/wire";
-import { Admission, type AdmissionOptions } from "./recovery/admission.ts";
+import { Admission } from "./recovery/admission.ts";
 import {
-  addressFor,
   ChangeFeed,
-  type Clock,
   type ForkPoint,
-  type Log,
-  type LoopDelay,
   loopFields,
   mayPass,
   notAdmitted,
   type OfferedWrite,
-  type OperationMeter,
   OtherClusters,
   type Place,
   PlatformWork,
@@ -37,7 +23,6 @@ import {
   quotasResponse,
   ReaderBalance,
   type ReadLeases,
-  type RecordAct,
   type ServingNode,
   SessionRoster,
   SessionService,
@@ -47,15 +32,12 @@ import {
   topologyResponse,
   topologyWith,
   type TracedChange,
-  type Traces,
 } from "@meridian/serving";
-import type { MemoryBudget } from "./health/capacity.ts";
 import { MemberHealth } from "./health/member-health.ts";
 import { SitePace } from "./health/site-pace.ts";
 import { forkOf } from "./membership/fork-note.ts";
 import { RecentLeader } from "./leadership/recent-leader.ts";
 import { LeadershipTransfer } from "./leadership/leadership-transfer.ts";
-import { noteOf } from "./membership/member-note.ts";
 import { ClusterAbilities } from "./membership/cluster-abilities.ts";
 import { Membership } from "./membership/membership.ts";
 import { Relays } from "./peers/relays.ts";
@@ -63,80 +45,19 @@ import { FileCare } from "./recovery/file-care.ts";
 import { FirstCatchUp } from "./recovery/first-catch-up.ts";
 import { Replica } from "./replica.ts";
 import { raiseRevisions } from "./revision-raise.ts";
-import type { ReplicaTiming } from "./replica-options.ts";
 import { memberReport, memberStatus } from "./member-status.ts";
-import type { MemberLimits } from "./member-limits.ts";
 import { Comparison } from "./comparison/comparison.ts";
 import type { MemberTier } from "./member-tier.ts";
 import { joinSettlement } from "./mirrors/settling.ts";
-
-/** The first command in a cluster's log. */
-type Founding = Extract<Operation, { kind: "bootstrap" }>;
-
-/**
- * The dependencies of a group member. The storage belongs to the caller, which closes it after
- * `stop`.
- */
-export interface GroupMemberOptions extends Pick<AdmissionOptions, "rejoins" | "onSuperseded"> {
-  readonly place: Place;
-  readonly incarnation: number;
-  readonly role: TopologyNode["role"];
-  readonly group: string;
-  readonly configuration: Configuration;
-  readonly timing: ReplicaTiming;
-  readonly storage: Storage;
-  readonly tree: Tree;
-  /**
-   * Connects to the peers. `noted` returns the host:port of a member that was added at runtime, if
-   * known. `reported` returns the address that a member last advertised, which may differ from the
-   * configured one.
-   */
-  readonly connect: (
-    handler: PeerHandler,
-    noted: (node: string) => string | undefined,
-    reported: (node: string) => string | undefined,
-  ) => PeerTransport;
-  readonly topology: readonly TopologyNode[];
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Log;
-  readonly fatal: (error: Error) => void;
-  /** Called with every response to this member's `meet` requests. */
-  readonly onMet?: (answer: IMeetResponse) => void;
-  readonly version: string;
-  /** Resident memory of the process, for the status page. */
-  readonly memoryBytes: () => number;
-  /** Tree sizes at which writes that add data are refused. Unlimited by default. */
-  readonly memoryBudget?: MemoryBudget | undefined;
-  /** Delay of the event loop, for the status page. */
-  readonly loopDelay?: () => LoopDelay;
-  /** Counts client operations. */
-  readonly meter?: OperationMeter | undefined;
-  /** Records traces. */
-  readonly traces?: Traces | undefined;
-  /** Records client actions and refusals. */
-  readonly record?: RecordAct | undefined;
-  /** Returns the shared connection to an address. If unset, no other cluster is ever called. */
-  readonly operate?: (address: string) => Channel;
-  /** Whether the channels of `operate` can take detours. */
-  readonly hasDetours?: boolean;
-  readonly limits: MemberLimits;
-  readonly tier?: MemberTier;
-  /**
-   * The command with which the first leader bootstraps the cluster. If this is a function, the
-   * leader of a cluster that is not yet bootstrapped calls it every turn until it returns a
-   * command.
-   */
-  readonly bootstrap: Founding | (() => Founding | undefined);
-}
+import type { GroupMemberOptions } from "./member-options.ts";
+import { Founder } from "./founder.ts";
+import { PeerLocations } from "./peers/peer-locations.ts";
 
 /** The services of a group member, which always include the peer and admin services. */
 export type GroupServices = Services & Required<Pick<Services, "peers" | "admin">>;
 
 /** Staleness above which a member is no longer a target for redirected reads. */
 const behindMs = 2_000;
-/** Maximum number of peers whose reported address is remembered. */
-const heardMax = 256;
 
 /**
  * A member of a Raft group with all its services: sessions, change streams, peers and
@@ -161,8 +82,7 @@ export class GroupMember implements ServingNode {
   readonly #transfer: LeadershipTransfer;
   readonly #membership: Membership;
   readonly #abilities: ClusterAbilities;
-  /** Addresses that peers reported when they connected. */
-  readonly #heard = new Map<string, string>();
+  readonly #locations: PeerLocations;
   /** The last configuration whose members were passed to `Admission`. */
   #acquainted: Configuration | undefined;
   /** Whether this member's removal has been logged. */
@@ -171,13 +91,9 @@ export class GroupMember implements ServingNode {
   readonly #firstCatchUp: FirstCatchUp;
   readonly #files: FileCare;
   readonly #comparison: Comparison;
-  readonly #relays: Relays;
   /** Number of refused streams and calls from members of other clusters or incarnations. */
   #strangers = 0;
-  /** Term in which this member, as leader, proposed the bootstrap of the cluster. */
-  #foundedTerm = 0;
-  /** When this member, as leader, last compared the regions with its topology. */
-  #grown: { readonly term: number; readonly list?: Tree["regionList"] } = { term: 0 };
+  readonly #founder: Founder;
   /** Last index at which data was evicted from this region; see `Tree.evictedIndex`. */
   #evictedIndex = 0;
   /** The member's clock. Its wall time never jumps. */
@@ -202,24 +118,9 @@ export class GroupMember implements ServingNode {
     this.tier = given.tier ?? {};
     this.barrier = this.tier.barrier ?? ((atMs, done) => this.replica.barrier(atMs, done));
     this.incarnation = incarnation;
-    this.#relays = this.#makeRelays();
-    this.replica = new Replica({
-      ...options,
-      relays: this.#relays,
-      fatal: (error) => this.#comparison.fail(error),
-      isStrained: () => this.sessions.pipeline.admission.isStrained,
-      isWatched: () => this.feed.size > 0 || this.sessions.pipeline.admission.ledger.has("watches"),
-      connect: (handler) => {
-        const reported = (node: string): string | undefined => this.#heard.get(node);
-        return options.connect(handler, (node) => this.#noted(node), reported);
-      },
-      node: place.node,
-      cluster: place.cluster,
-      witness: options.role === "witness",
-      dormant: !options.storage.member.admitted || options.storage.member.isStale === true,
-      snapshotEntries: limits.snapshotEntries,
-      keptEntries: limits.keptEntries,
-    });
+    this.#locations = new PeerLocations(options, () => this.replica.status().configuration);
+    this.replica = this.#makeReplica();
+    this.#founder = new Founder(this.replica, options);
     this.#firstCatchUp = new FirstCatchUp(this.replica, clock);
     this.#comparison = this.#makeComparison();
     const { rewrite } = this.replica;
@@ -254,6 +155,29 @@ export class GroupMember implements ServingNode {
     this.#admission.start();
   }
 
+  #makeReplica(): Replica {
+    const options = this.#options;
+    const { place, timing, limits } = options;
+    const regionOf = (node: string): string | undefined => this.#locations.regionOf(node);
+    return new Replica({
+      ...options,
+      relays: new Relays({ node: place.node, regionOf, lagTicks: timing.heartbeatTicks + 1 }),
+      fatal: (error) => this.#comparison.fail(error),
+      isStrained: () => this.sessions.pipeline.admission.isStrained,
+      isWatched: () => this.feed.size > 0 || this.sessions.pipeline.admission.ledger.has("watches"),
+      connect: (handler) => {
+        const reported = (node: string): string | undefined => this.#locations.reported(node);
+        return options.connect(handler, (node) => this.#locations.noted(node), reported);
+      },
+      node: place.node,
+      cluster: place.cluster,
+      witness: options.role === "witness",
+      dormant: !options.storage.member.admitted || options.storage.member.isStale === true,
+      snapshotEntries: limits.snapshotEntries,
+      keptEntries: limits.keptEntries,
+    });
+  }
+
   #makeAdmission(): Admission {
     const options = this.#options;
     const { place, incarnation } = options;
@@ -286,9 +210,7 @@ export class GroupMember implements ServingNode {
 
   #listen(): void {
     this.replica.platform = () => this.platform;
-    this.replica.isFounded = () => {
-      return this.tree.cluster !== "" || this.#foundedTerm === this.replica.soft.term;
-    };
+    this.replica.isFounded = () => this.#founder.isFounded;
     this.replica.listen({
       onApplied: (_index, applied) => {
         // A turn that applies an entry ends with `onTurnEnd`, which sends the responses.
@@ -305,7 +227,7 @@ export class GroupMember implements ServingNode {
         this.#noteEviction();
         this.sessions.onTurnEnd();
         this.feed.onTurnEnd();
-        this.#found();
+        this.#founder.onTurnEnd();
       },
       onStanding: () => {
         this.#rest();
@@ -391,10 +313,9 @@ export class GroupMember implements ServingNode {
    * addresses that they advertise.
    */
   get topology(): readonly TopologyNode[] {
-    return topologyWith(this.#membership.topology, this.tree.regionList).map((node) => {
-      const address = node.cluster === this.place.cluster ? this.#heard.get(node.node) : undefined;
-      return address === undefined || address === node.address ? node : { ...node, address };
-    });
+    return this.#locations.advertised(
+      topologyWith(this.#membership.topology, this.tree.regionList),
+    );
   }
 
   get takesPart(): boolean {
@@ -506,7 +427,7 @@ export class GroupMember implements ServingNode {
     const identity = { cluster: place.cluster, incarnation, node: place.node };
     const peer: PeerMember = {
       identity,
-      handler: replica,
+      handler: replica.input,
       birth: this.#options.storage.member.birth,
       onOtherBirth: (hello) => this.#admission.onOtherBirth(hello, this.platform),
       isNew: () => !this.#admission.admitted,
@@ -514,7 +435,7 @@ export class GroupMember implements ServingNode {
       meet: (from, birth) => this.#meet(from, birth),
       hasLeft: (node) => replica.hasLeft(node),
       regionOf: (node) => this.#membership.topology.find((each) => each.node === node)?.region,
-      onHello: (from, address) => this.#hear(from, address),
+      onHello: (from, address) => this.#locations.hear(from, address),
     };
     const peers = new Map([[place.cluster, peer]]);
     const admin = {
@@ -593,40 +514,13 @@ export class GroupMember implements ServingNode {
     this.replica.stop();
   }
 
-  /** Address of a member that this node's settings do not list. */
-  #noted(node: string): string | undefined {
-    const note = noteOf(this.replica.status().configuration, node);
-    // A new member does not yet have a configuration that lists the leader and its address.
-    return note === undefined ? this.#heard.get(node) : addressFor(note, this.place.region);
-  }
-
-  #makeRelays(): Relays {
-    const { place, timing } = this.#options;
-    const regionOf = (node: string): string | undefined => this.#regionOf(node);
-    return new Relays({ node: place.node, regionOf, lagTicks: timing.heartbeatTicks + 1 });
-  }
-
-  /** Region of a member of this cluster. */
-  #regionOf(node: string): string | undefined {
-    const { place, topology } = this.#options;
-    if (node === place.node) return place.region;
-    const known = topology.find((one) => one.node === node && one.cluster === place.cluster);
-    return known?.region ?? noteOf(this.replica.status().configuration, node)?.region;
-  }
-
-  /** Records the address that a peer reported when it connected. */
-  #hear(from: string, address: string): void {
-    if (address === "") return;
-    if (this.#heard.size < heardMax || this.#heard.has(from)) this.#heard.set(from, address);
-  }
-
   /** Refuses a removed member, even if it returns with an empty disk. */
   async #meet(from: string, birth: string): ReturnType<Admission["answer"]> {
     if (this.replica.hasLeft(from)) return { outcome: MeetOutcome.OTHER_BIRTH };
     const leftOut = this.#membership.leftOut(from);
     const removed = [...new Set([...this.replica.departed, ...leftOut])];
     if (leftOut.includes(from)) return { outcome: MeetOutcome.LEFT_OUT };
-    this.replica.onPeerBack(from);
+    this.replica.input.onPeerBack(from);
     const answer = await this.#admission.answer(from, birth);
     return { ...answer, removed, isFounded: this.replica.status().commitIndex > 0 };
   }
@@ -660,39 +554,5 @@ export class GroupMember implements ServingNode {
   #dismissReaders(): void {
     this.sessions.drain(notAdmitted(this));
     this.feed.onRestored();
-  }
-
-  /** Bootstraps a new cluster if this member is its first leader. */
-  #found(): void {
-    const { replica } = this;
-    const { term } = replica.soft;
-    if (this.tree.cluster !== "") {
-      if (this.#grown.term !== term || this.#grown.list !== this.tree.regionList) this.#grow(term);
-      return;
-    }
-    if (this.#foundedTerm === term) return;
-    if (!replica.isSettled || this.#options.role === "witness") return;
-    const timeMs = Math.floor(this.#options.clock.wallMs());
-    const { bootstrap } = this.#options;
-    const operation = typeof bootstrap === "function" ? bootstrap() : bootstrap;
-    if (operation === undefined) return;
-    const command = { session: 0, sequence: 0, acknowledged: 0, timeMs, operation };
-    if (replica.propose(command) !== undefined) this.#foundedTerm = term;
-  }
-
-  /** Registers the regions from the configuration or the region list with the cluster. */
-  #grow(term: number): void {
-    const { replica, tree, leader } = this;
-    const isFollower = leader !== undefined && leader !== this.place.node;
-    if (!isFollower && (!replica.isSettled || this.lacking.has("growth"))) return;
-    this.#grown = { term, list: tree.regionList };
-    if (isFollower) return;
-    const regions = topologyWith(this.#options.topology, tree.regionList)
-      .filter(({ role }) => role === "regional-voter")
-      .map(({ cluster }) => cluster);
-    if (regions.every((region) => tree.regions.includes(region))) return;
-    const timeMs = Math.floor(this.#options.clock.wallMs());
-    const grow = { regions: [...new Set(regions)], zones: new Uint8Array(0), version: 0 };
-    replica.proposeBytes(Command.encode({ timeMs, grow }));
   }
 }

@@ -1,4 +1,5 @@
-export { GroupMember, type GroupMemberOptions } from "./group-member.ts";
+export { GroupMember } from "./group-member.ts";
+export type { GroupMemberOptions } from "./member-options.ts";
 export { type MemberLimits, memberLimits } from "./member-limits.ts";
 export { DivergedError } from "./comparison/comparison.ts";
 export type { RecentLeader } from "./leadership/recent-leader.ts";

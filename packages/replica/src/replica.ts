@@ -9,23 +9,9 @@ import {
   type SoftState,
   type Status,
 } from "@meridian/consensus";
-import { StorageError } from "@meridian/storage";
-import type {
-  OutgoingSnapshot,
-  PeerFrame,
-  PeerHandler,
-  PeerTransport,
-  TakenPosition,
-} from "@meridian/transport";
-import { type Command, type Lacking, type Tree, UnreadableValueError } from "@meridian/tree";
-import {
-  crash,
-  encodeCommand,
-  every,
-  inStep,
-  invariant,
-  type OfferedWrite,
-} from "@meridian/serving";
+import type { PeerTransport, TakenPosition } from "@meridian/transport";
+import type { Command, Lacking, Tree } from "@meridian/tree";
+import { encodeCommand, every, inStep, invariant, type OfferedWrite } from "@meridian/serving";
 import type { ISettleMark } from "@meridian/wire";
 import { Applier } from "./applier.ts";
 import { WritePath } from "./forwarding/write-path.ts";
@@ -40,19 +26,19 @@ import { DiskPace } from "./health/disk-pace.ts";
 import { checkReadable } from "./membership/abilities-note.ts";
 import { permittedCommands } from "./forwarding/permitted-commands.ts";
 import type { CountedPeers } from "./peers/counted-peers.ts";
-import { isRoutine } from "./peers/routine-frame.ts";
 import { type LeaderNotice, PeerOutbox } from "./peers/peer-outbox.ts";
 import { type DurableBatch, Persister } from "./persister.ts";
 import { raftOptions } from "./raft-options.ts";
 import { ReadBarriers } from "./read-barriers.ts";
-import { lacksCommit } from "./recovery/outdated-log.ts";
 import { ReplicaListeners } from "./replica-listeners.ts";
 import type { Arbiter, ReplicaListener, ReplicaOptions } from "./replica-options.ts";
-import { type SnapshotAnswer, SnapshotExchange } from "./snapshots/snapshot-exchange.ts";
+import { SnapshotExchange } from "./snapshots/snapshot-exchange.ts";
 import { SoftStateRecorder, softStateOf } from "./soft-state-recorder.ts";
 import { TracedEntries } from "./traced-entries.ts";
 import { WriteQueue } from "./forwarding/write-queue.ts";
 import { type FailoverTimeouts, failoverTimeouts } from "./leadership/failover-timeouts.ts";
+import { PeerInput } from "./peers/peer-input.ts";
+import { Turns } from "./turns.ts";
 
 /** Interval between checks of deadlines and sessions. */
 const periodMs = 250;
@@ -68,9 +54,12 @@ const appliedMax = 1_000;
  * disk writes, messages and tree changes. Inputs are buffered and handled in batches called turns,
  * so that one log write, one fsync and one frame per peer serve everything that arrived meanwhile.
  */
-export class Replica implements PeerHandler {
+export class Replica {
   readonly #options: ReplicaOptions;
   readonly #raft: Raft;
+  readonly #turns: Turns;
+  /** Takes what the other members send. */
+  readonly input: PeerInput;
   /** Connections to the other members. */
   readonly peers: PeerTransport;
   readonly counted: CountedPeers = new Map();
@@ -112,19 +101,12 @@ export class Replica implements PeerHandler {
   abstains = false;
   #soft: SoftState;
   #sweptAtMs: number;
-  #scheduled = false;
-  /** Whether the scheduled turn must run even if the core has nothing to do. */
-  #isDue = false;
-  #working = false;
-  #dormant: boolean;
-  #stopped = false;
-  #isDismissed = false;
 
   constructor(options: ReplicaOptions) {
     this.#options = options;
-    this.#dormant = options.dormant;
     const { storage, clock } = options;
     const fail = (error: unknown): void => this.#fail(error);
+    this.#turns = new Turns(options, this.#work.bind(this), fail);
     this.#raft = new Raft(raftOptions(options));
     const status = this.#raft.status();
     checkReadable(status.configuration);
@@ -162,8 +144,8 @@ export class Replica implements PeerHandler {
       raft: this.#raft,
       peers: () => this.peers,
       contact: this.contact,
-      turn: () => this.#turn(true),
-      wake: () => this.wake(),
+      turn: () => this.#turns.run(true),
+      wake: () => this.#turns.wake(),
       onFailure: fail,
     });
     this.#applier = this.#newApplier();
@@ -175,13 +157,30 @@ export class Replica implements PeerHandler {
       applier: this.#applier,
     });
     this.#writes.forwards.restart(this.#soft.term);
-    this.peers = options.connect(this);
+    this.input = this.#newInput();
+    this.peers = options.connect(this.input);
     this.#timers.push(
       every(clock, options.timing.tickMs, () => clock.defer(() => this.#tick())),
       // After a process pause, read pending input before treating any client or peer as silent.
       inStep(clock, periodMs, () => clock.defer(() => this.#sweep())),
     );
-    this.wake();
+    this.#turns.wake();
+  }
+
+  #newInput(): PeerInput {
+    return new PeerInput(this, {
+      storage: this.#options.storage,
+      raft: this.#raft,
+      turns: this.#turns,
+      outbox: this.#outbox,
+      watch: this.#watch,
+      queue: this.#queue,
+      writes: this.#writes,
+      applier: this.#applier,
+      exchange: this.#exchange,
+      listeners: this.#listeners,
+      keepContact: this.#keepContact.bind(this),
+    });
   }
 
   #newExpiry(): ExpiryProposer {
@@ -191,7 +190,9 @@ export class Replica implements PeerHandler {
       liveness: this.contact.liveness,
       lacking: () => this.lacking(),
       term: () =>
-        this.isLeader && !this.#applier.restoring && !this.#idle() ? this.#soft.term : undefined,
+        this.isLeader && !this.#applier.restoring && !this.#turns.isIdle
+          ? this.#soft.term
+          : undefined,
       propose: (command) => this.#expire(command),
     });
   }
@@ -210,7 +211,7 @@ export class Replica implements PeerHandler {
       onPause: () => this.#watch?.beforeStall(),
       onRestored: () => {
         this.#writes.forwards.resume();
-        this.wake();
+        this.#turns.wake();
       },
       onFailure: (error) => this.#fail(error),
     });
@@ -292,7 +293,7 @@ export class Replica implements PeerHandler {
   /** Sends a report to the leader immediately. */
   report(): void {
     this.#keepContact(0);
-    this.wake(false);
+    this.#turns.wake(false);
   }
 
   /** The state of the Raft core, for status pages. */
@@ -302,7 +303,7 @@ export class Replica implements PeerHandler {
 
   /** Whether this member has learned that it was removed from the group. */
   get isRemoved(): boolean {
-    return this.#isDismissed || this.hasLeft(this.#options.node);
+    return this.input.isDismissed || this.hasLeft(this.#options.node);
   }
 
   /** Whether a node was removed from the group. */
@@ -312,14 +313,14 @@ export class Replica implements PeerHandler {
 
   /** Appends a configuration, which takes effect immediately and is final once applied. */
   proposeConfiguration(configuration: Configuration): Proposal {
-    this.wake();
+    this.#turns.wake();
     return this.#raft.proposeConfiguration(configuration);
   }
 
   /** Allows a dormant member to participate in the group. */
   admit(): void {
-    this.#dormant = false;
-    this.wake();
+    this.#turns.isDormant = false;
+    this.#turns.wake();
   }
 
   /** Adds a listener. Listeners are called in the order in which they were added. */
@@ -331,7 +332,7 @@ export class Replica implements PeerHandler {
   /** Submits a write. Returns false if too many are pending. */
   submit(write: OfferedWrite): boolean {
     if (this.configuration.groups.length > 1) this.#reportClients();
-    this.wake(false);
+    this.#turns.wake(false);
     return this.#writes.submit(write);
   }
 
@@ -354,7 +355,7 @@ export class Replica implements PeerHandler {
     const outcome = this.#raft.propose(
       permittedCommands(commands, this.#applier.tree, this.lacking()),
     );
-    this.wake();
+    this.#turns.wake();
     return outcome.accepted ? outcome.index : undefined;
   }
 
@@ -367,13 +368,13 @@ export class Replica implements PeerHandler {
   /** On the leader: sends a notice to all other members. */
   spread(notice: LeaderNotice): void {
     for (const member of this.#others) this.#outbox.unasked(member, notice);
-    this.wake();
+    this.#turns.wake();
   }
 
   /** Sends marks to all other members; see `Settlement`. */
   spreadMarks(marks: readonly ISettleMark[]): void {
     for (const member of this.#others) this.#outbox.marks(member, marks);
-    this.wake(false);
+    this.#turns.wake(false);
   }
 
   get #others(): readonly NodeId[] {
@@ -385,107 +386,44 @@ export class Replica implements PeerHandler {
     if (this.configuration.groups.length > 1) this.#reportClients();
     this.#watch?.onRead();
     this.#barriers.add(deadlineAtMs, done);
-    this.wake(false);
+    this.#turns.wake(false);
   }
 
   /** See `ClusterView.askSilence`. */
   askSilence(session: number, deadlineAtMs: number, done: (ms: number | undefined) => void): void {
     const askedAtMs = this.#options.clock.nowMs();
-    if (this.#stopped) return done(undefined);
+    if (this.#turns.isStopped) return done(undefined);
     if (this.isLeader) return done(this.contact.liveness.silenceMs(session, askedAtMs));
     this.contact.questions.add({ session, askedAtMs, deadlineAtMs, done });
-    this.wake();
+    this.#turns.wake();
   }
 
   /** Campaigns now. `byHand`, set for an operator's request, overrides a leadership hold. */
   campaign({ byHand }: { readonly byHand: boolean }): void {
     this.#raft.campaign({ byHand });
-    this.wake();
+    this.#turns.wake();
   }
 
   /** Starts a leadership transfer. The result only indicates whether it started. */
   transferLeadership(to: NodeId): string {
-    this.wake();
+    this.#turns.wake();
     return this.#raft.transferLeadership(to);
   }
 
   /** Gives up the lead, if this member has it. */
   stepDown(): void {
     this.#raft.stepDown();
-    this.wake();
+    this.#turns.wake();
   }
 
-  onFrame(from: NodeId, frame: PeerFrame): void {
-    if (this.#idle()) return;
-    this.#outbox.receive(from, frame.messages, (message) => this.#step(message));
-    if (this.#idle()) return;
-    this.#watch?.onFrame(from, frame);
-    if (frame.messages.some(({ type }) => type === "heartbeat")) this.#keepContact(contactMsMin);
-    if (frame.forwards.length + frame.forwardAnswers.length > 0) this.#writes.onFrame(from, frame);
-    if (frame.traces !== undefined)
-      this.traced?.hear(frame.traces, this.#applier.tree.appliedIndex);
-    if (!isRoutine(frame)) return this.#onContact(from, frame);
-    // A turn is deferred only to batch input, and a lone entry has nothing to wait for.
-    const isAlone =
-      this.#raft.lastIndex - this.#applier.tree.appliedIndex <= 1 && !this.#queue.hasUnsent;
-    this.#goOn(isAlone);
-  }
-
-  #onContact(from: NodeId, { liveness, livenessAnswer: answer }: PeerFrame): void {
-    if (liveness !== undefined) this.contact.hear(from, liveness);
-    if (answer) this.contact.take(answer, from === this.#soft.leader, this.counted.get(from));
-    if (answer?.boundTerm === this.#soft.term) this.#writes.bind(this.#soft.term);
-    this.wake();
-  }
-
-  /** Handles a peer's report that this member was removed while it was offline. */
-  onDismissed(): void {
-    this.#isDismissed = true;
-    this.wake();
-  }
-
-  birthOf(peer: NodeId): string | undefined {
-    const { member, acquaintances } = this.#options.storage;
-    return peer === this.node ? member.birth : acquaintances.get(peer);
-  }
-
-  onSuperseded(peer: NodeId): void {
-    for (const listener of this.#listeners.all) listener.onSuperseded?.(peer);
-  }
-
-  onPeerDown(peer: NodeId, isGone: boolean): void {
-    if (this.#idle()) return;
-    if (isGone && this.#watch) this.#watch.onGone(peer);
-    else if (isGone) this.#raft.reportGone(peer);
-    for (const lost of this.#outbox.lose(peer)) this.#raft.reportUnreachable(lost);
-    this.#writes.onPeerDown(peer, this.isLeader && !isGone && !this.hasLeft(peer));
-    this.wake();
-  }
-
-  /** Resumes messages to a peer immediately when it reconnects. */
-  onPeerBack(peer: NodeId): void {
-    this.peers.retry(peer);
-    if (!this.#idle()) this.#watch?.connect(peer);
-    this.#raft.reportReachable(peer);
-    this.wake();
-  }
-
-  async onSnapshot(from: NodeId, snapshot: OutgoingSnapshot): Promise<SnapshotAnswer> {
-    if (this.#dormant) return { installed: false, reason: "not admitted yet" };
-    return this.#exchange.receive(from, snapshot);
-  }
-
-  /** Schedules a turn. Unless `isDue` is set, it is skipped if there is no work to do. */
+  /** Schedules a turn; see `Turns.wake`. */
   wake(isDue: boolean = true): void {
-    this.#isDue ||= isDue;
-    if (this.#scheduled || this.#idle()) return;
-    this.#scheduled = true;
-    this.#options.clock.defer(() => this.#turn(false));
+    this.#turns.wake(isDue);
   }
 
   /** Stops the loop. The storage stays open and belongs to the caller. */
   stop(): void {
-    this.#stopped = true;
+    this.#turns.isStopped = true;
     this.#persister.stop();
     this.#applier.stop();
     this.#promises.stop();
@@ -498,59 +436,18 @@ export class Replica implements PeerHandler {
     this.contact.sweepQuestions(Infinity);
   }
 
-  /** Whether the member is stopped or not yet admitted. */
-  #idle(): boolean {
-    return this.#dormant || this.#stopped;
-  }
-
-  /** Steps the core. A heartbeat that commits an entry which the log lacks reveals stale data. */
-  #step(message: Message): void {
-    if (this.#dormant || (message.type === "subscribe" && this.lacking().has("site-commits")))
-      return;
-    if (message.type === "read-index") {
-      this.#watch?.onRead();
-      return this.#raft.step(message, this.contact.lease.nowMs());
-    }
-    if (message.type === "append") this.contact.firstCommit ??= message.commit;
-    const isAhead = message.type === "heartbeat" && lacksCommit(this.#raft, message);
-    if (!isAhead || message.to !== this.node) return this.#raft.step(message);
-    const { term, recovering } = this.#raft.status();
-    if (recovering || message.term < term) return this.#raft.step(message);
-    this.#dormant = true;
-    for (const listener of this.#listeners.all) listener.onStale?.(message.from);
-  }
-
   #tick(): void {
-    if (this.#idle() || this.#isDismissed) return;
+    if (this.#turns.isIdle || this.input.isDismissed) return;
     this.#outbox.tick();
     const beats = this.#raft.tick(this.contact.lease.nowMs());
     if (beats) this.#keepContact(contactMsMin);
     this.#watch?.tick(beats);
-    this.#turn(beats);
+    this.#turns.run(beats);
   }
 
-  /** Runs a turn. Damage to an entry that has yet to be applied stops the member. */
-  #turn(isDue: boolean): void {
-    this.#scheduled = false;
-    this.#isDue ||= isDue;
-    if (this.#idle()) return;
-    invariant(!this.#working, "a turn ends before the next one begins");
-    this.#working = true;
-    try {
-      this.#work();
-    } catch (error) {
-      // The core or the tree is partly updated, so crash rather than let a caller catch the error.
-      if (!(error instanceof StorageError || error instanceof UnreadableValueError)) crash(error);
-      this.#fail(error);
-    } finally {
-      this.#working = false;
-    }
-  }
-
-  #work(): void {
-    const hasInput = this.#isDue || this.#queue.hasUnsent || this.#barriers.hasUnasked;
-    this.#listeners.isUnusual ||= this.#isDue;
-    this.#isDue = false;
+  #work(isDue: boolean): void {
+    const hasInput = isDue || this.#queue.hasUnsent || this.#barriers.hasUnasked;
+    this.#listeners.isUnusual ||= isDue;
     if (hasInput) {
       const nowMs = this.#options.clock.nowMs();
       this.#writes.route(this.#soft, nowMs);
@@ -565,7 +462,7 @@ export class Replica implements PeerHandler {
       this.#handle(ready);
       if (this.#applier.tree.appliedIndex >= turnEnd) break;
     }
-    if (ready !== undefined) this.wake();
+    if (ready !== undefined) this.#turns.wake();
     // Before a cluster is bootstrapped, a read would miss its initial nodes.
     const isReadable = !this.#applier.restoring && this.#applier.tree.cluster !== "";
     if (isReadable) this.#barriers.applied(this.#applier.tree.appliedIndex);
@@ -618,13 +515,7 @@ export class Replica implements PeerHandler {
     this.traced?.stored(batch.mark.index);
     for (const message of batch.send) this.#send(message);
     if (batch.reset) void this.#applier.restore();
-    this.#goOn(true);
-  }
-
-  /** Runs a turn. `isPrompt` saves a pass of the event loop, unless other input waits already. */
-  #goOn(isPrompt: boolean): void {
-    if (!isPrompt || this.#scheduled || this.#working) this.wake(false);
-    else this.#turn(false);
+    this.#turns.goOn(true);
   }
 
   /** Adopts the configuration at an index, unless a newer snapshot has taken its place. */
@@ -668,7 +559,7 @@ export class Replica implements PeerHandler {
   }
 
   #sweep(): void {
-    if (this.#idle()) return;
+    if (this.#turns.isIdle) return;
     const nowMs = this.#options.clock.nowMs();
     const pauseMs = nowMs - this.#sweptAtMs;
     if (pauseMs > stallMs) this.contact.liveness.paused(pauseMs, nowMs);
@@ -688,11 +579,11 @@ export class Replica implements PeerHandler {
     for (const listener of this.#listeners.all) listener.onSweep?.();
     this.#applier.sweep(this.#persister.stalled);
     this.#keepContact(contactMsMax);
-    this.wake();
+    this.#turns.wake();
   }
 
   #fail(error: unknown): void {
-    if (this.#stopped) return;
+    if (this.#turns.isStopped) return;
     this.stop();
     this.#options.fatal(error instanceof Error ? error : new Error(String(error)));
   }

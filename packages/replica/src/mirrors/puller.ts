@@ -28,11 +28,10 @@ import {
   type ISeedRemote,
   type ITransaction,
 } from "@meridian/wire";
-import { EarlyTables, tableIn } from "./early-tables.ts";
-import { EarlyWrites } from "./early-writes.ts";
 import { RangeRequests } from "./range-requests.ts";
 import { splitAtRewrites } from "./rewritten-keys.ts";
 import type { Replica } from "../replica.ts";
+import { Arrivals, type Proposed } from "./arrivals.ts";
 
 /** The dependencies of `Puller`. */
 export interface PullerOptions {
@@ -59,42 +58,6 @@ export interface PullerOptions {
   readonly onSeen?: () => void;
 }
 
-/** An item from the origin that is waiting to be processed. */
-interface Arrival {
-  readonly bytes: number;
-  /** Proposes the item, or records its content. */
-  readonly take: () => void;
-  /** The origin's transactions, if the item carries any. */
-  readonly transactions?: readonly ITransaction[];
-}
-
-/** A proposal that has not been applied yet. */
-interface Proposed {
-  readonly bytes: number;
-  readonly atMs: number;
-  /** Index of the proposal in the region's log. */
-  readonly logIndex: number;
-  /**
-   * The cursor position once the proposal takes effect, or 0 if the proposal does not advance the
-   * cursor.
-   */
-  readonly to: number;
-  /** Credit to return to the stream that delivered the proposal; 0 once that stream has ended. */
-  costBytes: number;
-}
-
-/**
- * Maximum number of bytes in flight, and per proposal. Local client writes queue behind them for
- * only a few milliseconds per turn, so a backlog does not block those writes.
- */
-const underWayBytesMax = 64 * 1024;
-const portionBytes = 16 * 1024;
-/**
- * Duration after a stream starts during which the origin's backlog is applied one batch at a time,
- * with pauses. This leaves CPU time for local clients; the backlog is already stale anyway.
- */
-const gentleMs = 10_000;
-
 /**
  * Number of indexes by which the cursor must advance without changes before it is written to the
  * log. Writing it avoids rereading those indexes.
@@ -120,8 +83,6 @@ const heldBytesDefault = 32 * 1024 * 1024;
 export class Puller {
   readonly #options: PullerOptions;
   readonly #follower: ChangeFollower;
-  readonly #early: EarlyWrites;
-  readonly #tables: EarlyTables;
   readonly #ranges: RangeRequests;
   readonly #term: number;
   /** The zones that the present stream was asked for. */
@@ -131,12 +92,7 @@ export class Puller {
    */
   #proposed: { readonly index: number; readonly incarnation: number };
   readonly #unapplied: Proposed[] = [];
-  #arrivals: Arrival[] = [];
-  #isTaking = false;
-  /** Time until which a backlog is applied with pauses. */
-  #gentleUntilMs = -Infinity;
-  /** Cancels the pause between backlog batches. Undefined if no pause is in progress. */
-  #cancelPause: (() => void) | undefined;
+  readonly #arrivals: Arrivals;
   /**
    * Whether a snapshot is being applied. The cursor advances only when the snapshot is complete.
    */
@@ -172,8 +128,13 @@ export class Puller {
     invariant(options.replica.isSettled, "a puller starts on a settled leader");
     this.#term = options.replica.soft.term;
     this.#proposed = this.#cursor();
-    this.#early = new EarlyWrites(origin, options.replica, clock);
-    this.#tables = new EarlyTables(origin, options.replica, clock);
+    this.#arrivals = new Arrivals(origin, options.replica, clock, {
+      unapplied: this.#unapplied,
+      isOpen: () => !this.#broken && !this.#hasDropped,
+      isSeeding: () => this.#seeding,
+      take: this.#takeApart.bind(this),
+      onEmpty: () => this.#follower.resume(),
+    });
     this.#ranges = new RangeRequests(origin);
     this.#follower = new ChangeFollower({
       consumer: `${options.replica.tree.cluster} from ${origin}`,
@@ -186,27 +147,20 @@ export class Puller {
       copied: () => (this.#part === 0 ? undefined : this.#copy),
       needsWhole: () => this.#canWait,
       onSeed: (seed, costBytes) => {
-        this.#arrive({ bytes: costBytes, take: () => this.#onSeed(seed, costBytes) });
+        this.#arrivals.add({ bytes: costBytes, take: () => this.#onSeed(seed, costBytes) });
       },
       onTransactions: (transactions, costBytes, to, traces) => {
-        this.#arriveInRuns(to, transactions, costBytes, traces);
+        this.#arrivals.addTransactions(to, transactions, costBytes, traces);
       },
       onRange: (part, at, costBytes) => {
         this.#follower.request(this.#ranges.onPart(part, clock.nowMs()));
-        this.#arrive({ bytes: costBytes, take: () => this.#take(at, [], costBytes, [], part) });
+        this.#arrivals.add({
+          bytes: costBytes,
+          take: () => this.#take(at, [], costBytes, [], part),
+        });
       },
       onBookmark: (bookmark, askedAtMs) => {
-        const index = bookmark.position?.index ?? 0;
-        const asOfMs = askedAtMs - this.#producerAgeMs(bookmark.ages);
-        const take = (): void => {
-          if (bookmark.seen.length > 0 && !this.#seeding && !this.#broken) {
-            this.#isMerging = bookmark.isMerging;
-            this.#seen = new Map(bookmark.seen.map((position) => [position.cluster, position]));
-          }
-          this.#onBookmark(index, asOfMs, bookmark.echoMs);
-          this.#onBackends(bookmark, askedAtMs);
-        };
-        this.#arrive({ bytes: 0, take });
+        this.#arrivals.add({ bytes: 0, take: () => this.#takeBookmark(bookmark, askedAtMs) });
       },
       onNumbering: (numbering) => {
         this.#numbering = numbering;
@@ -214,8 +168,7 @@ export class Puller {
       },
       // This region's clients are waiting for the position that the origin reports.
       onHeard: (bookmark) => {
-        this.#early.onHeard(bookmark);
-        if (this.#early.isWaiting) clock.defer(() => this.#takeArrivals());
+        this.#arrivals.onHeard(bookmark);
         if (bookmark.seen.length === 0) return;
         const { zonesSeen, recentChanges } = this.#report ?? {};
         const isKnown = recentChanges !== undefined && zonesSeen === bookmark.zonesSeen;
@@ -223,7 +176,7 @@ export class Puller {
           isKnown && !bookmark.recentChanges ? { ...bookmark, recentChanges } : bookmark;
         options.onSeen?.();
       },
-      mayTake: () => this.#arrivals.length === 0,
+      mayTake: () => this.#arrivals.isEmpty,
       clock,
       log,
     });
@@ -274,10 +227,10 @@ export class Puller {
       costBytes += last.costBytes;
       counted &&= last.to <= index;
     }
-    this.#pauseAfter(last);
+    this.#arrivals.pauseAfter(last);
     this.#follower.credit(costBytes);
     if (this.#unapplied.length === 0) counted &&= this.#isInStep(index);
-    if (counted) this.#takeArrivals();
+    if (counted) this.#arrivals.takeDue();
     else this.#broken = true;
     if (this.#broken) this.#follower.restart("the replication cursor does not match the stream");
     else if (this.#options.replica.tree.ranges.lacks.all.length > 0) this.#askRanges();
@@ -343,8 +296,7 @@ export class Puller {
   }
 
   stop(): void {
-    this.#arrivals = [];
-    this.#cancelPause?.();
+    this.#arrivals.stop();
     this.#follower.stop();
   }
 
@@ -375,115 +327,10 @@ export class Puller {
     return tree.excludes(origin, cursor.index) ? { ...cursor, index: 0 } : cursor;
   }
 
-  /** Queues an item from the stream. The item waits if the in-flight limit has been reached. */
-  #arrive(arrival: Arrival): void {
-    this.#arrivals.push(arrival);
-    this.#takeArrivals();
-  }
-
-  /** Splits a frame before each transaction that may have to wait, so that no earlier one does. */
-  #arriveInRuns(
-    to: number,
-    transactions: readonly ITransaction[],
-    costBytes: number,
-    traces: readonly TracedChange[],
-  ): void {
-    const early = this.#early.onFrame(transactions, this.#arrivals.length === 0);
-    if (early === undefined && !this.#tables.areSent)
-      return this.#arriveInPortions(to, transactions, costBytes, traces);
-    let start = 0;
-    for (const [place, next] of transactions.entries()) {
-      if (next !== early && (place === 0 || tableIn(next) === undefined)) continue;
-      const run = transactions.slice(start, place);
-      const end = next.index - 1;
-      // The cursor may have to pass a release before the table for `next` is applied.
-      this.#arrivals.push({
-        bytes: 0,
-        transactions: run,
-        take: () => this.#takeApart(end, run, 0),
-      });
-      start = place;
-    }
-    this.#arriveInPortions(to, transactions.slice(start), costBytes, traces);
-  }
-
-  /** Splits the content of one frame, so that no proposal takes long to apply. */
-  #arriveInPortions(
-    to: number,
-    transactions: readonly ITransaction[],
-    costBytes: number,
-    traces: readonly TracedChange[],
-  ): void {
-    const size = Math.max(1, Math.floor((transactions.length * portionBytes) / (costBytes || 1)));
-    let leftBytes = costBytes;
-    let start = 0;
-    for (let from = 0; from < transactions.length; from += size) {
-      const portion = transactions.slice(from, from + size);
-      const isLast = from + size >= transactions.length;
-      const bytes = isLast ? leftBytes : Math.min(leftBytes, portionBytes);
-      const end = isLast ? to : (portion.at(-1)?.index ?? to);
-      const after = start;
-      const own = traces.filter(({ index }) => index > after && index <= end);
-      leftBytes -= bytes;
-      start = end;
-      this.#arrive({
-        bytes,
-        transactions: portion,
-        take: () => this.#takeApart(end, portion, bytes, own),
-      });
-    }
-  }
-
-  /** Number of bytes proposed but not yet applied. */
-  get #underWayBytes(): number {
-    return this.#unapplied.reduce((sum, { bytes }) => sum + bytes, 0);
-  }
-
-  get #isGentle(): boolean {
-    return !this.#seeding && this.#options.clock.nowMs() < this.#gentleUntilMs;
-  }
-
-  /** Yields the CPU after a backlog batch, for twice as long as the batch took. */
-  #pauseAfter(last: Proposed | undefined): void {
-    const { clock } = this.#options;
-    if (last === undefined || last.bytes < portionBytes / 2) return;
-    if (!this.#isGentle || this.#cancelPause !== undefined) return;
-    this.#cancelPause = clock.after(2 * (clock.nowMs() - last.atMs), () => {
-      this.#cancelPause = undefined;
-      this.#takeArrivals();
-    });
-  }
-
-  /** Processes received items in order, as long as the in-flight limit allows. */
-  #takeArrivals(): void {
-    if (this.#isTaking || this.#cancelPause !== undefined) return;
-    this.#isTaking = true;
-    const bytesMax = this.#isGentle ? portionBytes : underWayBytesMax;
-    while (!this.#broken && !this.#hasDropped) {
-      const [next] = this.#arrivals;
-      if (next === undefined) break;
-      const isWaited = this.#underWayBytes > 0 && next.bytes > 0;
-      if (isWaited && this.#underWayBytes + next.bytes > bytesMax) break;
-      if (this.#mustWait(next)) break;
-      this.#arrivals.shift();
-      next.take();
-    }
-    this.#isTaking = false;
-    if (this.#arrivals.length === 0) this.#follower.resume();
-  }
-
-  #mustWait({ transactions = [] }: Arrival): boolean {
-    const table = transactions[0] && tableIn(transactions[0]);
-    if (table === undefined) return this.#early.mustWait(transactions);
-    return this.#unapplied.length > 0 || this.#tables.mustWait(table);
-  }
-
   #begin(): Position {
-    this.#arrivals = [];
+    this.#arrivals.restart();
     this.#confirmed = { index: 0, atMs: -Infinity };
-    this.#early.reset();
     this.#ranges.reset();
-    this.#gentleUntilMs = this.#options.clock.nowMs() + gentleMs;
     for (const proposed of this.#unapplied) proposed.costBytes = 0;
     const isCertain = this.#unapplied.length > 0 && !this.#seeding && !this.#broken;
     if (!isCertain) this.#proposed = this.#cursor();
@@ -544,6 +391,16 @@ export class Puller {
     const lacking = this.#options.lacking();
     const nodes = lacking.has("null-data") ? withoutNull(seed.nodes) : seed.nodes;
     return { ...seed, nodes, replaces: seed.replaces && !lacking.has("policies") };
+  }
+
+  #takeBookmark(bookmark: IBookmark, askedAtMs: number): void {
+    if (bookmark.seen.length > 0 && !this.#seeding && !this.#broken) {
+      this.#isMerging = bookmark.isMerging;
+      this.#seen = new Map(bookmark.seen.map((position) => [position.cluster, position]));
+    }
+    const asOfMs = askedAtMs - this.#producerAgeMs(bookmark.ages);
+    this.#onBookmark(bookmark.position?.index ?? 0, asOfMs, bookmark.echoMs);
+    this.#onBackends(bookmark, askedAtMs);
   }
 
   #onBookmark(index: number, asOfMs: number, stampMs: number): void {

@@ -125,7 +125,7 @@ test("a leader hears at once that its snapshot was refused, and continues", asyn
     configuration: follower.replica.status().configuration,
   };
   const records = (async function* () {})();
-  const answer = follower.replica.onSnapshot(leader.place.node, {
+  const answer = follower.replica.input.onSnapshot(leader.place.node, {
     mark,
     records,
     leaderTerm: leader.replica.soft.term,
