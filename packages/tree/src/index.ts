@@ -137,6 +137,7 @@ export {
   regionsPath,
   stateIn,
 } from "./zones/region-list.ts";
+export { fenceOfResult } from "./zones/fences.ts";
 export { faultOfRegion } from "./zones/founding.ts";
 export { writtenPaths } from "./zones/withheld-writes.ts";
 export type { ZoneFit, ZoneViolation } from "./zones/zone-fit.ts";

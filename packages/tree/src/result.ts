@@ -43,6 +43,8 @@ export type Result =
       readonly kind: "node";
       readonly path: string;
       readonly stat: Stat;
+      /** The offset for fencing tokens when the write was applied; see `fenceOfResult`. */
+      readonly fence?: number;
       /** For an addition, the counter's new value. */
       readonly value?: number;
       /** For a provisional write, the ID with which the client queries its outcome. */
@@ -57,6 +59,8 @@ export type Result =
   | {
       readonly kind: "multi";
       readonly parts: readonly PartResult[];
+      /** The offset for fencing tokens at the first part's path when the write was applied. */
+      readonly fence?: number;
       readonly provisional?: string;
     }
   | {

@@ -32,6 +32,7 @@ import { switchZones } from "./zones/zone-switch.ts";
 import { Admissions } from "./zones/admissions.ts";
 import { type RegionEntry, stateIn } from "./zones/region-list.ts";
 import { switchRegions } from "./zones/region-switch.ts";
+import { withFence } from "./zones/fences.ts";
 import { mayBeHere } from "./zones/eviction.ts";
 import { Holding } from "./groups/holding.ts";
 import { type LastWrite, noteLastWrites } from "./zones/last-writes.ts";
@@ -247,7 +248,8 @@ export class State {
   finishOwn(draft: Draft, result: Result = done): Applied {
     const { index, timeMs } = draft;
     const { cluster: origin, incarnation } = this;
-    return this.finish(draft, { index, origin, incarnation, timeMs }, index, result);
+    const fenced = this.zones.isFenced ? withFence(this, result) : result;
+    return this.finish(draft, { index, origin, incarnation, timeMs }, index, fenced);
   }
 
   /** Turns the changes of a draft into a transaction and updates the state that depends on them. */

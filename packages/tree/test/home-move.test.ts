@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import {
+  fenceOfResult,
   guestMarks,
   isGuest,
   isSameSecret,
@@ -8,7 +9,15 @@ import {
   secretAbroad,
   storeMark,
 } from "../src/index.ts";
-import { Cluster, codeOf, recordsOf, restored, type ZoneDraft, zones } from "./support/cluster.ts";
+import {
+  Cluster,
+  codeOf,
+  create,
+  recordsOf,
+  restored,
+  type ZoneDraft,
+  zones,
+} from "./support/cluster.ts";
 
 const home = { prefix: "/carts", consistency: "regional", home: "eu" } as const;
 const moving = { to: "us", id: "1" };
@@ -58,6 +67,40 @@ test("nodes whose time has come stay while their zone moves", () => {
   expect(eu.tree.dueReaps(1e6, 10)).toEqual([]);
   eu.apply({ kind: "reap", paths: ["/carts/t"] }, { timeMs: 1e6 });
   expect(eu.tree.get("/carts/t")).toBeDefined();
+});
+
+test.each([0, 100])(
+  "a repeated write gets the offset %i of its first attempt, wherever its zone is by then",
+  (fence) => {
+    const { world, eu, setZone } = platform();
+    const place = (zone: ZoneDraft): void => {
+      setZone(zone);
+      eu.pull(world);
+    };
+    const lock = create("/carts/lock", "", { mode: "ephemeral" });
+    const slot = create("/carts/slot", "", { mode: "ephemeral" });
+    const offsets = () => [
+      fenceOfResult(eu.tree, eu.apply(lock, { session: 1, sequence: 1 }).result),
+      fenceOfResult(eu.tree, eu.multi([slot], { session: 1, sequence: 2 }).result),
+    ];
+    eu.open(1);
+    place({ ...home, fence });
+    expect(offsets()).toEqual([fence, fence]);
+    place({ ...home, fence: 300 });
+    expect(offsets()).toEqual([fence, fence]);
+    place({ ...home, home: "us", moved: { ...movedHome, index: eu.index, fence: 500 } });
+    expect(offsets()).toEqual([fence, fence]);
+  },
+);
+
+test("a result that an earlier release has stored gets the offset of its living node", () => {
+  const { world, eu, setZone } = platform();
+  setZone({ ...home, fence: 100 });
+  eu.pull(world);
+  eu.open(1);
+  eu.create("/carts/lock", "", { mode: "ephemeral", session: 1 });
+  const stored = { kind: "node", path: "/carts/lock", stat: eu.stat("/carts/lock") } as const;
+  expect(fenceOfResult(eu.tree, stored)).toBe(100);
 });
 
 test("ephemeral nodes move with their sessions, and keep their fencing tokens", () => {

@@ -258,17 +258,19 @@ function decodeSession(session: ISnapshotSession): SessionRecord {
 }
 
 function decodeResult(response: IResponse | undefined): Result {
-  const parts = (response?.multi?.parts ?? []).map(decodePart);
-  if (response?.error !== undefined) {
+  if (response === undefined) return { kind: "done" };
+  const parts = (response.multi?.parts ?? []).map(decodePart);
+  if (response.error !== undefined) {
     const { code, message, hint } = response.error;
     return { kind: "failed", code: codeOf(code), message, hint, parts };
   }
-  const { node, receiptId = "" } = response ?? {};
+  const { node, receiptId, fence } = response;
   const provisional = receiptId === "" ? {} : { provisional: receiptId };
-  if (response?.multi !== undefined) return { kind: "multi", parts, ...provisional };
+  const shared = fence === 0 ? provisional : { ...provisional, fence };
+  if (response.multi !== undefined) return { kind: "multi", parts, ...shared };
   if (node?.stat === undefined) return { kind: "done", ...provisional };
   const sum = node.data.byteLength > 0 && { value: Number(Buffer.from(node.data).toString()) };
-  return { kind: "node", path: node.path, stat: decodeStat(node.stat), ...provisional, ...sum };
+  return { kind: "node", path: node.path, stat: decodeStat(node.stat), ...shared, ...sum };
 }
 
 function decodePart(part: NonNullable<IResponse["multi"]>["parts"][number]): PartResult {

@@ -68,3 +68,17 @@ test("an answer to a failed multi comes back part by part", () => {
   const found = decodeRecord(encodeRecord({ kind: "session", session }));
   expect(found).toMatchObject({ session: { answers: [{ sequence: 3, index: 9, result }] } });
 });
+
+test("a stored result keeps its offset for fencing tokens", () => {
+  const fence = 2 ** 43;
+  const own = { ...zxids, ...counts, ephemeralOwner: 7 };
+  const results = [
+    { kind: "node", path, stat: own, fence },
+    { kind: "multi", parts: [{ path, stat: own, code: "", outcome: "done" }], fence },
+  ] as const;
+  for (const result of results) {
+    const request = { key: "k", fingerprint: "f", index: 9, timeMs: 1, path, result };
+    const found = decodeRecord(encodeRecord({ kind: "request", request }));
+    expect(found).toMatchObject({ request: { result } });
+  }
+});

@@ -48,6 +48,7 @@ export function encodeResult(result: Result): Encodable<IResponse> {
       const sum = result.value !== undefined && { data: Buffer.from(String(result.value)) };
       return {
         node: { path: result.path, stat: encodeStat(result.stat), ...sum },
+        ...(result.fence !== undefined && { fence: result.fence }),
         ...provisionalPart(result.provisional),
       };
     }
@@ -56,6 +57,7 @@ export function encodeResult(result: Result): Encodable<IResponse> {
     case "multi":
       return {
         multi: { parts: result.parts.map(encodePart) },
+        ...(result.fence !== undefined && { fence: result.fence }),
         ...provisionalPart(result.provisional),
       };
     case "failed": {

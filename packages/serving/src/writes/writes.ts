@@ -2,9 +2,9 @@ import type { FlowOwner, Ledger, Resource, ResourceUse } from "@meridian/transpo
 import { defaultLimits } from "@meridian/consensus";
 import {
   type Command,
+  fenceOfResult,
   type Operation,
   type Refused,
-  type Result,
   type Writer,
   writtenPaths,
 } from "@meridian/tree";
@@ -265,7 +265,7 @@ export class Writes {
         const consistency = place.tier === "global" ? Consistency.STRICT : Consistency.REGIONAL;
         const { applied, acks } = outcome;
         const response = appliedResponse(applied, tree.appliedIndex, consistency, id);
-        const fence = fenceOf(tree, applied.result);
+        const fence = fenceOfResult(tree, applied.result);
         if (acks === undefined && fence === 0) return response;
         return { ...response, ...(acks !== undefined && { acks }), fence };
       }
@@ -432,12 +432,6 @@ export class Writes {
     };
     return this.#member.submit(write) ? undefined : queueFull(this.#member);
   }
-}
-
-/** The offset added to the indexes of the znodes that a write created, to form fencing tokens. */
-function fenceOf(tree: ServingNode["tree"], result: Result): number {
-  if (result.kind === "node") return tree.fenceAt(result.path);
-  return result.kind === "multi" ? tree.fenceAt(result.parts[0]?.path ?? "/") : 0;
 }
 
 /** Refuses a command that exceeds the maximum size of a log entry. */

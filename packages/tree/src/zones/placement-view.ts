@@ -13,6 +13,7 @@ import type { State } from "../state.ts";
 import { type Branches, branchesOf, departedSessions, movingSessions } from "./moving-sessions.ts";
 import { type ZoneFit, zoneFit } from "./zone-fit.ts";
 import type { RegionEntry } from "./region-list.ts";
+import { fenceAt } from "./fences.ts";
 import { standInFor } from "./withheld-writes.ts";
 import type { Holding } from "../groups/holding.ts";
 import { usersOf, type ZoneUsers } from "../groups/zone-users.ts";
@@ -190,9 +191,7 @@ export class PlacementView extends ContentView {
    * moved here.
    */
   fenceAt(path: string): number {
-    const { zones, cluster } = this.#state;
-    if (!zones.isFenced) return 0;
-    return zones.ownership(path).cluster === cluster ? zones.fenceAt(path) : 0;
+    return fenceAt(this.#state, path);
   }
 
   /**
