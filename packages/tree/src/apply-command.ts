@@ -8,7 +8,7 @@ import { answerRequest, rememberRequest } from "./requests/request-commands.ts";
 import type { Applied } from "./result.ts";
 import { endedBefore, forgotten, movedOn } from "./sessions/session-commands.ts";
 import { type State, unchanged } from "./state.ts";
-import { standInFor } from "./zones/withheld-writes.ts";
+import { probeOf, withheldRoot } from "./zones/withheld-writes.ts";
 
 /** Applies a committed command; see `Tree.apply`. */
 export function applyCommand(state: State, index: number, term: number, command: Command): Applied {
@@ -69,8 +69,8 @@ function applyOnce(state: State, index: number, term: number, command: Command):
   // The write was in flight when its zone came under a residency rule. The write must be purged
   // from the log, and the stored refusal must not include its path.
   const { zones, holding } = state;
-  const standIn = zones.isRestricted ? standInFor(holding, command) : undefined;
-  if (standIn !== undefined) state.residueIndex = index;
+  const withheld = zones.isRestricted ? withheldRoot(holding, command.operation) : undefined;
+  if (withheld !== undefined) state.residueIndex = index;
   if (known === "forgotten") return forgotten(sequence, index);
   if (known !== undefined) return unchanged(known.index, known.result);
   const { request, owner } = command;
@@ -80,7 +80,7 @@ function applyOnce(state: State, index: number, term: number, command: Command):
   const apply = state.copies.hasTorn ? applyAmidCopy : applyOperation;
   let applied = isOrphan ? endedBefore(owner, index) : apply(state, index, term, command);
   if (applied.result.kind === "failed")
-    applied = refusalFor(state, term, command, applied, standIn);
+    applied = refusalFor(state, term, command, applied, withheld);
   if (request !== undefined) rememberRequest(state, command, request, applied);
   if (isNumbered) {
     const { result } = applied;
@@ -94,13 +94,13 @@ function applyOnce(state: State, index: number, term: number, command: Command):
 function refusalFor(
   state: State,
   term: number,
-  { decided }: Command,
+  command: Command,
   applied: Applied,
-  standIn: Command | undefined,
+  withheld: string | undefined,
 ): Applied {
   const { index, result } = applied;
-  if (standIn !== undefined) return applyOperation(state, index, term, standIn);
-  if (decided === undefined || result.kind !== "failed") return applied;
+  if (withheld !== undefined) return applyOperation(state, index, term, probeOf(withheld, command));
+  if (command.decided === undefined || result.kind !== "failed") return applied;
   // The backend has already committed the write, so a refusal would be incorrect.
   return unchanged(index, failed({ code: "UNKNOWN", message: result.message }));
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { mayHold, parseZones, type Tree } from "../src/index.ts";
+import { type Lacking, lackingFor, mayHold, parseZones, type Tree } from "../src/index.ts";
 import { text } from "./support/bytes.ts";
 import { Cluster, codeOf, recordsOf, set, type ZoneDraft, zones } from "./support/cluster.ts";
 import { readSince } from "./support/reading.ts";
@@ -101,6 +101,39 @@ test("what was on its way when the restriction came is dropped, also from the lo
   expect(allOf(away.tree)).not.toContain(secret);
   expect(away.tree.residueIndex).toBe(away.index);
   expect(away.tree.residueIndex).toBeGreaterThan(before);
+});
+
+/** A stand-in that us has queued for a write in /eu, and a table that has overtaken it. */
+function overtaken(table: readonly ZoneDraft[], lacking?: Lacking) {
+  const { global, away } = platform(closed);
+  const write = { session: 0, sequence: 0, acknowledged: 0, timeMs: 1 };
+  const standIn = away.tree.standInFor({ ...write, operation: set("/eu/s3cret", secret) }, lacking);
+  if (standIn === undefined) throw new Error("us may not hold the write");
+  expect(JSON.stringify(standIn)).not.toContain(secret);
+  expect(lacking && lackingFor(standIn.operation, lacking)).toBeUndefined();
+  expect(codeOf(away.apply(standIn.operation, standIn))).toBe("MOVED");
+  global.setZones(table);
+  away.pull(global);
+  away.create("/eu");
+  return { away, code: codeOf(away.apply(standIn.operation, standIn)) };
+}
+
+const arrived = [...zones, { prefix: "/eu", consistency: "regional", home: "us" } as const];
+const merged = [...zones, { prefix: "/", consistency: "regional", home: "us" } as const];
+
+test.each([
+  ["has arrived", arrived],
+  ["has become part of a zone at this home", merged],
+])("a stand-in is refused with MOVED and changes nothing, even if its zone %s", (_, table) => {
+  const { away, code } = overtaken(table);
+  expect(code).toBe("MOVED");
+  expect(away.tree.get("/eu")).toBeDefined();
+});
+
+test("a stand-in for members that cannot read a refusal never deletes a node", () => {
+  const { away, code } = overtaken(merged, new Set(["authorities"]));
+  expect(code).not.toBe("");
+  expect(away.tree.get("/eu")).toBeDefined();
 });
 
 test("a snapshot on its way sends nothing that is withheld meanwhile", () => {

@@ -1,5 +1,6 @@
 /** A zone may move between a write's arrival, its place in the log, and its response. */
 import { expect, test } from "vitest";
+import { groupIn } from "../groups/plans.ts";
 import { homeIn } from "./policy.ts";
 import { a, b, c, staged } from "./staged.ts";
 
@@ -19,4 +20,28 @@ test("a lock keeps its token if its zone leaves while the write waits for acks",
   await done(held.release());
   const next = await done(client.lock("/z/lock").acquire());
   expect(next.fencingToken).toBeGreaterThan(held.fencingToken);
+});
+
+test("writes that reach a group just before their restricted zone does are applied", async () => {
+  const zone = { ...homeIn(c), residency: [a, b, c] };
+  const { stage, client, done, run, at } = await staged(zone, { groups: [groupIn("red", [b], 3)] });
+  await done(client.create("/z/item"));
+  await done(client.zones.put("/red", { consistency: "strict", home: "red" }));
+  await done(client.create("/red/item"));
+  // On a resumed stream, any write may be a repeat, so the log decides even on a misdirected one.
+  const { names } = stage.group("red");
+  for (const place of names.keys()) await stage.toggle("red", place);
+  await stage.mend();
+  await done(client.set("/red/item", ""));
+  // The group's log is slow, so a write can arrive while the new table waits for its commit.
+  stage.scene.link(names, names, { delayMs: 50 });
+  const move = at(b).zones.move("/z", "red");
+  const writes: Promise<string>[] = [];
+  for (let count = 0; count < 100; count += 1) {
+    const write = client.set("/z/item", String(count));
+    writes.push(write.then(({ stat }) => String(stat.version), String));
+    await run(20);
+  }
+  await done(move);
+  expect(await done(Promise.all(writes))).toEqual(writes.map((_, place) => String(place + 1)));
 });

@@ -12,7 +12,7 @@ export function permittedCommands(
 ): readonly Uint8Array[] {
   if (!tree.isRestricted) return commands;
   return commands.map((bytes) => {
-    const standIn = tree.standInFor(decodeCommand(bytes));
+    const standIn = tree.standInFor(decodeCommand(bytes), lacking);
     return standIn === undefined ? bytes : encodeCommand(standIn, lacking);
   });
 }

@@ -260,7 +260,8 @@ export class SessionWrites {
     const { request, traceparent } = call;
     const { member, reads } = this.#node;
     const { sequence, session, attachment = 0 } = command;
-    const bytes = encodeCommand(member.tree.standInFor(command) ?? command, member.lacking);
+    const { lacking } = member;
+    const bytes = encodeCommand(member.tree.standInFor(command, lacking) ?? command, lacking);
     const refused = this.#refuseOvertaking(request) ?? refuseSize(bytes);
     if (refused !== undefined) {
       this.#end(call, ticket, { error: encodeRefusal(refused) });
@@ -299,9 +300,17 @@ export class SessionWrites {
     const isDone = outcome.kind === "applied" || outcome.kind === "short";
     if (!isDone) this.noteRefused(request);
     const response = this.#node.writes.responseOf(outcome, request.id);
-    if (response.error?.code === ErrorCode.MOVED)
-      this.#noteMoved(command.operation, request.sequence);
-    this.#end(call, ticket, response);
+    if (response.error?.code !== ErrorCode.MOVED) return this.#end(call, ticket, response);
+    this.#noteMoved(command.operation, request.sequence);
+    // A logged refusal names no owner, and the client's own table may be out of date.
+    const hint = response.error.hint || this.#ownerOf(call, command.operation);
+    this.#end(call, ticket, { ...response, error: { ...response.error, hint } });
+  }
+
+  /** The cluster to which this node would now redirect a write, or "" if there is none. */
+  #ownerOf({ caller }: MeridianCall, operation: Operation): string {
+    const refusal = this.#node.writes.check(operation, caller);
+    return refusal?.code === "MOVED" ? (refusal.hint ?? "") : "";
   }
 
   #end(call: MeridianCall, ticket: number, response: Encodable<IResponse>): void {

@@ -16,6 +16,7 @@ function scene({ isResumed = false } = {}) {
   const home = { isSealed: false, nowMs: 0 };
   const offered: Offered[] = [];
   const codes = new Map<number, string>();
+  const hints: (string | undefined)[] = [];
   const sealed = { code: "MOVED", message: "moving", retryAfterMs: 50 };
   const node = {
     member: {
@@ -28,8 +29,10 @@ function scene({ isResumed = false } = {}) {
     reads: { deadlineAtMs: () => 0 },
     writes: {
       gate: () => ({ concerns: () => false }),
-      check: ({ path }: { path: string }) =>
-        home.isSealed && path[1] === "z" ? sealed : undefined,
+      check: ({ path }: { path: string }) => {
+        if (path.startsWith("/left")) return { code: "MOVED", message: "left", hint: "b" };
+        return home.isSealed && path[1] === "z" ? sealed : undefined;
+      },
       refuseGrowth: () => undefined,
       refuseRemembering: () => undefined,
       chargeOf: () => undefined,
@@ -39,6 +42,7 @@ function scene({ isResumed = false } = {}) {
   } as unknown as WritingNode;
   const settle = ({ request }: MeridianCall, { error }: Encodable<IResponse>): void => {
     codes.set(request.sequence, error === undefined ? "" : errorCodeName(error.code ?? 0));
+    hints.push(error?.hint);
   };
   const stream = { session: 7, attachment: 1, client: { address: "", identities: [] } };
   const writes = new SessionWrites(node, stream, new SessionOrder(), settle);
@@ -52,7 +56,7 @@ function scene({ isResumed = false } = {}) {
     const real = offered.filter(({ bytes }) => Command.decode(bytes).refuseGrowth === undefined);
     return real.map(({ sequence }) => sequence);
   };
-  return { home, offered, codes, writes, write, applicable };
+  return { home, offered, codes, hints, writes, write, applicable };
 }
 
 test.each([false, true])(
@@ -87,6 +91,13 @@ test("a write does not overtake one that met the seal in the log", () => {
   offered[0]?.done({ kind: "applied", response: { error } });
   write(2, "/z/b");
   expect([...codes.values()]).toEqual(["MOVED", "MOVED"]);
+});
+
+test("a refusal from the log names the zone's present owner", () => {
+  const { offered, hints, write } = scene({ isResumed: true });
+  write(1, "/left/a");
+  offered[0]?.done({ kind: "applied", response: { error: { code: ErrorCode.MOVED, hint: "" } } });
+  expect(hints).toEqual(["b"]);
 });
 
 test("a client that acknowledges nothing is not refused for ever", () => {

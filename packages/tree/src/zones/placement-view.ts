@@ -5,6 +5,7 @@ import {
   zonesPath,
   type ZoneTable,
 } from "@meridian/zones";
+import type { Lacking } from "../abilities.ts";
 import type { Absence } from "./absences.ts";
 import type { Position } from "../change.ts";
 import type { Command } from "../command.ts";
@@ -133,8 +134,8 @@ export class PlacementView extends ContentView {
    * Returns a replacement for a command that refers to data that this log may not hold. Returns
    * undefined for any other command.
    */
-  standInFor(command: Command): Command | undefined {
-    return standInFor(this.#state.holding, command);
+  standInFor(command: Command, lacking: Lacking | undefined): Command | undefined {
+    return standInFor(this.#state.holding, command, lacking);
   }
 
   /** Whether any zone requires writes to be acknowledged by other regions. */

@@ -1,7 +1,11 @@
 import { mayHold, type ZoneTable } from "@meridian/zones";
+import { type Lacking, lackingFor } from "../abilities.ts";
 import type { Command, Operation } from "../command.ts";
 import { pathOf } from "../keys/key-path.ts";
 import type { Holding } from "../groups/holding.ts";
+
+/** The highest version, which a node has only after 2^31 writes. */
+const unreachedVersion = 2 ** 31 - 1;
 
 /** The paths that a client's write touches, one for each part of a multi. */
 export function writtenPaths(operation: Operation): readonly string[] {
@@ -47,30 +51,48 @@ export function writtenPaths(operation: Operation): readonly string[] {
  *
  * The write may be a retry of one that was applied before its zone moved away, which is known only
  * when the entry is applied. The stand-in has the same sequence number, so in that case it receives
- * the cached response. Otherwise it is refused with MOVED, because it tries to delete the zone's
- * root, whose name all regions may hold.
+ * the cached response. Otherwise it is refused with MOVED, whatever the zone table says by then: an
+ * entry ahead of it may bring the zone here.
  */
 export function standInFor(
-  { zones, cluster, isGroup }: Holding,
+  holding: Holding,
   command: Command,
+  lacking: Lacking | undefined,
 ): Command | undefined {
+  const root = withheldRoot(holding, command.operation);
+  if (root === undefined) return undefined;
+  const message = `zone ${root} was not at ${holding.cluster} when the write arrived`;
+  const operation = { kind: "refuse", message, code: "MOVED" } as const;
+  const probe = probeOf(root, command);
+  return lacking && lackingFor(operation, lacking) ? probe : { ...probe, operation };
+}
+
+/**
+ * A write that reveals only a zone's root, whose name all regions may hold, and changes nothing.
+ * Every release refuses it with MOVED while the zone is elsewhere.
+ */
+export function probeOf(root: string, command: Command): Command {
+  const { session, sequence, acknowledged, timeMs, attachment = 0 } = command;
+  const operation = { kind: "delete", path: root, version: unreachedVersion } as const;
+  // Access rules must not affect the result.
+  const identities = ["super:node"];
+  return { session, sequence, acknowledged, timeMs, attachment, identities, operation };
+}
+
+/** The root of the first zone that a write touches and that this cluster's log may not hold. */
+export function withheldRoot(
+  { zones, cluster, isGroup }: Holding,
+  operation: Operation,
+): string | undefined {
   if (!zones.isRestricted) return undefined;
-  const { operation, session, sequence, acknowledged, timeMs, attachment = 0 } = command;
   for (const named of namedPaths(zones, operation)) {
     const ownership = zones.ownership(named);
     const isHeld = isGroup
       ? ownership.residency === undefined || ownership.cluster === cluster
       : mayHold(ownership, cluster);
     if (isHeld) continue;
-    const path = named.split("/", ownership.zone.prefix.split("/").length).join("/");
-    if (operation.kind === "delete" && named === path) return undefined;
-    const issued = { session, sequence, acknowledged, timeMs, attachment };
-    // Access rules must not affect the result.
-    return {
-      ...issued,
-      identities: ["super:node"],
-      operation: { kind: "delete", path, version: -1 },
-    };
+    const root = named.split("/", ownership.zone.prefix.split("/").length).join("/");
+    return operation.kind === "delete" && named === root ? undefined : root;
   }
   return undefined;
 }
