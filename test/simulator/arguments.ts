@@ -13,6 +13,10 @@ export interface Request {
   readonly plant: string | undefined;
   /** Planted bugs to run until each is caught. If undefined, the seed range is run instead. */
   readonly hunted: readonly Plant[] | undefined;
+  /** The scenarios whose fresh seeds are run, and for how long, in place of the seed range. */
+  readonly fresh: { readonly scenarios: readonly string[]; readonly forMs: number } | undefined;
+  /** Whether the kept seeds are run in place of the seed range. */
+  readonly kept: boolean;
   readonly json: boolean;
   /** Whether to print every event. */
   readonly events: boolean;
@@ -29,11 +33,16 @@ export function helpText(): string {
   return `Runs the real code on virtual time, network and disk, under faults drawn from seeds.
 
   npm run simulate -- --seeds A..B [--scenario NAME] [--plant BUG|list|all] [-o json]
+  npm run simulate -- --fresh MINUTES [--scenario NAME] [--workers N]
+  npm run simulate -- --kept
 
   --seeds A..B      seeds to run, both included; one number runs one seed
   --scenario NAME   ${[...scenarios.keys()].join(", ")}; default: ${defaultScenario}
   --plant BUG       puts a known bug in first; the run should catch it. Without seeds: hunts it
                     until it is caught. list: names them; all: hunts each and prints the score
+  --fresh MINUTES   runs fresh seeds of all scenarios at the lowest priority, on one worker by
+                    default, and appends those that fail to test/simulator/failing-seeds.tsv
+  --kept            runs the seeds in that file again
   --events          prints everything that happens; for one seed
   --workers N       processes; default: one a core
   -o json           prints the result as one JSON document
@@ -59,11 +68,10 @@ bug escaped, 2 when the arguments make no sense.
 export function requestOf(argv: readonly string[]): Request | undefined {
   const values = parsed(argv);
   if (values.help === true) return undefined;
-  const { plant, events = false } = values;
+  const { plant, events = false, kept = false } = values;
+  requireSeeds(values);
+  const fresh = freshOf(values.fresh, values.scenario);
   const wholesale = plant === "list" || plant === "all";
-  if (values.seeds === undefined && plant === undefined) {
-    throw new UsageError("which seeds? For example --seeds 1..1000, or --seeds 7 for one");
-  }
   const range = seedsOf(values.seeds ?? "1..1");
   if (events && range.from !== range.to) {
     throw new UsageError("--events is for one seed, for example --seeds 7 --events");
@@ -73,7 +81,37 @@ export function requestOf(argv: readonly string[]): Request | undefined {
   const json = isJson(values.output);
   const only = values.seeds === undefined ? plants.filter(({ name }) => name === plant) : undefined;
   const hunted = plant === "all" ? plants : only;
-  return { ...range, scenario, plant, hunted, json, events, workers: workersOf(values.workers) };
+  const workers = workersOf(values.workers);
+  return { ...range, scenario, plant, hunted, fresh, kept, json, events, workers };
+}
+
+/** @throws {UsageError} unless the options choose seeds in one way. */
+function requireSeeds(values: object): void {
+  if (!["seeds", "plant", "fresh", "kept"].some((option) => option in values)) {
+    throw new UsageError("which seeds? For example --seeds 1..1000, or --seeds 7 for one");
+  }
+  refuseOthers(values, "fresh", ["scenario", "workers"]);
+  refuseOthers(values, "kept", []);
+}
+
+/** @throws {UsageError} if an option is given together with one that it does not take. */
+function refuseOthers(values: object, option: string, taken: readonly string[]): void {
+  const other = Object.keys(values).find((key) => key !== option && !taken.includes(key));
+  if (option in values && other !== undefined) {
+    throw new UsageError(`--${option} cannot be combined with --${other}`);
+  }
+}
+
+function freshOf(minutes: string | undefined, scenario: string | undefined): Request["fresh"] {
+  if (minutes === undefined) return undefined;
+  if (!/^[1-9]\d{0,3}$/.test(minutes)) {
+    throw new UsageError(`--fresh takes minutes from 1 to 9999, not ${quoted(minutes)}`);
+  }
+  // The seeds of `scripts` only number its files.
+  const random = [...scenarios.keys()].filter((name) => name !== "scripts");
+  const chosen = random.filter((name) => name === (scenario ?? name));
+  if (chosen.length === 0) throw new UsageError(`--fresh runs one of: ${random.join(", ")}`);
+  return { scenarios: chosen, forMs: Number(minutes) * 60_000 };
 }
 
 /** Returns the default scenario for a planted bug. */
@@ -102,6 +140,8 @@ function parsed(argv: readonly string[]) {
     scenario: text,
     plant: text,
     workers: text,
+    fresh: text,
+    kept: flag,
     events: flag,
     output: { ...text, short: "o" },
     help: { ...flag, short: "h" },

@@ -1,4 +1,6 @@
+import { constants, setPriority } from "node:os";
 import { helpText, type Request, requestOf, UsageError } from "./arguments.ts";
+import { failingSeedsFile, keepFailing, replayKept } from "./failing-seeds.ts";
 import { huntAll } from "./hunt.ts";
 import { misfit, type Plant } from "./plant.ts";
 import { plantOf, plants } from "./plants/index.ts";
@@ -26,6 +28,7 @@ async function main(argv: readonly string[]): Promise<number> {
   }
   const interrupt = new AbortController();
   process.on("SIGINT", () => interrupt.abort());
+  if (request.fresh !== undefined || request.kept) return runKept(request, interrupt);
   const { hunted } = request;
   if (hunted !== undefined) return huntEach(hunted, request, interrupt.signal);
   const unfit = request.plant === undefined ? undefined : misfit(plantOf(request.plant));
@@ -38,6 +41,20 @@ async function main(argv: readonly string[]): Promise<number> {
   const { failures, missing } = result.tally;
   if (failures.length > 0 || missing.length > 0) return 1;
   return result.interrupted ? 130 : 0;
+}
+
+/** Searches for seeds to keep, or replays the kept ones. @returns 1 if any failed. */
+async function runKept({ fresh, workers = 1 }: Request, stop: AbortController): Promise<number> {
+  const print = (line: string): void => void process.stdout.write(`${line}\n`);
+  const options = { file: failingSeedsFile, signal: stop.signal, print };
+  if (fresh === undefined) {
+    if ((await replayKept(options)) > 0) return 1;
+    return stop.signal.aborted ? 130 : 0;
+  }
+  // The workers inherit the priority.
+  setPriority(constants.priority.PRIORITY_LOW);
+  setTimeout(() => stop.abort(), fresh.forMs).unref();
+  return (await keepFailing(fresh.scenarios, workers, options)) > 0 ? 1 : 0;
 }
 
 /** Hunts each planted bug. @returns 1 if any escaped. */

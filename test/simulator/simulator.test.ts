@@ -73,6 +73,10 @@ test.each([
   [["--seeds", "1", "--plant", "x"], "--plant list"],
   [["--seeds", "1", "-o", "xml"], 'takes "json"'],
   [["--seeds", "1", "--workers", "0"], "from 1 to 99"],
+  [["--fresh", "soon"], "takes minutes"],
+  [["--fresh", "1", "--seeds", "1"], "cannot be combined with --seeds"],
+  [["--fresh", "1", "--scenario", "scripts"], "runs one of: core"],
+  [["--kept", "--events"], "cannot be combined with --events"],
   [["--sedes", "1"], "npm run simulate -- "],
 ])("%j teaches what is expected", (argv, lesson) => {
   const ask = (): unknown => requestOf(argv);
