@@ -1,10 +1,8 @@
-"""Forks under gevent while a lock is held, and prints whether the child ends."""
+"""Forks under gevent while a lock is held, and prints whether the child ends in time."""
 
 from gevent import monkey
 
 monkey.patch_all()
-
-PATIENCE_S = 5
 
 
 def main():
@@ -12,23 +10,27 @@ def main():
     import signal
     import sys
     import time
+    from select import select
 
     import meridian
 
-    endpoint, path = sys.argv[1:]
+    endpoint, path, ending, patience_s = sys.argv[1:]
     with meridian.Client(endpoint) as client, client.lock(path):
         time.sleep(0.5)
+        from_child, to_parent = os.pipe()
         child = os.fork()
         if child == 0:
-            sys.exit(0)
-        deadline = time.monotonic() + PATIENCE_S
-        while time.monotonic() < deadline:
-            if os.waitpid(child, os.WNOHANG)[0] == child:
-                print("ends")
-                return
-            time.sleep(0.05)
-        os.kill(child, signal.SIGKILL)
-        print("hangs")
+            os.write(to_parent, b"runs")
+            (os._exit if ending == "os._exit" else sys.exit)(0)
+        # The patched function closes only later.
+        monkey.get_original("os", "close")(to_parent)
+        assert select([from_child], [], [], 30)[0], "the child has not started"
+        assert os.read(from_child, 4) == b"runs"
+        # The pipe becomes readable again when the child's end closes it.
+        has_ended = select([from_child], [], [], float(patience_s))[0]
+        if not has_ended:
+            os.kill(child, signal.SIGKILL)
+        print("ends" if has_ended else "hangs")
 
 
 main()
