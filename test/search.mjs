@@ -6,12 +6,12 @@ import { availableParallelism } from "node:os";
 import { join, resolve } from "node:path";
 import { Worker } from "node:worker_threads";
 import { readArguments, refuse } from "./gate/arguments.mjs";
-import { claims } from "./gate/claims.mjs";
-import { testFiles } from "./gate/tiers.mjs";
+import { filesOf } from "./gate/files.mjs";
+import { isBuilt, tierOf, tiers } from "./gate/tiers.mjs";
 
 const usage = `usage: npm run test:search -- [OPTION ...] [WORD ...]
 
-Runs the simulator, the property tests and the tests of the README's claims, or
+Runs the simulator, the property tests and the real processes of .ci/run, or
 the files that have a WORD in their path. Stops after the first red round.
 
   --rounds N  rounds, each with a fresh seed (default: 1)
@@ -24,7 +24,9 @@ const { values, positionals } = readArguments(usage, {
   seed: { type: "string", default: String(freshSeed()) },
   load: { type: "string", default: String(availableParallelism()) },
 });
-const [rounds, firstSeed, load] = [numberOf("rounds", 1), numberOf("seed", 1), numberOf("load", 0)];
+const rounds = numberOf("rounds", 1);
+const firstSeed = numberOf("seed", 1);
+const load = numberOf("load", 0);
 
 function numberOf(name, least) {
   if (/^\d+$/.test(values[name]) && Number(values[name]) >= least) return Number(values[name]);
@@ -33,10 +35,9 @@ function numberOf(name, least) {
 
 const root = resolve(import.meta.dirname, "..");
 const takesSeed = (file) => /fast-check"|gate\/seed\.ts"/.test(readFileSync(join(root, file)));
-const words =
-  positionals.length > 0
-    ? positionals
-    : [...testFiles(root).filter(takesSeed), ...Object.values(claims).flat()];
+const isSearched = (file) =>
+  tiers.includes(tierOf(file)) && (takesSeed(file) || (isBuilt(file) && tierOf(file) === "ci"));
+const words = positionals.length > 0 ? positionals : filesOf(root).filter(isSearched);
 
 for (let count = 0; count < load; count += 1) new Worker("for (;;);", { eval: true }).unref();
 for (let round = 1, seed = firstSeed; round <= rounds; round += 1, seed = freshSeed()) {

@@ -5,6 +5,8 @@
 export const expectedSkips = [
   // A measurement, which runs only on request.
   /^MERIDIAN_ZNODES says/,
+  // The record of the counts can be checked only by the build of Node that wrote it.
+  /^the record is of another build of Node$/,
   // Rights that a container may withhold.
   /^needs the permission to mount a tmpfs$/,
   /^needs unshare and user namespaces$/,

@@ -1,47 +1,77 @@
-/** Runs as many jobs (`jobs.mjs`) at once as the machine can bear. */
+/** Lets as many targets (`targets.mjs`) run at once as the machine can bear. */
 import { availableParallelism, cpus } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** Processes that a core can keep in time for their heartbeats, even when all start together. */
 const processesPerCore = 12;
-/** Files that only wait now may all need the processor a moment later. */
-const workersPerCore = 2.5;
-/** The idle share of a core that admits one more job, and the time over which it is measured. */
+/** Targets that only wait now may all need the processor a moment later. */
+const targetsPerCore = 2.5;
+/** The idle share of a core that admits one more target, and the time over which it is measured. */
 const idleCoresMin = 0.4;
 const idleMs = 2_000;
 
+/** Whether no other target may run beside this one. */
+export function runsAlone({ isAlone, processes }, cores) {
+  return isAlone || processes > processesPerCore * cores;
+}
+
 /**
- * Returns the first waiting job that may start beside the running ones, or undefined. A job with
- * more processes than the machine bears runs alone, after the others.
+ * Returns the first waiting target that may start beside the running ones, or undefined. A target
+ * that runs alone comes after the others.
  */
-export function nextJob(waiting, running, { cores, idleCores }) {
-  const sum = (key) => running.reduce((all, job) => all + job[key], 0);
-  const workersMax = idleCores >= idleCoresMin ? workersPerCore * cores : cores;
-  if (sum("workers") >= workersMax) return undefined;
-  const fitting = waiting.find(
-    (job) => sum("processes") + job.processes <= processesPerCore * cores,
-  );
+export function nextTarget(waiting, running, { cores, idleCores }) {
+  const runningMax = idleCores >= idleCoresMin ? targetsPerCore * cores : cores;
+  if (running.length >= runningMax || running.some((one) => runsAlone(one, cores))) {
+    return undefined;
+  }
+  const free = processesPerCore * cores - running.reduce((sum, one) => sum + one.processes, 0);
+  const fitting = waiting.find((one) => !one.isAlone && one.processes <= free);
   return fitting ?? (running.length === 0 ? waiting[0] : undefined);
 }
 
-/** Calls `start` for each job in its turn, and resolves when all have ended. */
-export async function runJobs(jobs, start) {
-  const [waiting, running] = [new Set(jobs), new Map()];
-  const cores = availableParallelism();
-  for (let idleCores = 0; waiting.size > 0;) {
-    const job = nextJob([...waiting], [...running.keys()], { cores, idleCores });
-    if (job === undefined) {
-      idleCores = (await Promise.race([measureIdleCores(), ...running.values()])) ?? 0;
-      continue;
+/** Gives waiting targets their turns, the longest first. */
+export class Scheduler {
+  #waiting = [];
+  #running = [];
+  #isMeasuring = false;
+
+  /** Runs `work` in the target's turn, and returns its result. */
+  async inTurn({ seconds, processes, isAlone }, work) {
+    const turn = { seconds, processes, isAlone };
+    await new Promise((start) => {
+      this.#waiting.push(Object.assign(turn, { start }));
+      this.#waiting.sort((a, b) => b.seconds - a.seconds);
+      this.#admit(0);
+    });
+    try {
+      return await work();
+    } finally {
+      this.#running = this.#running.filter((one) => one !== turn);
+      this.#admit(0);
     }
-    idleCores = 0;
-    waiting.delete(job);
-    running.set(
-      job,
-      start(job).then(() => void running.delete(job)),
-    );
   }
-  await Promise.all(running.values());
+
+  #admit(idleCores) {
+    const machine = { cores: availableParallelism(), idleCores };
+    const turn = nextTarget(this.#waiting, this.#running, machine);
+    if (turn !== undefined) {
+      this.#waiting = this.#waiting.filter((one) => one !== turn);
+      this.#running.push(turn);
+      turn.start();
+      this.#admit(0);
+    } else if (this.#waiting.length > 0 && !this.#isMeasuring) {
+      void this.#admitIfIdle();
+    }
+  }
+
+  /** A measurement counts only if the same targets ran throughout. */
+  async #admitIfIdle() {
+    const before = [...this.#running];
+    this.#isMeasuring = true;
+    const idleCores = await measureIdleCores();
+    this.#isMeasuring = false;
+    this.#admit(this.#running.every((turn) => before.includes(turn)) ? idleCores : 0);
+  }
 }
 
 /** Cores that this process may not use are taken to be idle, and are left out. */

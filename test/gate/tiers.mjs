@@ -1,53 +1,40 @@
-/** Decides which tier runs a test file, from its place and its recorded cost. */
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
-import { claims } from "./claims.mjs";
+/** Decides which tier runs a test file, from its suffix or else its folder. */
 
-/** A file that takes more processor time, or longer, is left to the daily tier. */
-const quickCpuSecondsMax = 2;
-const quickSecondsMax = 8;
+/** The tiers, from the first to run to the last. Each gate adds one to those before it. */
+export const tiers = ["quick", "ci", "full", "release"];
 
-/** Files that `npm test` runs whatever they cost. They start no program but Node. */
-export const alwaysQuick = [
-  "test/benchmarks/frames.test.ts",
-  "test/simulator/simulator.test.ts",
-  "test/system/stores/three-nodes.test.ts",
-  // It rests on the flow control of HTTP/2, which differs between releases of Node.
-  "packages/transport/test/input/client-calls.test.ts",
-];
+const tierBySuffix = new Map([
+  ["quick", "quick"],
+  ["ci", "ci"],
+  ["slow", "full"],
+  ["release", "release"],
+]);
+
+/** Whether a file's name marks it as a test, in any of the spellings that vitest knows. */
+export const isTest = (file) => /\.(test|spec)\.[cm]?[jt]sx?$/.test(file);
 
 /** Whether a file runs the built programs. All others import the sources. */
 export const isBuilt = (file) => /^test\/(compatibility|programs|system)\//.test(file);
 
-const isPrograms = (file) => file.startsWith("test/programs/");
-const isSystem = (file) => file.startsWith("test/system/") || file.endsWith(".slow.test.ts");
+/**
+ * Returns the tier of a test file, or "check" for a rule of the repository, which `npm run check`
+ * runs. Returns undefined if nothing runs the file.
+ */
+export function tierOf(file) {
+  if (/^test\/[^/.]+\.test\.ts$/.test(file)) return "check";
+  if (!/^(test\/[^/]+|packages\/[^/]+\/test)\/(.+\/)?[^/.]+(\.\w+)?\.test\.ts$/.test(file)) {
+    return undefined;
+  }
+  const suffix = suffixOf(file);
+  if (suffix !== undefined) return tierBySuffix.get(suffix);
+  if (file.startsWith("test/programs/")) return "release";
+  return isBuilt(file) ? "full" : "quick";
+}
 
 /** Whether a file may share its worker, and so its imports, with other files. */
-export const sharesWorker = (file) => !isBuilt(file) && !isSystem(file);
+export const sharesWorker = (file) => !isBuilt(file) && [undefined, "ci"].includes(suffixOf(file));
 
-function isQuick(file, cost) {
-  if (alwaysQuick.includes(file)) return true;
-  if (!sharesWorker(file)) return false;
-  if (cost === undefined) return true;
-  const { seconds, cpuSeconds, processes } = cost;
-  return processes === 0 && cpuSeconds <= quickCpuSecondsMax && seconds <= quickSecondsMax;
-}
+/** Whether a file may start processes. In the quick tier, it must say so with its suffix. */
+export const mayStartProcesses = (file) => tierOf(file) !== "quick" || suffixOf(file) === "quick";
 
-function isDaily(file, cost) {
-  if (Object.values(claims).flat().includes(file)) return true;
-  return !isQuick(file, cost) && !isSystem(file) && !isPrograms(file);
-}
-
-/** The test of membership of each tier. It takes a file and its cost, if that is recorded. */
-export const tiers = { quick: isQuick, daily: isDaily, system: isSystem, programs: isPrograms };
-
-/** Lists all test files by their paths from the repository's root, sorted. */
-export function testFiles(root) {
-  const below = (folder) =>
-    readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
-      const path = `${folder}/${entry.name}`;
-      if (!entry.isDirectory()) return path.endsWith(".test.ts") ? [path] : [];
-      return /^(node_modules|dist|\..*)$/.test(entry.name) ? [] : below(path);
-    });
-  return [...below("packages"), ...below("test")].toSorted((a, b) => (a < b ? -1 : 1));
-}
+const suffixOf = (file) => /\.(\w+)\.test\.ts$/.exec(file)?.[1];

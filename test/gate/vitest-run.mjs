@@ -1,4 +1,4 @@
-/** Runs one job in a process of vitest. */
+/** Runs test files in a process of vitest. */
 import { spawn } from "node:child_process";
 import { createWriteStream, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
@@ -7,23 +7,28 @@ import { join, relative, resolve } from "node:path";
 const vitest = resolve(import.meta.dirname, "../../node_modules/vitest/vitest.mjs");
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"];
 
+/** The configuration of vitest, from the repository's root. */
+export const config = "test/vitest.config.ts";
+
 /**
- * Runs the job's files, and returns their outcomes (`outcomes.ts`), at least one for each, and
- * their costs. Output goes to `name`.log, and to `screen` if given.
+ * Runs the files, and returns their outcomes (`outcomes.ts`), at least one for each, their costs,
+ * and the paths that they have read. Output goes to `name`.log.
  */
-export async function runVitest({ root, config, options = [] }, { files, workers }, name, screen) {
-  const [list, report, log] = [`${name}.files`, `${name}.report`, `${name}.log`];
+export async function runVitest(root, files, options, name) {
+  const list = `${name}.${process.pid}.files`;
+  const report = `${name}.${process.pid}.report`;
+  const log = `${name}.log`;
   rmSync(report, { force: true });
   writeFileSync(list, files.join("\n"));
-  const colors = screen?.isTTY ? { FORCE_COLOR: "1" } : {};
-  const words = ["run", "--config", config, `--maxWorkers=${workers}`, ...options];
+  const words = ["run", "--config", config, "--maxWorkers=1", ...options];
   const child = spawn(process.execPath, [vitest, ...words], {
     cwd: root,
-    env: { ...process.env, ...colors, MERIDIAN_TEST_FILES: list, MERIDIAN_TEST_REPORT: report },
+    env: { ...process.env, MERIDIAN_TEST_FILES: list, MERIDIAN_TEST_REPORT: report },
     stdio: ["ignore", "pipe", "pipe"],
   });
-  const code = await copyOutput(child, log, screen);
-  const { outcomes = [], costs = [] } = existsSync(report) ? JSON.parse(readFileSync(report)) : {};
+  const code = await copyOutput(child, log);
+  const reported = existsSync(report) ? JSON.parse(readFileSync(report, "utf8")) : {};
+  const { outcomes = [], costs = [], reads = [] } = reported;
   for (const path of [list, report]) rmSync(path, { force: true });
   const fail = (file, reason) => outcomes.push({ file, test: "", kind: "wrong", reason });
   for (const file of files.map((one) => join(root, one))) {
@@ -35,6 +40,10 @@ export async function runVitest({ root, config, options = [] }, { files, workers
   return {
     outcomes: outcomes.map((one) => ({ ...one, file: one.file && relative(root, one.file), logs })),
     costs: costs.map(([file, cost]) => [relative(root, file), cost]),
+    reads: reads.map(([file, paths]) => [
+      relative(root, file),
+      paths.map((path) => relative(root, path)),
+    ]),
   };
 }
 
@@ -42,19 +51,15 @@ export async function runVitest({ root, config, options = [] }, { files, workers
 export const isFailure = ({ kind }) => kind === "wrong" || kind === "late";
 
 /** Copies a child's output until it exits, and returns its status. A signal ends both processes. */
-async function copyOutput(child, log, screen) {
+async function copyOutput(child, log) {
   let interrupted = "";
   const forward = (signal) => child.kill((interrupted = signal));
-  // Each running job listens.
+  // Each running target listens.
   process.setMaxListeners(0);
   for (const signal of signals) process.on(signal, forward);
   const file = createWriteStream(log);
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.on("data", (chunk) => {
-      file.write(chunk);
-      screen?.write(chunk);
-    });
-  }
+  for (const stream of [child.stdout, child.stderr])
+    stream.on("data", (chunk) => file.write(chunk));
   const code = await new Promise((done) => {
     child.once("error", () => done(1));
     // Do not wait for `close`: a process that a test leaked would keep the pipes open.

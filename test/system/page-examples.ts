@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { root } from "./support/program.ts";
-import { holdsPrint } from "./support/reference-pages.ts";
+import { holdsPrint } from "./reference/prints.ts";
 
 /** A command of a `console` block, and the lines of output that the page shows below it. */
 export interface PageCommand {

@@ -9,7 +9,8 @@ import { until } from "./support/condition.ts";
 import { ExamplePrograms, pageEndpoint, type ProgramEnd } from "./support/example-programs.ts";
 import { platformOfFile } from "./support/file-platform.ts";
 import { program, root } from "./support/program.ts";
-import { expectedPrints, holdsPrint, referencePages } from "./support/reference-pages.ts";
+import { expectedPrints, holdsPrint } from "./reference/prints.ts";
+import { referencePages } from "./support/reference-pages.ts";
 import { Scratch } from "./support/scratch.ts";
 import { Shell } from "./support/shell.ts";
 

@@ -9,7 +9,7 @@ import { expect, test } from "vitest";
 import { examplesOf } from "../reference/entries.ts";
 import { SmallRegions } from "../regions/small-regions.ts";
 import { cleanEnvironment, root } from "../support/program.ts";
-import { holdsPrint } from "../support/reference-pages.ts";
+import { holdsPrint } from "../reference/prints.ts";
 import { Scratch } from "../support/scratch.ts";
 
 const files = { go: "main.go", python: "main.py" };

@@ -20,7 +20,7 @@ import { Server } from "../support/cluster.ts";
 import { until } from "../support/condition.ts";
 import { succeeds } from "../support/installed.ts";
 import { cleanEnvironment, meridianOk, root } from "../support/program.ts";
-import { holdsPrint } from "../support/reference-pages.ts";
+import { holdsPrint } from "../reference/prints.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 
 const page = readFileSync(join(root, "docs/other-languages.md"), "utf8");

@@ -30,18 +30,6 @@ export function referencePages(folder: string): readonly ReferencePage[] {
     .map((path) => taken(path, readFileSync(join(folder, path), "utf8")));
 }
 
-/** Returns the expected output: the comments after `console.log(…);`. `…` matches anything. */
-export function expectedPrints(program: string): readonly string[] {
-  const lines = program.split("\n").filter((line) => line.includes("console.log("));
-  return lines.flatMap((line) => /; \/\/ (.*)$/.exec(line)?.[1] ?? []);
-}
-
-/** Whether a text contains the expected output. `…` matches anything within a line. */
-export function holdsPrint(text: string, prints: string): boolean {
-  const pattern = prints.split("…").map((part) => part.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
-  return new RegExp(pattern.join(".*")).test(text);
-}
-
 function taken(path: string, text: string): ReferencePage {
   const blocks = [...text.matchAll(/^```(\S*)\n([\s\S]*?)^```$/gm)];
   const of = (wanted: string): readonly string[] =>

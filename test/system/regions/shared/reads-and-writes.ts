@@ -1,7 +1,7 @@
 /**
  * Tests where a fault-free platform serves reads and writes and what they return, and recipes with
  * users in different regions. Latencies are printed. Receipts show which region served a request;
- * `test/simulator/platform/durations.test.ts` shows that the request waited for no other.
+ * `test/simulator/platform/durations.ci.test.ts` shows that the request waited for no other.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 

@@ -1,11 +1,11 @@
-/** Tests how the foreign suites of `programs` keep their control's results. */
+/** Tests how the foreign suites keep their control's results. */
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { afterEach, beforeEach, expect, test } from "vitest";
 
-import { type Control, controlResults } from "./programs/control-results.ts";
+import { type Control, controlResults } from "./control-results.ts";
 
 let scratch: string;
 let folder: string;

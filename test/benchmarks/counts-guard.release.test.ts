@@ -1,4 +1,4 @@
-/** Checks that `frames.test.ts` or `counts.test.ts` detects each planted regression. */
+/** Checks that `frames.test.ts` or `counts.ci.test.ts` detects each planted regression. */
 import { expect, test } from "vitest";
 import { environmentOf, misfit } from "../simulator/plant.ts";
 import { measure } from "./counts/child.ts";

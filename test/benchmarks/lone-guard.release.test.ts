@@ -1,4 +1,4 @@
-/** Checks that `lone.test.ts` detects work that only a real socket or the real store shows. */
+/** Checks that `lone.ci.test.ts` detects work that only a real socket or the real store shows. */
 import { expect, test } from "vitest";
 import { environmentOf, misfit } from "../simulator/plant.ts";
 import { count, grown } from "./lone/cost.ts";

@@ -1,0 +1,24 @@
+import { writeFileSync } from "node:fs";
+import type { Reporter } from "vitest/node";
+import { outcomesOf } from "./outcomes.ts";
+
+type RunEnd = Parameters<NonNullable<Reporter["onTestRunEnd"]>>;
+
+/** Writes what a run has shown to the file where `vitest-run.mjs` expects it. */
+export default class GateReporter implements Reporter {
+  /** Adds what the setup files have left in each file's metadata to the outcomes. */
+  onTestRunEnd(...[modules, errors]: RunEnd): void {
+    const metadata = (key: string) =>
+      modules.flatMap((module) => {
+        const value: unknown = Reflect.get(module.meta(), key);
+        return value === undefined ? [] : [[module.moduleId, value]];
+      });
+    const outcomes = outcomesOf(modules, errors);
+    // The files of a run share their imports, so the first stands for all.
+    const imports = modules.slice(0, 1).map(({ moduleId, viteEnvironment }) => {
+      return [moduleId, [...(viteEnvironment?.moduleGraph.fileToModulesMap.keys() ?? [])]];
+    });
+    const report = { outcomes, costs: metadata("cost"), reads: [...metadata("reads"), ...imports] };
+    writeFileSync(process.env["MERIDIAN_TEST_REPORT"] ?? "", JSON.stringify(report));
+  }
+}
