@@ -55,7 +55,8 @@ export function layoutOf(shape: Shape): Layout {
   };
 }
 
-function fleetOf(shape: Shape, folder: string, basePort: number): object {
+/** The fleet file of a platform. */
+export function fleetOf(shape: Shape, folder: string, basePort: number) {
   const doors = { ports: `${firstStorePort}-${firstStorePort + 9}` };
   const nodes = nodesOf(shape).map((node) => {
     const host = hostOf(node, basePort);

@@ -21,8 +21,14 @@ export class SmallPlatform extends Platform {
   /** The metrics listener of each node. */
   readonly metrics: readonly string[];
 
-  constructor(release: Release, folder: string, basePort: number, shape: Shape) {
-    super(release, folder, basePort, layoutOf(shape));
+  constructor(
+    release: Release,
+    folder: string,
+    basePort: number,
+    shape: Shape,
+    layout = layoutOf(shape),
+  ) {
+    super(release, folder, basePort, layout);
     const hosts = nodesOf(shape).map((node) => hostOf(node, basePort));
     const ofRegion = [
       ...kinds.map((kind) => ({ name: `moved-${kind}`, kind })),

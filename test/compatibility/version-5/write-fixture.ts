@@ -2,22 +2,22 @@
  * Creates the fixture: `node --import tsx write-fixture.ts CHECKOUT ARCHIVE`, where CHECKOUT is a
  * built checkout of the release. Its programs fill each platform, and then observe a copy of it.
  */
-import { doesNotMatch, strictEqual } from "node:assert";
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, writeFileSync } from "node:fs";
+import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { languages } from "../../system/libraries/driver.ts";
 import { Scratch } from "../../system/support/scratch.ts";
-import { archive, basePort, checkout, release } from "../version-2/recording.ts";
+import { archive, basePort, release } from "../version-2/recording.ts";
+import { copyLibraries, verifyCheckout } from "./checkout.ts";
 import { type Sessions, wholeBackup, writeContents } from "./contents.ts";
 import { commit, type Recorded } from "./fixture.ts";
 import { runProgram } from "./libraries.ts";
 import { type Form, forms, openScene } from "./observations.ts";
 import { SmallPlatform } from "./small-platform.ts";
 
-const writer = verifyCheckout();
+const writer = verifyCheckout(commit);
 const packed = new Scratch("fixture").path;
 // Each platform has its own ports, or the clients of one would resume their sessions at the next.
 let nextPort = basePort;
@@ -27,21 +27,6 @@ await recordLibraries();
 const options = ["-C", packed, "--sort=name", "--owner=0", "--group=0"];
 execFileSync("tar", [...options, "-czf", archive, ...Object.keys(forms), "libraries"]);
 process.exit();
-
-function inCheckout(command: string, ...args: readonly string[]): string {
-  return execFileSync(command, args, { cwd: checkout, encoding: "utf8" }).trim();
-}
-
-function verifyCheckout(): Recorded["writer"] {
-  const head = inCheckout("git", "rev-parse", "HEAD");
-  strictEqual(head, commit, `${checkout} is at ${head}: check out ${commit}`);
-  const changes = inCheckout("git", "--no-optional-locks", "status", "--porcelain");
-  strictEqual(changes, "", `${checkout} has changes: use a clean checkout`);
-  const pending = inCheckout("node_modules/.bin/tsc", "-b", "packages", "--dry");
-  doesNotMatch(pending, /would build/, `the build in ${checkout} is stale: run \`npm run build\``);
-  const version = inCheckout(process.execPath, release.program, "--version");
-  return { commit: head, version, node: process.version };
-}
 
 function newPlatform(shape: SmallPlatform["shape"]): SmallPlatform {
   const platform = new SmallPlatform(release, new Scratch("fixture").path, nextPort, shape);
@@ -74,10 +59,7 @@ async function record(name: string, form: Form): Promise<void> {
 /** Archives the release's Go and Python libraries, with their programs' output on `small`. */
 async function recordLibraries(): Promise<void> {
   const folder = join(packed, "libraries");
-  const paths = ["packages/go", "packages/python/src"];
-  const input = execFileSync("git", ["archive", commit, ...paths], { cwd: checkout });
-  mkdirSync(folder);
-  execFileSync("tar", ["-x", "-C", folder], { input });
+  copyLibraries(folder);
   const platform = newPlatform({ hasRegion: false });
   cpSync(join(packed, "small"), platform.folder, { recursive: true });
   await platform.startAll();

@@ -10,8 +10,8 @@ import { deadlineMs, GroupedPlatform, zoneOf } from "./grouped-platform.ts";
 
 const releases = ["8d1e7d4", "da7fc5aa", "52126d82"] as const;
 const levels = ["strict", "regional", "eventual", "quorum"] as const;
-const withLast = [...releases, "f158a394"] as const;
-const missing = withLast.find((release) => !hasEarlierRelease(release));
+const withVersion5 = [...releases, "f158a394"] as const;
+const missing = withVersion5.find((release) => !hasEarlierRelease(release));
 const refusal = /UNSUPPORTED.*group europe.*upgrade/;
 
 let scratch: Scratch;
@@ -20,7 +20,7 @@ let current: Meridian;
 
 beforeAll(async () => {
   // A build blocks this process, so it must precede all connections.
-  if (missing === undefined) for (const release of withLast) earlierRelease(release);
+  if (missing === undefined) for (const release of withVersion5) earlierRelease(release);
   scratch = new Scratch("released-clients");
   platform = await GroupedPlatform.start(scratch, {
     // If the groups counted as regions, the two regions would be no quorum.
@@ -102,7 +102,7 @@ describe.for(releases)("the SDK of %s", (release) => {
   });
 });
 
-test.for(withLast)("a watch of %s misses no child in a template", async (release, context) => {
+test.for(withVersion5)("a watch of %s misses no child in a template", async (release, context) => {
   context.skip(missing !== undefined, `needs commit ${missing} in the repository's history`);
   await using old = await clientOf(release, "a");
   const strict = old.watch("/teams", { consistency: "strict" });

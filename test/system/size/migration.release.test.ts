@@ -1,4 +1,4 @@
-/** The last release's large values and old revisions move into files, while nodes are killed. */
+/** The large values and old revisions of 0.4.0 move into files, while nodes are killed. */
 import { readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
