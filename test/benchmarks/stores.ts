@@ -1,6 +1,5 @@
 /** Measures thirty stores beside thirty etcd clusters: memory, and latency next to a flood. */
 import { type ChildProcess, spawn } from "node:child_process";
-import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { etcdProgram, findEtcd } from "@meridian/bench";
@@ -9,6 +8,7 @@ import { Gateway } from "../system/stores/gateway.ts";
 import { etcdctl } from "../system/stores/line-program.ts";
 import { StorePlatform, threeNodes } from "../system/stores/store-platform.ts";
 import { until } from "../system/support/condition.ts";
+import { proportionalBytes } from "../system/support/process-table.ts";
 import { claimPorts, Scratch } from "../system/support/scratch.ts";
 
 const count = 30;
@@ -22,8 +22,7 @@ interface Tenants {
 
 /** The proportional set size, which counts a page that processes share once. */
 function memoryMiB(pids: readonly number[]): number {
-  const sizes = pids.map((pid) => readFileSync(`/proc/${pid}/smaps_rollup`, "utf8"));
-  return sizes.reduce((sum, text) => sum + Number(/^Pss:\s*(\d+)/m.exec(text)?.[1]), 0) / 1_024;
+  return proportionalBytes(pids.map((pid) => ({ pid }))) / 2 ** 20;
 }
 
 /** Puts at a fixed rate, so that a slow answer delays no later request. */

@@ -4,7 +4,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { RoundTripTimes } from "@meridian/fleet/wan";
 import { InputError, nearest } from "@meridian/input";
 import { readCertificates } from "@meridian/security";
-import { returnSpareMemory } from "@meridian/server/process";
 import type { TierName } from "@meridian/server/topology";
 import type { IInspectResponse } from "@meridian/wire";
 
@@ -138,12 +137,8 @@ export class Platform implements ProcessObserver {
       return await new Promise<never>(() => {});
     });
     const isServing = await Promise.race([this.#untilServing(), ...failures]);
-    if (!isServing) return false;
-    // Polling dozens of nodes while they start triples this process's heap.
-    if (this.#options.profile === "full") await returnSpareMemory();
-    if (this.#stopping) return false;
-    this.#tellReady(performance.now() - startedAtMs);
-    return true;
+    if (isServing) this.#tellReady(performance.now() - startedAtMs);
+    return isServing;
   }
 
   /** Stops the platform within two seconds. May be called at any time, and more than once. */

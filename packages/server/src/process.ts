@@ -13,21 +13,3 @@ export const allocatorEnvironment: Readonly<Record<string, string>> = {
 export type ServerReport =
   | { readonly kind: "started" }
   | { readonly kind: "failed"; readonly code: string; readonly message: string };
-
-/**
- * Collects all garbage, and shrinks the heap to what is alive. It costs a pause and the optimized
- * code, so it suits the end of a start, whose garbage V8's memory reducer is slow to collect.
- */
-export async function returnSpareMemory(): Promise<void> {
-  if (!process.features.inspector) return;
-  const { Session } = await import("node:inspector/promises");
-  const session = new Session();
-  session.connect();
-  try {
-    await session.post("HeapProfiler.collectGarbage");
-  } finally {
-    // V8 answers while it holds a lock that closing the session needs.
-    await new Promise((resolve) => setImmediate(resolve));
-    session.disconnect();
-  }
-}

@@ -8,7 +8,7 @@ import { AcknowledgedWrites } from "../support/acknowledged-writes.ts";
 import { until } from "../support/condition.ts";
 import { printFigure } from "../support/figures.ts";
 import { platformOfFile } from "../support/file-platform.ts";
-import { hasProcessTable, killNow, residentBytes } from "../support/process-table.ts";
+import { hasProcessTable, killNow, proportionalBytes } from "../support/process-table.ts";
 
 const platform = platformOfFile({ profile: "full" });
 
@@ -16,11 +16,11 @@ const platform = platformOfFile({ profile: "full" });
 const aroundMs = 500;
 const restartMsMax = 20_000;
 
-test("thirty-eight processes take at most 4 GB of memory", (context) => {
+test("thirty-eight processes take at most 3 GB of memory, with shared pages counted once", (context) => {
   context.skip(!hasProcessTable, "needs /proc");
-  const bytes = residentBytes(platform().processes());
-  printFigure("memory of the full profile (promised: 4 GB)", `${(bytes / 1e9).toFixed(2)} GB`);
-  expect(bytes).toBeLessThan(4e9);
+  const bytes = proportionalBytes(platform().processes());
+  printFigure("memory of the full profile (PSS)", `${(bytes / 1e9).toFixed(2)} GB`);
+  expect(bytes).toBeLessThan(3e9);
 });
 
 test("the death of a process of the global tier loses nothing, and writes go on", async () => {

@@ -29,6 +29,19 @@ export function residentBytes(processes: readonly RunningProcess[]): number {
   });
 }
 
+/**
+ * Total proportional set size (PSS) of the processes in bytes. A shared page, such as one of Node's
+ * code, is divided among the processes that map it.
+ * @throws {Error} if a process has exited, or does not report its PSS.
+ */
+export function proportionalBytes(processes: readonly Pick<RunningProcess, "pid">[]): number {
+  return sum(processes, ({ pid }) => {
+    const kilobytes = /^Pss:\s+(\d+) kB$/m.exec(read(pid, "smaps_rollup"))?.[1];
+    if (kilobytes === undefined) throw new Error(`process ${pid} reports no PSS`);
+    return Number(kilobytes) * 1024;
+  });
+}
+
 /** Total CPU time that the processes have used, in milliseconds. */
 export function processorMs(processes: readonly RunningProcess[]): number {
   return sum(processes, ({ pid }) => {

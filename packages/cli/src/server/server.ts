@@ -10,7 +10,7 @@ import {
   singleNode,
   type SingleNodeOptions,
 } from "@meridian/server/config";
-import { returnSpareMemory, type ServerReport } from "@meridian/server/process";
+import type { ServerReport } from "@meridian/server/process";
 
 import { type RestoreOptions, restoreRequest } from "../backup/source.ts";
 import { usageError } from "../failure/command-error.ts";
@@ -106,7 +106,6 @@ async function runNodes(
     return exitCode;
   }
   const nodes = await Promise.all(starting);
-  if (process.execArgv.includes("--memory-reducer")) await returnSpareMemory();
   tell({ kind: "started" });
   const notices = new ServiceNotices();
   notices.ready();

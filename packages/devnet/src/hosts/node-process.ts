@@ -28,14 +28,13 @@ export class NodeProcess extends SupervisedProcess {
 
 /**
  * V8 heap limits. A small young generation keeps the memory use of three dozen idle processes low.
- * The old generation's size is only an upper bound. That many processes also do without the extra
- * compiler of Node 24, and with one helper thread each, since every thread keeps memory of its own.
+ * The old generation's size is only an upper bound.
  */
 const heapFlags: Readonly<Record<Exclude<Profile, "small">, readonly string[]>> = {
   backends: ["--max-semi-space-size=8", "--max-old-space-size=1024"],
   groups: ["--max-semi-space-size=8", "--max-old-space-size=1024"],
   compact: ["--max-semi-space-size=8", "--max-old-space-size=1024"],
-  full: ["--max-semi-space-size=4", "--max-old-space-size=512", "--no-maglev", "--v8-pool-size=1"],
+  full: ["--max-semi-space-size=4", "--max-old-space-size=512"],
 };
 
 /**
@@ -48,12 +47,6 @@ const inliningFlags: readonly string[] = [
   "--max-inlined-bytecode-size-cumulative=200",
 ];
 
-/**
- * Without cached code, V8 parses the program in blocks of 32 KiB. On Node 24, glibc then keeps
- * 13 MB of freed blocks in each process, unless it maps blocks of that size one by one.
- */
-const parserEnvironment = { MALLOC_MMAP_THRESHOLD_: String(32 * 1024) };
-
 function launch(
   { program, configs, profile }: ProcessOptions,
   output: number,
@@ -65,11 +58,7 @@ function launch(
     process.execPath,
     [...flags, ...configs.flatMap((config) => ["--config", config])],
     {
-      env: {
-        ...allocatorEnvironment,
-        ...(profile === "full" && parserEnvironment),
-        ...process.env,
-      },
+      env: { ...allocatorEnvironment, ...process.env },
       stdio: ["ignore", output, output, "ipc"],
     },
   );
