@@ -83,7 +83,7 @@ test("another clone remembers, but not with --fresh, another seed or another Nod
   expect(await second.test([], withRelease)).toMatchObject(again);
 });
 
-test("a failure, an undeclared input, or one that changes meanwhile is not remembered", async () => {
+test("no result is stored after a failure, or with an undeclared or changing input", async () => {
   const checkout = new Checkout();
   checkout.write("docs/hidden.md", "\n");
   checkout.write("docs/edited.md", "\n");

@@ -25,7 +25,7 @@ export const ports = {
 export type StoreName = keyof typeof ports;
 
 /** The only node that encrypts. Encrypted values do not compress, and so enlarge the archive. */
-export const encryptedNode = "us-east-global-1";
+const encryptedNode = "us-east-global-1";
 
 /** The digest credentials that pass all ACLs of the store `logins`. */
 export const superLogin = "super:secret";

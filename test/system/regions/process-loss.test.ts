@@ -16,7 +16,7 @@ const platform = platformOfFile({ profile: "full" });
 const aroundMs = 500;
 const restartMsMax = 20_000;
 
-test("thirty-eight processes take at most 3 GB of memory, with shared pages counted once", (context) => {
+test("thirty-eight processes take at most 3 GB of memory (PSS)", (context) => {
   context.skip(!hasProcessTable, "needs /proc");
   const bytes = proportionalBytes(platform().processes());
   printFigure("memory of the full profile (PSS)", `${(bytes / 1e9).toFixed(2)} GB`);
