@@ -112,6 +112,7 @@ export { chargeWaitingInput } from "./grpc/input/waiting-input.ts";
 export { renewWornOut } from "./grpc/long-lives.ts";
 export { BegunMessage } from "./grpc/input/begun-message.ts";
 export { methodRefusal } from "./identity/method-guard.ts";
+export type { CallRule } from "./calls/call-rule.ts";
 export { answerCall } from "./calls/coordination-calls.ts";
 export type { RecipeHandlers } from "./service.ts";
 export { secureContextOf } from "./grpc/credentials/secure-context.ts";
