@@ -26,7 +26,7 @@ export interface CallRule {
    *
    * - "freely": a second copy does no harm.
    * - "once-proved": only with a ticket or a sequence number, which lets at most one copy apply.
-   * - "never": the caller is told that the outcome is unknown.
+   * - "never": the caller gets an error that leaves the outcome open.
    */
   readonly resend: "freely" | "once-proved" | "never";
 }
