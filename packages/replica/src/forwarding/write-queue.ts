@@ -21,6 +21,10 @@ export class PendingWrite {
   term = 0;
   /** See `OfferedWrite`. */
   readonly ticket: OfferedWrite["ticket"];
+  /** See `OfferedWrite`. */
+  readonly isForwarded: boolean;
+  /** See `OfferedWrite`. */
+  isDropped: OfferedWrite["isDropped"];
   /** Since when the write is in doubt: it is not sent while the log has yet to show its fate. */
   doubtedAtMs: number | undefined = undefined;
   settled = false;
@@ -42,6 +46,8 @@ export class PendingWrite {
     this.deadlineAtMs = write.deadlineAtMs;
     this.done = write.done;
     this.ticket = write.ticket;
+    this.isForwarded = write.isForwarded ?? false;
+    this.isDropped = write.isDropped;
     this.charge = write.charge;
   }
 }
@@ -97,7 +103,8 @@ interface Issued {
  * A write without a session has no such number, so the queue learns its fate from the log. Suppose
  * it was sent for term 7, whose leader has promised to append it in that term or never. The terms
  * of a log never decrease. So once this member has applied an entry of term 8 without meeting the
- * write, the write can never commit, and is sent again.
+ * write, the write can never commit. It is sent again only if this node holds its client's
+ * connection, and that client still waits. Otherwise it is reported as undone.
  */
 export class WriteQueue {
   /** The latest term whose leader has made that promise. */
@@ -210,15 +217,18 @@ export class WriteQueue {
 
   /**
    * Returns the next unsent writes and marks them as sent for `term`. Returns at most `bytesMax`
-   * bytes, but at least one write.
+   * bytes, but at least one write. Ends those whose callers have left.
    */
   takeUnsent(bytesMax: number, term: number): readonly PendingWrite[] {
     const taken: PendingWrite[] = [];
+    let dropped: PendingWrite[] | undefined;
     let bytes = 0;
     while (this.#sentUpTo < this.#order.length) {
       const write = this.#order[this.#sentUpTo];
       if (write === undefined) break;
-      if (!write.settled && write.doubtedAtMs === undefined) {
+      const isDue = !write.settled && write.doubtedAtMs === undefined;
+      if (isDue && write.isDropped?.() === true) (dropped ??= []).push(write);
+      else if (isDue) {
         bytes += write.bytes.byteLength;
         if (taken.length > 0 && bytes > bytesMax) break;
         if (write.ticket) invariant(write.ticket.term === term, "a ticket holds for one term");
@@ -228,6 +238,7 @@ export class WriteQueue {
       }
       this.#sentUpTo += 1;
     }
+    if (dropped !== undefined) this.#drop(dropped);
     return taken;
   }
 
@@ -269,7 +280,7 @@ export class WriteQueue {
   }
 
   /**
-   * Queues the doubted writes of terms before `appliedTerm` again, and returns whether there were
+   * Queues or ends the doubted writes of terms before `appliedTerm`, and returns whether there were
    * any. `applied` must have seen every command since they were sent, with no snapshot between.
    */
   resendLost(appliedTerm: number): boolean {
@@ -285,6 +296,8 @@ export class WriteQueue {
     const isKept = (write: PendingWrite): boolean => !lost.has(write);
     this.#sentUpTo = this.#order.slice(0, this.#sentUpTo).filter(isKept).length;
     this.#order = [...this.#order.filter(isKept), ...lost];
+    const nowMs = this.#nowMs();
+    this.#drop([...lost].filter((write) => write.isForwarded || write.deadlineAtMs <= nowMs));
     this.endTickets(appliedTerm);
     return true;
   }
@@ -373,6 +386,15 @@ export class WriteQueue {
     }
   }
 
+  /** Ends writes that are not in doubt. Only a repeatable one may have a copy under way. */
+  #drop(writes: readonly PendingWrite[]): void {
+    for (const write of writes) {
+      // An earlier write's callback may have settled this write.
+      if (write.settled) continue;
+      this.#settle(write, { kind: write.sent && write.repeatable ? "unknown" : "unavailable" });
+    }
+  }
+
   #settle(write: PendingWrite, outcome: WriteOutcome): void {
     invariant(!write.settled, "a write is answered once");
     write.settled = true;
@@ -392,7 +414,7 @@ export class WriteQueue {
     write.bytes = nothing;
     write.done = ignore;
     write.holding?.release();
-    write.holding = write.charge = undefined;
+    write.holding = write.charge = write.isDropped = undefined;
     done(outcome);
   }
 

@@ -258,3 +258,33 @@ test.each([
   for (const sequence of order) applied(queue, 0, sequence);
   expect(of.ledger.sizeOf("writes")).toBe(0);
 });
+
+/** A write without a session that was sent for term 7, and that term 8 shows to be lost. */
+function lostWrite(change: Partial<PendingWrite>, nowMs = 0) {
+  const queue = new WriteQueue(limits, () => nowMs);
+  const { pending, outcomes } = write(0, 1, { repeatable: false, ...change });
+  queue.boundTerm = 7;
+  queue.add(pending);
+  queue.takeUnsent(100, 7);
+  queue.resendAll();
+  queue.resendLost(8);
+  return { outcomes, resent: sequences(queue.takeUnsent(100, 8)) };
+}
+
+test("a lost write is sent again only for a client that still waits at this node", () => {
+  const undone = { outcomes: [{ kind: "unavailable" }], resent: [] };
+  let looks = 0;
+  expect(lostWrite({ isDropped: () => false })).toEqual({ outcomes: [], resent: [1] });
+  expect(lostWrite({ isDropped: () => (looks += 1) > 1 })).toEqual(undone);
+  expect(lostWrite({ isForwarded: true })).toEqual(undone);
+  expect(lostWrite({ deadlineAtMs: 5 }, 5)).toEqual(undone);
+});
+
+test("a write whose caller has left before it was sent is not sent, and holds up no other", () => {
+  const queue = new WriteQueue(limits, () => 0);
+  const left = write(0, 1, { repeatable: false, isDropped: () => true });
+  queue.add(left.pending);
+  queue.add(write(0, 2).pending);
+  expect(sequences(queue.takeUnsent(100, 7))).toEqual([2]);
+  expect(left.outcomes).toEqual([{ kind: "unavailable" }]);
+});

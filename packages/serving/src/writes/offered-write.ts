@@ -14,7 +14,7 @@ export type WriteOutcome =
    * The write was applied, but is not known to have reached as many regions as its zone requires.
    */
   | { readonly kind: "short"; readonly applied: Applied; readonly message: string }
-  /** The write never left this node, so this attempt was definitely not applied. */
+  /** This attempt was not applied, and never will be. */
   | { readonly kind: "unavailable" }
   /** The write left this node and timed out, so it may still be applied. */
   | { readonly kind: "unknown" };
@@ -42,6 +42,13 @@ export interface OfferedWrite {
    * `isApplied`, the write only gets the result that it already has.
    */
   readonly ticket?: IWriteTicket | undefined;
+  /**
+   * Whether another node holds the client's connection. Only that node may send the write again, so
+   * a write that the log has lost is `unavailable`.
+   */
+  readonly isForwarded?: boolean | undefined;
+  /** Whether the caller has left. The write is then not sent. A session's writes have none. */
+  readonly isDropped?: (() => boolean) | undefined;
   /** Absent for the platform's own writes. */
   readonly charge?: WriteCharge | undefined;
   /** Called exactly once, with the outcome. */

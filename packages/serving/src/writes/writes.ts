@@ -51,7 +51,9 @@ export interface UnnumberedWrite extends Pick<
   readonly traceparent?: string | undefined;
   /** The client that is charged for it. Absent for the platform's own writes. */
   readonly client?: FlowOwner | undefined;
-  /** See `WindowWrite`. */
+  /** See `OfferedWrite`. */
+  readonly isForwarded?: boolean | undefined;
+  /** See `OfferedWrite`. */
   readonly isDropped?: (() => boolean) | undefined;
 }
 
@@ -413,12 +415,12 @@ export class Writes {
     deadlineAtMs: number,
     done: (outcome: WriteOutcome) => void,
   ): Refusal | undefined {
-    const { operation, traceparent = "", ticket, client } = given;
+    const { operation, traceparent = "", ticket, client, isForwarded, isDropped } = given;
     const sequence = ticket?.number ?? this.drawNumber();
     const bytes = encodeCommand(this.#commandOf(given, sequence), this.#member.lacking);
     const refused = refuseSize(bytes);
     if (refused !== undefined) return refused;
-    const repeatable = ticket === undefined && operation.kind.endsWith("-session");
+    const repeatable = isForwarded !== true && !ticket && operation.kind.endsWith("-session");
     const write = {
       session: 0,
       sequence,
@@ -428,6 +430,8 @@ export class Writes {
       deadlineAtMs,
       done,
       ticket,
+      isForwarded,
+      isDropped,
       charge: client && this.chargeOf(client),
     };
     return this.#member.submit(write) ? undefined : queueFull(this.#member);

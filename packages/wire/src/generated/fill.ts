@@ -809,6 +809,7 @@ function fillRelayedCaller(m: Encodable<IRelayedCaller>): IRelayedCaller {
     traceparent: m.traceparent ?? "",
     isJson: m.isJson ?? false,
     ticket: m.ticket && fillWriteTicket(m.ticket),
+    timeoutMs: m.timeoutMs === undefined ? 0 : integerWithin(m.timeoutMs, 0, Infinity),
   };
 }
 

@@ -1588,6 +1588,8 @@ export interface IRelayedCaller {
   readonly isJson: boolean;
   /** The ticket of the call's write, if it has one. */
   readonly ticket: IWriteTicket | undefined;
+  /** Time until the client's deadline, or 0 if it has none. */
+  readonly timeoutMs: number;
 }
 /** Codec of RelayedCaller. */
 export const RelayedCaller: Codec<IRelayedCaller> = codec(
@@ -1627,6 +1629,9 @@ export function writeRelayedCaller(m: Encodable<IRelayedCaller>, w: Writer): voi
     writeWriteTicket(m.ticket, w);
     w.end(start);
   }
+  if (m.timeoutMs !== undefined && m.timeoutMs !== 0) {
+    w.uint64(80, m.timeoutMs);
+  }
 }
 
 export function readRelayedCaller(r: Reader): IRelayedCaller {
@@ -1639,6 +1644,7 @@ export function readRelayedCaller(r: Reader): IRelayedCaller {
   let traceparentValue = "";
   let isJsonValue = false;
   let ticketValue: IWriteTicket | undefined;
+  let timeoutMsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1669,6 +1675,9 @@ export function readRelayedCaller(r: Reader): IRelayedCaller {
       case 74:
         ticketValue = readNested(r, readWriteTicket);
         break;
+      case 80:
+        timeoutMsValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1683,6 +1692,7 @@ export function readRelayedCaller(r: Reader): IRelayedCaller {
     traceparent: traceparentValue,
     isJson: isJsonValue,
     ticket: ticketValue,
+    timeoutMs: timeoutMsValue,
   };
 }
 

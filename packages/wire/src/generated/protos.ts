@@ -2886,6 +2886,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 traceparent: { type: "string", id: 7 },
                 isJson: { type: "bool", id: 8, protoName: "is_json" },
                 ticket: { type: "WriteTicket", id: 9 },
+                timeoutMs: { type: "uint64", id: 10, protoName: "timeout_ms" },
               },
             },
             RelayedResponse: {

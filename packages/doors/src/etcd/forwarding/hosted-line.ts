@@ -15,6 +15,7 @@ import {
   type StreamListener,
   uncounted,
 } from "../server/call.ts";
+import { CallEnd } from "../server/call-end.ts";
 import { statusOf } from "../server/grpc.ts";
 import { kindOf, type OpenCall, OpenCalls } from "../server/open-calls.ts";
 import { decodeRequest } from "../server/request-fields.ts";
@@ -167,7 +168,7 @@ export class HostedLine {
     this.#clients.set(address, client);
     // The call may have written, so its outcome is left open.
     const cut = (): void => this.#end(call, refusal("timeout"));
-    const caller = new HostedCaller(given, client.flow, cut);
+    const caller = new HostedCaller(given, client.flow, cut, this.#parts.clock);
     const hosted: Hosted = { client, charge, caller, untakenBytes: 0 };
     this.#calls.set(call, hosted);
     if (method === undefined || stream === undefined)
@@ -278,7 +279,7 @@ export class HostedLine {
     this.#paused.delete(hosted);
     // As on a socket, a handler hears of the end only after its own call has returned.
     queueMicrotask(() => {
-      hosted.caller.onGone();
+      hosted.caller.leave();
       hosted.listener?.onClose();
       hosted.charge.release();
       const { client, caller } = hosted;
@@ -295,8 +296,9 @@ function refusalOf({ ticket }: IRelayedCaller): EtcdError {
   return refusal(ticket?.isApplied === true ? "timeout" : "tooManyRequests");
 }
 
-/** The caller of a forwarded call. Most calls never read its signal. */
-class HostedCaller implements Caller {
+/** The caller of a forwarded call. */
+class HostedCaller extends CallEnd implements Caller {
+  readonly isForwarded = true;
   readonly way: Caller["way"];
   readonly flow: Flow;
   readonly address: string;
@@ -307,10 +309,9 @@ class HostedCaller implements Caller {
   readonly traceparent: string;
   readonly ticket: Caller["ticket"];
   readonly cut: () => void;
-  #gone: AbortController | undefined;
-  #isGone = false;
 
-  constructor(given: IRelayedCaller, flow: Flow, cut: () => void) {
+  constructor(given: IRelayedCaller, flow: Flow, cut: () => void, clock: Clock) {
+    super(clock, given.timeoutMs || Infinity);
     this.cut = cut;
     this.ticket = given.ticket;
     this.way = given.isJson ? "etcd-json" : "etcd-grpc";
@@ -323,14 +324,8 @@ class HostedCaller implements Caller {
     this.traceparent = given.traceparent;
   }
 
-  get signal(): AbortSignal {
-    this.#gone ??= new AbortController();
-    if (this.#isGone) this.#gone.abort();
-    return this.#gone.signal;
-  }
-
-  onGone(): void {
-    this.#isGone = true;
-    this.#gone?.abort();
+  /** The call may have written, so its outcome is left open. */
+  protected expire(): void {
+    this.cut();
   }
 }

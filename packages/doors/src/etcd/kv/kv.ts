@@ -18,7 +18,8 @@ import { EtcdError, meridianCodeOf, refusal, StatusCode } from "../protocol/stat
 import { admitted } from "../server/call.ts";
 import { inTurns, type Steps } from "../server/turns.ts";
 import { readNow } from "../store/present-keys.ts";
-import { hasLeft, ownIdentities, refuse, type Store, type WriteCall } from "../store/store.ts";
+import { refuse, type Store } from "../store/store.ts";
+import { hasLeft, ownIdentities, type WriteCall } from "../store/write.ts";
 import { makeRoomForDeleted, returningDeletes, returnsRange } from "./deleted-values.ts";
 import { changesBy, deletionOf } from "./deletion.ts";
 import { checkOrder, checkRange, overlap, rangeOfRequest, readRange } from "./range.ts";

@@ -10,7 +10,8 @@ import { bigintOf, type Int64, numberOf } from "../protocol/integers.ts";
 import type { TxnResponse } from "../protocol/messages.ts";
 import { meridianCodeOf, refusal } from "../protocol/status.ts";
 import { admitted } from "../server/call.ts";
-import { ownIdentities, type Store } from "../store/store.ts";
+import type { Store } from "../store/store.ts";
+import { ownIdentities } from "../store/write.ts";
 
 const nothing = new Uint8Array(0);
 /** How often, and at what interval, a withdrawal is tried while the node refuses writes. */

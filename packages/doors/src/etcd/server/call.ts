@@ -13,10 +13,16 @@ export interface Caller extends Client {
   readonly requiresLeader: boolean;
   /** The ticket of the call's write, if a door outside this cluster has drawn one. */
   readonly ticket?: IWriteTicket | undefined;
+  /** Whether another node holds the client's connection. Only that node may repeat the call. */
+  readonly isForwarded?: boolean;
+  /** The client's deadline on the node's monotonic clock, or Infinity if it has none. */
+  readonly deadlineAtMs: number;
   /** The `traceparent` header, or "" if there is none. */
   readonly traceparent: string;
   /** Aborted when the client disconnects or stops waiting. */
   readonly signal: AbortSignal;
+  /** Whether `signal` is aborted, or the deadline has passed. It is cheaper than the signal. */
+  isGone(): boolean;
   /** Ends the call and drops its unsent answers. See `Flow.answer`. */
   readonly cut: () => void;
 }

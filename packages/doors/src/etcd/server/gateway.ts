@@ -2,7 +2,6 @@ import http from "node:http";
 import http2 from "node:http2";
 import type { Duplex } from "node:stream";
 import {
-  type AdmissionControl,
   admitBody,
   type Flow,
   InputAccount,
@@ -25,6 +24,7 @@ import {
   type StreamListener,
   uncounted,
 } from "./call.ts";
+import { CallEnd, deadlineExceeded, timeoutMsOf } from "./call-end.ts";
 import type { Client } from "./client.ts";
 import { ClientConnection, type GatedBounds } from "./client-connection.ts";
 import { requestBytesMax, statusOf } from "./grpc.ts";
@@ -71,7 +71,7 @@ interface Exchange {
   readonly request: http.IncomingMessage;
   readonly response: http.ServerResponse;
   readonly method: Method;
-  readonly caller: Caller;
+  readonly caller: HttpCaller;
   readonly unread: UnreadInput;
   readonly charge: OpenCall;
   /** Undefined for HTTP/1.1. */
@@ -167,7 +167,12 @@ export class Gateway {
     const method = this.#methods.get(path.replace(prefix, "/v3/"));
     const kind = method?.isResponseStream === true ? "streams" : kindOf(method?.path ?? "");
     this.#count(request, response, method);
-    const caller = new HttpCaller(request, response, client, this.#bounds.admission);
+    let caller: HttpCaller;
+    try {
+      caller = new HttpCaller(request, response, client, this.#bounds);
+    } catch (error) {
+      return fail(response, error);
+    }
     // The answer to a pipelined request waits for the earlier ones, so only a close frees it.
     const isPipelined = response.socket === null;
     const cut = (): void => void (isPipelined ? request.socket : response).destroy();
@@ -185,6 +190,7 @@ export class Gateway {
 
   #serve(path: string, method: Method | undefined, given: Omit<Exchange, "method" | "unread">) {
     const { request, response, caller } = given;
+    if (caller.isGone()) return fail(response, deadlineExceeded());
     const page = this.#pages[path];
     if (page !== undefined) return void show(page, path, given).catch((it) => fail(response, it));
     if (method === undefined) return send(response, 404, text, "404 page not found\n");
@@ -243,9 +249,11 @@ async function charged<T>(
   charge.beginWork(bytes);
   try {
     return await admitted(caller, bytes, () => {
-      if (response.destroyed) throw refusal("timeout");
+      if (response.destroyed || caller.isGone()) throw refusal("timeout");
       return work();
     });
+  } catch (error) {
+    throw caller.isGone() ? deadlineExceeded() : error;
   } finally {
     charge.release();
   }
@@ -286,7 +294,7 @@ function bodyOf({ request, response, unread, caller, window }: Exchange): Promis
 /** Writes a large response piece by piece as the client reads it, and then ends the response. */
 function download({ response, caller }: Exchange, pieces: Iterator<string, undefined>): void {
   const step = (): void => {
-    if (response.destroyed) return;
+    if (response.destroyed || response.writableEnded) return;
     if (!response.headersSent) response.writeHead(200, { "content-type": json });
     let part = "";
     while (part.length < stepLength) {
@@ -320,6 +328,7 @@ class HttpStream implements StreamCall<object, object> {
     this.#charge = charge;
     this.#counted = unread;
     this.caller = caller;
+    caller.endStream = (error) => this.end(error);
     this.#input = new StreamInput(this, method, { stream: request, isFull: () => false });
     this.#lines = new ResponseLines(response, caller);
     this.#request = request;
@@ -423,7 +432,7 @@ class HttpStream implements StreamCall<object, object> {
 }
 
 /** The caller of a gateway request. It is a class for the same reason as `UnreadInput`. */
-class HttpCaller implements Caller {
+class HttpCaller extends CallEnd implements Caller {
   readonly way = "etcd-json";
   readonly flow: Flow;
   readonly address: string;
@@ -433,15 +442,17 @@ class HttpCaller implements Caller {
   readonly identities: readonly string[];
   readonly requiresLeader: boolean;
   readonly #response: http.ServerResponse;
-  #gone: AbortController | undefined;
-  #isGone = false;
+  /** Ends a call whose responses are a stream. */
+  endStream: ((error: Error) => void) | undefined;
 
+  /** @throws {EtcdError} if the request's timeout is malformed. */
   constructor(
     { headers }: http.IncomingMessage,
     response: http.ServerResponse,
     client: Client,
-    admission: AdmissionControl,
+    { admission, clock }: GatedBounds,
   ) {
+    super(clock, timeoutMsOf(headers["grpc-timeout"], StatusCode.INVALID_ARGUMENT));
     this.#response = response;
     this.flow = admission.flow(this);
     this.address = client.address;
@@ -450,20 +461,17 @@ class HttpCaller implements Caller {
     this.token = String(headers.authorization ?? headers["grpc-metadata-token"] ?? "");
     this.traceparent = String(headers["traceparent"] ?? "");
     this.requiresLeader = headers["grpc-metadata-hasleader"] === "true";
-    response.once("close", () => {
-      this.#isGone = true;
-      this.#gone?.abort();
-    });
+    response.once("close", () => this.leave());
   }
 
   cut(): void {
     this.#response.destroy();
   }
 
-  get signal(): AbortSignal {
-    this.#gone ??= new AbortController();
-    if (this.#isGone) this.#gone.abort();
-    return this.#gone.signal;
+  protected expire(error: EtcdError): void {
+    if (this.#response.headersSent) return this.endStream?.(error);
+    fail(this.#response, error);
+    this.leave();
   }
 }
 

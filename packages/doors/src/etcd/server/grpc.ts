@@ -1,6 +1,6 @@
 import http2 from "node:http2";
 import type { Duplex } from "node:stream";
-import { inStep } from "@meridian/serving";
+import { type Clock, inStep } from "@meridian/serving";
 import {
   admitBody,
   chargeWaitingInput,
@@ -31,6 +31,7 @@ import {
   type UnaryHandler,
   uncounted,
 } from "./call.ts";
+import { CallEnd, deadlineExceeded, timeoutMsOf } from "./call-end.ts";
 import type { Client } from "./client.ts";
 import { ClientConnection, type GatedBounds } from "./client-connection.ts";
 import { FrameReader } from "./frames.ts";
@@ -75,6 +76,7 @@ interface Call {
   readonly unread: UnreadInput;
   readonly connection: ClientConnection;
   readonly charge: OpenCall;
+  readonly caller: GrpcCaller;
 }
 
 /** Serves gRPC on HTTP/2 connections. */
@@ -155,17 +157,40 @@ export class GrpcServer {
       meter.watch(stream, method, sentCodeOf);
     const charge = connection.calls.begin(kind, path, headBytesOf(head));
     if (charge === undefined) return turnAway(stream, connection);
-    stream.on("close", () => charge.release());
+    const caller = this.#callerOf(stream, head, connection);
+    stream.on("close", () => {
+      charge.release();
+      caller?.leave();
+    });
     connection.streams.count(stream, kind !== "requests");
+    if (caller === undefined) return;
     if (method === undefined) return fail(stream, this.#unknown(path));
     const unread = new UnreadInput(stream, connection.account, () => {
       stream.close(http2.constants.NGHTTP2_ENHANCE_YOUR_CALM);
     });
-    const call = { stream, head, method, unread, connection, charge };
+    this.#serve({ stream, head, method, unread, connection, charge, caller }, unary);
+  }
+
+  #serve(call: Call, unary: UnaryHandler | undefined): void {
+    const { path } = call.method;
     if (unary !== undefined) return receive(call, unary);
     const handler = this.#handlers.streams.get(path);
     if (handler !== undefined) return handler(new GrpcStream(call) as never);
-    refuse(stream, StatusCode.UNIMPLEMENTED, `${path} is not supported by this door`);
+    refuse(call.stream, StatusCode.UNIMPLEMENTED, `${path} is not supported by this door`);
+  }
+
+  /** The caller of a stream; undefined if the stream was refused for its headers. */
+  #callerOf(
+    stream: http2.ServerHttp2Stream,
+    head: http2.IncomingHttpHeaders,
+    connection: ClientConnection,
+  ): GrpcCaller | undefined {
+    try {
+      return new GrpcCaller(stream, head, connection, this.#bounds.clock);
+    } catch (error) {
+      fail(stream, error);
+      return undefined;
+    }
   }
 
   /** The error for an invalid method path, with etcd's error message. */
@@ -229,10 +254,10 @@ function receive(call: Call, handler: UnaryHandler): void {
 }
 
 function answer(call: Call, handler: UnaryHandler, message: Buffer): void {
-  const { stream, method, charge } = call;
+  const { stream, method, charge, caller } = call;
   try {
     if (stream.destroyed || stream.aborted) return charge.release();
-    const caller = new GrpcCaller(call);
+    if (caller.deadlineAtMs !== Infinity && caller.isGone()) throw deadlineExceeded();
     const value = handler(requestOf(method, message, charge) as never, caller);
     if (value instanceof Promise) return void replyLater(call, caller, value as Promise<object>);
     reply(call, caller, value as object);
@@ -246,7 +271,7 @@ async function replyLater(call: Call, caller: Caller, value: Promise<object>): P
   try {
     reply(call, caller, await value);
   } catch (error) {
-    fail(call.stream, error);
+    fail(call.stream, caller.isGone() ? deadlineExceeded() : error);
   }
   call.charge.release();
 }
@@ -269,7 +294,8 @@ class GrpcStream implements StreamCall<object, object> {
 
   constructor(call: Call) {
     const { stream, head, method, unread, connection } = call;
-    this.caller = new GrpcCaller(call);
+    this.caller = call.caller;
+    call.caller.endStream = (error) => this.end(error);
     this.#unsent = new Backlog(connection.flow, "output", () => this.caller.cut());
     const isFull = (): boolean => !this.#isOver && stream.writableLength > unsentBytesMax;
     this.#input = new StreamInput(this, method, { stream, isFull });
@@ -387,7 +413,7 @@ function requestOf({ request }: Method, bytes: Buffer, charge?: OpenCall): objec
 
 function reply(call: Call, caller: Caller, value: object): void {
   const { stream, method, connection, charge } = call;
-  if (stream.destroyed || stream.closed) return;
+  if (stream.destroyed || stream.closed || stream.headersSent) return;
   if (value instanceof Encoded) return replyInParts(call, caller, value.parts);
   if (sizeOfAnswer(value) < largeMessageBytes) {
     const frame = frameOf(encode(method.response, value));
@@ -401,7 +427,7 @@ function reply(call: Call, caller: Caller, value: object): void {
   const send = (parts: readonly Buffer[]): void => {
     keepOnly(caller, parts);
     connection.flow.run(largeBytes, () => {
-      if (stream.destroyed || stream.closed) return;
+      if (stream.destroyed || stream.closed || stream.headersSent) return;
       stream.respond(headers, trailing);
       for (const part of framedParts(parts)) stream.write(part);
       finish(stream, okay);
@@ -471,7 +497,7 @@ function encoded(message: string): string {
 }
 
 /** The caller of a gRPC request. Most calls never read any of these fields. */
-class GrpcCaller implements Caller {
+class GrpcCaller extends CallEnd implements Caller {
   readonly way = "etcd-grpc";
   readonly flow: Flow;
   readonly address: string;
@@ -479,9 +505,17 @@ class GrpcCaller implements Caller {
   readonly identities: readonly string[];
   readonly #stream: http2.ServerHttp2Stream;
   readonly #head: http2.IncomingHttpHeaders;
-  #signal: AbortSignal | undefined;
+  /** Ends a call that has sent its headers. */
+  endStream: ((error: Error) => void) | undefined;
 
-  constructor({ stream, head, connection }: Call) {
+  /** @throws {EtcdError} if the call's timeout is malformed. */
+  constructor(
+    stream: http2.ServerHttp2Stream,
+    head: http2.IncomingHttpHeaders,
+    connection: ClientConnection,
+    clock: Clock,
+  ) {
+    super(clock, timeoutMsOf(head["grpc-timeout"], StatusCode.INTERNAL));
     this.flow = connection.flow;
     this.address = connection.address;
     this.certified = connection.certified;
@@ -507,12 +541,9 @@ class GrpcCaller implements Caller {
     return String(this.#head["traceparent"] ?? "");
   }
 
-  get signal(): AbortSignal {
-    if (this.#signal !== undefined) return this.#signal;
-    const gone = new AbortController();
-    this.#stream.once("close", () => gone.abort());
-    if (this.#stream.destroyed) gone.abort();
-    this.#signal = gone.signal;
-    return this.#signal;
+  protected expire(error: EtcdError): void {
+    if (this.#stream.headersSent) return this.endStream?.(error);
+    fail(this.#stream, error);
+    this.leave();
   }
 }

@@ -1,4 +1,5 @@
-import { ownIdentities, type Store } from "./store.ts";
+import type { Store } from "./store.ts";
+import { ownIdentities } from "./write.ts";
 
 /** Deadline of a request, and the pause before the next one. */
 const retryMs = 1_000;

@@ -44,6 +44,8 @@ import {
 } from "../protocol/status.ts";
 import { zoneRootsIn } from "../moved/foreign-zones.ts";
 import { MovedKeys } from "../moved/moved-keys.ts";
+import { hasLeft, ownIdentities, type Write, type WriteCall } from "./write.ts";
+import { routedWrite } from "../moved/routed-write.ts";
 import type { Caller } from "../server/call.ts";
 import { Conditions } from "./conditions.ts";
 import type { KeyVersions } from "./key-changes.ts";
@@ -64,28 +66,8 @@ export interface StoreOptions {
   readonly clock: Clock;
 }
 
-/** The parts of a call that its writes need. */
-export type WriteCall = Pick<EtcdCall, "caller" | "request" | "traceparent">;
-
-/** Whether a call's client has left. The node's own writes, which clean up after it, go on. */
-export function hasLeft({ caller, request }: WriteCall): boolean {
-  return caller.identities !== ownIdentities && request.caller.signal.aborted;
-}
-
-/** A write, and the call on whose behalf it is made. */
-interface Write {
-  readonly operation: Operation;
-  readonly identities: readonly string[];
-  readonly call: WriteCall | undefined;
-}
-
-/** The identities with which the node keeps the door's own records. */
-export const ownIdentities: readonly string[] = ["super:node"];
-
 /** Request timeout. etcd clients usually time out after five seconds. */
 const deadlineMs = 7_000;
-/** Delay before retrying a write while its zone is moving. */
-const movingMs = 50;
 /** Maximum number of writes that wait for a leader. Each holds a request of up to 2 MiB. */
 const leaderlessWritesMax = 64;
 
@@ -343,7 +325,7 @@ export class Store {
 
   /** Like `catchUp`, but waits for a leader only if the caller's write would. */
   async catchUpToWrite(caller: Caller): Promise<void> {
-    await this.#leader(caller, this.#deadline());
+    await this.#leader(caller, this.deadlineOf(caller));
     if (this.node.serving) return await this.catchUp();
     this.failedWrites += 1;
     throw refusal("noLeader");
@@ -395,7 +377,7 @@ export class Store {
       identities: isForCaller ? identities : ownIdentities,
       call,
     };
-    return this.#audited(this.#write(write), operations, call);
+    return this.#audited(routedWrite(this, write), operations, call);
   }
 
   /** The result of a call's write, if a lost member has made it; see `WriteTicket`. */
@@ -406,7 +388,7 @@ export class Store {
   /** Opens or closes the session of a lease. The result may be a refusal. */
   async submit(operation: Operation, call?: EtcdCall): Promise<Applied> {
     const identities = call?.caller.identities ?? ownIdentities;
-    const applied = await this.#audited(this.#propose({ operation, identities, call }), [], call);
+    const applied = await this.#audited(this.propose({ operation, identities, call }), [], call);
     if (applied.result.kind !== "failed" || !this.isSealed) return applied;
     await this.settled();
     return await this.submit(operation, call);
@@ -439,52 +421,17 @@ export class Store {
     });
   }
 
-  async #write(write: Write & { readonly operation: { kind: "values" } }): Promise<Applied> {
-    const { operations } = write.operation;
-    const hasBranches = operations.some(({ kind }) => kind === "branch");
-    const isExpecting = hasBranches || operations.some(({ kind }) => kind.startsWith("expect"));
-    const untilMs = this.#deadline();
-    for (;;) {
-      const home = hasBranches ? undefined : this.moved.homeOf(operations);
-      // oxlint-disable-next-line no-await-in-loop -- each attempt depends on the last
-      const applied = await (home === undefined
-        ? this.#propose(write)
-        : this.#forward(home, write));
-      const code = applied.result.kind === "failed" ? applied.result.code : undefined;
-      const isOvertaken = code === "BAD_VERSION" && !isExpecting;
-      if (code !== "MOVED" && !isOvertaken) return applied;
-      if (code === "MOVED" && this.isSealed) {
-        // oxlint-disable-next-line no-await-in-loop -- as above
-        await this.settled();
-        continue;
-      }
-      // A draft forwards the one branch that is taken.
-      if (hasBranches && applied.result.kind === "failed") {
-        return { ...applied, result: { ...applied.result, code: "BAD_VERSION" } };
-      }
-      if (this.clock.nowMs() >= untilMs) throw refusal("timeout");
-      const isElsewhere = (): boolean => this.moved.homeOf(operations) !== home;
-      // oxlint-disable-next-line no-await-in-loop -- as above
-      if (!isOvertaken) await this.conditions.within(isElsewhere, movingMs);
-    }
-  }
-
-  /** The home takes a forwarded write for this node's own work, so this node validates it. */
-  #forward(
-    home: string,
-    write: Write & { readonly operation: { kind: "values" } },
-  ): Promise<Applied> {
-    // This log could not show the write's fate. The door sends it again, and soon without a ticket.
-    if (write.call?.request.caller.ticket !== undefined) throw refusal("noLeader");
-    const refused = this.tree.refuseRecordWrite(write.operation, write);
-    if (refused !== undefined) throw errorOfRefusal(refused);
-    return this.moved.write(home, write.operation.operations);
-  }
-
-  #propose(write: Write): Promise<Applied> {
-    const untilMs = this.#deadline();
+  /** Submits a write to this cluster's log, once. */
+  propose(write: Write): Promise<Applied> {
+    const untilMs = this.deadlineOf(write.call?.request.caller);
     const led = this.#leader(write.call?.request.caller, untilMs);
     return led?.then(() => this.#enter(write, untilMs)) ?? this.#enter(write, untilMs);
+  }
+
+  /** The time by which a request that begins now must end. */
+  deadlineOf(caller: Caller | undefined): number {
+    const ownAtMs = this.clock.nowMs() + deadlineMs;
+    return caller !== undefined && caller.deadlineAtMs < ownAtMs ? caller.deadlineAtMs : ownAtMs;
   }
 
   /** As in etcd, a client's write waits for a leader, unless the client requires one. */
@@ -499,11 +446,20 @@ export class Store {
 
   #enter({ operation, identities, call }: Write, untilMs: number): Promise<Applied> {
     const { region } = this.node.place;
-    const ticket = call?.request.caller.ticket;
+    const { ticket, isForwarded } = call?.request.caller ?? {};
     const traceparent = call?.traceparent;
     const client = call && { store: this.root, identities, address: call.request.caller.address };
     const isDropped = call && (() => hasLeft(call));
-    const write = { operation, identities, region, traceparent, ticket, client, isDropped };
+    const write = {
+      operation,
+      identities,
+      region,
+      traceparent,
+      ticket,
+      client,
+      isForwarded,
+      isDropped,
+    };
     return new Promise((resolve, reject) => {
       this.pipeline.writes.propose(write, untilMs, (outcome) => {
         const applied = appliedOf(outcome, this.revision);
@@ -513,10 +469,6 @@ export class Store {
         reject(applied);
       });
     });
-  }
-
-  #deadline(): number {
-    return this.clock.nowMs() + deadlineMs;
   }
 }
 

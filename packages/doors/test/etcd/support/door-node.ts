@@ -35,6 +35,8 @@ export function callerAt(address: string): Caller & { readonly gone: AbortContro
     ...nothing,
     gone,
     signal: gone.signal,
+    deadlineAtMs: Infinity,
+    isGone: () => gone.signal.aborted,
     cut: () => gone.abort(),
   };
 }
