@@ -1,7 +1,12 @@
-import { systemClock } from "@meridian/serving";
+import { type Attempt, type ClusterCallOptions, sleep, systemClock } from "@meridian/serving";
+import { NodeClock, VirtualClock } from "@meridian/serving/harness";
 import { MeridianError } from "@meridian/wire";
 import { expect, test } from "vitest";
-import { OwnerLines, type OwnerOptions } from "../../src/etcd/forwarding/owner-lines.ts";
+import {
+  type Errand,
+  OwnerLines,
+  type OwnerOptions,
+} from "../../src/etcd/forwarding/owner-lines.ts";
 import { SharedWatches } from "../../src/etcd/forwarding/resumed-watches.ts";
 import { retryOf, systemRuntime } from "../../src/runtime.ts";
 
@@ -26,4 +31,51 @@ test.each([
   const errand = { isRepeatable: true, isStream: true, requiresLeader: true, signal };
   const served = lines.run({ ...errand, lane: "watches" }, () => Promise.resolve());
   await expect(served.finally(() => lines.close())).rejects.toThrow(text);
+});
+
+/** Runs a call whose attempts each fail after `attemptMs`, but for the fourth. */
+async function runFailing(more: Partial<Errand>, attemptMs: number) {
+  const time = new VirtualClock();
+  const clock = new NodeClock(time, 0);
+  const deadlinesMs: number[] = [];
+  const relay = ({ onFrame }: { onFrame: (frame: object) => void }) => {
+    queueMicrotask(() => onFrame({ takesCalls: true, responses: [], revision: 0, term: 0 }));
+    return { send: () => undefined, close: () => undefined };
+  };
+  const others = {
+    call: (_: string, attempt: Attempt<unknown>, { deadlineAtMs, signal }: ClusterCallOptions) => {
+      deadlinesMs.push(deadlineAtMs);
+      return attempt({ node: "eu1", address: "eu1" } as never, { deadlineMs: 1, signal: signal! });
+    },
+    view: { retry: () => retryOf({ clock, random: () => 0.5 }) },
+  };
+  const node = { place: { cluster: "global", tier: "global" }, others };
+  const options = { node, group: () => "eu", clock, lineTo: () => ({ channel: { relay } }) };
+  const lines = new OwnerLines(options as unknown as OwnerOptions, new SharedWatches());
+  const { signal } = new AbortController();
+  const errand = { lane: "calls", isRepeatable: true, requiresLeader: false, signal } as const;
+  let attempts = 0;
+  const served = lines.run({ ...errand, ...more }, async () => {
+    await sleep(clock, attemptMs);
+    attempts += 1;
+    if (attempts < 4) throw new MeridianError("NOT_LEADER", "the leader has changed");
+    return "served";
+  });
+  const outcome = await time.settled(served.catch(({ message }: Error) => message));
+  return { outcome, attempts, deadlineAtMs: deadlinesMs[0] };
+}
+
+test("no attempt begins after the caller's deadline", async () => {
+  expect(await runFailing({ deadlineAtMs: 1_500 }, 1_000)).toEqual({
+    outcome: "etcdserver: request timed out",
+    attempts: 2,
+    deadlineAtMs: 1_500,
+  });
+});
+
+test.each([
+  [true, "served"],
+  [false, "etcdserver: no leader"],
+])("a call that members keep for long (lasting: %s) ends as `%s`", async (isLasting, outcome) => {
+  expect(await runFailing({ isLasting }, 3_000)).toMatchObject({ outcome });
 });

@@ -36,6 +36,10 @@ export interface Errand {
   /** See `ClusterCallOptions`. */
   readonly takesTicket?: boolean;
   readonly isStream?: boolean;
+  /** Whether a unary call may wait at its member for long, as the waiter for a lock does. */
+  readonly isLasting?: boolean;
+  /** The caller's deadline, on the clock's monotonic time. By default, there is none. */
+  readonly deadlineAtMs?: number | undefined;
   /** Returns a line to the region's mirror, which is tried first. See `MirrorMember.lineOf`. */
   readonly mirror?: ((isAlone: boolean) => CallLine | undefined) | undefined;
   /** Whether the client wants an error instead of waiting out a long election. */
@@ -47,7 +51,7 @@ export interface Errand {
 export const leaderlessMs = 3_000;
 /** How long other calls wait. This is the timeout of etcd's own requests. */
 const patienceMs = 7_000;
-/** A stream that a member keeps for this long was served, and not turned away. */
+/** A stream or lasting call that a member keeps for this long was served, and not turned away. */
 const servedMs = 1_000;
 
 /** A door's lines to the members of its store's group. The node chooses the member. */
@@ -77,8 +81,9 @@ export class OwnerLines {
     use: (line: CallLine, signal: AbortSignal, ticket?: IWriteTicket) => Promise<T>,
   ): Promise<T> {
     const { node, group, clock } = this.#options;
-    const { lane, isRepeatable, signal } = errand;
-    const bounds = { ...errand, deadlineAtMs: Infinity };
+    const { lane, isRepeatable, signal, deadlineAtMs = Infinity } = errand;
+    const bounds = { ...errand, deadlineAtMs };
+    const isLasting = errand.isStream === true || errand.isLasting === true;
     let reason: Error | undefined;
     let retry: Retry | undefined;
     let sinceMs = clock.nowMs();
@@ -87,8 +92,8 @@ export class OwnerLines {
       try {
         return await use(...given);
       } finally {
-        // A stream that was served for a while begins its wait anew.
-        if (clock.nowMs() - beganAtMs > (errand.isStream ? servedMs : patienceMs)) {
+        // A call that was served for a while begins its wait anew.
+        if (clock.nowMs() - beganAtMs > (isLasting ? servedMs : patienceMs)) {
           sinceMs = clock.nowMs();
           retry = undefined;
         }
@@ -98,9 +103,11 @@ export class OwnerLines {
       const line = this.#lineTo(member, lane);
       await line.accepted.catch((error: Error) => Promise.reject(passedBy((reason = error))));
       if (line.isOver || limits.signal.aborted) throw passedBy(new Error("the line has ended"));
+      this.#refuseWhenOver(errand);
       return await serve(line, limits.signal, limits.ticket);
     };
     for (;;) {
+      this.#refuseWhenOver(errand);
       this.#refuseAtHome();
       const mirror = errand.mirror?.(this.#isAlone);
       // oxlint-disable-next-line no-await-in-loop -- as below
@@ -111,8 +118,8 @@ export class OwnerLines {
         return await node.others.call(group(), attempt, bounds);
       } catch (error) {
         if (!(error instanceof MeridianError)) throw error;
-        if (this.#closed.signal.aborted || signal.aborted) throw refusal("stopped");
-        if (!isRepeatable && error.code === "UNKNOWN") throw refusal("leaderFailed");
+        this.#refuseWhenOver(errand);
+        if (!isRepeatable) refuseInDoubt(error);
         this.#refuseAtHome();
         if (!this.#isAlone) void this.announce([], true);
         // oxlint-disable-next-line no-await-in-loop -- as above
@@ -155,6 +162,13 @@ export class OwnerLines {
   close(): void {
     this.#closed.abort();
     for (const line of this.#lines.values()) line.close();
+  }
+
+  /** @throws {EtcdError} once the door has closed, the caller has left, or its deadline passed. */
+  #refuseWhenOver({ signal, deadlineAtMs }: Errand): void {
+    if (this.#closed.signal.aborted || signal.aborted) throw refusal("stopped");
+    if (deadlineAtMs === undefined) return;
+    if (this.#options.clock.nowMs() >= deadlineAtMs) throw refusal("timeout");
   }
 
   /** @throws {EtcdError} once the store has moved to the door's own cluster. */
@@ -207,6 +221,12 @@ export class OwnerLines {
       this.#options.clock,
     );
   }
+}
+
+/** @throws {EtcdError} if a member may have served the call. */
+function refuseInDoubt({ code }: MeridianError): void {
+  if (code === "DEADLINE") throw refusal("timeout");
+  if (code === "UNKNOWN") throw refusal("leaderFailed");
 }
 
 /** Leaves to the members whatever the mirror has refused. */
