@@ -7,6 +7,13 @@ import { serviceNames, systemNames } from "../src/system.ts";
 
 const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
 const page = read("docs/benchmarks/README.md");
+/** The pages from which the README may quote. The gate finds its inputs by these strings. */
+const quotable = [
+  "docs/benchmarks/README.md",
+  "docs/benchmarks/failover.md",
+  "docs/benchmarks/regions.md",
+  "docs/benchmarks/size.md",
+];
 const table = page.slice(page.indexOf(beginMarker), page.indexOf(endMarker));
 
 function cellsOf(line: string): readonly string[] {
@@ -40,6 +47,7 @@ test("each pair of figures that the README quotes is in one row of the page that
   expect(quoted.length).toBeGreaterThan(0);
   for (const [line, path = ""] of quoted) {
     const [, own, peer] = cellsOf(line).map((cell) => cell.split(" ")[0]?.replace(".", "\\."));
+    expect(quotable).toContain(path);
     expect(read(path)).toMatch(new RegExp(`^\\|.* ${own} .*\\|.* ${peer} `, "m"));
   }
 });
