@@ -18,6 +18,7 @@ export const scenarios: ReadonlyMap<string, () => Promise<Scenario>> = new Map([
   ["zones-control", async () => (await import("./zones/zones.ts")).zonesControl],
   ["backends", async () => (await import("./backends/backends.ts")).backends],
   ["doors", async () => (await import("./doors/doors.ts")).doors],
+  ["calls", async () => (await import("./calls/calls.ts")).calls],
   ["stores", async () => (await import("./stores/stores.ts")).stores],
   ["scripts", async () => (await import("./scripts.ts")).scripts],
 ]);

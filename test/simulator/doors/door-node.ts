@@ -17,7 +17,7 @@ import { electionTiming, GlobalMember, type GroupRank } from "@meridian/global";
 import { RegionalMember } from "@meridian/region";
 import type { GroupMember, GroupMemberOptions } from "@meridian/replica";
 import type { Part, Scene } from "@meridian/replica/harness";
-import { platformOf, withDetours, withRouting } from "@meridian/server/harness";
+import { platformOf, withDetours, withRecipes, withRouting } from "@meridian/server/harness";
 import { type OpenFollow, silentLog } from "@meridian/serving";
 import { type Channel, type Services } from "@meridian/transport";
 
@@ -54,9 +54,11 @@ export class DoorNode implements Part {
     const { others, sessions, clock } = this.member;
     const ways = { others, clock, topology: () => this.member.topology, lineTo: this.#lineTo };
     const routed = withRouting(this.#tier.services(), sessions, ways);
+    const means = { node: sessions.member, clock, ways, log: given.log };
+    const served = withRecipes(routed, { ...means, randomBytes: this.#randomBytes });
     const host = given.role.endsWith("voter") ? new RelayHost(this.#etcdNode) : undefined;
     this.#services = {
-      ...withDetours(routed, sessions.member, ways),
+      ...withDetours(served, sessions.member, ways),
       ...(host && { relay: (stream) => host.accept(stream) }),
     };
   }
@@ -70,8 +72,8 @@ export class DoorNode implements Part {
     this.#tier.stop();
   }
 
-  openEtcd(): Handlers {
-    const parts = { ...this.#etcdNode, root: roots.etcd, progressMs: 600_000 };
+  openEtcd(root = roots.etcd): Handlers {
+    const parts = { ...this.#etcdNode, root, progressMs: 600_000 };
     const { tier, node } = this.member.place;
     if (tier === "global") return new EtcdService(parts, parts).handlers;
     return new ForwardingService({
@@ -103,7 +105,7 @@ export class DoorNode implements Part {
       platform: platformOf(root, member, silentLog as never, ways),
       status: () => Promise.reject(new Error("no client sends a four-letter command")),
       runtime: { clock: member.clock, random },
-      secretBytes: (length) => Uint8Array.from({ length }, () => random() * 256),
+      secretBytes: this.#randomBytes,
       admission: member.sessions.pipeline.admission,
       log,
     });
@@ -113,6 +115,9 @@ export class DoorNode implements Part {
     const [{ member }, { random }] = [this, this.#scene];
     return { ...nodeOf(member), clock: member.clock, random };
   }
+
+  readonly #randomBytes = (length: number): Uint8Array =>
+    Uint8Array.from({ length }, () => this.#scene.random() * 256);
 
   readonly #lineTo = (address: string) => {
     this.#onLine(address);

@@ -29,10 +29,23 @@ export interface Answer {
   readonly created: boolean;
   readonly canceled: boolean;
   readonly compact_revision: string;
+  /** The key of a lock's holder. */
+  readonly key: Buffer;
+  readonly leader: { readonly key: Buffer };
+}
+
+/** When a call's caller leaves. */
+export interface Bounds {
+  /** Aborted when the caller gives up or its deadline passes, as the door's port would report. */
+  readonly signal: AbortSignal;
+  /** The deadline on the node's clock, or Infinity. */
+  readonly deadlineAtMs: number;
 }
 
 /** Calls a door's handlers. Every message passes through etcd's encoding. */
 export class EtcdClient {
+  /** The common name of the client's certificate, or "" if it has none. */
+  certified = "";
   readonly #handlers: Handlers;
   readonly #requiresLeader: boolean;
   readonly #flow: Flow | undefined;
@@ -46,8 +59,9 @@ export class EtcdClient {
     this.#requiresLeader = requiresLeader;
   }
 
-  async call(name: string, request: object): Promise<Answer> {
-    const [method, caller] = [methodOf(name), this.#caller()];
+  async call(name: string, request: object, bounds?: Bounds): Promise<Answer> {
+    const [method, caller] = [methodOf(name), this.#caller(bounds?.deadlineAtMs)];
+    bounds?.signal.addEventListener("abort", caller.cut);
     const handler = this.#handlers.unary.get(method.path)!;
     this.#open.add(caller.cut);
     try {
@@ -85,14 +99,20 @@ export class EtcdClient {
     return (request: object): void => listener?.onMessage(requestOf(method, request));
   }
 
-  #caller() {
+  #caller(deadlineAtMs = Infinity) {
     const caller = callerAt("client:1");
-    return { ...caller, flow: this.#flow ?? caller.flow, requiresLeader: this.#requiresLeader };
+    return {
+      ...caller,
+      flow: this.#flow ?? caller.flow,
+      requiresLeader: this.#requiresLeader,
+      certified: this.certified,
+      deadlineAtMs,
+    };
   }
 }
 
 function methodOf(name: string): Method {
-  return loadMethods().get(`/etcdserverpb.${name}`)!;
+  return loadMethods().get(name.includes(".") ? `/${name}` : `/etcdserverpb.${name}`)!;
 }
 
 function requestOf({ request: type }: Method, request: object): never {

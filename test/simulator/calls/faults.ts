@@ -1,0 +1,86 @@
+import { between, oneOf } from "../platform/shape.ts";
+import type { World } from "./world.ts";
+
+/** Ends a fault, apart from restoring the links. */
+export type Mend = () => Promise<void> | void;
+
+/** Begins a fault at a voter. */
+type Strike = (world: World, voter: string) => Mend | void;
+
+/** After this time, the connections over a cut link break. See `Scene`. */
+const detectMs = 1_000;
+
+/** The faults of one voter. Only its own clients may notice them. */
+export const voterFaults = {
+  killed: kill,
+  stopped(world, voter) {
+    // Its callers hear that it has given their calls up, before their connections end.
+    world.tier.member(voter).stop();
+    world.scene.clock.after(150, () => kill(world, voter));
+    return () => world.tier.boot(voter);
+  },
+  silent: isolate,
+  paused(world, voter) {
+    isolate(world, voter);
+    return pause(world, voter);
+  },
+  /** Its connections stay open, and carry everything when it resumes. */
+  hanging(world, voter) {
+    // A link delivers what it holds when its bandwidth grows.
+    world.scene.link([voter], world.addresses, { delayMs: 1e6, bytesPerSecond: 1e12 });
+    let endMs = Infinity;
+    world.silences.push({ nodes: [voter], fromMs: world.nowMs(), endOf: () => endMs });
+    const resume = pause(world, voter);
+    return () => ((endMs = world.nowMs()), resume());
+  },
+  /** It loses the other voters, but not the doors that forward to it. */
+  deposed(world, voter) {
+    world.scene.link([voter], world.tier.names, { cut: true });
+  },
+  lagging(world, voter) {
+    const delayMs = between(world.random, 200, 900);
+    world.scene.link([voter], world.tier.names, { delayMs });
+  },
+  "slow disk"(world, voter) {
+    world.tier.trouble(voter, { delayMs: between(world.random, 200, 900) });
+    return () => world.tier.trouble(voter, { delayMs: 1 });
+  },
+} satisfies Record<string, Strike>;
+
+/** The faults that are not those of one voter. */
+export const otherFaults = {
+  transfer(world) {
+    world.tier.leader!.handOver().catch(world.crash);
+  },
+  /** No voter reaches another, so that calls wait and are refused. */
+  "no quorum"(world) {
+    world.mayAllFail = true;
+    for (const site of world.sites) site.mayFail = true;
+    world.scene.link(world.tier.names, world.tier.names, { cut: true });
+  },
+  /** A regional node loses all its links. */
+  "cut door"(world) {
+    const door = oneOf(world.random, world.groups.slice(1)).names[0]!;
+    world.siteOf(door)!.mayFail = true;
+    isolate(world, door);
+  },
+} satisfies Record<string, (world: World) => void>;
+
+function kill(world: World, voter: string): () => Promise<void> {
+  world.siteOf(voter)?.end();
+  world.tier.crash(voter);
+  return () => world.tier.boot(voter);
+}
+
+function isolate(world: World, node: string): void {
+  const fromMs = world.nowMs();
+  world.scene.isolate(node);
+  const endOf = (atMs: number): number => Math.max(atMs, fromMs) + detectMs;
+  world.silences.push({ nodes: [node], fromMs, endOf });
+}
+
+function pause(world: World, voter: string): () => void {
+  const { clock } = world.tier.life(voter);
+  clock.pause();
+  return () => clock.resume();
+}

@@ -1,0 +1,88 @@
+import { oneOf } from "../platform/shape.ts";
+import { auditQueue, contend, type Contender, type Grant } from "./contention.ts";
+import type { Answer } from "../doors/etcd-client.ts";
+import type { EtcdStore } from "./etcd-store.ts";
+import { grant, noLease, revoke } from "./lease-work.ts";
+import type { Life } from "./log.ts";
+import type { Site } from "./site.ts";
+import type { World } from "./world.ts";
+
+/** At every site, contends for a lock and in an election of etcd, with and without a lease. */
+export function lockWork(world: World, store: EtcdStore): void {
+  const share = oneOf(world.random, [0, 0, 0.3]);
+  for (const method of ["Lock", "Campaign"] as const) {
+    const queue = store.pathOf(Buffer.from(`${method}/0`)).slice(0, -1);
+    auditQueue(world, queue);
+    for (const site of world.sites) {
+      world.repeat(`etcd ${method} at ${site.name}`, async () => {
+        const hasLease = world.random() >= share;
+        // Some leases end while their clients wait or hold.
+        const seconds = oneOf(world.random, [2, 60, 60, 60, 60]);
+        const lease = hasLease ? await grant(world, store, site, seconds) : undefined;
+        if (hasLease && lease === undefined) return;
+        world.counter.count(hasLease ? "locks with a lease" : "locks without a lease");
+        await contend(world, contenderOf({ world, store, site, method, queue, lease }), site);
+      });
+    }
+  }
+}
+
+interface Turn {
+  readonly world: World;
+  readonly store: EtcdStore;
+  readonly site: Site;
+  readonly method: "Lock" | "Campaign";
+  readonly queue: string;
+  readonly lease: Awaited<ReturnType<typeof grant>>;
+}
+
+function contenderOf(turn: Turn): Contender<Site> {
+  const { world, store, site, method, queue, lease } = turn;
+  const tag = world.nextValue("@");
+  const values: string[] = [];
+  const path = lease && `${queue}${BigInt(lease.ID).toString(16)}`;
+  const isOwn = (life: Life): boolean => life.path === path || values.includes(life.value);
+  return {
+    name: `${method} ${tag} of ${site.name}`,
+    queue,
+    isOwn: lease || method === "Campaign" ? isOwn : undefined,
+    others: lease ? world.sites.filter((it) => it !== site) : [],
+    revoke: lease && (() => revoke(world, store, oneOf(world.random, world.sites), lease)),
+    async ask(at, patience) {
+      const value = method === "Campaign" ? world.nextValue("@") : undefined;
+      if (value !== undefined) values.push(value);
+      world.tell(`${tag} asks for ${path ?? queue}`);
+      const request = {
+        name: Buffer.from(method),
+        lease: lease?.ID,
+        value: Buffer.from(value ?? ""),
+      };
+      const service = method === "Lock" ? "v3lockpb.Lock" : "v3electionpb.Election";
+      const options = { value, patience, expected: noLease, signal: world.closing.signal };
+      const outcome = await store.call(at, `${service}/${method}`, request, options);
+      if (outcome.kind !== "done") return outcome;
+      if (outcome.answer === undefined && lease?.model.hasExpired !== true)
+        world.report("waiter loses its place", `${at.name} has lost the key of ${tag}`);
+      return { kind: "done", answer: outcome.answer && grantOf(turn, at, outcome.answer) };
+    },
+  };
+}
+
+function grantOf({ world, store, method }: Turn, site: Site, answer: Answer): Grant {
+  const { key, leader } = answer;
+  let at = site;
+  const release = async (): Promise<boolean> => {
+    if (method === "Campaign" && world.random() < 0.3) {
+      const value = world.nextValue();
+      const options = { value, patience: world.patience(), expected: /not leader|lease not found/ };
+      const request = { leader, value: Buffer.from(value) };
+      await store.call(at, "v3electionpb.Election/Proclaim", request, options);
+    }
+    const { kind } = await (method === "Lock"
+      ? store.call(at, "v3lockpb.Lock/Unlock", { key })
+      : store.call(at, "v3electionpb.Election/Resign", { leader }));
+    at = oneOf(world.random, world.sites);
+    return kind === "done";
+  };
+  return { path: store.pathOf(method === "Lock" ? key : leader.key), release };
+}
