@@ -133,7 +133,7 @@ export class Applier {
     invariant(index <= raft.commitIndex, "only committed entries are applied");
     raft.applied(index);
     this.appliedBytes += bytes;
-    this.tickets.reached(this.appliedTerm);
+    this.tickets.reached(this.appliedTerm, index);
     expiry.applied(index);
     this.snapshots.consider(this.#applied, contact.safeIndex, bytes);
   }

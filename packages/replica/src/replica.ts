@@ -231,8 +231,8 @@ export class Replica {
     return this.#applier.appliedBytes;
   }
 
-  get tickets(): Applier["tickets"] {
-    return this.#applier.tickets;
+  get tickets(): Pick<WritePath, "fateOf"> {
+    return this.#writes;
   }
 
   /** See `WritePath.ticket`. */

@@ -6,7 +6,7 @@ import type { IWriteTicket } from "@meridian/wire";
 const kept = { ms: 15_000, bytes: 16 * 1024 * 1024, changeBytes: 512 };
 /** Results of this size have half of the bytes, so that they cannot push out the others. */
 const largeBytes = 4 * 1024;
-/** Bounds of the questions that wait. If no later term comes, only a connection has broken. */
+/** Bounds of the questions that wait. A follower learns of a loss only from a later term. */
 const waiting = { ms: 3_000, countMax: 65_536 };
 
 /** A write that was applied. Without `applied`, only that is still known. */
@@ -24,6 +24,10 @@ interface Kept {
  * asks europe. If europe has applied the put, it builds the response. If it has applied an entry of
  * term 8, and has seen every entry since the ticket's index without meeting the put, the put is
  * lost.
+ *
+ * If the door had sent the put to europe, and europe were lost, no later term would come. So the
+ * door asks east, which voids the ticket. The put is lost if it is not among the entries that
+ * east's log held at that moment.
  */
 export class TicketBook {
   readonly #clock: Clock;
@@ -37,6 +41,9 @@ export class TicketBook {
   /** Writes up to this index may have been applied without being remembered. */
   #forgottenIndex: number;
   #appliedTerm = 0;
+  #appliedIndex: number;
+  /** The lowest index that would answer a waiting question. */
+  #awaitedIndex = Infinity;
 
   constructor(
     options: { readonly clock: Clock; readonly incarnation: number; readonly witness: boolean },
@@ -44,6 +51,7 @@ export class TicketBook {
   ) {
     this.#clock = options.clock;
     this.#incarnation = options.incarnation;
+    this.#appliedIndex = index;
     // A witness reads no commands.
     this.#forgottenIndex = options.witness ? Infinity : index;
   }
@@ -61,11 +69,12 @@ export class TicketBook {
     if (this.#bytes > kept.bytes) this.#forgetOld();
   }
 
-  /** Records the term of the last applied entry. */
-  reached(term: number): void {
-    const isNew = term > this.#appliedTerm;
+  /** Records the term and the index of the last applied entry. */
+  reached(term: number, index: number): void {
+    const isDue = term > this.#appliedTerm || index >= this.#awaitedIndex;
     this.#appliedTerm = term;
-    if (isNew) this.sweep();
+    this.#appliedIndex = index;
+    if (isDue) this.sweep();
   }
 
   /** Records that a snapshot has taken the place of the entries up to `index`. */
@@ -77,14 +86,20 @@ export class TicketBook {
     return this.#results.get(number)?.applied;
   }
 
-  /** Waits until the log shows what became of a write. */
-  fateOf(ticket: IWriteTicket): Promise<Fate> {
+  /**
+   * Waits until the log shows what became of a write. If the ticket is voided, `lastIndex` is the
+   * last index at which its term can have the write.
+   */
+  fateOf(ticket: IWriteTicket, lastIndex: number = Infinity): Promise<Fate> {
     const untilMs =
       this.#clock.nowMs() + (this.#questions.size < waiting.countMax ? waiting.ms : 0);
     return new Promise((resolve) => {
       const look = (): void => {
-        const fate = this.#fateNow(ticket);
-        if (fate === undefined && this.#clock.nowMs() < untilMs) return;
+        const fate = this.#fateNow(ticket, lastIndex);
+        if (fate === undefined && this.#clock.nowMs() < untilMs) {
+          this.#awaitedIndex = Math.min(this.#awaitedIndex, lastIndex);
+          return;
+        }
         this.#questions.delete(look);
         resolve(fate ?? "unknown");
       };
@@ -95,15 +110,19 @@ export class TicketBook {
 
   /** Answers the questions that are due. Call this several times a second. */
   sweep(): void {
+    this.#awaitedIndex = Infinity;
     for (const look of this.#questions) look();
     this.#forgetOld();
   }
 
-  #fateNow({ number, incarnation, term, index }: IWriteTicket): Fate | undefined {
+  #fateNow(
+    { number, incarnation, term, index }: IWriteTicket,
+    lastIndex: number,
+  ): Fate | undefined {
     const result = this.#results.get(number);
     if (result !== undefined) return result.applied ? "applied" : "unknown";
     if (incarnation !== this.#incarnation || index < this.#forgottenIndex) return "unknown";
-    return this.#appliedTerm > term ? "lost" : undefined;
+    return this.#appliedTerm > term || this.#appliedIndex >= lastIndex ? "lost" : undefined;
   }
 
   #forgetOld(): void {

@@ -2,7 +2,7 @@ import type { NodeId, Raft, SoftState } from "@meridian/consensus";
 import type { PeerFrame } from "@meridian/transport";
 import type { Lacking, Tree } from "@meridian/tree";
 import type { IWriteTicket } from "@meridian/wire";
-import type { OfferedWrite } from "@meridian/serving";
+import type { Fate, OfferedWrite } from "@meridian/serving";
 import { ForwardInbox, type Intake } from "./forward-inbox.ts";
 import { ForwardOutbox } from "./forward-outbox.ts";
 import { LeaderWrites } from "./leader-writes.ts";
@@ -12,6 +12,7 @@ import type { Persister } from "../persister.ts";
 import type { Arbiter, ReplicaOptions } from "../replica-options.ts";
 import type { TracedEntries } from "../traced-entries.ts";
 import type { TicketBook } from "./ticket-book.ts";
+import { VoidedTickets } from "./voided-tickets.ts";
 import { PendingWrite, type WriteQueue } from "./write-queue.ts";
 
 /** See `Replica`. */
@@ -44,6 +45,7 @@ export class WritePath {
   /** The leader that received the last forward. */
   #forwardedTo: NodeId | undefined;
   readonly #inbox = new ForwardInbox();
+  readonly #voided = new VoidedTickets();
 
   constructor(options: ReplicaOptions, member: Member, parts: WriteParts) {
     this.#options = options;
@@ -65,6 +67,21 @@ export class WritePath {
     const { incarnation } = this.#options;
     const index = applier.tree.appliedIndex;
     return { number: 0, incarnation, term, index, isApplied: false };
+  }
+
+  /**
+   * Waits until the log shows what became of a write. The leader of the ticket's term first voids
+   * the ticket, so that a copy that is still on its way never takes effect.
+   */
+  fateOf(ticket: IWriteTicket): Promise<Fate> {
+    const { raft, applier } = this.#parts;
+    const { number, incarnation } = ticket;
+    // The soft state follows the core only in the next turn.
+    const { role, term } = raft.status();
+    const isOwn = role === "leader" && term === ticket.term && this.#member.arbiter === undefined;
+    const isOpen = incarnation === this.#options.incarnation && !applier.tickets.resultOf(ticket);
+    const isVoided = isOwn && isOpen && this.#voided.add(number, term);
+    return applier.tickets.fateOf(ticket, isVoided ? raft.lastIndex : Infinity);
   }
 
   /** Queues a write, unless its ticket has lapsed. Returns false if too many are pending. */
@@ -127,11 +144,22 @@ export class WritePath {
     // A leader accepts no writes while its own disk is stalled or the cluster is not bootstrapped.
     if (!this.#member.isFounded() || this.#parts.persister.stalled) return "overloaded";
     const { arbiter } = this.#member;
+    if (!this.#voided.isEmpty && this.#hasVoided(commands)) {
+      const isKept = commands.map((command) => !this.#voided.has(command));
+      const kept = commands.filter((_, at) => isKept[at]);
+      const keptTraces = traces?.filter((_, at) => isKept[at]);
+      return kept.length === 0 ? "accepted" : this.#intake(kept, keptTraces);
+    }
     if (arbiter === undefined || !this.#member.isLeader) return this.#append(commands, traces);
     return arbiter.intake(commands, (now) => {
       return this.#append(now, now.length === commands.length ? traces : undefined);
     });
   };
+
+  #hasVoided(commands: readonly Uint8Array[]): boolean {
+    this.#voided.reached(this.#member.soft.term);
+    return commands.some((command) => this.#voided.has(command));
+  }
 
   #append(commands: readonly Uint8Array[], traceparents?: readonly string[]): Intake {
     const { raft, applier } = this.#parts;

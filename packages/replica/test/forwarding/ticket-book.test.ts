@@ -13,7 +13,7 @@ function open({ startIndex = 10, witness = false } = {}) {
     { clock: new NodeClock(time, 0), incarnation: 1, witness },
     startIndex,
   );
-  book.reached(7);
+  book.reached(7, startIndex);
   const apply = ({ sequence = ticket.number, index = 11, kind = "done", bytes = 10 } = {}) => {
     const applied = { index, result: { kind }, transactions: [] } as unknown as Applied;
     book.applied({ session: 0, sequence } as Command, applied, bytes);
@@ -28,7 +28,7 @@ test("a question waits for a write that a later leader commits", async () => {
   const fate = book.fateOf(ticket);
   pass(1_000);
   const applied = apply();
-  book.reached(8);
+  book.reached(8, 10_000);
   expect([await fate, book.resultOf(ticket)]).toEqual(["applied", applied]);
 });
 
@@ -37,14 +37,23 @@ test("a write is lost only once a later term is applied", async () => {
   const early = book.fateOf(ticket);
   pass(3_000);
   const late = book.fateOf(ticket);
-  book.reached(8);
+  book.reached(8, 10_000);
   expect([await early, await late]).toEqual(["unknown", "lost"]);
+});
+
+test("a voided write is lost once the entries that could hold it are applied", async () => {
+  const { book, apply } = open();
+  const fates = [0, 1].map((at) => book.fateOf({ ...ticket, number: ticket.number + at }, 12));
+  book.reached(7, 11);
+  apply({ index: 12 });
+  book.reached(7, 12);
+  expect(await Promise.all(fates)).toEqual(["applied", "lost"]);
 });
 
 test("a write that the tree refused may be sent again", async () => {
   const { book, apply } = open();
   apply({ kind: "failed" });
-  book.reached(8);
+  book.reached(8, 10_000);
   expect(await book.fateOf(ticket)).toBe("lost");
 });
 
@@ -59,7 +68,7 @@ const gaps: Record<string, (parts: ReturnType<typeof open>) => unknown> = {
 test.for(Object.entries(gaps))("%s leaves only earlier tickets unknown", async ([, forget]) => {
   const parts = open();
   forget(parts);
-  parts.book.reached(8);
+  parts.book.reached(8, 10_000);
   expect(parts.book.resultOf(ticket)).toBeUndefined();
   expect(await parts.book.fateOf(ticket)).toBe("unknown");
   expect(await parts.book.fateOf({ ...ticket, index: 11 })).toBe("lost");
@@ -71,7 +80,7 @@ test.each([
   ["a witness", { witness: true }, 1],
 ])("%s cannot tell a write's fate", async (_, member, incarnation) => {
   const { book } = open(member);
-  book.reached(8);
+  book.reached(8, 10_000);
   expect(await book.fateOf({ ...ticket, incarnation })).toBe("unknown");
 });
 
@@ -80,7 +89,7 @@ test("one store's large writes push out their own results, and not a neighbour's
   const small = apply();
   for (let at = 1; at <= 1_000; at += 1)
     apply({ bytes: 1_000_000, sequence: ticket.number + at, index: 11 + at });
-  book.reached(8);
+  book.reached(8, 10_000);
   const fates = [0, 1, 1_000, 1_001].map((at) =>
     book.fateOf({ ...ticket, number: ticket.number + at }),
   );

@@ -24,6 +24,7 @@ import {
 import type { Clock } from "../clock.ts";
 import { crash } from "../invariant.ts";
 import { addressFor, isGroupMember, type TopologyNode } from "../topology.ts";
+import { AbandonedWrites } from "./abandoned-writes.ts";
 import { viasTo } from "./passage.ts";
 import { ticketFor, wasApplied } from "./write-tickets.ts";
 
@@ -85,7 +86,7 @@ export interface ClusterCallOptions {
   readonly isRepeatable: boolean;
   /**
    * Whether the request is one write that is not repeatable, and its attempts pass their ticket on.
-   * If its member is lost, another then tells what became of it.
+   * If its member is lost, another then tells what became of it, and a lost write is sent again.
    */
   readonly takesTicket?: boolean;
   /** Whether the caller can go on after UNKNOWN, so that it need not wait for a deposed leader. */
@@ -108,7 +109,13 @@ export interface ClusterCallOptions {
   readonly isLocal?: boolean;
 }
 
-type Ticketed = ClusterCallOptions & { readonly ticket: IWriteTicket | undefined };
+interface Call extends ClusterCallOptions {
+  /** The ticket whose fate the call asks for. Only the leader of its term can void it. */
+  readonly asksAbout?: IWriteTicket;
+}
+
+type Ticketed = Call & { readonly ticket: IWriteTicket | undefined };
+type Attempted = Ticketed & { readonly tried: ReadonlySet<string> };
 
 const tickMs = 250;
 /** Duration after which the node's own work starts the probes. */
@@ -126,6 +133,7 @@ export class OtherClusters {
   readonly random: () => number;
   readonly #options: OtherClustersOptions;
   readonly #picker: Picker;
+  readonly #abandoned: AbandonedWrites;
 
   constructor(options: OtherClustersOptions) {
     const { clock, random, channelTo } = options;
@@ -144,6 +152,7 @@ export class OtherClusters {
           return (await channelTo(address).members({ deadlineMs }, known)).membership;
         }),
     });
+    this.#abandoned = new AbandonedWrites(this.view, (member, it) => this.#tryVoid(member, it));
   }
 
   /** The members that hold a cluster's tree, in the topology's order. */
@@ -193,7 +202,7 @@ export class OtherClusters {
    * @throws {MeridianError} GLOBAL_UNAVAILABLE or REGION_UNAVAILABLE if nothing was applied;
    * UNKNOWN or DEADLINE if the request may have been applied; or a member's own refusal.
    */
-  async call<T>(cluster: string, attempt: Attempt<T>, options: ClusterCallOptions): Promise<T> {
+  async call<T>(cluster: string, attempt: Attempt<T>, options: Call): Promise<T> {
     const { isOwnWork, isRepeatable } = options;
     const tried = new Set(isOwnWork === true ? [] : [this.#options.node]);
     let last: MeridianError | undefined;
@@ -209,6 +218,7 @@ export class OtherClusters {
         // oxlint-disable-next-line no-await-in-loop -- members are tried one at a time
         return await this.#try(cluster, member, attempt, { ...options, tried, ticket });
       } catch (error) {
+        if (ticket !== undefined && options.signal?.aborted) this.#abandoned.add(member, ticket);
         last = this.#failureOf(cluster, member, error, options);
         if (isUndone(last) || options.isRead === true) continue;
         const open = last.code === "REGION_UNAVAILABLE" ? unknown(member, last) : last;
@@ -216,22 +226,22 @@ export class OtherClusters {
         // oxlint-disable-next-line no-await-in-loop -- as above
         const found = doubt
           ? undefined
-          : await this.#recover(cluster, attempt, { ...options, ticket }, open);
+          : await this.#recover(member, attempt, { ...options, ticket }, open);
         if (found !== undefined) return found.answer;
       }
     }
   }
 
   #ticketFor(member: Contact, { takesTicket }: ClusterCallOptions): IWriteTicket | undefined {
-    return takesTicket === true ? ticketFor(member, this.#options.region, this.random) : undefined;
+    return takesTicket === true ? ticketFor(member, this.random) : undefined;
   }
 
   /**
-   * Fetches the answer to a write in doubt from another member. Undefined if the write is lost.
+   * Fetches the answer to a write that is in doubt at `holder`. Undefined if the write is lost.
    * @throws {MeridianError} `doubt`, if no member can tell.
    */
   async #recover<T>(
-    cluster: string,
+    holder: Contact,
     attempt: Attempt<T>,
     { ticket, deadlineAtMs, signal }: Ticketed,
     doubt: MeridianError,
@@ -247,11 +257,32 @@ export class OtherClusters {
     // A detour may take the second call to a member of an earlier release, which would apply it.
     const bounds = { deadlineAtMs: untilMs, signal, isRepeatable: true, isDirect: true };
     try {
-      return await this.call(cluster, ask, bounds);
+      return await this.call(holder.way.cluster, ask, { ...bounds, asksAbout: ticket });
     } catch (cause) {
+      this.#abandoned.add(holder, ticket);
       // No refusal of these questions may pass for a refusal of the write.
       throw new MeridianError(doubt.code, doubt.description, { cause });
     }
+  }
+
+  /** The leader of a ticket's term, if it still leads and answers. */
+  #leaderFor(cluster: string, { term, incarnation }: IWriteTicket): Contact | undefined {
+    const node = this.view.leaderOf(cluster);
+    const leader = this.view.waysTo(cluster).find(({ way }) => way.node === node);
+    const offered = leader?.isFit === true ? leader.report.ticket : undefined;
+    return offered && offered.term === term && offered.incarnation === incarnation
+      ? leader
+      : undefined;
+  }
+
+  /** Asks the leader to void a ticket that is stuck at a follower. False if it cannot be asked. */
+  #tryVoid(holder: Contact, ticket: IWriteTicket): boolean {
+    const leader = this.#leaderFor(holder.way.cluster, ticket);
+    if (leader === undefined || leader === holder) return false;
+    // The caller has been told that the outcome is unknown, which holds whatever the answer is.
+    const asked = wasApplied(this.#memberAt(leader).channel, ticket, { deadlineMs: silentMs });
+    void Promise.allSettled([asked]);
+    return true;
   }
 
   /** Stops the probes and ends the calls. */
@@ -284,7 +315,7 @@ export class OtherClusters {
   async #next(
     cluster: string,
     tried: ReadonlySet<string>,
-    options: ClusterCallOptions,
+    options: Call,
   ): Promise<Contact | undefined> {
     const { deadlineAtMs, signal, isSilent, isDirect } = options;
     const { view } = this;
@@ -328,25 +359,12 @@ export class OtherClusters {
   }
 
   /** Runs an attempt, and abandons it if its member turns silent or loses its leader. */
-  #try<T>(
-    cluster: string,
-    member: Contact,
-    attempt: Attempt<T>,
-    options: Ticketed & { readonly tried: ReadonlySet<string> },
-  ): Promise<T> {
-    const { deadlineAtMs, signal, isRepeatable, tried, ticket } = options;
+  #try<T>(cluster: string, member: Contact, attempt: Attempt<T>, options: Attempted): Promise<T> {
+    const { deadlineAtMs, signal, ticket } = options;
     const { view } = this;
     const { clock } = this.#options;
     const sinceMs = clock.nowMs();
     const abandoned = new AbortController();
-    // A call that cannot move on gives its member time to find the leader and learn its fate.
-    const isHopeless = (): boolean => {
-      if (view.isClosed || member.isSilent("lost") || member.outdoneMs >= silentMs) return true;
-      if (ticket !== undefined || options.hasFallback === true)
-        return member.isBehind && isOutdone(member, clock.nowMs() - sinceMs);
-      const mayMove = isRepeatable && (member.isSuspected || isOutdone(member, Infinity));
-      return mayMove && this.#ranked(cluster, tried, options).some(isReady);
-    };
     return new Promise<T>((resolve, reject) => {
       const abandon = (error: MeridianError): void => {
         end();
@@ -358,7 +376,9 @@ export class OtherClusters {
         if (clock.nowMs() - sinceMs >= delayedMs) view.doubt(cluster, member, options.isDirect);
         if (clock.nowMs() >= deadlineAtMs) {
           abandon(new MeridianError("DEADLINE", `${member.way.node} did not respond in time`));
-        } else if (isHopeless()) abandon(unknown(member, undefined));
+        } else if (this.#isHopeless(member, clock.nowMs() - sinceMs, options)) {
+          abandon(unknown(member, undefined));
+        }
       });
       const end = (): void => {
         stop();
@@ -378,11 +398,27 @@ export class OtherClusters {
     });
   }
 
+  /** A call that cannot move on gives its member time to find the leader and learn its fate. */
+  #isHopeless(member: Contact, waitedMs: number, options: Attempted): boolean {
+    const { isRepeatable, hasFallback, tried, ticket, asksAbout } = options;
+    const { cluster } = member.way;
+    if (this.view.isClosed || member.isSilent("lost") || member.outdoneMs >= silentMs) return true;
+    const isFailing = member.isSuspected || isOutdone(member, Infinity);
+    if (ticket !== undefined && isFailing && this.#leaderFor(cluster, ticket)) return true;
+    if (ticket !== undefined || hasFallback === true)
+      return member.isBehind && isOutdone(member, waitedMs);
+    const leader = asksAbout && this.#leaderFor(cluster, asksAbout);
+    if (leader !== undefined && !tried.has(leader.way.node)) return true;
+    return isRepeatable && isFailing && this.#ranked(cluster, tried, options).some(isReady);
+  }
+
   #ranked(
     cluster: string,
     tried: ReadonlySet<string>,
-    { isDirect, isLocal }: Partial<ClusterCallOptions> = {},
+    { isDirect, isLocal, asksAbout }: Partial<Call> = {},
   ): readonly Contact[] {
+    const leader = asksAbout && this.#leaderFor(cluster, asksAbout);
+    if (leader !== undefined && !tried.has(leader.way.node)) return [leader];
     const node = isLocal === true ? undefined : this.view.leaderOf(cluster);
     return this.#picker
       .ranked(this.view.waysTo(cluster), { region: this.#options.region, node })

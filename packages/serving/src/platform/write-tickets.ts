@@ -7,22 +7,18 @@ export type Fate = "applied" | "lost" | "unknown";
 /** Numbers up to this identify a member's own writes, and those above it belong to tickets. */
 export const ticketBase: number = 2 ** 52;
 
-/**
- * Draws a ticket for a write to a member, if that offers one. A follower in the caller's region
- * gets none: it outlives the leader, and learns the write's fate by itself.
- */
+/** Draws a ticket for a write to a member, if that offers one. */
 export function ticketFor(
-  { way, report, isDetour }: Contact,
-  region: string,
+  { report, isDetour }: Contact,
   random: () => number,
 ): IWriteTicket | undefined {
   if (report.ticket === undefined || isDetour) return undefined;
-  if (way.region === region && report.leader !== way.node) return undefined;
   return { ...report.ticket, number: ticketBase + 1 + Math.floor(random() * (ticketBase - 2)) };
 }
 
 /**
- * Asks a member whether a write was applied. If not, it is lost.
+ * Asks a member whether a write was applied. If not, it is lost. The leader of the ticket's term
+ * voids the ticket before it answers.
  * @throws {MeridianError} UNKNOWN if the member cannot tell, as one of an earlier release cannot.
  */
 export async function wasApplied(
