@@ -3,18 +3,18 @@ import { type Breach, breach } from "./repository.ts";
 import { type Source, nameOf } from "./syntax.ts";
 
 /** The packages that route, store or serve data. Tools may name the global tier to a person. */
-const dataPath =
-  /^packages\/((client|doors|edge|global|region|replica|server|serving|tree|zones)\/src\/.*)\.ts$/;
+const dataPackages = "client|doors|edge|global|region|replica|routing|server|serving|tree|zones";
+const dataPath = new RegExp(`^packages/((${dataPackages})/src/.*)\\.ts$`);
 
 /** The files that treat the global tier specially, mostly as the keeper of the system tables. */
 const exempt: ReadonlySet<string> = new Set([
   "client/src/changes/changes",
   "client/src/connection/pipeline",
-  "client/src/routing/directory",
   "region/src/provisional/settler",
   "region/src/regional-member",
   "region/src/table-handover",
   "replica/src/mirrors/early-writes",
+  "routing/src/directory",
   "server/src/config/group-rules",
   "server/src/config/schema",
   "server/src/data/later-history",

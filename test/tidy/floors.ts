@@ -2,7 +2,7 @@ import { dirname, join } from "node:path/posix";
 import { type Breach, type TextFile, breach } from "./repository.ts";
 import { type Import, type Source, imports } from "./syntax.ts";
 
-const pure = ["consensus", "merge", "tree", "zones"];
+const pure = ["consensus", "merge", "routing", "tree", "zones"];
 
 /** The sibling packages that each package may import, lowest layer first. */
 export const floors: Readonly<Record<string, readonly string[]>> = {
@@ -12,10 +12,11 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   zones: ["merge"],
   tree: ["merge", "zones"],
   wire: [],
+  routing: ["wire", "zones"],
   storage: ["consensus"],
   transport: ["consensus", "wire"],
   serving: ["consensus", "merge", "transport", "tree", "wire", "zones"],
-  client: ["merge", "transport", "wire", "zones"],
+  client: ["merge", "routing", "transport", "wire", "zones"],
   security: ["input", "transport"],
   replica: ["consensus", "serving", "storage", "transport", "tree", "wire"],
   admin: ["client", "tree", "wire"],
@@ -26,7 +27,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   region: ["merge", "replica", "serving", "transport", "tree", "zones", "wire"],
   edge: ["serving", "transport", "tree", "wire"],
   dashboard: ["admin"],
-  doors: ["serving", "transport", "tree", "wire"],
+  doors: ["routing", "serving", "transport", "tree", "wire"],
   connectors: ["doors", "input", "region"],
   server: [
     "admin",
@@ -42,6 +43,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
     "metrics",
     "region",
     "replica",
+    "routing",
     "security",
     "serving",
     "storage",

@@ -1,9 +1,9 @@
+import type { ReadConsistency } from "@meridian/routing";
 import type { Suspensions } from "@meridian/transport";
 import type { PositionMap } from "./causality/position.ts";
 import type { ChannelPool } from "./connection/channel.ts";
 import type { Pipelines } from "./connection/pipelines.ts";
 import type { SessionEvent } from "./options.ts";
-import type { ReadConsistency } from "./routing/route.ts";
 import type { Router } from "./routing/router.ts";
 import type { TopologySource } from "./routing/topology-source.ts";
 import type { Runtime } from "./runtime.ts";

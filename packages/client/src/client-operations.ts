@@ -1,11 +1,11 @@
-import { type IResponse, MeridianError } from "@meridian/wire";
+import { invalidArgument, type IResponse, MeridianError } from "@meridian/wire";
+import { globalCluster } from "@meridian/zones";
 import type { NearCache, NearCacheOptions } from "./cache/near-cache.ts";
 import { NearCaches } from "./cache/near-caches.ts";
 import { decodeToken, encodeToken } from "./causality/token.ts";
 import type { Changes, ChangesOptions } from "./changes/changes.ts";
 import type { ClientContext } from "./client-context.ts";
 import { closed } from "./connection/request-error.ts";
-import { invalidArgument } from "./invalid-argument.ts";
 import { type InQueue, joinPages } from "./operations/child-list.ts";
 import {
   childrenDraft,
@@ -56,7 +56,6 @@ import type {
 import type { RecipeClient } from "./recipes/recipe-context.ts";
 import type { CachedSubtree } from "./recipes/subtree/cached-subtree.ts";
 import type { Gathered } from "./routing/ask-regions.ts";
-import { GLOBAL } from "./routing/route.ts";
 import type { OperationOptions, Pinned } from "./routing/router.ts";
 import { sharedDeadline } from "./routing/shared-deadline.ts";
 import { Streams } from "./watch/open-streams.ts";
@@ -246,7 +245,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
    * Opens the session with a cluster (a group or a region) through a callback API instead of
    * promises. It is intended for load generators and other latency-critical code.
    */
-  session(cluster: string = GLOBAL): RawSession {
+  session(cluster: string = globalCluster): RawSession {
     this.assertOpen();
     return new RawSession(this.#context.pipelines.session(cluster), this.#context);
   }
@@ -255,7 +254,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
    * Reads from a nearby replica of a cluster (a group or a region), with callbacks instead of
    * promises. These reads are not ordered with respect to writes made through `session`.
    */
-  reader(cluster: string = GLOBAL): RawReader {
+  reader(cluster: string = globalCluster): RawReader {
     this.assertOpen();
     const pipeline = this.#context.pipelines.sessionless({ kind: "cluster", cluster });
     return new RawReader(pipeline, cluster, this.#context);

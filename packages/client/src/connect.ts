@@ -1,5 +1,6 @@
+import { checkConsistency, type Directory } from "@meridian/routing";
 import { type ClientTls, openChannel, renewedCertificates, Suspensions } from "@meridian/transport";
-import { MeridianError } from "@meridian/wire";
+import { invalidArgument, MeridianError } from "@meridian/wire";
 import { type Position, PositionMap } from "./causality/position.ts";
 import { decodeToken } from "./causality/token.ts";
 import type { ClientContext } from "./client-context.ts";
@@ -12,7 +13,6 @@ import { Pipelines } from "./connection/pipelines.ts";
 import { isCutOff } from "./connection/cut-off.ts";
 import { LostRegions } from "./connection/lost-regions.ts";
 import { SharedChannels } from "./connection/shared-channels.ts";
-import { invalidArgument } from "./invalid-argument.ts";
 import {
   type ClientCertificates,
   type ConnectOptions,
@@ -21,9 +21,7 @@ import {
   type SiblingOptions,
 } from "./options.ts";
 import { RenewingClient } from "./recipes/renewing-client.ts";
-import type { Directory } from "./routing/directory.ts";
 import { checkRegion } from "./routing/region-name.ts";
-import { checkConsistency } from "./routing/route.ts";
 import { Router } from "./routing/router.ts";
 import { TopologySource } from "./routing/topology-source.ts";
 import { endingWith, type Runtime, systemRuntime } from "./runtime.ts";

@@ -86,7 +86,7 @@ export {
   type PickOptions,
   type ServiceChange,
 } from "./recipes/discovery/service-view.ts";
-export { Directory, type Place, type TopologySnapshot } from "./routing/directory.ts";
+export { Directory, type Place, type TopologySnapshot } from "@meridian/routing";
 export {
   ConflictWatch,
   type Conflict,
@@ -166,7 +166,7 @@ export {
   type Sibling,
   type Written,
 } from "./operations/result.ts";
-export type { ReadConsistency } from "./routing/route.ts";
+export type { ReadConsistency } from "@meridian/routing";
 export { systemRuntime, type Runtime } from "./runtime.ts";
 export { decodeToken, encodeToken } from "./causality/token.ts";
 export { Watch, WatchEvent, type WatchKindName, type WatchOptions } from "./watch/watch.ts";

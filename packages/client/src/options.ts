@@ -1,7 +1,6 @@
+import type { ReadConsistency, TopologySnapshot } from "@meridian/routing";
 import type { OpenChannel } from "./connection/channel.ts";
 import type { ConnectionLimits, SessionState } from "./connection/pipeline-context.ts";
-import type { TopologySnapshot } from "./routing/directory.ts";
-import type { ReadConsistency } from "./routing/route.ts";
 import type { OperationOptions } from "./routing/router-context.ts";
 import type { Runtime } from "./runtime.ts";
 import type { Tracer } from "./tracing.ts";

@@ -1,4 +1,7 @@
 // The pure rules that the SDK and the servers' router share. Nothing here opens a connection.
+import type { PolicyResidency } from "@meridian/routing";
+import { isInGroup as namesGroup, mayHold, type ZonePolicy } from "@meridian/zones";
+
 export { type Position, PositionMap } from "./causality/position.ts";
 export { decodeToken, encodeToken, encodeWatchToken } from "./causality/token.ts";
 export { unreadable } from "./operations/child-list.ts";
@@ -7,12 +10,10 @@ export { isPlaceholder, rootDeadlineMs, withZoneRoots } from "./operations/zone-
 export { CounterState } from "./recipes/counters/counter-state.ts";
 export { tokenOf } from "./recipes/fencing/fencing-token.ts";
 export { type EntityCopy, entityCopyAt, isHomeEntry } from "./recipes/homes/home-entry.ts";
-export { Directory } from "./routing/directory.ts";
 export { readQuorum } from "./routing/quorum-query.ts";
 export type { Outcome } from "./routing/quorum-read.ts";
-export { mayBeIn } from "./routing/residency.ts";
 export {
-  isInGroup,
+  Directory,
   needsRegion,
   originsOf,
   ownerOf,
@@ -25,8 +26,13 @@ export {
   watchSteps,
   withChildOrigins,
   writeClusters,
-} from "./routing/route.ts";
+} from "@meridian/routing";
 export { passedOn, worse } from "./routing/route-errors.ts";
-export type { ZonePolicy } from "./routing/zone-table.ts";
-export { kazooMark, LockQueue, zoneOf } from "@meridian/zones";
+export { kazooMark, LockQueue, zoneOf, type ZonePolicy } from "@meridian/zones";
 export { Repeats } from "./watch/repeats.ts";
+
+/** Whether a zone's data may be stored in a region. */
+export const mayBeIn: (policy: PolicyResidency, region: string) => boolean = mayHold;
+
+/** Whether a zone is strict and names its group. */
+export const isInGroup: (policy: ZonePolicy) => boolean = namesGroup;

@@ -1,4 +1,5 @@
-import { Directory, PositionMap } from "@meridian/client/rules";
+import { PositionMap } from "@meridian/client/rules";
+import { Directory } from "@meridian/routing";
 import { systemClock, type UnaryOperation } from "@meridian/serving";
 import { Consistency } from "@meridian/wire";
 import { expect, test } from "vitest";

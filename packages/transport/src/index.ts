@@ -117,7 +117,6 @@ export { answerCall } from "./calls/coordination-calls.ts";
 export type { RecipeHandlers } from "./service.ts";
 export { secureContextOf } from "./grpc/credentials/secure-context.ts";
 export { PATIENT_CONNECT_MS } from "./grpc/connecting.ts";
-export { detourAddress } from "./detours/detour-connector.ts";
 export type { Detours } from "./detours/detours.ts";
 export { Suspensions } from "./suspensions.ts";
 export { ListeningClock } from "./liveness/listening-clock.ts";

@@ -171,6 +171,7 @@ export {
   nameOf,
   otherHolders,
   type Ownership,
+  type ZonePolicy,
   parentOf,
   parseZones,
   quotasPath,

@@ -1,5 +1,6 @@
 export { clientFramePortions } from "./client-frame-portions.ts";
 export type { Codec, Encodable, Method } from "./codec.ts";
+export { detourAddress, parseDetour } from "./detour-address.ts";
 export { refuseEmptyNames } from "./empty-names.ts";
 export {
   copiedHint,
@@ -20,6 +21,7 @@ export {
   fillServerFrame,
 } from "./generated/fill.ts";
 export * from "./generated/index.ts";
+export { invalidArgument } from "./invalid-argument.ts";
 export { PlainNodeReader } from "./plain-node.ts";
 export { plainNodeBytesMax, PlainNodeWriter } from "./plain-node-writer.ts";
 export { decodeValue } from "./replicated-value.ts";

@@ -27,13 +27,13 @@ export {
   componentsOf,
   covers,
   expandPrefix,
-  isOpenBelow,
   overlap,
   regionTemplate,
   ZoneMatcher,
   zoneOf,
 } from "./matcher.ts";
 export { noSuchRegion } from "./no-such-region.ts";
+export { globalCluster, type Ownership, type ZonePolicy } from "./ownership.ts";
 export {
   comparePaths,
   firstPathBounds,
@@ -72,7 +72,6 @@ export { defaultReplicate, parseZones } from "./schema.ts";
 export type { MovedHome, ResidencySettings, ZoneChange, ZoneSettings } from "./settings.ts";
 export { accessPath, quotasPath, tablesPath, zonesPath } from "./system-paths.ts";
 export {
-  globalCluster,
   groupOf,
   groupRecords,
   groupsPath,
@@ -82,5 +81,5 @@ export {
   sameOwners,
   ZoneTable,
 } from "./zone-table.ts";
-export { isInGroup, isSentTo, type Ownership, type Zone } from "./zone.ts";
+export { isInGroup, isSentTo, type Zone } from "./zone.ts";
 export { endsLocalReads, isReadIn, type LocalZone, prefixesBelow } from "./strict-reads.ts";

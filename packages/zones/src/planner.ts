@@ -1,9 +1,10 @@
 import { keepsSiblings } from "@meridian/merge";
 import { conflictOf } from "./effects.ts";
 import { expandPrefix, regionTemplate } from "./matcher.ts";
+import type { Ownership } from "./ownership.ts";
 import { parentOf } from "./path.ts";
 import { mayHold } from "./residency.ts";
-import { isSentTo, type Ownership, type Zone } from "./zone.ts";
+import { isSentTo, type Zone } from "./zone.ts";
 import type { ZoneTable } from "./zone-table.ts";
 
 /** Paths that a new table treats alike, and not as the old one did: a subtree less its zones. */

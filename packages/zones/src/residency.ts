@@ -51,14 +51,6 @@ export function parseResidency(
   return { residency, ...(outside && { outside }), ...(isNext && { nextResidency: next }) };
 }
 
-/** Returns the regions in a residency rule, with `{region}` replaced by the region in the path. */
-export function residencyIn(
-  residency: readonly string[] | undefined,
-  region: string,
-): readonly string[] | undefined {
-  return residency?.map((name) => (name === regionTemplate ? region : name));
-}
-
 /** Whether a region may hold the data of a path with this ownership. */
 export function mayHold(
   { residency }: { readonly residency?: readonly string[] | undefined },

@@ -3,12 +3,13 @@ import { acksKeys, parseAcks } from "./acks.ts";
 import { edgeKeys, parseEdge } from "./edge-policy.ts";
 import { moveKeys, parseMoves } from "./home-move.ts";
 import { regionTemplate } from "./matcher.ts";
+import { globalCluster } from "./ownership.ts";
 import { isWithin, quote, validatePrefix } from "./path.ts";
 import { isPlacements, placementsKey } from "./placement/placement.ts";
 import { parseResidency, residencyKeys } from "./residency.ts";
 import { accessPath, quotasPath, tablesPath, zonesPath } from "./system-paths.ts";
 import { isInGroup, type Zone } from "./zone.ts";
-import { globalCluster, ZoneTable } from "./zone-table.ts";
+import { ZoneTable } from "./zone-table.ts";
 import { parseStrictReads } from "./strict-reads.ts";
 
 const zonesMax = 1_000;

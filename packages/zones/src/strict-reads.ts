@@ -1,7 +1,8 @@
 import { componentsOf, overlap, regionTemplate } from "./matcher.ts";
+import type { Ownership } from "./ownership.ts";
 import { isWithin } from "./path.ts";
 import { tablesPath } from "./system-paths.ts";
-import type { Ownership, Zone } from "./zone.ts";
+import type { Zone } from "./zone.ts";
 
 /** A zone whose strict reads the regions serve, as one table has it. */
 export interface LocalZone {

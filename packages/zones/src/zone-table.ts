@@ -5,10 +5,12 @@ import {
   componentsOf,
   covers,
   expandPrefix,
+  isOpenBelow,
   overlap,
   regionTemplate,
   ZoneMatcher,
 } from "./matcher.ts";
+import { globalCluster, type Ownership, ownershipIn, type ZonePolicy } from "./ownership.ts";
 import { parentOf } from "./path.ts";
 import {
   type LogPosition,
@@ -16,22 +18,23 @@ import {
   type Placements,
   unplaced,
 } from "./placement/placement.ts";
-import { residencyIn } from "./residency.ts";
 import { zonesPath } from "./system-paths.ts";
-import { isInGroup, type Ownership, type Zone } from "./zone.ts";
+import { isInGroup, type Zone } from "./zone.ts";
 import { isReadIn, type LocalZone, prefixesBelow } from "./strict-reads.ts";
-
-/** Name of the first group, which stores the system tables and strict zones without a home. */
-export const globalCluster = "global";
 
 /**
  * Ownership of the paths that no zone covers, if the table has no zone for "/" itself. The
  * ancestors of the zones exist everywhere, and clients cannot write there.
  */
-const structure: Ownership = {
-  zone: { prefix: "/", consistency: "strict", home: "", conflict: "lww", replicate: "all" },
-  cluster: globalCluster,
-};
+const structure: Ownership = ownershipIn(
+  { prefix: "/", consistency: "strict", home: "", conflict: "lww", replicate: "all" },
+  "",
+);
+
+/** Most cached ownerships of a template. Paths may name regions that do not exist. */
+const regionsCachedMax = 1_000;
+
+const noTemplates: readonly ZonePolicy[] = [];
 
 /** Each group keeps its own records below this path, in a node with its name. */
 export const groupsPath = "/meridian/groups";
@@ -62,8 +65,14 @@ export class ZoneTable extends ZoneMatcher<Zone, Ownership> {
   readonly usesGroups: boolean;
   /** The zones with local strict reads, by prefix. */
   readonly local: ReadonlyMap<string, LocalZone>;
-  /** The templates that may give a home to names that are not regions, as their components. */
-  readonly openTemplates: readonly (readonly string[])[];
+  /** Whether any zone has local strict reads. */
+  readonly hasLocalReads: boolean;
+  /** Whether any template may give a home to names that are not regions. */
+  readonly hasOpenTemplates: boolean;
+  readonly #open: readonly Pattern[];
+  /** All zones, the deepest first. Made on first use. */
+  #patterns: readonly Pattern[] | undefined;
+  readonly #ownershipIn: (zone: Zone, region: string) => Ownership;
   /** Zones that edges do not fully copy, each given as the components of its prefix. */
   readonly #spared: readonly (readonly string[])[];
   readonly #placed: ZoneMatcher<Placement, Placement | undefined>;
@@ -72,7 +81,9 @@ export class ZoneTable extends ZoneMatcher<Zone, Ownership> {
 
   constructor(zones: readonly Zone[], placements: Placements = unplaced) {
     const usesGroups = zones.some((zone) => isInGroup(zone) || zone.copiedBy !== undefined);
-    super(usesGroups ? [...zones, groupRecords] : zones, ownedBy, structure);
+    const resolve = cachedOwnerships();
+    super(usesGroups ? [...zones, groupRecords] : zones, resolve, structure);
+    this.#ownershipIn = resolve;
     this.zones = zones;
     this.isRestricted = zones.some(({ residency }) => residency !== undefined);
     this.asksAcks = zones.some(({ acks }) => acks !== undefined);
@@ -88,11 +99,42 @@ export class ZoneTable extends ZoneMatcher<Zone, Ownership> {
     const spared = zones.filter(({ edge }) => edge !== undefined);
     this.#spared = spared.map(({ prefix }) => prefix.split("/"));
     this.usesGroups = usesGroups;
-    this.openTemplates = zones
-      .filter(({ prefix, home }) => prefix.includes(regionTemplate) && home !== regionTemplate)
-      .map(({ prefix }) => prefix.split("/"));
+    this.#open = patternsOf(zones.filter(isOpenTemplate));
+    this.hasOpenTemplates = this.#open.length > 0;
     const local = zones.filter(({ strictReads }) => strictReads === "local");
     this.local = new Map(local.map((zone) => [zone.prefix, this.#localZone(zone)]));
+    this.hasLocalReads = local.length > 0;
+  }
+
+  /** The policy of a path. Paths outside all zones are strict. */
+  policyOf(path: string): ZonePolicy {
+    return this.ownership(path);
+  }
+
+  /** The zones that begin below a path. A template stands for its zone in each of the regions. */
+  zonesBelow(path: string, regions: readonly string[]): readonly ZonePolicy[] {
+    const above = namesIn(path);
+    this.#patterns ??= patternsOf(this.zones);
+    return this.#patterns.flatMap(({ zone, names }) => {
+      if (!beginsBelow(names, above)) return [];
+      const regionAt = names.indexOf(regionTemplate);
+      const named = regionAt < 0 ? "" : above[regionAt];
+      return (named === undefined ? regions : [named]).map((it) => this.#ownershipIn(zone, it));
+    });
+  }
+
+  /** Whether other zones may begin below a path, so that its subtree has several policies. */
+  hasZonesBelow(path: string): boolean {
+    return this.zonesBelow(path, [regionTemplate]).length > 0;
+  }
+
+  /** The templates in which clients may create and delete children of a path, not filled in. */
+  templatesBelow(path: string, regions: readonly string[]): readonly ZonePolicy[] {
+    if (!this.hasOpenTemplates) return noTemplates;
+    const above = namesIn(path);
+    return this.#open
+      .filter(({ names }) => isOpenBelow(names, above, regions))
+      .map(({ zone }) => this.#ownershipIn(zone, regionTemplate));
   }
 
   /** Whether a region serves the strict reads of any zone of an owner. */
@@ -250,12 +292,47 @@ export function isRuledAlike(a: Ownership, b: Ownership): boolean {
   return a.cluster === b.cluster && (a.cluster !== undefined || sameConflict(a.zone, b.zone));
 }
 
-function ownedBy(zone: Zone, region: string): Ownership {
-  const residency = residencyIn(zone.residency, region);
-  return { ...ownerBy(zone, region), ...(residency && { residency }) };
+/** Returns `ownershipIn` with a cache, because every operation looks a path up. */
+function cachedOwnerships(): (zone: Zone, region: string) => Ownership {
+  const ofZones = new Map<Zone, Map<string, Ownership>>();
+  return (zone, region) => {
+    let known = ofZones.get(zone);
+    if (known === undefined || known.size >= regionsCachedMax) {
+      known = new Map();
+      ofZones.set(zone, known);
+    }
+    let ownership = known.get(region);
+    if (ownership === undefined) {
+      // A path with an empty component is invalid, and names no region.
+      ownership = region === "" && isTemplate(zone) ? structure : ownershipIn(zone, region);
+      known.set(region, ownership);
+    }
+    return ownership;
+  };
 }
 
-function ownerBy(zone: Zone, region: string): Ownership {
-  if (zone.consistency === "eventual") return { zone, cluster: undefined };
-  return { zone, cluster: zone.home === regionTemplate ? region : zone.home || globalCluster };
+/** A zone, and the components of its prefix. */
+interface Pattern {
+  readonly zone: Zone;
+  readonly names: readonly string[];
+}
+
+function patternsOf(zones: readonly Zone[]): readonly Pattern[] {
+  const patterns = zones.map((zone) => ({ zone, names: namesIn(zone.prefix) }));
+  return patterns.sort((a, b) => b.names.length - a.names.length);
+}
+
+function namesIn(path: string): readonly string[] {
+  return path.split("/").filter((name) => name !== "");
+}
+
+function isTemplate({ prefix }: Zone): boolean {
+  return prefix.split("/").includes(regionTemplate);
+}
+
+/** Whether a zone is a template that may give a home to names that are not regions. */
+function isOpenTemplate(zone: Zone): boolean {
+  const { prefix, home, residency } = zone;
+  if (!prefix.includes(regionTemplate) || home === regionTemplate) return false;
+  return isTemplate(zone) && String(residency) !== regionTemplate;
 }

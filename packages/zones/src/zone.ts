@@ -34,17 +34,9 @@ export interface Zone extends ResidencyPolicy, AckRules, HomeMoves, EdgePolicy {
   readonly replicate: "all" | "none" | readonly string[];
 }
 
-/** The cluster that accepts writes to a path, and the path's zone. */
-export interface Ownership {
-  readonly zone: Zone;
-  /** A group or a region. Undefined in eventual zones, where every region accepts writes. */
-  readonly cluster: string | undefined;
-  /** Regions that may hold the path. Defaults to all regions. */
-  readonly residency?: readonly string[];
-}
-
 /** Whether a zone is strict and names its group. Only the regions that mirror it store it. */
-export function isInGroup({ consistency, home = "" }: Partial<Zone>): boolean {
+export function isInGroup(zone: Partial<Pick<Zone, "consistency" | "home">>): boolean {
+  const { consistency, home = "" } = zone;
   return consistency === "strict" && home !== "";
 }
 

@@ -1,3 +1,4 @@
+import { defaultConsistency, originsOf, ownerOf } from "@meridian/routing";
 import { MeridianError } from "@meridian/wire";
 import { isWithin } from "@meridian/zones";
 import { type Position, PositionMap } from "../causality/position.ts";
@@ -8,7 +9,6 @@ import { type ChildList, type Existence, NodeValue } from "../operations/result.
 import type { ChildrenOptions, ReadOptions } from "../options.ts";
 import type { CachedSubtree } from "../recipes/subtree/cached-subtree.ts";
 import type { CachedNode } from "../recipes/subtree/subtree-table.ts";
-import { defaultConsistency, originsOf, ownerOf } from "../routing/route.ts";
 import { SettlingWait } from "./settling-wait.ts";
 
 /** Options for a near cache. */

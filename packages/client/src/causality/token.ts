@@ -1,5 +1,4 @@
-import { MeridianError } from "@meridian/wire";
-import { invalidArgument } from "../invalid-argument.ts";
+import { invalidArgument, MeridianError } from "@meridian/wire";
 import { type Position, PositionMap } from "./position.ts";
 
 /** First byte of a causal token. */

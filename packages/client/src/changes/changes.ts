@@ -1,16 +1,16 @@
+import type { Place } from "@meridian/routing";
 import {
   type IBookmark,
   type IInventory,
+  invalidArgument,
   type ISeedRemote,
   type ITransaction,
   MeridianError,
 } from "@meridian/wire";
+import { globalCluster } from "@meridian/zones";
 import type { Position, PositionMap } from "../causality/position.ts";
 import { decodeStreamToken, encodeStreamToken, type StreamPlace } from "../causality/token.ts";
 import type { ChannelPool } from "../connection/channel.ts";
-import { invalidArgument } from "../invalid-argument.ts";
-import type { Place } from "../routing/directory.ts";
-import { GLOBAL } from "../routing/route.ts";
 import type { Runtime } from "../runtime.ts";
 import { EventQueue } from "../watch/event-queue.ts";
 import {
@@ -397,7 +397,7 @@ function clusterOf(place: StreamPlace, wanted: string | undefined, usual: string
  * the stream reports such a change, it must also report the winning value.
  */
 function comparable(seen: readonly Position[], followed: string): readonly Position[] {
-  return seen.filter(({ cluster }) => cluster === followed || cluster === GLOBAL);
+  return seen.filter(({ cluster }) => cluster === followed || cluster === globalCluster);
 }
 
 function compacted(cluster: string): MeridianError {

@@ -1,3 +1,4 @@
+import type { Place } from "@meridian/routing";
 import { checkInvariant, type FrameStream, Vigil } from "@meridian/transport";
 import {
   type Encodable,
@@ -16,7 +17,6 @@ import { encodeToken } from "../causality/token.ts";
 import type { ChannelPool, PooledChannel } from "../connection/channel.ts";
 import { Attempts } from "../connection/attempts.ts";
 import { isBarring } from "../connection/request-error.ts";
-import type { Place } from "../routing/directory.ts";
 import type { Runtime } from "../runtime.ts";
 
 /**

@@ -1,6 +1,6 @@
+import type { Place } from "@meridian/routing";
 import { type Liveness, Picker, type Retry } from "@meridian/transport";
 import type { MeridianError } from "@meridian/wire";
-import type { Place } from "../routing/directory.ts";
 import type { Runtime } from "../runtime.ts";
 import { Refusals } from "./refusals.ts";
 

@@ -1,3 +1,4 @@
+import type { Place } from "@meridian/routing";
 import { type Contact, retries, Retry } from "@meridian/transport";
 import {
   type IHello,
@@ -7,7 +8,6 @@ import {
   MeridianError,
   Tier,
 } from "@meridian/wire";
-import type { Place } from "../routing/directory.ts";
 import type { Runtime } from "../runtime.ts";
 import type { ChannelPool } from "./channel.ts";
 import { type CircuitBreaker, forgetMs } from "./circuit-breaker.ts";

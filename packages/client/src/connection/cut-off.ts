@@ -1,6 +1,6 @@
+import type { Directory } from "@meridian/routing";
 import { silentMs } from "@meridian/transport";
-import type { Directory } from "../routing/directory.ts";
-import { GLOBAL } from "../routing/route.ts";
+import { globalCluster } from "@meridian/zones";
 import type { ChannelPool } from "./channel.ts";
 
 /**
@@ -16,8 +16,8 @@ const lastingMs = 60_000;
  */
 export function isCutOff(pool: ChannelPool, directory: Directory, nowMs: number): boolean {
   const { view } = pool;
-  view.doubt(GLOBAL);
-  if (view.standingOf(GLOBAL) === "led") return false;
+  view.doubt(globalCluster);
+  if (view.standingOf(globalCluster) === "led") return false;
   view.doubt(directory.region);
   const own = view.waysTo(directory.region).find(({ isAnswering }) => isAnswering);
   const { isolatedMs = 0, heardRegions = [] } = own?.report ?? {};
@@ -26,10 +26,10 @@ export function isCutOff(pool: ChannelPool, directory: Directory, nowMs: number)
   if (isolatedMs === 0 || (isRecent && heardRegions.some(isFar))) return false;
   const places = [
     ...directory.witnesses,
-    ...directory.candidates({ kind: "cluster", cluster: GLOBAL }),
+    ...directory.candidates({ kind: "cluster", cluster: globalCluster }),
   ];
   const far = places.filter(({ region }) => isFar(region)).map((it) => view.contactOf(it));
-  for (const member of far) view.doubt(GLOBAL, member);
+  for (const member of far) view.doubt(globalCluster, member);
   const answering = far.filter(({ isAnswering }) => isAnswering);
   // A node that has restarted does not know when the outage began, so either one's word counts.
   const isElecting = answering.some(({ report: { leader, leaderlessMs = 0 } }) => {

@@ -1,5 +1,4 @@
-import { MeridianError } from "@meridian/wire";
-import { invalidArgument } from "../invalid-argument.ts";
+import { invalidArgument, MeridianError } from "@meridian/wire";
 
 const rule = "an endpoint must be host:port, such as 127.0.0.1:7411 or http://127.0.0.1:7411";
 

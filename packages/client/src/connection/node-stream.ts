@@ -1,3 +1,4 @@
+import type { Place } from "@meridian/routing";
 import { type FrameStream, type Liveness, Vigil } from "@meridian/transport";
 import {
   type Encodable,
@@ -14,7 +15,6 @@ import {
 import { PositionMap } from "../causality/position.ts";
 import { type ServedBy, servedByOf } from "../operations/receipt.ts";
 import { type DraftRequest, pingRequest, requestBytes } from "../operations/request.ts";
-import type { Place } from "../routing/directory.ts";
 import type { Runtime } from "../runtime.ts";
 import type { PooledChannel } from "./channel.ts";
 import { Heartbeats } from "./heartbeats.ts";

@@ -1,6 +1,6 @@
+import type { Place } from "@meridian/routing";
 import type { Suspensions } from "@meridian/transport";
 import type { PositionMap } from "../causality/position.ts";
-import type { Place } from "../routing/directory.ts";
 import type { Runtime } from "../runtime.ts";
 import type { ClusterSession } from "../sessions/session.ts";
 import type { ChannelPool } from "./channel.ts";

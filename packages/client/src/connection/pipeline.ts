@@ -1,4 +1,6 @@
+import { settlingMsMax } from "@meridian/routing";
 import { type IResponse, MeridianError } from "@meridian/wire";
+import { globalCluster } from "@meridian/zones";
 import type { PositionMap } from "../causality/position.ts";
 import { type DraftRequest, emptyWrite, makesEphemeral } from "../operations/request.ts";
 import type { Moves } from "../sessions/move-watch.ts";
@@ -22,7 +24,6 @@ import {
   isWithoutEffect,
   lostError,
 } from "./request-error.ts";
-import { GLOBAL, settlingMsMax } from "../routing/route.ts";
 import { holdMinMs, Throttle } from "./throttle.ts";
 import { Goodbye } from "./goodbye.ts";
 
@@ -541,7 +542,7 @@ export class Pipeline {
 
   /** Asks the view whether the caller's region is cut off, while the global tier does not work. */
   #doubtLater(): void {
-    if (this.name === GLOBAL)
+    if (this.name === globalCluster)
       this.#cancelDoubt ??= this.#context.pool.view.listen(() => this.#doubt());
   }
 

@@ -1,6 +1,5 @@
+import { type Destination, type Directory, ownerOf } from "@meridian/routing";
 import { zonesPath } from "@meridian/zones";
-import type { Directory } from "../routing/directory.ts";
-import { type Destination, ownerOf } from "../routing/route.ts";
 import { MovedSessions, type PathHome } from "../sessions/moved-sessions.ts";
 import type { ClusterSession } from "../sessions/session.ts";
 import type { PipelineContext } from "./pipeline-context.ts";

@@ -1,5 +1,5 @@
+import type { Place } from "@meridian/routing";
 import type { MeridianError } from "@meridian/wire";
-import type { Place } from "../routing/directory.ts";
 
 /** A node that refused this recently still counts as refusing if its connection then breaks. */
 const recentMs = 10_000;

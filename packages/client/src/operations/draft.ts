@@ -6,12 +6,12 @@ import {
   type IListLosses,
   type IListReceipts,
   type IMultiOperation,
+  invalidArgument,
   type IPosition,
+  type IQueueQuery,
   type ISetData,
   MeridianError,
-  type IQueueQuery,
 } from "@meridian/wire";
-import { invalidArgument } from "../invalid-argument.ts";
 import type { CreateModeName, CreateTraits, MultiOperation } from "../options.ts";
 import { draftRequest, type DraftRequest } from "./request.ts";
 

@@ -1,7 +1,13 @@
-import { Consistency, type IResponse, type IStat, type IWelcome, Tier } from "@meridian/wire";
+import type { ReadConsistency } from "@meridian/routing";
+import {
+  Consistency,
+  invalidArgument,
+  type IResponse,
+  type IStat,
+  type IWelcome,
+  Tier,
+} from "@meridian/wire";
 import type { Position } from "../causality/position.ts";
-import { invalidArgument } from "../invalid-argument.ts";
-import type { ReadConsistency } from "../routing/route.ts";
 
 /** Metadata of a znode, as in ZooKeeper. */
 export type Stat = IStat;

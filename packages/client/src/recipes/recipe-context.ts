@@ -1,3 +1,4 @@
+import type { ReadConsistency } from "@meridian/routing";
 import type { Suspensions } from "@meridian/transport";
 import type { Pipelines } from "../connection/pipelines.ts";
 import type {
@@ -16,7 +17,6 @@ import type {
   SessionEvent,
   VersionOptions,
 } from "../options.ts";
-import type { ReadConsistency } from "../routing/route.ts";
 import type { OperationOptions, Pinned, Router } from "../routing/router.ts";
 import type { TopologySource } from "../routing/topology-source.ts";
 import type { Runtime } from "../runtime.ts";

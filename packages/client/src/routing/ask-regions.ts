@@ -1,4 +1,4 @@
-import { invalidArgument } from "../invalid-argument.ts";
+import { invalidArgument } from "@meridian/wire";
 import type { OperationOptions, Router } from "./router.ts";
 
 /** Timeout for regions other than the caller's, which may be cut off. */

@@ -1,12 +1,12 @@
+import { originsOf, ownerOf, type ReportedZones, writeClusters } from "@meridian/routing";
 import { type IRequest, MeridianError } from "@meridian/wire";
+import type { ZonePolicy } from "@meridian/zones";
 import type { Position } from "../causality/position.ts";
 import { syncDraft } from "../operations/draft.ts";
 import { consistencyNumber } from "../operations/receipt.ts";
 import { passedOn } from "./route-errors.ts";
-import { originsOf, ownerOf, writeClusters } from "./route.ts";
 import type { OperationOptions, Pinned, RouterContext } from "./router-context.ts";
 import { submitUntil } from "./submission.ts";
-import type { ZonePolicy, ZoneTable } from "./zone-table.ts";
 
 /** A write to an eventual zone. */
 export interface EventualWrite {
@@ -45,7 +45,7 @@ export class Failover {
   readonly #watched = new Map<string, () => void>();
   /** The zones that have become eventual and are not written since, each with its last owner. */
   readonly #lastOwners = new Map<string, string>();
-  #zones: ZoneTable;
+  #zones: ReportedZones;
   readonly #unlisten: readonly (() => void)[];
 
   constructor(context: RouterContext) {

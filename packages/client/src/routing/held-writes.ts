@@ -1,3 +1,4 @@
+import { type Allowance, mayResend } from "@meridian/routing";
 import type { MeridianError } from "@meridian/wire";
 import { pause, type Runtime } from "../runtime.ts";
 
@@ -167,20 +168,29 @@ export class WriteLine<Write extends HeldWrite> {
    * queue.
    */
   #next(owner: string | undefined, isAlone: boolean): Promise<Attempted> {
-    const first = this.#waiting.shift();
-    if (first === undefined) return Promise.resolve({ kind: "sent", owner });
-    first.leave();
+    const write = this.#takeFirst();
+    if (write === undefined) return Promise.resolve({ kind: "sent", owner });
     return new Promise((resolve) => {
-      this.#options.attempt(first.write, owner, isAlone, (outcome) => {
+      this.#options.attempt(write, owner, isAlone, (outcome) => {
         if (outcome.kind === "held") {
           this.#isOpen = false;
           this.#cause = outcome.cause;
-          if (this.#isOver) this.#options.hold(first.write, outcome.cause);
-          else this.add(first.write);
+          if (this.#isOver) this.#options.hold(write, outcome.cause);
+          else this.add(write);
         }
         resolve(outcome);
       });
     });
+  }
+
+  /** Removes the first write that may still be sent. A deadline can pass before its timer runs. */
+  #takeFirst(): Write | undefined {
+    for (let first = this.#waiting.shift(); first !== undefined; first = this.#waiting.shift()) {
+      first.leave();
+      if (mayResend(allowanceOf(first.write, this.#options.runtime))) return first.write;
+      first.write.giveUp(this.#cause);
+    }
+    return undefined;
   }
 
   /** Sends the remaining writes to the owner, until the queue is empty or one is not accepted. */
@@ -204,4 +214,9 @@ export class WriteLine<Write extends HeldWrite> {
   get #pauseMaxMs(): number {
     return this.#cause.retryAfterMs > 0 ? namedPauseMaxMs : pauseMaxMs;
   }
+}
+
+/** What the caller of a write allows now. */
+export function allowanceOf({ deadlineAtMs, signal }: HeldWrite, runtime: Runtime): Allowance {
+  return { nowMs: runtime.nowMs(), deadlineAtMs, hasLeft: signal?.aborted === true };
 }

@@ -15,9 +15,9 @@ import {
   MeridianError,
   ReplicatedValue as Codec,
 } from "@meridian/wire";
+import type { ZonePolicy } from "@meridian/zones";
 import type { DraftRequest } from "../operations/request.ts";
 import type { Vote } from "./vote.ts";
-import type { ZonePolicy } from "./zone-table.ts";
 
 /** A vote with its region's merge state for the node. */
 interface StatedVote {

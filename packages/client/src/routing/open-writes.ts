@@ -1,7 +1,7 @@
 import { MeridianError } from "@meridian/wire";
+import type { ZonePolicy } from "@meridian/zones";
 import type { DraftRequest } from "../operations/request.ts";
 import type { RouterContext } from "./router-context.ts";
-import type { ZonePolicy } from "./zone-table.ts";
 
 /** The servers' default deadline, after which they give up a write that its caller has left. */
 const doubtMs = 30_000;

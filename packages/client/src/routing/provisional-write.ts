@@ -1,4 +1,5 @@
 import { MeridianError } from "@meridian/wire";
+import type { ZonePolicy } from "@meridian/zones";
 import type { Settle } from "../connection/pending-request.ts";
 import type { DraftRequest } from "../operations/request.ts";
 import { type Answer, multiError } from "../operations/result.ts";
@@ -6,7 +7,6 @@ import { pause } from "../runtime.ts";
 import { isUnavailable, reasonOf } from "./route-errors.ts";
 import type { OperationOptions, RouterContext } from "./router-context.ts";
 import { submitUntil } from "./submission.ts";
-import type { ZonePolicy } from "./zone-table.ts";
 
 /** A write to a strict zone that allows provisional writes. */
 export interface EitherWrite {

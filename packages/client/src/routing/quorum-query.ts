@@ -1,5 +1,6 @@
 import { compareVectors } from "@meridian/merge";
 import type { IChildren, IChildrenResult, INode } from "@meridian/wire";
+import type { ZonePolicy } from "@meridian/zones";
 import { type DraftRequest, draftRequest } from "../operations/request.ts";
 import type { Answer } from "../operations/result.ts";
 import { withState } from "./merged-vote.ts";
@@ -12,7 +13,6 @@ import {
   vectorOf,
 } from "./quorum-read.ts";
 import type { Vote } from "./vote.ts";
-import type { ZonePolicy } from "./zone-table.ts";
 
 /** The regions that take part in a quorum read. */
 export interface Electorate extends Quorum {

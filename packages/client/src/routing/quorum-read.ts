@@ -1,10 +1,10 @@
 import { compareStamps, compareVectors, type Stamp, type VersionVector } from "@meridian/merge";
 import { Consistency, type IResponse, type IStat, MeridianError } from "@meridian/wire";
+import type { ZonePolicy } from "@meridian/zones";
 import type { Position } from "../causality/position.ts";
 import type { Answer, Source } from "../operations/result.ts";
 import { mergedVote } from "./merged-vote.ts";
 import type { Vote } from "./vote.ts";
-import type { ZonePolicy } from "./zone-table.ts";
 
 /** One region's response to a read. */
 export interface Outcome {

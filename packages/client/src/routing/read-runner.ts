@@ -1,6 +1,14 @@
-import { MeridianError, Tier } from "@meridian/wire";
+import {
+  defaultConsistency,
+  originsOf,
+  quorumOf,
+  settlingMsMax,
+  type Step,
+  withChildOrigins,
+} from "@meridian/routing";
+import { invalidArgument, MeridianError, Tier } from "@meridian/wire";
+import type { ZonePolicy } from "@meridian/zones";
 import type { Settle } from "../connection/pending-request.ts";
-import { invalidArgument } from "../invalid-argument.ts";
 import { consistencyNumber, stalenessBound } from "../operations/receipt.ts";
 import type { DraftRequest } from "../operations/request.ts";
 import type { Answer } from "../operations/result.ts";
@@ -9,20 +17,13 @@ import type { Failover } from "./failover.ts";
 import { type Attempt, Hedging } from "./hedging.ts";
 import { readQuorum } from "./quorum-query.ts";
 import type { Outcome } from "./quorum-read.ts";
-import {
-  defaultConsistency,
-  originsOf,
-  quorumOf,
-  settlingMsMax,
-  type Step,
-  withChildOrigins,
-} from "./route.ts";
 import { errorAt, passedOn, reasonOf, unanswered, unheld, unowned, worse } from "./route-errors.ts";
 import type { Reading, RouterContext } from "./router-context.ts";
 import { submitUntil } from "./submission.ts";
-import { type Owners, redirectsMax } from "./write-router.ts";
-import type { ZonePolicy } from "./zone-table.ts";
+import type { Owners } from "./write-router.ts";
 
+/** Maximum number of steps that a read adds to its plan, because a cluster redirects it. */
+const redirectsMax = 3;
 /**
  * Backoff while clusters disagree about the owner of a path, because a zone change takes time to
  * propagate.

@@ -1,6 +1,5 @@
+import { type Directory, ownerOf, type Step } from "@meridian/routing";
 import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
-import type { Directory } from "./directory.ts";
-import { ownerOf, type Step } from "./route.ts";
 
 /** Errors after which the next routing step may succeed. */
 export const passedOn: ReadonlySet<MeridianErrorCode> = new Set<MeridianErrorCode>([

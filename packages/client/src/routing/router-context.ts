@@ -1,11 +1,10 @@
+import type { Directory, ReadConsistency } from "@meridian/routing";
 import type { PositionMap } from "../causality/position.ts";
 import type { ConnectionLimits } from "../connection/pipeline-context.ts";
 import type { Pipelines } from "../connection/pipelines.ts";
 import type { LostRegions } from "../connection/lost-regions.ts";
 import type { DraftRequest } from "../operations/request.ts";
 import type { Runtime } from "../runtime.ts";
-import type { Directory } from "./directory.ts";
-import type { ReadConsistency } from "./route.ts";
 
 /** Options common to all operations. */
 export interface OperationOptions {

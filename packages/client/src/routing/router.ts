@@ -1,18 +1,23 @@
-import { MeridianError } from "@meridian/wire";
-import { invalidArgument } from "../invalid-argument.ts";
+import {
+  checkCaller,
+  defaultConsistency,
+  localSteps,
+  ownerOf,
+  readSteps,
+  type Sites,
+  type Step,
+} from "@meridian/routing";
+import { invalidArgument, MeridianError } from "@meridian/wire";
+import type { ZonePolicy } from "@meridian/zones";
 import { stalenessBound } from "../operations/receipt.ts";
 import type { DraftRequest } from "../operations/request.ts";
 import type { Answer } from "../operations/result.ts";
-import type { Sites } from "../zones/zone-residency.ts";
 import { Failover } from "./failover.ts";
 import { ReadRunner } from "./read-runner.ts";
-import { checkCaller } from "./residency.ts";
-import { defaultConsistency, localSteps, ownerOf, readSteps, type Step } from "./route.ts";
 import { isUnavailable, reasonOf } from "./route-errors.ts";
 import type { OperationOptions, Pinned, Reading, RouterContext } from "./router-context.ts";
 import { UnsettledWrites } from "./unsettled-writes.ts";
 import { WriteRouter } from "./write-router.ts";
-import type { ZonePolicy } from "./zone-table.ts";
 import { OpenWrites } from "./open-writes.ts";
 
 export type { OperationOptions, Pinned, Reading } from "./router-context.ts";

@@ -1,17 +1,17 @@
+import { mayResend, nextStep, type Patience, type Trail } from "@meridian/routing";
 import { MeridianError } from "@meridian/wire";
+import { mayHold, type ZonePolicy } from "@meridian/zones";
 import type { Settle } from "../connection/pending-request.ts";
 import { type DraftRequest, requestBytes } from "../operations/request.ts";
 import { type Answer, multiError } from "../operations/result.ts";
 import type { EventualWrite, Failover } from "./failover.ts";
-import type { Attempted } from "./held-writes.ts";
+import { allowanceOf, type Attempted } from "./held-writes.ts";
 import { writeEither } from "./provisional-write.ts";
-import { mayBeIn } from "./residency.ts";
 import { isUnavailable, reasonOf, unanswered, unowned } from "./route-errors.ts";
 import type { RouterContext } from "./router-context.ts";
 import { submitUntil } from "./submission.ts";
 import type { UnsettledWrites } from "./unsettled-writes.ts";
 import { type ZonedWrite, ZoneLines } from "./zone-lines.ts";
-import type { ZonePolicy } from "./zone-table.ts";
 
 /** A write as its caller has asked for it. */
 interface AskedWrite extends Pick<EventualWrite, "path" | "options" | "deadlineAtMs"> {
@@ -33,8 +33,8 @@ export interface Owners {
 
 /** Maximum extension of a write's default deadline while large requests are being transferred. */
 const extensionMsMax = 60_000;
-/** Maximum number of redirects to another owner that a request follows. */
-export const redirectsMax: number = 3;
+/** A write waits for an owner until its deadline. */
+const patience: Patience = { waitMs: Infinity };
 
 /** Sends each write to the cluster that takes it. The writes to one zone stay in order. */
 export class WriteRouter {
@@ -70,13 +70,13 @@ export class WriteRouter {
   send(policy: ZonePolicy, owner: string, asked: AskedWrite): void {
     const isEventual = policy.consistency === "eventual";
     const cluster = isEventual ? this.#failover.clusterOf(policy, asked.request) : owner;
-    const isTakenHere = policy.isProvisional && mayBeIn(policy, this.#context.directory().region);
+    const isTakenHere = policy.isProvisional && mayHold(policy, this.#context.directory().region);
     if (isTakenHere && policy.consistency === "strict")
       return this.#sendToEither(policy, owner, asked);
     const write = this.#newWrite(policy, asked);
     if (this.#lines.take(write, policy.prefix, cluster)) return;
     if (!isEventual || this.#failover.isReady(policy, write, cluster)) {
-      this.#writeAt(cluster, policy, write, redirectsMax);
+      this.#writeAt(cluster, policy, write, true);
     } else this.#lines.hold(write, notReady(cluster), cluster);
   }
 
@@ -94,7 +94,7 @@ export class WriteRouter {
     const writeAtOwner = (options: AskedWrite["options"]): Promise<Answer> => {
       return new Promise((resolve, reject) => {
         const own = { ...asked, request: { ...asked.request }, options, resolve, reject };
-        this.#writeAt(owner, policy, this.#newWrite(policy, own), redirectsMax);
+        this.#writeAt(owner, policy, this.#newWrite(policy, own), true);
       });
     };
     const either = { ...asked, policy, writeAtOwner };
@@ -127,13 +127,14 @@ export class WriteRouter {
     return { ...asked, order: this.#writes, bytes, signal, giveUp, basis, onUnowned: undefined };
   }
 
-  #writeAt(owner: string, policy: ZonePolicy, write: Write, redirects: number): void {
+  /** Unless `isAlone`, later writes follow this one at once, and would overtake a redirect. */
+  #writeAt(owner: string, policy: ZonePolicy, write: Write, isAlone: boolean, trail?: Trail): void {
     const { path, request, options, deadlineAtMs } = write;
     const settle: Settle = (error, response, stream) => {
       this.#lines.answered(write);
       if (error === undefined && response !== undefined && stream !== undefined) {
         write.resolve({ response, stream, owner });
-      } else if (error?.code === "MOVED") this.#redirect(owner, write, error, redirects);
+      } else if (error?.code === "MOVED") this.#redirect(owner, write, error, isAlone, trail);
       else this.#fail(owner, write, multiError(error ?? unanswered(), response));
     };
     const isEventual = policy.consistency === "eventual";
@@ -153,28 +154,36 @@ export class WriteRouter {
     });
   }
 
-  #redirect(owner: string, write: Write, error: MeridianError, redirects: number): void {
+  /** Follows a move. A write that must wait or fail is left to its zone's queue. */
+  #redirect(
+    cluster: string,
+    write: Write,
+    error: MeridianError,
+    isAlone: boolean,
+    trail: Trail | undefined,
+  ): void {
     const context = this.#context;
     void context.refreshTopology();
-    const isKnown = error.hint !== owner && context.directory().has(error.hint);
-    const next = isKnown ? error.hint : undefined;
-    if (write.onUnowned === undefined) this.#lines.hold(write, error, next);
-    else if (next === undefined || redirects === 0) write.onUnowned(error);
-    else {
+    const allowance = allowanceOf(write, context.runtime);
+    const attempt = { ...allowance, cluster, trail, sinceMs: allowance.nowMs, patience };
+    const step = nextStep(error, attempt, context.directory());
+    if (write.onUnowned === undefined) {
+      this.#lines.hold(write, error, step.kind === "go" ? step.cluster : undefined);
+    } else if (step.kind === "go" && isAlone) {
       // Copy the request, because the original is owned by the stream that it was sent on.
       const again = { ...write, request: { ...write.request } };
-      this.#writeAt(next, this.#zoneOf(write.path), again, redirects - 1);
-    }
+      this.#writeAt(step.cluster, this.#zoneOf(write.path), again, isAlone, step.trail);
+    } else write.onUnowned(error);
   }
 
   /** Queues a failed write if it had no effect and may succeed soon. Otherwise rejects it. */
   #fail(owner: string, write: Write, error: MeridianError): void {
-    const { signal, deadlineAtMs } = write;
+    const { signal } = write;
     const policy = this.#zoneOf(write.path);
     const isEventual = policy.consistency === "eventual";
     const isLost = isUnavailable(error) || ["UNKNOWN", "SESSION_EXPIRED"].includes(error.code);
     const hasSpare = isEventual && isLost && this.#failover.doubt(policy, owner, write.request);
-    const isOpen = signal?.aborted !== true && this.#context.runtime.nowMs() < deadlineAtMs;
+    const isOpen = mayResend(allowanceOf(write, this.#context.runtime));
     const canWait =
       error.code === "OVERLOADED"
         ? this.#lines.canWait(write)
@@ -210,7 +219,7 @@ export class WriteRouter {
       onUnowned: hold,
     };
     const policy = this.#zoneOf(write.path);
-    const send = (to: string): void => this.#writeAt(to, policy, write, isAlone ? redirectsMax : 0);
+    const send = (to: string): void => this.#writeAt(to, policy, write, isAlone);
     try {
       if (policy.consistency !== "eventual") return send(known ?? this.#router.ownerOf(write.path));
       const cluster = this.#failover.clusterOf(this.#router.policyOf(write.path), write.request);
@@ -220,9 +229,11 @@ export class WriteRouter {
         this.retry();
       };
       if (!isAlone) return again();
-      this.#failover
-        .prepare(policy, write, cluster)
-        .then((isReady) => (isReady ? send(cluster) : again()), write.reject);
+      const prepared = (isReady: boolean): void => {
+        if (isReady && mayResend(allowanceOf(write, this.#context.runtime))) send(cluster);
+        else again();
+      };
+      this.#failover.prepare(policy, write, cluster).then(prepared, write.reject);
     } catch (error) {
       write.reject(error as Error);
     }

@@ -1,7 +1,8 @@
+import { mayResend } from "@meridian/routing";
 import { MeridianError } from "@meridian/wire";
 import type { ConnectionLimits } from "../connection/pipeline-context.ts";
 import type { Runtime } from "../runtime.ts";
-import { type HeldWrite, type LineOptions, WriteLine } from "./held-writes.ts";
+import { allowanceOf, type HeldWrite, type LineOptions, WriteLine } from "./held-writes.ts";
 import { SentWrites } from "./sent-writes.ts";
 
 /** A write and its destination. */
@@ -79,14 +80,14 @@ export class ZoneLines<Write extends ZonedWrite> {
   }
 
   /** Whether a write that was rejected as overloaded can wait in the queue. */
-  canWait({ path, deadlineAtMs, signal }: Write): boolean {
-    const nowMs = this.#options.runtime.nowMs();
-    if (signal?.aborted === true || deadlineAtMs <= nowMs) return false;
+  canWait(write: Write): boolean {
+    const allowance = allowanceOf(write, this.#options.runtime);
+    if (!mayResend(allowance)) return false;
     for (const [known, endedAtMs] of this.#ended) {
-      if (nowMs - endedAtMs > catchUpMs) this.#ended.delete(known);
+      if (allowance.nowMs - endedAtMs > catchUpMs) this.#ended.delete(known);
     }
     const { prefixOf } = this.#options;
-    const prefix = prefixOf(path);
+    const prefix = prefixOf(write.path);
     if (this.#lineOf(prefix) !== undefined) return true;
     return [...this.#ended.keys()].some((known) => prefixOf(known) === prefix);
   }

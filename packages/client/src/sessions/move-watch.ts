@@ -1,6 +1,6 @@
+import type { Place } from "@meridian/routing";
 import type { IStatusResponse } from "@meridian/wire";
 import type { PipelineContext } from "../connection/pipeline-context.ts";
-import type { Place } from "../routing/directory.ts";
 import { pause } from "../runtime.ts";
 
 const periodMs = 500;

@@ -1,5 +1,5 @@
+import type { Place } from "@meridian/routing";
 import type { Pipeline } from "../connection/pipeline.ts";
-import type { Place } from "../routing/directory.ts";
 import type { ClusterSession } from "./session.ts";
 
 /** The cluster that owns a path, and the one to which its zone is moving. */

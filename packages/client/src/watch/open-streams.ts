@@ -1,12 +1,12 @@
+import { originsOf, streamedBy, watchSteps, wholeSteps } from "@meridian/routing";
 import { MeridianError } from "@meridian/wire";
+import { globalCluster, type ZonePolicy } from "@meridian/zones";
 import type { Position } from "../causality/position.ts";
 import { decodeToken } from "../causality/token.ts";
 import { Changes, type ChangesContext, type ChangesOptions } from "../changes/changes.ts";
 import type { ClientContext } from "../client-context.ts";
 import type { Answer } from "../operations/result.ts";
-import { GLOBAL, originsOf, streamedBy, watchSteps, wholeSteps } from "../routing/route.ts";
 import type { Reading } from "../routing/router.ts";
-import type { ZonePolicy } from "../routing/zone-table.ts";
 import { OpenWatches } from "./open-watches.ts";
 import { Watch, type WatchContext, type WatchOptions } from "./watch.ts";
 
@@ -137,7 +137,7 @@ export class Streams {
       router.ownerOf(prefix);
       return streamedBy(router.policyOf(prefix), directory);
     });
-    const near = directory.has(directory.region) ? directory.region : GLOBAL;
+    const near = directory.has(directory.region) ? directory.region : globalCluster;
     const [first = near, ...others] = clusters;
     if (others.every((other) => other === first)) return first;
     const message = `no single cluster holds ${prefixes.join(", ")}: open a stream for each`;

@@ -1,35 +1,35 @@
+import {
+  type Destination,
+  type Directory,
+  originsOf,
+  ownerOf,
+  type ReadConsistency,
+  type Step,
+  withChildOrigins,
+} from "@meridian/routing";
 import { retries, Retry } from "@meridian/transport";
 import {
   copiedHint,
   EventKind,
   HiddenNodes,
+  invalidArgument,
   type IResponse,
   type IWatchEvent,
   type IWatchEvents,
   MeridianError,
   type MeridianErrorCode,
-  WatchKind,
   templateHint,
+  WatchKind,
 } from "@meridian/wire";
 import { type Position, PositionMap } from "../causality/position.ts";
 import { encodeWatchToken, type Overhang } from "../causality/token.ts";
 import type { NodeStream } from "../connection/node-stream.ts";
 import type { Pipeline } from "../connection/pipeline.ts";
-import { invalidArgument } from "../invalid-argument.ts";
 import { existsDraft, watchDraft } from "../operations/draft.ts";
 import { consistencyNumber, type Stat } from "../operations/receipt.ts";
 import type { DraftRequest } from "../operations/request.ts";
 import { textOf } from "../operations/text.ts";
-import type { Directory } from "../routing/directory.ts";
 import { errorAt } from "../routing/route-errors.ts";
-import {
-  originsOf,
-  ownerOf,
-  type Destination,
-  type ReadConsistency,
-  type Step,
-  withChildOrigins,
-} from "../routing/route.ts";
 import { submitUntil } from "../routing/submission.ts";
 import type { Runtime } from "../runtime.ts";
 import { EventQueue } from "./event-queue.ts";

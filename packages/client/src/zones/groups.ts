@@ -1,4 +1,4 @@
-import { invalidArgument } from "../invalid-argument.ts";
+import { invalidArgument } from "@meridian/wire";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import type { OperationOptions } from "../routing/router.ts";
 import { changeCluster, type RegionChange, type RegionMember } from "./regions.ts";

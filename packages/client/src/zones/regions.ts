@@ -1,5 +1,9 @@
-import { type IChangeRegion, MeridianError, refuseEmptyNames } from "@meridian/wire";
-import { invalidArgument } from "../invalid-argument.ts";
+import {
+  type IChangeRegion,
+  invalidArgument,
+  MeridianError,
+  refuseEmptyNames,
+} from "@meridian/wire";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import type { OperationOptions } from "../routing/router.ts";
 import { askPlatform, changePlatform, followZones } from "./platform-request.ts";

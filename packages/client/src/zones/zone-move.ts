@@ -1,11 +1,11 @@
 import {
   type IMoveZone,
+  invalidArgument,
   type IPlatformResult,
   type IZoneMove,
   MeridianError,
   refuseEmptyNames,
 } from "@meridian/wire";
-import { invalidArgument } from "../invalid-argument.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import type { OperationOptions } from "../routing/router.ts";
 import { askPlatform, changePlatform, followZones } from "./platform-request.ts";

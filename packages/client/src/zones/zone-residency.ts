@@ -1,17 +1,6 @@
+import type { Sites } from "@meridian/routing";
 import { MeridianError } from "@meridian/wire";
 import { regionTemplate, type ResidencySettings } from "@meridian/zones";
-
-/** The platform's regions, grouped by the roles of their nodes. */
-export interface Sites {
-  /** Regions with at least one node. */
-  readonly all: readonly string[];
-  /** Regions that store the log of the strict zones, including regions with witnesses. */
-  readonly global: readonly string[];
-  /** Names of the groups. */
-  readonly groups: readonly string[];
-  /** Regions with their own cluster. */
-  readonly regional: readonly string[];
-}
 
 interface Restricted extends ResidencySettings {
   readonly prefix: string;

@@ -1,4 +1,4 @@
-import { type IZoneFit, MeridianError } from "@meridian/wire";
+import { invalidArgument, type IZoneFit, MeridianError } from "@meridian/wire";
 import {
   covers,
   effectOnZxids,
@@ -13,7 +13,6 @@ import {
   zonesWith,
 } from "@meridian/zones";
 import { fitZonesDraft } from "../operations/draft.ts";
-import { invalidArgument } from "../invalid-argument.ts";
 import type { OperationOptions } from "../routing/router.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import { Backoff } from "../recipes/waiting/backoff.ts";

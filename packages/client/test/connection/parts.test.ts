@@ -1,8 +1,8 @@
+import { Directory } from "@meridian/routing";
 import { Tier } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { CircuitBreaker } from "../../src/connection/circuit-breaker.ts";
 import { createBody, dataBytes, multiBody } from "../../src/operations/draft.ts";
-import { Directory } from "../../src/routing/directory.ts";
 import { EventQueue } from "../../src/watch/event-queue.ts";
 
 test("a breaker opens when nothing has worked for long, and closes with a leader", () => {

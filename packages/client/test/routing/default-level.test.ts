@@ -1,7 +1,7 @@
+import type { ReadConsistency } from "@meridian/routing";
 import { expect, test } from "vitest";
 import type { Meridian } from "../../src/client.ts";
 import type { ReadOptions } from "../../src/options.ts";
-import type { ReadConsistency } from "../../src/routing/route.ts";
 import { FakeFleet } from "../fakes/fake-fleet.ts";
 import { codeOf } from "../fakes/scene.ts";
 

@@ -1,7 +1,7 @@
+import { ReportedZones } from "@meridian/routing";
 import { Response } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { electedVote } from "../../src/routing/quorum-read.ts";
-import { ZoneTable } from "../../src/routing/zone-table.ts";
 
 test("a region that still mirrors an abandoned incarnation loses a quorum read", () => {
   const vote = (incarnation: number, index: number) => {
@@ -10,7 +10,7 @@ test("a region that still mirrors an abandoned incarnation loses a quorum read",
     return { error: undefined, response, stream: { welcome: undefined, servedBy: undefined } };
   };
   const [newer, abandoned] = [vote(2, 5), vote(1, 9)];
-  const policy = new ZoneTable([]).policyOf("/a");
+  const policy = new ReportedZones([]).policyOf("/a");
   expect(electedVote([newer, abandoned], policy)).toBe(newer);
   expect(electedVote([abandoned, newer], policy)).toBe(newer);
 });

@@ -116,3 +116,15 @@ test("the first write to a new home goes alone, since that home may yet refuse i
   await runtime.run(100);
   expect(attempted).toEqual([2]);
 });
+
+test("a write that is refused after its deadline does not go to the new home", async () => {
+  const { runtime, attempted, lines, write } = recordingLines();
+  const cause = new MeridianError("MOVED", "moved");
+  const causes: MeridianError[] = [];
+  const giveUp = (error: MeridianError): void => void causes.push(error);
+  lines.hold({ ...write(1), deadlineAtMs: runtime.nowMs(), giveUp }, cause, "b");
+  lines.hold(write(2), cause, "b");
+  await runtime.run(100);
+  expect(attempted).toEqual([2]);
+  expect(causes).toEqual([cause]);
+});

@@ -1,7 +1,6 @@
+import { readSteps, ReportedZones, watchSteps } from "@meridian/routing";
 import { edgeAfter } from "@meridian/zones";
 import { expect, test } from "vitest";
-import { readSteps, watchSteps } from "../../src/routing/route.ts";
-import { ZoneTable } from "../../src/routing/zone-table.ts";
 
 test("a new zone keeps from edges what the zone above it does, unless its maker says else", () => {
   const above = { edge: "none" } as const;
@@ -13,7 +12,7 @@ test("a new zone keeps from edges what the zone above it does, unless its maker 
 
 test("a client near an edge asks it for no zone that it does not copy", () => {
   const zone = { consistency: "regional", home: "us-west" };
-  const table = new ZoneTable([
+  const table = new ReportedZones([
     { ...zone, prefix: "/vault", edge: "none" },
     { ...zone, prefix: "/open", edge: "on-demand" },
   ]);

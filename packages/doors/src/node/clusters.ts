@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
+import { hasMovedWhole, regionsFor } from "@meridian/routing";
 import { type Attempt, type ClusterMember, crash, type OtherClusters } from "@meridian/serving";
 import type { Channel } from "@meridian/transport";
-import { guestMarks, type Numbering } from "@meridian/tree";
+import { guestMarks, type Numbering, ZoneTable } from "@meridian/tree";
 import { type IWelcome, MeridianError } from "@meridian/wire";
 import type { NodeAccess } from "./access.ts";
 
@@ -15,8 +16,10 @@ export interface PlatformView {
   readonly clusters: readonly string[];
   /** The cluster that accepts writes to a path; undefined if every region accepts them. */
   ownerOf(path: string): string | undefined;
-  /** Whether a cluster is a region, and a path's residency permits it. */
-  mayHold(path: string, region: string): boolean;
+  /** Whether a cluster is a group, and not a region. */
+  isGroup(cluster: string): boolean;
+  /** The node's zone table. */
+  table(): ZoneTable;
   /** A version that changes whenever the zones change. */
   zones(): unknown;
   /** Whether the node's own tree contains a path. */
@@ -25,12 +28,6 @@ export interface PlatformView {
   hasQuota?(path: string): boolean;
   /** The log index at which a path moved to its current home; 0 if its zone has never moved. */
   arrivalOf(path: string): number;
-  /** Whether the store at a root has moved whole, so that its sessions are at its present home. */
-  hasMovedWhole?(root: string): boolean;
-  /** Whether the zone of a path has local strict reads. */
-  isReadLocally?(path: string): boolean;
-  /** Whether any zone has. */
-  hasLocalReads?(): boolean;
   /** Whether the platform has more than one store. */
   hasNeighbours?(): boolean;
   /** See `mirrorTest`. */
@@ -66,12 +63,15 @@ export type Way = (
   isAlone: boolean,
 ) => Promise<void>;
 
+const noZones = new ZoneTable([]);
+
 const alone: PlatformView = {
   cluster: "",
   region: "",
   clusters: [],
   ownerOf: () => undefined,
-  mayHold: () => true,
+  isGroup: () => false,
+  table: () => noZones,
   zones: () => undefined,
   has: () => true,
   arrivalOf: () => 0,
@@ -114,19 +114,19 @@ export class Clusters {
     return this.#platform.cluster;
   }
 
-  /** See `PlatformView.hasMovedWhole`. */
+  /** Whether the store has moved whole, so that its sessions are at its present home. */
   get hasMovedWhole(): boolean {
-    return this.#platform.hasMovedWhole?.(this.root) === true;
+    return hasMovedWhole(this.#platform.table(), this.root);
   }
 
-  /** See `PlatformView.isReadLocally`. */
+  /** Whether the zone of the root has local strict reads. */
   get isReadLocally(): boolean {
-    return this.#platform.isReadLocally?.(this.root) === true;
+    return this.#platform.table().ownership(this.root).isReadLocally === true;
   }
 
-  /** See `PlatformView.hasLocalReads`. */
+  /** Whether any zone has local strict reads. */
   get hasLocalReads(): boolean {
-    return this.#platform.hasLocalReads?.() === true;
+    return this.#platform.table().hasLocalReads;
   }
 
   /** The home cluster for new sessions. */
@@ -136,10 +136,14 @@ export class Clusters {
 
   /** The regions that can serve a path without an owner, the door's own first. */
   regionsFor(path: string): readonly string[] {
-    const { region, clusters } = this.#platform;
-    return clusters
-      .filter((name) => this.#platform.mayHold(path, name))
-      .toSorted((a, b) => Number(b === region) - Number(a === region));
+    const platform = this.#platform;
+    const regions = platform.clusters.filter((name) => !platform.isGroup(name));
+    return regionsFor(platform.table().ownership(path), { region: platform.region, regions });
+  }
+
+  /** Whether the door's node knows a cluster. */
+  has(cluster: string): boolean {
+    return this.#platform.clusters.includes(cluster);
   }
 
   /** The secret prefix that identifies sessions with the given home cluster. */

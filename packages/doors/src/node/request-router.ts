@@ -1,3 +1,4 @@
+import { type Attempt, nextStep, type Patience } from "@meridian/routing";
 import { isWrite, type Retry } from "@meridian/transport";
 import {
   Consistency,
@@ -36,12 +37,12 @@ interface Errand {
   cluster: string | undefined;
   /** For a path without an owner: the regions to try if `cluster` is unreachable. */
   spare: readonly string[] | undefined;
-  /** When the request was first redirected; undefined if it never was. */
-  movedAtMs: number | undefined;
+  /** When the request was first redirected, and its way since; undefined if it never was. */
+  moved: Pick<Attempt, "sinceMs" | "trail"> | undefined;
 }
 
 /** How long a request is retried while its zone is moving. */
-const movingMaxMs = 30_000;
+const patience: Patience = { waitMs: 30_000 };
 /**
  * How long the response to a write in another cluster waits for the home cluster's mirror to catch
  * up.
@@ -106,7 +107,7 @@ export class RequestRouter {
       isWrite: isWrite(request),
       cluster: undefined,
       spare: undefined,
-      movedAtMs: undefined,
+      moved: undefined,
     });
   }
 
@@ -230,7 +231,8 @@ export class RequestRouter {
     }
     if (hasWatch && !isHome) this.#watched.add(cluster);
     if (isPart) return settle(isHome ? response : { ...response, index: 0, changedIndex: 0 });
-    if (error !== undefined && pointsElsewhere(error, cluster)) return this.#follow(errand, error);
+    if (error !== undefined && pointsElsewhere(error, cluster))
+      return this.#follow(errand, cluster, error);
     if (isHome) this.#finish(errand, response);
     else this.#comeHome(errand, cluster, response);
   }
@@ -264,15 +266,26 @@ export class RequestRouter {
   /**
    * Resends a request to the cluster named in the error, or after a delay if the zone is moving.
    */
-  #follow(errand: Errand, { hint, retryAfterMs }: IError): void {
+  #follow(errand: Errand, cluster: string, { hint, retryAfterMs }: IError): void {
     const { clusters, clock } = this.#options;
     const owners = new Set(pathsOf(errand.request).map((path) => clusters.ownerOf(path)));
-    const refusal = refuseFollowing(errand, hint !== "" && owners.size > 1, clock.nowMs());
-    if (refusal !== undefined) return this.#finish(errand, refusal);
-    const isMoving = hint === "" && errand.isWrite && !owners.has(undefined);
-    errand.cluster = isMoving ? this.#lane.cluster : hint || this.#anyRegion(errand);
-    if (isMoving || errand.movedAtMs !== undefined) this.#pauseMs = retryAfterMs;
-    errand.movedAtMs ??= clock.nowMs();
+    // Another cluster may mirror all paths of a read.
+    if (hint !== "" && owners.size > 1 && (errand.isWrite || errand.moved !== undefined)) {
+      const message = "the paths of a transaction belong to several clusters";
+      return this.#finish(errand, refusalOf("UNSUPPORTED", message));
+    }
+    const isOwned = errand.isWrite && !owners.has(undefined);
+    const refusal = { hint: hint || (isOwned ? "" : this.#anyRegion(errand)), retryAfterMs };
+    // ZooKeeper's requests have no deadline.
+    const allowance = { nowMs: clock.nowMs(), deadlineAtMs: Infinity, hasLeft: this.#isOver };
+    const { sinceMs = allowance.nowMs, trail } = errand.moved ?? {};
+    const step = nextStep(refusal, { ...allowance, cluster, trail, sinceMs, patience }, clusters);
+    if (step.kind === "fail") {
+      return this.#finish(errand, unserved("the zone of the path is still moving"));
+    }
+    errand.cluster = step.cluster;
+    errand.moved = { sinceMs, trail: step.trail };
+    if (step.kind === "wait") this.#pauseMs = retryAfterMs;
     if (errand.isWrite) this.#returnedFrom = Math.min(this.#returnedFrom, errand.order);
     this.#return(errand);
   }
@@ -330,17 +343,6 @@ export class RequestRouter {
 function pointsElsewhere(error: IError, cluster: string): boolean {
   const code = nameOf(error);
   return code === "MOVED" || (code === "STALE" && !["", copiedHint, cluster].includes(error.hint));
-}
-
-/** The error for a request that cannot be routed. `isSplit` means its paths have several owners. */
-function refuseFollowing(errand: Errand, isSplit: boolean, nowMs: number): IResponse | undefined {
-  const { movedAtMs } = errand;
-  // Another cluster may mirror all paths of a read.
-  if (isSplit && (errand.isWrite || movedAtMs !== undefined)) {
-    return refusalOf("UNSUPPORTED", "the paths of a transaction belong to several clusters");
-  }
-  const isLate = movedAtMs !== undefined && nowMs - movedAtMs > movingMaxMs;
-  return isLate ? unserved("the zone of the path is still moving") : undefined;
 }
 
 /** The error response for a request that was not executed but may succeed later. */

@@ -1,4 +1,5 @@
 import { systemClock } from "@meridian/serving";
+import { ZoneTable } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { AbsentClusters } from "../../src/node/absent-clusters.ts";
 import { Clusters, type PlatformView } from "../../src/node/clusters.ts";
@@ -11,7 +12,8 @@ test.each([
 ])("a new session whose root turns out to belong to %s gets: %s", async (found, outcome) => {
   const { scene, node } = await startedNode();
   let owner = "us-west";
-  const platform = { cluster: owner, clusters: [], ownerOf: () => owner, has: () => true };
+  const table = () => new ZoneTable([]);
+  const platform = { cluster: owner, clusters: [], ownerOf: () => owner, has: () => true, table };
   const clusters = new Clusters(node, "/app", platform as unknown as PlatformView);
   const seen: string[] = [];
   const link = new SessionLink(

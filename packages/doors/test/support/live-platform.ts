@@ -3,7 +3,7 @@ import { RegionalMember } from "@meridian/region";
 import { GroupMember } from "@meridian/replica";
 import { type Group, type GroupOptions, Scene } from "@meridian/replica/harness";
 import { crash } from "@meridian/serving";
-import { mayHold, type Tree, zonesPath } from "@meridian/tree";
+import { type Tree, zonesPath } from "@meridian/tree";
 import { expect, onTestFinished } from "vitest";
 import { EtcdDoor } from "../../src/etcd/door.ts";
 import type { PlatformView } from "../../src/node/clusters.ts";
@@ -161,8 +161,8 @@ function viewOf(
     region: own,
     clusters: [...groups.keys()],
     ownerOf: (path) => member.tree.ownership(path).cluster,
-    mayHold: (path, holder) =>
-      !member.tree.isGroup(holder) && mayHold(member.tree.ownership(path), holder),
+    isGroup: (name) => member.tree.isGroup(name),
+    table: () => member.tree.holding.zones,
     zones: () => member.tree.zonesInForce,
     has: (path) => member.tree.stat(path) !== undefined,
     hasQuota: (path) => member.tree.quotas().some((quota) => quota.path === path),

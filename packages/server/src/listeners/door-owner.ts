@@ -2,7 +2,7 @@ import type { PlatformView } from "@meridian/doors";
 import type { GroupMember } from "@meridian/replica";
 import type { OtherClusters } from "@meridian/serving";
 import { Vigil } from "@meridian/transport";
-import { globalCluster, mayHold } from "@meridian/tree";
+import { globalCluster } from "@meridian/tree";
 
 import type { Log } from "../observability/log.ts";
 
@@ -40,17 +40,10 @@ export function platformOf(
     region,
     zones: () => member.tree.zonesInForce,
     ownerOf,
-    mayHold: (path, holder) =>
-      !member.tree.isGroup(holder) && mayHold(member.tree.ownership(path), holder),
+    isGroup: (cluster) => member.tree.isGroup(cluster),
+    table: () => member.tree.holding.zones,
     has: (path) => member.tree.stat(path) !== undefined,
-    isReadLocally: (path) => member.tree.ownership(path).zone.strictReads === "local",
     hasNeighbours: () => member.tree.stores.served.size > 1,
-    hasLocalReads: () => member.tree.holding.zones.local.size > 0,
-    hasMovedWhole: (path) => {
-      if (!member.tree.holding.zones.hasMoved) return false;
-      const { prefix, moved } = member.tree.ownership(path).zone;
-      return prefix === path && moved?.revision !== undefined;
-    },
     hasQuota: (path) => member.tree.quotas().some((quota) => quota.path === path),
     arrivalOf: (path) => member.tree.handovers.arrivalOf(path),
     numberingOf: (origin, incarnation) =>

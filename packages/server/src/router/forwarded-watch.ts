@@ -1,4 +1,4 @@
-import { ownerOf } from "@meridian/client/rules";
+import { ownerOf } from "@meridian/routing";
 import {
   type ClusterMember,
   encodeRefusal,

@@ -1,4 +1,4 @@
-import { Directory, mayBeIn, type Step, type ZonePolicy } from "@meridian/client/rules";
+import { Directory, type Step } from "@meridian/routing";
 import {
   addressFor,
   planRead,
@@ -7,7 +7,7 @@ import {
   type TopologyNode,
   topologyResponse,
 } from "@meridian/serving";
-import type { Tree } from "@meridian/tree";
+import { mayHold, type Tree, type ZonePolicy } from "@meridian/tree";
 import { levelNumbers } from "./operation.ts";
 
 /** A cluster to ask, and the level to ask for. Without a cluster, this node serves the read. */
@@ -18,7 +18,7 @@ export interface Hop {
   readonly acceptsMirror?: boolean;
 }
 
-/** The platform as this node sees it, in the terms of the SDK's routing rule. */
+/** The platform as this node sees it, in the terms of `routing`. */
 export class NodeView {
   readonly node: ServingNode;
   readonly #topology: () => readonly TopologyNode[];
@@ -75,7 +75,7 @@ export class NodeView {
   /** Refuses to pass a zone's data through this node if its residency excludes this region. */
   refusePassage(policy: ZonePolicy, owner: string): Refusal | undefined {
     const { node, region } = this.node.place;
-    if (mayBeIn(policy, region)) return undefined;
+    if (mayHold(policy, region)) return undefined;
     const why = `zone ${policy.prefix} may not pass through ${region}, where ${node} is`;
     return this.redirect(why, owner);
   }

@@ -1,4 +1,5 @@
-import type { ReadConsistency, ZonePolicy } from "@meridian/client/rules";
+import type { ReadConsistency } from "@meridian/routing";
+import type { ZonePolicy } from "@meridian/tree";
 import { Consistency, type IRequest, MeridianError } from "@meridian/wire";
 
 /** What the router needs to know about an operation. */

@@ -1,20 +1,23 @@
 import {
-  originsOf,
   type Outcome,
-  ownerOf,
   passedOn,
   type Position,
   PositionMap,
-  quorumOf,
   readQuorum,
+} from "@meridian/client/rules";
+import {
+  type Allowance,
   localSteps,
+  originsOf,
+  ownerOf,
+  quorumOf,
   readSteps,
   settlingMsMax,
   type Step,
   withChildOrigins,
-  type ZonePolicy,
-} from "@meridian/client/rules";
+} from "@meridian/routing";
 import type { Clock, UnaryOperation } from "@meridian/serving";
+import type { ZonePolicy } from "@meridian/tree";
 import { Consistency, ExecuteResponse, type IRequest, MeridianError } from "@meridian/wire";
 import { codeOf, type Forwarder, type Reply, type Sending } from "./forwarder.ts";
 import type { Hop, NodeView } from "./node-view.ts";
@@ -169,4 +172,9 @@ export function cover(seen: PositionMap, { response, servedBy }: Reply): void {
   const { index = 0, positions = [] } = response;
   if (index > 0) seen.add(servedBy.cluster ?? "", servedBy.incarnation ?? 0, index);
   for (const it of positions) seen.add(it.cluster ?? "", it.incarnation ?? 0, it.index ?? 0);
+}
+
+/** What the caller of an operation allows now. */
+export function allowanceOf({ operation, clock, signal }: Pass): Allowance {
+  return { nowMs: clock.nowMs(), deadlineAtMs: operation.deadlineAtMs, hasLeft: signal().aborted };
 }

@@ -1,11 +1,5 @@
-import {
-  decodeToken,
-  encodeWatchToken,
-  needsRegion,
-  PositionMap,
-  Repeats,
-  watchSteps,
-} from "@meridian/client/rules";
+import { decodeToken, encodeWatchToken, PositionMap, Repeats } from "@meridian/client/rules";
+import { needsRegion, watchSteps } from "@meridian/routing";
 import { encodeRefusal, noLeader, refuseUnheard, type SessionService } from "@meridian/serving";
 import type {
   Caller,

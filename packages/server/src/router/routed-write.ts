@@ -1,38 +1,41 @@
-import { mayBeIn, originsOf, ownerOf, type Position, writeClusters } from "@meridian/client/rules";
+import type { Position } from "@meridian/client/rules";
+import { mayResend, originsOf, ownerOf, writeClusters } from "@meridian/routing";
+import { mayHold } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import { codeOf, isUnavailable, type Reply } from "./forwarder.ts";
 import { isConditional } from "./operation.ts";
-import type { Pass } from "./routed-read.ts";
+import { allowanceOf, type Pass } from "./routed-read.ts";
 
 /**
  * Offers a write to the clusters that may take it, until one does. It never reaches a second
- * cluster after the first may have applied it.
+ * cluster after the first may have applied it. If a refusal has `named` the owner, only that is
+ * asked.
  * @throws {MeridianError} BAD_ARGUMENTS if the paths belong to several clusters, or if a version
  * could be of another region than the one that compares it.
  */
-export async function writeOnce(pass: Pass, paths: readonly string[]): Promise<Reply> {
+export async function writeOnce(
+  pass: Pass,
+  paths: readonly string[],
+  named?: string,
+): Promise<Reply> {
   const { operation, view, forwarder, signal } = pass;
   const isRepeatable = hasRequestId(pass) || pass.operation.request.sessionCall !== undefined;
   const sending = { isRead: false, isRepeatable, signal };
   const after = basisOf(pass, paths);
-  const open = [...clustersOf(pass, paths, after)];
-  const asked = new Set(open);
-  if (mayBeProvisional(pass)) {
+  const open = named === undefined ? [...clustersOf(pass, paths, after)] : [named];
+  if (named === undefined && mayBeProvisional(pass)) {
     const request = { ...operation.request, provisional: true };
     const reply = await forwarder.ask(view.directory.region, { ...operation, request }, sending);
     if (codeOf(reply) !== "MOVED" && !isUnavailable(codeOf(reply))) return reply;
+    if (!mayResend(allowanceOf(pass))) return reply;
   }
   const direct = { ...operation, request: { ...operation.request, provisional: false, after } };
   for (;;) {
     // oxlint-disable-next-line no-await-in-loop -- a write goes to one cluster at a time
     const reply = await forwarder.ask(open.shift(), direct, sending);
-    const code = codeOf(reply);
-    const owner = code === "MOVED" && reply.isFinal !== true ? reply.response.error?.hint : "";
-    if (owner !== undefined && view.directory.has(owner) && !asked.has(owner)) {
-      asked.add(owner);
-      open.unshift(owner);
-    } else if (!isUnavailable(code)) return reply;
-    else if (open.length === 0) return explained(reply, pass);
+    if (!isUnavailable(codeOf(reply))) return reply;
+    if (open.length === 0) return explained(reply, pass);
+    if (!mayResend(allowanceOf(pass))) return reply;
   }
 }
 
@@ -96,7 +99,7 @@ function mayBeProvisional(pass: Pass): boolean {
   if (!isBare(pass)) return false;
   const { node, directory } = view;
   const isCutOff = node.isCutOff?.(ownerOf(policy, directory)) === true;
-  return mayBeIn(policy, directory.region) && (node.place.tier === "edge" || isCutOff);
+  return mayHold(policy, directory.region) && (node.place.tier === "edge" || isCutOff);
 }
 
 /** Whether a write only changes nodes, without a request id or a session. */

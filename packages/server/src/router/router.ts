@@ -2,12 +2,18 @@ import {
   decodeToken,
   encodeToken,
   isPlaceholder,
-  originsOf,
-  ownerOf,
   PositionMap,
   rootDeadlineMs,
   withZoneRoots,
 } from "@meridian/client/rules";
+import {
+  mayResend,
+  nextStep,
+  type NextStep,
+  originsOf,
+  ownerOf,
+  type Patience,
+} from "@meridian/routing";
 import {
   type Clock,
   type Refusal,
@@ -29,19 +35,23 @@ import { codeOf, type Forwarder, isUnavailable, type Reply, type RouterWays } fr
 import type { NodeView } from "./node-view.ts";
 import { type Subject, subjectOf } from "./operation.ts";
 import { refusalToken } from "./refusal-token.ts";
-import { cover, type Pass, readOnce } from "./routed-read.ts";
+import { allowanceOf, cover, type Pass, readOnce } from "./routed-read.ts";
 import { hasRequestId, writeOnce } from "./routed-write.ts";
 
-/** How long a call waits for another cluster to come back, or for a zone to finish its move. */
-const patienceMs = 10_000;
-/** How long clusters may name each other as the owner, because a new zone table takes time. */
-const disagreementMs = 3_000;
+/** What follows a pass. An outage ends a call's trail through a move. */
+type PassStep = NextStep | { readonly kind: "wait"; readonly untilMs: number; trail?: undefined };
+
+/**
+ * How long a call waits for another cluster to come back, or for a zone to finish its move. It
+ * waits less long while clusters name each other as the owner, since a new table spreads quickly.
+ */
+const patience: Patience = { waitMs: 10_000, disputeMs: 3_000 };
 /** Time kept back from the caller's deadline, so that a refusal still reaches it. */
 const marginMsMax = 250;
 
 /**
- * Routes a node's unary calls by the SDK's rule. The node that receives a call asks each cluster
- * itself, and a forwarded call is never forwarded again, so calls cannot travel in a loop.
+ * Routes a node's unary calls by the rule of `routing`. The node that receives a call asks each
+ * cluster itself, and a forwarded call is never forwarded again, so calls cannot travel in a loop.
  */
 export class Router {
   readonly #view: NodeView;
@@ -142,37 +152,37 @@ export class Router {
 
   /** Repeats passes over the clusters for as long as waiting may help. */
   async #persist(subject: Subject, given: Omit<Pass, "policy">): Promise<Reply> {
-    const { operation, path, view, clock, signal } = given;
+    const { operation, path, view, clock } = given;
     const sinceMs = clock.nowMs();
     let doubt: Reply | undefined;
-    let disagreedAtMs: number | undefined;
+    let step: PassStep | undefined;
     let retry: Retry | undefined;
     for (;;) {
       const pass = { ...given, policy: view.directory.zones.policyOf(path) };
+      const named = step?.kind === "go" ? step.cluster : undefined;
       // oxlint-disable-next-line no-await-in-loop -- each pass follows the failure of the last
-      const reply = await this.#once(subject, pass);
+      const reply = await this.#once(subject, pass, named);
       const cause = this.#causeOf(reply, subject, pass);
       if (cause === undefined) return isUndecided(reply) ? (doubt ?? reply) : reply;
       if (cause === "doubt") doubt = reply;
-      disagreedAtMs = cause === "disagreement" ? (disagreedAtMs ?? clock.nowMs()) : undefined;
-      const patientMs = Math.min(
-        sinceMs + patienceMs,
-        (disagreedAtMs ?? Infinity) + disagreementMs,
-      );
+      step =
+        cause === "move"
+          ? stepAfter(reply, subject, pass, { step, sinceMs })
+          : { kind: "wait", untilMs: Math.min(operation.deadlineAtMs, sinceMs + patience.waitMs) };
+      if (step.kind === "go") continue;
       retry ??= this.#liveness.retry();
-      const isOver = clock.nowMs() + retry.ceilingMs >= Math.min(operation.deadlineAtMs, patientMs);
-      if (isOver || signal().aborted) return doubt ?? this.#givenUp(reply, pass);
       // oxlint-disable-next-line no-await-in-loop -- as above
-      await retry.wait();
+      const goesOn = step.kind === "wait" && (await paused(retry, step.untilMs, pass));
+      if (!goesOn) return doubt ?? this.#givenUp(reply, pass);
     }
   }
 
-  #once({ kind, paths }: Subject, pass: Pass): Promise<Reply> {
+  #once({ kind, paths }: Subject, pass: Pass, named: string | undefined): Promise<Reply> {
     const refusal = this.#refuse(paths, pass);
     if (refusal !== undefined) {
       return Promise.resolve({ ...this.#forwarder.refused(refusal), isFinal: true });
     }
-    return kind === "write" ? writeOnce(pass, paths) : readOnce(pass, kind === "sync");
+    return kind === "write" ? writeOnce(pass, paths, named) : readOnce(pass, kind === "sync");
   }
 
   #refuse(paths: readonly string[], { operation, view, policy, path }: Pass): Refusal | undefined {
@@ -192,14 +202,10 @@ export class Router {
   }
 
   /** Why another pass may succeed; undefined if the reply is the answer. */
-  #causeOf(
-    reply: Reply,
-    { kind }: Subject,
-    pass: Pass,
-  ): "outage" | "move" | "disagreement" | "doubt" | undefined {
+  #causeOf(reply: Reply, { kind }: Subject, pass: Pass): "outage" | "move" | "doubt" | undefined {
     const code = codeOf(reply);
     if (code === undefined || reply.isFinal === true) return undefined;
-    if (code === "MOVED") return reply.response.error?.retryAfterMs ? "move" : "disagreement";
+    if (code === "MOVED") return "move";
     // This node has already waited for its own cluster's leader, and another node may have one.
     if (this.#view.isMemberOf(ownerOf(pass.policy, this.#view.directory))) return undefined;
     if (code === "UNKNOWN") return kind === "write" && hasRequestId(pass) ? "doubt" : undefined;
@@ -217,6 +223,30 @@ export class Router {
     const code = directory.outageOf(ownerOf(policy, directory));
     return this.#forwarder.refused({ code, message });
   }
+}
+
+/** The step after a refusal with MOVED. `step` has led to that refusal. */
+function stepAfter(
+  { response, servedBy }: Reply,
+  { kind }: Subject,
+  pass: Pass,
+  { step, sinceMs }: { step: PassStep | undefined; sinceMs: number },
+): NextStep {
+  const { hint = "", retryAfterMs = 0 } = response.error ?? {};
+  // A read has already asked each owner that was named on its way.
+  const refusal = { hint: kind === "write" ? hint : "", retryAfterMs };
+  const cluster = step?.kind === "go" ? step.cluster : (servedBy.cluster ?? "");
+  const trail = step?.kind === "fail" ? undefined : step?.trail;
+  const attempt = { ...allowanceOf(pass), cluster, trail, sinceMs, patience };
+  return nextStep(refusal, attempt, pass.view.directory);
+}
+
+/** Pauses, unless that could last until `untilMs`. Returns whether the call may be sent again. */
+async function paused(retry: Retry, untilMs: number, pass: Pass): Promise<boolean> {
+  const { nowMs, hasLeft } = allowanceOf(pass);
+  if (hasLeft || nowMs + retry.ceilingMs >= untilMs) return false;
+  await retry.wait();
+  return mayResend(allowanceOf(pass));
 }
 
 /** Whether a refusal was made before the log could tell if an earlier attempt was applied. */

@@ -1,7 +1,6 @@
 import {
   type Channel,
   type Contact,
-  detourAddress,
   isOutdone,
   isSilence,
   Liveness,
@@ -14,6 +13,7 @@ import {
 } from "@meridian/transport";
 import { globalCluster, secretAbroad, type Session } from "@meridian/tree";
 import {
+  detourAddress,
   type Encodable,
   type IExecuteResponse,
   type IKeptSession,
@@ -184,12 +184,14 @@ export class OtherClusters {
     cluster: string,
     request: Encodable<IRequest>,
     deadlineMs: number = ownWorkMs,
+    signal?: AbortSignal,
   ): Promise<IExecuteResponse> {
     const { clock, region } = this.#options;
     const isRead = (request.create ?? request.set ?? request.delete ?? request.multi) === undefined;
     const own = { ...request, region, ownWork: true };
     return this.call(cluster, ({ channel }, bounds) => channel.execute(own, bounds), {
       deadlineAtMs: clock.nowMs() + deadlineMs,
+      signal,
       isRepeatable: isRead,
       isRead,
       isOwnWork: true,

@@ -258,8 +258,7 @@ export class Reads {
   #awaitsNames(open: OpenRead, plan: Serve): boolean {
     const { request, reader, respond, paced } = open;
     const { tree } = this.#member;
-    if (tree.holding.zones.openTemplates.length === 0 || open.names || request.ownWork)
-      return false;
+    if (!tree.holding.zones.hasOpenTemplates || open.names || request.ownWork) return false;
     // Without a mirror, a list at any level would lack those children for good.
     const isStrict = plan.delivered === Consistency.STRICT;
     const questions = questionsOf(tree, request).filter(({ path }) => {

@@ -14,7 +14,7 @@ import {
   type IResponse,
   MeridianError,
 } from "@meridian/wire";
-import { isOpenBelow, joinPath, mayHold, nameOf, parentOf, regionTemplate } from "@meridian/zones";
+import { joinPath, mayHold, nameOf, parentOf, regionTemplate } from "@meridian/zones";
 import type { Reader } from "../access/visibility.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
@@ -128,10 +128,10 @@ const tooMany: Refusal = {
 
 /** The other clusters that may have children of the znodes that a request lists. */
 export function questionsOf(tree: Tree, { children, multiRead }: IRequest): readonly Question[] {
-  if (tree.holding.zones.openTemplates.length === 0) return none;
+  if (!tree.holding.zones.hasOpenTemplates) return none;
   const lists = children ? [children] : (multiRead?.parts.filter((it) => it.isChildren) ?? []);
   const parents = lists.map(({ path }) => path).filter((path) => tree.stat(path) !== undefined);
-  const paths = new Set(parents.flatMap((parent) => templatesBelow(tree, parent)));
+  const paths = new Set(parents.flatMap((parent) => templateRoots(tree, parent)));
   return [...paths].flatMap((path) => {
     const others = homesOf(tree, path).filter((cluster) => cluster !== tree.cluster);
     return others.map((cluster) => ({ cluster, path }));
@@ -149,21 +149,20 @@ export function leftToMirrors(tree: Tree, request: IRequest): readonly Question[
  * SDK waits for the events of a watch.
  */
 export function awaitedHomes(tree: Tree, request: IRequest): readonly string[] {
-  if (tree.holding.zones.openTemplates.length === 0) return none;
+  if (!tree.holding.zones.hasOpenTemplates) return none;
   const { children, exists, multiRead } = request;
   const reads = multiRead?.parts.filter((it) => it.isChildren) ?? [children ?? exists];
-  const templates = reads.flatMap((it) => (it ? templatesBelow(tree, it.path) : []));
+  const templates = reads.flatMap((it) => (it ? templateRoots(tree, it.path) : []));
   return templates.flatMap((path) => homesOf(tree, path));
 }
 
 /** The children of a path at which a template begins, unless the table implies them. */
-export function templatesBelow(tree: Tree, parent: string): readonly string[] {
-  const { holding, regions } = tree;
-  if (holding.zones.openTemplates.length === 0) return [];
-  const above = parent === "/" ? [""] : parent.split("/");
-  return holding.zones.openTemplates
-    .filter((parts) => isOpenBelow(parts, above, regions))
-    .map((parts) => joinPath(parent, parts.at(-1) ?? ""))
+export function templateRoots(tree: Tree, parent: string): readonly string[] {
+  const { zones } = tree.holding;
+  if (!zones.hasOpenTemplates) return [];
+  return zones
+    .templatesBelow(parent, tree.regions)
+    .map(({ prefix }) => joinPath(parent, nameOf(prefix)))
     .filter((path) => homesOf(tree, path).length > 0);
 }
 

@@ -3,7 +3,7 @@ import { copiedHint, type IWatch, templateHint, WatchKind } from "@meridian/wire
 import { beginsBelow, zonesPath } from "@meridian/zones";
 import type { Clock } from "../clock.ts";
 import { refuseUncopied } from "../reads/missing-copy.ts";
-import { templatesBelow } from "../reads/template-children.ts";
+import { templateRoots } from "../reads/template-children.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { isRecursive, type WatchSubject } from "./watch-events.ts";
@@ -32,7 +32,7 @@ export function refuseUnheard(
   };
   const gapsOf = (holder: Holding) =>
     (isRecursive(kind) ? gapsBelow(holder, path) : []).filter(counts);
-  const paths = [path, ...(hasChildEvents(kind) ? templatesBelow(tree, path) : [])];
+  const paths = [path, ...(hasChildEvents(kind) ? templateRoots(tree, path) : [])];
   const hears = (holder: Holding): boolean =>
     paths.every((it) => holder.has(it)) && gapsOf(holder).length === 0;
   if (hears(holding)) return undefined;
@@ -64,7 +64,7 @@ export function refuseStranded(
   { path, kind, from, isUnresumable }: IWatch,
 ): Refusal | undefined {
   if (!tree.holding.isGroup || !hasChildEvents(kind) || isUnresumable) return undefined;
-  const template = templatesBelow(tree, path).find((it) => !tree.holding.has(it));
+  const template = templateRoots(tree, path).find((it) => !tree.holding.has(it));
   if (template === undefined || !tree.holding.has(path)) return undefined;
   if (from.some(({ cluster }) => !tree.isGroup(cluster))) return undefined;
   const remedy = "watch at the level regional, or upgrade the SDK";

@@ -1,12 +1,12 @@
 import grpc, { type ServiceError } from "@grpc/grpc-js";
-import { MeridianError } from "@meridian/wire";
+import { MeridianError, parseDetour } from "@meridian/wire";
 import type { ByteStream } from "../streams/byte-stream.ts";
 import type { Channel } from "../channel.ts";
 import type { ChannelConnector, UnaryOptions } from "../channel-connector.ts";
 import { isLoopback } from "../address.ts";
 import { RefusedConnector } from "../refused-connector.ts";
 import { ConnectedChannel, givenUp } from "../connected-channel.ts";
-import { DetourConnector, parseDetour } from "../detours/detour-connector.ts";
+import { DetourConnector } from "../detours/detour-connector.ts";
 import { SERVER_LIMITS } from "../limits.ts";
 import { dnsTroubleWith, noteReached } from "../names/name-resolver.ts";
 import { CallResets } from "./call-resets.ts";

@@ -1,8 +1,8 @@
-import { MeridianError } from "@meridian/wire";
+import { MeridianError, parseDetour } from "@meridian/wire";
 import type { Channel } from "../channel.ts";
 import type { TransportClock } from "../clock.ts";
 import { ConnectedChannel } from "../connected-channel.ts";
-import { DetourConnector, parseDetour } from "../detours/detour-connector.ts";
+import { DetourConnector } from "../detours/detour-connector.ts";
 import { SERVER_LIMITS } from "../limits.ts";
 import type { PeerTransport } from "../peers/peer.ts";
 import type { PeerLimits, PeerLinkOptions } from "../peers/peer-link.ts";

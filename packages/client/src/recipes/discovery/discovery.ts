@@ -1,7 +1,6 @@
-import { MeridianError } from "@meridian/wire";
+import { invalidArgument, MeridianError } from "@meridian/wire";
 import { listed, readable } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
-import { invalidArgument } from "../../invalid-argument.ts";
 import type { ReadOptions } from "../../options.ts";
 import { firstCreation } from "../membership/first-creation.ts";
 import { PersistentNode } from "../membership/persistent-node.ts";

@@ -1,6 +1,6 @@
+import { invalidArgument } from "@meridian/wire";
 import { listed, readable } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
-import { invalidArgument } from "../../invalid-argument.ts";
 import type { Stat } from "../../operations/receipt.ts";
 import { withText } from "../../operations/text.ts";
 import type { ReadOptions } from "../../options.ts";

@@ -1,6 +1,5 @@
 import { setMaxListeners } from "node:events";
-import { MeridianError } from "@meridian/wire";
-import { invalidArgument } from "../../invalid-argument.ts";
+import { invalidArgument, MeridianError } from "@meridian/wire";
 import { dataBytes } from "../../operations/draft.ts";
 import type { MultiOperation, ReadOptions } from "../../options.ts";
 import type { WriterContext } from "../exactly-once/shared-writers.ts";

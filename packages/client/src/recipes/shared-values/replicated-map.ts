@@ -1,4 +1,4 @@
-import { invalidArgument } from "../../invalid-argument.ts";
+import { invalidArgument } from "@meridian/wire";
 import type { ReadOptions } from "../../options.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";

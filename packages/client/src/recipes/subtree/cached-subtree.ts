@@ -1,7 +1,7 @@
+import type { ReadConsistency } from "@meridian/routing";
 import { MeridianError } from "@meridian/wire";
 import { type Position, PositionMap } from "../../causality/position.ts";
 import { decodeToken, encodeToken } from "../../causality/token.ts";
-import type { ReadConsistency } from "../../routing/route.ts";
 import { EventQueue } from "../../watch/event-queue.ts";
 import type { Watch, WatchEvent } from "../../watch/watch.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";

@@ -1,11 +1,11 @@
+import type { ReadConsistency } from "@meridian/routing";
 import type { MeridianError } from "@meridian/wire";
+import type { ZonePolicy } from "@meridian/zones";
 import type { Position } from "../../causality/position.ts";
 import { decodeToken } from "../../causality/token.ts";
 import { existsDraft } from "../../operations/draft.ts";
 import type { Receipt } from "../../operations/receipt.ts";
 import { receipt } from "../../operations/result.ts";
-import type { ReadConsistency } from "../../routing/route.ts";
-import type { ZonePolicy } from "../../routing/zone-table.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { mayPass } from "../waiting/retry.ts";
 

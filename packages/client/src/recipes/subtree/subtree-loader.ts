@@ -1,4 +1,6 @@
+import type { ReadConsistency } from "@meridian/routing";
 import { MeridianError } from "@meridian/wire";
+import { isInGroup } from "@meridian/zones";
 import { childrenDraft, existsDraft, getDraft } from "../../operations/draft.ts";
 import type { DraftRequest } from "../../operations/request.ts";
 import {
@@ -8,7 +10,6 @@ import {
   existence,
   nodeValue,
 } from "../../operations/result.ts";
-import { isInGroup, type ReadConsistency } from "../../routing/route.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { hasCode, mayPass } from "../waiting/retry.ts";

@@ -1,6 +1,6 @@
+import type { ReadConsistency } from "@meridian/routing";
 import { getDraft } from "../../operations/draft.ts";
 import { nodeValue, type NodeValue } from "../../operations/result.ts";
-import type { ReadConsistency } from "../../routing/route.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { hasCode, mayPass } from "../waiting/retry.ts";

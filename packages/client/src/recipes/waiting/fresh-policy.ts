@@ -1,4 +1,4 @@
-import type { ZonePolicy } from "../../routing/zone-table.ts";
+import type { ZonePolicy } from "@meridian/zones";
 import type { RecipeContext } from "../recipe-context.ts";
 import { hasCode } from "./retry.ts";
 

@@ -1,6 +1,7 @@
 import { MeridianError } from "@meridian/wire";
 import {
   fenceOf,
+  globalCluster,
   keepingFence,
   regionTemplate,
   settingsAt,
@@ -11,7 +12,6 @@ import {
 import { fencingToken } from "../../recipes/fencing/fencing-token.ts";
 import type { RecipeContext } from "../../recipes/recipe-context.ts";
 import { hasCode } from "../../recipes/waiting/retry.ts";
-import { GLOBAL } from "../../routing/route.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import { awaitTable } from "../platform-request.ts";
 import { attemptsMax, readZones, type ZoneFile } from "../zone-file.ts";
@@ -149,7 +149,9 @@ function tableAfter(
 }
 
 function ownerOf(zone: ZoneSettings | undefined): string | undefined {
-  return zone === undefined || zone.consistency === "eventual" ? undefined : zone.home || GLOBAL;
+  return zone === undefined || zone.consistency === "eventual"
+    ? undefined
+    : zone.home || globalCluster;
 }
 
 async function write(

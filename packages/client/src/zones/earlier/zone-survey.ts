@@ -3,6 +3,7 @@ import {
   conflictOf,
   covers,
   expandPrefix,
+  globalCluster,
   settingsAt,
   type ZoneSettings,
   zonesWith,
@@ -10,7 +11,6 @@ import {
 import type { ReadOptions } from "../../options.ts";
 import type { RecipeClient, RecipeContext } from "../../recipes/recipe-context.ts";
 import { hasCode } from "../../recipes/waiting/retry.ts";
-import { GLOBAL } from "../../routing/route.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import type { Misfit, ZonePlan } from "../zone-plan.ts";
 
@@ -62,7 +62,7 @@ async function check(
   const conflict = conflictOf(after);
   const isMoved =
     before?.consistency !== after?.consistency ||
-    (before?.home || GLOBAL) !== (after?.home || GLOBAL);
+    (before?.home || globalCluster) !== (after?.home || globalCluster);
   const isTyped = conflict === "counter" || conflict === "set" || conflict === "map";
   if (!isMoved && !isTyped) return { nodes: 0, misfits: [] };
   const refuse = (data: Uint8Array): string | undefined => {

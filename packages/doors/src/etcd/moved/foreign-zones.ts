@@ -1,4 +1,5 @@
-import { isWithin, keyAt, type KeyRange, revisionsOf, type Zone } from "@meridian/tree";
+import { foreignOwnerOf, hasMovedWithin, rootsWithin } from "@meridian/routing";
+import { keyAt, type KeyRange, revisionsOf, type Zone } from "@meridian/tree";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
 import { type KeyPlace, readNow } from "../store/present-keys.ts";
 
@@ -10,8 +11,6 @@ export interface ForeignKeys {
   /** A range that covers all of the keys, and possibly a few others. */
   readonly range: KeyRange;
 }
-
-const template = "{region}";
 
 /** The zones below a door's root whose home is another cluster. */
 export class ForeignZones {
@@ -37,8 +36,7 @@ export class ForeignZones {
   clusterOf(path: string): string | undefined {
     if (this.isEmpty) return undefined;
     const { tree } = this.#place;
-    const { cluster } = tree.ownership(path);
-    return cluster === tree.cluster ? undefined : cluster;
+    return foreignOwnerOf(tree.holding.zones, path, tree.cluster);
   }
 
   /** The keys within a range that are owned by other clusters. */
@@ -97,10 +95,9 @@ export class ForeignZones {
     // A store that has moved whole is served by its new home alone.
     const roots = tree.stores.passageOf(root) === "settled" ? zoneRoots(this.#place) : [];
     this.#foreign = roots.flatMap((path) => {
-      const { cluster } = tree.ownership(path);
+      const cluster = foreignOwnerOf(tree.holding.zones, path, tree.cluster);
       const range = rangeBelow(root, path);
-      const isForeign = cluster !== undefined && cluster !== tree.cluster && range !== undefined;
-      return isForeign ? [{ cluster, path, range }] : [];
+      return cluster !== undefined && range !== undefined ? [{ cluster, path, range }] : [];
     });
     return this.#foreign;
   }
@@ -108,21 +105,12 @@ export class ForeignZones {
 
 /** Whether a zone at or below a door's root has ever moved; with `orWhole`, also as a store. */
 export function hasMovedBelow({ tree, root }: KeyPlace, orWhole: boolean = true): boolean {
-  const { zones } = tree.holding;
-  const hasMoved = ({ prefix }: Pick<Zone, "prefix">) =>
-    isWithin(prefix, root) &&
-    zones.hasMovedAt(prefix) &&
-    (orWhole || zones.ownership(prefix).zone.moved?.revision === undefined);
-  return [{ prefix: root }, ...zones.zones, ...zones.placements.ranges].some(hasMoved);
+  return hasMovedWithin(tree.holding.zones, root, orWhole);
 }
 
 /** A door's root path, and the root paths of the zones below it. */
 export function zoneRoots({ tree, root }: KeyPlace): readonly string[] {
-  const paths = tree.zonesInForce.flatMap(({ prefix }) => {
-    const names = prefix.includes(template) ? tree.regions : [""];
-    return names.map((name) => prefix.replace(template, name));
-  });
-  return [...new Set([root, ...paths.filter((path) => isWithin(path, root))])];
+  return rootsWithin(tree.holding.zones, root, tree.regions);
 }
 
 /** Those of `zoneRoots` that may have keys in some of the ranges. */

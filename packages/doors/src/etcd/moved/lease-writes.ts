@@ -1,3 +1,4 @@
+import { mayResend } from "@meridian/routing";
 import { type Clock, type ClusterView, keptAbroad } from "@meridian/serving";
 import type { Session } from "@meridian/tree";
 import { type Encodable, type IRequest, type IResponse, MeridianError } from "@meridian/wire";
@@ -9,6 +10,13 @@ export interface HomeAnswer {
   readonly response: IResponse;
   /** The incarnation of the responding cluster. */
   readonly incarnation: number;
+}
+
+/** When a write must no longer be sent to a home. */
+export interface WriteLimits {
+  readonly deadlineAtMs: number;
+  /** Aborts when the client leaves. */
+  readonly signal: AbortSignal | undefined;
 }
 
 /** Deadline of a call to a home. etcd clients usually time out after five seconds. */
@@ -36,8 +44,9 @@ export class LeaseWrites {
     session: Session,
     cluster: string,
     request: Encodable<IRequest>,
+    limits: WriteLimits,
   ): Promise<HomeAnswer> {
-    const write = (): Promise<HomeAnswer> => this.#write(session, cluster, request);
+    const write = (): Promise<HomeAnswer> => this.#write(session, cluster, request, limits);
     const turn = this.#turns.get(session.id)?.then(write, write) ?? write();
     this.#turns.set(session.id, turn);
     try {
@@ -47,7 +56,13 @@ export class LeaseWrites {
     }
   }
 
-  #write(session: Session, cluster: string, request: Encodable<IRequest>): Promise<HomeAnswer> {
+  #write(
+    session: Session,
+    cluster: string,
+    request: Encodable<IRequest>,
+    limits: WriteLimits,
+  ): Promise<HomeAnswer> {
+    const waitMs = homeMsWithin(limits, this.#clock);
     const way = wayTo({ others: this.#node.others, region: this.#node.place.region }, cluster);
     const hello = { ...keptAbroad(session), create: true, knowsGroups: true };
     let lastId = 0;
@@ -64,6 +79,7 @@ export class LeaseWrites {
     return new Promise((resolve, reject) => {
       const end = (error: unknown): void => {
         stopTimer();
+        limits.signal?.removeEventListener("abort", lose);
         link.close();
         reject(error as Error);
       };
@@ -71,7 +87,8 @@ export class LeaseWrites {
         const code = link.welcome === undefined ? "REGION_UNAVAILABLE" : "UNKNOWN";
         end(new MeridianError(code, `${cluster} is not responding`));
       };
-      const stopTimer = this.#clock.after(homeMs, lose);
+      const stopTimer = this.#clock.after(waitMs, lose);
+      limits.signal?.addEventListener("abort", lose);
       const link = new ClusterStream(options, {
         welcome: ({ incarnation }) => {
           link.submit(request, (response) => {
@@ -91,4 +108,16 @@ export class LeaseWrites {
       });
     });
   }
+}
+
+/**
+ * How long a write that is sent now waits for its home.
+ * @throws {MeridianError} DEADLINE if its client has left, or its deadline has passed.
+ */
+export function homeMsWithin({ deadlineAtMs, signal }: WriteLimits, clock: Clock): number {
+  const nowMs = clock.nowMs();
+  if (mayResend({ nowMs, deadlineAtMs, hasLeft: signal?.aborted === true })) {
+    return Math.min(homeMs, deadlineAtMs - nowMs);
+  }
+  throw new MeridianError("DEADLINE", "the call ended before its write was sent");
 }

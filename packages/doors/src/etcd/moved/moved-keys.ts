@@ -1,3 +1,4 @@
+import type { Patience } from "@meridian/routing";
 import { type Clock, type ClusterView, keptAbroad } from "@meridian/serving";
 import {
   type Applied,
@@ -19,7 +20,14 @@ import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import type { Conditions } from "../store/conditions.ts";
 import type { KeyPlace } from "../store/present-keys.ts";
 import { type ForeignKeys, ForeignZones } from "./foreign-zones.ts";
-import { type HomeAnswer, homeMs, LeaseWrites } from "./lease-writes.ts";
+import {
+  type HomeAnswer,
+  homeMs,
+  homeMsWithin,
+  LeaseWrites,
+  type WriteLimits,
+} from "./lease-writes.ts";
+import { MoveFollower } from "./move-follower.ts";
 import { type NodePlan, planOf } from "./node-plan.ts";
 
 /** The door's view of its local node. */
@@ -33,8 +41,8 @@ export interface OwnCopy extends KeyPlace {
 const openMax = 1_000;
 /** How long to wait for the local mirror to catch up with the home cluster. */
 const copyMsMax = 5_000;
-/** Pause before a home is asked again, if its zone table differs from the local one. */
-const movingMs = 50;
+/** How long a read waits for the zone tables of this node and of a home to agree. */
+const patience: Patience = { waitMs: 5_000 };
 
 /** Errors that indicate a stale mirror. The write is re-evaluated after catching up. */
 const races: ReadonlySet<MeridianErrorCode> = new Set([
@@ -81,11 +89,15 @@ export class MovedKeys {
    * Forwards a write. BAD_VERSION indicates a conflict, and is returned only once the mirror
    * reflects the conflicting change.
    */
-  async write(cluster: string, operations: readonly ValueOperation[]): Promise<Applied> {
+  async write(
+    cluster: string,
+    operations: readonly ValueOperation[],
+    limits: WriteLimits,
+  ): Promise<Applied> {
     if (this.#open >= openMax) throw refusal("tooManyRequests");
     this.#open += 1;
     try {
-      return await this.#write(cluster, operations);
+      return await this.#write(cluster, operations, limits);
     } finally {
       this.#open -= 1;
     }
@@ -93,22 +105,24 @@ export class MovedKeys {
 
   /** Waits until the local mirror has all earlier writes to the moved keys in `ranges`. */
   async catchUp(ranges: readonly KeyRange[]): Promise<void> {
-    const { conditions } = this.#own;
-    for (let waitedMs = 0; waitedMs < copyMsMax; waitedMs += movingMs) {
-      const { zonesInForce } = this.#own.tree;
+    const follower = new MoveFollower(this.#own, { deadlineAtMs: Infinity, patience });
+    for (;;) {
       const parts = ranges.flatMap((range) => this.#mirrored(range));
-      const homes = [...new Map(parts.map(({ path, cluster }) => [path, cluster]))];
       // oxlint-disable-next-line no-await-in-loop -- each attempt depends on the last
-      const found = await Promise.all(
-        homes.map(([path, cluster]) => this.#catchUpAt(cluster, path)),
+      const refusals = await Promise.all(
+        [...new Map(parts.map((it) => [it.path, it])).values()].map(async ({ cluster, path }) => {
+          const error = await this.#catchUpAt(cluster, path);
+          return error === undefined ? [] : [{ error, cluster, path }];
+        }),
       );
-      if (found.every(Boolean)) return;
+      const [first] = refusals.flat();
+      if (first === undefined) return;
       // oxlint-disable-next-line no-await-in-loop -- as above
-      await conditions.within(() => this.#own.tree.zonesInForce !== zonesInForce, movingMs);
+      await follower.after(first.error, first.cluster, () => this.zones.clusterOf(first.path));
       // Keys that have come home need a read index, which only a new request takes.
-      if (homes.some(([path]) => this.zones.clusterOf(path) === undefined)) break;
+      if (parts.some(({ path }) => this.zones.clusterOf(path) === undefined))
+        throw refusal("timeout");
     }
-    throw refusal("timeout");
   }
 
   /**
@@ -144,12 +158,27 @@ export class MovedKeys {
     }
   }
 
-  async #execute(cluster: string, request: Encodable<IRequest>): Promise<HomeAnswer> {
-    const { response, servedBy } = await this.#own.node.others.execute(cluster, request, homeMs);
+  async #execute(
+    cluster: string,
+    request: Encodable<IRequest>,
+    limits?: WriteLimits,
+  ): Promise<HomeAnswer> {
+    const { node, clock } = this.#own;
+    const waitMs = limits === undefined ? homeMs : homeMsWithin(limits, clock);
+    const { response, servedBy } = await node.others.execute(
+      cluster,
+      request,
+      waitMs,
+      limits?.signal,
+    );
     return { response, incarnation: servedBy?.incarnation ?? 0 } as HomeAnswer;
   }
 
-  async #write(cluster: string, operations: readonly ValueOperation[]): Promise<Applied> {
+  async #write(
+    cluster: string,
+    operations: readonly ValueOperation[],
+    limits: WriteLimits,
+  ): Promise<Applied> {
     const { tree } = this.#own;
     const plan = planOf(tree, operations);
     if (plan === undefined)
@@ -161,8 +190,8 @@ export class MovedKeys {
     const request = { multi: { operations: plan.operations } };
     try {
       const answer = await (session === undefined
-        ? this.#execute(cluster, request)
-        : this.#leased.write(session, cluster, request));
+        ? this.#execute(cluster, request, limits)
+        : this.#leased.write(session, cluster, request, limits));
       const index = writtenAt(answer, plan.operations);
       await this.#copied(cluster, answer, index);
       refuseLost(this.#own.tree, cluster, operations);
@@ -192,14 +221,15 @@ export class MovedKeys {
     if (first !== undefined) await this.#catchUpAt(cluster, first.path);
   }
 
-  /** Returns false if the path has left `cluster`, or the table that brings it is not there. */
-  async #catchUpAt(cluster: string, path: string): Promise<boolean> {
+  /** Returns the refusal if the path has left `cluster`, or has not arrived there yet. */
+  async #catchUpAt(cluster: string, path: string): Promise<MeridianError | undefined> {
     const answer = await this.#execute(cluster, { sync: { path } }).catch((error: unknown) => {
-      if (error instanceof MeridianError && error.code === "MOVED") return undefined;
+      if (error instanceof MeridianError && error.code === "MOVED") return error;
       throw awayFrom(cluster, error);
     });
-    if (answer !== undefined) await this.#copied(cluster, answer, answer.response.index);
-    return answer !== undefined;
+    if (answer instanceof MeridianError) return answer;
+    await this.#copied(cluster, answer, answer.response.index);
+    return undefined;
   }
 
   /** Waits until the local mirror reaches `index` of the home cluster's log. */

@@ -1,3 +1,4 @@
+import type { ZonePolicy } from "@meridian/zones";
 import { expect, test } from "vitest";
 import {
   defaultConsistency,
@@ -8,8 +9,7 @@ import {
   type Step,
   watchSteps,
   writeClusters,
-} from "../../src/routing/route.ts";
-import type { ZonePolicy } from "../../src/routing/zone-table.ts";
+} from "../src/index.ts";
 
 const vantage = { region: "us-west", regions: ["us-west", "eu-west", "apac"] };
 const strict: ZonePolicy = {

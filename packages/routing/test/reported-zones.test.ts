@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { ZoneTable } from "../../src/routing/zone-table.ts";
+import { ReportedZones } from "../src/index.ts";
 
-const table = new ZoneTable([
+const table = new ReportedZones([
   { prefix: "/global", consistency: "strict", replicate: ["all"] },
   { prefix: "/global/fast", consistency: "eventual" },
   { prefix: "/regions/{region}", consistency: "regional", home: "{region}" },
@@ -37,8 +37,8 @@ test("a named zone wins over a template of the same length, wherever it is in th
     [template, moved],
     [moved, template],
   ]) {
-    expect(new ZoneTable(zones).policyOf("/users/apac/ada").home).toBe("eu-west");
-    expect(new ZoneTable(zones).policyOf("/users/us-west/bob").home).toBe("us-west");
+    expect(new ReportedZones(zones).policyOf("/users/apac/ada").home).toBe("eu-west");
+    expect(new ReportedZones(zones).policyOf("/users/us-west/bob").home).toBe("us-west");
   }
 });
 

@@ -1,8 +1,7 @@
-import { detourAddress } from "@meridian/transport";
-import { type Encodable, type ITopologyResponse, Tier } from "@meridian/wire";
-import { type Destination, GLOBAL, type Vantage } from "./route.ts";
-import type { Sites } from "../zones/zone-residency.ts";
-import { ZoneTable } from "./zone-table.ts";
+import { detourAddress, type Encodable, type ITopologyResponse, Tier } from "@meridian/wire";
+import { globalCluster } from "@meridian/zones";
+import { ReportedZones } from "./reported-zones.ts";
+import type { Destination, Vantage } from "./route.ts";
 
 /** A node that serves clients, and its address for this client. */
 export interface Place {
@@ -13,6 +12,18 @@ export interface Place {
   readonly role: string;
   /** Address (host:port) for callers in the client's region. */
   readonly address: string;
+}
+
+/** The platform's regions, grouped by the roles of their nodes. */
+export interface Sites {
+  /** Regions with at least one node. */
+  readonly all: readonly string[];
+  /** Regions that store the log of the strict zones, including regions with witnesses. */
+  readonly global: readonly string[];
+  /** Names of the groups. */
+  readonly groups: readonly string[];
+  /** Regions with their own cluster. */
+  readonly regional: readonly string[];
 }
 
 /** A topology response, or a handwritten equivalent. Missing fields have their default values. */
@@ -30,7 +41,7 @@ export class Directory implements Vantage {
   /** The groups, the global tier first. */
   readonly groups: readonly string[];
   /** The zone table, which maps each path to its policy. */
-  readonly zones: ZoneTable;
+  readonly zones: ReportedZones;
   /** The version of that table. A handwritten topology has none. */
   readonly zonesVersion: number | undefined;
   /** The regions, grouped by the roles of their nodes. */
@@ -49,7 +60,7 @@ export class Directory implements Vantage {
    */
   constructor(topology: TopologySnapshot, callerRegion: string, order: () => number) {
     this.callerRegion = callerRegion;
-    this.zones = new ZoneTable(topology.zones ?? []);
+    this.zones = new ReportedZones(topology.zones ?? []);
     this.zonesVersion = topology.zonesVersion;
     const edges: Place[] = [];
     const witnesses: Place[] = [];
@@ -70,11 +81,11 @@ export class Directory implements Vantage {
     const clusters = [...this.#places.values()].map(({ cluster }) => cluster);
     const regions = new Set([...(topology.regions ?? []), ...clusters]);
     const voters = [...this.#places.values()].filter(({ role }) => role === "global-voter");
-    this.groups = [...new Set([GLOBAL, ...voters.map(({ cluster }) => cluster).sort()])];
+    this.groups = [...new Set([globalCluster, ...voters.map(({ cluster }) => cluster).sort()])];
     this.regions = [...regions].filter((region) => !this.groups.includes(region) && region !== "");
     this.region = this.#nearestRegion();
     this.sites = { ...sitesOf(topology, this.regions), groups: this.groups };
-    this.witnesses = witnesses.filter(({ cluster }) => cluster === GLOBAL);
+    this.witnesses = witnesses.filter(({ cluster }) => cluster === globalCluster);
     this.#detours = topology.detours;
     this.#edges = this.#nearestFirst(edges);
   }
@@ -159,7 +170,7 @@ function sitesOf({ nodes = [] }: TopologySnapshot, regional: readonly string[]) 
     return [...new Set(wanted.map(({ region = "" }) => region))].filter((name) => name !== "");
   };
   const all = new Set([...regionsOf(nodes), ...regional]);
-  const global = regionsOf(nodes.filter(({ cluster }) => cluster === GLOBAL));
+  const global = regionsOf(nodes.filter(({ cluster }) => cluster === globalCluster));
   return { all: [...all].sort(), global: [...global].sort(), regional };
 }
 

@@ -1,9 +1,15 @@
 import { expect, test } from "vitest";
-import { checkCaller } from "../../src/routing/residency.ts";
-import { originsOf, ownerOf, quorumOf, readSteps, streamedBy } from "../../src/routing/route.ts";
-import { ZoneTable } from "../../src/routing/zone-table.ts";
+import {
+  checkCaller,
+  originsOf,
+  ownerOf,
+  quorumOf,
+  readSteps,
+  ReportedZones,
+  streamedBy,
+} from "../src/index.ts";
 
-const table = new ZoneTable([
+const table = new ReportedZones([
   { prefix: "/eu", consistency: "regional", home: "eu-west", residency: ["eu-west", "eu-north"] },
   { prefix: "/shared/eu", consistency: "eventual", residency: ["eu-west", "eu-north"] },
   {

@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import { MeridianError } from "./errors.ts";
 
 /**
  * Creates the error for an invalid argument. `rule` describes what was expected. Untyped callers

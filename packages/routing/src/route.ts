@@ -1,7 +1,11 @@
-import { MeridianError } from "@meridian/wire";
-import { invalidArgument } from "../invalid-argument.ts";
-import { mayBeIn } from "./residency.ts";
-import type { ZonePolicy, ZoneTable } from "./zone-table.ts";
+import { invalidArgument, MeridianError } from "@meridian/wire";
+import {
+  globalCluster,
+  isInGroup,
+  mayHold,
+  type ZonePolicy,
+  type ZoneTable,
+} from "@meridian/zones";
 
 /**
  * How fresh a read must be. Only `strict` is linearizable. `quorum` returns the newest value that
@@ -33,9 +37,6 @@ export interface Vantage {
 
 const levels: readonly string[] = ["strict", "regional", "eventual", "quorum"];
 
-/** Name of the group that owns strict zones without a home. */
-export const GLOBAL = "global";
-
 /**
  * The cluster that serves the writes and strict reads of a path. Eventual zones belong to the
  * caller's own region or, if that region may not hold them, to the first region that may.
@@ -43,12 +44,12 @@ export const GLOBAL = "global";
 export function ownerOf(policy: ZonePolicy, vantage: Vantage): string {
   switch (policy.consistency) {
     case "strict":
-      return policy.home || GLOBAL;
+      return policy.home || globalCluster;
     case "regional":
       return policy.home;
     case "eventual":
-      if (mayBeIn(policy, vantage.region)) return vantage.region;
-      return vantage.regions.find((region) => mayBeIn(policy, region)) ?? vantage.region;
+      if (mayHold(policy, vantage.region)) return vantage.region;
+      return vantage.regions.find((region) => mayHold(policy, region)) ?? vantage.region;
   }
 }
 
@@ -68,7 +69,13 @@ export function writeClusters(policy: ZonePolicy, vantage: Vantage): readonly st
  */
 export function originsOf(policy: ZonePolicy, vantage: Vantage): readonly string[] {
   if (policy.consistency !== "eventual") return [ownerOf(policy, vantage)];
-  return vantage.regions.filter((region) => mayBeIn(policy, region));
+  return vantage.regions.filter((region) => mayHold(policy, region));
+}
+
+/** The regions that may hold a zone, the caller's first. */
+export function regionsFor(policy: ZonePolicy, { region, regions }: Vantage): readonly string[] {
+  const nearestFirst = [...new Set([region, ...regions])];
+  return nearestFirst.filter((it) => regions.includes(it) && mayHold(policy, it));
 }
 
 /** Adds to the origins of a path the homes of its children in templates, which a list reflects. */
@@ -117,9 +124,7 @@ export function readSteps(
   if (policy.consistency === "eventual") {
     if (steps.length > 0) return steps;
     // Whatever `replicate` says, the regions that write an eventual zone have it.
-    const regions = [...new Set([vantage.region, ...vantage.regions])];
-    const writers = regions.filter((it) => vantage.regions.includes(it) && mayBeIn(policy, it));
-    return writers.map((region) => inCluster(region, consistency));
+    return regionsFor(policy, vantage).map((region) => inCluster(region, consistency));
   }
   if (!steps.some((step) => isCluster(step, owner))) steps.push(inCluster(owner, "strict"));
   return steps;
@@ -218,7 +223,7 @@ function omittingNoMore(
 ): readonly Step[] {
   const [first, ...fallbacks] = steps;
   const has = (cluster: string, zone: ZonePolicy): boolean =>
-    mayBeIn(zone, cluster) || ownerOf(zone, vantage) === cluster;
+    mayHold(zone, cluster) || ownerOf(zone, vantage) === cluster;
   const near = first?.destination.kind === "cluster" ? first.destination.cluster : vantage.region;
   const bound = below.filter((zone) => zone.residency !== undefined && has(near, zone));
   if (first === undefined || bound.length === 0) return steps;
@@ -237,11 +242,6 @@ function receives({ destination }: Step, zone: ZonePolicy, { region }: Vantage):
   if (!isInGroup(zone) || zone.replicate === "all") return true;
   if (destination.kind === "elsewhere") return false;
   return holds(zone, destination.kind === "cluster" ? destination.cluster : region);
-}
-
-/** Whether a zone is strict and names its group. */
-export function isInGroup({ consistency, home }: ZonePolicy): boolean {
-  return consistency === "strict" && home !== "";
 }
 
 function zoneSteps(
@@ -276,9 +276,9 @@ function regionSteps(
 ): readonly Step[] {
   const isStrict = consistency === "strict";
   // A zone that refuses outside callers is hidden from them wherever they watch.
-  const visible = below.filter((zone) => !zone.isClosed || mayBeIn(zone, vantage.region));
+  const visible = below.filter((zone) => !zone.isClosed || mayHold(zone, vantage.region));
   const isWhole = (region: string): boolean =>
-    holds(policy, region) && visible.every((zone) => mayBeIn(zone, region));
+    holds(policy, region) && visible.every((zone) => mayHold(zone, region));
   return isStrict
     ? [vantage.region, ...vantage.regions.filter((region) => region !== vantage.region)]
         .filter(isWhole)
