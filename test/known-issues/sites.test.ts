@@ -4,7 +4,6 @@ import { type GroupPlan, Scene } from "@meridian/replica/harness";
 import type { GroupMemberOptions } from "@meridian/replica";
 import { expect, test } from "vitest";
 import { DoorNode, sites } from "../simulator/doors/door-node.ts";
-import { EtcdClient } from "../simulator/doors/etcd-client.ts";
 import { execute, znode } from "../simulator/doors/znode-work.ts";
 import { expectKnownIssue } from "./known-issue.ts";
 
@@ -13,7 +12,6 @@ const east = "primary-1";
 const europe = "secondary-1";
 const central = "third-1";
 const ranks = ["primary", "secondary", "tertiary"];
-const key = Buffer.from("key");
 
 /** Starts the tier, which east leads. */
 async function threeSites() {
@@ -30,29 +28,6 @@ async function threeSites() {
   await scene.run(3_000);
   return { scene, tier, nodeAt };
 }
-
-test("a watch at the leader reports no write that was acknowledged before it", async () => {
-  const { scene, nodeAt } = await threeSites();
-  const writer = new EtcdClient(nodeAt(europe).openEtcd(), false);
-  const watcher = new EtcdClient(nodeAt(east).openEtcd(), false);
-  const put = (text: string) =>
-    scene.clock.settled(writer.call("KV/Put", { key, value: Buffer.from(text) }));
-  await put("before the watch");
-  const values: string[] = [];
-  const send = watcher.stream(
-    "Watch/Watch",
-    ({ events }) => values.push(...events.map(({ kv }) => String(kv.value))),
-    () => undefined,
-  );
-  send({ create_request: { key } });
-  await scene.run(1_000);
-  await put("after its start");
-  await scene.run(1_000);
-  expectKnownIssue("A watch at the leader can start in the past", values, {
-    right: ["after its start"],
-    wrong: ["before the watch", "after its start"],
-  });
-});
 
 test("`plan lose` names no other successor than the one that is elected", async () => {
   const { scene, tier, nodeAt } = await threeSites();

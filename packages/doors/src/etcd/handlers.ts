@@ -4,6 +4,7 @@ import { CurrentAccounts } from "./auth/current-accounts.ts";
 import { Guard } from "./auth/guard.ts";
 import { RuleGuard } from "./auth/rule-guard.ts";
 import { EtcdCalls } from "./calls/calls.ts";
+import { caughtUpStream } from "./calls/caught-up-stream.ts";
 import type { LeaderStreams } from "./calls/leader-streams.ts";
 import type { EtcdCall } from "./calls/meaning.ts";
 import { ClusterService } from "./cluster/cluster.ts";
@@ -15,10 +16,18 @@ import { LeaseService } from "./lease/lease.ts";
 import { LeaseAccess } from "./lease/lease-access.ts";
 import { ElectionService } from "./recipes/election.ts";
 import { LockService } from "./recipes/lock.ts";
+import { type Contender, wholeOf, withTurns } from "./recipes/turns.ts";
 import { WithheldKeys } from "./moved/withheld-keys.ts";
 import type { RangeRequest } from "./protocol/messages.ts";
+import {
+  type CallName,
+  methodPathOf,
+  rules,
+  type StreamName,
+  type UnaryName,
+} from "./protocol/rules.ts";
 import { moved, refusal } from "./protocol/status.ts";
-import type { Caller, Handlers, StreamCall, StreamHandler } from "./server/call.ts";
+import type { Caller, Handlers, StreamCall, StreamHandler, UnaryHandler } from "./server/call.ts";
 import { Snapshots } from "./snapshot/snapshot.ts";
 import type { Store } from "./store/store.ts";
 import type { WatchHub } from "./watch/watch-hub.ts";
@@ -42,7 +51,7 @@ export interface ServiceParts {
 
 /** Handlers for all supported etcd methods. Each call passes through the node's pipeline. */
 export function handlersOf(parts: ServiceParts): Handlers {
-  const { store, hub, members, leaderStreams, random, wallMs, onCall } = parts;
+  const { store, hub, members, random, wallMs, onCall } = parts;
   const book = new AccountBook(store);
   const withheld = new WithheldKeys(store, store.node.place.region);
   const guard = new Guard(book, new RuleGuard(store), withheld, wallMs);
@@ -57,8 +66,8 @@ export function handlersOf(parts: ServiceParts): Handlers {
   const lease = new LeaseService(store, guard, access, random);
   const cluster = new ClusterService(store, members);
   const maintenance = new MaintenanceService(store, members);
-  const lock = new LockService(store, kv, lease, guard);
-  const election = new ElectionService(store, kv, lease, calls, guard);
+  const lock = new LockService(store, kv, guard);
+  const election = new ElectionService(store, kv, calls);
   const auth = new AuthService(store, book, guard, wallMs);
   const unary: UnaryHandlers = {
     ...authHandlers(auth),
@@ -67,7 +76,7 @@ export function handlersOf(parts: ServiceParts): Handlers {
     ...clusterHandlers(cluster, maintenance),
   };
   const serve = <Request extends object, T>(
-    name: string,
+    name: CallName,
     handler: (request: Request, call: EtcdCall) => T,
   ) => {
     return (message: Request, caller: Caller): T | Promise<Awaited<T>> => {
@@ -81,16 +90,16 @@ export function handlersOf(parts: ServiceParts): Handlers {
   };
   const page = serve("KV/Range", (request: RangeRequest, call) => kv.range(request, call));
   const snapshots = new Snapshots(store, book, page);
-  const streams: Record<string, StreamHandler> = {
+  const streams: Record<StreamName, StreamHandler> = {
     "KV/RangeStream": (call) => streamRange(call, page),
     "v3electionpb.Election/Observe": election.observe.bind(election),
     "Watch/Watch": (call) => hub.accept(call, calls),
     "Lease/LeaseKeepAlive": lease.keepAlive.bind(lease),
     "Maintenance/Snapshot": (call) => snapshots.serve(call),
   };
-  return {
+  const handlers = {
     unary: byPath(unary, (name, handler) => {
-      const served = serve(name, handler);
+      const served = name === enqueue ? asWhole((it) => serve(it, handler)) : serve(name, handler);
       return (request: never, caller: Caller) => {
         onCall(caller.address);
         return served(request, caller);
@@ -98,18 +107,41 @@ export function handlersOf(parts: ServiceParts): Handlers {
     }),
     streams: byPath(streams, (name, handler) => (stream: StreamCall<never, unknown>) => {
       onCall(stream.caller.address);
-      try {
-        calls.serve(name, undefined, stream.caller, (call) => {
-          // A watch stream records its own metrics, including those of its watches.
-          if (name !== "Watch/Watch") countStream(call);
-          leaderStreams.add(stream);
-          handler(settledStream(store, stream));
-        });
-      } catch (error) {
-        stream.end(error as Error);
-      }
+      openStream(parts, calls, name, stream, handler);
     }),
   };
+  return withTurns(handlers, store.clock, parts.ended);
+}
+
+/** Hands a stream to its handler, unless the pipeline refuses it. */
+function openStream(
+  { store, leaderStreams }: ServiceParts,
+  calls: EtcdCalls,
+  name: StreamName,
+  stream: StreamCall<never, unknown>,
+  handler: StreamHandler,
+): void {
+  try {
+    calls.serve(name, undefined, stream.caller, (call) => {
+      // A watch stream records its own metrics, including those of its watches.
+      if (name !== "Watch/Watch") countStream(call);
+      leaderStreams.add(stream);
+      const settled = settledStream(store, stream);
+      handler(rules[name].proof === "leader" ? settled : caughtUpStream(store, settled));
+    });
+  } catch (error) {
+    stream.end(error as Error);
+  }
+}
+
+const enqueue = "meridian.door.Turns/Enqueue";
+
+/** A contender's first step is judged, charged and audited as the call that its client has made. */
+function asWhole(serve: (name: CallName) => UnaryHandler): UnaryHandler {
+  const lock = serve(wholeOf(false));
+  const campaign = serve(wholeOf(true));
+  return (contender: Contender, caller) =>
+    (contender.is_candidate ? campaign : lock)(contender as never, caller);
 }
 
 function fail(error: Error): never {
@@ -122,17 +154,22 @@ function fail(error: Error): never {
  */
 function countStream({ caller: { account }, request }: EtcdCall): void {
   if (account === undefined) return;
-  const isWatch = request.name.endsWith("/Observe");
+  const isWatch = request.name === "v3electionpb.Election/Observe";
   const use = { watchCount: Number(isWatch) };
   const refused = (isWatch ? account.refuseWatch() : undefined) ?? account.enter(use);
   if (refused !== undefined) throw refusal("tooManyRequests");
   request.caller.signal.addEventListener("abort", () => account.leave(use), { once: true });
 }
 
-/** The handlers by method name, such as `KV/Range`. */
-type UnaryHandlers = Readonly<Record<string, (request: never, call: EtcdCall) => unknown>>;
+/** The names of the methods that a member serves in one piece. `withTurns` adds the others. */
+type ServedName = Exclude<UnaryName, "v3lockpb.Lock/Lock" | "v3electionpb.Election/Campaign">;
 
-function authHandlers(auth: AuthService): UnaryHandlers {
+/** A handler for each method whose name begins with a prefix, and for no other. */
+type UnaryHandlers<Prefix extends string = ""> = Readonly<
+  Record<Extract<ServedName, `${Prefix}${string}`>, (request: never, call: EtcdCall) => unknown>
+>;
+
+function authHandlers(auth: AuthService): UnaryHandlers<"Auth/"> {
   return {
     "Auth/AuthEnable": auth.enable.bind(auth),
     "Auth/AuthDisable": auth.disable.bind(auth),
@@ -154,18 +191,22 @@ function authHandlers(auth: AuthService): UnaryHandlers {
   };
 }
 
-function recipeHandlers(lock: LockService, election: ElectionService): UnaryHandlers {
+function recipeHandlers(
+  lock: LockService,
+  election: ElectionService,
+): UnaryHandlers<"v3" | "meridian."> {
   return {
-    "v3lockpb.Lock/Lock": lock.lock.bind(lock),
+    "meridian.door.Turns/Enqueue": lock.enqueue.bind(lock),
+    "meridian.door.Turns/Await": lock.awaitTurn.bind(lock),
+    "meridian.door.Turns/Withdraw": lock.withdraw.bind(lock),
     "v3lockpb.Lock/Unlock": lock.unlock.bind(lock),
-    "v3electionpb.Election/Campaign": election.campaign.bind(election),
     "v3electionpb.Election/Proclaim": election.proclaim.bind(election),
     "v3electionpb.Election/Leader": election.leader.bind(election),
     "v3electionpb.Election/Resign": election.resign.bind(election),
   };
 }
 
-function keyHandlers(kv: KeyValueService, lease: LeaseService): UnaryHandlers {
+function keyHandlers(kv: KeyValueService, lease: LeaseService): UnaryHandlers<"KV/" | "Lease/"> {
   return {
     "KV/Range": kv.range.bind(kv),
     "KV/Put": kv.put.bind(kv),
@@ -179,7 +220,10 @@ function keyHandlers(kv: KeyValueService, lease: LeaseService): UnaryHandlers {
   };
 }
 
-function clusterHandlers(cluster: ClusterService, maintenance: MaintenanceService): UnaryHandlers {
+function clusterHandlers(
+  cluster: ClusterService,
+  maintenance: MaintenanceService,
+): UnaryHandlers<"Cluster/" | "Maintenance/" | "grpc."> {
   return {
     "Cluster/MemberList": cluster.list.bind(cluster),
     "Cluster/MemberAdd": cluster.refuse.bind(cluster),
@@ -197,14 +241,11 @@ function clusterHandlers(cluster: ClusterService, maintenance: MaintenanceServic
   };
 }
 
-/** Indexes handlers by gRPC path. Method names in etcd's main package omit the package prefix. */
-function byPath<Own, Served>(
-  handlers: Readonly<Record<string, Own>>,
-  served: (name: string, handler: Own) => Served,
+/** Indexes handlers by gRPC path. */
+function byPath<Name extends UnaryName | StreamName, Own, Served>(
+  handlers: Readonly<Record<Name, Own>>,
+  served: (name: Name, handler: Own) => Served,
 ): ReadonlyMap<string, Served> {
-  return new Map(
-    Object.entries(handlers).map(([name, handler]) => {
-      return [name.includes(".") ? `/${name}` : `/etcdserverpb.${name}`, served(name, handler)];
-    }),
-  );
+  const entries = Object.entries(handlers) as [Name, Own][];
+  return new Map(entries.map(([name, handler]) => [methodPathOf(name), served(name, handler)]));
 }

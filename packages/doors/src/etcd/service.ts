@@ -41,7 +41,7 @@ export interface ClientUse {
 /** etcd's interval between progress notifications. */
 export const defaultProgressMs: number = 10 * 60_000;
 
-/** How long a member that lags is waited for. etcd permits stale answers from it. */
+/** How long a member that lags is waited for. Its door then asks another. */
 const reachMs = 1_000;
 
 /** Implements etcd's services for the keys below one root. Connections may come from any door. */
@@ -142,9 +142,17 @@ export class EtcdService {
     return this.#store.memberIdOf(node);
   }
 
-  /** Waits a moment for this member to reach a revision that another has shown. */
-  reach(revision: number): Promise<void> {
-    return this.#store.conditions.within(() => this.revision >= revision, reachMs);
+  /**
+   * Waits a moment for this member to reach a revision that another has shown. Returns whether it
+   * has, or has proved by a read index that its history has no such revision.
+   */
+  async reach(revision: number): Promise<boolean> {
+    await this.#store.conditions.within(() => this.revision >= revision, reachMs);
+    if (this.revision >= revision) return true;
+    return await this.#store.catchUp(reachMs).then(
+      () => true,
+      () => this.revision >= revision,
+    );
   }
 
   /** Registers a node's door in the member list, as soon as the cluster accepts writes. */

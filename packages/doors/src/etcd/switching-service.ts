@@ -1,5 +1,5 @@
-import { loadMethods } from "./protocol/protocol.ts";
 import { isMoved } from "./protocol/status.ts";
+import { withTurns } from "./recipes/turns.ts";
 import type { Caller, Handlers, StreamHandler, UnaryHandler } from "./server/call.ts";
 import type { PortBounds } from "./server/client-connection.ts";
 import type { Pages } from "./server/gateway.ts";
@@ -21,22 +21,21 @@ export class SwitchingService {
   readonly handlers: Handlers;
   readonly #protocols: Protocols;
   readonly #connections = new Set<Connection>();
+  readonly #closed = new AbortController();
   #way: Way;
 
   constructor(way: Way, bounds: PortBounds) {
     this.#way = way;
     const unary = new Map<string, UnaryHandler>();
     const streams = new Map<string, StreamHandler>();
-    for (const { path } of loadMethods().values()) {
-      if (way.handlers.unary.has(path))
-        unary.set(path, (request, caller) => this.#call(path, request, caller));
-      if (way.handlers.streams.has(path))
-        streams.set(path, (call) => this.#way.handlers.streams.get(path)?.(call));
-    }
+    for (const path of way.handlers.unary.keys())
+      unary.set(path, (request, caller) => this.#call(path, request, caller));
+    for (const path of way.handlers.streams.keys())
+      streams.set(path, (call) => this.#way.handlers.streams.get(path)?.(call));
     const pages = Object.entries(way.pages).map(([path, first]) => {
       return [path, (query: URLSearchParams) => (this.#way.pages[path] ?? first)(query)] as const;
     });
-    this.handlers = { unary, streams };
+    this.handlers = withTurns({ unary, streams }, bounds.clock, this.#closed.signal);
     this.#protocols = new Protocols(this.handlers, Object.fromEntries(pages), bounds);
   }
 
@@ -54,6 +53,7 @@ export class SwitchingService {
   }
 
   close(): void {
+    this.#closed.abort();
     this.#protocols.close();
   }
 
@@ -62,7 +62,7 @@ export class SwitchingService {
     const answer = way.handlers.unary.get(path)?.(request, caller);
     if (!(answer instanceof Promise)) return answer;
     return answer.catch((error: unknown) => {
-      if (!isMoved(error) || this.#way === way) throw error;
+      if (!isMoved(error) || this.#way === way || caller.isGone()) throw error;
       return this.#call(path, request, caller);
     });
   }

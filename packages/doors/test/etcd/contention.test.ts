@@ -2,8 +2,6 @@ import { globalPlan, Scene } from "@meridian/replica/harness";
 import { accessPath } from "@meridian/tree";
 import { expect, test, vi } from "vitest";
 import type { Compare, TxnRequest } from "../../src/etcd/protocol/messages.ts";
-import { LockService } from "../../src/etcd/recipes/lock.ts";
-import { callerAt } from "./support/door-node.ts";
 import { callAs, servicesAt } from "./support/services.ts";
 
 const key = Buffer.from("/busy");
@@ -22,10 +20,9 @@ async function started(voters: number, lacking: readonly string[] = []) {
   await scene.run(1_000);
   const doors = group.members.map((member) => {
     const services = servicesAt(group, member);
-    const { store, kv, leases, guard } = services;
+    const { store } = services;
     vi.spyOn(store.node, "lacking", "get").mockReturnValue(new Set(lacking as never[]));
-    store.node.onTurnEnd(() => store.waits.onTurnEnd());
-    return { ...services, locks: new LockService(store, kv, leases, guard) };
+    return services;
   });
   const [door] = doors;
   if (door === undefined) throw new Error("a cluster has members");
@@ -141,60 +138,4 @@ test("the tree judges a write for its caller, by the rules in force when it appl
   await putAs("etcd:ann", "/app/a");
   await expect(putAs("etcd:ann", "/b")).rejects.toThrow("permission denied");
   await expect(putAs("etcd:bob", "/app/a")).rejects.toThrow("permission denied");
-});
-
-/** Starts a cluster at whose first door `count` leases, numbered from 1, ask for one lock. */
-async function queued(voters: number, count: number) {
-  const cluster = await started(voters);
-  const { scene, leases, call, settled } = cluster;
-  const heard: string[] = [];
-  const lock = (lease: number, door = 0): AbortController => {
-    const caller = callerAt("10.0.0.1:1");
-    void cluster.doors[door]?.locks
-      .lock({ name: key, lease }, { caller, request: { caller } })
-      .then(
-        () => heard.push(`${lease} holds`),
-        (error: Error) => heard.push(`${lease}: ${error.message}`),
-      );
-    return caller.gone;
-  };
-  const calls: AbortController[] = [];
-  for (let ID = 1; ID <= count; ID += 1) {
-    await settled(leases.grant({ ID, TTL: 600 }, call));
-    calls.push(lock(ID));
-    await scene.run(100);
-  }
-  const unlock = async (lease: number): Promise<void> => {
-    await settled(cluster.locks.unlock({ key: Buffer.from(`/busy/${lease.toString(16)}`) }, call));
-    await scene.run(100);
-  };
-  return { ...cluster, heard, calls, lock, unlock };
-}
-
-test("a release makes only the next waiter read the queue", async () => {
-  const { store, heard, unlock } = await queued(1, 50);
-  using reads = vi.spyOn(Object.getPrototypeOf(store.tree.values), "visitKeys");
-  await unlock(1);
-  expect(heard).toEqual(["1 holds", "2 holds"]);
-  expect(reads).toHaveBeenCalledTimes(1);
-});
-
-test("a waiter whose key has gone gets an error, and the next one keeps waiting", async () => {
-  const { heard, lock, unlock } = await queued(1, 3);
-  await unlock(2);
-  lock(2);
-  expect(heard).toEqual(["1 holds", "2: etcdserver: requested lease not found"]);
-  await unlock(1);
-  expect(heard.slice(2)).toEqual(["3 holds"]);
-});
-
-test("a lost call withdraws its key, unless the client has asked another door", async () => {
-  const { scene, heard, calls, lock, unlock } = await queued(3, 4);
-  lock(3, 1);
-  await scene.run(100);
-  calls[1]?.abort();
-  calls[2]?.abort();
-  await scene.run(100);
-  await unlock(1);
-  expect(heard.filter((it) => it.endsWith("holds"))).toEqual(["1 holds", "3 holds"]);
 });

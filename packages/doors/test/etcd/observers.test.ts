@@ -12,11 +12,11 @@ async function observed() {
   const plan = { cluster: "us-west", voters: 1 };
   const scene = new Scene(1, [plan]);
   const group = await scene.group(plan);
-  const { store, kv, leases, guard, call } = servicesAt(group, await group.led());
+  const { store, kv, guard, call } = servicesAt(group, await group.led());
   store.node.onTurnEnd(() => store.waits.onTurnEnd());
   await scene.run(1_000);
   const client = { heard: [] as string[], isReading: true, drain: (): void => undefined };
-  new ElectionService(store, kv, leases, new EtcdCalls(store, guard), guard).observe({
+  new ElectionService(store, kv, new EtcdCalls(store, guard)).observe({
     caller: callerAt("10.0.0.1:1"),
     send(message) {
       client.heard.push(String((message as { kv: KeyValue }).kv.value));

@@ -1,6 +1,7 @@
 import { accountsName, joinPath } from "@meridian/tree";
 import { refusal } from "../protocol/status.ts";
 import { refuse, type Store } from "../store/store.ts";
+import type { WriteCall } from "../store/write.ts";
 
 /** A role's permission on a key range: 0 is read, 1 is write, and 2 is both. */
 export interface Grant {
@@ -61,7 +62,12 @@ export class AccountBook {
    * Updates the accounts by compare-and-set, and returns the index of the change. `edit` throws to
    * reject the change, and returns undefined if there is nothing to change.
    */
-  async change(edit: (accounts: Accounts) => Partial<Accounts> | undefined): Promise<number> {
+  async change(
+    edit: (accounts: Accounts) => Partial<Accounts> | undefined,
+    call: WriteCall,
+  ): Promise<number> {
+    const result = await this.#store.resultOf(call);
+    if (result !== undefined) return result.index;
     await this.#store.catchUp();
     for (let tries = 0; tries < triesMax; tries += 1) {
       const before = this.present;
@@ -71,11 +77,12 @@ export class AccountBook {
       const path = this.#path;
       const mzxid = this.#store.tree.values.get(path)?.stat.mzxid ?? 0;
       const data = Buffer.from(JSON.stringify(after));
-      // oxlint-disable-next-line no-await-in-loop -- each attempt depends on the last
-      const applied = await this.#store.write([
+      const operations = [
         { kind: "expect", path, mzxid },
         { kind: "put", path, data, owner: 0 },
-      ]);
+      ] as const;
+      // oxlint-disable-next-line no-await-in-loop -- each attempt depends on the last
+      const applied = await this.#store.writeRecord(operations, call);
       if (applied.result.kind === "failed" && applied.result.code === "BAD_VERSION") continue;
       refuse(applied);
       return applied.index;

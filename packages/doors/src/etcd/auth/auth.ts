@@ -223,7 +223,7 @@ export class AuthService {
     const index = await this.#book.change((accounts) => {
       this.#guard.confirm(call.request);
       return edit(accounts);
-    });
+    }, call);
     return { header: this.#store.header(index) };
   }
 

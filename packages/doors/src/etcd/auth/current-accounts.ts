@@ -1,5 +1,5 @@
-import { type EtcdRequest, isWrite } from "../calls/meaning.ts";
-import type { RangeRequest } from "../protocol/messages.ts";
+import type { EtcdRequest } from "../calls/meaning.ts";
+import { ruleOf } from "../protocol/rules.ts";
 import { admitted } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import type { Guard, Login } from "./guard.ts";
@@ -30,9 +30,10 @@ export class CurrentAccounts {
     const { caller } = request;
     const again = (failure?: Error) => admitted(caller, 0, () => serve(undefined, failure));
     const anew = () => again();
-    if (isWrite(request))
+    const { effect, proof } = ruleOf(request.name, request.message);
+    if (effect !== "none")
       return this.#store.catchUpToWrite(caller).then(anew, again) as Promise<Awaited<T>>;
-    const isLocal = (request.message as RangeRequest).serializable === true;
+    const isLocal = proof === "position";
     if (isLocal || this.#store.node.leader === undefined) return serve(login);
     try {
       this.#guard.check(request.name, request.message, login);

@@ -7,6 +7,7 @@ import type {
   RangeRequest,
   TxnRequest,
 } from "../protocol/messages.ts";
+import type { CallName } from "../protocol/rules.ts";
 import { refusal } from "../protocol/status.ts";
 import type { Caller } from "../server/call.ts";
 import type { AccountBook, Accounts, Grant } from "./accounts.ts";
@@ -183,8 +184,16 @@ function hasRoot({ user, accounts: { enabled, users } }: Login): boolean {
  */
 type Demand = (use: KeyUse, keys: Keys) => void;
 
-/** Methods that need no authentication. A watch stream checks each of its watches. */
-const open = new Set(["Auth/Authenticate", "Watch/Watch", "grpc.health.v1.Health/Check"]);
+/**
+ * Methods that need no authentication. A watch stream checks each of its watches, and only a door
+ * withdraws a key, whose caller may have lost its permission.
+ */
+const open = new Set<string>([
+  "Auth/Authenticate",
+  "Watch/Watch",
+  "grpc.health.v1.Health/Check",
+  "meridian.door.Turns/Withdraw",
+] satisfies CallName[]);
 
 /** The administrative methods that read every key. */
 const readingAll = new Set(["Maintenance/Hash", "Maintenance/HashKV", "Maintenance/Snapshot"]);
@@ -253,6 +262,7 @@ const tests: Readonly<Record<string, (request: never, demand: Demand) => void>> 
   "Cluster/MemberList": signedIn,
   "Maintenance/Status": signedIn,
   "v3lockpb.Lock/Lock": checkTurn,
+  "meridian.door.Turns/Await": checkTurn,
   "v3lockpb.Lock/Unlock": ({ key }: Keys, demand) => demand("erase", { key }),
   "v3electionpb.Election/Campaign": checkTurn,
   "v3electionpb.Election/Leader": ({ name }: Named, demand) => demand("read", queueOf(name)),

@@ -1,5 +1,6 @@
 import type { ClusterView, Pipeline, Principal, Protocol } from "@meridian/serving";
 import type { Guard, Login } from "../auth/guard.ts";
+import type { CallName } from "../protocol/rules.ts";
 import { errorOfRefusal, unreadable, refusal } from "../protocol/status.ts";
 import type { Caller } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
@@ -53,7 +54,7 @@ export class EtcdCalls {
    * @throws {EtcdError}
    */
   serve<T>(
-    name: string,
+    name: CallName,
     message: object | undefined,
     caller: Caller,
     run: (call: EtcdCall) => T,

@@ -1,16 +1,17 @@
-import type { Call, OperationName, Protocol, RequestCost } from "@meridian/serving";
+import type { Call, Protocol, RequestCost } from "@meridian/serving";
 import { errorCodeNumber } from "@meridian/wire";
 import type { Key } from "@meridian/tree";
 import { keyOf } from "../protocol/key-bytes.ts";
 import { DeniedKeys } from "../auth/denied-keys.ts";
 import type { KeyUse } from "../auth/rule-guard.ts";
 import type { KeyValue, ResponseOperation, TxnRequest } from "../protocol/messages.ts";
+import { type CallName, ruleOf, rules } from "../protocol/rules.ts";
 import { meridianCodeOf } from "../protocol/status.ts";
 import type { Caller } from "../server/call.ts";
 
 /** A method call, such as `KV/Put`, or one message on a stream. */
 export interface EtcdRequest {
-  readonly name: string;
+  readonly name: CallName;
   readonly message: Asked | undefined;
   readonly caller: Caller;
 }
@@ -36,29 +37,12 @@ export interface Answer {
   readonly responses?: readonly ResponseOperation[];
 }
 
-const operations: Readonly<Record<string, OperationName>> = {
-  "KV/Range": "get",
-  "KV/Put": "set",
-  "KV/DeleteRange": "delete",
-  "KV/Txn": "multi",
-  "Watch/Create": "watch",
-};
-
 const actions: Readonly<Record<KeyUse, string>> = {
   read: "get",
   write: "set",
   erase: "delete",
   watch: "watch",
 };
-
-/** Matches heartbeats and health checks, which are exempt from limits. */
-const free = /^Lease\/LeaseKeepAlive|^Maintenance\/Status$|Health\/Check$/;
-/** Matches changes to etcd's own access rules, which are always audited. */
-const ruleChanges = /^Auth\/.*(?:able|Add|Delete|Password|Role|Permission)$/;
-
-/** Matches the methods that may change keys or leases. */
-const writes =
-  /\/(?:Put|DeleteRange|Txn|Compact|LeaseGrant|LeaseRevoke|Lock|Unlock|Campaign|Proclaim|Resign)$/;
 
 /** Adapts the requests of the door at `root` to the node's pipeline. */
 export function etcdProtocol(
@@ -67,8 +51,8 @@ export function etcdProtocol(
   indexOf: (revision: number) => number,
 ): Protocol<EtcdRequest, EtcdOutcome> {
   return {
-    operationOf: ({ name }) => operations[name] ?? "other",
-    costOf: ({ name, message = {} }) => (free.test(name) ? undefined : costOf(message)),
+    operationOf: ({ name }) => rules[name].operation ?? "other",
+    costOf: ({ name, message = {} }) => (rules[name].isFree ? undefined : costOf(message)),
     bytesOf: (outcome) => ("answer" in outcome ? bytesOf(outcome.answer ?? {}) : 0),
     errorOf: (outcome) =>
       "error" in outcome ? errorCodeNumber(meridianCodeOf(outcome.error)) : undefined,
@@ -77,7 +61,7 @@ export function etcdProtocol(
       if ("answer" in outcome) {
         const shown = outcome.answer?.header?.revision;
         const index = shown === undefined ? undefined : indexOf(shown);
-        if (ruleChanges.test(name)) audit.wrote(caller, name, root, index);
+        if (rules[name].isAudited) audit.wrote(caller, name, root, index);
         return;
       }
       const { error } = outcome;
@@ -85,27 +69,15 @@ export function etcdProtocol(
       if (code !== "PERMISSION_DENIED" && code !== "UNAUTHENTICATED") return;
       const denied = error instanceof DeniedKeys ? error : undefined;
       const key = denied?.key ?? message?.key;
-      const action = denied === undefined ? (operations[name] ?? name) : actions[denied.use];
+      const action = denied === undefined ? (rules[name].operation ?? name) : actions[denied.use];
       audit.refuse(caller, action, key === undefined ? root : pathOf(keyOf(key)));
     },
   };
 }
 
-/** Whether a request only reads keys. */
+/** Whether a request changes nothing. */
 export function isRead({ name, message }: EtcdRequest): boolean {
-  if (name === "KV/Txn") return onlyReads(message as TxnRequest);
-  return name === "KV/Range" || name === "v3electionpb.Election/Leader";
-}
-
-/** Whether a request may change keys or leases. */
-export function isWrite(request: EtcdRequest): boolean {
-  return writes.test(request.name) && !isRead(request);
-}
-
-function onlyReads({ success, failure }: TxnRequest): boolean {
-  return [...success, ...failure].every(({ request_range: range, request_txn: txn }) =>
-    txn ? onlyReads(txn) : range,
-  );
+  return ruleOf(name, message).effect === "none";
 }
 
 /** The cost of a transaction is that of its larger branch, since only one branch runs. */

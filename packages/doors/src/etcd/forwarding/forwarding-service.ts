@@ -1,15 +1,16 @@
+import { setMaxListeners } from "node:events";
 import { largeAnswerBytes, largeMessageBytes, silentMs } from "@meridian/transport";
 import { type Encodable, type IRelayedCaller, MeridianError } from "@meridian/wire";
 import type { Clock, Settlement } from "@meridian/serving";
 import { admissionOf } from "../../store-admission.ts";
-import { isRead } from "../calls/meaning.ts";
 import { serverVersion } from "../cluster/version.ts";
 import type { MirrorMember } from "../mirror/mirror-member.ts";
 import { isForMirror } from "../mirror/mirror-reads.ts";
 import { encode } from "../protocol/encode.ts";
-import type { RangeRequest } from "../protocol/messages.ts";
-import { loadMethods, type Method } from "../protocol/protocol.ts";
+import { loadMemberMethods, type Method } from "../protocol/protocol.ts";
+import { ruleOf } from "../protocol/rules.ts";
 import { EtcdError, meridianCodeOf, refusal } from "../protocol/status.ts";
+import { withTurns } from "../recipes/turns.ts";
 import { refusedPages } from "../relay/refusing.ts";
 import {
   type Caller,
@@ -38,12 +39,6 @@ export type ForwardingOptions = OwnerOptions &
     readonly mirror?: (share: LineShare) => MirrorMember;
   };
 
-/** Methods that report on the member that serves them, and so need no leader. */
-const ofMember = /\.(?:Maintenance\/Status|Cluster\/MemberList|Health\/Check)$/;
-/** Other methods that may be repeated. A contender finds its own key again. */
-const repeatable = /\/(?:LeaseTimeToLive|LeaseLeases|Lock|Campaign|Authenticate|AuthStatus)$/;
-/** Methods whose whole effect is one entry in the log. */
-const ticketed = /\/(?:Put|DeleteRange|Txn|LeaseGrant|LeaseRevoke)$/;
 const pageMs = 3_000;
 const statusPath = "/etcdserverpb.Maintenance/Status";
 
@@ -61,6 +56,7 @@ export class ForwardingService {
   readonly #bounds: PortBounds;
   readonly #clock: Clock;
   #protocols: Protocols | undefined;
+  readonly #closed = new AbortController();
   readonly #watches = new SharedWatches();
   readonly #uses = new Map<string, { requests: number; readonly streams: Set<ResumedWatches> }>();
   /** Whether all keys of the store have one home, and so one log. */
@@ -69,24 +65,25 @@ export class ForwardingService {
   constructor(options: ForwardingOptions) {
     this.#options = options;
     this.#clock = options.clock;
+    setMaxListeners(0, this.#closed.signal);
     this.#isOneZone = oneZoneTest(options);
     this.#lines = new OwnerLines(options, this.#watches);
     this.#settlement = options.pipeline.settlement;
     this.#mirror = options.mirror?.(this.#watches);
     const unary = new Map<string, UnaryHandler>();
     const streams = new Map<string, StreamHandler>();
-    for (const method of loadMethods().values()) {
+    for (const method of loadMemberMethods().values()) {
       if (method.isResponseStream) streams.set(method.path, this.#stream(method));
       else unary.set(method.path, (request, caller) => this.#call(method, request, caller));
     }
-    const status = loadMethods().get(statusPath);
+    const status = loadMemberMethods().get(statusPath);
     if (status) unary.set(statusPath, (request, caller) => this.#status(status, request, caller));
     const pages = Object.entries(refusedPages(() => refusal("noLeader"))).map(([path, own]) => {
       return [path, path === "/version" ? own : this.#page(path, own)] as const;
     });
     const admission = admissionOf(options.pipeline.admission, options.root);
     this.#bounds = { clock: options.clock, admission, isFar: true };
-    this.handlers = { unary, streams };
+    this.handlers = withTurns({ unary, streams }, options.clock, this.#closed.signal);
     this.pages = Object.fromEntries(pages);
     void this.#lines.announce([]);
   }
@@ -132,38 +129,37 @@ export class ForwardingService {
   }
 
   close(): void {
+    this.#closed.abort();
     this.#lines.close();
     this.#mirror?.close();
     this.#protocols?.close();
   }
 
   async #call(
-    { path, request: type }: Method,
+    { path, name, request: type }: Method,
     message: object,
     caller: Caller,
     requiresLeader: boolean = caller.requiresLeader,
   ): Promise<Encoded> {
     this.#count(caller);
     const bytes = encode(type, message);
-    const name = path.replace(/^\/(?:etcdserverpb\.)?/, "");
-    const isLocal = ofMember.test(path) || (message as RangeRequest).serializable === true;
-    const isRepeatable = isLocal || repeatable.test(path) || isRead({ name, message, caller });
-    const lane = bytes.byteLength < largeMessageBytes ? "calls" : "values";
-    const { signal } = caller;
+    const { effect, proof, resend, isLasting, outlivesCaller } = ruleOf(name, message);
     const mirror = isForMirror(path, message)
       ? (isAlone: boolean) => this.#mirror?.lineOf("calls", isAlone && !requiresLeader)
       : this.#leased(path, message);
-    const takesTicket = !isRepeatable && ticketed.test(path) && this.#isOneZone();
     const errand = {
-      lane,
-      isRepeatable,
-      isLocal,
-      takesTicket,
+      lane: bytes.byteLength < largeMessageBytes ? "calls" : "values",
+      isRepeatable: resend === "freely",
+      isLocal: proof === "none" || proof === "position",
+      takesTicket: resend === "once-proved" && this.#isOneZone(),
+      isLasting: isLasting === true,
       requiresLeader,
-      signal,
+      signal: outlivesCaller ? this.#closed.signal : caller.signal,
+      deadlineAtMs: outlivesCaller ? Infinity : caller.deadlineAtMs,
       mirror,
     } as const;
-    return kept(caller, await this.#ask(errand, callerOf(path, caller), bytes), isRepeatable);
+    const parts = await this.#ask(errand, callerOf(path, caller), bytes, caller);
+    return kept(caller, parts, effect === "none");
   }
 
   /** The way to the mirror for a linearizable read, in a zone with local strict reads. */
@@ -189,9 +185,14 @@ export class ForwardingService {
     errand: Errand,
     caller: Encodable<IRelayedCaller>,
     request: Uint8Array,
+    client?: Caller,
   ): Promise<readonly Buffer[]> {
     const earlyUntilMs = this.#clock.nowMs() + silentMs;
     return this.#lines.run(errand, (line, signal, ticket) => {
+      // An attempt with an applied ticket only fetches an outcome.
+      if (client?.isGone() === true && ticket?.isApplied !== true)
+        return Promise.reject(refusal("timeout"));
+      const timeoutMs = this.#leftMs(client);
       return new Promise((resolve, reject) => {
         const cancel = (): void => (line.cancel(call), reject(signal.reason as Error));
         const onEnd = (error?: Error): void => {
@@ -202,24 +203,34 @@ export class ForwardingService {
           const isGivenUp = mayMove && error.message === refusal("timeout").message;
           reject(isGivenUp ? new MeridianError("UNKNOWN", error.message) : error);
         };
-        const call = line.begin({ ...caller, ticket }, { onMessage: resolve, onEnd }, request);
+        const call = line.begin(
+          { ...caller, ticket, timeoutMs },
+          { onMessage: resolve, onEnd },
+          request,
+        );
         signal.addEventListener("abort", cancel);
       });
     });
+  }
+
+  /** See `RelayedCaller.timeout_ms`. */
+  #leftMs(client: Caller | undefined): number {
+    if (client === undefined || client.deadlineAtMs === Infinity) return 0;
+    return Math.max(1, Math.ceil(client.deadlineAtMs - this.#clock.nowMs()));
   }
 
   #stream(method: Method): StreamHandler {
     return (call) => {
       const { caller } = call;
       const { streams } = this.#count(caller) ?? {};
-      const name = method.path.split("/").at(-1);
+      const { name } = method;
       const watches =
-        name === "Watch"
+        name === "Watch/Watch"
           ? new ResumedWatches(method, this.#watches, this.#clock, caller.flow)
           : undefined;
       const resumption =
         watches ??
-        (name === "LeaseKeepAlive" ? new Renewals(method, caller.flow) : new Single(method));
+        (name === "Lease/LeaseKeepAlive" ? new Renewals(method, caller.flow) : new Single(method));
       if (watches !== undefined) streams?.add(watches);
       void new ForwardedStream(call, callerOf(method.path, caller), resumption)
         .run(this.#lines, watches && (() => this.#mirror?.lineOf("watches", false)))
@@ -257,10 +268,10 @@ export class ForwardingService {
  * Counts a member's answer as this node's memory. It has arrived, so waiting would save nothing.
  * @throws {EtcdError} if there is no room. The answer to a write is then lost, as in a timeout.
  */
-function kept(caller: Caller, parts: readonly Buffer[], isRepeatable: boolean): Encoded {
+function kept(caller: Caller, parts: readonly Buffer[], isRead: boolean): Encoded {
   const bytes = lengthOf(parts);
   if (bytes < largeAnswerBytes || memoryOf(caller).ask(bytes)) return new Encoded(parts);
-  throw refusal(isRepeatable ? "tooManyRequests" : "timeout");
+  throw refusal(isRead ? "tooManyRequests" : "timeout");
 }
 
 function oneZoneTest({ node, root }: ForwardingOptions): () => boolean {

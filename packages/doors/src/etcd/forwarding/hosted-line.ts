@@ -17,7 +17,7 @@ import {
 } from "../server/call.ts";
 import { CallEnd } from "../server/call-end.ts";
 import { statusOf } from "../server/grpc.ts";
-import { kindOf, type OpenCall, OpenCalls } from "../server/open-calls.ts";
+import { type OpenCall, OpenCalls } from "../server/open-calls.ts";
 import { decodeRequest } from "../server/request-fields.ts";
 import { StreamInput } from "../server/stream-input.ts";
 import { inTurns } from "../server/turns.ts";
@@ -76,7 +76,8 @@ export class HostedLine {
   readonly #clients = new Map<string, HostedClient>();
   /** The frames that wait for this member to catch up. */
   #behind: IRelayFrame[] | undefined;
-  #awaited = 0;
+  /** A revision that this member lacked although it had every committed write. */
+  #foreign = 0;
   #noticedAtMs = -Infinity;
   #isLeaving = false;
 
@@ -91,15 +92,18 @@ export class HostedLine {
   onFrame(frame: IRelayFrame): void {
     const { service } = this.#parts;
     if (this.#behind !== undefined) return void this.#behind.push(frame);
-    // A revision that never comes is from a history that was lost, and is awaited only once.
-    if (frame.revision <= Math.max(service.revision, this.#awaited)) {
+    if (frame.revision <= Math.max(service.revision, this.#foreign)) {
       return frame.requests.forEach((request) => this.#take(request));
     }
     this.#behind = [frame];
-    this.#awaited = frame.revision;
-    void service.reach(frame.revision).then(() => {
+    void service.reach(frame.revision).then((isCurrent) => {
       const frames = this.#behind ?? [];
       this.#behind = undefined;
+      if (!isCurrent) {
+        return frames.flatMap(({ requests }) => requests).forEach((it) => this.#turnBack(it));
+      }
+      // A revision that never comes is from a history that was lost, and is awaited only once.
+      if (service.revision < frame.revision) this.#foreign = frame.revision;
       for (const waiting of frames) this.onFrame(waiting);
     });
   }
@@ -126,6 +130,14 @@ export class HostedLine {
     this.#isLeaving = true;
     this.#frames.send({ isLeaving: true });
     for (const [call, { method }] of this.#calls) if (method) this.#end(call, refusal("stopped"));
+  }
+
+  /** Sends a request back, because this member has an older state than the door has seen. */
+  #turnBack(request: IRelayedRequest): void {
+    const { call, caller, hasMessage } = request;
+    if (caller !== undefined) this.#outbox.end({ call, isUndone: true, error: "it lags behind" });
+    else if (hasMessage) this.#end(call, refusal("leaderChanged"));
+    else this.#take(request);
   }
 
   #take(request: IRelayedRequest): void {
@@ -158,8 +170,7 @@ export class HostedLine {
     const method = methods.get(path);
     const stream = service.handlers.streams.get(path);
     const client = this.#clientOf(given);
-    const kind = stream === undefined ? kindOf(path) : "streams";
-    const charge = client.charges.begin(kind, path, token.length + traceparent.length);
+    const charge = client.charges.begin(method, token.length + traceparent.length);
     if (charge === undefined) {
       const { code, message: error } = refusalOf(given);
       return this.#outbox.end({ call, code, error });
@@ -168,7 +179,7 @@ export class HostedLine {
     this.#clients.set(address, client);
     // The call may have written, so its outcome is left open.
     const cut = (): void => this.#end(call, refusal("timeout"));
-    const caller = new HostedCaller(given, client.flow, cut, this.#parts.clock);
+    const caller = new HostedCaller(given, client.flow, cut, this.#parts.clock, method);
     const hosted: Hosted = { client, charge, caller, untakenBytes: 0 };
     this.#calls.set(call, hosted);
     if (method === undefined || stream === undefined)
@@ -205,7 +216,7 @@ export class HostedLine {
       const parts = await this.#answer(call, given.path, message, hosted);
       if (!this.#calls.has(call)) return;
       keepOnly(caller, parts);
-      charge.answer(given.path, uncounted(caller, lengthOf(parts)));
+      charge.answer(this.#parts.methods.get(given.path), uncounted(caller, lengthOf(parts)));
       hosted.drop = this.#outbox.answer(call, parts, () => this.#forget(call));
     } catch (error) {
       this.#end(call, meridianCodeOf(error) === "OVERLOADED" ? refusalOf(given) : error);
@@ -309,9 +320,11 @@ class HostedCaller extends CallEnd implements Caller {
   readonly traceparent: string;
   readonly ticket: Caller["ticket"];
   readonly cut: () => void;
+  readonly #outlivesCaller: boolean;
 
-  constructor(given: IRelayedCaller, flow: Flow, cut: () => void, clock: Clock) {
+  constructor(given: IRelayedCaller, flow: Flow, cut: () => void, clock: Clock, method?: Method) {
     super(clock, given.timeoutMs || Infinity);
+    this.#outlivesCaller = method?.rule.outlivesCaller === true;
     this.cut = cut;
     this.ticket = given.ticket;
     this.way = given.isJson ? "etcd-json" : "etcd-grpc";
@@ -326,6 +339,6 @@ class HostedCaller extends CallEnd implements Caller {
 
   /** The call may have written, so its outcome is left open. */
   protected expire(): void {
-    this.cut();
+    if (!this.#outlivesCaller) this.cut();
   }
 }

@@ -157,6 +157,7 @@ export class KeyValueService {
     call: EtcdCall,
   ): Promise<{ readonly header: Header }> {
     const store = this.#store;
+    if ((await store.resultOf(call)) !== undefined) return { header: store.header() };
     await store.catchUp();
     const revision = store.revisions.upTo(numberOf(request.revision));
     for (let tries = 0; tries < triesMax; tries += 1) {

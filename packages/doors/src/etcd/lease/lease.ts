@@ -34,12 +34,10 @@ const ttlSecondsMin = 2;
  * when their stream breaks, and a TTL of a few seconds leaves no time for a longer wait.
  */
 const renewalMs = 1_000;
-/** Maximum time to delay a renewal's response until the leader has received the renewal. */
-const reportMs = 250;
 /** The memory of a renewal that waits for the leader. */
 const renewalBytes = 1024;
-/** Timeout for each leader response during the renewal of a long lease. */
-const clearingMs = 3_000;
+/** How long a renewal waits for each answer of the leader. It outlasts an election. */
+const proofMs = 3_000;
 
 /** etcd's `Lease` service. Each lease is backed by a cluster session. */
 export class LeaseService {
@@ -82,7 +80,10 @@ export class LeaseService {
     } as const;
     const { isOpened, index } = await this.#store.submit(opening, call);
     if (isOpened !== true) throw refusal("leaseExists");
-    await this.#access.claim(session, call);
+    await this.#access.claim(session, call).catch((error: unknown) => {
+      // The lease exists, so no error may say that the call had no effect.
+      throw meridianCodeOf(error) === "NOT_LEADER" ? refusal("timeout") : error;
+    });
     renewUntilSettled(this.#store, session);
     return { header: this.#store.header(index), ID: bitsOf(id), TTL: ttlSeconds };
   }
@@ -222,12 +223,9 @@ export class LeaseService {
     if (!node.vouches) throw refusal("leaderFailed");
     const found = this.#store.lease(id);
     if (found !== undefined) {
-      node.touch(found.session.id);
-      if (checkpointIntervalMs(found.session) < Infinity)
-        await this.#clearCheckpoint(found.session);
-      // The renewal is valid without this wait, which only ensures that every member reports the
-      // new TTL immediately.
-      else await this.#store.silenceMs(found.session.id, reportMs);
+      await this.#confirm(found.session).catch((error: unknown) => {
+        throw error instanceof EtcdError && !isMoved(error) ? refusal("leaderFailed") : error;
+      });
     }
     // The new home of a moving store does not hear of renewals.
     if (this.#store.isSealed)
@@ -252,22 +250,36 @@ export class LeaseService {
   }
 
   /**
+   * Resolves once the leader has counted a renewal, or the lease has ended here. The leader reports
+   * a lease whose expiry it has proposed as silent, and the read index reveals one that has ended.
+   * @throws {EtcdError} if neither is proved in time.
+   */
+  async #confirm(session: Session): Promise<void> {
+    const store = this.#store;
+    const sinceMs = store.clock.nowMs();
+    const isLong = checkpointIntervalMs(session) < Infinity;
+    store.node.touch(session.id);
+    const word = store.silenceMs(session.id, proofMs);
+    // After receiving the renewal, the leader proposes no more checkpoints and reports any in
+    // flight. A later read index covers the others.
+    if (isLong) await word;
+    const [silenceMs] = await Promise.all([word, store.catchUp(proofMs)]);
+    const hasEnded = (): boolean => store.tree.session(session.id) === undefined;
+    if (hasEnded()) return;
+    if (silenceMs === undefined) throw refusal("timeout");
+    const isCounted = isLong || silenceMs <= Math.ceil(store.clock.nowMs() - sinceMs);
+    if (!isCounted || silenceMs >= session.timeoutMs)
+      await store.conditions.untilOrTimeout(hasEnded, proofMs);
+    else if (isLong) await this.#clearCheckpoint(session, silenceMs);
+  }
+
+  /**
    * Ensures that a checkpoint from before a renewal cannot shorten the lease under the next leader.
    */
-  async #clearCheckpoint(session: Session): Promise<void> {
-    const store = this.#store;
-    try {
-      // After receiving the renewal, the leader proposes no more checkpoints and reports any in
-      // flight.
-      const silenceMs = await store.silenceMs(session.id, clearingMs);
-      if (silenceMs === undefined) throw refusal("timeout");
-      await store.catchUp(clearingMs);
-      const isNoted = (store.tree.session(session.id)?.silentMs ?? 0) > 0;
-      if (!isNoted && silenceMs < Math.floor(checkpointIntervalMs(session))) return;
-      const leases = [{ session: session.id, silentMs: 0 }];
-      refuse(await store.submit({ kind: "checkpoint-leases", leases }));
-    } catch (error) {
-      throw error instanceof EtcdError && !isMoved(error) ? refusal("leaderFailed") : error;
-    }
+  async #clearCheckpoint(session: Session, silenceMs: number): Promise<void> {
+    const isNoted = (this.#store.tree.session(session.id)?.silentMs ?? 0) > 0;
+    if (!isNoted && silenceMs < Math.floor(checkpointIntervalMs(session))) return;
+    const leases = [{ session: session.id, silentMs: 0 }];
+    refuse(await this.#store.submit({ kind: "checkpoint-leases", leases }));
   }
 }

@@ -171,11 +171,11 @@ export class MirrorMember {
       get revision() {
         return own.revision;
       },
-      reach: async (revision: number): Promise<void> => {
-        await own.reach(revision);
-        if (own.revision >= revision) return;
+      reach: async (revision: number): Promise<boolean> => {
+        if (await own.reach(revision)) return true;
         this.#missed = revision;
         line.close();
+        return false;
       },
     };
     const member = { node: node.place.node };

@@ -1,10 +1,15 @@
 import { readFileSync } from "node:fs";
+import { invariant } from "@meridian/serving";
 import protobuf from "protobufjs";
+import { type EtcdRule, rules, type StreamName, type UnaryName } from "./rules.ts";
 
 /** A method of an etcd service. */
 export interface Method {
   /** The gRPC path, such as `/etcdserverpb.KV/Range`. */
   readonly path: string;
+  /** The name of its row in `rules`, such as `KV/Range`. */
+  readonly name: UnaryName | StreamName;
+  readonly rule: EtcdRule;
   /** The JSON gateway path, such as `/v3/kv/range`. */
   readonly httpPath: string;
   readonly request: protobuf.Type;
@@ -14,19 +19,33 @@ export interface Method {
 }
 
 const files = ["mvcc", "permission", "kv", "cluster", "auth", "lock", "election", "health"];
+/** Declares the methods that only a door calls, at a member. */
+const ownFile = "turns";
+const ownPackage = ".meridian.door.";
 const directory = new URL("../../../protos/etcd/", import.meta.url);
 const noBytes = Buffer.alloc(0);
 const httpOption = "(google.api.http).post";
 const methods = new Map<string, Method>();
+const memberMethods = new Map<string, Method>();
 
 /**
  * The methods of all etcd services, indexed by gRPC path. They are parsed once and shared: a copy
  * takes more memory than all the rest of a door, and has codecs of its own to optimize.
  */
 export function loadMethods(): ReadonlyMap<string, Method> {
-  if (methods.size > 0) return methods;
+  if (methods.size === 0) parseMethods();
+  return methods;
+}
+
+/** The methods that a member serves for a door: those of `loadMethods`, and the door's own. */
+export function loadMemberMethods(): ReadonlyMap<string, Method> {
+  if (methods.size === 0) parseMethods();
+  return memberMethods;
+}
+
+function parseMethods(): void {
   const root = new protobuf.Root();
-  for (const name of files) {
+  for (const name of [...files, ownFile]) {
     const text = readFileSync(new URL(`${name}.proto`, directory), "utf8");
     protobuf.parse(text, root, { keepCase: true });
   }
@@ -37,17 +56,22 @@ export function loadMethods(): ReadonlyMap<string, Method> {
       const { resolvedRequestType: request, resolvedResponseType: response } = method;
       if (request === null || response === null) continue;
       const path = `/${service.fullName.slice(1)}/${method.name}`;
-      methods.set(path, {
+      const name = path.replace(/^\/(?:etcdserverpb\.)?/, "") as Method["name"];
+      invariant(name in rules, `${name} has a row in the table of rules`);
+      const parsed = {
         path,
+        name,
+        rule: rules[name],
         httpPath: String(method.options?.[httpOption] ?? ""),
         request,
         response,
         isRequestStream: method.requestStream === true,
         isResponseStream: method.responseStream === true,
-      });
+      };
+      memberMethods.set(path, parsed);
+      if (!service.fullName.startsWith(ownPackage)) methods.set(path, parsed);
     }
   }
-  return methods;
 }
 
 /** Makes omitted `bytes` fields default to an empty buffer instead of the codec's empty array. */

@@ -1,14 +1,11 @@
 import { bytesOf, keyOf } from "../protocol/key-bytes.ts";
-import type { Guard } from "../auth/guard.ts";
 import type { EtcdCalls } from "../calls/calls.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
 import type { KeyValueService } from "../kv/kv.ts";
-import type { LeaseService } from "../lease/lease.ts";
 import { type Int64, numberOf } from "../protocol/integers.ts";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
 import { admitted, type StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
-import { leaseFor } from "./lock.ts";
 import { Observer } from "./observer.ts";
 import { TurnQueue } from "./turn-queue.ts";
 
@@ -19,12 +16,6 @@ interface LeaderKey {
   readonly lease?: Int64;
 }
 
-interface CampaignRequest {
-  readonly name: Uint8Array;
-  readonly lease?: Int64;
-  readonly value: Uint8Array;
-}
-
 interface ProclaimRequest {
   readonly leader?: LeaderKey | null;
   readonly value: Uint8Array;
@@ -33,36 +24,16 @@ interface ProclaimRequest {
 const noLeader = (): EtcdError => new EtcdError(StatusCode.UNKNOWN, "election: no leader");
 const notLeader = (): EtcdError => new EtcdError(StatusCode.UNKNOWN, "election: not leader");
 
-/** etcd's `Election` service. */
+/** etcd's `Election` service. `withTurns` adds `Campaign`. */
 export class ElectionService {
   readonly #store: Store;
   readonly #kv: KeyValueService;
-  readonly #leases: LeaseService;
   readonly #calls: EtcdCalls;
-  readonly #guard: Guard;
 
-  constructor(
-    store: Store,
-    kv: KeyValueService,
-    leases: LeaseService,
-    calls: EtcdCalls,
-    guard: Guard,
-  ) {
+  constructor(store: Store, kv: KeyValueService, calls: EtcdCalls) {
     this.#store = store;
     this.#kv = kv;
-    this.#leases = leases;
     this.#calls = calls;
-    this.#guard = guard;
-  }
-
-  /** Waits until the caller is elected leader. */
-  async campaign(request: CampaignRequest, call: EtcdCall): Promise<object> {
-    const { name, value } = request;
-    const queue = this.#queue(name, call);
-    const lease = await leaseFor(this.#leases, request.lease, call);
-    const created = await queue.takeTurn(lease, value, this.#guard);
-    const key = queue.keyFor(lease);
-    return { header: this.#store.header(), leader: { name, key, rev: created, lease } };
   }
 
   async proclaim({ leader, value }: ProclaimRequest, call: EtcdCall): Promise<object> {
@@ -123,6 +94,6 @@ export class ElectionService {
   }
 
   #queue(name: Uint8Array, call: EtcdCall): TurnQueue {
-    return new TurnQueue(this.#store, this.#kv, bytesOf(keyOf(name)), call);
+    return new TurnQueue(this.#store, this.#kv, bytesOf(keyOf(name)), call).ordered();
   }
 }

@@ -1,6 +1,5 @@
-import { sleep } from "@meridian/serving";
 import type { Key, KeyRange } from "@meridian/tree";
-import { bytesOf, keyOf } from "../protocol/key-bytes.ts";
+import { keyOf } from "../protocol/key-bytes.ts";
 import type { Guard } from "../auth/guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
 import { type Entry, readNow, tornBy } from "../store/present-keys.ts";
@@ -8,14 +7,22 @@ import type { KeyValueService } from "../kv/kv.ts";
 import { onlyKey } from "../kv/range.ts";
 import { bigintOf, type Int64, numberOf } from "../protocol/integers.ts";
 import type { TxnResponse } from "../protocol/messages.ts";
-import { meridianCodeOf, refusal } from "../protocol/status.ts";
+import { refusal } from "../protocol/status.ts";
 import { admitted } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
 import { ownIdentities } from "../store/write.ts";
+import { type Contender, type Place, queueKeyOf } from "./turns.ts";
+
+/** A contender's key, with the revisions that its call's write gave it. */
+interface Written {
+  readonly key: Key;
+  readonly created: number;
+  readonly modified: number;
+}
 
 const nothing = new Uint8Array(0);
-/** How often, and at what interval, a withdrawal is tried while the node refuses writes. */
-const withdrawal = { triesMax: 100, pauseMs: 200 };
+/** How long a contender that has written its key waits for a mirror of the whole queue. */
+const wholeMs = 7_000;
 /** A compare with result EQUAL and target CREATE. */
 const createdAt = { result: 0, target: 1, range_end: nothing };
 /** A compare with result EQUAL and target MOD. */
@@ -30,7 +37,6 @@ export class TurnQueue {
   readonly range: KeyRange;
   readonly #store: Store;
   readonly #kv: KeyValueService;
-  readonly #name: string;
   readonly #call: EtcdCall;
 
   /** Creates a queue that reads and writes on behalf of `call`. */
@@ -38,58 +44,80 @@ export class TurnQueue {
     this.#call = call;
     this.#store = store;
     this.#kv = kv;
-    this.#name = `${keyOf(name)}/`;
     // "0" is the character after the slash.
-    this.range = { from: this.#name, to: `${keyOf(name)}0` };
-    store.moved.zones.refuseOrder(this.range);
+    this.range = { from: `${keyOf(name)}/`, to: `${keyOf(name)}0` };
   }
 
-  /** The queue key for a lease. */
-  keyFor(lease: Int64 | undefined): Buffer {
-    return bytesOf(this.#name + bigintOf(lease).toString(16));
-  }
-
-  /**
-   * Enqueues a key for the lease, unless one exists, and waits until no earlier key remains.
-   * Returns the key's create revision. If the caller disconnects or loses its permission, leaves
-   * the queue and rejects.
-   * @throws {EtcdError} if the key goes before its turn.
-   */
-  async takeTurn(lease: Int64, value: Uint8Array, guard: Guard): Promise<number> {
-    const created = await this.#contend(lease, value, guard);
-    if (created !== undefined) return created;
+  /** Returns this queue. @throws {EtcdError} if its keys have no common order. */
+  ordered(): this {
     this.#store.moved.zones.refuseOrder(this.range);
-    const again = await this.#contend(lease, value, guard);
-    if (again === undefined) throw refusal("timeout");
-    return again;
+    return this;
   }
 
   /**
-   * Like `takeTurn`, but leaves the queue and returns undefined if another key has the same create
-   * revision. Writes that were mirrored from another home can, and neither key is then the first.
+   * Writes a contender's key, which keeps its place if it exists. As in etcd, the write itself
+   * proves that a key which is behind no other heads the queue.
+   * @throws {EtcdError} if the key is gone at once.
    */
-  async #contend(lease: Int64, value: Uint8Array, guard: Guard): Promise<number | undefined> {
-    const key = this.keyFor(lease);
+  async enqueue(contender: Contender): Promise<Place> {
+    const { value, lease } = contender;
+    const key = queueKeyOf(contender);
     const own = { key, range_end: nothing };
     const success = [{ request_put: { key, value, lease } }, { request_range: own }];
     const { responses } = await this.#kv.txn({ compare: [], success, failure: [] }, this.#call);
-    const { create_revision: created = 0, mod_revision } =
-      responses[1]?.response_range?.kvs[0] ?? {};
-    const turn = await this.#waitBehindOthers(keyOf(key), created, guard).catch(
-      async (error: unknown) => {
-        await this.#withdraw(key, mod_revision ?? 0);
-        throw error;
-      },
-    );
-    if (turn === "tied") {
-      await this.#withdraw(key, mod_revision ?? 0);
-      return undefined;
+    const {
+      create_revision = 0,
+      mod_revision = 0,
+      version,
+    } = responses[1]?.response_range?.kvs[0] ?? {};
+    const written = { key: keyOf(key), created: create_revision, modified: mod_revision };
+    for (;;) {
+      // oxlint-disable-next-line no-await-in-loop -- the queue is read again after each wait
+      const place = await admitted(this.#call.request.caller, 0, () => {
+        if (!this.#isWhole()) return this.#store.conditions.untilOrTimeout(this.#isWhole, wholeMs);
+        if (this.#createdAt(written.key) !== written.created) throw refusal("leaseNotFound");
+        return this.#placeOf(written, this.#lastUpTo(written), version === 1);
+      });
+      if (place !== undefined) return place;
     }
-    // As in etcd, the write itself proves that a key which did not wait still exists.
-    if (turn === "at once") return created;
-    const { kvs } = await this.#kv.range(own, this.#call);
-    if (kvs[0]?.create_revision !== created) throw refusal("leaseNotFound");
-    return created;
+  }
+
+  /**
+   * Waits until no earlier key remains, or the key is found to share its place with another. Writes
+   * that were mirrored from another home can. It writes nothing, so any member can take over.
+   * @throws {EtcdError} if the key goes before its turn, or the caller loses its permission.
+   */
+  async awaitTurn(contender: Contender, guard: Guard): Promise<Place> {
+    const key = keyOf(queueKeyOf(contender));
+    const created = numberOf(contender.create_revision);
+    const written = { key, created, modified: numberOf(contender.mod_revision) };
+    for (;;) {
+      // oxlint-disable-next-line no-await-in-loop -- the queue is read again after each wait
+      const place = await this.#waitBehindOthers(written, guard);
+      // This member may lack the key's write, or its deletion.
+      // oxlint-disable-next-line no-await-in-loop -- as above
+      await this.#store.catchUpWith(() => [this.range]);
+      if (!this.#isWhole()) continue;
+      if (this.#createdAt(key) !== created) throw refusal("leaseNotFound");
+      // No key can come before one that has headed the queue.
+      if (place !== undefined) return this.#placeOf(written, place.tied, false);
+    }
+  }
+
+  /** Deletes the key of a call that has given up, unless a later call has written it again. */
+  async withdraw(contender: Contender): Promise<object> {
+    const { caller, request, traceparent } = this.#call;
+    const key = queueKeyOf(contender);
+    const mod_revision = numberOf(contender.mod_revision);
+    // The caller may have no permission to delete, but its key must not block the queue.
+    const node = { ...caller, identities: ownIdentities };
+    const deletion = {
+      compare: [{ ...modifiedAt, key, target_union: "mod_revision", mod_revision } as const],
+      success: [{ request_delete_range: { key, range_end: nothing } }],
+      failure: [],
+    };
+    const { header } = await this.#kv.txn(deletion, { caller: node, request, traceparent });
+    return { header };
   }
 
   /** Updates a queue key if it still has the create revision `created`. Lease 0 keeps its lease. */
@@ -131,65 +159,55 @@ export class TurnQueue {
     return first;
   }
 
-  /**
-   * Deletes the key of a call that has given up, unless a later call has written it again. Suppose
-   * a client loses door A, repeats its call at door B, and gets the lock. When A notices the loss,
-   * it must not delete the holder's key.
-   */
-  async #withdraw(key: Uint8Array, mod_revision: number, tries: number = 1): Promise<void> {
-    const { caller, request, traceparent } = this.#call;
-    // The caller may have no permission to delete, but its key must not block the queue.
-    const node = { ...caller, identities: ownIdentities };
-    const deletion = {
-      compare: [{ ...modifiedAt, key, target_union: "mod_revision", mod_revision } as const],
-      success: [{ request_delete_range: { key, range_end: nothing } }],
-      failure: [],
+  readonly #isWhole = (): boolean => tornBy(this.#store, this.range) === undefined;
+
+  #placeOf({ key, created, modified }: Written, ahead: Entry | undefined, isNew: boolean): Place {
+    const [own] = readNow(this.#store, onlyKey(key));
+    const isTied = ahead !== undefined && this.#createdOf(ahead) === created;
+    return {
+      header: this.#store.header(),
+      create_revision: created,
+      mod_revision: modified,
+      is_new: isNew,
+      is_behind: ahead !== undefined && !isTied,
+      is_tied: isTied,
+      is_rewritten: own === undefined || this.#store.modifiedOf(own.value.stat) !== modified,
     };
-    try {
-      await this.#kv.txn(deletion, { caller: node, request, traceparent });
-    } catch (error) {
-      // All waiters of a lost connection withdraw at once, which may exceed their share of the log.
-      if (meridianCodeOf(error) !== "OVERLOADED" || tries === withdrawal.triesMax) throw error;
-      await sleep(this.#store.clock, withdrawal.pauseMs);
-      await this.#withdraw(key, mod_revision, tries + 1);
-    }
   }
 
   /**
-   * Waits for one earlier key at a time, so that a release wakes only the next in the queue.
-   * Returns "tied" as soon as the key is found to share its place with another.
+   * Waits while this member's state has the key behind another. It waits for one earlier key at a
+   * time, so that a release wakes only the next in the queue. Undefined if the key is not there.
    */
   async #waitBehindOthers(
-    own: Key,
-    created: number,
+    written: Written,
     guard: Guard,
-  ): Promise<"at once" | "later" | "tied"> {
+  ): Promise<{ readonly tied: Entry | undefined } | undefined> {
     const store = this.#store;
     const { caller } = this.#call.request;
-    const isWhole = (): boolean => tornBy(store, this.range) === undefined;
+    const { key, created } = written;
     let ahead: Entry | undefined;
-    let hasWaited = false;
-    const look = (): "at once" | "later" | "tied" | Promise<unknown> => {
-      if (hasWaited && caller.signal.aborted) throw refusal("timeout");
-      if (!isWhole()) return store.conditions.until(isWhole, caller.signal);
+    const look = (): "absent" | "done" | Promise<unknown> => {
+      if (caller.isGone()) throw refusal("timeout");
+      if (!this.#isWhole()) return store.conditions.until(this.#isWhole, caller.signal);
       guard.confirm(this.#call.request);
-      if (this.#createdAt(own) !== created) throw refusal("leaseNotFound");
+      if (this.#createdAt(key) !== created) return "absent";
       if (ahead === undefined || this.#createdAt(ahead.key) !== this.#createdOf(ahead)) {
-        ahead = this.#lastUpTo(created, own);
+        ahead = this.#lastUpTo(written);
       }
-      if (ahead === undefined) return hasWaited ? "later" : "at once";
-      if (this.#createdOf(ahead) === created) return "tied";
-      return store.waits.changeOf([onlyKey(ahead.key), onlyKey(own)], caller.signal);
+      if (ahead === undefined || this.#createdOf(ahead) === created) return "done";
+      return store.waits.changeOf([onlyKey(ahead.key), onlyKey(key)], caller.signal);
     };
-    for (; ; hasWaited = true) {
+    for (;;) {
       // oxlint-disable-next-line no-await-in-loop -- the queue is read again after each wait
-      const turn = await admitted(caller, 0, look);
-      if (turn === "at once" || turn === "later" || turn === "tied") return turn;
+      const seen = await admitted(caller, 0, look);
+      if (seen === "absent") return undefined;
+      if (seen === "done") return { tied: ahead };
     }
   }
 
-  /** The last entry, other than the key `own`, that was created up to a revision. */
-  #lastUpTo(created: number, own: Key): Entry | undefined {
+  /** The last other entry that was created no later than a contender's key. */
+  #lastUpTo({ key: own, created }: Written): Entry | undefined {
     let last: Entry | undefined;
     for (const entry of readNow(this.#store, this.range)) {
       const at = this.#createdOf(entry);

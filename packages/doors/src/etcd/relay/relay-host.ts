@@ -9,7 +9,7 @@ import {
 } from "@meridian/wire";
 import { admissionOf } from "../../store-admission.ts";
 import { HostedLine } from "../forwarding/hosted-line.ts";
-import { loadMethods } from "../protocol/protocol.ts";
+import { loadMemberMethods } from "../protocol/protocol.ts";
 import { type EtcdNode, EtcdService } from "../service.ts";
 import { RelayedBytes } from "./relayed-bytes.ts";
 
@@ -29,7 +29,7 @@ export class RelayHost {
   readonly #services = new Map<string, EtcdService>();
   readonly #open = new Map<Frames, { opening: IRelayOpening; service: EtcdService }>();
   readonly #lines = new Set<HostedLine>();
-  readonly #methods = loadMethods();
+  readonly #methods = loadMemberMethods();
   #onNoLines: (() => void) | undefined;
   /**
    * Connections that failed the last check. Their streams are ended with a reason before they

@@ -30,7 +30,7 @@ import { ClientConnection, type GatedBounds } from "./client-connection.ts";
 import { requestBytesMax, statusOf } from "./grpc.ts";
 import { allFromJson, fromJson, toJson, toJsonPieces } from "./json.ts";
 import { keyCostBytes, keyHeapBytes, largeBytesOf, sizeOfAnswer } from "./large-values.ts";
-import { headBytesOf, kindOf, type OpenCall, OpenCalls } from "./open-calls.ts";
+import { headBytesOf, type OpenCall, OpenCalls } from "./open-calls.ts";
 import { countJson } from "./request-fields.ts";
 import { ResponseLines } from "./response-lines.ts";
 import { StreamInput } from "./stream-input.ts";
@@ -165,7 +165,6 @@ export class Gateway {
     const { url = "", headers } = request;
     const [path = ""] = url.split("?", 1);
     const method = this.#methods.get(path.replace(prefix, "/v3/"));
-    const kind = method?.isResponseStream === true ? "streams" : kindOf(method?.path ?? "");
     this.#count(request, response, method);
     let caller: HttpCaller;
     try {
@@ -177,7 +176,7 @@ export class Gateway {
     const isPipelined = response.socket === null;
     const cut = (): void => void (isPipelined ? request.socket : response).destroy();
     const bytes = exchangeBytes + url.length + 2 * headBytesOf(headers);
-    const charge = new OpenCalls(caller.flow, cut).begin(kind, method?.path ?? "", bytes);
+    const charge = new OpenCalls(caller.flow, cut).begin(method, bytes);
     if (charge === undefined)
       return isPipelined ? cut() : fail(response, refusal("tooManyRequests"));
     response.once("close", () => charge.release());
@@ -218,14 +217,14 @@ export class Gateway {
     const answer = decoded(method, given);
     if (largeBytesOf(answer, keyCostBytes) < largeMessageBytes) {
       const small = toJson(method.response, answer);
-      charge.answer(method.path, uncounted(caller, small.length));
+      charge.answer(method, uncounted(caller, small.length));
       return send(response, 200, json, small);
     }
     if (given instanceof Encoded) {
       const memory = memoryOf(caller);
       memory.hold(memory.bytes() + largeBytesOf(answer, keyHeapBytes));
     }
-    charge.answer(method.path, uncounted(caller, 2 * stepLength));
+    charge.answer(method, uncounted(caller, 2 * stepLength));
     download(exchange, toJsonPieces(method.response, answer));
   }
 
@@ -262,7 +261,7 @@ async function charged<T>(
 async function show(page: Page, path: string, given: Omit<Exchange, "method" | "unread">) {
   const query = new URLSearchParams(given.request.url?.slice(path.length));
   const { status, type, text: body } = await charged(given, 0, () => page(query));
-  given.charge.answer(path, body.length);
+  given.charge.answer(undefined, body.length);
   send(given.response, status, type, body);
 }
 

@@ -36,7 +36,7 @@ import type { Client } from "./client.ts";
 import { ClientConnection, type GatedBounds } from "./client-connection.ts";
 import { FrameReader } from "./frames.ts";
 import { keyCostBytes, largeBytesOf, sizeOfAnswer } from "./large-values.ts";
-import { callBytes, headBytesOf, kindOf, type OpenCall } from "./open-calls.ts";
+import { callBytes, headBytesOf, type OpenCall } from "./open-calls.ts";
 import { decodeRequest } from "./request-fields.ts";
 import { StreamInput } from "./stream-input.ts";
 import { inTurns } from "./turns.ts";
@@ -143,7 +143,6 @@ export class GrpcServer {
     renewWornOut(session, stream);
     connection.gate.note(requestCost);
     const unary = this.#handlers.unary.get(path);
-    const kind = unary === undefined ? "streams" : kindOf(path);
     const isGrpc = type.startsWith("application/grpc");
     if (!isGrpc || unary === undefined)
       chargeWaitingInput(stream, connection.window, connection.account);
@@ -155,14 +154,14 @@ export class GrpcServer {
     const { meter } = this.#bounds;
     if (method && (meter.isRead || method.isResponseStream))
       meter.watch(stream, method, sentCodeOf);
-    const charge = connection.calls.begin(kind, path, headBytesOf(head));
+    const charge = connection.calls.begin(method, headBytesOf(head));
     if (charge === undefined) return turnAway(stream, connection);
     const caller = this.#callerOf(stream, head, connection);
     stream.on("close", () => {
       charge.release();
       caller?.leave();
     });
-    connection.streams.count(stream, kind !== "requests");
+    connection.streams.count(stream, unary === undefined || method?.rule.isLasting === true);
     if (caller === undefined) return;
     if (method === undefined) return fail(stream, this.#unknown(path));
     const unread = new UnreadInput(stream, connection.account, () => {
@@ -417,7 +416,7 @@ function reply(call: Call, caller: Caller, value: object): void {
   if (value instanceof Encoded) return replyInParts(call, caller, value.parts);
   if (sizeOfAnswer(value) < largeMessageBytes) {
     const frame = frameOf(encode(method.response, value));
-    charge.answer(method.path, uncounted(caller, frame.byteLength));
+    charge.answer(method, uncounted(caller, frame.byteLength));
     stream.respond(headers, trailing);
     return finish(stream, okay, frame);
   }
@@ -439,7 +438,7 @@ function reply(call: Call, caller: Caller, value: object): void {
 }
 
 function replyInParts({ stream, method, charge }: Call, caller: Caller, parts: readonly Buffer[]) {
-  charge.answer(method.path, uncounted(caller, lengthOf(parts)));
+  charge.answer(method, uncounted(caller, lengthOf(parts)));
   const all = joinedIfSmall(framedParts(parts));
   stream.respond(headers, trailing);
   if (all.length > 1) for (const part of all) stream.write(part);

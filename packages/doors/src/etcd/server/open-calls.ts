@@ -1,8 +1,9 @@
 import type { Flow, Holding, Resource } from "@meridian/transport";
+import type { Method } from "../protocol/protocol.ts";
 import { type EtcdError, refusal } from "../protocol/status.ts";
 
 /** What a call is charged to. Streams and waits last, so they must not use up `requests`. */
-export type CallKind = Extract<Resource, "requests" | "streams" | "waits">;
+type CallKind = Extract<Resource, "requests" | "streams" | "waits">;
 
 /** The memory that a call keeps alive, apart from its metadata and its request. */
 export const callBytes: Readonly<Record<CallKind, number>> = {
@@ -13,14 +14,10 @@ export const callBytes: Readonly<Record<CallKind, number>> = {
 /** `callBytes` covers an answer of this size. */
 const includedBytes = 1024;
 
-/** Unary methods that may block until another client acts. */
-const waiting = /^\/v3\w+\.\w+\/(?:Lock|Campaign)$/;
-/** Methods by which a client keeps what it has, or gives it up. */
-const vital = /\/(?:LeaseKeepAlive|LeaseRevoke|Unlock|Resign)$/;
-
-/** The kind of a unary call. */
-export function kindOf(path: string): CallKind {
-  return waiting.test(path) ? "waits" : "requests";
+/** What a call is charged to. One without a method is for a page. */
+function kindOf(method: Method | undefined): CallKind {
+  if (method?.isResponseStream === true) return "streams";
+  return method?.rule.isLasting === true ? "waits" : "requests";
 }
 
 /** Charges the calls of one client's connection, at its door or at the member that serves them. */
@@ -36,13 +33,15 @@ export class OpenCalls {
   }
 
   /** Charges a call with `bytes` of metadata. Returns undefined if the node refuses it. */
-  begin(kind: CallKind, path: string, bytes: number): OpenCall | undefined {
+  begin(method: Method | undefined, bytes: number): OpenCall | undefined {
+    const kind = kindOf(method);
     const size = callBytes[kind] + bytes;
     const own = this.holdingOf(kind);
     if (own.take(size)) return new OpenCall(this, own, size);
     // A client that has used up one pool renews and unlocks from the other.
     const other = this.holdingOf(kind === "requests" ? "waits" : "requests");
-    return vital.test(path) && other.take(size) ? new OpenCall(this, other, size) : undefined;
+    const isVital = method?.rule.isVital === true;
+    return isVital && other.take(size) ? new OpenCall(this, other, size) : undefined;
   }
 
   holdingOf(resource: Resource): Holding {
@@ -84,9 +83,9 @@ export class OpenCall {
    * Charges the answer until the client has read it.
    * @throws {EtcdError} if the node refuses it.
    */
-  answer(path: string, bytes: number): void {
+  answer(method: Method | undefined, bytes: number): void {
     if (bytes <= includedBytes || this.#users === 0) return;
-    if (!this.#calls.holdingOf("output").take(bytes)) throw lostAnswer(path);
+    if (!this.#calls.holdingOf("output").take(bytes)) throw lostAnswer(method);
     this.#answerBytes = bytes;
   }
 
@@ -99,8 +98,8 @@ export class OpenCall {
 }
 
 /** The error for a call that has run. Unless it surely wrote nothing, its outcome is left open. */
-function lostAnswer(path: string): EtcdError {
-  return refusal(path.endsWith("/Range") || !path.includes(".") ? "tooManyRequests" : "timeout");
+function lostAnswer(method: Method | undefined): EtcdError {
+  return refusal((method?.rule.effect ?? "none") === "none" ? "tooManyRequests" : "timeout");
 }
 
 /** The memory that a request's headers take. */

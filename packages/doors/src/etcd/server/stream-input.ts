@@ -33,7 +33,7 @@ export class StreamInput {
   ) {
     this.#call = call;
     this.#source = source;
-    this.#priority = method.path.endsWith("/LeaseKeepAlive") ? "heartbeat" : "request";
+    this.#priority = method.rule.isVital ? "heartbeat" : "request";
     this.#backlog = new Backlog(call.caller.flow, "requests", () => this.#refuse());
     // Node.js closes a client-cancelled stream only after it has been read to the end.
     source?.stream.once("aborted", () => holdInput(source.stream, false));

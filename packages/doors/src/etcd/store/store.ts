@@ -370,14 +370,26 @@ export class Store {
     call?: WriteCall,
     identities: readonly string[] = call?.caller.identities ?? ownIdentities,
   ): Promise<Applied> {
+    return this.#audited(this.#write(operations, call, identities), operations, call);
+  }
+
+  /** Like `write`, for a record of the door's own. Its call is audited, and not its paths. */
+  writeRecord(operations: readonly ValueOperation[], call: WriteCall): Promise<Applied> {
+    return this.#write(operations, call, ownIdentities);
+  }
+
+  #write(
+    operations: readonly ValueOperation[],
+    call: WriteCall | undefined,
+    identities: readonly string[],
+  ): Promise<Applied> {
     // The tree of an earlier release cannot judge a caller, and relies on the guard's check.
     const isForCaller = !this.node.lacking.has("transactions");
-    const write = {
-      operation: { kind: "values", operations, isForCaller, storeId: this.id } as const,
+    return routedWrite(this, {
+      operation: { kind: "values", operations, isForCaller, storeId: this.id },
       identities: isForCaller ? identities : ownIdentities,
       call,
-    };
-    return this.#audited(routedWrite(this, write), operations, call);
+    });
   }
 
   /** The result of a call's write, if a lost member has made it; see `WriteTicket`. */
@@ -423,7 +435,8 @@ export class Store {
 
   /** Submits a write to this cluster's log, once. */
   propose(write: Write): Promise<Applied> {
-    const untilMs = this.deadlineOf(write.call?.request.caller);
+    // A write that is under way at its caller's deadline still has an outcome to clean up after.
+    const untilMs = this.clock.nowMs() + deadlineMs;
     const led = this.#leader(write.call?.request.caller, untilMs);
     return led?.then(() => this.#enter(write, untilMs)) ?? this.#enter(write, untilMs);
   }

@@ -1,0 +1,193 @@
+import { type Clock, sleep } from "@meridian/serving";
+import { bigintOf, type Int64, numberOf } from "../protocol/integers.ts";
+import { bytesOf, keyOf } from "../protocol/key-bytes.ts";
+import type { Header } from "../protocol/messages.ts";
+import { loadMemberMethods } from "../protocol/protocol.ts";
+import { methodPathOf, type UnaryName } from "../protocol/rules.ts";
+import { EtcdError, isMoved, meridianCodeOf, refusal, StatusCode } from "../protocol/status.ts";
+import { type Caller, Encoded, type Handlers, type UnaryHandler } from "../server/call.ts";
+
+/** See `turns.proto`. */
+export interface Contender {
+  readonly name: Uint8Array;
+  readonly lease: Int64;
+  readonly value: Uint8Array;
+  readonly is_candidate: boolean;
+  readonly create_revision?: Int64;
+  readonly mod_revision?: Int64;
+}
+
+/** See `turns.proto`. */
+export interface Place {
+  readonly header: Header;
+  readonly create_revision: Int64;
+  readonly mod_revision: Int64;
+  readonly is_new: boolean;
+  readonly is_behind: boolean;
+  readonly is_tied: boolean;
+  readonly is_rewritten: boolean;
+}
+
+/** A request of `Lock` or `Campaign`. */
+interface TurnRequest {
+  readonly name: Uint8Array;
+  readonly lease?: Int64;
+  readonly value?: Uint8Array;
+}
+
+/** What takes the steps, and for how long. */
+interface Steps {
+  readonly handlers: Handlers;
+  readonly clock: Clock;
+  /** Aborted once the handlers serve no more. */
+  readonly closed: AbortSignal;
+}
+
+/** etcd's default TTL for locks and campaigns without a lease. */
+const ttlSeconds = 60;
+/** The number of times that one call writes its key. Only a tie or a rival call adds any. */
+const writesMax = 4;
+/** How often, and at what interval, a withdrawal is tried while the store takes no writes. */
+const withdrawal = { triesMax: 100, pauseMs: 200 };
+const nothing = new Uint8Array(0);
+
+/**
+ * Adds `Lock` and `Campaign` to handlers that serve their steps. The node that holds the client's
+ * connection takes the steps, so a waiter keeps its place when a member is lost or the store moves.
+ *
+ * A client may call again with the same lease, and so for the same key, while its earlier call is
+ * still being cleaned up. Three rules keep that from deleting the key of a holder:
+ *
+ * 1. A withdrawal deletes the key only if it still has the revision of the call's own write.
+ * 2. A call whose write found the key at the head of the queue never withdraws it.
+ * 3. A call wins only while its write is the key's last one. Otherwise it writes the key again.
+ */
+export function withTurns(handlers: Handlers, clock: Clock, closed: AbortSignal): Handlers {
+  const steps = { handlers, clock, closed };
+  const unary = new Map(handlers.unary);
+  for (const isCandidate of [false, true]) {
+    unary.set(methodPathOf(wholeOf(isCandidate)), (request: TurnRequest, caller) =>
+      new Turn(steps, caller).take(request, isCandidate),
+    );
+  }
+  return { unary, streams: handlers.streams };
+}
+
+/** The method that a contender's client has called. */
+export function wholeOf(isCandidate: boolean): UnaryName {
+  return isCandidate ? "v3electionpb.Election/Campaign" : "v3lockpb.Lock/Lock";
+}
+
+/** A contender's key: the queue's name, a slash, and the lease in hexadecimal. */
+export function queueKeyOf({ name, lease }: Pick<Contender, "name" | "lease">): Buffer {
+  return bytesOf(`${keyOf(name)}/${bigintOf(lease).toString(16)}`);
+}
+
+/** One call of `Lock` or `Campaign`. */
+class Turn {
+  readonly #steps: Steps;
+  readonly #caller: Caller;
+  /** The write that this call must withdraw if it does not win. */
+  #written: Contender | undefined;
+
+  constructor(steps: Steps, caller: Caller) {
+    this.#steps = steps;
+    this.#caller = caller;
+  }
+
+  async take(request: TurnRequest, isCandidate: boolean): Promise<unknown> {
+    const { name, value = nothing, lease: given = 0 } = request;
+    const lease = bigintOf(given) === 0n ? await this.#grant() : given;
+    const contender = { name, lease, value, is_candidate: isCandidate };
+    try {
+      const { header, create_revision: rev } = await this.#win(contender);
+      const key = queueKeyOf(contender);
+      return isCandidate ? { header, leader: { name, key, rev, lease } } : { header, key };
+    } catch (error) {
+      // A member of an earlier release knows only the whole call.
+      const whole = this.#steps.handlers.unary.get(methodPathOf(wholeOf(isCandidate)));
+      if (whole !== undefined && isUnknownStep(error))
+        return await whole({ name, lease, value } as never, this.#caller);
+      if (!isMoved(error)) await this.#giveUp(error);
+      throw error;
+    }
+  }
+
+  async #grant(): Promise<Int64> {
+    return (await this.#step<{ ID: Int64 }>("Lease/LeaseGrant", { TTL: ttlSeconds })).ID;
+  }
+
+  async #win(contender: Contender): Promise<Place> {
+    /** The create revision with which the key was last seen at the head of the queue. */
+    let headed: number | undefined;
+    for (let writes = 0; writes < writesMax && !this.#caller.isGone(); writes += 1) {
+      // oxlint-disable-next-line no-await-in-loop -- each write depends on the last
+      const place = await this.#contend(contender);
+      const created = numberOf(place.create_revision);
+      if (this.#caller.isGone()) break;
+      // oxlint-disable-next-line no-await-in-loop -- as above
+      if (place.is_tied) await this.#withdraw();
+      else if (!place.is_rewritten || created === headed) return place;
+      else headed = created;
+    }
+    throw refusal("timeout");
+  }
+
+  /** Writes the key, and waits until it is behind no other. */
+  async #contend(contender: Contender): Promise<Place> {
+    const place = await this.#step<Place>("meridian.door.Turns/Enqueue", contender);
+    const { create_revision, mod_revision } = place;
+    const written = { ...contender, value: nothing, create_revision, mod_revision };
+    this.#written = place.is_new || place.is_behind || place.is_tied ? written : undefined;
+    if (!place.is_behind) return place;
+    if (this.#caller.isGone()) throw refusal("timeout");
+    return await this.#step<Place>("meridian.door.Turns/Await", written);
+  }
+
+  /** Leaves the queue. While the store is unavailable, the client does not wait for that. */
+  async #giveUp(cause: unknown): Promise<void> {
+    // The client gets the error that has ended its call. A key that stays ends with its lease.
+    const left = this.#withdraw().catch(() => undefined);
+    if (this.#caller.isGone() || !isPassing(cause)) await left;
+  }
+
+  async #withdraw(tries: number = 1): Promise<void> {
+    if (this.#written === undefined) return;
+    const { clock, closed } = this.#steps;
+    try {
+      await this.#step("meridian.door.Turns/Withdraw", this.#written, staying(this.#caller));
+      this.#written = undefined;
+    } catch (error) {
+      // All waiters of a lost connection withdraw at once, which may exceed their share of the log.
+      if (!isPassing(error) || closed.aborted || tries === withdrawal.triesMax) throw error;
+      await sleep(clock, withdrawal.pauseMs);
+      await this.#withdraw(tries + 1);
+    }
+  }
+
+  async #step<T>(name: UnaryName, request: object, caller: Caller = this.#caller): Promise<T> {
+    const path = methodPathOf(name);
+    const handler = this.#steps.handlers.unary.get(path) as UnaryHandler;
+    const answer = await handler(request as never, caller);
+    if (!(answer instanceof Encoded)) return answer as T;
+    return loadMemberMethods().get(path)?.response.decode(Buffer.concat(answer.parts)) as T;
+  }
+}
+
+function isUnknownStep(error: unknown): boolean {
+  return error instanceof EtcdError && error.code === StatusCode.UNIMPLEMENTED;
+}
+
+function isPassing(error: unknown): boolean {
+  const isUnavailable = error instanceof EtcdError && error.code === StatusCode.UNAVAILABLE;
+  return isUnavailable || meridianCodeOf(error) === "OVERLOADED";
+}
+
+/** The same client, for work that goes on after it has left. */
+function staying(caller: Caller): Caller {
+  const { way, flow, address, certified, identities, token, traceparent } = caller;
+  const client = { way, flow, address, certified, identities, token, traceparent };
+  const { signal } = new AbortController();
+  const life = { deadlineAtMs: Infinity, signal, isGone: () => false, cut: () => undefined };
+  return { ...client, ...life, requiresLeader: false };
+}

@@ -1,0 +1,114 @@
+import { admitAll } from "@meridian/transport";
+import { expect, test } from "vitest";
+import { CallLine } from "../../../src/etcd/forwarding/call-line.ts";
+import { HostedLine } from "../../../src/etcd/forwarding/hosted-line.ts";
+import { ownWire } from "../../../src/etcd/mirror/own-wire.ts";
+import { loadMemberMethods, loadMethods } from "../../../src/etcd/protocol/protocol.ts";
+import { rules, type StreamName, type UnaryName } from "../../../src/etcd/protocol/rules.ts";
+import { type Message, threeSites } from "../support/sites.ts";
+
+const key = Buffer.from("key");
+
+test("the table has a row for each method of the protocol, and no client can call a step", () => {
+  const names = [...loadMemberMethods().values()].map(({ name }) => name);
+  expect(new Set([...names, "Watch/Create"])).toEqual(new Set(Object.keys(rules)));
+  expect([...loadMethods().keys()].filter((path) => path.includes("meridian"))).toEqual([]);
+});
+
+test("a member that is cut off answers exactly the methods that need no quorum", async () => {
+  const { scene, names, follower, settled } = await threeSites(5);
+  await settled(follower.call("Lease/LeaseGrant", { ID: 1, TTL: 600 }));
+  scene.isolate(names[1]!);
+  const leader = { name: key, key, rev: 1 };
+  const fields = { key, leader, lease: 1, TTL: 60, role: "role", user: "user", perm: { key } };
+  const isUnavailable = new Map<string, boolean>();
+  const methods = [...loadMemberMethods().values()].filter(
+    ({ name }) => name !== "Maintenance/MoveLeader",
+  );
+  const streams = methods.flatMap(({ name, isResponseStream }) => {
+    const isAuth = name.startsWith("Auth/");
+    const account = { name: "name", options: { no_password: true } };
+    const success = [{ request_put: { key } }];
+    const request = { ...fields, ID: 1, success, ...(isAuth ? account : { name: key }) };
+    if (isResponseStream) return [[name, follower.stream(name as StreamName, request)] as const];
+    follower.call(name as UnaryName, request).then(
+      () => isUnavailable.set(name, false),
+      ({ code }: { code: number }) => isUnavailable.set(name, code === 14),
+    );
+    return [];
+  });
+  await scene.run(16_000);
+  for (const [name, heard] of streams) isUnavailable.set(name, typeof heard[0] === "string");
+  const needsQuorum = methods.map(({ name, rule: { proof } }) => {
+    return [name, proof === "read-index" || proof === "leader"] as const;
+  });
+  expect(isUnavailable).toEqual(new Map(needsQuorum));
+});
+
+test("a watch at the leader reports no write that was acknowledged before it", async () => {
+  const { scene, leader, follower, settled } = await threeSites(40);
+  const put = (text: string) => settled(follower.call("KV/Put", { key, value: Buffer.from(text) }));
+  await put("before the watch");
+  const heard = leader.stream("Watch/Watch", { create_request: { key } }) as Message[];
+  await scene.run(1_000);
+  await put("after its start");
+  await scene.run(1_000);
+  const events = heard.flatMap((it) => it["events"] ?? []) as { kv: { value: Buffer } }[];
+  expect(events.map(({ kv }) => String(kv.value))).toEqual(["after its start"]);
+});
+
+test.for(["leader", "third"] as const)("the %s renews no lease that is revoked", async (at) => {
+  const { scene, follower, settled, ...doors } = await threeSites(40);
+  await settled(follower.call("Lease/LeaseGrant", { ID: 1, TTL: 600 }));
+  await settled(follower.call("Lease/LeaseGrant", { ID: 2, TTL: 5 }));
+  for (const ID of [1, 2]) {
+    await settled(follower.call("Lease/LeaseRevoke", { ID }));
+    const heard = doors[at].stream("Lease/LeaseKeepAlive", { ID });
+    await scene.run(1_000);
+    expect(heard).toMatchObject([{ ID, TTL: 0 }]);
+  }
+});
+
+test.for(["leader", "follower"] as const)("a late renewal at the %s is true", async (at) => {
+  const { scene, tier, settled, ...doors } = await threeSites(150);
+  const ids = Array.from({ length: 40 }, (_, place) => place + 1);
+  await settled(Promise.all(ids.map((ID) => doors[at].call("Lease/LeaseGrant", { ID, TTL: 6 }))));
+  await scene.run(4_500);
+  const renewals = [];
+  for (const ID of ids) {
+    renewals.push(doors[at].stream("Lease/LeaseKeepAlive", { ID }));
+    await scene.run(100);
+  }
+  await scene.run(1_000);
+  const ttls = renewals.map(([answer]) => (answer as Message)["TTL"] ?? answer);
+  expect(new Set(ttls)).toEqual(new Set([6, 0]));
+  expect(ttls.filter(Boolean)).toHaveLength(tier.leader!.tree.sessionCount);
+});
+
+/** Reads a key at the follower, for a door whose clients have seen `revision`. */
+async function readAfter(sites: Awaited<ReturnType<typeof threeSites>>, revision: number) {
+  const { clock } = sites.tier.member(sites.names[1]!);
+  const methods = loadMemberMethods();
+  const parts = { clock, service: sites.services[1]!, methods, admission: admitAll, node: "door" };
+  const wire = ownWire((frames) => new HostedLine(frames, parts));
+  const line = new CallLine(wire, parts, {}, { revision, term: 0, onShared: () => 0 }, clock);
+  const { path, request } = methods.get("/etcdserverpb.KV/Range")!;
+  const message = request.encode({ key, serializable: true }).finish();
+  const outcome = new Promise((resolve) => {
+    line.begin({ path }, { onMessage: () => resolve("served"), onEnd: resolve }, message);
+  });
+  return await sites.settled(outcome);
+}
+
+test("a member that lacks a revision which the door has seen sends the call back", async () => {
+  const sites = await threeSites(5);
+  sites.scene.isolate(sites.names[1]!);
+  await sites.settled(sites.leader.call("KV/Put", { key }));
+  const { revision } = sites.services[0]!;
+  expect(await readAfter(sites, revision)).toMatchObject({ code: "NOT_LEADER" });
+  sites.connect();
+  await sites.scene.run(5_000);
+  expect(await readAfter(sites, revision)).toBe("served");
+  // A read index proves that this one is from a history that was lost.
+  expect(await readAfter(sites, revision + 1_000)).toBe("served");
+});
