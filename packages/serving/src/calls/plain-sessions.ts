@@ -11,9 +11,8 @@ import type { Principal } from "../pipeline/call.ts";
 import { noLeader } from "../redirect.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
-import type { WriteOutcome } from "../writes/offered-write.ts";
 import { refuseLacking } from "../writes/write-check.ts";
-import type { Writes } from "../writes/writes.ts";
+import type { UnnumberedOutcome, Writes } from "../writes/writes.ts";
 import { type SessionName, sessionNamed } from "./call-digests.ts";
 
 /** A caller's use of a session. */
@@ -22,6 +21,10 @@ export interface SessionUse {
   readonly session: string;
   readonly principal: Principal;
   readonly deadlineAtMs: number;
+  /** See `UnaryOperation`. */
+  readonly isGone?: (() => boolean) | undefined;
+  /** See `UnaryOperation`. */
+  readonly isForwarded?: boolean | undefined;
 }
 
 /** The refusal of a string that OpenSession has not made. */
@@ -83,20 +86,25 @@ export class PlainSessions {
     if (step === SessionStep.RENEW && !("code" in this.#find(name))) this.#member.touch(name.id);
     const refusal = this.#refuseForeign(name, [path]) ?? this.#refuseZone(name, use);
     if (refusal !== undefined) return refusal;
-    if (step === SessionStep.OPEN) return await this.#open(name, timeoutMs || defaultTimeoutMs);
+    if (step === SessionStep.OPEN)
+      return await this.#open(name, timeoutMs || defaultTimeoutMs, use);
     if (step === SessionStep.RENEW) return await this.#renew(name, use);
     const found = await this.#findCurrent(name, use);
     if (step !== SessionStep.CLOSE) return "code" in found ? found : found.timeoutMs;
     if ("code" in found && found !== ended) return found;
     if (this.#member.tree.session(name.id) === undefined) return 0;
-    return (await this.#submit({ kind: "close-session", session: name.id })) ?? 0;
+    return (await this.#submit({ kind: "close-session", session: name.id }, use)) ?? 0;
   }
 
-  async #open({ id: session, secret }: SessionName, askedMs: number): Promise<number | Refusal> {
+  async #open(
+    { id: session, secret }: SessionName,
+    askedMs: number,
+    use: SessionUse,
+  ): Promise<number | Refusal> {
     const timeoutMs = this.#grant(askedMs);
     return (
       this.#writes.refuseRemembering("", "sessions") ??
-      (await this.#submit({ kind: "open-session", session, secret, timeoutMs })) ??
+      (await this.#submit({ kind: "open-session", session, secret, timeoutMs }, use)) ??
       timeoutMs
     );
   }
@@ -171,8 +179,11 @@ export class PlainSessions {
     return { code: "BAD_ARGUMENTS", message };
   }
 
-  async #submit(operation: Operation): Promise<Refusal | undefined> {
-    const outcome = await new Promise<WriteOutcome>((done) => this.#writes.submit(operation, done));
+  async #submit(operation: Operation, use: SessionUse): Promise<Refusal | undefined> {
+    const write = { operation, isDropped: use.isGone, isForwarded: use.isForwarded };
+    const outcome = await new Promise<UnnumberedOutcome>((done) => {
+      this.#writes.enter(write, use.deadlineAtMs, done);
+    });
     if (outcome.kind !== "applied") return noLeader(this.#member);
     const { result } = outcome.applied;
     return result.kind === "failed" ? result : undefined;

@@ -89,7 +89,7 @@ export class PlainWrites {
       if (outcome.kind === "applied" || outcome.kind === "short") return answer;
       if (outcome.kind !== "unknown") return doubt ?? answer;
       doubt = answer;
-    } while (this.#clock.nowMs() < deadlineAtMs);
+    } while (mayResend(write) && this.#clock.nowMs() < deadlineAtMs);
     return doubt;
   }
 
@@ -157,8 +157,9 @@ export class PlainWrites {
           (await this.#sessions.ownerFor(writtenPaths(operation), write)));
     if (typeof owner === "object") return { kind: "refused", refusal: owner };
     const proposed = { operation, identities, region, traceparent, owner, request, ticket };
+    const source = { client: principal, isDropped: write.isGone, isForwarded: write.isForwarded };
     return await new Promise((done) => {
-      this.#writes.propose({ ...proposed, client: principal }, deadlineAtMs, done);
+      this.#writes.propose({ ...proposed, ...source }, deadlineAtMs, done);
     });
   }
 
@@ -223,6 +224,11 @@ export class PlainWrites {
     const isRepeat = "applied" in outcome && outcome.applied.isRepeat === true;
     return { response: this.#writes.responseTo(outcome, operation), isRepeat };
   }
+}
+
+/** Only the node that holds the client's connection resends, and only while the caller waits. */
+function mayResend({ isForwarded, isGone }: PlainWrite): boolean {
+  return isForwarded !== true && isGone?.() !== true;
 }
 
 /**

@@ -45,8 +45,10 @@ export interface UnaryOperation {
   readonly traceparent: string;
   readonly deadlineAtMs: number;
   readonly memory?: Caller["memory"];
-  /** Whether the caller has left, so that nothing need wait for a position. */
+  /** Whether the caller has left, so that nothing waits for a position, or is sent again. */
   readonly isGone?: (() => boolean) | undefined;
+  /** Whether another node holds the client's connection. Only that node may resend a write. */
+  readonly isForwarded?: boolean | undefined;
   readonly ticket?: IWriteTicket | undefined;
 }
 
@@ -111,6 +113,7 @@ export class UnaryCalls {
       deadlineAtMs,
       memory: caller.memory,
       isGone: () => caller.isGone ?? caller.signal.aborted,
+      isForwarded: caller.isPassedOn,
     };
     let routed: Routed;
     if (call.refusal !== undefined) routed = this.refused(call.refusal);
@@ -141,6 +144,7 @@ export class UnaryCalls {
       deadlineAtMs,
       memory: memory && (() => memory(flow)),
       isGone: () => sender.isGone ?? sender.signal.aborted,
+      isForwarded: true,
       ticket,
     };
     const outdated = this.#pipeline.refuseOutdated(principal);
@@ -178,7 +182,7 @@ export class UnaryCalls {
   /** Carries an operation out in this node's cluster, or refuses it. Never rejects. */
   async carryOut(given: UnaryOperation): Promise<Routed> {
     if (!this.#member.takesPart) return this.refused(notAdmitted(this.#member));
-    const { request, principal, traceparent, deadlineAtMs, ticket } = given;
+    const { request, principal, traceparent, deadlineAtMs, ticket, isGone, isForwarded } = given;
     const { reads, writes, settlement } = this.#pipeline;
     const { addition } = request;
     const operation = addition ? additionOf(addition, this.#member.tree) : operationOf(request);
@@ -191,7 +195,16 @@ export class UnaryCalls {
       if (operation === undefined)
         return reads.execute(request, principal, deadlineAtMs, resolve, given);
       const { identities, region } = principal;
-      const write = { operation, identities, region, traceparent, ticket, client: principal };
+      const write = {
+        operation,
+        identities,
+        region,
+        traceparent,
+        ticket,
+        client: principal,
+        isDropped: isGone,
+        isForwarded,
+      };
       writes.execute(write, deadlineAtMs, resolve);
     });
     const isAudited = operation !== undefined;
