@@ -5,8 +5,8 @@ export interface UnaryOptions {
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
   /**
-   * Whether the call must run at most once. If the connection breaks after the request may have
-   * arrived, the outcome is UNKNOWN.
+   * Whether the call must run at most once, so that a connector never repeats it. A `Channel`
+   * reports UNKNOWN for such a call if the connection breaks after the request may have arrived.
    */
   readonly once: boolean;
 }

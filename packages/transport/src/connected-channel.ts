@@ -4,12 +4,16 @@ import {
   CoordinationService,
   LocalPlatformService,
   MeridianError,
+  type MeridianErrorOptions,
   PeerService,
   type Encodable,
-  type IRequest,
   type Method,
 } from "@meridian/wire";
 import type { ByteStream } from "./streams/byte-stream.ts";
+import type { CallRule } from "./calls/call-rule.ts";
+import { ruleOfMethod } from "./calls/method-rules.ts";
+import { ruleOfRequest } from "./calls/request-rules.ts";
+import { inDoubtIfSent, withoutConnection } from "./calls/unsent-calls.ts";
 import type { CallOptions, Channel, PlatformCalls } from "./channel.ts";
 import type { ChannelConnector } from "./channel-connector.ts";
 import { DetourConnector } from "./detours/detour-connector.ts";
@@ -41,17 +45,23 @@ export class ConnectedChannel implements Channel {
   relay: Channel["relay"] = (handler) => this.#open(PeerService.relay, handler);
 
   execute: Channel["execute"] = (request, options) =>
-    this.#call(CoordinationService.execute, { request }, options, isWrite(request));
+    this.#call(CoordinationService.execute, { request }, options, ruleOfRequest(request));
 
-  forward: Channel["forward"] = (call, options) =>
-    this.#call(PeerService.forward, call, options, true);
+  forward: Channel["forward"] = (call, options) => this.#call(PeerService.forward, call, options);
 
   forwardWatch: Channel["forwardWatch"] = (handler) =>
     this.#open(PeerService.forwardWatch, handler);
 
   passOn: Channel["passOn"] = (cluster, caller) => {
     const connector = this.#closed ? new RefusedConnector(closed()) : this.#connector;
-    return new DetourConnector(connector, cluster, caller);
+    const detour = new DetourConnector(connector, cluster, caller);
+    return {
+      open: (path) => detour.open(path),
+      call: (path, request, options) =>
+        detour.call(path, request, options).catch((error: unknown) => {
+          throw failureOf(error, options.once);
+        }),
+    };
   };
 
   status: Channel["status"] = (options) => this.#call(AdminService.status, {}, options);
@@ -64,12 +74,7 @@ export class ConnectedChannel implements Channel {
   audit: Channel["audit"] = (request, options) => this.#call(AdminService.audit, request, options);
 
   admin: Channel["admin"] = (method, request, options) =>
-    this.#call<object, object>(
-      AdminService[method] as Method<object, object>,
-      request,
-      options,
-      true,
-    );
+    this.#call<object, object>(AdminService[method] as Method<object, object>, request, options);
 
   usage: Channel["usage"] = (options) => this.#call(AdminService.usage, {}, options);
 
@@ -77,39 +82,39 @@ export class ConnectedChannel implements Channel {
     this.#call(AdminService.events, request, options);
 
   noteEvent: Channel["noteEvent"] = (request, options) =>
-    this.#call(AdminService.noteEvent, request, options, true);
+    this.#call(AdminService.noteEvent, request, options);
 
   quotas: Channel["quotas"] = (options) => this.#call(AdminService.quotas, {}, options);
 
   forcePromote: Channel["forcePromote"] = (request, options) =>
-    this.#call(AdminService.forcePromote, request, options, true);
+    this.#call(AdminService.forcePromote, request, options);
 
   transferLeadership: Channel["transferLeadership"] = (request, options) =>
-    this.#call(AdminService.transferLeadership, request, options, true);
+    this.#call(AdminService.transferLeadership, request, options);
 
   members: Channel["members"] = (options, known) =>
     this.#call(AdminService.members, known ?? {}, options);
 
   changeMembers: Channel["changeMembers"] = (request, options) =>
-    this.#call(AdminService.changeMembers, request, options, true);
+    this.#call(AdminService.changeMembers, request, options);
 
   holdLeadership: Channel["holdLeadership"] = (request, options) =>
-    this.#call(AdminService.holdLeadership, request, options, true);
+    this.#call(AdminService.holdLeadership, request, options);
 
   changeAuthority: Channel["changeAuthority"] = (request, options) =>
-    this.#call(AdminService.changeAuthority, request, options, true);
+    this.#call(AdminService.changeAuthority, request, options);
 
   raiseRevisions: Channel["raiseRevisions"] = (request, options) =>
-    this.#call(AdminService.raiseRevisions, request, options, true);
+    this.#call(AdminService.raiseRevisions, request, options);
 
   retireKey: Channel["retireKey"] = (request, options) =>
-    this.#call(AdminService.retireKey, request, options, true);
+    this.#call(AdminService.retireKey, request, options);
 
   finalizeUpgrade: Channel["finalizeUpgrade"] = (options) =>
     this.#call(AdminService.finalizeUpgrade, {}, options);
 
   standForElection: Channel["standForElection"] = (options) =>
-    this.#call(AdminService.standForElection, {}, options, true);
+    this.#call(AdminService.standForElection, {}, options);
 
   sessions: Channel["sessions"] = (request, options) =>
     this.#call(AdminService.sessions, request, options);
@@ -150,14 +155,20 @@ export class ConnectedChannel implements Channel {
     { path, request, response }: Method<Request, Response>,
     message: Encodable<Request>,
     { deadlineMs = DEADLINE_MS, signal }: CallOptions = {},
-    once = false,
+    { resend }: CallRule = ruleOfMethod(path),
   ): Promise<Response> {
+    const once = resend !== "freely";
     const bytes = request.encode(message);
     const refusal = tooLarge(bytes, request.name, this.#messageBytesMax);
     if (refusal !== undefined) throw refusal;
-    if (signal?.aborted === true) throw givenUp(signal);
+    if (signal?.aborted === true) throw givenUp(signal, { isUnsent: true });
     if (this.#closed) throw closed();
-    const answer = await this.#connector.call(path, bytes, { deadlineMs, signal, once });
+    let answer: Buffer;
+    try {
+      answer = await this.#connector.call(path, bytes, { deadlineMs, signal, once });
+    } catch (error) {
+      throw failureOf(error, once);
+    }
     try {
       return response.decode(answer);
     } catch (cause) {
@@ -166,8 +177,13 @@ export class ConnectedChannel implements Channel {
   }
 }
 
+function failureOf(error: unknown, once: boolean): unknown {
+  return once && error instanceof MeridianError ? inDoubtIfSent(error) : error;
+}
+
 function closed(): MeridianError {
-  return new MeridianError("REGION_UNAVAILABLE", "the channel is closed");
+  const description = `${withoutConnection}: the channel is closed`;
+  return new MeridianError("REGION_UNAVAILABLE", description, { isUnsent: true });
 }
 
 /** The stream that a closed channel returns. It has already ended. */
@@ -181,12 +197,15 @@ const CLOSED_STREAM: ByteStream = {
 };
 
 /** The error for a call that was cancelled by its caller. */
-export function givenUp(signal: AbortSignal): MeridianError {
-  return new MeridianError("UNKNOWN", "cancelled by the caller", { cause: signal.reason });
+export function givenUp(
+  signal: AbortSignal,
+  { isUnsent }: MeridianErrorOptions = {},
+): MeridianError {
+  const options = { cause: signal.reason as unknown, isAbandoned: true, isUnsent };
+  return new MeridianError("UNKNOWN", "cancelled by the caller", options);
 }
 
-/** Whether a request changes the tree. */
-export function isWrite(request: Encodable<IRequest>): boolean {
-  const { create, set, delete: remove, multi, setAccess } = request;
-  return (create ?? set ?? remove ?? multi ?? setAccess) !== undefined;
+/** The error for a call that its caller's deadline has ended. */
+export function overdue(description: string): MeridianError {
+  return new MeridianError("DEADLINE", description, { isAbandoned: true });
 }

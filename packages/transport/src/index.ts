@@ -43,7 +43,7 @@ export { overloadOf } from "./grpc/charges/call-charge.ts";
 export { InputAccount, type UnfinishedMessage } from "./input-account.ts";
 export { SERVER_LIMITS, type ServerLimits } from "./limits.ts";
 export { ListenError } from "./listen-error.ts";
-export { saysNeverSent } from "./never-sent.ts";
+export { saysNeverSent } from "./calls/unsent-calls.ts";
 export { Neighbours } from "./peers/neighbours.ts";
 export { Packer, unpack } from "./peers/packing.ts";
 export type {
@@ -104,7 +104,6 @@ export {
 } from "./flow.ts";
 export { admitBody, holdInput, isInputHeld } from "./grpc/input/held-input.ts";
 export { checkInvariant } from "./invariant.ts";
-export { isWrite } from "./connected-channel.ts";
 export { framedParts, frameOf, prefixBytes } from "./grpc/message-stream.ts";
 export { OpenStreams, streamsAtFirst } from "./grpc/open-streams.ts";
 export { narrowWindowBytes, StreamWindow } from "./grpc/input/stream-window.ts";
@@ -113,6 +112,8 @@ export { renewWornOut } from "./grpc/long-lives.ts";
 export { BegunMessage } from "./grpc/input/begun-message.ts";
 export { methodRefusal } from "./identity/method-guard.ts";
 export type { CallRule } from "./calls/call-rule.ts";
+export { methodRules } from "./calls/method-rules.ts";
+export { isWrite, type RequestKind, requestRules, ruleOfRequest } from "./calls/request-rules.ts";
 export { answerCall } from "./calls/coordination-calls.ts";
 export type { RecipeHandlers } from "./service.ts";
 export { secureContextOf } from "./grpc/credentials/secure-context.ts";

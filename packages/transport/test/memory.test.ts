@@ -141,7 +141,8 @@ describe("links that stay cut", () => {
     const client = new Recorder<IServerFrame>();
     network.openChannel("x:1", "a:1").session(client);
     await clock.run(1_100);
-    const { description } = (await client.closed) as MeridianError;
+    const { description, isUnsent = false } = (await client.closed) as MeridianError;
+    expect(isUnsent).toBe(never);
     expect([description, saysNeverSent(description)]).toEqual([description, never]);
   });
 

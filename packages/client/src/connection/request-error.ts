@@ -1,4 +1,3 @@
-import { saysNeverSent } from "@meridian/transport";
 import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
 import type { PendingRequest } from "./pending-request.ts";
 
@@ -49,8 +48,7 @@ export function endOfSession(error: MeridianError): MeridianError | undefined {
 
 /** Whether an error shows that a stream that ended before its welcome never reached a handler. */
 export function isWithoutEffect(error: MeridianError): boolean {
-  if (error.code === "UNAUTHENTICATED") return true;
-  return error.code === "REGION_UNAVAILABLE" && saysNeverSent(error.description);
+  return error.code === "UNAUTHENTICATED" || error.isUnsent === true;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { isWrite } from "@meridian/transport";
 import type { ClientContext } from "../client-context.ts";
 import type { Settle } from "../connection/pending-request.ts";
 import type { Pipeline } from "../connection/pipeline.ts";
@@ -28,12 +29,10 @@ export class RawSession {
    * use the request afterwards: the session fills in `id`, `sequence`, `deadlineMs` and `after`.
    */
   submit(request: DraftRequest, settle: Settle, deadlineMs?: number): void {
-    const { create, set, delete: deletion, multi, setAccess } = request;
-    const isWrite = (create ?? set ?? deletion ?? multi ?? setAccess) !== undefined;
     const nowMs = this.#context.runtime.nowMs();
     this.#pipeline.submit({
       request,
-      isWrite,
+      isWrite: isWrite(request),
       deadlineAtMs: nowMs + (deadlineMs ?? this.#context.deadlineMs),
       isFinal: true,
       origins: [this.#pipeline.name],

@@ -245,7 +245,7 @@ class FakeChannel implements ClientChannel {
     });
     if (server.isDown) {
       runtime.after(this.#fleet.latencyMs, () =>
-        end(new MeridianError("REGION_UNAVAILABLE", this.#fleet.refusal)),
+        end(new MeridianError("REGION_UNAVAILABLE", this.#fleet.refusal, { isUnsent: true })),
       );
     }
     return {

@@ -4,7 +4,7 @@ import type { AdminService } from "@meridian/wire";
 type Calls = typeof AdminService;
 type Handlers = Required<AdminHandlers>;
 
-/** How a node guards and audits one method of the Admin service. */
+/** How a node guards one method of the Admin service. It audits each method that has an effect. */
 export interface OperatorCall<Request> {
   /** Where `AdminHandlers` has the handler. By default, it has the method's name. */
   readonly at?: {
@@ -20,8 +20,6 @@ export interface OperatorCall<Request> {
    * - `fleet`: admins, and callers without an identity, as nodes are if certificates have no roles.
    */
   readonly admits: "anyone" | "tree" | "admins" | "fleet";
-  /** Whether the call changes nothing. Every other call is audited. */
-  readonly isRead?: true;
   /** Whether the handler leaves out what stores hide from the caller, so that tenants may call. */
   readonly isFiltered?: true;
   /** What the call acts on, for the `path` of its audit record. */
@@ -32,24 +30,24 @@ export interface OperatorCall<Request> {
 export const operatorCalls: {
   readonly [Name in keyof Calls]: OperatorCall<ReturnType<Calls[Name]["request"]["decode"]>>;
 } = {
-  status: { admits: "anyone", isRead: true },
-  topology: { admits: "anyone", isRead: true },
-  quotas: { admits: "anyone", isRead: true },
-  usage: { admits: "anyone", isRead: true },
-  doors: { admits: "admins", isRead: true },
-  audit: { admits: "admins", isRead: true },
+  status: { admits: "anyone" },
+  topology: { admits: "anyone" },
+  quotas: { admits: "anyone" },
+  usage: { admits: "anyone" },
+  doors: { admits: "admins" },
+  audit: { admits: "admins" },
   transferLeadership: { admits: "fleet" },
   standForElection: { admits: "fleet" },
   forcePromote: { admits: "fleet" },
   changeAuthority: { admits: "fleet", subjectOf: (it) => it.root },
   raiseRevisions: { admits: "fleet" },
   retireKey: { admits: "fleet", subjectOf: (it) => it.key },
-  members: { at: ["membership", "members"], admits: "anyone", isRead: true },
+  members: { at: ["membership", "members"], admits: "anyone" },
   changeMembers: { at: ["membership", "changeMembers"], admits: "fleet" },
   holdLeadership: { at: ["membership", "holdLeadership"], admits: "fleet" },
   finalizeUpgrade: { at: ["membership", "finalizeUpgrade"], admits: "fleet" },
-  zones: { at: ["zones", "list"], admits: "tree", isRead: true },
-  planZone: { at: ["zones", "plan"], admits: "tree", isRead: true },
+  zones: { at: ["zones", "list"], admits: "tree" },
+  planZone: { at: ["zones", "plan"], admits: "tree" },
   putZone: { at: ["zones", "put"], admits: "tree", subjectOf: (it) => it.zone?.prefix ?? "" },
   removeZone: { at: ["zones", "remove"], admits: "tree", subjectOf: (it) => it.prefix },
   moveZone: { at: ["zones", "move"], admits: "tree", subjectOf: (it) => it.prefix },
@@ -57,8 +55,8 @@ export const operatorCalls: {
   removeGroup: { at: ["zones", "removeGroup"], admits: "tree", subjectOf: (it) => it.group },
   addRegion: { at: ["zones", "addRegion"], admits: "tree", subjectOf: (it) => it.region },
   removeRegion: { at: ["zones", "removeRegion"], admits: "tree", subjectOf: (it) => it.region },
-  stores: { at: ["stores", "list"], admits: "admins", isRead: true, isFiltered: true },
-  measureStore: { at: ["stores", "measure"], admits: "fleet", isRead: true },
+  stores: { at: ["stores", "list"], admits: "admins", isFiltered: true },
+  measureStore: { at: ["stores", "measure"], admits: "fleet" },
   createStore: {
     at: ["stores", "create"],
     admits: "admins",
@@ -68,8 +66,8 @@ export const operatorCalls: {
   setStore: { at: ["stores", "set"], admits: "admins", subjectOf: (it) => it.store?.name ?? "" },
   restoreStore: { at: ["stores", "restore"], admits: "admins", subjectOf: (it) => it.name },
   workOnStore: { at: ["stores", "work"], admits: "fleet", subjectOf: (it) => it.step?.root ?? "" },
-  sessions: { at: ["roster", "list"], admits: "admins", isRead: true },
+  sessions: { at: ["roster", "list"], admits: "admins" },
   endSession: { at: ["roster", "end"], admits: "admins" },
-  events: { at: ["events", "list"], admits: "admins", isRead: true },
+  events: { at: ["events", "list"], admits: "admins" },
   noteEvent: { at: ["events", "note"], admits: "admins" },
 };

@@ -1,4 +1,4 @@
-import type { AdminHandlers, Caller } from "@meridian/transport";
+import { type AdminHandlers, type Caller, methodRules } from "@meridian/transport";
 import {
   type AccessRules,
   isSuper,
@@ -44,7 +44,9 @@ export function withOperatorRules(
     if (handler === undefined) continue;
     const target = (group === undefined ? ruled : (ruled[group] ??= {})) as Handlers;
     const named = { ...call, action, audit };
-    target[name] = guarded(audited(handler, named), named, rules, guard);
+    const { effect } = methodRules.AdminService[action as keyof typeof operatorCalls];
+    const recorded = effect === "none" ? handler : audited(handler, named);
+    target[name] = guarded(recorded, named, rules, guard);
   }
   return { ...admin, ...ruled };
 }
@@ -57,8 +59,7 @@ function isTurnedDown(error: unknown): boolean {
   return code === "CHANGE_EARLY" || code === "CHANGE_REFUSED" || isFinal(error);
 }
 
-function audited(handler: Handler, { action, isRead, subjectOf, audit }: NamedCall): Handler {
-  if (isRead) return handler;
+function audited(handler: Handler, { action, subjectOf, audit }: NamedCall): Handler {
   return async (...parameters) => {
     const act = { action, path: subjectOf?.(parameters[0] as never) ?? "", isRefused: false };
     const caller = parameters.at(-1) as Caller;

@@ -216,14 +216,3 @@ function partsOf({ requests }: IClientFrame): number {
 export function isHeartbeat({ requests, goodbye }: IClientFrame): boolean {
   return requests.length === 1 && requests[0]?.ping !== undefined && !goodbye;
 }
-
-/** Whether a request is one of the writes that a session numbers. */
-export function isWrite(request: IRequest): boolean {
-  return (
-    request.set !== undefined ||
-    request.create !== undefined ||
-    request.delete !== undefined ||
-    request.multi !== undefined ||
-    request.setAccess !== undefined
-  );
-}

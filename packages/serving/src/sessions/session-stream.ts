@@ -4,6 +4,7 @@ import {
   type Caller,
   type Flow,
   type FrameHandler,
+  isWrite,
   largeMessageBytes,
 } from "@meridian/transport";
 import {
@@ -31,7 +32,7 @@ import { SessionWatches, tooSlow } from "../watches/session-watches.ts";
 import type { Progress } from "../watches/watch-origins.ts";
 import { InputTimes } from "./input-times.ts";
 import type { ReadingStream } from "./reader-balance.ts";
-import { type InputOwner, isHeartbeat, isWrite, SessionInput } from "./session-input.ts";
+import { type InputOwner, isHeartbeat, SessionInput } from "./session-input.ts";
 import { SessionOrder } from "./session-order.ts";
 import { SessionWrites } from "./session-writes.ts";
 import { StreamCharges } from "./stream-charges.ts";

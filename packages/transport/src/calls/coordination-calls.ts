@@ -13,6 +13,7 @@ import {
 import { largeMessageBytes } from "../flow.ts";
 import type { CoordinationHandlers, ForwardedHandlers } from "../service.ts";
 import type { Caller } from "../streams/stream.ts";
+import { ruleOfRequest } from "./request-rules.ts";
 import { unaryCall, type UnaryCall } from "./unary-call.ts";
 
 /** The unary methods of the Coordination service: Execute, and one method for each operation. */
@@ -63,7 +64,8 @@ export async function answerCall(
   options: ICallOptions | undefined,
   caller: Caller,
 ): Promise<Answer> {
-  if (!hasOperation(request)) {
+  const carrier = ruleOfRequest(request)?.carrier;
+  if (carrier !== "execute" && carrier !== "both") {
     const message = "the request has no operation, or the operation requires a stream";
     throw new MeridianError("BAD_ARGUMENTS", message);
   }
@@ -111,15 +113,4 @@ function hasLargeValue({ response }: Answer): boolean {
     0,
   );
   return (bytes ?? response?.node?.data?.byteLength ?? 0) >= largeMessageBytes;
-}
-
-/** Whether a request contains a unary operation, that is, one with a single response. */
-function hasOperation(request: IRequest): boolean {
-  const { create, set, delete: deletion, multi, get, exists, children, sync } = request;
-  const { setAccess, getAccess, descendants, fitZones, zoneDigest, keepSessions } = request;
-  const operations: unknown[] = [create, set, deletion, multi, get, exists, children, sync];
-  operations.push(setAccess, getAccess, descendants, fitZones, zoneDigest, keepSessions);
-  operations.push(request.moveZone, request.changeRegion, request.readRate, request.receipts);
-  operations.push(request.addition, request.sessionCall, request.leaseZones);
-  return operations.some((operation) => operation !== undefined);
 }

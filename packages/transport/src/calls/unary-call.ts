@@ -1,7 +1,8 @@
-import type { Encodable, Method } from "@meridian/wire";
+import { type Encodable, MeridianError, type Method } from "@meridian/wire";
 import { decodeBounded } from "../streams/framed-stream.ts";
 import type { Eventually } from "../service.ts";
 import type { Caller } from "../streams/stream.ts";
+import { fromHandler } from "./unsent-calls.ts";
 
 /**
  * An encoded message. A message with a large value is split into parts that share the value's
@@ -27,8 +28,12 @@ export function unaryCall<Request, Response>(
     path,
     async answer(bytes, bytesMax, caller) {
       const message = decodeBounded(bytes, request, bytesMax, caller);
-      const answer = await handle(message, caller);
-      return isLarge?.(answer) === true ? response.encodeParts(answer) : response.encode(answer);
+      try {
+        const answer = await handle(message, caller);
+        return isLarge?.(answer) === true ? response.encodeParts(answer) : response.encode(answer);
+      } catch (error) {
+        throw error instanceof MeridianError ? fromHandler(error) : error;
+      }
     },
   };
 }

@@ -1,13 +1,21 @@
 import { DetourFrame, type IDetourOpening, MeridianError, WireError } from "@meridian/wire";
+import { fromDetour } from "../calls/unsent-calls.ts";
 import type { ByteStream, ByteStreamEvents } from "../streams/byte-stream.ts";
+
+/** What one end of a detour's stream needs. */
+interface DetourEnd {
+  /** On a server: receives the first frame, and must call `listen` or `abort`. */
+  readonly onOpening?: (opening: IDetourOpening | undefined) => void;
+  /** On a client: whether the node at the other end serves the stream itself. */
+  readonly isLastHop?: boolean;
+}
 
 /** The stream of a carried method, inside the stream of a detour. */
 export class DetourBytes implements ByteStream {
   readonly #outer: ByteStream;
   #events: ByteStreamEvents | undefined;
 
-  /** On a server, `onOpening` receives the first frame, and must call `listen` or `abort`. */
-  constructor(outer: ByteStream, onOpening?: (opening: IDetourOpening | undefined) => void) {
+  constructor(outer: ByteStream, { onOpening, isLastHop = false }: DetourEnd) {
     this.#outer = outer;
     let open = onOpening;
     outer.listen({
@@ -23,7 +31,7 @@ export class DetourBytes implements ByteStream {
       drained: () => this.#events?.drained?.(),
       ended: (error) => {
         if (this.#events === undefined) outer.end();
-        else this.#events.ended(error && fromDetour(error));
+        else this.#events.ended(error && fromDetour(error, isLastHop));
       },
     });
   }
@@ -74,15 +82,4 @@ export class DetourBytes implements ByteStream {
 /** A view of bytes as a buffer. */
 export function bufferOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, byteLength);
-}
-
-/** The error for a call that a detour has not delivered. See `saysNeverSent`. */
-export function noDetour(why: string): MeridianError {
-  return new MeridianError("REGION_UNAVAILABLE", `no detour: ${why}`);
-}
-
-/** Tells an earlier release, which lacks the service, from a refusal by the carried method. */
-export function fromDetour(error: MeridianError): MeridianError {
-  const isOlder = error.code === "UNSUPPORTED" && error.cause !== undefined;
-  return isOlder ? noDetour("a node on the way runs an earlier release") : error;
 }

@@ -1,9 +1,10 @@
 import { DetourFrame, DetourService, type MeridianError } from "@meridian/wire";
+import { fromDetour } from "../calls/unsent-calls.ts";
 import type { ChannelConnector, UnaryOptions } from "../channel-connector.ts";
 import { identityUri } from "../identity/identity.ts";
 import type { ByteStream } from "../streams/byte-stream.ts";
 import type { Caller } from "../streams/stream.ts";
-import { bufferOf, DetourBytes, fromDetour } from "./detour-bytes.ts";
+import { bufferOf, DetourBytes } from "./detour-bytes.ts";
 
 /** Carries calls and streams to a cluster through the node that another connector reaches. */
 export class DetourConnector implements ChannelConnector {
@@ -20,7 +21,7 @@ export class DetourConnector implements ChannelConnector {
 
   open(path: string): ByteStream {
     const outer = this.#via.open(DetourService.open.path);
-    const carried = new DetourBytes(outer);
+    const carried = new DetourBytes(outer, { isLastHop: this.#isLastHop });
     outer.write(this.#opening(path));
     return carried;
   }
@@ -28,12 +29,16 @@ export class DetourConnector implements ChannelConnector {
   async call(path: string, request: Buffer, options: UnaryOptions): Promise<Buffer> {
     const answer = await this.#via
       .call(DetourService.call.path, this.#opening(path, request), options)
-      .catch((error: MeridianError) => Promise.reject(fromDetour(error)));
+      .catch((error: MeridianError) => Promise.reject(fromDetour(error, this.#isLastHop)));
     return bufferOf(DetourFrame.decode(answer).message);
   }
 
   close(): void {
     this.#via.close();
+  }
+
+  get #isLastHop(): boolean {
+    return this.#caller !== undefined;
   }
 
   #opening(path: string, message?: Buffer): Buffer {

@@ -1,31 +1,17 @@
-import {
-  AdminService,
-  ChangesService,
-  CoordinationService,
-  DetourService,
-  type IDetourOpening,
-  MeridianError,
-} from "@meridian/wire";
-import { unaryCall, type UnaryCall } from "../calls/unary-call.ts";
+import { DetourFrame, DetourService, type IDetourOpening, MeridianError } from "@meridian/wire";
+import { ruleOfMethod } from "../calls/method-rules.ts";
+import type { UnaryCall } from "../calls/unary-call.ts";
+import { fromHandler, noDetour } from "../calls/unsent-calls.ts";
 import { parseIdentity } from "../identity/identity.ts";
 import type { ByteStream } from "../streams/byte-stream.ts";
+import { decodeBounded } from "../streams/framed-stream.ts";
 import type { Caller } from "../streams/stream.ts";
-import { bufferOf, DetourBytes, noDetour } from "./detour-bytes.ts";
+import { bufferOf, DetourBytes } from "./detour-bytes.ts";
 import { DetourPipe } from "./detour-pipe.ts";
 import type { DetourMember, Detours } from "./detours.ts";
 
 /** Serves a stream of a method. */
 export type ByteAcceptor = (bytes: ByteStream, caller: Caller) => void;
-
-/** The methods that a detour carries for callers other than nodes. Any caller may call them. */
-const clientPaths: ReadonlySet<string> = new Set(
-  [
-    CoordinationService.session,
-    ChangesService.follow,
-    AdminService.topology,
-    AdminService.status,
-  ].map(({ path }) => path),
-);
 
 /** Serves the Detour service: passes calls on, or serves those for the node's own cluster. */
 export class DetourServer {
@@ -40,22 +26,23 @@ export class DetourServer {
     this.#messageBytesMax = messageBytesMax;
   }
 
-  /** The method `Call`. Its request may exceed the size of the carried one. */
-  get call(): UnaryCall {
-    const call = unaryCall(DetourService.call, async ({ opening, message }, sender) => {
+  /**
+   * The method `Call`. Its request may exceed the size of the carried one. Unlike a handler, it may
+   * answer that the carried call was not sent.
+   */
+  readonly call: UnaryCall = {
+    path: DetourService.call.path,
+    answer: async (bytes, bytesMax, sender) => {
+      const { opening, message } = decodeBounded(bytes, DetourFrame, 2 * bytesMax, sender);
       const route = this.#route(opening, sender);
       if (route instanceof MeridianError) throw route;
-      return { message: await this.#answer(route, bufferOf(message)) };
-    });
-    return {
-      ...call,
-      answer: (bytes, bytesMax, caller) => call.answer(bytes, 2 * bytesMax, caller),
-    };
-  }
+      return DetourFrame.encode({ message: await this.#answer(route, bufferOf(message)) });
+    },
+  };
 
   /** The method `Open`. */
   readonly open: ByteAcceptor = (outer, sender) => {
-    const carried: DetourBytes = new DetourBytes(outer, (opening) => {
+    const onOpening = (opening: IDetourOpening | undefined): void => {
       const route = this.#route(opening, sender);
       if (route instanceof MeridianError) return carried.abort(route);
       const { cluster, path, caller } = route;
@@ -63,7 +50,8 @@ export class DetourServer {
       const accept = this.streams.get(path);
       if (accept === undefined) carried.abort(unknown(path));
       else accept(carried, caller);
-    });
+    };
+    const carried = new DetourBytes(outer, { onOpening });
   };
 
   #route(opening: IDetourOpening | undefined, sender: Caller): Route | MeridianError {
@@ -71,7 +59,7 @@ export class DetourServer {
       return new MeridianError("BAD_ARGUMENTS", "the first frame of a detour needs an opening");
     }
     const { cluster, path, caller } = opening;
-    if (!mayBeNode(sender) && (caller !== undefined || !clientPaths.has(path))) {
+    if (!mayBeNode(sender) && (caller !== undefined || ruleOfMethod(path).isDetoured !== true)) {
       return new MeridianError("PERMISSION_DENIED", `only nodes may pass ${path} on in this way`);
     }
     const isHere = cluster === this.#detours.cluster;
@@ -121,7 +109,7 @@ export class DetourServer {
     return this.#detours
       .through(cluster, signal, (member, abandoned) => ((hasLeft = true), use(member, abandoned)))
       .catch((error: MeridianError) =>
-        Promise.reject(hasLeft ? error : noDetour(error.description)),
+        Promise.reject(hasLeft ? fromHandler(error) : noDetour(error.description)),
       );
   }
 }

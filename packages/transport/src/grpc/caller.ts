@@ -80,5 +80,6 @@ export class GrpcCaller implements Caller {
 }
 
 function gone(): MeridianError {
-  return new MeridianError("DEADLINE", "the caller disconnected or its deadline passed");
+  const description = "the caller disconnected or its deadline passed";
+  return new MeridianError("DEADLINE", description, { isAbandoned: true });
 }

@@ -5,7 +5,7 @@ import type { Channel } from "../channel.ts";
 import type { ChannelConnector, UnaryOptions } from "../channel-connector.ts";
 import { isLoopback } from "../address.ts";
 import { RefusedConnector } from "../refused-connector.ts";
-import { ConnectedChannel, givenUp } from "../connected-channel.ts";
+import { ConnectedChannel, givenUp, overdue } from "../connected-channel.ts";
 import { DetourConnector } from "../detours/detour-connector.ts";
 import { SERVER_LIMITS } from "../limits.ts";
 import { dnsTroubleWith, noteReached } from "../names/name-resolver.ts";
@@ -19,7 +19,7 @@ import { nodeKey } from "./connection-gate.ts";
 import { asIs } from "./definition.ts";
 import { TIMER_MS_MAX } from "./long-lives.ts";
 import { platformKey } from "./admission/platform-guard.ts";
-import { errorOfStatus, neverSent } from "./status.ts";
+import { errorOfStatus } from "./status.ts";
 
 const { READY } = grpc.connectivityState;
 
@@ -178,13 +178,13 @@ export class GrpcConnector implements ChannelConnector {
         clearTimeout(timer);
         signal?.removeEventListener("abort", abort);
         if (error === null && answer !== undefined) resolve(answer);
-        else reject(failure(error, once, this.#dnsTrouble()));
+        else reject(failure(error, this.#dnsTrouble()));
       };
       // This timer enforces the deadline. grpc-js would reset each call at its deadline, just when
       // the server, which also knows the deadline, is about to end it.
       const timer = afterAtMost(deadlineMs, () => {
         const causes = [`no response within ${deadlineMs} ms`, this.#dnsTrouble()];
-        giveUp(new MeridianError("DEADLINE", causes.filter(Boolean).join(", and ")));
+        giveUp(overdue(causes.filter(Boolean).join(", and ")));
         setTimeout(() => this.#calls.has(call) && this.#resets.cancel(call), LATE_MS).unref();
       });
       let call = this.#send(path, request, metadata, done);
@@ -261,11 +261,7 @@ function timeoutMetadata(deadlineMs: number): grpc.Metadata {
   return metadata;
 }
 
-function failure(error: ServiceError | null, once: boolean, dnsTrouble: string): MeridianError {
+function failure(error: ServiceError | null, dnsTrouble: string): MeridianError {
   if (error === null) return new MeridianError("CORRUPT", "the server sent no response");
-  const found = errorOfStatus(error, dnsTrouble);
-  if (!once || found.code !== "REGION_UNAVAILABLE" || neverSent(error)) return found;
-  const description =
-    "the connection was lost, " + `and the request may have been applied: ${error.details}`;
-  return new MeridianError("UNKNOWN", description, { cause: error });
+  return errorOfStatus(error, dnsTrouble);
 }

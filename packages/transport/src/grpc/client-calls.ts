@@ -5,6 +5,7 @@ import {
   type ServerHttp2Stream,
 } from "node:http2";
 import { CoordinationService, PeerService } from "@meridian/wire";
+import { ruleOfMethod } from "../calls/method-rules.ts";
 import { machineClock } from "../clock.ts";
 import { type AdmissionControl, admitAll, type AnswerMemory, requestCost } from "../flow.ts";
 import { provedBy } from "../identity/proved-identities.ts";
@@ -13,7 +14,6 @@ import type { Caller } from "../streams/stream.ts";
 import { proofOf } from "./admission/proof.ts";
 import { refuseStream } from "./admission/refuse-stream.ts";
 import { CallCharge, overloadOf } from "./charges/call-charge.ts";
-import { kindOf } from "./charges/call-kinds.ts";
 import { ConnectionCharge } from "./charges/connection-charge.ts";
 import { isCallOfNode } from "./connection-gate.ts";
 import type { ConnectionInput } from "./input/connection-input.ts";
@@ -29,15 +29,6 @@ import { OpenStreams, type StreamBounds } from "./open-streams.ts";
  */
 const refusedMax = 4_096;
 
-/** The calls that may return a list, or a value that another node has sent. */
-const listingPaths: ReadonlySet<string> = new Set(
-  [
-    CoordinationService.execute,
-    CoordinationService.children,
-    CoordinationService.get,
-    PeerService.forward,
-  ].map(({ path }) => path),
-);
 const closedFlow = admitAll.flow({ address: "", identities: [] });
 
 type StreamEvent = [
@@ -98,11 +89,12 @@ export class ClientCalls {
       const { ":path": path = "" } = headers;
       renewWornOut(session, stream);
       dropEndlessTimeout(headers);
-      const kind = kindOf(path);
+      const rule = ruleOfMethod(path);
+      const kind = rule.charge;
       if (!connection.isOfNode) identify(headers);
       const charge = connection.isOfNode
         ? undefined
-        : new CallCharge(stream, kind, connection.flow);
+        : new CallCharge(stream, rule, connection.flow);
       if (charge !== undefined && !connection.admit(charge, kind, metadataBytesOf(rawHeaders))) {
         return this.#refuse(stream, charge, connection);
       }
@@ -137,7 +129,7 @@ export class ClientCalls {
 
   /** See `Caller.memory`. */
   memoryOf(call: object, path: string): Caller["memory"] {
-    if (!listingPaths.has(path)) return undefined;
+    if (ruleOfMethod(path).isListing !== true) return undefined;
     let memory: AnswerMemory | undefined;
     return (given) => {
       if (memory !== undefined) return memory;

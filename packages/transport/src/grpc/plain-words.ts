@@ -1,5 +1,4 @@
-/** The message prefix for a call that never had a connection. */
-export const withoutConnection = "no connection";
+import { librarySaysUnsent, withoutConnection } from "../calls/unsent-calls.ts";
 
 /** Readable descriptions of a connection's system errors. */
 const reasons: Readonly<Record<string, string>> = {
@@ -51,9 +50,7 @@ export function inPlainWords(details: string, dnsTrouble = ""): string {
   const [, name, trouble = "the host name does not resolve"] =
     /^Name resolution failed for target (?:dns:)?(\S+)(?: \((.+)\))?/.exec(details) ?? [];
   if (name !== undefined) return `${withoutConnection} to ${name}: ${trouble}`;
-  if (/^(Channel closed|Failed to parse DNS address)/.test(details)) {
-    return `${withoutConnection}: ${dnsTrouble || details}`;
-  }
+  if (librarySaysUnsent(details)) return `${withoutConnection}: ${dnsTrouble || details}`;
   if (details.startsWith("Deadline exceeded")) return "no response before the deadline";
   if (/^(The server does not implement the method|unknown (service|method)) /.test(details)) {
     return "the server is not a Meridian node, or runs an earlier release";

@@ -7,7 +7,7 @@ import {
   grpcStatusOf,
   type MeridianErrorCode,
 } from "@meridian/wire";
-import { saysNeverSent } from "../never-sent.ts";
+import { librarySaysUnsent } from "../calls/unsent-calls.ts";
 import type { MessageFault } from "./message-stream.ts";
 import { inPlainWords } from "./plain-words.ts";
 
@@ -66,7 +66,9 @@ export function errorOfStatus(status: GrpcStatus, dnsTrouble = ""): MeridianErro
       // Treat unreadable details as missing.
     }
   }
-  return new MeridianError(codeOf(status), inPlainWords(status.details, dnsTrouble), { cause });
+  const description = inPlainWords(status.details, dnsTrouble);
+  const isUnsent = status.code === grpc.status.UNAVAILABLE && librarySaysUnsent(status.details);
+  return new MeridianError(codeOf(status), description, { cause, isUnsent });
 }
 
 function codeOf({ code, details }: GrpcStatus): MeridianErrorCode {
@@ -88,9 +90,4 @@ export function faultStatus(why: MessageFault, messageBytesMax: number): GrpcSta
   }
   const details = `Received message larger than max (${messageBytesMax})`;
   return { code: grpc.status.RESOURCE_EXHAUSTED, details };
-}
-
-/** Whether a status proves that the server never received the request. */
-export function neverSent(status: GrpcStatus): boolean {
-  return status.code === grpc.status.UNAVAILABLE && saysNeverSent(status.details);
 }

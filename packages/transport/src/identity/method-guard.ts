@@ -1,24 +1,6 @@
-import { AdminService, LocalPlatformService, MeridianError, PeerService } from "@meridian/wire";
+import { MeridianError } from "@meridian/wire";
+import { ruleOfMethod } from "../calls/method-rules.ts";
 import { identityUri, type Identity } from "./identity.ts";
-
-/** Methods that only nodes of the platform may call. */
-const internal: ReadonlySet<string> = pathsOf(PeerService);
-
-/** The read-only methods of the Admin service. */
-const { status, topology, members, quotas, zones, sessions, doors, events, usage } = AdminService;
-const { stores } = AdminService;
-const observing: ReadonlySet<string> = new Set(
-  [status, topology, members, quotas, zones, sessions, doors, events, usage, stores].map(
-    ({ path }) => path,
-  ),
-);
-
-/** Methods that change the fleet. Only nodes and admins may call them. */
-const changing: ReadonlySet<string> = new Set(
-  [...pathsOf(AdminService), ...pathsOf(LocalPlatformService)].filter(
-    (path) => !observing.has(path),
-  ),
-);
 
 /**
  * The reason why a caller may not call a method, or undefined if it may. Servers with certificates
@@ -38,10 +20,11 @@ export function methodRefusal(
   const mismatch = otherPlatform(caller, own);
   if (mismatch !== undefined) return denied(mismatch);
   const uri = identityUri(caller);
-  if (internal.has(path) && caller.role !== "node") {
+  const { role } = ruleOfMethod(path);
+  if (role === "node" && caller.role !== "node") {
     return denied(`${path} may be called only by nodes of the platform, not by ${uri}`);
   }
-  if (changing.has(path) && caller.role === "client") {
+  if (role === "admin" && caller.role === "client") {
     return denied(`${path} requires an admin certificate, found ${uri}`);
   }
   return undefined;
@@ -62,16 +45,13 @@ export function otherPlatform(caller: Identity, own: Identity): string | undefin
  */
 function refusalOfToken(path: string, proved: readonly string[]): MeridianError | undefined {
   const who = proved[0] ?? "";
-  if (internal.has(path))
+  const { role } = ruleOfMethod(path);
+  if (role === "node")
     return denied(`${path} may be called only by nodes of the platform, not by ${who}`);
-  if (!changing.has(path) || proved.includes("role:admin")) return undefined;
+  if (role === "client" || proved.includes("role:admin")) return undefined;
   return denied(`${path} requires the admin role; ${who} is not in \`tokens.admins\``);
 }
 
 function denied(message: string): MeridianError {
   return new MeridianError("PERMISSION_DENIED", message);
-}
-
-function pathsOf(service: Readonly<Record<string, { readonly path: string }>>): Set<string> {
-  return new Set(Object.values(service).map(({ path }) => path));
 }

@@ -2,7 +2,7 @@ import { MeridianError } from "@meridian/wire";
 import type { ByteStream } from "../streams/byte-stream.ts";
 import type { ChannelConnector, UnaryOptions } from "../channel-connector.ts";
 import type { TransportClock } from "../clock.ts";
-import { givenUp } from "../connected-channel.ts";
+import { givenUp, overdue } from "../connected-channel.ts";
 import type { ConnectionEnd } from "./connection.ts";
 import type { Dial, Opening } from "./opening.ts";
 
@@ -22,15 +22,8 @@ export class MemoryChannelConnector implements ChannelConnector {
   }
 
   call(path: string, request: Buffer, options: UnaryOptions): Promise<Buffer> {
-    const { deadlineMs, signal, once } = options;
-    let reached = false;
-    const end = this.#open({
-      path,
-      deadlineMs,
-      reached: () => {
-        reached = true;
-      },
-    });
+    const { deadlineMs, signal } = options;
+    const end = this.#open({ path, deadlineMs });
     return new Promise((resolve, reject) => {
       const fail = (error: MeridianError): void => {
         stop();
@@ -41,7 +34,7 @@ export class MemoryChannelConnector implements ChannelConnector {
         if (signal !== undefined) fail(givenUp(signal));
       };
       const cancel = this.#clock.after(deadlineMs, () => {
-        fail(new MeridianError("DEADLINE", `no response within ${deadlineMs} ms`));
+        fail(overdue(`no response within ${deadlineMs} ms`));
       });
       const stop = (): void => {
         cancel();
@@ -55,8 +48,7 @@ export class MemoryChannelConnector implements ChannelConnector {
         },
         ended: (error) => {
           stop();
-          if (error?.code === "REGION_UNAVAILABLE" && once && reached) reject(openFate(error));
-          else reject(error ?? new MeridianError("CORRUPT", "the server sent no response"));
+          reject(error ?? new MeridianError("CORRUPT", "the server sent no response"));
         },
       });
       end.write(request);
@@ -76,10 +68,4 @@ export class MemoryChannelConnector implements ChannelConnector {
     this.#ends.add(client);
     return client;
   }
-}
-
-function openFate(cause: MeridianError): MeridianError {
-  const description =
-    "the connection was lost, " + `and the request may have been applied: ${cause.description}`;
-  return new MeridianError("UNKNOWN", description, { cause });
 }

@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import { MeridianError, type MeridianErrorOptions } from "@meridian/wire";
 import type { ByteStream, ByteStreamEvents } from "../streams/byte-stream.ts";
 import type { TransportClock } from "../clock.ts";
 import { Pipe, type Link } from "./pipe.ts";
@@ -169,9 +169,9 @@ export class Connection {
   }
 
   /** Breaks the connection. Both ends receive an error, and messages in flight are lost. */
-  break(why: string): void {
+  break(why: string, { isUnsent }: MeridianErrorOptions = {}): void {
     this.#release();
-    const error = new MeridianError("REGION_UNAVAILABLE", why);
+    const error = new MeridianError("REGION_UNAVAILABLE", why, { isUnsent });
     this.#clock.after(0, () => {
       this.client.finish(error);
       this.server.finish(error);

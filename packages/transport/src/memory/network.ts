@@ -1,4 +1,5 @@
 import { MeridianError, parseDetour } from "@meridian/wire";
+import { withoutConnection } from "../calls/unsent-calls.ts";
 import type { Channel } from "../channel.ts";
 import type { TransportClock } from "../clock.ts";
 import { ConnectedChannel } from "../connected-channel.ts";
@@ -182,7 +183,8 @@ export class MemoryNetwork {
   #expire(connection: Connection, links: readonly Link[], hasArrived: () => boolean): void {
     this.#clock.after(this.#detectMs, () => {
       if (!links.some((link) => link.state.cut)) return;
-      connection.break(hasArrived() ? unheard : "no connection: timed out");
+      if (hasArrived()) connection.break(unheard);
+      else connection.break(`${withoutConnection}: timed out`, { isUnsent: true });
     });
   }
 }
@@ -191,5 +193,6 @@ export class MemoryNetwork {
 const unheard = "the keep-alive timed out";
 
 function noServerAt(address: string): MeridianError {
-  return new MeridianError("REGION_UNAVAILABLE", `no server at ${address}`, { hint: noServerHint });
+  const options = { hint: noServerHint, isUnsent: true };
+  return new MeridianError("REGION_UNAVAILABLE", `no server at ${address}`, options);
 }

@@ -6,11 +6,6 @@ export interface Opening {
   readonly path: string;
   /** Time until the caller's deadline. */
   readonly deadlineMs?: number;
-  /**
-   * Runs when the server accepts the connection. From then on, the server may have acted on a
-   * request.
-   */
-  readonly reached?: () => void;
   /** Runs on the caller's side after the server has accepted the connection. */
   readonly accepted?: () => void;
   /** For snapshots: runs on the caller's side whenever the server is ready for the next chunk. */

@@ -67,7 +67,6 @@ export class MemoryServer {
       end.abort(new MeridianError("UNSUPPORTED", `unknown method ${opening.path}`));
       return;
     }
-    opening.reached?.();
     if (opening.accepted !== undefined) end.signal(opening.accepted);
   }
 

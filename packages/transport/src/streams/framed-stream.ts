@@ -4,6 +4,7 @@ import { largeAnswerBytes } from "../flow.ts";
 import { framed } from "../grpc/message-stream.ts";
 import { checkInvariant } from "../invariant.ts";
 import type { ByteStream } from "./byte-stream.ts";
+import { fromHandler } from "../calls/unsent-calls.ts";
 import { internalError, refusalOf } from "../refusal.ts";
 import type { AcceptedStream, Caller, FrameHandler } from "./stream.ts";
 
@@ -98,7 +99,7 @@ export class FramedStream<In, Out> implements AcceptedStream<Encodable<Out>> {
     if (error !== undefined) {
       if (this.#closed) return;
       this.#ended = true;
-      this.#bytes.abort(refusalOf(error) ?? internalError());
+      this.#bytes.abort(fromHandler(refusalOf(error) ?? internalError()));
       this.#finish(error);
     } else if (!this.#ended) {
       this.#ended = true;

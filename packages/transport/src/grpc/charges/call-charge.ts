@@ -1,9 +1,9 @@
 import { constants, type ServerHttp2Stream } from "node:http2";
 import { MeridianError } from "@meridian/wire";
+import type { MethodRule } from "../../calls/method-rules.ts";
 import type { Flow } from "../../flow.ts";
 import type { Holding } from "../../ledger/resources.ts";
 import { refuseStream } from "../admission/refuse-stream.ts";
-import type { CallKind } from "./call-kinds.ts";
 import { dismissCall, resetCall, type ServerCallInternals, serverInternals } from "../internals.ts";
 import { statusOf } from "../status.ts";
 
@@ -36,7 +36,7 @@ export class CallCharge {
   /** Called when a call that its connection has paid for ends. */
   onEnd: (() => void) | undefined;
   readonly #stream: ServerHttp2Stream;
-  readonly #kind: CallKind;
+  readonly #rule: MethodRule;
   #output: Holding | undefined;
   #requestBytes = includedBytes;
   /** The open stream, and each piece of queued or running work. */
@@ -44,11 +44,11 @@ export class CallCharge {
   #hasBegun = false;
   #isRevoked = false;
 
-  constructor(stream: ServerHttp2Stream, kind: CallKind, flow: Flow) {
+  constructor(stream: ServerHttp2Stream, rule: MethodRule, flow: Flow) {
     this.flow = flow;
-    this.holding = flow.hold(kind.resource, () => this.#revoke(this.holding));
+    this.holding = flow.hold(rule.charge.resource, () => this.#revoke(this.holding));
     this.#stream = stream;
-    this.#kind = kind;
+    this.#rule = rule;
     charges.set(stream, this);
     stream.once("close", () => this.leave());
   }
@@ -61,7 +61,7 @@ export class CallCharge {
   /** Runs work in the caller's turn. The charge lasts until the matching `leave`. */
   enter(cost: number, work: () => void): boolean {
     this.#users += 1;
-    return this.flow.run(cost, work, this.#kind.priority);
+    return this.flow.run(cost, work, this.#rule.charge.priority);
   }
 
   leave(): void {
@@ -87,7 +87,7 @@ export class CallCharge {
     this.receive(bytes);
     try {
       return await new Promise<T>((resolve, reject) => {
-        this.enter(this.#kind.cost + bytes, () => {
+        this.enter(this.#rule.charge.cost + bytes, () => {
           this.#hasBegun = !this.isOver && this.call?.cancelled !== true;
           if (this.#hasBegun) handler().then(resolve, reject);
           else reject(new MeridianError("DEADLINE", "the caller has left"));
@@ -118,8 +118,9 @@ export class CallCharge {
     if (this.#isRevoked) return;
     this.#isRevoked = true;
     if (call === undefined) return refuseStream(stream, overloadOf(holding));
-    // OVERLOADED would say that nothing was done.
-    const isInDoubt = this.#hasBegun && this.#kind.mayWrite;
+    // OVERLOADED would say that nothing was done. A call that waits leaves its queue when it ends.
+    const { effect, charge } = this.#rule;
+    const isInDoubt = this.#hasBegun && effect !== "none" && charge.resource !== "waits";
     const { NGHTTP2_CANCEL, NGHTTP2_ENHANCE_YOUR_CALM } = constants;
     if (stream.writableLength > 0)
       return resetCall({ call }, isInDoubt ? NGHTTP2_CANCEL : NGHTTP2_ENHANCE_YOUR_CALM);
