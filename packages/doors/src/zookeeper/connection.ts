@@ -21,7 +21,7 @@ import { JuteError } from "./jute/reader.ts";
 import type { Packet } from "./jute/writer.ts";
 import type { Traffic } from "./traffic.ts";
 import { PacketReader, type Received } from "./packet-reader.ts";
-import { isClose, opcode } from "./protocol/opcode.ts";
+import { isClose } from "./protocol/opcode.ts";
 import type { ReadOnlySessions } from "./read-only-sessions.ts";
 import type { RootedPaths } from "./rooted-paths.ts";
 import type { ZookeeperAccounts } from "./sasl/login.ts";
@@ -392,15 +392,12 @@ export class ZookeeperConnection implements FlowOwner {
     return "more";
   }
 
-  /**
-   * Whether the next request may start before the open ones are answered. A count visits a whole
-   * subtree. Behind a write, it would do so when that is applied, and not in its store's turn.
-   */
+  /** Whether the next request may start before the open ones are answered. */
   #hasRoom(session: ZookeeperSession, charges: ConnectionCharges): boolean {
     const { heldBytes } = session;
     if (heldBytes === 0) return true;
     const { nextLength, nextType } = this.#packets;
-    if (nextType === opcode.getAllChildrenNumber || !session.mayPipeline(nextType)) return false;
+    if (!session.mayPipeline(nextType)) return false;
     return charges.hasRoomFor(heldBytes + requestBytes + 2 * nextLength);
   }
 

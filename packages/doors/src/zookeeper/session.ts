@@ -24,14 +24,14 @@ import { JuteError, JuteReader } from "./jute/reader.ts";
 import { JuteWriter, type Packet } from "./jute/writer.ts";
 import type { Received } from "./packet-reader.ts";
 import { errorCode } from "./protocol/error-code.ts";
-import { isClose, isLogged, isPing, opcode, writes, xid } from "./protocol/opcode.ts";
+import { isClose, isPing, opcode, xid } from "./protocol/opcode.ts";
 import { replyHeader, requestHeader, watchEvent } from "./protocol/record.ts";
 import type { ReadOnlySession, ReadOnlySessions } from "./read-only-sessions.ts";
 import type { RootedPaths } from "./rooted-paths.ts";
 import { shownStat, withShownStats } from "./shown-stats.ts";
 import type { SystemNodes } from "./system-nodes.ts";
 import { type Plan, type Reply, type Translator, Unanswerable } from "./translation/plan.ts";
-import { translations } from "./translation/table.ts";
+import { needsQuorum, ruleOfOpcode } from "./translation/table.ts";
 import { type ClientEvent, WatchBook } from "./watch-book.ts";
 
 /** `KeeperState.SyncConnected`. */
@@ -175,7 +175,9 @@ export class ZookeeperSession implements ReadOnlySession {
    * waits in its socket, and not in the log ahead of the neighbours' writes.
    */
   mayPipeline(type: number | undefined): boolean {
-    const window = isLogged(type) ? this.#window() : undefined;
+    const { effect, runsAlone } = ruleOfOpcode(type);
+    if (runsAlone) return false;
+    const window = effect === "entry" ? this.#window() : undefined;
     return window === undefined || (this.#held.length === 0 && window.admits());
   }
 
@@ -314,17 +316,17 @@ export class ZookeeperSession implements ReadOnlySession {
       this.#closing = { place, xid: id };
       return this.#closeWhenIdle();
     }
-    if (this.#isReadOnly && writes.has(type)) {
+    const rule = ruleOfOpcode(type);
+    if (this.#isReadOnly && needsQuorum(rule)) {
       return this.#reply(place, id, { error: errorCode.notReadOnly });
     }
-    const translation = translations.get(type);
-    if (translation === undefined) {
+    if (rule.translate === undefined) {
       this.#reply(place, id, { error: errorCode.unimplemented });
       return this.#outlet.end(`unknown request type ${type}`);
     }
     let plan: Plan;
     try {
-      plan = translation(from, this.#translator);
+      plan = rule.translate(from, this.#translator);
     } catch (error) {
       if (!(error instanceof JuteError)) throw error;
       return this.#reply(place, id, { error: errorCode.marshallingError });
@@ -333,7 +335,7 @@ export class ZookeeperSession implements ReadOnlySession {
     if (identityBytes > this.#identityBytes) this.#charges.setIdentities(identityBytes);
     this.#identityBytes = identityBytes;
     if (plan.isFence === true) this.#fence = place;
-    if (isLogged(type)) this.#enter(place, plan);
+    if (rule.effect === "entry") this.#enter(place, plan);
     this.#follow(plan, place, id);
   }
 

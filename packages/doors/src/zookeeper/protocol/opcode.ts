@@ -33,20 +33,6 @@ export const opcode = {
   error: -1,
 } as const;
 
-/** The opcodes that a read-only server rejects. */
-export const writes: ReadonlySet<number> = new Set([
-  opcode.create,
-  opcode.delete,
-  opcode.setData,
-  opcode.setAcl,
-  opcode.sync,
-  opcode.multi,
-  opcode.create2,
-  opcode.reconfig,
-  opcode.createContainer,
-  opcode.createTtl,
-]);
-
 /** Whether a request, which begins with its header, closes the session. */
 export function isClose(request: Buffer): boolean {
   return request.byteLength >= 8 && request.readInt32BE(4) === opcode.closeSession;
@@ -59,8 +45,3 @@ export function isPing(request: Buffer): boolean {
 
 /** Reserved xids for packets outside the normal request sequence. */
 export const xid = { event: -1, ping: -2, auth: -4, setWatches: -8 } as const;
-
-/** Whether a request of this type becomes an entry of the log. */
-export function isLogged(type: number | undefined): boolean {
-  return type !== undefined && type !== opcode.sync && writes.has(type);
-}
