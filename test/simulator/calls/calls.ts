@@ -5,7 +5,7 @@ import { EtcdStore } from "./etcd-store.ts";
 import { type Mend, otherFaults, voterFaults } from "./faults.ts";
 import { keyWork } from "./key-work.ts";
 import { leaderWork } from "./leader-work.ts";
-import { leaseWork } from "./lease-work.ts";
+import { leaseWork, steadyLeases } from "./lease-work.ts";
 import { lockWork } from "./lock-work.ts";
 import { createStore, moveStore } from "./moves.ts";
 import { recipeWork } from "./recipe-work.ts";
@@ -20,6 +20,7 @@ const faults = [
   ...Object.keys(voterFaults),
   ...Object.keys(otherFaults),
   "deposed",
+  "hanging",
   "move",
 ] as readonly Fault[];
 
@@ -39,6 +40,15 @@ const otherWorks: Readonly<Record<string, Work>> = {
   sdk: sdkWork,
 };
 
+/** The calls that must succeed in some seeds, by way in. */
+const methods = Object.entries({
+  etcd: "Put DeleteRange Txn LeaseGrant LeaseRevoke Lock Unlock Campaign Proclaim Resign",
+  zookeeper: "create setData delete",
+  plain: "set multi",
+  recipe: "openSession keepAlive closeSession lock unlock campaign resign add",
+  sdk: "set lock election",
+}).flatMap(([way, names]) => names.split(" ").map((name) => `${way} ${name}`));
+
 /** Clients write, wait and give up at every way in, while one voter fails or a store moves. */
 export const calls: Scenario = {
   name: "calls",
@@ -46,9 +56,24 @@ export const calls: Scenario = {
   run,
   required: {
     ...Object.fromEntries(faults.map((fault) => [`fault: ${fault}`, 0.05])),
-    "new leaders": 0.2,
-    "callers that give up": 0.5,
-    deadlines: 0.5,
+    ...Object.fromEntries(methods.map((method) => [method, 0.02])),
+    "new leaders": 0.3,
+    "faults of the leader": 0.2,
+    "faults of a follower": 0.2,
+    "callers that give up": 0.6,
+    deadlines: 0.6,
+    "contended locks": 0.4,
+    "locks with a lease": 0.3,
+    "locks without a lease": 0.08,
+    "locks asked again": 0.3,
+    "waiters that leave": 0.3,
+    "late renewals": 0.2,
+    "renewals too late": 0.1,
+    "renewals after revocation": 0.2,
+    "watches after a write": 0.04,
+    "watches after a permission": 0.04,
+    "recorded stores": 0.1,
+    witnesses: 0.1,
   },
 };
 
@@ -65,6 +90,7 @@ async function run(seed: number, trace: Trace): Promise<Counts> {
   const first = oneOf(random, Object.entries(etcdWorks));
   const second = fault === "move" ? (["locks", lockWork] as const) : oneOf(random, works);
   const drawn = new Map([first, second]);
+  await scene.clock.settled(steadyLeases(world, store));
   world.announce(`clients: ${[...drawn.keys()].join(", ")}; etcd at ${store.root}`);
   await scene.clock.settled(
     Promise.all([...drawn.values()].map((work) => Promise.resolve(work(world, store)))),

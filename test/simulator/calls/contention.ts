@@ -51,9 +51,12 @@ export async function contend<At extends Entrance>(
     outcome = await contender.ask(entrances[1]!, world.patience());
   }
   if (outcome.kind === "done" && outcome.answer) await hold(world, contender, outcome.answer);
-  if (entrances.some(({ mayFail }) => mayFail) || outcome.kind === "failed")
-    await abandon(world, contender, isOwn);
-  else if (outcome.kind === "left") await leave(world, contender);
+  const isHit = (): boolean => entrances.some(({ mayFail }) => mayFail);
+  if (isHit() || outcome.kind === "failed") return await abandon(world, contender, isOwn);
+  if (outcome.kind === "done") return;
+  // A fault may yet hit the entrance, before that has withdrawn the key.
+  world.audits.unshift(() => isHit() && holders.excuse(queue, isOwn));
+  await leave(world, contender);
 }
 
 /**
@@ -92,7 +95,7 @@ async function hold(
   const end = world.holders.acquire(queue, name, grant.path);
   grant.lost?.addEventListener("abort", end);
   if (world.holders.keysOf(queue).length > 1) world.counter.count("contended locks");
-  const forMs = between(world.random, 1, oneOf(world.random, [50, 300, 2_500]));
+  const forMs = between(world.random, 1, oneOf(world.random, [50, 300, 1_000, 6_000]));
   if (world.paceMs > 0) await world.doze(forMs);
   end();
   await persist(world, () => grant.release());

@@ -10,7 +10,7 @@ type Strike = (world: World, voter: string) => Mend | void;
 /** After this time, the connections over a cut link break. See `Scene`. */
 const detectMs = 1_000;
 
-/** The faults of one voter. Only its own clients may notice them. */
+/** The faults of one voter. Only its own clients may notice them, unless it slows all as leader. */
 export const voterFaults = {
   killed: kill,
   stopped(world, voter) {
@@ -37,11 +37,20 @@ export const voterFaults = {
   deposed(world, voter) {
     world.scene.link([voter], world.tier.names, { cut: true });
   },
+  /** After a silence, the doors reach it again, but it has yet to hear the other voters. */
+  "late return"(world, voter) {
+    isolate(world, voter);
+    const doors = world.addresses.filter((it) => !world.tier.names.includes(it));
+    const delayMs = between(world.random, 1_200, 2_500);
+    world.scene.clock.after(delayMs, () => world.scene.link([voter], doors, { cut: false }));
+  },
   lagging(world, voter) {
-    const delayMs = between(world.random, 200, 900);
+    if (world.tier.member(voter).replica.isLeader) world.excuseAll();
+    const delayMs = between(world.random, 200, 1_800);
     world.scene.link([voter], world.tier.names, { delayMs });
   },
   "slow disk"(world, voter) {
+    if (world.tier.member(voter).replica.isLeader) world.excuseAll();
     world.tier.trouble(voter, { delayMs: between(world.random, 200, 900) });
     return () => world.tier.trouble(voter, { delayMs: 1 });
   },
@@ -54,8 +63,7 @@ export const otherFaults = {
   },
   /** No voter reaches another, so that calls wait and are refused. */
   "no quorum"(world) {
-    world.mayAllFail = true;
-    for (const site of world.sites) site.mayFail = true;
+    world.excuseAll();
     world.scene.link(world.tier.names, world.tier.names, { cut: true });
   },
   /** A regional node loses all its links. */

@@ -15,9 +15,13 @@ export interface Granted {
 /** The error of a call whose lease has ended. */
 export const noLease = /lease not found/;
 
-/** At every site, keeps one etcd lease alive, and renews others late or after their revocation. */
-export async function leaseWork(world: World, store: EtcdStore): Promise<void> {
+/** At every site, keeps one etcd lease alive. */
+export async function steadyLeases(world: World, store: EtcdStore): Promise<void> {
   await Promise.all(world.sites.map((site) => keepAlive(world, store, site)));
+}
+
+/** At every site, renews etcd leases late, or after their revocation. */
+export function leaseWork(world: World, store: EtcdStore): void {
   for (const site of world.sites) {
     world.repeat(`late renewals at ${site.name}`, () => renewLate(world, store, site));
     world.repeat(`revocations at ${site.name}`, () => renewRevoked(world, store, site));
@@ -57,7 +61,7 @@ export async function revoke(
 
 /** Renews a lease every third of its TTL on one stream, as etcd's clients do. */
 async function keepAlive(world: World, store: EtcdStore, site: Site): Promise<void> {
-  const seconds = oneOf(world.random, [3, 4, 6]);
+  const seconds = oneOf(world.random, [2, 3, 6]);
   const lease = (await grant(world, store, site, seconds))!;
   const renewer = new Renewer(world, store, site);
   const tick = (): void => {
@@ -74,7 +78,7 @@ async function keepAlive(world: World, store: EtcdStore, site: Site): Promise<vo
 async function renewLate(world: World, store: EtcdStore, site: Site): Promise<void> {
   const lease = await grant(world, store, site, 2);
   if (lease === undefined) return;
-  await world.sleep(between(world.random, 1_700, 2_700));
+  await world.sleep(between(world.random, 1_800, 3_200));
   const ttl = await new Renewer(world, store, oneOf(world.random, world.sites)).renewOnce(lease);
   if (ttl !== undefined) world.counter.count(ttl > 0 ? "late renewals" : "renewals too late");
 }

@@ -2,29 +2,38 @@ import { oneOf } from "../platform/shape.ts";
 import { auditQueue, contend, type Contender, type Grant } from "./contention.ts";
 import type { Answer } from "../doors/etcd-client.ts";
 import type { EtcdStore } from "./etcd-store.ts";
-import { grant, noLease, revoke } from "./lease-work.ts";
+import { grant, type Granted, noLease, revoke } from "./lease-work.ts";
 import type { Life } from "./log.ts";
 import type { Site } from "./site.ts";
 import type { World } from "./world.ts";
 
 /** At every site, contends for a lock and in an election of etcd, with and without a lease. */
 export function lockWork(world: World, store: EtcdStore): void {
-  const share = oneOf(world.random, [0, 0, 0.3]);
+  const shareWithoutLease = oneOf(world.random, [0, 0, 0.3]);
+  // With one name, most calls wait. With more, many find the lock free.
+  const length = oneOf(world.random, [1, 4]);
   for (const method of ["Lock", "Campaign"] as const) {
-    const queue = store.pathOf(Buffer.from(`${method}/0`)).slice(0, -1);
-    auditQueue(world, queue);
+    const names = Array.from({ length }, (_, number) => `${method}-${number}`);
+    for (const name of names) auditQueue(world, queueOf(store, name));
     for (const site of world.sites) {
       world.repeat(`etcd ${method} at ${site.name}`, async () => {
-        const hasLease = world.random() >= share;
+        const hasLease = world.random() >= shareWithoutLease;
         // Some leases end while their clients wait or hold.
         const seconds = oneOf(world.random, [2, 60, 60, 60, 60]);
         const lease = hasLease ? await grant(world, store, site, seconds) : undefined;
         if (hasLease && lease === undefined) return;
         world.counter.count(hasLease ? "locks with a lease" : "locks without a lease");
-        await contend(world, contenderOf({ world, store, site, method, queue, lease }), site);
+        // A fault wakes the client, and so meets its call.
+        await world.doze(2 * world.paceMs * world.random());
+        const name = oneOf(world.random, names);
+        await contend(world, contenderOf({ world, store, site, method, name, lease }), site);
       });
     }
   }
+}
+
+function queueOf(store: EtcdStore, name: string): string {
+  return store.pathOf(Buffer.from(`${name}/0`)).slice(0, -1);
 }
 
 interface Turn {
@@ -32,12 +41,13 @@ interface Turn {
   readonly store: EtcdStore;
   readonly site: Site;
   readonly method: "Lock" | "Campaign";
-  readonly queue: string;
-  readonly lease: Awaited<ReturnType<typeof grant>>;
+  readonly name: string;
+  readonly lease: Granted | undefined;
 }
 
 function contenderOf(turn: Turn): Contender<Site> {
-  const { world, store, site, method, queue, lease } = turn;
+  const { world, store, site, method, name, lease } = turn;
+  const queue = queueOf(store, name);
   const tag = world.nextValue("@");
   const values: string[] = [];
   const path = lease && `${queue}${BigInt(lease.ID).toString(16)}`;
@@ -53,7 +63,7 @@ function contenderOf(turn: Turn): Contender<Site> {
       if (value !== undefined) values.push(value);
       world.tell(`${tag} asks for ${path ?? queue}`);
       const request = {
-        name: Buffer.from(method),
+        name: Buffer.from(name),
         lease: lease?.ID,
         value: Buffer.from(value ?? ""),
       };

@@ -25,6 +25,7 @@ export class Log {
   /** The last index that has been recorded, by cluster. */
   readonly #indexes = new Map<string, number>();
   readonly #endsMs = new Map<number, number>();
+  readonly #versions = new Map<string, number>();
   readonly #values = new Set<string>();
 
   constructor(nowMs: () => number, tell: (text: string) => void) {
@@ -69,8 +70,11 @@ export class Log {
 
   #change(cluster: string, { kind, path, data, stat }: Change): void {
     if (path.startsWith("/meridian")) return;
+    // After a move, the old home rewrites its keys as a mirror's. No client has written those.
+    if (kind === "changed" && this.#versions.get(path) === stat.version) return;
+    this.#versions.set(path, stat.version);
     const value = Buffer.from(data).toString();
-    this.#tell(`log of ${cluster}: ${path} is ${kind} ${value.slice(0, 20)}`);
+    this.#tell(`log of ${cluster}: ${path} is ${kind} ${/^[#@]/.test(value) ? value : ""}`);
     if (kind === "deleted") return this.#delete(this.lifeOf(path));
     this.#values.add(value);
     this.ledger.valuesOf(path).push(value);

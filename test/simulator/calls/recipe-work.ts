@@ -108,7 +108,7 @@ async function renewLate(world: World, site: Site, sites: readonly Site[]): Prom
   const opened = await open(world, site, 2_000);
   if (opened === undefined) return;
   if (world.random() < 0.4) await close(world, site, opened);
-  else await world.sleep(between(world.random, 1_700, 2_700));
+  else await world.sleep(between(world.random, 1_800, 3_200));
   await renew(world, oneOf(world.random, sites), opened);
 }
 

@@ -44,7 +44,7 @@ class Program implements Entrance {
 
   /** The SDK moves to another node by itself, so the loss of one voter excuses nothing. */
   get mayFail(): boolean {
-    return this.#world.mayAllFail || this.#world.siteOf(`${this.#process.region}-1`)!.mayFail;
+    return this.#world.siteOf(`${this.#process.region}-1`)!.mayFail;
   }
 
   async connect(): Promise<void> {

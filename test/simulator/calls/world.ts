@@ -51,8 +51,6 @@ export class World implements Setting {
   tripMs: number;
   /** The mean pause between two steps of a loop. 0 ends the loops. */
   paceMs = 300;
-  /** Whether a fault excuses the failures of every client. */
-  mayAllFail = false;
   readonly #trace: Trace;
   readonly #plans: readonly GroupPlan[];
   /** Each region's share of the delay of its links. */
@@ -136,6 +134,11 @@ export class World implements Setting {
       const delayMs = far === region ? 1 : this.#delaysMs.get(region)! + this.#delaysMs.get(far)!;
       this.scene.link([address], [other], { delayMs, bytesPerSecond: Infinity, cut: false });
     }
+  }
+
+  /** Allows the calls of every client to fail. */
+  excuseAll(): void {
+    for (const site of this.sites) site.mayFail = true;
   }
 
   siteOf(node: string | undefined): Site | undefined {

@@ -54,7 +54,8 @@ export class DoorNode implements Part {
     const { others, sessions, clock } = this.member;
     const ways = { others, clock, topology: () => this.member.topology, lineTo: this.#lineTo };
     const routed = withRouting(this.#tier.services(), sessions, ways);
-    const means = { node: sessions.member, clock, ways, log: given.log };
+    // The network in memory carries no recipes, so the node routes each of their steps.
+    const means = { node: sessions.member, clock, log: given.log };
     const served = withRecipes(routed, { ...means, randomBytes: this.#randomBytes });
     const host = given.role.endsWith("voter") ? new RelayHost(this.#etcdNode) : undefined;
     this.#services = {
