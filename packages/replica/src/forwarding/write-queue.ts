@@ -94,6 +94,9 @@ interface Issued {
   readonly writes: OpenRequests<PendingWrite>;
 }
 
+/** Writes that are not sent, because a caller has left. */
+type Dropped = Set<PendingWrite>;
+
 /**
  * Writes that this node has accepted from its clients but not yet applied, in arrival order. The
  * leader receives them in this order. When the leader changes, all of them are resent, and the
@@ -221,14 +224,15 @@ export class WriteQueue {
    */
   takeUnsent(bytesMax: number, term: number): readonly PendingWrite[] {
     const taken: PendingWrite[] = [];
-    let dropped: PendingWrite[] | undefined;
+    let dropped: Dropped | undefined;
     let bytes = 0;
     while (this.#sentUpTo < this.#order.length) {
       const write = this.#order[this.#sentUpTo];
       if (write === undefined) break;
       const isDue = !write.settled && write.doubtedAtMs === undefined;
-      if (isDue && write.isDropped?.() === true) (dropped ??= []).push(write);
-      else if (isDue) {
+      if (isDue && write.isDropped?.(write.sequence) === true) {
+        dropped = this.#withDropped(write, dropped ?? new Set());
+      } else if (isDue && dropped?.has(write) !== true) {
         bytes += write.bytes.byteLength;
         if (taken.length > 0 && bytes > bytesMax) break;
         if (write.ticket) invariant(write.ticket.term === term, "a ticket holds for one term");
@@ -386,8 +390,18 @@ export class WriteQueue {
     }
   }
 
+  /** Adds a write and, as in `expire`, the later ones of its session. */
+  #withDropped(write: PendingWrite, dropped: Dropped): Dropped {
+    if (dropped.has(write)) return dropped;
+    dropped.add(write);
+    if (write.session === 0) return dropped;
+    for (const other of this.#sessions.get(write.session)?.writes.values() ?? [])
+      if (other.sequence > write.sequence) dropped.add(other);
+    return dropped;
+  }
+
   /** Ends writes that are not in doubt. Only a repeatable one may have a copy under way. */
-  #drop(writes: readonly PendingWrite[]): void {
+  #drop(writes: Iterable<PendingWrite>): void {
     for (const write of writes) {
       // An earlier write's callback may have settled this write.
       if (write.settled) continue;

@@ -288,3 +288,16 @@ test("a write whose caller has left before it was sent is not sent, and holds up
   expect(sequences(queue.takeUnsent(100, 7))).toEqual([2]);
   expect(left.outcomes).toEqual([{ kind: "unavailable" }]);
 });
+
+test("a session's abandoned write is not sent again, and no later one overtakes it", () => {
+  const queue = new WriteQueue(limits, () => 0);
+  const abandoned = new Set<number>();
+  const own = [1, 2, 3].map((it) => write(1, it, { isDropped: (at) => abandoned.has(at) }));
+  for (const { pending } of [...own, write(2, 9)]) queue.add(pending);
+  queue.takeUnsent(100, 7);
+  abandoned.add(2);
+  queue.resendAll();
+  expect(sequences(queue.takeUnsent(100, 8))).toEqual([1, 9]);
+  const unknown = [{ kind: "unknown" }];
+  expect(own.map(({ outcomes }) => outcomes)).toEqual([[], unknown, unknown]);
+});

@@ -47,8 +47,11 @@ export interface OfferedWrite {
    * a write that the log has lost is `unavailable`.
    */
   readonly isForwarded?: boolean | undefined;
-  /** Whether the caller has left. The write is then not sent. A session's writes have none. */
-  readonly isDropped?: (() => boolean) | undefined;
+  /**
+   * Whether the caller of the write with this number has left. That write is then not sent, and
+   * neither are the later ones of its session.
+   */
+  readonly isDropped?: ((sequence: number) => boolean) | undefined;
   /** Absent for the platform's own writes. */
   readonly charge?: WriteCharge | undefined;
   /** Called exactly once, with the outcome. */
