@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { RestoreResult } from "@meridian/backup";
 import { type Meridian, MeridianError, type ZoneSettings } from "@meridian/client";
 import { isWithin, type StoreRecord, storesPath } from "@meridian/tree";
-import { entriesOf, fenceOf, moveKeys, type Zone, zonesPath, ZoneTable } from "@meridian/zones";
+import { entriesOf, fenceOf, moveKeys, zoneOf, zonesPath, ZoneTable } from "@meridian/zones";
 
 /** What differs from the backup and stays so, whatever path the operator names. */
 export interface Unrestored {
@@ -170,8 +170,9 @@ function isOwnedAlike(a: ZoneSettings, b: ZoneSettings): boolean {
   return a.consistency === b.consistency && (a.home ?? "") === (b.home ?? "");
 }
 
+/** The entry that covers a path, or the zone of the paths that none covers. */
 function zoneAt(zones: Zones, path: string): ZoneSettings {
-  return new ZoneTable(zones as readonly Zone[]).ownership(path).zone;
+  return zoneOf(zones, path) ?? new ZoneTable([]).ownership(path).zone;
 }
 
 function depthOf({ prefix }: ZoneSettings): number {
