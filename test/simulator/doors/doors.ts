@@ -11,19 +11,23 @@ import { Ledger } from "./ledger.ts";
 import { execute, plainWork, znode, zookeeperWork } from "./znode-work.ts";
 
 const faults = ["killed", "silent", "paused", "transfer", "cut link", "detour", "stopped"] as const;
+/** The faults that strike a single follower in a third of their seeds. */
+const ofMember: readonly string[] = ["killed", "silent", "paused", "stopped"];
 const siteRegions = ["east", "europe", "central"];
 /** The last region has no voter. */
 const regions = [...siteRegions, "apac"];
 
-/** Clients use both doors and the router, near and far, while the global leader is lost. */
+/** Clients use both doors and the router, near and far, while the leader or a follower is lost. */
 export const doors: Scenario = {
   name: "doors",
-  description: "etcd, ZooKeeper and plain clients outlive the loss of the leader's site",
+  description:
+    "etcd, ZooKeeper and plain clients outlive the loss of the leader's site, or of a follower",
   run: async (seed, trace) => await new Run(seed, trace).run(),
   required: {
     ...Object.fromEntries(faults.map((fault) => [`fault: ${fault}`, 0.05])),
     "fate: applied": 0.2,
     "fate: lost": 0.2,
+    "lost followers": 0.1,
     "new leaders": 0.4,
     detours: 0.03,
     witnesses: 0.2,
@@ -42,6 +46,7 @@ class Run implements Setting {
   readonly #scene: Scene;
   readonly #plans: readonly GroupPlan[];
   readonly #fault: (typeof faults)[number];
+  readonly #strikesFollower: boolean;
   readonly #groups: Group[] = [];
   readonly #errors: unknown[] = [];
   /** The living clients, with their final checks. */
@@ -51,7 +56,11 @@ class Run implements Setting {
     const random = (this.random = randomOf(seed ^ 0xd0025));
     this.#trace = trace;
     this.#fault = faults[seed % faults.length]!;
-    const [hasWitness, near] = [random() < 0.4, oneOf(random, siteRegions)];
+    this.#strikesFollower =
+      ofMember.includes(this.#fault) && Math.floor(seed / faults.length) % 3 === 2;
+    const [hasWitness, drawn] = [random() < 0.4, oneOf(random, siteRegions)];
+    // The follower that is lost must have a node beside it, whose callers use it.
+    const near = this.#strikesFollower ? "europe" : drawn;
     const groups = sites.map((name, rank) => {
       return { name, region: regions[rank]!, voters: 1, witness: hasWitness && rank === 2 };
     });
@@ -150,8 +159,12 @@ class Run implements Setting {
   /** Begins a fault. Returns what ends it, apart from healing the links. */
   #strike(tier: Group): (() => unknown) | undefined {
     const [scene, fault] = [this.#scene, this.#fault];
-    const region = fault === "detour" ? "apac" : tier.leader!.place.region;
-    const nodes = this.#within(region);
+    const site = this.#strikesFollower ? "europe" : tier.leader!.place.region;
+    const region = fault === "detour" ? "apac" : site;
+    const nodes = this.#within(region).filter(
+      (it) => !this.#strikesFollower || tier.names.includes(it),
+    );
+    if (this.#strikesFollower) this.counter.count("lost followers");
     const peer =
       fault === "cut link"
         ? oneOf(
@@ -160,7 +173,9 @@ class Run implements Setting {
           )
         : "";
     this.counter.count(`fault: ${fault}`);
-    this.#trace.setup(`${scene.clock.nowMs().toFixed(0)} fault: ${fault}, ${region} ${peer}`);
+    this.#trace.setup(
+      `${scene.clock.nowMs().toFixed(0)} fault: ${fault}, ${nodes.join(" ")} ${peer}`,
+    );
     for (const client of this.#clients.keys()) {
       const isHit = [...nodes, ...this.#within(peer)].includes(client.name);
       client.mayFail = isHit && fault !== "transfer";

@@ -30,7 +30,14 @@ export async function farSite(seed: number, linkMs: number = 40, voters: number 
   const voter = tier.names.find((name) => within("europe").includes(name))!;
   await scene.clock.settled(execute(leader, { create: { path: znode } }));
   await scene.run(3_000);
-  return { scene, tier, leader, door, voter };
+  /** Stops the voter, as SIGSTOP does, until the returned function is called. */
+  const hang = (): (() => void) => {
+    const { clock } = tier.life(voter);
+    scene.isolate(voter);
+    clock.pause();
+    return () => (scene.heal(), clock.resume());
+  };
+  return { scene, tier, leader, door, voter, hang };
 }
 
 /** See `farSite`. */

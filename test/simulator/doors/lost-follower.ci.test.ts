@@ -20,7 +20,9 @@ async function writeAround(site: FarSite, fault: () => Promise<unknown>) {
       }),
   ];
   const failures = new Set<string>();
-  let [count, slowestMs, isOver] = [0, 0, false];
+  let count = 0;
+  let slowestMs = 0;
+  let isOver = false;
   const loop = async (write: (id: string) => Promise<unknown>, pauseMs: number): Promise<void> => {
     for (; !isOver; await sleep(door.member.clock, pauseMs)) {
       const sinceMs = scene.clock.nowMs();
@@ -42,17 +44,17 @@ async function writeAround(site: FarSite, fault: () => Promise<unknown>) {
   return { failures: [...failures], surplus, slowestMs };
 }
 
-async function hang({ scene, tier, voter }: FarSite, forMs: number): Promise<void> {
-  tier.life(voter).clock.pause();
+async function hangFor({ scene, hang }: FarSite, forMs: number): Promise<void> {
+  const wake = hang();
   await scene.run(forMs);
-  tier.life(voter).clock.resume();
+  wake();
 }
 
 const faults: Record<string, (site: FarSite) => Promise<unknown>> = {
   "is killed": async ({ tier, voter }) => tier.crash(voter),
   stops: ({ tier, voter }) => tier.stop(voter),
-  "hangs for 2 s": (site) => hang(site, 2_000),
-  "hangs for 4 s": (site) => hang(site, 4_000),
+  "hangs for 2 s": (site) => hangFor(site, 2_000),
+  "hangs for 4 s": (site) => hangFor(site, 4_000),
   "loses its leader": async ({ scene, tier, voter }) => {
     const others = tier.names.filter((name) => name !== voter);
     scene.link([voter], others, { cut: true });
@@ -71,14 +73,14 @@ test.for(Object.entries(faults))("no write fails or repeats if the voter %s", as
 test("a leader that voids no ticket leaves the outcome open, and no write repeats", async () => {
   const site = await farSite(1);
   Object.assign(site.leader.member.tickets, { fateOf: () => Promise.resolve("unknown") });
-  const { failures, surplus } = await writeAround(site, () => hang(site, 8_000));
+  const { failures, surplus } = await writeAround(site, () => hangFor(site, 8_000));
   expect(failures.filter((it) => !/UNKNOWN|leader failure/.test(it))).toEqual([]);
   expect(failures).not.toEqual([]);
   expect(surplus).toBeLessThanOrEqual(0);
 });
 
 test.for([50, 700])("a put that is cancelled after %i ms does not come back", async (afterMs) => {
-  const { scene, tier, door, voter } = await farSite(1);
+  const { scene, tier, door, voter, hang } = await farSite(1);
   const handlers = door.openEtcd();
   const [first, second] = [new EtcdClient(handlers, false), new EtcdClient(handlers, false)];
   const key = Buffer.from("key");
@@ -90,13 +92,12 @@ test.for([50, 700])("a put that is cancelled after %i ms does not come back", as
   scene.link([voter], others, { cut: true });
   const cancelled = put(first, "cancelled").catch(() => undefined);
   await scene.run(20);
-  tier.life(voter).clock.pause();
+  const wake = hang();
   await scene.run(afterMs);
   first.close();
   await scene.clock.settled(Promise.all([cancelled, put(second, "last")]));
-  scene.heal();
-  tier.life(voter).clock.resume();
+  wake();
   await scene.run(2_000);
   const { kvs } = await scene.clock.settled(second.call("KV/Range", { key }));
-  expect(kvs.map(({ value }) => `${value}`)).toEqual(["last"]);
+  expect(kvs.map(({ value }) => value.toString())).toEqual(["last"]);
 });

@@ -23,6 +23,8 @@ import { must } from "../platform/failure.ts";
 export class ZookeeperClient {
   /** Number of watch events received. */
   events = 0;
+  /** Number of packets received, which includes the answers to pings. */
+  packets = 0;
   isOpen = true;
   /** The highest zxid in the header of a response. */
   zxid = 0;
@@ -94,6 +96,7 @@ export class ZookeeperClient {
   #receive(chunk: Buffer): void {
     this.#packets.push(chunk);
     for (let next = this.#packets.next(); next?.kind === "packet"; next = this.#packets.next()) {
+      this.packets += 1;
       const id = next.bytes.readInt32BE(0);
       if (id === xid.event) this.events += 1;
       else if (id !== xid.ping) this.#waiting.shift()?.(next.bytes);

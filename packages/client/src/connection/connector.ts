@@ -22,6 +22,7 @@ interface ConnectorEvents {
   /** See `NodeStreamEvents.restMs`. */
   restMs(): number;
   waitedMs(): number;
+  expiresAtMs(): number;
   acknowledged(): number;
   /** Whether a stream is needed now or soon. */
   isWanted(): boolean;
@@ -239,6 +240,7 @@ export class Connector {
         onZones: (version) => events.onZones(version, place.address),
         onLeader: (from) => this.#considerLeaderLater(from),
         waitedMs: () => events.waitedMs(),
+        expiresAtMs: () => events.expiresAtMs(),
         restMs: () => events.restMs(),
         acknowledged: () => events.acknowledged(),
       },
@@ -377,7 +379,9 @@ export class Connector {
     this.#drop();
     this.#hasStalled ||= stream.hasStalled && !stream.isOutdone;
     this.#attempts.failed(stream.place, this.#options.candidates(), error);
-    this.#preferred = undefined;
+    // A short session leaves its node before the probes have found the leader.
+    const isEarly = stream.isOutdone && pool.view.leaderOf(stream.place.cluster) === undefined;
+    this.#preferred = isEarly ? stream.leader || undefined : undefined;
     if (error.code !== "MOVED" && error.hint !== "") this.#preferred = error.hint;
     // A leaderless node ignores sessions but serves other streams, so its connection is healthy. In
     // other cases, earlier responses do not show that the next stream will work.

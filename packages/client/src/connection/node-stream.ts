@@ -35,6 +35,8 @@ export interface NodeStreamEvents {
   restMs(): number;
   /** See `VigilOptions.waitedMs`. */
   waitedMs(): number;
+  /** Returns when the client gives its session up; Infinity if it has none. */
+  expiresAtMs(): number;
   /** Returns the highest session sequence number up to which every response has arrived. */
   acknowledged(): number;
 }
@@ -158,6 +160,7 @@ export class NodeStream {
     this.#vigil = new Vigil(view, view.contactOf(place), {
       limitMs: () => this.#limitMs(),
       waitedMs: () => events.waitedMs(),
+      answerWithinMs: () => events.expiresAtMs() - Math.max(this.#askedAtMs, this.heardAtMs),
       isIdle: () => events.restMs() > this.pingIntervalMs,
       unhinderedMs: () =>
         runtime.nowMs() - pooled.transfers.heldUpUntilMs(this.#askedAtMs, pooled.heardAtMs),

@@ -106,6 +106,7 @@ export class Pipeline {
         hello: () => this.#session?.hello() ?? sessionlessHello(context.region),
         pingIntervalMs: () => this.#session?.pingIntervalMs ?? pingMs,
         waitedMs: () => this.waitedMs,
+        expiresAtMs: () => this.#session?.confirmed.expiresAtMs ?? Infinity,
         restMs: () => (this.#isInUse || options.isWatching() ? 0 : this.#timeoutMs / 3),
         acknowledged: () => this.#outbox.acknowledged(this.#session?.current.acknowledged ?? 0),
         isWanted: () => this.#isWanted() || this.#goodbye !== undefined,

@@ -278,7 +278,7 @@ export class ClusterStream {
   }
 
   #attend(node: SessionNode, onSilent: () => void): void {
-    const { responseTimeoutMs = Infinity } = this.#options;
+    const { responseTimeoutMs = Infinity, hello } = this.#options;
     if (node.isRoundabout === undefined && responseTimeoutMs === Infinity) return;
     const limitMs = () => (this.#isAttached && !this.#isLeaving ? Infinity : responseTimeoutMs);
     let oldest: { readonly open: Open; readonly seenAtMs: number } | undefined;
@@ -289,7 +289,9 @@ export class ClusterStream {
       return oldest === undefined ? -1 : nowMs - oldest.seenAtMs;
     };
     const isCostly = (): boolean => this.#isAttached && !this.#mayResume;
-    this.#vigil = node.attend?.({ limitMs, waitedMs, isCostly, onSilent });
+    // A client pings after a third of its timeout, and disconnects after two.
+    const answerWithinMs = () => (this.welcome?.timeoutMs || hello.timeoutMs || Infinity) / 3;
+    this.#vigil = node.attend?.({ limitMs, waitedMs, isCostly, answerWithinMs, onSilent });
     this.#vigil?.expect();
   }
 

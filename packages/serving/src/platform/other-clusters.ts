@@ -220,7 +220,6 @@ export class OtherClusters {
         // oxlint-disable-next-line no-await-in-loop -- members are tried one at a time
         return await this.#try(cluster, member, attempt, { ...options, tried, ticket });
       } catch (error) {
-        if (ticket !== undefined && options.signal?.aborted) this.#abandoned.add(member, ticket);
         last = this.#failureOf(cluster, member, error, options);
         if (isUndone(last) || options.isRead === true) continue;
         const open = last.code === "REGION_UNAVAILABLE" ? unknown(member, last) : last;
@@ -267,14 +266,24 @@ export class OtherClusters {
     }
   }
 
-  /** The leader of a ticket's term, if it still leads and answers. */
+  /** The leader of a ticket's term, if it answers and no member has reported a later term. */
   #leaderFor(cluster: string, { term, incarnation }: IWriteTicket): Contact | undefined {
-    const node = this.view.leaderOf(cluster);
-    const leader = this.view.waysTo(cluster).find(({ way }) => way.node === node);
-    const offered = leader?.isFit === true ? leader.report.ticket : undefined;
-    return offered && offered.term === term && offered.incarnation === incarnation
-      ? leader
-      : undefined;
+    const ways = this.view.waysTo(cluster);
+    if (ways.some(({ isAnswering, report }) => isAnswering && (report.term ?? 0) > term)) return;
+    return ways.find(({ way, isFit, report: { leader, ticket } }) => {
+      const isOwn = ticket !== undefined && ticket.term === term;
+      return isFit && leader === way.node && isOwn && ticket.incarnation === incarnation;
+    });
+  }
+
+  /** The leader that can void a ticket, unless the call has asked it already. */
+  #leaderToAsk(
+    cluster: string,
+    tried: ReadonlySet<string>,
+    ticket: IWriteTicket | undefined,
+  ): Contact | undefined {
+    const leader = ticket && this.#leaderFor(cluster, ticket);
+    return leader && !tried.has(leader.way.node) ? leader : undefined;
   }
 
   /** Asks the leader to void a ticket that is stuck at a follower. False if it cannot be asked. */
@@ -373,7 +382,10 @@ export class OtherClusters {
         reject(error);
         abandoned.abort(error);
       };
-      const cancel = (): void => abandon(new MeridianError("UNKNOWN", "cancelled by the caller"));
+      const cancel = (): void => {
+        if (ticket !== undefined) this.#abandoned.add(member, ticket);
+        abandon(new MeridianError("UNKNOWN", "cancelled by the caller"));
+      };
       const stop = view.listen(() => {
         if (clock.nowMs() - sinceMs >= delayedMs) view.doubt(cluster, member, options.isDirect);
         if (clock.nowMs() >= deadlineAtMs) {
@@ -409,8 +421,7 @@ export class OtherClusters {
     if (ticket !== undefined && isFailing && this.#leaderFor(cluster, ticket)) return true;
     if (ticket !== undefined || hasFallback === true)
       return member.isBehind && isOutdone(member, waitedMs);
-    const leader = asksAbout && this.#leaderFor(cluster, asksAbout);
-    if (leader !== undefined && !tried.has(leader.way.node)) return true;
+    if (this.#leaderToAsk(cluster, tried, asksAbout) !== undefined) return true;
     return isRepeatable && isFailing && this.#ranked(cluster, tried, options).some(isReady);
   }
 
@@ -419,8 +430,8 @@ export class OtherClusters {
     tried: ReadonlySet<string>,
     { isDirect, isLocal, asksAbout }: Partial<Call> = {},
   ): readonly Contact[] {
-    const leader = asksAbout && this.#leaderFor(cluster, asksAbout);
-    if (leader !== undefined && !tried.has(leader.way.node)) return [leader];
+    const leader = asksAbout && this.#leaderToAsk(cluster, tried, asksAbout);
+    if (leader !== undefined) return [leader];
     const node = isLocal === true ? undefined : this.view.leaderOf(cluster);
     return this.#picker
       .ranked(this.view.waysTo(cluster), { region: this.#options.region, node })

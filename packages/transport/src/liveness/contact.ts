@@ -41,6 +41,8 @@ export class Contact {
   /** The durations of the last probes, and the shortest of all. */
   samplesMs: readonly number[] = [];
   usualMs: number = Infinity;
+  /** When the member last answered a probe. */
+  answeredAtMs: number = -Infinity;
   readonly #clock: Pick<TransportClock, "nowMs">;
   readonly #time: Pick<TransportClock, "nowMs">;
   #state: "unknown" | "answering" | "failed" = "unknown";
@@ -57,7 +59,10 @@ export class Contact {
     this.#time = time;
   }
 
-  /** Whether the member has refused a request for lack of a leader. A later probe decides. */
+  /**
+   * Whether the member has refused a request for lack of a leader, or left a renewal unanswered. A
+   * later probe decides.
+   */
   get hasRefused(): boolean {
     return this.#refusedAtMs > -Infinity;
   }
@@ -156,6 +161,7 @@ export class Contact {
       this.#measure(Math.max(0, tookMs - (report.heldMs ?? 0)));
     this.#state = report === undefined ? "failed" : "answering";
     if (report === undefined) return;
+    this.answeredAtMs = nowMs;
     const sinceMs = Math.min(this.#leaderlessSinceMs, nowMs - (report.leaderlessMs ?? 0));
     this.#leaderlessSinceMs = report.leader === "" ? sinceMs : Infinity;
     const isNews = report.leader !== this.report.leader || this.#askedAtMs >= this.#refusedAtMs;

@@ -148,6 +148,15 @@ export class Liveness {
     return () => void this.#listeners.delete(look);
   }
 
+  /**
+   * Calls `look` after a delay that is shorter than a tick, once waiting input has been read.
+   * Returns the function that cancels it, or undefined if a tick comes first.
+   */
+  lookAfter(delayMs: number, look: () => void): (() => void) | undefined {
+    const { clock, tickMs } = this.#options;
+    return delayMs < tickMs ? clock.after(delayMs, () => clock.defer(look)) : undefined;
+  }
+
   /** Like `listen`, but once in `periodMs`, and never before waiting input has been read. */
   every(periodMs: number, task: () => void): () => void {
     const { clock, tickMs } = this.#options;

@@ -19,6 +19,11 @@ export interface VigilOptions {
   readonly unhinderedMs?: () => number;
   /** Whether leaving the stream would cost its client an error. */
   readonly isCostly?: () => boolean;
+  /**
+   * Returns the time within which some member must answer, counted from the start of the silence,
+   * or else the client loses its session or its lease.
+   */
+  readonly answerWithinMs?: () => number;
   /** Called once. `isOutdone` means that another member will do better. */
   readonly onSilent: (isOutdone: boolean) => void;
 }
@@ -27,11 +32,19 @@ export interface VigilOptions {
 const doubtShare = 0.6;
 /** The silence for which a costly stream waits, unless the cluster has a new leader. */
 const costlyMs = 3_000;
+/** The round trips of a move: one each for TCP, TLS, the opening, its commit and the renewal. */
+const moveRoundTrips = 5;
+/** The round trips to the leader that a follower's answer may need: its word, and a read index. */
+const answerRoundTrips = 2;
 
 /**
  * Watches a stream while its member owes an answer, since a cut link does not end a stream. Silence
  * raises a doubt, and the stream is left as soon as the view knows a better member. A stream that
  * gets its answers causes no probe.
+ *
+ * A short session cannot wait for the probes. Suppose europe's voter hangs, and a client there must
+ * have an answer within 1 s. The voter gets half of that, and the leader the rest. If the leader is
+ * so far that the move takes longer, the voter gets less, but never less than a healthy one needs.
  */
 export class Vigil {
   readonly contact: Contact;
@@ -40,6 +53,7 @@ export class Vigil {
   readonly #startedAtMs: number;
   #sinceMs = Infinity;
   #unlisten: (() => void) | undefined;
+  #cancelLook: (() => void) | undefined;
   #isOver = false;
 
   constructor(view: Liveness, contact: Contact, options: VigilOptions) {
@@ -66,6 +80,7 @@ export class Vigil {
 
   stop(): void {
     this.#isOver = true;
+    this.#cancelLook?.();
     this.#unlisten?.();
   }
 
@@ -81,10 +96,45 @@ export class Vigil {
     const freeMs = unhinderedMs?.() ?? Infinity;
     const silentMs = Math.min(nowMs - this.#sinceMs, freeMs);
     const unservedMs = Math.max(silentMs - paceMs, Math.min(waitedMs, freeMs));
-    const isLeft = isIdle?.() !== true && this.#doubt(unservedMs);
+    const isLeft = isIdle?.() !== true && this.#mustLeave(unservedMs, silentMs);
     if (!isLeft && silentMs < (limitMs?.() ?? Infinity)) return;
     this.stop();
     onSilent(isLeft);
+  }
+
+  #mustLeave(unservedMs: number, silentMs: number): boolean {
+    return this.#doubt(unservedMs) || this.#hurry(silentMs);
+  }
+
+  /** Returns whether the member is a follower that must be left now, to save a session. */
+  #hurry(silentMs: number): boolean {
+    const { contact } = this;
+    const { answerWithinMs, isCostly } = this.#options;
+    const leader = silentMs > 0 && answerWithinMs ? this.#otherLeader() : undefined;
+    const withinMs = (leader && answerWithinMs?.()) ?? 0;
+    if (leader === undefined || withinMs <= 0) return false;
+    const roundTripsMs = [leader, contact].map(({ suspicion }) => suspicion.roundTripMs ?? 0);
+    const shareMs = shareOf(withinMs, Math.max(...roundTripsMs));
+    // A member that answers probes is only slow, and its cluster would gain nothing from a move.
+    const muteMs = Math.min(silentMs, this.#view.time.nowMs() - contact.answeredAtMs);
+    if (muteMs >= doubtShare * shareMs) this.#view.doubt(contact.way.cluster, contact);
+    if (muteMs < shareMs) {
+      this.#cancelLook?.();
+      this.#cancelLook = this.#view.lookAfter(Math.ceil(shareMs - muteMs), () => {
+        if (!this.#isOver) this.#look();
+      });
+      return false;
+    }
+    contact.refused();
+    return isCostly?.() !== true;
+  }
+
+  /** The leader that the member has named, if that is another member, and not known to be unfit. */
+  #otherLeader(): Contact | undefined {
+    const { way, report, isDetour } = this.contact;
+    if (report.leader === way.node || way.role === "edge" || isDetour) return undefined;
+    const leader = this.#view.waysTo(way.cluster).find((it) => it.way.node === report.leader);
+    return leader?.isUnfit === false ? leader : undefined;
   }
 
   /** Returns whether the member is outdone. An edge is no member, and has no leader to tell of. */
@@ -99,4 +149,10 @@ export class Vigil {
     // A member that is busy with another store's large command comes back.
     return contact.isBehind || silentMs >= costlyMs || this.#options.isCostly?.() !== true;
   }
+}
+
+/** A follower's part of the time for an answer. `roundTripMs` is that of the longer link. */
+function shareOf(withinMs: number, roundTripMs: number): number {
+  const spareMs = withinMs - moveRoundTrips * roundTripMs;
+  return Math.max(answerRoundTrips * roundTripMs, Math.min(withinMs / 2, spareMs));
 }

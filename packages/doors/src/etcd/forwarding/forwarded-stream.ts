@@ -1,4 +1,5 @@
-import { largeAnswerBytes } from "@meridian/transport";
+import type { ClusterMember } from "@meridian/serving";
+import { largeAnswerBytes, type Vigil } from "@meridian/transport";
 import { type Encodable, type IRelayedCaller, MeridianError } from "@meridian/wire";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import { Backlog, unsentBytesOf } from "../server/backlog.ts";
@@ -20,6 +21,8 @@ export class ForwardedStream implements StreamEnds {
   readonly #resumption: Resumption;
   readonly #over = new AbortController();
   #served: { readonly line: CallLine; readonly call: number } | undefined;
+  /** Watches the member, if the stream is urgent. */
+  #vigil: Vigil | undefined;
   #hasEnded = false;
   #isBlocked = false;
   /** Bytes received for which the member has no credit yet. */
@@ -69,9 +72,8 @@ export class ForwardedStream implements StreamEnds {
     const { requiresLeader } = call.caller;
     const kind = { lane: resumption.lane, isRepeatable: true, isStream: true, mirror };
     try {
-      await lines.run({ ...kind, requiresLeader, signal: this.#over.signal }, (line, signal) => {
-        return this.#serve(line, signal);
-      });
+      const errand = { ...kind, requiresLeader, signal: this.#over.signal };
+      await lines.run(errand, (line, signal, _, member) => this.#serve(line, signal, member));
       call.end();
     } catch (error) {
       call.end(error as Error);
@@ -90,6 +92,7 @@ export class ForwardedStream implements StreamEnds {
       this.#unsentBytes += bytes;
     }
     line.send({ call, message, hasMessage: true });
+    this.#vigil?.expect();
   }
 
   toClient(parts: readonly Buffer[]): void {
@@ -140,12 +143,18 @@ export class ForwardedStream implements StreamEnds {
     return false;
   }
 
-  #serve(line: CallLine, signal: AbortSignal): Promise<void> {
+  #serve(
+    line: CallLine,
+    signal: AbortSignal,
+    member?: Pick<ClusterMember, "attend">,
+  ): Promise<void> {
+    const { urgency } = this.#resumption;
     const requests = this.#resumption.replay();
     if (requests === undefined) return Promise.reject(refusal("leaderChanged"));
     return new Promise((resolve, reject) => {
       const onEnd = (error: Error | undefined): void => {
         signal.removeEventListener("abort", cancel);
+        vigil?.stop();
         if (this.#served === served) this.#served = undefined;
         if (error === undefined) return resolve();
         const isPassing = error instanceof EtcdError && error.code === StatusCode.UNAVAILABLE;
@@ -153,12 +162,18 @@ export class ForwardedStream implements StreamEnds {
       };
       const onMessage = (parts: readonly Buffer[]): void => {
         this.#resumption.onResponse(parts);
+        vigil?.heard(urgency?.isOwed);
         this.received(lengthOf(parts));
       };
       const served = { line, call: line.begin(this.#caller, { onMessage, onEnd }) };
       this.#served = served;
       this.#takenBytes = 0;
-      const cancel = (): void => (line.cancel(served.call), onEnd(signal.reason as Error));
+      const leave = (reason: Error): void => (line.cancel(served.call), onEnd(reason));
+      const cancel = (): void => leave(signal.reason as Error);
+      const onSilent = (): void => leave(new MeridianError("NOT_LEADER", "no answer came in time"));
+      const vigil =
+        urgency && member?.attend({ answerWithinMs: () => urgency.answerWithinMs, onSilent });
+      this.#vigil = vigil;
       signal.addEventListener("abort", cancel);
       for (const request of requests) this.toMember(request);
       if (this.#hasEnded) line.send({ call: served.call, isEnd: true });

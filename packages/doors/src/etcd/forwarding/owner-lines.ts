@@ -47,6 +47,14 @@ export interface Errand {
   readonly signal: AbortSignal;
 }
 
+/** One attempt at a call. `member` is undefined at a mirror. */
+type Use<T> = (
+  line: CallLine,
+  signal: AbortSignal,
+  ticket?: IWriteTicket,
+  member?: Pick<ClusterMember, "attend">,
+) => Promise<T>;
+
 /** How long calls that require a leader go on waiting for one. A change of leader takes less. */
 export const leaderlessMs = 3_000;
 /** How long other calls wait. This is the timeout of etcd's own requests. */
@@ -76,10 +84,7 @@ export class OwnerLines {
    * that; see `CallSink.onEnd`. Its signal aborts when the attempt is abandoned.
    * @throws {EtcdError}
    */
-  async run<T>(
-    errand: Errand,
-    use: (line: CallLine, signal: AbortSignal, ticket?: IWriteTicket) => Promise<T>,
-  ): Promise<T> {
+  async run<T>(errand: Errand, use: Use<T>): Promise<T> {
     const { node, group, clock } = this.#options;
     const { lane, isRepeatable, signal, deadlineAtMs = Infinity } = errand;
     const bounds = { ...errand, deadlineAtMs };
@@ -104,7 +109,7 @@ export class OwnerLines {
       await line.accepted.catch((error: Error) => Promise.reject(passedBy((reason = error))));
       if (line.isOver || limits.signal.aborted) throw passedBy(new Error("the line has ended"));
       this.#refuseWhenOver(errand);
-      return await serve(line, limits.signal, limits.ticket);
+      return await serve(line, limits.signal, limits.ticket, member);
     };
     for (;;) {
       this.#refuseWhenOver(errand);

@@ -1,5 +1,7 @@
 import type { Flow } from "@meridian/transport";
+import { ttlSecondsMin } from "../lease/lease.ts";
 import { encode } from "../protocol/encode.ts";
+import { type Int64, numberOf } from "../protocol/integers.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { refusal } from "../protocol/status.ts";
 import { Backlog } from "../server/backlog.ts";
@@ -28,20 +30,32 @@ export interface Resumption {
   onResponse(parts: readonly Buffer[]): void;
   /** The requests that bring another member to this point; undefined if none would. */
   replay(): readonly Uint8Array[] | undefined;
+  /** Set if the client needs its answers in time. */
+  readonly urgency?: Urgency;
   close?(): void;
+}
+
+/** What a member owes on a stream, and how soon. */
+export interface Urgency {
+  readonly isOwed: boolean;
+  /** See `VigilOptions.answerWithinMs`. */
+  readonly answerWithinMs: number;
 }
 
 /** The memory of an unanswered renewal. */
 const renewalBytes = 128;
 
 /** A stream of renewals. Each has one response, in order, and may be repeated. */
-export class Renewals implements Resumption {
+export class Renewals implements Resumption, Urgency {
   readonly lane: Lane = "renewals";
+  readonly urgency: Urgency = this;
   readonly #method: Method;
   /** By their numbers. */
   readonly #unanswered = new Map<number, Uint8Array>();
   readonly #backlog: Backlog;
   #answered = 0;
+  /** The shortest TTL that an answer has named. */
+  #ttlSeconds: number | undefined;
   #ends: StreamEnds | undefined;
 
   constructor(method: Method, flow: Flow) {
@@ -49,6 +63,15 @@ export class Renewals implements Resumption {
       this.#ends?.end(refusal("tooManyRequests")),
     );
     this.#method = method;
+  }
+
+  get isOwed(): boolean {
+    return this.#unanswered.size > 0;
+  }
+
+  /** A client renews in the second third of the TTL, and gives its lease up after the last. */
+  get answerWithinMs(): number {
+    return ((this.#ttlSeconds ?? ttlSecondsMin) * 1_000) / 3;
   }
 
   attach(ends: StreamEnds): void {
@@ -67,6 +90,9 @@ export class Renewals implements Resumption {
       this.#answered += 1;
       this.#backlog.remove(renewalBytes);
     }
+    const { TTL } = this.#method.response.decode(Buffer.concat(parts)) as unknown as { TTL: Int64 };
+    const ttlSeconds = numberOf(TTL);
+    if (ttlSeconds > 0) this.#ttlSeconds = Math.min(this.#ttlSeconds ?? Infinity, ttlSeconds);
     this.#ends?.toClient(parts);
   }
 

@@ -28,7 +28,8 @@ export interface LeaseGrantResponse {
 const ttlSecondsMax = 9_000_000_000;
 /** Maximum session timeout. */
 const sessionSecondsMax = Math.floor((2 ** 32 - 1) / 1_000);
-const ttlSecondsMin = 2;
+/** The shortest TTL that is granted. */
+export const ttlSecondsMin = 2;
 /**
  * How long a renewal may wait for this node to learn of the lease or a leader. Clients fail over
  * when their stream breaks, and a TTL of a few seconds leaves no time for a longer wait.
