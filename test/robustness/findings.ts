@@ -19,7 +19,10 @@ export const checks = [
   "progress",
 ] as const;
 
-export type Check = (typeof checks)[number];
+/** The further guarantees of a run with distant sites, where members apply at different times. */
+export const siteChecks = ["lock-service", "election", "renewal", "revocation"] as const;
+
+export type Check = (typeof checks | typeof siteChecks)[number];
 
 /** A violated guarantee. */
 export interface Finding {

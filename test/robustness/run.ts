@@ -15,12 +15,13 @@ import type { Scratch } from "../system/support/scratch.ts";
 import { WatchModel } from "../watch-model/watch-model.ts";
 import { Clients } from "./clients/clients.ts";
 import { EtcdClient } from "./clients/etcd-client.ts";
+import { Gateway } from "./clients/gateway.ts";
 import { buildPrograms } from "./clients/programs.ts";
 import { SdkClient } from "./clients/sdk-client.ts";
 import { ZooKeeperClient } from "./clients/zookeeper-client.ts";
 import { Crew } from "./crew.ts";
 import { Faults } from "./faults.ts";
-import { type Check, checks, type Finding, Findings } from "./findings.ts";
+import { type Check, checks, type Finding, Findings, siteChecks } from "./findings.ts";
 import { Log } from "./log.ts";
 import {
   farOwner,
@@ -32,6 +33,7 @@ import {
   twoRegions,
 } from "./stage.ts";
 import { Values } from "./values.ts";
+import { contenderTasks } from "./workloads/contenders.ts";
 import { Crowd } from "./workloads/crowd.ts";
 import { keyWatchTasks } from "./workloads/key-watches.ts";
 import { deleteRange, keyTasks, range } from "./workloads/keys.ts";
@@ -39,6 +41,7 @@ import { lockTasks } from "./workloads/locks.ts";
 import { nodeTasks } from "./workloads/nodes.ts";
 import { oneTimeWatchTask } from "./workloads/one-time-watches.ts";
 import { firstData, registersOf, registerTasks } from "./workloads/registers.ts";
+import { renewalTasks } from "./workloads/renewals.ts";
 import { areas, busyDirectories, fixed, moving, type Scene } from "./workloads/scene.ts";
 import { sessionTasks } from "./workloads/sessions.ts";
 import { fillWide, wide, wideTasks } from "./workloads/wide.ts";
@@ -109,7 +112,8 @@ export async function run(given: RunOptions): Promise<Report> {
   findings.settle(log);
   const [breach] = WatchModel.breachesOf(watch.log, reader.history);
   findings.note("watch-stream", breach && `not ${breach.property}: ${breach.text}`);
-  for (const check of findings.all.length === 0 ? checks : []) {
+  const due = options.hasSites ? [...checks, ...siteChecks] : checks;
+  for (const check of findings.all.length === 0 ? due : []) {
     if (!findings.counts[check]) findings.note(check, "the run has never checked this");
   }
   const report = { findings: findings.all, counts: findings.counts, errors: clients.errors };
@@ -152,9 +156,11 @@ async function work(options: RunOptions, parts: Parts): Promise<void> {
   const scene: Scene = { findings, values: new Values(), nodeClients, etcd };
   await until("etcd's door answers", 30_000, () => range(scene, `${fixed}/registers`));
   await etcd.compact(etcd.revision);
-  using crowd = new Crowd(await stage.wayTo("etcd"), findings);
+  using gateway = new Gateway(await stage.wayTo("etcd"));
+  const ofSites = options.hasSites ? [contenderTasks, renewalTasks] : [];
   const writing = [
-    crowd,
+    new Crowd(gateway, findings),
+    ...ofSites.flatMap((tasksOf) => tasksOf(gateway, findings)),
     ...registerTasks(scene, registers),
     ...[nodeTasks, keyTasks, wideTasks, sessionTasks].flatMap((tasksOf) => tasksOf(scene)),
     ...(await lockTasks(clients, locks)),
