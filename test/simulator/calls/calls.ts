@@ -40,6 +40,9 @@ const otherWorks: Readonly<Record<string, Work>> = {
   sdk: sdkWork,
 };
 
+/** The clients that a fault must meet. */
+const aimedAt: Partial<Record<Fault, string>> = { move: "locks", "lagging mirror": "keys" };
+
 /** The calls that must succeed in some seeds, by way in. */
 const methods = Object.entries({
   etcd: "Put DeleteRange Txn LeaseGrant LeaseRevoke Lock Unlock Campaign Proclaim Resign",
@@ -88,7 +91,7 @@ async function run(seed: number, trace: Trace): Promise<Counts> {
   // Each seed has only some kinds of client, which keeps it cheap.
   const works = Object.entries({ ...etcdWorks, ...otherWorks });
   const first = oneOf(random, Object.entries(etcdWorks));
-  const second = fault === "move" ? (["locks", lockWork] as const) : oneOf(random, works);
+  const second = works.find(([name]) => name === aimedAt[fault]) ?? oneOf(random, works);
   const drawn = new Map([first, second]);
   await scene.clock.settled(steadyLeases(world, store));
   world.announce(`clients: ${[...drawn.keys()].join(", ")}; etcd at ${store.root}`);

@@ -72,7 +72,15 @@ export const otherFaults = {
     world.siteOf(door)!.mayFail = true;
     isolate(world, door);
   },
-} satisfies Record<string, (world: World) => void>;
+  /** A regional node's disk is slow, so its mirror lacks the writes that its door has answered. */
+  "lagging mirror"(world) {
+    const region = oneOf(world.random, world.groups.slice(1));
+    const door = region.names[0]!;
+    world.siteOf(door)!.mayFail = true;
+    region.trouble(door, { delayMs: between(world.random, 700, 2_500) });
+    return () => region.trouble(door, { delayMs: 1 });
+  },
+} satisfies Record<string, (world: World) => Mend | void>;
 
 function kill(world: World, voter: string): () => Promise<void> {
   world.siteOf(voter)?.end();

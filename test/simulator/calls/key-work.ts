@@ -33,7 +33,9 @@ class Connection {
   async read(): Promise<void> {
     const serializable = this.#world.random() < 0.7;
     const judge = this.#register.begin(!serializable);
-    const read = await this.#store.call(this.#site, "KV/Range", { key, serializable });
+    // A mirror leaves a read with a filter to a member of the home.
+    const range = { key, serializable, min_mod_revision: oneOf(this.#world.random, [0, 0, 1]) };
+    const read = await this.#store.call(this.#site, "KV/Range", range);
     if (read.kind === "done") judge(shownBy(read.answer!.kvs[0]));
   }
 

@@ -1,5 +1,6 @@
 import type { Plant } from "../plant.ts";
 import { backendPlants } from "./backends.ts";
+import { callPlants } from "./calls.ts";
 import { consensusPlants } from "./consensus.ts";
 import { copyPlants } from "./copies.ts";
 import { doorPlants } from "./doors.ts";
@@ -35,6 +36,7 @@ export const plants: readonly Plant[] = [
   ...localReadPlants,
   ...backendPlants,
   ...doorPlants,
+  ...callPlants,
   ...storePlants,
 ];
 
