@@ -498,6 +498,7 @@ export class SessionStream
     this.#writes.acknowledge(frame.acknowledged);
     const nowMs = this.#host.clock.nowMs();
     for (const request of requests) this.#accept(request, nowMs, batch);
+    if (isEnd && frame.abandoned > 0) this.#writes.abandon(frame.abandoned);
     if (isEnd && frame.goodbye) this.#host.endSession(this);
   }
 

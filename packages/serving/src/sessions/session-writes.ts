@@ -56,6 +56,10 @@ export class SessionWrites {
   /** Number of submitted writes that have no outcome yet. */
   #submitted = 0;
   #closed = false;
+  /** Sequence numbers of the submitted writes whose callers have left. */
+  #abandoned: Set<number> | undefined;
+  readonly #isDropped = (sequence: number): boolean =>
+    this.#closed || this.#abandoned?.has(sequence) === true;
 
   /**
    * `order` holds back the stream's reads until earlier writes have completed; `settle` sends the
@@ -84,6 +88,17 @@ export class SessionWrites {
    */
   acknowledge(sequence: number): void {
     this.#acknowledged = Math.max(this.#acknowledged, sequence);
+  }
+
+  /** Records that the caller of a write has left, so that the write is not sent again. */
+  abandon(sequence: number): void {
+    const abandoned = (this.#abandoned ??= new Set());
+    // Notices that have crossed their writes' responses are the oldest, and make room.
+    for (const oldest of abandoned) {
+      if (abandoned.size < this.#submitted) break;
+      abandoned.delete(oldest);
+    }
+    if (this.#submitted > 0) abandoned.add(sequence);
   }
 
   /** Stops submitting writes once the stream has ended. */
@@ -272,6 +287,7 @@ export class SessionWrites {
       sequence,
       attachment,
       repeatable: true,
+      isDropped: this.#isDropped,
       bytes,
       traceparent,
       charge: (this.#charge ??= this.#node.writes.chargeOf(this.#stream.client)),
@@ -295,6 +311,7 @@ export class SessionWrites {
   #onOutcome(call: MeridianCall, command: Command, ticket: number, outcome: WriteOutcome): void {
     const { request } = call;
     this.#submitted -= 1;
+    this.#abandoned?.delete(request.sequence);
     // The client will retry with the same sequence number; until then, no later write may overtake
     // it.
     const isDone = outcome.kind === "applied" || outcome.kind === "short";

@@ -169,6 +169,11 @@ export interface IClientFrame {
    * Ignored unless the sender is a Meridian server.
    */
   readonly visitor: IVisitor | undefined;
+  /**
+   * Sequence number of an unanswered write whose caller has left, or 0. The server does not send it
+   * to a leader again. It answers that write, and the later ones, as it would at their deadline.
+   */
+  readonly abandoned: number;
 }
 /** Codec of ClientFrame. */
 export const ClientFrame: Codec<IClientFrame> = codec(
@@ -200,6 +205,9 @@ export function writeClientFrame(m: Encodable<IClientFrame>, w: Writer): void {
     writeVisitor(m.visitor, w);
     w.end(start);
   }
+  if (m.abandoned !== undefined && m.abandoned !== 0) {
+    w.uint64(48, m.abandoned);
+  }
 }
 
 export function readClientFrame(r: Reader): IClientFrame {
@@ -208,6 +216,7 @@ export function readClientFrame(r: Reader): IClientFrame {
   let acknowledgedValue = 0;
   let goodbyeValue = false;
   let visitorValue: IVisitor | undefined;
+  let abandonedValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -226,6 +235,9 @@ export function readClientFrame(r: Reader): IClientFrame {
       case 42:
         visitorValue = readNested(r, readVisitor);
         break;
+      case 48:
+        abandonedValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -236,6 +248,7 @@ export function readClientFrame(r: Reader): IClientFrame {
     acknowledged: acknowledgedValue,
     goodbye: goodbyeValue,
     visitor: visitorValue,
+    abandoned: abandonedValue,
   };
 }
 

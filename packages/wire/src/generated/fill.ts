@@ -105,6 +105,7 @@ export function fillClientFrame(m: Encodable<IClientFrame>): IClientFrame {
     acknowledged: m.acknowledged === undefined ? 0 : integerWithin(m.acknowledged, 0, Infinity),
     goodbye: m.goodbye ?? false,
     visitor: m.visitor && fillVisitor(m.visitor),
+    abandoned: m.abandoned === undefined ? 0 : integerWithin(m.abandoned, 0, Infinity),
   };
 }
 

@@ -1082,6 +1082,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 acknowledged: { type: "uint64", id: 3 },
                 goodbye: { type: "bool", id: 4 },
                 visitor: { type: "Visitor", id: 5 },
+                abandoned: { type: "uint64", id: 6 },
               },
             },
             Hello: {

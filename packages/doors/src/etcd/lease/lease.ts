@@ -1,6 +1,13 @@
 import { checkpointIntervalMs, type Session } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
-import { chosenSessionOf, leaseOf, secretOf, sessionOf, ticketBase } from "@meridian/serving";
+import {
+  chosenSessionOf,
+  every,
+  leaseOf,
+  secretOf,
+  sessionOf,
+  ticketBase,
+} from "@meridian/serving";
 import type { Guard } from "../auth/guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
 import { Backlog } from "../server/backlog.ts";
@@ -30,11 +37,8 @@ const ttlSecondsMax = 9_000_000_000;
 const sessionSecondsMax = Math.floor((2 ** 32 - 1) / 1_000);
 /** The shortest TTL that is granted. */
 export const ttlSecondsMin = 2;
-/**
- * How long a renewal may wait for this node to learn of the lease or a leader. Clients fail over
- * when their stream breaks, and a TTL of a few seconds leaves no time for a longer wait.
- */
-const renewalMs = 1_000;
+/** The least time for which a renewal waits at a member that has lost its leader. */
+const patienceMsMin = 1_000;
 /** The memory of a renewal that waits for the leader. */
 const renewalBytes = 1024;
 /** How long a renewal waits for each answer of the leader. It outlasts an election. */
@@ -202,38 +206,45 @@ export class LeaseService {
   }
 
   /**
-   * Renews a lease or fails fast. The error is never `noLeader`, which would make clients that
-   * require a leader abandon their leases.
+   * Renews a lease. The error is never `noLeader`, which would make clients that require a leader
+   * abandon their leases.
    */
   async #renew(id: bigint, caller: Caller): Promise<object> {
-    const { node } = this.#store;
     if (this.#store.isSealed) await this.#store.settled();
-    // A leader whose process was paused finds out whether it still leads. Others await a leader.
-    if (!node.vouches && node.leader === node.place.node) {
-      await this.#store.catchUp(renewalMs).catch(() => undefined);
-    } else if (!node.vouches) {
-      await this.#store.conditions.within(() => node.vouches || !node.serving, renewalMs);
-    }
-    // A node that cannot reach its leader must not confirm a renewal.
-    if (!node.vouches) throw refusal("leaderFailed");
-    await this.#access.check([id], caller, renewalMs)?.catch((error: unknown) => {
+    await this.#unlessCutOff(id, this.#prove(id, caller)).catch((error: unknown) => {
       const isDenied = ["PERMISSION_DENIED", "UNAUTHENTICATED"].includes(meridianCodeOf(error));
-      throw isDenied || isMoved(error) ? error : refusal("leaderFailed");
+      const isPassing = error instanceof EtcdError && !isDenied && !isMoved(error);
+      throw isPassing ? refusal("leaderFailed") : error;
     });
-    if (!this.#store.moved.zones.isEmpty) await this.#renewAbroad(id);
-    if (!node.vouches) throw refusal("leaderFailed");
-    const found = this.#store.lease(id);
-    if (found !== undefined) {
-      await this.#confirm(found.session).catch((error: unknown) => {
-        throw error instanceof EtcdError && !isMoved(error) ? refusal("leaderFailed") : error;
-      });
-    }
     // The new home of a moving store does not hear of renewals.
     if (this.#store.isSealed)
       return await this.#store.settled().then(() => this.#renew(id, caller));
+    const found = this.#store.lease(id);
     if (found !== undefined) renewUntilSettled(this.#store, found.session.id);
-    const TTL = this.#store.lease(id)?.lease.ttlSeconds ?? 0;
-    return { header: this.#store.header(), ID: bitsOf(id), TTL };
+    return { header: this.#store.header(), ID: bitsOf(id), TTL: found?.lease.ttlSeconds ?? 0 };
+  }
+
+  /**
+   * Gives a renewal up if this member is out of contact with a leader after a third of the TTL.
+   * Clients renew that often, so they then have another third to ask another member.
+   */
+  #unlessCutOff(id: bigint, renewal: Promise<void>): Promise<void> {
+    const { node, clock } = this.#store;
+    const timeoutMs = this.#store.lease(id)?.session.timeoutMs ?? Infinity;
+    const patienceMs = Math.max(patienceMsMin, Math.min(timeoutMs / 3, proofMs));
+    return new Promise((resolve, reject) => {
+      const stopTimer = every(clock, patienceMs, () => node.vouches || reject(refusal("timeout")));
+      renewal.finally(stopTimer).then(resolve, reject);
+    });
+  }
+
+  /** Resolves once a lease is renewed, or is proved not to exist. */
+  async #prove(id: bigint, caller: Caller): Promise<void> {
+    // A lease that this member does not know may have the shortest TTL.
+    await this.#access.check([id], caller, patienceMsMin);
+    if (!this.#store.moved.zones.isEmpty) await this.#renewAbroad(id);
+    const found = this.#store.lease(id);
+    if (found !== undefined) await this.#confirm(found.session);
   }
 
   /**
@@ -246,7 +257,7 @@ export class LeaseService {
     await this.#store.moved.renew(session).catch((error: unknown) => {
       throw error instanceof MeridianError ? refusal("leaderFailed") : error;
     });
-    const silenceMs = await this.#store.silenceMs(session.id, renewalMs);
+    const silenceMs = await this.#store.silenceMs(session.id, proofMs);
     if (silenceMs === undefined || silenceMs >= session.timeoutMs) throw refusal("leaderFailed");
   }
 

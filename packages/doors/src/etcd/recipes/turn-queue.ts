@@ -63,8 +63,17 @@ export class TurnQueue {
     const { value, lease } = contender;
     const key = queueKeyOf(contender);
     const own = { key, range_end: nothing };
-    const success = [{ request_put: { key, value, lease } }, { request_range: own }];
-    const { responses } = await this.#kv.txn({ compare: [], success, failure: [] }, this.#call);
+    const known = numberOf(contender.create_revision);
+    const same = {
+      ...createdAt,
+      key,
+      target_union: "create_revision",
+      create_revision: known,
+    } as const;
+    const kept = { key, value: nothing, ignore_value: true, ignore_lease: true };
+    const success = [{ request_put: known ? kept : { key, value, lease } }, { request_range: own }];
+    const txn = { compare: known ? [same] : [], success, failure: [] };
+    const { responses } = await this.#kv.txn(txn, this.#call);
     const {
       create_revision = 0,
       mod_revision = 0,

@@ -1,5 +1,5 @@
 import { type Clock, sleep } from "@meridian/serving";
-import { bigintOf, type Int64, numberOf } from "../protocol/integers.ts";
+import { bigintOf, type Int64 } from "../protocol/integers.ts";
 import { bytesOf, keyOf } from "../protocol/key-bytes.ts";
 import type { Header } from "../protocol/messages.ts";
 import { loadMemberMethods } from "../protocol/protocol.ts";
@@ -45,8 +45,8 @@ interface Steps {
 
 /** etcd's default TTL for locks and campaigns without a lease. */
 const ttlSeconds = 60;
-/** The number of times that one call writes its key. Only a tie or a rival call adds any. */
-const writesMax = 4;
+/** The number of times that one call joins the queue. Only a tie adds any. */
+const writesMax = 2;
 /** How often, and at what interval, a withdrawal is tried while the store takes no writes. */
 const withdrawal = { triesMax: 100, pauseMs: 200 };
 const nothing = new Uint8Array(0);
@@ -118,19 +118,21 @@ class Turn {
   }
 
   async #win(contender: Contender): Promise<Place> {
-    /** The create revision with which the key was last seen at the head of the queue. */
-    let headed: number | undefined;
     for (let writes = 0; writes < writesMax && !this.#caller.isGone(); writes += 1) {
       // oxlint-disable-next-line no-await-in-loop -- each write depends on the last
       const place = await this.#contend(contender);
-      const created = numberOf(place.create_revision);
       if (this.#caller.isGone()) break;
+      if (!place.is_tied) return place.is_rewritten ? this.#claim(contender, place) : place;
       // oxlint-disable-next-line no-await-in-loop -- as above
-      if (place.is_tied) await this.#withdraw();
-      else if (!place.is_rewritten || created === headed) return place;
-      else headed = created;
+      await this.#withdraw();
     }
     throw refusal("timeout");
+  }
+
+  /** Writes a key that heads the queue once more, so that no withdrawal under way deletes it. */
+  #claim(contender: Contender, { create_revision }: Place): Promise<Place> {
+    this.#written = undefined;
+    return this.#step("meridian.door.Turns/Enqueue", { ...contender, create_revision });
   }
 
   /** Writes the key, and waits until it is behind no other. */

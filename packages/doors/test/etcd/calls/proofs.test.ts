@@ -85,6 +85,23 @@ test.for(["leader", "follower"] as const)("a late renewal at the %s is true", as
   expect(ttls.filter(Boolean)).toHaveLength(tier.leader!.tree.sessionCount);
 });
 
+test("a renewal at a follower outlasts a failover, and not a partition", async () => {
+  const { scene, tier, names, follower, settled } = await threeSites(80);
+  await settled(follower.call("Lease/LeaseGrant", { ID: 1, TTL: 9 }));
+  const renew = async (forMs: number) => {
+    const heard = follower.stream("Lease/LeaseKeepAlive", { ID: 1 });
+    await scene.run(forMs);
+    return heard;
+  };
+  tier.crash(names[0]!);
+  const renewals = [];
+  for (let count = 0; count < 20; count += 1) renewals.push(await renew(150));
+  await scene.run(1_000);
+  expect(renewals).toMatchObject(renewals.map(() => [{ TTL: 9 }]));
+  scene.isolate(names[1]!);
+  expect(await renew(3_500)).toEqual([expect.stringContaining("previous leader failure")]);
+});
+
 /** Reads a key at the follower, for a door whose clients have seen `revision`. */
 async function readAfter(sites: Awaited<ReturnType<typeof threeSites>>, revision: number) {
   const { clock } = sites.tier.member(sites.names[1]!);

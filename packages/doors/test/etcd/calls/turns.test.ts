@@ -109,6 +109,22 @@ test("a withdrawal that is under way cannot delete a key that has won meanwhile"
   expect(holders()).toEqual(["1 holds", "2 holds"]);
 });
 
+test("an overtaken call does not take the lock again after its release", async () => {
+  const { heard, grant, lock, unlock, keys, doorWith, scene } = await queued(1);
+  let writes = 0;
+  const door = doorWith("Enqueue", (handler) => async (request, caller) => {
+    if ((writes += 1) > 1) await new Promise<void>((resolve) => scene.clock.after(300, resolve));
+    return await handler(request, caller);
+  });
+  await grant(2);
+  await lock(2, door);
+  await lock(2);
+  await unlock(1);
+  await unlock(2);
+  expect(await keys()).toEqual([]);
+  expect(heard).toEqual(["1 holds", "2 holds", "2: etcdserver: requested lease not found"]);
+});
+
 test("a caller that leaves while its key is being written holds no lock", async () => {
   const { grant, lock, keys, delaying } = await queued(0);
   const { door, arrive } = delaying("Enqueue");

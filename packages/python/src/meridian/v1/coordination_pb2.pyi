@@ -91,18 +91,20 @@ EVENT_KIND_DELETED: EventKind
 EVENT_KIND_CHILDREN: EventKind
 
 class ClientFrame(_message.Message):
-    __slots__ = ("hello", "requests", "acknowledged", "goodbye", "visitor")
+    __slots__ = ("hello", "requests", "acknowledged", "goodbye", "visitor", "abandoned")
     HELLO_FIELD_NUMBER: _ClassVar[int]
     REQUESTS_FIELD_NUMBER: _ClassVar[int]
     ACKNOWLEDGED_FIELD_NUMBER: _ClassVar[int]
     GOODBYE_FIELD_NUMBER: _ClassVar[int]
     VISITOR_FIELD_NUMBER: _ClassVar[int]
+    ABANDONED_FIELD_NUMBER: _ClassVar[int]
     hello: Hello
     requests: _containers.RepeatedCompositeFieldContainer[Request]
     acknowledged: int
     goodbye: bool
     visitor: Visitor
-    def __init__(self, hello: _Optional[_Union[Hello, _Mapping]] = ..., requests: _Optional[_Iterable[_Union[Request, _Mapping]]] = ..., acknowledged: _Optional[int] = ..., goodbye: _Optional[bool] = ..., visitor: _Optional[_Union[Visitor, _Mapping]] = ...) -> None: ...
+    abandoned: int
+    def __init__(self, hello: _Optional[_Union[Hello, _Mapping]] = ..., requests: _Optional[_Iterable[_Union[Request, _Mapping]]] = ..., acknowledged: _Optional[int] = ..., goodbye: _Optional[bool] = ..., visitor: _Optional[_Union[Visitor, _Mapping]] = ..., abandoned: _Optional[int] = ...) -> None: ...
 
 class Hello(_message.Message):
     __slots__ = ("session_id", "secret", "timeout_ms", "create", "region", "attachment", "visitor", "awaits_attachment", "takes_over", "knows_groups", "store", "cluster", "store_id", "door_root")
