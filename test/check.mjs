@@ -26,7 +26,7 @@ const generated = [
  * Type-aware linting reads the build output of sibling packages, so the build runs first. The build
  * type-checks the sources. Tests are only linted; their other errors surface when they run.
  */
-const first = [["types", "tsc", "-b", "packages"]];
+const first = [["types", "node", "packages/cli/bin/start.mjs", "build"]];
 
 /** The longest steps come first, so that all cores finish at about the same time. */
 const others = isFast

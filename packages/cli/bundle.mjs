@@ -20,6 +20,7 @@ import {
 import { createRequire } from "node:module";
 import { basename, dirname, join, relative } from "node:path";
 
+import { build as buildPackages } from "./bin/build.mjs";
 import { copyTypes } from "./bundle-types.mjs";
 
 const here = import.meta.dirname;
@@ -52,15 +53,14 @@ const apart = { name: "@aws-sdk/client-s3", file: "s3.cjs" };
 // it sets this variable to the package's directory.
 const packed = process.env["npm_package_resolved"];
 const isPacked = packed !== undefined && existsSync(packed) && realpathSync(packed) === root;
-if (isPacked || process.argv.includes("--now")) await makeBundle();
-// `npm start` needs only the command, bundled from the latest build.
-else if (process.argv.includes("--command")) await makeCommand();
+// `bin/build.mjs` needs only the command, bundled from the latest build.
+if (process.argv.includes("--command")) await makeCommand();
+else if (isPacked || process.argv.includes("--now")) await makeBundle();
 
 async function makeBundle() {
   removeOwnLink();
   installTools();
-  const compiler = join(root, "node_modules/typescript/bin/tsc");
-  run(process.execPath, [compiler, "-b", "packages"]);
+  await buildPackages(run);
   rmSync(out, { recursive: true, force: true });
   const { build } = await import("esbuild");
   await bundleClient(build);
@@ -79,6 +79,8 @@ async function makeCommand() {
     cpSync(join(from, folder), join(out, basename(folder)), { recursive: true });
   }
   const { assetNames, findAsset } = await import("@meridian/dashboard");
+  // `findAsset` falls back on this folder, which would keep a deleted asset alive.
+  rmSync(join(out, "dashboard"), { recursive: true, force: true });
   for (const name of assetNames) cpSync(findAsset(name), join(out, "dashboard", name));
   await bundleCommand(build);
 }

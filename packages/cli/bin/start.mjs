@@ -1,16 +1,17 @@
 #!/usr/bin/env node
-// The entry point of `npm start` and `npm test`. It installs missing dependencies, rebuilds what
-// has changed, and then continues in the same process, so that signals and exit codes need no
-// forwarding. It depends only on Node, so it works in a fresh clone. Its own output goes to stderr,
-// which leaves stdout to the platform or the tests.
+// The entry point of `npm start`, `npm test` and `npm run build`. It installs missing dependencies,
+// rebuilds what has changed, and then continues in the same process, so that signals and exit codes
+// need no forwarding. It depends only on Node, so it works in a fresh clone. Its own output goes to
+// stderr, which leaves stdout to the platform or the tests.
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { constants } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { build, bundle } from "./build.mjs";
 
-const { run: runBundle, isFresh } = createRequire(import.meta.url)("./bundled.cjs");
+const { run: runBundle } = createRequire(import.meta.url)("./bundled.cjs");
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "../../..");
 const modules = join(root, "node_modules");
 
@@ -23,21 +24,17 @@ async function start([verb, ...rest]) {
     say("Installing dependencies (npm ci) ...");
     await run(...npm(), "ci", "--no-audit", "--no-fund");
   }
-  await run(process.execPath, join(modules, "typescript/bin/tsc"), "-b", "packages");
-  const command = join(root, "packages/cli/dist/bundle/meridian.cjs");
-  // Dozens of processes load the program, and loading it from a bundle takes half the time.
-  if (!isFresh(command)) {
-    await run(process.execPath, join(root, "packages/cli/bundle.mjs"), "--command");
-  }
+  await build((command, args) => run(command, ...args));
   if (verb === "dev") {
-    await runBundle(command, ["dev", ...rest]);
+    // Dozens of processes load the program, and loading it from a bundle takes half the time.
+    await runBundle(bundle, ["dev", ...rest]);
   } else if (verb === "test" || verb === "search") {
     const script = verb === "test" ? "test/run.mjs" : "test/search.mjs";
     process.chdir(root);
     process.argv.splice(1, Infinity, join(root, script), ...rest);
     await load(script);
-  } else {
-    say("usage: start.mjs dev|test|search [argument ...]");
+  } else if (verb !== "build") {
+    say("usage: start.mjs build|dev|test|search [argument ...]");
     process.exitCode = 2;
   }
 }
