@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { readArguments, refuse } from "./gate/arguments.mjs";
 import { readCosts, recordCosts } from "./gate/costs.mjs";
 import { filesOf } from "./gate/files.mjs";
-import { runOnNx } from "./gate/nx-run.mjs";
+import { runOnNx } from "./gate/nx/run.mjs";
 import { Scheduler } from "./gate/schedule.mjs";
 import { runTarget } from "./gate/target-run.mjs";
 import { results, targetsOf } from "./gate/targets.mjs";
@@ -29,7 +29,8 @@ const { values, positionals: words } = readArguments(usage, {
 });
 
 const root = resolve(import.meta.dirname, "..");
-const all = filesOf(root).filter((file) => tiers.includes(tierOf(file)));
+const checkout = filesOf(root);
+const all = checkout.filter((file) => tiers.includes(tierOf(file)));
 const named = tiers.filter((tier) => values[tier]);
 if (named.length === 0 && words.length === 0) named.push("quick");
 const files = all
@@ -60,8 +61,11 @@ if (values.list) {
   const onResult = progressOf(root, targets);
   const ended =
     words.length === 0 && values.testNamePattern === undefined
-      ? await runOnNx(targets, { root, isFresh: values.fresh === true, onResult })
+      ? await runOnNx(targets, { root, files: checkout, isFresh: values.fresh === true, onResult })
       : await runParts(targets, onResult);
+  if (ended.every(({ outcomes }) => outcomes.every(({ kind }) => kind === "unrun"))) {
+    refuse("no test matches the selection", usage);
+  }
   if (values.record) recordCosts(all, new Map(ended.flatMap(({ costs }) => costs)));
   conclude(root, ended);
 }

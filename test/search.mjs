@@ -1,12 +1,13 @@
 /** `npm run test:search`: looks for new failures, with fresh seeds on an overloaded machine. */
-import { spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, resolve } from "node:path";
 import { Worker } from "node:worker_threads";
 import { readArguments, refuse } from "./gate/arguments.mjs";
 import { filesOf } from "./gate/files.mjs";
+import { spawnTethered } from "./gate/tether.mjs";
 import { isBuilt, tierOf, tiers } from "./gate/tiers.mjs";
 
 const usage = `usage: npm run test:search -- [OPTION ...] [WORD ...]
@@ -42,10 +43,11 @@ const words = positionals.length > 0 ? positionals : filesOf(root).filter(isSear
 for (let count = 0; count < load; count += 1) new Worker("for (;;);", { eval: true }).unref();
 for (let round = 1, seed = firstSeed; round <= rounds; round += 1, seed = freshSeed()) {
   process.stdout.write(`== round ${round} of ${rounds}, seed ${seed}\n`);
-  const { status } = spawnSync(process.execPath, [join(root, "test/run.mjs"), ...words], {
+  const { child } = spawnTethered([join(root, "test/run.mjs"), ...words], {
     env: { ...process.env, MERIDIAN_TEST_SEED: String(seed) },
     stdio: "inherit",
   });
+  const [status] = await once(child, "exit");
   if (status === 0) continue;
   const again = ["--seed", seed, "--load", load, ...positionals].join(" ");
   if (status === 1) process.stdout.write(`this round again: npm run test:search -- ${again}\n`);

@@ -55,6 +55,10 @@ test("a page is an input of the tests that run it, and of no others", () => {
   ]);
 });
 
+test("a test that the gate names is no input of other targets", () => {
+  expect(staleAfter("test/system/failover/losses.test.ts")).not.toContain("packages/tree (quick)");
+});
+
 test("the consensus core is an input of the tests above it, and not of those beside it", () => {
   const stale = staleAfter("packages/consensus/src/index.ts");
   const above = ["packages/consensus", "packages/replica", "packages/doors", "test/simulator"];

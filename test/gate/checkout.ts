@@ -15,7 +15,7 @@ const copied = [
   "tsconfig.base.json",
   "test/run.mjs",
   "test/vitest.config.ts",
-  "test/gate",
+  "test/gate/",
 ];
 const linked = [".bin", "nx", "vitest", "fast-check"];
 
@@ -26,6 +26,7 @@ const runs = process.env.HOME + "/runs";
 appendFileSync(runs, "${path}\\n");
 const run = readFileSync(runs, "utf8").split("${path}").length - 1;
 const hang = () => new Promise(() => {});
+const block = () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
 const deadline = Object.assign(new Error("no answer"), { code: "DEADLINE" });
 `;
 

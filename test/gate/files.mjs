@@ -1,22 +1,31 @@
-/** Lists the files of a checkout. It does not ask git, so it also works in an unpacked archive. */
-import { readdirSync } from "node:fs";
+/** Lists the files of a checkout. It does not ask git, so it also has those that git ignores. */
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 
-/** What builds, tools and tests leave in a checkout: `.gitignore`, and git's own folder. */
+/** What package managers install and interpreters compile. Other files say what is in there. */
+const installed = /(^|\/)(node_modules|__pycache__|\.venv)(\/|$)/;
+
+/** What builds, tools and tests leave in a checkout, and git's own folder. */
 const leftovers = [
-  /^(node_modules|dist|__pycache__)$/,
-  /^\.(git|nx|venv|meridian|test-results)$/,
-  /\.(tgz|tsbuildinfo)$/,
+  installed,
+  /(^|\/)\.meridian$/,
+  /^\.(git|nx|test-results)$/,
+  /^(packages\/[^/]+\/)?(dist|[^/]+\.tgz)$/,
 ];
 
-/** Returns the paths of all files from `root`, sorted. */
+/** Whether an absolute path is the checkout or lies in it, other than in what is installed. */
+export function isInCheckout(root, path) {
+  return `${path}/`.startsWith(`${root}/`) && !installed.test(path.slice(root.length));
+}
+
+/** Returns the paths of all files from `root`, sorted. A link that leads nowhere is no file. */
 export function filesOf(root) {
   const below = (folder) =>
-    readdirSync(join(root, folder), { withFileTypes: true })
-      .filter(({ name }) => !leftovers.some((pattern) => pattern.test(name)))
-      .flatMap((entry) => {
-        const path = `${folder}${entry.name}`;
-        return entry.isDirectory() ? below(`${path}/`) : [path];
-      });
+    readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+      const path = `${folder}${entry.name}`;
+      if (leftovers.some((pattern) => pattern.test(path))) return [];
+      if (entry.isSymbolicLink() && !existsSync(join(root, path))) return [];
+      return entry.isDirectory() ? below(`${path}/`) : [path];
+    });
   return below("").toSorted((a, b) => (a < b ? -1 : 1));
 }

@@ -78,3 +78,44 @@ test("a quick test that starts a process fails", async () => {
   const { status, listed } = await gate({ starter: code });
   expect([status, listed("failed")]).toEqual([1, ["starter"]]);
 });
+
+test("every kind of skip is listed, and fails under CI=true", async () => {
+  const files = {
+    bare: `test("a", ({ skip }) => skip());`,
+    "no-body": `test("a");`,
+    option: `test("a", { ["skip"]: true }, () => {});`,
+    ...Object.fromEntries(
+      ["skip", "todo", "skipIf(true)", "runIf(false)"].flatMap((how, index) => [
+        [`test-${index}`, `test.${how}("a", () => {});`],
+        [`suite-${index}`, `describe.${how}("d", () => test("a", () => {}));`],
+      ]),
+    ),
+    "suite-empty": `describe["todo"]("d"); test("a", () => {});`,
+  };
+  const names = Object.keys(files).toSorted();
+  const local = await gate(files);
+  const ci = await gate(files, "true");
+  expect([local.status, local.listed("skipped")]).toEqual([0, names]);
+  expect([ci.status, ci.listed("failed")]).toEqual([1, names]);
+});
+
+test("a test that shuts out the others fails", async () => {
+  const { status, listed } = await gate({ only: `test["only"]("a", () => {}); test("b", hang);` });
+  expect([status, listed("failed")]).toEqual([1, ["only"]]);
+});
+
+test("a name filter fails if it matches nothing, and what it leaves out is no skip", async () => {
+  const checkout = new Checkout();
+  const code = `describe("d", () => { test("a", () => {}); test("b", hang); });`;
+  checkout.plant("test/suite/a.test.ts", code);
+  expect(await checkout.test(["-t", "^d a$"], { CI: "true" })).toMatchObject({ status: 0 });
+  expect(await checkout.test(["-t", "nosuch"])).toMatchObject({ status: 2 });
+});
+
+test("a target that blocks its thread is ended and named", async () => {
+  const checkout = new Checkout();
+  checkout.plant("test/suite/a.test.ts", `test("a", { timeout: 1 }, block);`);
+  const { status, output } = await checkout.test(["suite"], { MERIDIAN_TEST_LIMIT_SECONDS: "2" });
+  expect(status).toBe(1);
+  expect(output).toContain("test/suite (quick) did not end within 2 s");
+});

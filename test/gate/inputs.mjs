@@ -4,19 +4,20 @@
  */
 import { readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path/posix";
-import { isBuilt } from "./tiers.mjs";
+import { isBuilt, isTest } from "./tiers.mjs";
 
 /** The code that runs every test. */
 const harness = [
   "test/run.mjs",
   "test/vitest.config.ts",
-  "test/gate/nx-plugin.mjs",
-  "test/gate/nx-target.mjs",
+  "test/gate/nx/plugin.mjs",
+  "test/gate/nx/target.mjs",
 ];
 
 /** The inputs of the tests in one checkout. */
 export class Inputs {
   #root;
+  #files;
   /** The files of each package, without its tests and pages, by the package's folder. */
   #packages = new Map();
   /** Tests and their support. */
@@ -25,11 +26,13 @@ export class Inputs {
   #pages = [];
   /** Everything else, such as the lock file, protocols, fixtures and programs in Go. */
   #common = [];
+  #harness;
   #namesByFile = new Map();
 
   /** @param {string[]} files All files of the checkout (`files.mjs`). */
   constructor(root, files) {
     this.#root = root;
+    this.#files = files;
     for (const file of files.filter((one) => /^packages\/[^/]+\/package\.json$/.test(one))) {
       this.#packages.set(dirname(file), []);
     }
@@ -38,26 +41,41 @@ export class Inputs {
       else if (isTestCode(file)) this.#code.add(file);
       else (this.#packages.get(packageOf(file)) ?? this.#common).push(file);
     }
-    this.#common.push(...this.#reach(harness.filter((file) => this.#code.has(file))).code);
+    this.#harness = this.#reach(harness.filter((file) => this.#code.has(file))).code;
+    this.#common.push(...this.#harness);
   }
 
   /** Returns the inputs of the given test files: the files of `packages`, and further `files`. */
   of(tests) {
     const { code, packages } = this.#reach(tests);
     const used = tests.some(isBuilt) ? this.#packages.keys() : this.#withDependencies(packages);
-    const names = [...code].flatMap((file) => this.#namesIn(file));
+    // The harness has patterns for all kinds of files, and reads none of them for a test.
+    const own = [...code].filter((file) => !this.#harness.has(file));
+    const names = own.flatMap((file) => this.#namesIn(file));
+    const inFolders = own.flatMap((file) => this.#inFoldersNamedBy(file));
     return {
       packages: [...used].flatMap((folder) => this.#packages.get(folder)),
-      files: [...new Set([...this.#common, ...code, ...this.#pagesNamed(names)])],
+      files: [...new Set([...this.#common, ...code, ...this.#pagesNamed(names), ...inFolders])],
     };
   }
 
-  /** Follows imports and other paths from file to file, and stops at the packages. */
+  /** A path that ends with a slash, such as "docs/reference/", means every file below it. */
+  #inFoldersNamedBy(file) {
+    const names = this.#namesIn(file).filter((name) => /^[^$]*\w\/$/.test(name));
+    const folders = names.flatMap((name) => [join(dirname(file), name), name]);
+    return folders.flatMap((folder) => this.#files.filter((path) => path.startsWith(folder)));
+  }
+
+  /**
+   * Follows imports and other paths from file to file, and stops at the packages. Only vitest runs
+   * a test file, so code that names one, as `targets.mjs` does, does not depend on it.
+   */
   #reach(starts) {
     const code = new Set(starts);
     const packages = new Set(starts.map((file) => file.split("/", 2).join("/")));
     for (const file of code) {
       for (const path of this.#namesIn(file).flatMap((name) => this.#resolve(name, file))) {
+        if (isTest(path)) continue;
         if (this.#code.has(path)) code.add(path);
         else packages.add(packageOf(path));
       }

@@ -1,4 +1,4 @@
-import type { TestCase, TestModule } from "vitest/node";
+import type { TestCase, TestModule, TestSuite } from "vitest/node";
 
 /** How a test ended. */
 export interface Outcome {
@@ -29,10 +29,13 @@ export function outcomesOf(modules: readonly TestModule[], stray: readonly Failu
   const ofModules = modules.flatMap((module) => {
     const file = module.moduleId;
     const errors = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors());
-    const tests = [...module.children.allTests()].map((test) => ({
+    const suites = [...module.children.allSuites()];
+    // A suite without tests, as `describe.todo` makes one, counts as one test that has not run.
+    const empty = suites.filter((suite) => suite.children.size === 0);
+    const tests = [...module.children.allTests(), ...empty].map((test) => ({
       file,
       test: test.fullName,
-      ...endOf(test),
+      ...(test.type === "test" ? endOf(test) : skipOf(test)),
     }));
     return errors.length === 0 ? tests : [...tests, { file, test: "", ...failureOf(errors) }];
   });
@@ -55,10 +58,26 @@ function endOf(test: TestCase): End {
     case "failed":
       return failureOf(result.errors);
     case "skipped":
-      return { kind: result.note === undefined ? "unrun" : "skipped", reason: result.note ?? "" };
+      return skipOf(test, result.note);
     case "pending":
       return { kind: "wrong", reason: "the test did not end" };
   }
+}
+
+/** Vitest reports a test that a filter or a failed hook has left out just like one that skips. */
+function skipOf(test: TestCase | TestSuite, note?: string): End {
+  const line = lineOf(test);
+  const name = line.map((one) => one.name).join(" ");
+  const isFiltered = test.project.globalConfig.testNamePattern?.test(name) === false;
+  const suites = [test.module, ...line.filter((one) => one.type === "suite")];
+  const isPrevented = suites.some((suite) => suite.errors().length > 0);
+  if (note === undefined && (isFiltered || isPrevented)) return { kind: "unrun", reason: "" };
+  return { kind: "skipped", reason: note ?? "it gives no reason" };
+}
+
+/** Returns a test's suites from the outermost, and then the test. */
+function lineOf(test: TestCase | TestSuite): (TestCase | TestSuite)[] {
+  return test.parent.type === "module" ? [test] : [...lineOf(test.parent), test];
 }
 
 function failureOf(errors: readonly Failure[]): End {

@@ -1,6 +1,10 @@
-import { writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
+import { resolve } from "node:path";
 import type { Reporter } from "vitest/node";
+import { isInCheckout } from "./files.mjs";
 import { outcomesOf } from "./outcomes.ts";
+
+const root = resolve(import.meta.dirname, "../..");
 
 type RunEnd = Parameters<NonNullable<Reporter["onTestRunEnd"]>>;
 
@@ -16,7 +20,8 @@ export default class GateReporter implements Reporter {
     const outcomes = outcomesOf(modules, errors);
     // The files of a run share their imports, so the first stands for all.
     const imports = modules.slice(0, 1).map(({ moduleId, viteEnvironment }) => {
-      return [moduleId, [...(viteEnvironment?.moduleGraph.fileToModulesMap.keys() ?? [])]];
+      const files = [...(viteEnvironment?.moduleGraph.fileToModulesMap.keys() ?? [])];
+      return [moduleId, files.filter((file) => isInCheckout(root, file) && existsSync(file))];
     });
     const report = { outcomes, costs: metadata("cost"), reads: [...metadata("reads"), ...imports] };
     writeFileSync(process.env["MERIDIAN_TEST_REPORT"] ?? "", JSON.stringify(report));

@@ -17,6 +17,13 @@ import { isFailure, runVitest } from "./vitest-run.mjs";
 const repeatsMax = 10;
 
 /**
+ * Returns the time after which a target counts as blocked. It leaves room for a slow machine, and
+ * for two tests that wait until vitest's limit of 15 minutes.
+ */
+const secondsMaxOf = ({ seconds }) =>
+  Number(process.env.MERIDIAN_TEST_LIMIT_SECONDS) || Math.round(1_800 + 10 * seconds);
+
+/**
  * Runs the target's files in its turn, and repeats what ran out of time.
  * @param {{ root: string, scheduler: object, options?: string[] }} run `options` go to vitest.
  * @returns {Promise<Result>}
@@ -26,7 +33,12 @@ export async function runTarget(target, { root, scheduler, options = [] }) {
   const runInTurn = (turn, files, suffix) =>
     scheduler.inTurn(turn, async () => {
       const startedMs = performance.now();
-      const ended = await runVitest(root, files, options, join(root, stemOf(target) + suffix));
+      const ended = await runVitest(root, files, {
+        options,
+        name: join(root, stemOf(target) + suffix),
+        label: target.label,
+        secondsMax: secondsMaxOf(target),
+      });
       seconds += (performance.now() - startedMs) / 1000;
       return ended;
     });

@@ -55,7 +55,7 @@ test("the packed command runs on every Node that is supported, and needs no regi
   const protos = join(scratch.path, "packed/lib/node_modules/meridian/protos");
   expect(readdirSync(join(protos, "meridian/v1"))).toContain("recipes.proto");
   expect(new Set(readdirSync(protos, { recursive: true }).map(String))).toEqual(
-    new Set(readdirSync(join(root, "protos"), { recursive: true }).map(String)),
+    new Set(readdirSync(join(root, "protos/"), { recursive: true }).map(String)),
   );
   // A server that crashes prints a line of this file in its log.
   const bundle = "packed/lib/node_modules/meridian/packages/cli/dist/bundle/meridian.cjs";

@@ -14,7 +14,7 @@ import { referencePages } from "./support/reference-pages.ts";
 import { Scratch } from "./support/scratch.ts";
 import { Shell } from "./support/shell.ts";
 
-const folder = join(root, "docs");
+const folder = join(root, "docs/");
 const grpcurlFolder = join(homedir(), ".cache/meridian-programs/grpcurl/bin");
 const pages = referencePages(folder);
 const platform = platformOfFile({ profile: "compact" });

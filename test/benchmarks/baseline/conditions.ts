@@ -18,8 +18,8 @@ export function nodeHash(): string {
 /** Identifies the workloads, the meters and the dependencies, together with `name`. */
 export function countingHash(name: string): string {
   const files = [
-    ...filesIn("test/benchmarks/counts"),
-    ...filesIn("test/benchmarks/lone"),
+    ...filesIn("test/benchmarks/counts/"),
+    ...filesIn("test/benchmarks/lone/"),
     "test/benchmarks/file-work.ts",
     "test/benchmarks/still-time.ts",
     "test/scene-runtime.ts",
@@ -39,7 +39,7 @@ function dependencies(): string[] {
 
 function filesIn(folder: string): string[] {
   return readdirSync(join(root, folder))
-    .map((file) => `${folder}/${file}`)
+    .map((file) => `${folder}${file}`)
     .toSorted();
 }
 

@@ -26,7 +26,7 @@ test("a new module and new environments install the libraries from git and a whe
   };
   const run = (cwd: string, lines: readonly string[]) =>
     promisify(execFile)("bash", ["-ec", lines.join("\n")], { cwd, env, timeout: 600_000 });
-  for (const path of [".gitignore", "packages/go", "packages/python"]) {
+  for (const path of [".gitignore", "packages/go/", "packages/python/"]) {
     cpSync(join(root, path), join(repository, path), { recursive: true });
   }
   const commit = "git -c user.name=test -c user.email=test@example.net commit -m libraries";

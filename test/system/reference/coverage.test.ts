@@ -19,7 +19,7 @@ import { RunningCommand } from "../support/running-command.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
 import { examplesOf, referencePage, sectionOf, termsOf } from "./entries.ts";
 
-const sources = files("packages")
+const sources = files("packages/")
   .filter((path) => /^packages\/[^/]+\/src\/.*\.ts$/.test(path) && !path.includes("/generated/"))
   .map(read);
 

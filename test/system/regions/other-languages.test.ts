@@ -1,7 +1,7 @@
 /** The programs of docs/other-languages.md, built and run by the commands of that page. */
 import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import { spawn } from "node:child_process";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 
@@ -124,8 +124,9 @@ function runner(context: TestContext, scratch: Scratch, environment: NodeJS.Proc
 /** Runs all commands of a language but the last, which starts the program and is returned. */
 async function build(language: string, scratch: Scratch, run: Run) {
   const name = language.toLowerCase();
-  for (const folder of name === "java" ? ["deploy/examples"] : ["deploy/examples", "packages"]) {
-    cpSync(join(root, folder, name), join(scratch.path, folder, name), { recursive: true });
+  const libraries = ["packages/go/", "packages/python/"].filter((path) => basename(path) === name);
+  for (const folder of [`deploy/examples/${name}`, ...libraries]) {
+    cpSync(join(root, folder), join(scratch.path, folder), { recursive: true });
   }
   const examples = examplesOf(sectionOf(page, language));
   for (const { line } of examples.slice(0, -1)) expect(await run(name, line)).toBe("ok");

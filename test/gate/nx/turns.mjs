@@ -5,7 +5,7 @@
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { createInterface } from "node:readline";
-import { Scheduler } from "./schedule.mjs";
+import { Scheduler } from "../schedule.mjs";
 
 /** Listens at the path `socket`, and passes each target's result to `onResult`. */
 export async function serveTurns(socket, onResult) {
