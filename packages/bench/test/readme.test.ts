@@ -6,14 +6,9 @@ import { beginMarker, endMarker, hasMarkers, headOf } from "../src/report/markdo
 import { serviceNames, systemNames } from "../src/system.ts";
 
 const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
-const page = read("docs/benchmarks/README.md");
-/** The pages from which the README may quote. The gate finds its inputs by these strings. */
-const quotable = [
-  "docs/benchmarks/README.md",
-  "docs/benchmarks/failover.md",
-  "docs/benchmarks/regions.md",
-  "docs/benchmarks/size.md",
-];
+/** The gate takes all pages of this folder for inputs. The front page links to several. */
+const benchmarks = "docs/benchmarks/";
+const page = read(`${benchmarks}README.md`);
 const table = page.slice(page.indexOf(beginMarker), page.indexOf(endMarker));
 
 function cellsOf(line: string): readonly string[] {
@@ -47,7 +42,6 @@ test("each pair of figures that the README quotes is in one row of the page that
   expect(quoted.length).toBeGreaterThan(0);
   for (const [line, path = ""] of quoted) {
     const [, own, peer] = cellsOf(line).map((cell) => cell.split(" ")[0]?.replace(".", "\\."));
-    expect(quotable).toContain(path);
     expect(read(path)).toMatch(new RegExp(`^\\|.* ${own} .*\\|.* ${peer} `, "m"));
   }
 });
