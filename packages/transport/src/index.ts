@@ -43,7 +43,6 @@ export { overloadOf } from "./grpc/charges/call-charge.ts";
 export { InputAccount, type UnfinishedMessage } from "./input-account.ts";
 export { SERVER_LIMITS, type ServerLimits } from "./limits.ts";
 export { ListenError } from "./listen-error.ts";
-export { saysNeverSent } from "./calls/unsent-calls.ts";
 export { Neighbours } from "./peers/neighbours.ts";
 export { Packer, unpack } from "./peers/packing.ts";
 export type {

@@ -1,6 +1,7 @@
 import type { IServerFrame, MeridianError } from "@meridian/wire";
 import { describe, expect, test } from "vitest";
-import { MemoryNetwork, type PeerIdentity, type PeerMember, saysNeverSent } from "../src/index.ts";
+import { MemoryNetwork, type PeerIdentity, type PeerMember } from "../src/index.ts";
+import { saysNeverSent } from "../src/calls/unsent-calls.ts";
 import { Recorder, codeOf, echo, heartbeat, rejection } from "./networks.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 

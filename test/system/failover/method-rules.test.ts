@@ -106,8 +106,6 @@ function call(
 
 /** This cluster cannot serve them: it has no sites, no backend and no encryption key. */
 const unserved = new Set(["standForElection", "forcePromote", "changeAuthority", "retireKey"]);
-/** Any member confirms a change that its own configuration already shows, as this one's does. */
-const alreadyDone = new Set(["holdLeadership", "finalizeUpgrade"]);
 
 const rows = [
   [AdminService, methodRules.AdminService, ofAdmin] as const,
@@ -130,7 +128,7 @@ test("a node without a quorum answers the methods that need no proof, and no oth
     return (await own.status()).state !== "leader";
   });
   const client = new grpc.Client(own.address, grpc.credentials.createInsecure());
-  const asked = rows.filter(({ name }) => !unserved.has(name) && !alreadyDone.has(name));
+  const asked = rows.filter(({ name }) => !unserved.has(name));
   const codes = await Promise.all(asked.map(({ method, sample }) => call(client, method, sample)));
   client.close();
   for (const [at, { name, proof }] of asked.entries()) {

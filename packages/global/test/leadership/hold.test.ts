@@ -250,3 +250,13 @@ test("a hold is not reported as ready for a failover", async () => {
   await group.level();
   expect(await status()).toMatchObject({ failoverReady: true, heldBy: "" });
 });
+
+test("a leader that is cut off does not confirm that a hold is in force", async () => {
+  const { scene, group } = await held(1);
+  const { node } = group.leader!.place;
+  const channel = channelTo(scene, node);
+  const others = group.names.filter((name) => name !== node);
+  scene.link([node], others, { cut: true });
+  const asked = channel.holdLeadership({ group: "primary" }).catch((error: unknown) => error);
+  expect(await scene.clock.settled(asked)).toMatchObject({ code: "NOT_LEADER" });
+});

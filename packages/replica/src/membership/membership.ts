@@ -199,6 +199,7 @@ export class Membership implements MembershipHandlers {
       const index = this.#begin(planFor);
       if (index > 0)
         log.warn({ audit, by, ...wanted, outcome: "begun", index }, "membership change");
+      else await this.#confirmLead();
       await this.#settled(planFor, caller);
       const tookMs = Math.round(clock.nowMs() - startedAtMs);
       const outcome = index > 0 ? "done" : "nothing to do";
@@ -234,6 +235,14 @@ export class Membership implements MembershipHandlers {
     const proposal = this.#replica.proposeConfiguration(plan.to);
     if (proposal.accepted) return proposal.index;
     throw this.#refused(proposal.reason, status, plan.to);
+  }
+
+  /** Only a leader that a quorum confirms can tell that there is nothing to change. */
+  async #confirmLead(): Promise<void> {
+    const deadlineAtMs = this.#options.clock.nowMs() + silentMs;
+    const passed = await new Promise((resolve) => this.#replica.barrier(deadlineAtMs, resolve));
+    this.#mustLead();
+    if (passed !== true) throw unready("no quorum has confirmed it");
   }
 
   /** Translates the core's refusal into an error for the operator. */

@@ -251,5 +251,6 @@ function withBounds(caller: Caller, signal: AbortSignal, deadlineMs: number | un
     signal,
     deadlineMs,
     needsOwner: true,
+    isPassedOn: caller.isPassedOn === true,
   };
 }

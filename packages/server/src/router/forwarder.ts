@@ -11,7 +11,7 @@ import {
   type TopologyNode,
   type UnaryOperation,
 } from "@meridian/serving";
-import type { Channel } from "@meridian/transport";
+import { type Channel, ruleOfRequest } from "@meridian/transport";
 import {
   Consistency,
   type Encodable,
@@ -156,10 +156,10 @@ export class Forwarder {
 }
 
 function kindOf(request: IRequest, { isRead, isRepeatable }: Sending) {
-  const { consistency, create, set, delete: deletion, multi, addition } = request;
+  const { consistency } = request;
   const isWeak = consistency === Consistency.REGIONAL || consistency === Consistency.EVENTUAL;
-  const isWrite = (create ?? set ?? deletion ?? multi ?? addition) !== undefined;
-  return { isRead, isRepeatable, isLocal: isRead && isWeak, takesTicket: isWrite && !isRepeatable };
+  const takesTicket = !isRepeatable && ruleOfRequest(request)?.resend === "once-proved";
+  return { isRead, isRepeatable, isLocal: isRead && isWeak, takesTicket };
 }
 
 /** A client's request as another node receives it. It has the client's rights, never the node's. */

@@ -1,5 +1,6 @@
 import type { Position } from "@meridian/client/rules";
 import { mayResend, originsOf, ownerOf, writeClusters } from "@meridian/routing";
+import { ruleOfRequest } from "@meridian/transport";
 import { mayHold } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import { codeOf, isUnavailable, type Reply } from "./forwarder.ts";
@@ -19,7 +20,7 @@ export async function writeOnce(
   named?: string,
 ): Promise<Reply> {
   const { operation, view, forwarder, signal } = pass;
-  const isRepeatable = hasRequestId(pass) || pass.operation.request.sessionCall !== undefined;
+  const isRepeatable = hasRequestId(pass) || ruleOfRequest(operation.request)?.resend === "freely";
   const sending = { isRead: false, isRepeatable, signal };
   const after = basisOf(pass, paths);
   const open = named === undefined ? [...clustersOf(pass, paths, after)] : [named];

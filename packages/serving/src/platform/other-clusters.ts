@@ -5,7 +5,6 @@ import {
   isSilence,
   Liveness,
   Picker,
-  saysNeverSent,
   silentMs,
   Vigil,
   type VigilOptions,
@@ -498,7 +497,7 @@ export function keptAbroad(session: Session): Encodable<IKeptSession> {
 
 /** Whether an attempt had no effect, and another member may serve it. */
 function isUndone(error: MeridianError): boolean {
-  if (error.code === "REGION_UNAVAILABLE") return saysNeverSent(error.description);
+  if (error.code === "REGION_UNAVAILABLE") return error.isUnsent === true;
   return error.code === "NOT_LEADER" || error.code === "GLOBAL_UNAVAILABLE";
 }
 
