@@ -33,11 +33,8 @@ test.each([
   await expect(served.finally(() => lines.close())).rejects.toThrow(text);
 });
 
-/** Runs a call whose attempts each fail after `attemptMs`, but for the fourth. */
-async function runFailing(more: Partial<Errand>, attemptMs: number) {
-  const time = new VirtualClock();
-  const clock = new NodeClock(time, 0);
-  const deadlinesMs: number[] = [];
+/** Lines to one member, which accepts them. `deadlinesMs` collects the deadlines of the calls. */
+function linesOn(clock: NodeClock, deadlinesMs: number[] = []): OwnerLines {
   const relay = ({ onFrame }: { onFrame: (frame: object) => void }) => {
     queueMicrotask(() => onFrame({ takesCalls: true, responses: [], revision: 0, term: 0 }));
     return { send: () => undefined, close: () => undefined };
@@ -51,7 +48,15 @@ async function runFailing(more: Partial<Errand>, attemptMs: number) {
   };
   const node = { place: { cluster: "global", tier: "global" }, others };
   const options = { node, group: () => "eu", clock, lineTo: () => ({ channel: { relay } }) };
-  const lines = new OwnerLines(options as unknown as OwnerOptions, new SharedWatches());
+  return new OwnerLines(options as unknown as OwnerOptions, new SharedWatches());
+}
+
+/** Runs a call whose attempts each fail after `attemptMs`, but for the fourth. */
+async function runFailing(more: Partial<Errand>, attemptMs: number) {
+  const time = new VirtualClock();
+  const clock = new NodeClock(time, 0);
+  const deadlinesMs: number[] = [];
+  const lines = linesOn(clock, deadlinesMs);
   const { signal } = new AbortController();
   const errand = { lane: "calls", isRepeatable: true, requiresLeader: false, signal } as const;
   let attempts = 0;
@@ -78,4 +83,21 @@ test.each([
   [false, "etcdserver: no leader"],
 ])("a call that members keep for long (lasting: %s) ends as `%s`", async (isLasting, outcome) => {
   expect(await runFailing({ isLasting }, 3_000)).toMatchObject({ outcome });
+});
+
+test("short outages with a served call between them do not add up", async () => {
+  const time = new VirtualClock();
+  const clock = new NodeClock(time, 0);
+  const lines = linesOn(clock);
+  const { signal } = new AbortController();
+  const errand = { lane: "calls", isRepeatable: true, requiresLeader: true, signal } as const;
+  for (let outage = 0; outage < 3; outage += 1) {
+    const untilMs = clock.nowMs() + 500;
+    const served = lines.run(errand, async () => {
+      if (clock.nowMs() < untilMs) throw new MeridianError("NOT_LEADER", "the store has moved");
+      return await Promise.resolve("served");
+    });
+    expect(await time.settled(served)).toBe("served");
+    await time.settled(sleep(clock, 1_500));
+  }
 });

@@ -101,6 +101,7 @@ export class OwnerLines {
         if (clock.nowMs() - beganAtMs > (isLasting ? servedMs : patienceMs)) {
           sinceMs = clock.nowMs();
           retry = undefined;
+          if (isLasting) this.#outage = undefined;
         }
       }
     };
@@ -109,7 +110,9 @@ export class OwnerLines {
       await line.accepted.catch((error: Error) => Promise.reject(passedBy((reason = error))));
       if (line.isOver || limits.signal.aborted) throw passedBy(new Error("the line has ended"));
       this.#refuseWhenOver(errand);
-      return await serve(line, limits.signal, limits.ticket, member);
+      const answer = await serve(line, limits.signal, limits.ticket, member);
+      if (errand.isLocal !== true) this.#outage = undefined;
+      return answer;
     };
     for (;;) {
       this.#refuseWhenOver(errand);
