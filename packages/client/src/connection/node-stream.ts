@@ -227,6 +227,14 @@ export class NodeStream {
     this.#call?.send({ hello: undefined, requests: [], acknowledged, goodbye: true });
   }
 
+  /** Tells the node that the caller of a write has left; see `ClientFrame.abandoned`. */
+  abandon(sequence: number): void {
+    if (this.#down) return;
+    this.#flush();
+    const acknowledged = this.#events.acknowledged();
+    this.#call?.send({ hello: undefined, requests: [], acknowledged, abandoned: sequence });
+  }
+
   /** Closes the stream without notifying the owner. */
   close(): void {
     if (this.#down) return;

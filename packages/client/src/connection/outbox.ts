@@ -1,5 +1,4 @@
 import { checkInvariant, OpenRequests } from "@meridian/transport";
-import { emptyWrite, makesEphemeral } from "../operations/request.ts";
 import type { PendingRequest } from "./pending-request.ts";
 
 /** Requests of at least this size are large: they are queued until there is room to send them. */
@@ -134,6 +133,11 @@ export class Outbox {
     return this.#isSlow;
   }
 
+  /** Whether a request was sent on the present stream, and is not answered. */
+  isInFlight(pending: PendingRequest): boolean {
+    return this.#inflight.get(pending.id) === pending;
+  }
+
   /** Number of requests in flight that were submitted after this one. */
   countBehind({ order }: PendingRequest): number {
     let count = 0;
@@ -202,11 +206,6 @@ export class Outbox {
 
   /** Requeues all requests after the stream is lost. */
   rewind(): void {
-    if (this.#largeBytes > 0) {
-      for (const pending of this.#inflight.values()) {
-        if (isObstacle(pending)) pending.request = emptyWrite();
-      }
-    }
     if (this.#inflight.size > 0 || this.#refused.length > 0) {
       this.#keep(this.#inSending().sort(byOrder));
     }
@@ -251,16 +250,6 @@ export class Outbox {
     this.#waiting = waiting;
     this.#first = 0;
   }
-}
-
-/**
- * Whether to replace a write with a no-op of the same sequence number. A large write that is lost
- * repeatedly may be what ends the streams, as at a proxy's size limit, and would block the session
- * forever. Its caller has received UNKNOWN, so either outcome is right. A write that creates an
- * ephemeral node stays, because the session must learn which nodes it owns.
- */
-function isObstacle({ bytes, isSettled, wasMaybeApplied, request }: PendingRequest): boolean {
-  return bytes >= largeBytesMin && isSettled && wasMaybeApplied && !makesEphemeral(request);
 }
 
 function isOpen(pending: PendingRequest): boolean {

@@ -1,6 +1,6 @@
 import { checkInvariant } from "@meridian/transport";
 import type { IResponse, MeridianError } from "@meridian/wire";
-import { type DraftRequest, requestBytes } from "../operations/request.ts";
+import { type DraftRequest, emptyWrite, requestBytes } from "../operations/request.ts";
 import type { NodeStream } from "./node-stream.ts";
 
 /**
@@ -39,11 +39,6 @@ export interface Submission {
   readonly origins: readonly string[];
   /** For a request that is meant for the owner of a path, that path; see `Pipeline.recall`. */
   readonly ownedPath?: string | undefined;
-  /**
-   * Whether a write is never resent once its caller has received UNKNOWN, because the caller's
-   * later writes may go to another cluster.
-   */
-  readonly isWithdrawable?: boolean | undefined;
   readonly settle: Settle;
 }
 
@@ -56,10 +51,9 @@ export class PendingRequest implements Submission {
   readonly isFinal: boolean;
   readonly origins: readonly string[];
   readonly ownedPath: string | undefined;
-  readonly isWithdrawable: boolean | undefined;
   readonly settle: Settle;
   /** The original draft. The copy in flight belongs to the stream. */
-  request: DraftRequest;
+  readonly request: DraftRequest;
   /** Id of the last attempt. */
   id = 0;
   /** Submission order within the pipeline. Requests are sent and resent in this order. */
@@ -77,7 +71,7 @@ export class PendingRequest implements Submission {
   /** The last refusal, if the request was resent. */
   refusal: MeridianError | undefined;
   /**
-   * Whether the caller has received the outcome. A numbered write is still resent until it is
+   * Whether the caller has received the outcome. A numbered write stays open until it is
    * answered.
    */
   isSettled = false;
@@ -93,19 +87,25 @@ export class PendingRequest implements Submission {
     this.isFinal = submission.isFinal;
     this.origins = submission.origins;
     this.ownedPath = submission.ownedPath;
-    this.isWithdrawable = submission.isWithdrawable;
     this.settle = submission.settle;
     this.bytes = requestBytes(submission.request);
   }
 
   /**
-   * Reports an error without a response. The caller may then reuse its buffers, while the write may
-   * still wait in a stream, so the write gets its own copies. Later attempts send `resent`.
+   * What a further attempt sends. Once the caller has left, that is a no-op. It uses the sequence
+   * number up, and gets the write's own response if that was applied.
    */
-  fail(error: MeridianError, resent: DraftRequest = this.request): void {
+  repetition(): DraftRequest {
+    return this.isSettled ? emptyWrite() : { ...this.request };
+  }
+
+  /**
+   * Reports an error without a response. The caller may then reuse its buffers, while the write may
+   * still wait in a stream, so the write gets its own copies.
+   */
+  fail(error: MeridianError): void {
     checkInvariant(!this.isSettled, "a request has one outcome");
     if (this.maybeApplied) copyBytes(this.request);
-    this.request = resent;
     this.isSettled = true;
     this.settle(error, undefined, undefined);
   }

@@ -2,7 +2,7 @@ import { settlingMsMax } from "@meridian/routing";
 import { type IResponse, MeridianError } from "@meridian/wire";
 import { globalCluster } from "@meridian/zones";
 import type { PositionMap } from "../causality/position.ts";
-import { type DraftRequest, emptyWrite, makesEphemeral } from "../operations/request.ts";
+import { type DraftRequest, makesEphemeral } from "../operations/request.ts";
 import type { Moves } from "../sessions/move-watch.ts";
 import { sessionExpired, SessionKeeper, sessionlessHello } from "../sessions/session-keeper.ts";
 import type { ClusterSession } from "../sessions/session.ts";
@@ -53,7 +53,7 @@ const lateDeadlineMs = 10_000;
  * break.
  *
  * A numbered write stays open until a server answers it, even after its caller received UNKNOWN,
- * because the session must have no gaps in its sequence numbers.
+ * because the session must have no gaps in its sequence numbers. A no-op then takes its place.
  */
 export class Pipeline {
   readonly name: string;
@@ -364,7 +364,7 @@ export class Pipeline {
   }
 
   #transmit(pending: PendingRequest, stream: NodeStream, nowMs: number): void {
-    const request = pending.id === 0 ? pending.request : { ...pending.request };
+    const request = pending.id === 0 ? pending.request : pending.repetition();
     if (pending.isWrite) {
       if (pending.sequence === 0) this.#session?.current.number(pending);
       pending.wasMaybeApplied = pending.maybeApplied;
@@ -441,6 +441,7 @@ export class Pipeline {
     // A caller that has given up may have created the node again, at another home.
     if (!error && !isSettled && !response.provisional) this.#noteDeleted(request);
     if (session === undefined || !makesEphemeral(request)) return;
+    if (isSettled && !error && !hasCreated(response)) return;
     session.owned.add(request, response, error);
     const made = error ? undefined : session.done(pending);
     if (made !== undefined) this.#options.onEphemerals?.(made);
@@ -590,9 +591,8 @@ export class Pipeline {
   #giveUp(pending: PendingRequest, error: MeridianError): void {
     if (pending.sequence === 0) return this.#end(pending, error);
     const told = lostError(pending, error);
-    // The session still needs a write with this sequence number, but a no-op is enough.
-    const isVoid = !pending.maybeApplied || pending.isWithdrawable === true;
-    pending.fail(told, isVoid ? emptyWrite() : pending.request);
+    if (this.#outbox.isInFlight(pending)) this.#connector.stream?.abandon(pending.sequence);
+    pending.fail(told);
   }
 
   #end(pending: PendingRequest, error: MeridianError): void {
@@ -611,4 +611,9 @@ export class Pipeline {
     const last = failure === undefined ? "" : ` (${failure.description})`;
     return new MeridianError(this.#options.unavailable, `${this.name}: ${why}${last}`, options);
   }
+}
+
+/** Whether a response is that of a create, and not that of the no-op which took its place. */
+function hasCreated(response: IResponse): boolean {
+  return (response.multi?.parts ?? [response]).some(({ node }) => Boolean(node?.path));
 }

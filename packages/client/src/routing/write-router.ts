@@ -149,7 +149,6 @@ export class WriteRouter {
       isFinal: true,
       origins: [],
       ownedPath: path,
-      isWithdrawable: isEventual,
       settle,
     });
   }
