@@ -82,7 +82,7 @@ async function abandon(
 }
 
 /** Repeats an attempt until it succeeds. */
-export async function persist(world: World, attempt: () => Promise<boolean>): Promise<void> {
+async function persist(world: World, attempt: () => Promise<boolean>): Promise<void> {
   while (!(await attempt())) await world.sleep(300);
 }
 
