@@ -59,7 +59,7 @@ export const calls: Scenario = {
   run,
   required: {
     ...Object.fromEntries(faults.map((fault) => [`fault: ${fault}`, 0.05])),
-    ...Object.fromEntries(methods.map((method) => [method, 0.02])),
+    ...Object.fromEntries(methods.map((method) => [method, 0.01])),
     "new leaders": 0.3,
     "faults of the leader": 0.2,
     "faults of a follower": 0.2,

@@ -52,6 +52,10 @@ function contenderOf(turn: Turn): Contender<Site> {
   const values: string[] = [];
   const path = lease && `${queue}${BigInt(lease.ID).toString(16)}`;
   const isOwn = (life: Life): boolean => life.path === path || values.includes(life.value);
+  // An abandoned call withdraws the key if its write has landed after that of its repetition, which
+  // then fails, as in etcd. Only a candidate's values show the order of the two writes.
+  const isOvertaken = (at: Site, value: string | undefined): boolean =>
+    at !== site && world.log.ledger.valuesOf(path!).at(-1) !== value;
   return {
     name: `${method} ${tag} of ${site.name}`,
     queue,
@@ -71,7 +75,7 @@ function contenderOf(turn: Turn): Contender<Site> {
       const options = { value, patience, expected: noLease, signal: world.closing.signal };
       const outcome = await store.call(at, `${service}/${method}`, request, options);
       if (outcome.kind !== "done") return outcome;
-      if (outcome.answer === undefined && lease?.model.hasExpired !== true)
+      if (outcome.answer === undefined && !lease?.model.hasExpired && !isOvertaken(at, value))
         world.report("waiter loses its place", `${at.name} has lost the key of ${tag}`);
       return { kind: "done", answer: outcome.answer && grantOf(turn, at, outcome.answer) };
     },

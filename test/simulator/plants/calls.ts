@@ -9,8 +9,8 @@ const bugs: readonly Omit<Plant, "scenario">[] = [
     name: "resend-after-caller-left",
     what: "a member sends a write to the next leader, although its caller has left",
     file: queue,
-    find: "isDue && write.isDropped?.() === true",
-    replace: "false",
+    find: "this.isDropped = write.isDropped;",
+    replace: "",
     seedsMax: 100,
   },
   {
