@@ -12,7 +12,7 @@ import { execute, plainWork, znode, zookeeperWork } from "./znode-work.ts";
 
 const faults = ["killed", "silent", "paused", "transfer", "cut link", "detour", "stopped"] as const;
 /** The faults that strike a single follower in a third of their seeds. */
-const ofMember: readonly string[] = ["killed", "silent", "paused", "stopped"];
+const ofMember: readonly string[] = ["killed", "silent", "paused", "cut link", "stopped"];
 const siteRegions = ["east", "europe", "central"];
 /** The last region has no voter. */
 const regions = [...siteRegions, "apac"];
@@ -66,7 +66,9 @@ class Run implements Setting {
     });
     const regional = [near, "apac"].map((cluster) => ({ cluster, voters: 1 }));
     this.#plans = [{ cluster: "global", voters: 0, groups }, ...regional];
-    this.#scene = new Scene(seed, this.#plans);
+    // Such a follower keeps its connections, and forwards its old writes when the fault ends.
+    const isHanging = this.#strikesFollower && ["paused", "cut link"].includes(this.#fault);
+    this.#scene = new Scene(seed, this.#plans, [], isHanging ? 30_000 : undefined);
     // Each region has its share of the delay of its links.
     const delaysMs = regions.map(() => oneOf(random, [5, 20, 40]));
     for (const [a, one] of regions.entries()) {
@@ -159,19 +161,8 @@ class Run implements Setting {
   /** Begins a fault. Returns what ends it, apart from healing the links. */
   #strike(tier: Group): (() => unknown) | undefined {
     const [scene, fault] = [this.#scene, this.#fault];
-    const site = this.#strikesFollower ? "europe" : tier.leader!.place.region;
-    const region = fault === "detour" ? "apac" : site;
-    const nodes = this.#within(region).filter(
-      (it) => !this.#strikesFollower || tier.names.includes(it),
-    );
+    const { nodes, peer } = this.#victims(tier);
     if (this.#strikesFollower) this.counter.count("lost followers");
-    const peer =
-      fault === "cut link"
-        ? oneOf(
-            this.random,
-            regions.filter((it) => it !== region),
-          )
-        : "";
     this.counter.count(`fault: ${fault}`);
     this.#trace.setup(
       `${scene.clock.nowMs().toFixed(0)} fault: ${fault}, ${nodes.join(" ")} ${peer}`,
@@ -186,7 +177,7 @@ class Run implements Setting {
         tier.leader!.handOver().catch(this.fail);
         return undefined;
       case "cut link":
-        scene.link(nodes, this.#within(peer), { cut: true });
+        scene.link(nodes, peer === "" ? tier.names : this.#within(peer), { cut: true });
         return undefined;
       case "detour":
         scene.link(nodes, tier.names, { cut: true });
@@ -215,6 +206,16 @@ class Run implements Setting {
           for (const node of nodes) await this.#groupOf(node).boot(node);
         };
     }
+  }
+
+  /** The nodes that the fault strikes, and the region at the other end of a site's cut link. */
+  #victims(tier: Group): { readonly nodes: readonly string[]; readonly peer: string } {
+    if (this.#strikesFollower)
+      return { nodes: this.#within("europe").filter((it) => tier.names.includes(it)), peer: "" };
+    const region = this.#fault === "detour" ? "apac" : tier.leader!.place.region;
+    const others = regions.filter((it) => it !== region);
+    const peer = this.#fault === "cut link" ? oneOf(this.random, others) : "";
+    return { nodes: this.#within(region), peer };
   }
 
   async #work(forMs: number, pauseMs: number): Promise<void> {

@@ -13,7 +13,8 @@ export async function farSite(seed: number, linkMs: number = 40, voters: number 
   const groups = sites.map((name, rank) => ({ name, region: regions[rank]!, voters }));
   const global: GroupPlan = { cluster: "global", voters: 0, groups };
   const europe: GroupPlan = { cluster: "europe", voters: 1 };
-  const scene = new Scene(seed, [global, europe]);
+  // The connections of a process that hangs stay open, and it reads their input when it wakes up.
+  const scene = new Scene(seed, [global, europe], [], 30_000);
   const within = (region: string) => [
     `client-${region}`,
     ...scene.topology.flatMap((it) => (it.region === region ? it.node : [])),

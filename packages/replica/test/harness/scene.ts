@@ -26,10 +26,18 @@ export class Scene implements Stage {
   /** Every address that has been used as a source or destination. */
   readonly #addresses = new Set<string>();
 
-  /** `others` lists additional topology nodes that belong to no group, such as edges. */
-  constructor(seed: number, plans: readonly GroupPlan[], others: readonly TopologyNode[] = []) {
+  /**
+   * `others` lists additional topology nodes that belong to no group, such as edges. A connection
+   * over a cut link breaks after `detectMs`. Until then, its messages wait.
+   */
+  constructor(
+    seed: number,
+    plans: readonly GroupPlan[],
+    others: readonly TopologyNode[] = [],
+    detectMs: number = 1_000,
+  ) {
     this.random = randomOf(seed);
-    this.network = new MemoryNetwork({ clock: this.clock, random: this.random, detectMs: 1_000 });
+    this.network = new MemoryNetwork({ clock: this.clock, random: this.random, detectMs });
     this.topology = [...topologyOf(plans), ...others];
     const clusters = plans.flatMap(({ cluster, isGroup }) => (isGroup ? [] : cluster));
     this.regions = clusters.filter((cluster) => cluster !== globalCluster).sort();
