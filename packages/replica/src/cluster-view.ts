@@ -62,6 +62,9 @@ export function viewOf(member: ViewedMember): ClusterView {
     get lastIndex() {
       return replica.lastIndex;
     },
+    get peerFrameCount() {
+      return replica.input.frameCount;
+    },
     get isOvertaken() {
       return replica.isOvertaken;
     },

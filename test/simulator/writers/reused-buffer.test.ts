@@ -1,9 +1,12 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import { SessionWrites } from "../../../packages/serving/src/sessions/session-writes.ts";
 import { Stage } from "./stage.ts";
 
 test.each(["set", "create", "multi"] as const)(
   "a %s that is sent after its caller gave up has the data of the call",
   async (kind) => {
+    // A server of an earlier release does not hear that the caller has left, and applies the write.
+    using _ = vi.spyOn(SessionWrites.prototype, "abandon").mockReturnValue();
     const stage = new Stage(7, { globalVoters: 1, regionalVoters: 1 });
     await stage.start();
     const { client } = stage.client("us-west");

@@ -591,7 +591,8 @@ export class Pipeline {
   #giveUp(pending: PendingRequest, error: MeridianError): void {
     if (pending.sequence === 0) return this.#end(pending, error);
     const told = lostError(pending, error);
-    if (this.#outbox.isInFlight(pending)) this.#connector.stream?.abandon(pending.sequence);
+    const stream = this.#connector.stream ?? this.#connector.hopefulStream;
+    if (this.#outbox.isInFlight(pending)) stream?.abandon(pending.sequence);
     pending.fail(told);
   }
 

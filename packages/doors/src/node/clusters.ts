@@ -141,9 +141,10 @@ export class Clusters {
     return regionsFor(platform.table().ownership(path), { region: platform.region, regions });
   }
 
-  /** Whether the door's node knows a cluster. */
+  /** Whether the door's node knows a cluster. Without a platform, it has no table to wait for. */
   has(cluster: string): boolean {
-    return this.#platform.clusters.includes(cluster);
+    const { clusters } = this.#platform;
+    return clusters.length === 0 || clusters.includes(cluster);
   }
 
   /** The secret prefix that identifies sessions with the given home cluster. */

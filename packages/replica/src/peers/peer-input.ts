@@ -51,6 +51,8 @@ export class PeerInput implements PeerHandler {
   readonly counted: CountedPeers;
   /** Whether a peer has reported that this member was removed from the group. */
   isDismissed = false;
+  /** Number of frames that have arrived. */
+  frameCount = 0;
   readonly #replica: InputOwner;
   readonly #parts: Parts;
 
@@ -67,6 +69,7 @@ export class PeerInput implements PeerHandler {
   onFrame(from: NodeId, frame: PeerFrame): void {
     const { turns, outbox, watch, keepContact, writes, applier, raft, queue } = this.#parts;
     if (turns.isIdle) return;
+    this.frameCount += 1;
     outbox.receive(from, frame.messages, (message) => this.#step(message));
     if (turns.isIdle) return;
     watch?.onFrame(from, frame);

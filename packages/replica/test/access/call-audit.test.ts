@@ -84,11 +84,15 @@ test("a write is recorded although its client leaves before the answer", async (
   const submit = leader.submit.bind(leader);
   leader.submit = (write) => {
     const isTaken = submit(write);
-    leader.sessions.drain({ code: "NOT_LEADER", message: "the connection broke" });
+    // The write enters the log in the next turn. Before that, it would leave with its client.
+    leader.clock.defer(() => {
+      leader.sessions.drain({ code: "NOT_LEADER", message: "the connection broke" });
+    });
     return isTaken;
   };
-  client.set("/global/a", "1");
+  const write = client.set("/global/a", "1");
   await scene.run(1_000);
+  expect(write.response).toBeUndefined();
   expect(taken()).toEqual([" set /global/a"]);
 });
 

@@ -42,6 +42,8 @@ export interface ClusterView extends Pick<ServingNode, Shared> {
   peers(): ReadonlyMap<string, PeerCounts & { readonly roundTrips: Timings }>;
   /** Index of the last entry in this node's log. */
   readonly lastIndex: number;
+  /** Number of frames that have come from other members. It grows during an election too. */
+  readonly peerFrameCount: number;
   /** See `ServingNode.isOvertaken`. */
   readonly isOvertaken?: boolean;
   /** The non-voting members. */

@@ -10,7 +10,14 @@ const run = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 /** A view of a group that a1 leads. Its members hold probes, as real ones do. */
 function scene() {
   vi.useFakeTimers();
-  const clock = { nowMs: () => Date.now(), after: afterDelay, defer: queueMicrotask };
+  /** The view's own timers. The fake ones include what an earlier file's connections still set. */
+  const timers = new Set<object>();
+  const after = (delayMs: number, task: () => void) => {
+    const cancel = afterDelay(delayMs, () => (timers.delete(cancel), task()));
+    timers.add(cancel);
+    return () => (timers.delete(cancel), cancel());
+  };
+  const clock = { nowMs: () => Date.now(), after, defer: queueMicrotask };
   const [silent, probed, held] = [new Set<string>(), new Set<string>(), new Set<() => void>()];
   let report: Report = { term: 1, leader: "a1" };
   const view = new Liveness({
@@ -40,18 +47,18 @@ function scene() {
   contact.suspicion.measured(1);
   const onSilent = vi.fn<() => void>();
   const vigil = new Vigil(view, contact, { onSilent });
-  return { view, picker: new Picker(clock), silent, probed, tell, vigil, onSilent };
+  return { view, picker: new Picker(clock), silent, probed, timers, tell, vigil, onSilent };
 }
 
 test("a stream that gets its answers causes no probe, and leaves no timer", async () => {
-  const { vigil, probed } = scene();
+  const { vigil, probed, timers } = scene();
   for (let call = 0; call < 20; call += 1) {
     vigil.expect();
     await run(150);
     vigil.heard(false);
   }
   await run(200);
-  expect([probed.size, vi.getTimerCount()]).toEqual([0, 0]);
+  expect([probed.size, timers.size]).toEqual([0, 0]);
 });
 
 test("a suspicion is remembered after its member has returned", async () => {

@@ -1,13 +1,6 @@
 import { checkpointIntervalMs, type Session } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
-import {
-  chosenSessionOf,
-  every,
-  leaseOf,
-  secretOf,
-  sessionOf,
-  ticketBase,
-} from "@meridian/serving";
+import { chosenSessionOf, leaseOf, secretOf, sessionOf, ticketBase } from "@meridian/serving";
 import type { Guard } from "../auth/guard.ts";
 import type { EtcdCall } from "../calls/meaning.ts";
 import { Backlog } from "../server/backlog.ts";
@@ -37,8 +30,9 @@ const ttlSecondsMax = 9_000_000_000;
 const sessionSecondsMax = Math.floor((2 ** 32 - 1) / 1_000);
 /** The shortest TTL that is granted. */
 export const ttlSecondsMin = 2;
-/** The least time for which a renewal waits at a member that has lost its leader. */
-const patienceMsMin = 1_000;
+/** How long a renewal waits at a member that is cut off, and how often that is then examined. */
+const patienceMs = 1_000;
+const lookMs = 100;
 /** The memory of a renewal that waits for the leader. */
 const renewalBytes = 1024;
 /** How long a renewal waits for each answer of the leader. It outlasts an election. */
@@ -211,7 +205,7 @@ export class LeaseService {
    */
   async #renew(id: bigint, caller: Caller): Promise<object> {
     if (this.#store.isSealed) await this.#store.settled();
-    await this.#unlessCutOff(id, this.#prove(id, caller)).catch((error: unknown) => {
+    await this.#unlessCutOff(this.#prove(id, caller)).catch((error: unknown) => {
       const isDenied = ["PERMISSION_DENIED", "UNAUTHENTICATED"].includes(meridianCodeOf(error));
       const isPassing = error instanceof EtcdError && !isDenied && !isMoved(error);
       throw isPassing ? refusal("leaderFailed") : error;
@@ -225,23 +219,26 @@ export class LeaseService {
   }
 
   /**
-   * Gives a renewal up if this member is out of contact with a leader after a third of the TTL.
-   * Clients renew that often, so they then have another third to ask another member.
+   * Gives a renewal up once this member seems to be cut off, so that its client has time to ask
+   * another. A member that has lost only its leader hears the others campaign, and waits.
    */
-  #unlessCutOff(id: bigint, renewal: Promise<void>): Promise<void> {
+  #unlessCutOff(renewal: Promise<void>): Promise<void> {
     const { node, clock } = this.#store;
-    const timeoutMs = this.#store.lease(id)?.session.timeoutMs ?? Infinity;
-    const patienceMs = Math.max(patienceMsMin, Math.min(timeoutMs / 3, proofMs));
+    const { peerFrameCount } = node;
+    const isCutOff = () =>
+      !node.serving || (!node.vouches && node.peerFrameCount === peerFrameCount);
     return new Promise((resolve, reject) => {
-      const stopTimer = every(clock, patienceMs, () => node.vouches || reject(refusal("timeout")));
-      renewal.finally(stopTimer).then(resolve, reject);
+      let stopTimer = clock.after(patienceMs, function look() {
+        if (isCutOff()) reject(refusal("timeout"));
+        else stopTimer = clock.after(lookMs, look);
+      });
+      renewal.finally(() => stopTimer()).then(resolve, reject);
     });
   }
 
   /** Resolves once a lease is renewed, or is proved not to exist. */
   async #prove(id: bigint, caller: Caller): Promise<void> {
-    // A lease that this member does not know may have the shortest TTL.
-    await this.#access.check([id], caller, patienceMsMin);
+    await this.#access.check([id], caller, proofMs);
     if (!this.#store.moved.zones.isEmpty) await this.#renewAbroad(id);
     const found = this.#store.lease(id);
     if (found !== undefined) await this.#confirm(found.session);
