@@ -66,7 +66,7 @@ export class Contender {
       const places = queue.own;
       const place = places.find((it) => queue.pathOf(it) === this.#claim?.path) ?? places[0];
       if (place === undefined) return true;
-      return (await this.#leave(queue, place)) || undefined;
+      return (await this.#leave(queue, place, call)) || undefined;
     });
   }
 
@@ -167,22 +167,22 @@ export class Contender {
   }
 
   /** Removes a place if that is safe. Returns false if the queue must be read again. */
-  async #leave(queue: Queue, place: Place): Promise<boolean> {
+  async #leave(queue: Queue, place: Place, call = this.#call): Promise<boolean> {
     const path = queue.pathOf(place);
     const claim = this.#claim?.path === path ? this.#claim : undefined;
-    if (claim?.version === 0) return await this.#remove(claim, undefined);
+    if (claim?.version === 0) return await this.#remove(claim, undefined, call);
     const blocker = queue.blockerOf(place);
     if (blocker === undefined) return true;
     const version = claim?.version ?? place.stat?.version ?? 0;
-    return await this.#remove({ path, version }, queue.pathOf(blocker));
+    return await this.#remove({ path, version }, queue.pathOf(blocker), call);
   }
 
   /** Deletes a node while `ahead` exists. Returns false if one of the two is gone. */
-  async #remove(claim: Claim, ahead: string | undefined): Promise<boolean> {
+  async #remove(claim: Claim, ahead: string | undefined, call = this.#call): Promise<boolean> {
     const operations: Encodable<IMultiOperation>[] = [{ delete: claim }];
     if (ahead !== undefined) operations.unshift({ check: { path: ahead, version: -1 } });
     try {
-      await this.#call.write({ multi: { operations } }, this.#request.session);
+      await call.write({ multi: { operations } }, this.#request.session);
     } catch (error) {
       if (hasCode(error, "NO_NODE")) return false;
       // After BAD_VERSION, the place belongs to a later call.

@@ -91,9 +91,18 @@ export class RecipeCall {
     );
   }
 
-  /** Like `read`, but outlives the call, so that what it has done can be undone. */
+  /**
+   * Like `read`, but an attempt that is under way outlives the call, so that what it has done can
+   * be undone.
+   */
   write(operation: Encodable<IRequest>, session: string, requestId = ""): Promise<Answer> {
-    const caller = withBounds(this.caller, new AbortController().signal, stepMs);
+    const { signal } = this.caller;
+    const caller = {
+      ...withBounds(this.caller, new AbortController().signal, stepMs),
+      get isGone() {
+        return signal.aborted;
+      },
+    };
     return this.#answer(operation, { ...this.#strict, session, requestId }, caller);
   }
 

@@ -97,6 +97,11 @@ export class Forwarder {
     const bounds = { deadlineAtMs, signal: sending.signal(), ...kind, isSilent };
     let isOlder = false;
     const attempt: Attempt<Reply> = async (member, { ticket, ...limits }) => {
+      // An attempt with an applied ticket only fetches an outcome.
+      if (!isRead && ticket?.isApplied !== true && operation.isGone?.() === true) {
+        const message = "the caller has left, so the write is not sent again";
+        return { ...this.refused({ code: "UNKNOWN", message }), isFinal: true };
+      }
       const line = this.#ways.lineTo(member.address, request.sessionCall && "renewals");
       this.openCount += 1;
       try {

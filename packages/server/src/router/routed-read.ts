@@ -176,5 +176,6 @@ export function cover(seen: PositionMap, { response, servedBy }: Reply): void {
 
 /** What the caller of an operation allows now. */
 export function allowanceOf({ operation, clock, signal }: Pass): Allowance {
-  return { nowMs: clock.nowMs(), deadlineAtMs: operation.deadlineAtMs, hasLeft: signal().aborted };
+  const hasLeft = operation.isGone?.() ?? signal().aborted;
+  return { nowMs: clock.nowMs(), deadlineAtMs: operation.deadlineAtMs, hasLeft };
 }

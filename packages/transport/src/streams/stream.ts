@@ -109,7 +109,10 @@ export interface Caller {
   readonly traceparent?: string;
   /** Aborted when the caller disconnects or its deadline passes. */
   readonly signal: AbortSignal;
-  /** Like `signal.aborted`, from a caller that creates its signal on first use. */
+  /**
+   * Whether the caller has left, so that nothing is sent for it again. By default, `signal` tells.
+   * The signal of a step that must learn its outcome never aborts.
+   */
   readonly isGone?: boolean;
   /** Milliseconds until the caller's deadline, or undefined if it set none. */
   readonly deadlineMs: number | undefined;
