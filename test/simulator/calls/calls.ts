@@ -102,6 +102,7 @@ async function run(seed: number, trace: Trace): Promise<Counts> {
   world.counter.count(`fault: ${fault}`);
   if (fault === "move") await moveStore(world, store);
   else await suffer(world, fault);
+  world.fault.ended.abort();
   await scene.run(1_500);
   await finish(world);
   return world.counter.all;
@@ -114,6 +115,7 @@ async function suffer(world: World, fault: Exclude<Fault, "move">): Promise<void
   await scene.run(between(random, 0, world.tripMs));
   const leader = tier.leader!.place.node;
   const mend = strike(world, fault, leader);
+  world.fault.begun.abort();
   await scene.run(between(random, 300, 2_000));
   world.paceMs = 800;
   await scene.run(oneOf(random, [0, 1_000, 2_000, 5_500]));

@@ -30,6 +30,8 @@ export interface Contender<At extends Entrance> {
   readonly others: readonly At[];
   /** Waits for the lock. The answer is undefined if the contender's lease has ended. */
   ask(at: At, patience: Patience | undefined): Promise<Outcome<Grant | undefined>>;
+  /** Waits for as long as it holds the lock. Without this, the time is drawn. */
+  readonly dwell?: () => Promise<void>;
   /** Tries to end the contender's lease, if it has one, and returns whether that has succeeded. */
   readonly revoke?: (() => Promise<boolean>) | undefined;
 }
@@ -88,7 +90,7 @@ async function persist(world: World, attempt: () => Promise<boolean>): Promise<v
 
 async function hold(
   world: World,
-  { name, queue }: Contender<Entrance>,
+  { name, queue, dwell }: Contender<Entrance>,
   grant: Grant,
 ): Promise<void> {
   world.tell(`${name} holds ${grant.path}`);
@@ -96,7 +98,14 @@ async function hold(
   grant.lost?.addEventListener("abort", end);
   if (world.holders.keysOf(queue).length > 1) world.counter.count("contended locks");
   const forMs = between(world.random, 1, oneOf(world.random, [50, 300, 1_000, 6_000]));
-  if (world.paceMs > 0) await world.doze(forMs);
+  let onRewritten: (path: string) => void = () => undefined;
+  // Two calls write one key, and one of them may be about to withdraw it. A release is worst now.
+  const rewritten = new Promise<void>((resolve) => {
+    onRewritten = (path) => void (path.startsWith(queue) && path !== grant.path && resolve());
+  });
+  world.log.onRewritten.add(onRewritten);
+  if (world.paceMs > 0) await Promise.race([dwell?.() ?? world.doze(forMs), rewritten]);
+  world.log.onRewritten.delete(onRewritten);
   end();
   await persist(world, () => grant.release());
 }
@@ -105,7 +114,8 @@ async function hold(
 export function auditQueue(world: World, queue: string): void {
   let waiters = 0;
   world.closing.signal.addEventListener("abort", () => {
-    waiters = world.holders.keysOf(queue).length;
+    // Once all loops have ended, no client waits, and a key is only about to be withdrawn.
+    if (world.loops.size > 0) waiters = world.holders.keysOf(queue).length;
   });
   world.audits.push(() => {
     world.holders.audit(queue);

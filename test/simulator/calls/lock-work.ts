@@ -10,6 +10,8 @@ import type { World } from "./world.ts";
 /** At every site, contends for a lock and in an election of etcd, with and without a lease. */
 export function lockWork(world: World, store: EtcdStore): void {
   const shareWithoutLease = oneOf(world.random, [0, 0, 0.3]);
+  // The last two sites are the regional nodes, whose doors forward their calls.
+  for (const site of world.sites.slice(-2)) queueAmidFault(world, store, site);
   // With one name, most calls wait. With more, many find the lock free.
   const length = oneOf(world.random, [1, 4]);
   for (const method of ["Lock", "Campaign"] as const) {
@@ -29,6 +31,31 @@ export function lockWork(world: World, store: EtcdStore): void {
         await contend(world, contenderOf({ world, store, site, method, name, lease }), site);
       });
     }
+  }
+}
+
+/**
+ * Three clients ask for a lock of their own: one before the fault, one at a site just as it begins,
+ * and one later. Each holds it until the fault is over, when the faulty node may clean up.
+ */
+function queueAmidFault(world: World, store: EtcdStore, site: Site): void {
+  const method = oneOf(world.random, ["Lock", "Campaign"] as const);
+  const name = `${method}-${site.name}`;
+  const dwell = () => world.until("ended").then(() => world.sleep(1_000));
+  const starts = {
+    before: () => Promise.resolve(),
+    amid: () => world.until("begun"),
+    later: () => world.until("begun").then(() => world.sleep(3_000 * world.random())),
+  };
+  auditQueue(world, queueOf(store, name));
+  for (const [when, start] of Object.entries(starts)) {
+    const at = when === "amid" ? site : oneOf(world.random, world.sites);
+    world.spawn(`${name} at ${at.name}`, async () => {
+      const lease = await grant(world, store, at, 60);
+      await start();
+      const contender = contenderOf({ world, store, site: at, method, name, lease });
+      await contend(world, { ...contender, dwell }, at);
+    });
   }
 }
 

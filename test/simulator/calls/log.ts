@@ -20,6 +20,8 @@ export class Log {
   readonly lives: Life[] = [];
   /** Called when a key or znode is deleted, although its owner lives. */
   onDeleted: (life: Life) => void = () => undefined;
+  /** Called with the path whenever a key or znode gets another value. */
+  readonly onRewritten = new Set<(path: string) => void>();
   readonly #nowMs: () => number;
   readonly #tell: (text: string) => void;
   /** The last index that has been recorded, by cluster. */
@@ -78,6 +80,7 @@ export class Log {
     if (kind === "deleted") return this.#delete(this.lifeOf(path));
     this.#values.add(value);
     this.ledger.valuesOf(path).push(value);
+    if (kind === "changed") for (const tell of this.onRewritten) tell(path);
     const owner = stat.ephemeralOwner;
     if (kind === "created" && owner !== 0)
       this.lives.push({ path, owner, value, createdAtMs: this.#nowMs(), deletedAtMs: undefined });

@@ -26,6 +26,7 @@ export async function moveStore(world: World, { root }: EtcdStore): Promise<void
   const operator = new ClientProcess(scene, "operator", "apac", { ended: () => undefined });
   const endpoints = world.sites.map((site) => site.name);
   await scene.clock.settled(operator.connect(endpoints, 20_000));
+  world.fault.begun.abort();
   let home = "global";
   for (let moves = between(random, 1, 3); moves > 0; moves -= 1) {
     const others = ["global", ...scene.regions].filter((it) => it !== home);

@@ -1,3 +1,4 @@
+import { once, setMaxListeners } from "node:events";
 import type { GroupMemberOptions } from "@meridian/replica";
 import { type Group, type GroupPlan, type Hooks, randomOf, Scene } from "@meridian/replica/harness";
 import { DoorNode, sites as siteNames } from "../doors/door-node.ts";
@@ -45,6 +46,8 @@ export class World implements Setting {
   readonly audits: (() => unknown)[] = [];
   /** What each unfinished loop does. */
   readonly loops = new Set<{ readonly what: string }>();
+  /** Aborted when the fault or the first move begins, and when it has ended. */
+  readonly fault = { begun: new AbortController(), ended: new AbortController() };
   /** Aborted when waiters must give up, at the end of the run. */
   readonly closing = new AbortController();
   /** The longest round trip between two nodes so far. */
@@ -67,6 +70,7 @@ export class World implements Setting {
       return { name, region: regions[rank]!, voters: 1, witness: hasWitness && rank === 2 };
     });
     const regional = [near, "apac"].map((cluster) => ({ cluster, voters: 1 }));
+    setMaxListeners(0, this.closing.signal, this.fault.begun.signal, this.fault.ended.signal);
     this.#trace = trace;
     this.#plans = [{ cluster: "global", voters: 0, groups }, ...regional];
     this.#delaysMs = new Map(regions.map((region) => [region, oneOf(random, [5, 20, 40, 60])]));
@@ -196,20 +200,30 @@ export class World implements Setting {
     for (const wake of this.#sleepers) this.scene.clock.after(this.random() * withinMs, wake);
   }
 
+  /** Waits until the fault has begun, or has ended. */
+  async until(moment: keyof World["fault"]): Promise<void> {
+    const { signal } = this.fault[moment];
+    if (!signal.aborted) await once(signal, "abort");
+  }
+
+  /** Starts a client's work, which must finish before the run ends. */
+  spawn(what: string, work: () => Promise<void>): void {
+    const entry = { what };
+    this.loops.add(entry);
+    void work()
+      .catch(this.crash)
+      .finally(() => this.loops.delete(entry));
+  }
+
   /** Repeats a step until the run ends. */
   repeat(what: string, step: () => Promise<void>): void {
-    const entry = { what };
-    const loop = async (): Promise<void> => {
+    this.spawn(what, async () => {
       for (;;) {
         await this.doze(Math.ceil(2 * this.paceMs * this.random()));
         if (this.paceMs === 0) return;
         await step();
       }
-    };
-    this.loops.add(entry);
-    void loop()
-      .catch(this.crash)
-      .finally(() => this.loops.delete(entry));
+    });
   }
 
   readonly #make = (options: GroupMemberOptions): DoorNode => {

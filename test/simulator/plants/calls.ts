@@ -62,6 +62,14 @@ const bugs: readonly Omit<Plant, "scenario">[] = [
     seedsMax: 100,
   },
   {
+    name: "win-despite-rival-write",
+    what: "a call wins a lock although another call has written its key, and may withdraw it",
+    file: turns,
+    find: "!place.is_rewritten || created === headed",
+    replace: "true",
+    seedsMax: 400,
+  },
+  {
     name: "waiter-never-withdrawn",
     what: "the key of a waiter that has given up stays in the queue",
     file: turns,
