@@ -17,6 +17,7 @@ const counts = {
   copies: 4,
   backends: 4,
   doors: 10,
+  calls: 16,
   stores: 10,
   zones: 4,
   "local-reads": 8,

@@ -101,7 +101,9 @@ async function hold(
   let onRewritten: (path: string) => void = () => undefined;
   // Two calls write one key, and one of them may be about to withdraw it. A release is worst now.
   const rewritten = new Promise<void>((resolve) => {
-    onRewritten = (path) => void (path.startsWith(queue) && path !== grant.path && resolve());
+    onRewritten = (path) => {
+      if (path.startsWith(queue) && path !== grant.path) resolve();
+    };
   });
   world.log.onRewritten.add(onRewritten);
   if (world.paceMs > 0) await Promise.race([dwell?.() ?? world.doze(forMs), rewritten]);

@@ -23,11 +23,11 @@ const bugs: readonly Omit<Plant, "scenario">[] = [
   },
   {
     name: "renewal-without-leader",
-    what: "a renewal is confirmed, although the leader has said that it came too late",
+    what: "a member confirms a renewal before the leader has counted it",
     file: lease,
-    find: "!isCounted || silenceMs >= session.timeoutMs",
-    replace: "false",
-    seedsMax: 200,
+    find: "store.node.touch(session.id);",
+    replace: "store.node.touch(session.id); if (!isLong) return;",
+    seedsMax: 100,
   },
   {
     name: "renewal-without-read-index",
@@ -65,8 +65,8 @@ const bugs: readonly Omit<Plant, "scenario">[] = [
     name: "win-despite-rival-write",
     what: "a call wins a lock although another call has written its key, and may withdraw it",
     file: turns,
-    find: "!place.is_rewritten || created === headed",
-    replace: "true",
+    find: "place.is_rewritten ? this.#claim(contender, place) : place",
+    replace: "place",
     seedsMax: 400,
   },
   {
