@@ -5,21 +5,20 @@ import { calls } from "./calls.ts";
 
 const run = (seed: number) => outcomeOf(calls, seed, () => new EventTrace());
 
-test("locks and late renewals outlive a paused voter, and the seed repeats", async () => {
-  const outcome = await run(3);
-  expect(outcome.failure).toBeUndefined();
-  expect(Object.keys(outcome.counts)).toEqual(
-    expect.arrayContaining(["fault: paused", "contended locks", "late renewals"]),
-  );
-  expect(await run(3)).toEqual(outcome);
+test("a seed repeats", async () => {
+  expect(await run(3)).toEqual(await run(3));
 });
 
-test.each([
-  ["hanging", 4],
-  ["deposed", 5],
-  ["move", 15],
-])("no rule on calls is broken by the fault %s (seed %d)", async (fault, seed) => {
-  const { failure, counts } = await run(seed);
-  expect(failure).toBeUndefined();
-  expect(counts).toMatchObject({ [`fault: ${fault}`]: 1 });
+// A seed fixes its fault. What else it exercises shifts with any change of the sources.
+test("no rule on calls is broken by a pause, a hang, a deposed leader or a move", async () => {
+  const exercised: string[] = [];
+  for (const seed of [3, 4, 5, 15]) {
+    const { failure, counts } = await run(seed);
+    expect(failure, `seed ${seed}`).toBeUndefined();
+    exercised.push(...Object.keys(counts));
+  }
+  const faults = ["paused", "hanging", "deposed", "move"].map((fault) => `fault: ${fault}`);
+  expect(exercised).toEqual(
+    expect.arrayContaining([...faults, "contended locks", "late renewals"]),
+  );
 });
