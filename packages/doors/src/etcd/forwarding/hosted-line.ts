@@ -91,21 +91,28 @@ export class HostedLine {
   /** A client that has seen a revision through one member does not read an older one here. */
   onFrame(frame: IRelayFrame): void {
     const { service } = this.#parts;
-    if (this.#behind !== undefined) return void this.#behind.push(frame);
+    if (this.#behind !== undefined) return this.#hold(frame);
     if (frame.revision <= Math.max(service.revision, this.#foreign)) {
       return frame.requests.forEach((request) => this.#take(request));
     }
-    this.#behind = [frame];
+    this.#hold(frame);
     void service.reach(frame.revision).then((isCurrent) => {
       const frames = this.#behind ?? [];
       this.#behind = undefined;
-      if (!isCurrent) {
-        return frames.flatMap(({ requests }) => requests).forEach((it) => this.#turnBack(it));
-      }
+      const requests = frames.flatMap((it) => it.requests);
+      if (!isCurrent) return requests.forEach((it) => this.#turnBack(it));
+      const cancelled = new Set(requests.filter((it) => it.isCancelled).map(({ call }) => call));
       // A revision that never comes is from a history that was lost, and is awaited only once.
       if (service.revision < frame.revision) this.#foreign = frame.revision;
-      for (const waiting of frames) this.onFrame(waiting);
+      const isWanted = ({ call }: IRelayedRequest): boolean => !cancelled.has(call);
+      for (const it of frames) this.onFrame({ ...it, requests: it.requests.filter(isWanted) });
     });
+  }
+
+  /** Keeps a frame until this member has caught up. A cancellation does not wait. */
+  #hold(frame: IRelayFrame): void {
+    (this.#behind ??= []).push(frame);
+    for (const { call, isCancelled } of frame.requests) if (isCancelled) this.#forget(call);
   }
 
   onPart(): void {

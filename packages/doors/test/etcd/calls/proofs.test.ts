@@ -102,14 +102,20 @@ test("a renewal at a follower outlasts a failover, and not a partition", async (
   expect(await renew(3_500)).toEqual([expect.stringContaining("previous leader failure")]);
 });
 
-/** Reads a key at the follower, for a door whose clients have seen `revision`. */
-async function readAfter(sites: Awaited<ReturnType<typeof threeSites>>, revision: number) {
+type Sites = Awaited<ReturnType<typeof threeSites>>;
+
+/** A line to the follower, from a door whose clients have seen `revision`. */
+function lineAfter(sites: Sites, revision: number): CallLine {
   const { clock } = sites.tier.member(sites.names[1]!);
   const methods = loadMemberMethods();
   const parts = { clock, service: sites.services[1]!, methods, admission: admitAll, node: "door" };
   const wire = ownWire((frames) => new HostedLine(frames, parts));
-  const line = new CallLine(wire, parts, {}, { revision, term: 0, onShared: () => 0 }, clock);
-  const { path, request } = methods.get("/etcdserverpb.KV/Range")!;
+  return new CallLine(wire, parts, {}, { revision, term: 0, onShared: () => 0 }, clock);
+}
+
+async function readAfter(sites: Sites, revision: number) {
+  const line = lineAfter(sites, revision);
+  const { path, request } = loadMethods().get("/etcdserverpb.KV/Range")!;
   const message = request.encode({ key, serializable: true }).finish();
   const outcome = new Promise((resolve) => {
     line.begin({ path }, { onMessage: () => resolve("served"), onEnd: resolve }, message);
@@ -128,4 +134,19 @@ test("a member that lacks a revision which the door has seen sends the call back
   expect(await readAfter(sites, revision)).toBe("served");
   // A read index proves that this one is from a history that was lost.
   expect(await readAfter(sites, revision + 1_000)).toBe("served");
+});
+
+test("a put that is cancelled while its member catches up is not sent", async () => {
+  const sites = await threeSites(5);
+  const { scene, leader, settled } = sites;
+  const line = lineAfter(sites, sites.services[1]!.revision + 1);
+  const { path, request } = loadMethods().get("/etcdserverpb.KV/Put")!;
+  const sink = { onMessage: () => undefined, onEnd: () => undefined };
+  const call = line.begin({ path }, sink, request.encode({ key }).finish());
+  await scene.run(50);
+  line.cancel(call);
+  await scene.run(50);
+  await settled(leader.call("KV/Put", { key: Buffer.from("other") }));
+  await scene.run(1_000);
+  expect(await settled(leader.call("KV/Range", { key }))).toMatchObject({ count: 0 });
 });
