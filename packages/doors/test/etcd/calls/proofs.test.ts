@@ -105,16 +105,17 @@ test("a renewal at a follower outlasts a failover, and not a partition", async (
 type Sites = Awaited<ReturnType<typeof threeSites>>;
 
 /** A line to the follower, from a door whose clients have seen `revision`. */
-function lineAfter(sites: Sites, revision: number): CallLine {
+function lineAfter(sites: Sites, revision: number) {
   const { clock } = sites.tier.member(sites.names[1]!);
   const methods = loadMemberMethods();
   const parts = { clock, service: sites.services[1]!, methods, admission: admitAll, node: "door" };
   const wire = ownWire((frames) => new HostedLine(frames, parts));
-  return new CallLine(wire, parts, {}, { revision, term: 0, onShared: () => 0 }, clock);
+  const share = { revision, term: 0, onShared: () => 0 };
+  return { line: new CallLine(wire, parts, {}, share, clock), share };
 }
 
 async function readAfter(sites: Sites, revision: number) {
-  const line = lineAfter(sites, revision);
+  const { line } = lineAfter(sites, revision);
   const { path, request } = loadMethods().get("/etcdserverpb.KV/Range")!;
   const message = request.encode({ key, serializable: true }).finish();
   const outcome = new Promise((resolve) => {
@@ -139,11 +140,13 @@ test("a member that lacks a revision which the door has seen sends the call back
 test("a put that is cancelled while its member catches up is not sent", async () => {
   const sites = await threeSites(5);
   const { scene, leader, settled } = sites;
-  const line = lineAfter(sites, sites.services[1]!.revision + 1);
+  const { line, share } = lineAfter(sites, sites.services[1]!.revision + 1);
   const { path, request } = loadMethods().get("/etcdserverpb.KV/Put")!;
   const sink = { onMessage: () => undefined, onEnd: () => undefined };
   const call = line.begin({ path }, sink, request.encode({ key }).finish());
   await scene.run(50);
+  // The door has heard of a further revision by the time its client leaves.
+  share.revision += 100;
   line.cancel(call);
   await scene.run(50);
   await settled(leader.call("KV/Put", { key: Buffer.from("other") }));
