@@ -6,7 +6,7 @@ import { type Entry, readNow, tornBy } from "../store/present-keys.ts";
 import type { KeyValueService } from "../kv/kv.ts";
 import { onlyKey } from "../kv/range.ts";
 import { bigintOf, type Int64, numberOf } from "../protocol/integers.ts";
-import type { TxnResponse } from "../protocol/messages.ts";
+import type { TxnRequest, TxnResponse } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
 import { admitted } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
@@ -27,6 +27,15 @@ const wholeMs = 7_000;
 const createdAt = { result: 0, target: 1, range_end: nothing };
 /** A compare with result EQUAL and target MOD. */
 const modifiedAt = { ...createdAt, target: 2 };
+
+/** The answer to a write whose key was not as expected. */
+const unwritten = {
+  is_unwritten: true,
+  is_new: false,
+  is_behind: false,
+  is_tied: false,
+  is_rewritten: false,
+};
 
 /**
  * A queue of keys under one prefix, ordered by create revision. It interoperates with the locks and
@@ -55,30 +64,19 @@ export class TurnQueue {
   }
 
   /**
-   * Writes a contender's key, which keeps its place if it exists. As in etcd, the write itself
-   * proves that a key which is behind no other heads the queue.
+   * Writes a contender's key, if that is as the contender expects it. A key that exists keeps its
+   * place. As in etcd, the write itself proves that a key behind no other heads the queue.
    * @throws {EtcdError} if the key is gone at once.
    */
   async enqueue(contender: Contender): Promise<Place> {
-    const { value, lease } = contender;
     const key = queueKeyOf(contender);
-    const own = { key, range_end: nothing };
-    const known = numberOf(contender.create_revision);
-    const same = {
-      ...createdAt,
-      key,
-      target_union: "create_revision",
-      create_revision: known,
-    } as const;
-    const kept = { key, value: nothing, ignore_value: true, ignore_lease: true };
-    const success = [{ request_put: known ? kept : { key, value, lease } }, { request_range: own }];
-    const txn = { compare: known ? [same] : [], success, failure: [] };
-    const { responses } = await this.#kv.txn(txn, this.#call);
-    const {
-      create_revision = 0,
-      mod_revision = 0,
-      version,
-    } = responses[1]?.response_range?.kvs[0] ?? {};
+    const { header, succeeded, responses } = await this.#kv.txn(
+      entryOf(key, contender),
+      this.#call,
+    );
+    const [found] = responses.at(-1)?.response_range?.kvs ?? [];
+    const { create_revision = 0, mod_revision = 0, version } = found ?? {};
+    if (!succeeded) return { ...unwritten, header, create_revision, mod_revision };
     const written = { key: keyOf(key), created: create_revision, modified: mod_revision };
     for (;;) {
       // oxlint-disable-next-line no-await-in-loop -- the queue is read again after each wait
@@ -177,6 +175,7 @@ export class TurnQueue {
       header: this.#store.header(),
       create_revision: created,
       mod_revision: modified,
+      is_unwritten: false,
       is_new: isNew,
       is_behind: ahead !== undefined && !isTied,
       is_tied: isTied,
@@ -234,4 +233,22 @@ export class TurnQueue {
   #createdOf({ value }: Entry): number {
     return this.#store.createdOf(value.stat);
   }
+}
+
+/** The transaction that writes a contender's key, and reads it in any case. */
+function entryOf(key: Uint8Array, contender: Contender): TxnRequest {
+  const { value, lease } = contender;
+  const create_revision = numberOf(contender.create_revision);
+  const mod_revision = numberOf(contender.mod_revision);
+  const read = { request_range: { key, range_end: nothing } };
+  if (create_revision === 0) {
+    const compare = [{ ...modifiedAt, key, target_union: "mod_revision", mod_revision } as const];
+    return { compare, success: [{ request_put: { key, value, lease } }, read], failure: [read] };
+  }
+  const kept = { key, value: nothing, ignore_value: true, ignore_lease: true };
+  return {
+    compare: [{ ...createdAt, key, target_union: "create_revision", create_revision }],
+    success: [{ request_put: kept }, read],
+    failure: [read],
+  };
 }

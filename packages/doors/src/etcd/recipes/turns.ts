@@ -26,6 +26,7 @@ export interface Place {
   readonly is_behind: boolean;
   readonly is_tied: boolean;
   readonly is_rewritten: boolean;
+  readonly is_unwritten: boolean;
 }
 
 /** A request of `Lock` or `Campaign`. */
@@ -47,6 +48,8 @@ interface Steps {
 const ttlSeconds = 60;
 /** The number of times that one call joins the queue. Only a tie adds any. */
 const writesMax = 2;
+/** The number of other calls with the same lease that may write the key before a call does. */
+const rivalsMax = 200;
 /** How often, and at what interval, a withdrawal is tried while the store takes no writes. */
 const withdrawal = { triesMax: 100, pauseMs: 200 };
 const nothing = new Uint8Array(0);
@@ -56,11 +59,12 @@ const nothing = new Uint8Array(0);
  * connection takes the steps, so a waiter keeps its place when a member is lost or the store moves.
  *
  * A client may call again with the same lease, and so for the same key, while its earlier call is
- * still being cleaned up. Three rules keep that from deleting the key of a holder:
+ * still under way. Four rules keep the earlier call from harming the later one:
  *
- * 1. A withdrawal deletes the key only if it still has the revision of the call's own write.
- * 2. A call whose write found the key at the head of the queue never withdraws it.
- * 3. A call wins only while its write is the key's last one. Otherwise it writes the key again.
+ * 1. A call writes over a key only as it has seen that key, so a write that comes late fails.
+ * 2. A withdrawal deletes the key only if it still has the revision of the call's own write.
+ * 3. A call whose write found the key at the head of the queue never withdraws it.
+ * 4. A call wins only while its write is the key's last one. Otherwise it writes the key again.
  */
 export function withTurns(handlers: Handlers, clock: Clock, closed: AbortSignal): Handlers {
   const steps = { handlers, clock, closed };
@@ -130,14 +134,30 @@ class Turn {
   }
 
   /** Writes a key that heads the queue once more, so that no withdrawal under way deletes it. */
-  #claim(contender: Contender, { create_revision }: Place): Promise<Place> {
+  async #claim(contender: Contender, { create_revision }: Place): Promise<Place> {
     this.#written = undefined;
-    return this.#step("meridian.door.Turns/Enqueue", { ...contender, create_revision });
+    const claim = { ...contender, create_revision };
+    const place = await this.#step<Place>("meridian.door.Turns/Enqueue", claim);
+    if (place.is_unwritten) throw refusal("leaseNotFound");
+    return place;
+  }
+
+  /** Writes the key. It expects that there is none, and then whatever it has found. */
+  async #enqueue(contender: Contender): Promise<Place> {
+    let expected = contender;
+    for (let tries = 0; tries < rivalsMax; tries += 1) {
+      // oxlint-disable-next-line no-await-in-loop -- each attempt depends on the last
+      const place = await this.#step<Place>("meridian.door.Turns/Enqueue", expected);
+      if (!place.is_unwritten) return place;
+      if (this.#caller.isGone()) throw refusal("timeout");
+      expected = { ...contender, mod_revision: place.mod_revision };
+    }
+    throw refusal("tooManyRequests");
   }
 
   /** Writes the key, and waits until it is behind no other. */
   async #contend(contender: Contender): Promise<Place> {
-    const place = await this.#step<Place>("meridian.door.Turns/Enqueue", contender);
+    const place = await this.#enqueue(contender);
     const { create_revision, mod_revision } = place;
     const written = { ...contender, value: nothing, create_revision, mod_revision };
     this.#written = place.is_new || place.is_behind || place.is_tied ? written : undefined;

@@ -98,6 +98,30 @@ test("the late write of an abandoned call never withdraws the key of a holder", 
   expect(holders()).toEqual(["1 holds"]);
 });
 
+test("the late write of an abandoned call leaves the key of its repetition alone", async () => {
+  const { heard, grant, lock, unlock, keys, delaying } = await queued(1);
+  const { door, arrive } = delaying("Enqueue");
+  for (const lease of [2, 3]) await grant(lease);
+  (await lock(2, door)).abort();
+  await lock(2);
+  await lock(3);
+  arrive();
+  expect(await keys()).toEqual([1, 2, 3]);
+  await unlock(1);
+  expect(heard).toEqual(["1 holds", "2: etcdserver: request timed out", "2 holds"]);
+});
+
+test("many calls with one lease all get its lock", async () => {
+  const { scene, leader, grant } = await queued(0);
+  await grant(1);
+  const all = Array.from({ length: 20 }, () =>
+    leader.call("v3lockpb.Lock/Lock", { name, lease: 1 }),
+  );
+  expect(await scene.clock.settled(Promise.all(all))).toMatchObject(
+    all.map(() => ({ key: keyOf(1) })),
+  );
+});
+
 test("a withdrawal that is under way cannot delete a key that has won meanwhile", async () => {
   const { holders, lock, unlock, keys, delaying } = await queued(3);
   const { door, arrive } = delaying("Withdraw");
