@@ -4,7 +4,7 @@ import { bytesOf, keyOf } from "../protocol/key-bytes.ts";
 import type { Header } from "../protocol/messages.ts";
 import { loadMemberMethods } from "../protocol/protocol.ts";
 import { methodPathOf, type UnaryName } from "../protocol/rules.ts";
-import { EtcdError, isMoved, meridianCodeOf, refusal, StatusCode } from "../protocol/status.ts";
+import { EtcdError, isMoved, refusal, StatusCode } from "../protocol/status.ts";
 import { type Caller, Encoded, type Handlers, type UnaryHandler } from "../server/call.ts";
 
 /** See `turns.proto`. */
@@ -201,8 +201,8 @@ function isUnknownStep(error: unknown): boolean {
 }
 
 function isPassing(error: unknown): boolean {
-  const isUnavailable = error instanceof EtcdError && error.code === StatusCode.UNAVAILABLE;
-  return isUnavailable || meridianCodeOf(error) === "OVERLOADED";
+  if (!(error instanceof EtcdError)) return false;
+  return error.code === StatusCode.UNAVAILABLE || error.code === StatusCode.RESOURCE_EXHAUSTED;
 }
 
 /** The same client, for work that goes on after it has left. */

@@ -158,11 +158,13 @@ test("a caller that leaves while its key is being written holds no lock", async 
   expect(await keys()).toEqual([]);
 });
 
-test("a withdrawal outlasts a time without a leader", async () => {
+// An error that a member has sent has only its code and its text.
+test.for(["noLeader", "tooManyRequests"] as const)("a withdrawal outlasts %s", async (reason) => {
+  const { code, message } = refusal(reason);
   const { grant, lock, keys, doorWith } = await queued(1);
   const outage = { isOver: false };
   const door = doorWith("Withdraw", (handler) => (request, caller) => {
-    return outage.isOver ? handler(request, caller) : Promise.reject(refusal("noLeader"));
+    return outage.isOver ? handler(request, caller) : Promise.reject(new EtcdError(code, message));
   });
   await grant(2);
   (await lock(2, door)).abort();
