@@ -189,8 +189,9 @@ export class Replica {
       tree: () => this.#applier.tree,
       liveness: this.contact.liveness,
       lacking: () => this.lacking(),
+      // A new leader's tree may lack the entry that has cleared a lease's checkpoint.
       term: () =>
-        this.isLeader && !this.#applier.restoring && !this.#turns.isIdle
+        this.isSettled && !this.#applier.restoring && !this.#turns.isIdle
           ? this.#soft.term
           : undefined,
       propose: (command) => this.#expire(command),

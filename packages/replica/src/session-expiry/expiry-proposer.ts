@@ -23,7 +23,7 @@ const lookedAtMax = 10_000;
 /** The dependencies of `ExpiryProposer`. */
 export interface ExpiryProposerOptions {
   readonly tree: () => Tree;
-  readonly liveness: Pick<SessionLiveness, "overdue" | "checkpoints">;
+  readonly liveness: Pick<SessionLiveness, "overdue" | "checkpoints" | "checkpointsApplied">;
   /** Abilities that at least one member lacks. Defaults to none. */
   readonly lacking?: () => Lacking;
   readonly clock: Clock;
@@ -49,6 +49,8 @@ export class ExpiryProposer {
   #term = 0;
   /** Whether the last batch was full, in which case more work may be pending. */
   #isFull = false;
+  /** Whether the pending batch has checkpoints. */
+  #hasCheckpoints = false;
 
   constructor(options: ExpiryProposerOptions) {
     this.#options = options;
@@ -74,7 +76,10 @@ export class ExpiryProposer {
    * Records that entries up to `index` were applied. After a full batch, schedules the next one.
    */
   applied(index: number): void {
-    if (!this.#isFull || index < this.#index) return;
+    if (index < this.#index) return;
+    if (this.#hasCheckpoints) this.#options.liveness.checkpointsApplied();
+    this.#hasCheckpoints = false;
+    if (!this.#isFull) return;
     this.#isFull = false;
     this.#options.clock.defer(() => this.run());
   }
@@ -88,6 +93,7 @@ export class ExpiryProposer {
     const noted = lacking?.().has("lease-checkpoints") === true ? [] : some;
     const checkpoints = liveness.checkpoints(noted, clock.nowMs(), lookedAtMax);
     const leases = [...checkpoints].map(([session, silentMs]) => ({ session, silentMs }));
+    this.#hasCheckpoints = leases.length > 0;
     // The modification time may have been recorded by another member, whose clock may be behind.
     const paths = tree.dueReaps(timeMs - sameMs, reapsMax);
     // While writes with request ids keep coming, they make the tree forget the earlier ones.

@@ -121,6 +121,11 @@ export class SessionLiveness {
     return this.#proposed;
   }
 
+  /** On the leader: records that the tree has the proposed checkpoints. */
+  checkpointsApplied(): void {
+    this.#proposed.clear();
+  }
+
   /** Sessions to report to the leader. */
   report(): readonly number[] {
     return [...this.#touched.keys()];

@@ -33,6 +33,8 @@ export const ttlSecondsMin = 2;
 /** How long a renewal waits at a member that is cut off, and how often that is then examined. */
 const patienceMs = 1_000;
 const lookMs = 100;
+/** The checkpoints that one renewal clears. The leader writes none once it has heard of it. */
+const roundsMax = 5;
 /** The memory of a renewal that waits for the leader. */
 const renewalBytes = 1024;
 /** How long a renewal waits for each answer of the leader. It outlasts an election. */
@@ -263,7 +265,7 @@ export class LeaseService {
    * a lease whose expiry it has proposed as silent, and the read index reveals one that has ended.
    * @throws {EtcdError} if neither is proved in time.
    */
-  async #confirm(session: Session): Promise<void> {
+  async #confirm(session: Session, rounds: number = 1): Promise<void> {
     const store = this.#store;
     const sinceMs = store.clock.nowMs();
     const isLong = checkpointIntervalMs(session) < Infinity;
@@ -278,17 +280,22 @@ export class LeaseService {
     if (silenceMs === undefined) throw refusal("timeout");
     const isCounted = isLong || silenceMs <= Math.ceil(store.clock.nowMs() - sinceMs);
     if (!isCounted || silenceMs >= session.timeoutMs)
-      await store.conditions.untilOrTimeout(hasEnded, proofMs);
-    else if (isLong) await this.#clearCheckpoint(session, silenceMs);
+      return await store.conditions.untilOrTimeout(hasEnded, proofMs);
+    if (!isLong || !(await this.#clearCheckpoint(session, silenceMs))) return;
+    // A leader that was elected meanwhile counts from the checkpoint, and has missed the renewal.
+    if (rounds === roundsMax) throw refusal("timeout");
+    await this.#confirm(session, rounds + 1);
   }
 
   /**
    * Ensures that a checkpoint from before a renewal cannot shorten the lease under the next leader.
+   * Returns whether there was one.
    */
-  async #clearCheckpoint(session: Session, silenceMs: number): Promise<void> {
+  async #clearCheckpoint(session: Session, silenceMs: number): Promise<boolean> {
     const isNoted = (this.#store.tree.session(session.id)?.silentMs ?? 0) > 0;
-    if (!isNoted && silenceMs < Math.floor(checkpointIntervalMs(session))) return;
+    if (!isNoted && silenceMs < Math.floor(checkpointIntervalMs(session))) return false;
     const leases = [{ session: session.id, silentMs: 0 }];
     refuse(await this.#store.submit({ kind: "checkpoint-leases", leases }));
+    return true;
   }
 }

@@ -102,6 +102,22 @@ test("a renewal at a follower outlasts a failover, and not a partition", async (
   expect(await renew(3_500)).toEqual([expect.stringContaining("previous leader failure")]);
 });
 
+test("a long lease that is renewed during an election lasts for its TTL", async () => {
+  const { scene, tier, names, follower, third, settled } = await threeSites(40);
+  const ids = Array.from({ length: 12 }, (_, place) => place + 1);
+  await settled(Promise.all(ids.map((ID) => follower.call("Lease/LeaseGrant", { ID, TTL: 30 }))));
+  await scene.run(14_000);
+  tier.crash(names[0]!);
+  const renewals = [];
+  for (const ID of ids) {
+    renewals.push((ID % 2 ? follower : third).stream("Lease/LeaseKeepAlive", { ID }));
+    await scene.run(100);
+  }
+  await scene.run(27_000);
+  expect(renewals).toMatchObject(ids.map(() => [{ TTL: 30 }]));
+  expect(tier.leader!.tree.sessionCount).toBe(ids.length);
+});
+
 type Sites = Awaited<ReturnType<typeof threeSites>>;
 
 /** A line to the follower, from a door whose clients have seen `revision`. */
