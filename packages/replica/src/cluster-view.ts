@@ -19,6 +19,7 @@ export function viewOf(member: ViewedMember): ClusterView {
     leases: member.leases,
     syncs: replica.diskPace.timings,
     peers: () => countOnly(replica.counted, peersOf(replica)),
+    peerFrameCount: () => replica.input.frameCount,
     ageMs: (origin) => member.ageMs(origin),
     get tree() {
       return replica.tree;
@@ -61,9 +62,6 @@ export function viewOf(member: ViewedMember): ClusterView {
     },
     get lastIndex() {
       return replica.lastIndex;
-    },
-    get peerFrameCount() {
-      return replica.input.frameCount;
     },
     get isOvertaken() {
       return replica.isOvertaken;

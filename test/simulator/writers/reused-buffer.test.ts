@@ -1,5 +1,5 @@
+import { SessionWrites } from "@meridian/serving/harness";
 import { expect, test, vi } from "vitest";
-import { SessionWrites } from "../../../packages/serving/src/sessions/session-writes.ts";
 import { Stage } from "./stage.ts";
 
 test.each(["set", "create", "multi"] as const)(

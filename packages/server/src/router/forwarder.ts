@@ -18,6 +18,7 @@ import {
   errorCodeName,
   type IForwardedCall,
   type IRequest,
+  type IWriteTicket,
   MeridianError,
   type MeridianErrorCode,
 } from "@meridian/wire";
@@ -97,20 +98,13 @@ export class Forwarder {
     const bounds = { deadlineAtMs, signal: sending.signal(), ...kind, isSilent };
     let isOlder = false;
     const attempt: Attempt<Reply> = async (member, { ticket, ...limits }) => {
-      // An attempt with an applied ticket only fetches an outcome.
-      if (!isRead && ticket?.isApplied !== true && operation.isGone?.() === true) {
-        const message = "the caller has left, so the write is not sent again";
-        return { ...this.refused({ code: "UNKNOWN", message }), isFinal: true };
-      }
+      if (!isRead && isUnwanted(operation, ticket)) return { ...this.refused(left), isFinal: true };
       const line = this.#ways.lineTo(member.address, request.sessionCall && "renewals");
       this.openCount += 1;
       try {
         const { response, servedBy = {} } = await line.channel.forward({ ...call, ticket }, limits);
-        if (ticket?.isApplied && response?.error) throw MeridianError.fromWire(response.error);
         const reply = { response: response ?? {}, servedBy, isAudited: !isRead };
-        // A member that stops or loses its leader does not know the fate, but another may.
-        if (ticket && codeOf(reply) === "UNKNOWN")
-          throw MeridianError.fromWire(response?.error ?? {});
+        if (ticket !== undefined) requireFate(reply, ticket);
         return this.#checked(reply, member, cluster, isRead);
       } catch (error) {
         isOlder ||= isUnimplemented(error);
@@ -158,6 +152,25 @@ export class Forwarder {
     if (isPassing) throw MeridianError.fromWire(reply.response.error ?? {});
     return reply;
   }
+}
+
+const left = {
+  code: "UNKNOWN",
+  message: "the caller has left, so the write is not sent again",
+} as const;
+
+/** Whether a write's caller has left. An attempt with an applied ticket only fetches an outcome. */
+function isUnwanted({ isGone }: UnaryOperation, ticket: IWriteTicket | undefined): boolean {
+  return ticket?.isApplied !== true && isGone?.() === true;
+}
+
+/**
+ * A member that stops or loses its leader does not know a write's fate, but another may.
+ * @throws {MeridianError} if a reply does not tell what became of the write with this ticket.
+ */
+function requireFate(reply: Reply, { isApplied }: IWriteTicket): void {
+  const { error } = reply.response;
+  if (error && (isApplied || codeOf(reply) === "UNKNOWN")) throw MeridianError.fromWire(error);
 }
 
 function kindOf(request: IRequest, { isRead, isRepeatable }: Sending) {

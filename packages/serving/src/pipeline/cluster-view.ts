@@ -43,7 +43,7 @@ export interface ClusterView extends Pick<ServingNode, Shared> {
   /** Index of the last entry in this node's log. */
   readonly lastIndex: number;
   /** Number of frames that have come from other members. It grows during an election too. */
-  readonly peerFrameCount: number;
+  peerFrameCount(): number;
   /** See `ServingNode.isOvertaken`. */
   readonly isOvertaken?: boolean;
   /** The non-voting members. */

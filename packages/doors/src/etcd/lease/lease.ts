@@ -226,9 +226,8 @@ export class LeaseService {
    */
   #unlessCutOff(renewal: Promise<void>): Promise<void> {
     const { node, clock } = this.#store;
-    const { peerFrameCount } = node;
-    const isCutOff = () =>
-      !node.serving || (!node.vouches && node.peerFrameCount === peerFrameCount);
+    const heard = node.peerFrameCount();
+    const isCutOff = () => !node.serving || (!node.vouches && node.peerFrameCount() === heard);
     return new Promise((resolve, reject) => {
       let stopTimer = clock.after(patienceMs, function look() {
         if (isCutOff()) reject(refusal("timeout"));
