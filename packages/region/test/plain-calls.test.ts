@@ -145,6 +145,20 @@ test("no renewal is confirmed while the session's expiry is on its way", async (
   expect(code).toBe("NOT_LEADER");
 });
 
+test("a leader that wakes up deposed confirms no renewal by its own word", async () => {
+  const { scene, group, leader } = await startGroup(9);
+  await plainCall(scene, step(SessionStep.OPEN), { at: leader, session });
+  const { clock } = group.life(leader.place.node);
+  scene.isolate(leader.place.node);
+  clock.pause();
+  await scene.run(5_000);
+  clock.resume();
+  const answer = beginCall(step(SessionStep.RENEW), { at: leader, session });
+  scene.heal();
+  await scene.run(5_000);
+  expect(answer()?.code).toBe("NOT_LEADER");
+});
+
 test("an eventual write follows its token, and goes on in time without a lost region", async () => {
   const { scene, home, others } = await startFleet(9, {});
   const [here, there] = [home.followers[0]!, others[0]!.followers[0]];

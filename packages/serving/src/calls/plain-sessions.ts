@@ -119,6 +119,7 @@ export class PlainSessions {
     const isKnown = member.tree.session(name.id) !== undefined;
     const before = isKnown ? this.#find(name) : await this.#findCurrent(name, use);
     if ("code" in before) return before;
+    const { leader } = member;
     member.touch(name.id);
     const silenceMs = await new Promise<number | undefined>((resolve) => {
       if (member.askSilence === undefined || !member.serving) resolve(undefined);
@@ -128,7 +129,9 @@ export class PlainSessions {
     const found = await this.#findCurrent(name, use);
     if ("code" in found) return found;
     if (member.tree.branchesOf(name.id).coming.length > 0) return leaving;
-    const isCounted = silenceMs <= Math.ceil(this.#clock.nowMs() - sinceMs);
+    // The word may be that of a deposed leader, and the barrier that of its successor.
+    const isCounted =
+      member.leader === leader && silenceMs <= Math.ceil(this.#clock.nowMs() - sinceMs);
     if (isCounted && silenceMs < found.timeoutMs) return found.timeoutMs;
     return { code: "NOT_LEADER", message: "the leader has not renewed the session: try again" };
   }

@@ -33,7 +33,7 @@ export const ttlSecondsMin = 2;
 /** How long a renewal waits at a member that is cut off, and how often that is then examined. */
 const patienceMs = 1_000;
 const lookMs = 100;
-/** The checkpoints that one renewal clears. The leader writes none once it has heard of it. */
+/** How often one renewal asks the leader. An election or a checkpoint adds a round. */
 const roundsMax = 5;
 /** The memory of a renewal that waits for the leader. */
 const renewalBytes = 1024;
@@ -268,6 +268,7 @@ export class LeaseService {
     const store = this.#store;
     const sinceMs = store.clock.nowMs();
     const isLong = checkpointIntervalMs(session) < Infinity;
+    const { term } = store.node;
     store.node.touch(session.id);
     const word = store.silenceMs(session.id, proofMs);
     // After receiving the renewal, the leader proposes no more checkpoints and reports any in
@@ -277,11 +278,17 @@ export class LeaseService {
     const hasEnded = (): boolean => store.tree.session(session.id) === undefined;
     if (hasEnded()) return;
     if (silenceMs === undefined) throw refusal("timeout");
+    // The word may be that of a deposed leader, and the read index that of its successor.
+    if (store.node.term !== term) return await this.#confirmAgain(session, rounds);
     const isCounted = isLong || silenceMs <= Math.ceil(store.clock.nowMs() - sinceMs);
     if (!isCounted || silenceMs >= session.timeoutMs)
       return await store.conditions.untilOrTimeout(hasEnded, proofMs);
     if (!isLong || !(await this.#clearCheckpoint(session, silenceMs))) return;
     // A leader that was elected meanwhile counts from the checkpoint, and has missed the renewal.
+    await this.#confirmAgain(session, rounds);
+  }
+
+  async #confirmAgain(session: Session, rounds: number): Promise<void> {
     if (rounds === roundsMax) throw refusal("timeout");
     await this.#confirm(session, rounds + 1);
   }

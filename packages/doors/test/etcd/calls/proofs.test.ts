@@ -118,6 +118,20 @@ test("a long lease that is renewed during an election lasts for its TTL", async 
   expect(tier.leader!.tree.sessionCount).toBe(ids.length);
 });
 
+test("a leader that wakes up deposed does not count a renewal itself", async () => {
+  const { scene, tier, names, connect, leader, settled } = await threeSites(5);
+  await settled(leader.call("Lease/LeaseGrant", { ID: 1, TTL: 9 }));
+  const { clock } = tier.life(names[0]!);
+  scene.isolate(names[0]!);
+  clock.pause();
+  await scene.run(10_000);
+  clock.resume();
+  const heard = leader.stream("Lease/LeaseKeepAlive", { ID: 1 });
+  connect();
+  await scene.run(8_000);
+  expect([heard, tier.leader!.tree.sessionCount]).toMatchObject([[{ TTL: 9 }], 1]);
+});
+
 type Sites = Awaited<ReturnType<typeof threeSites>>;
 
 /** A line to the follower, from a door whose clients have seen `revision`. */
