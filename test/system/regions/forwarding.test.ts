@@ -183,8 +183,11 @@ test("forwarded calls are linearizable through a frozen and a killed owner", asy
     }
   };
   const workers = (["a", "a", "b", "b"] as const).map(work);
-  const goesOn = (from = done) =>
-    until("calls succeed", 60_000, () => done > from + 40 || undefined);
+  const ended = () => [...platform.servers.values()].filter(({ exit }) => exit !== undefined);
+  const goesOn = async (from = done): Promise<void> => {
+    await until("calls succeed", 60_000, () => done > from + 40 || ended()[0]);
+    expect(ended().map(({ name, exit, output }) => `${name}: ${exit}\n${output}`)).toEqual([]);
+  };
   const owner = platform.server("global");
   try {
     await goesOn();

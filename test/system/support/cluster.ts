@@ -162,6 +162,11 @@ export class Server {
     return this.#child?.pid;
   }
 
+  /** The exit code or the signal with which the process has ended, or undefined while it runs. */
+  get exit(): number | NodeJS.Signals | undefined {
+    return this.#child?.exitCode ?? this.#child?.signalCode ?? undefined;
+  }
+
   signal(name: NodeJS.Signals): void {
     this.#child?.kill(name);
   }
