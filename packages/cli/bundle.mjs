@@ -15,12 +15,12 @@ import {
   realpathSync,
   rmSync,
   unlinkSync,
-  writeFileSync,
 } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, dirname, join, relative } from "node:path";
 
 import { build as buildPackages } from "./bin/build.mjs";
+import { replaceFile, replaceFolder } from "./bin/replace.mjs";
 import { copyTypes } from "./bundle-types.mjs";
 
 const here = import.meta.dirname;
@@ -73,10 +73,9 @@ async function makeBundle() {
 
 async function makeCommand() {
   const { build } = await import("esbuild");
-  mkdirSync(out, { recursive: true });
   for (const [library, folder] of Object.entries(filesOfLibraries)) {
     const from = dirname(createRequire(import.meta.url).resolve(`${library}/package.json`));
-    cpSync(join(from, folder), join(out, basename(folder)), { recursive: true });
+    replaceFolder(join(from, folder), join(out, basename(folder)));
   }
   const { assetNames, findAsset } = await import("@meridian/dashboard");
   // `findAsset` falls back on this folder, which would keep a deleted asset alive.
@@ -159,17 +158,19 @@ async function bundleCommand(build) {
     format: "cjs",
     minify: true,
     lineLimit: 200,
+    write: false,
     metafile: true,
     outfile: join(out, apart.file),
   });
+  replaceFile(join(out, apart.file), second.outputFiles[0].contents);
   // The bundle is read as latin1, and esbuild escapes nothing in regular expressions.
   const text = outputFiles[0].text.replaceAll(/[\u0080-\uffff]/g, (unit) => {
     return `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
   });
   const hash = createHash("sha256").update(text).digest("hex").slice(0, 32);
-  writeFileSync(join(out, "meridian.cjs"), `// ${hash}\n${text}`);
+  replaceFile(join(out, "meridian.cjs"), `// ${hash}\n${text}`);
   const inputs = { ...metafile.inputs, ...second.metafile.inputs };
-  writeFileSync(join(out, "LICENSES.txt"), licensesOf(Object.keys(inputs)));
+  replaceFile(join(out, "LICENSES.txt"), licensesOf(Object.keys(inputs)));
 }
 
 function libraryApart() {

@@ -44,10 +44,11 @@ export async function build(run) {
   }
 }
 
+/** Returns the TypeScript packages. The libraries in other languages are no part of the build. */
 function packages() {
-  return readdirSync(join(root, "packages"), { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
-    .map(({ name }) => join(root, "packages", name));
+  return readdirSync(join(root, "packages"))
+    .map((name) => join(root, "packages", name))
+    .filter((folder) => existsSync(join(folder, "tsconfig.json")));
 }
 
 /** Returns the files that all packages share, and a package's own without its tests and pages. */

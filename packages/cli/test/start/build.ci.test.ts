@@ -88,3 +88,9 @@ test("an edit that the compiler alone has built does not outlast its undoing", a
   await build();
   expect(read("dist/a.js")).toContain("value = 1");
 });
+
+test("a file in a package of another language causes no build", async () => {
+  const { save, build } = await built();
+  save("../python/src/__pycache__/client.pyc", "byte code");
+  await build(() => expect.unreachable());
+});
