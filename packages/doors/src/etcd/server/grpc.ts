@@ -87,6 +87,7 @@ export class GrpcServer {
   readonly #bounds: GatedBounds;
   readonly #server: http2.Http2Server;
   readonly #sessions = new Map<http2.Http2Session, ClientConnection>();
+  readonly #sockets = new Set<Duplex>();
   readonly #senders = new Set<StreamWindow>();
   #stopReviving: (() => void) | undefined;
 
@@ -120,8 +121,10 @@ export class GrpcServer {
         session,
         new ClientConnection(session, client, this.#bounds, this.#senders),
       );
+      this.#sockets.add(stream);
       session.on("error", () => session.destroy());
       session.on("close", () => {
+        this.#sockets.delete(stream);
         this.#sessions.delete(session);
         if (this.#sessions.size === 0) this.#stopReviving?.();
       });
@@ -129,9 +132,12 @@ export class GrpcServer {
     this.#server.emit("connection", stream);
   }
 
-  /** Closes all connections. */
+  /**
+   * Closes all connections, so that open calls end as `Unavailable`. Destroying a session would
+   * reset its streams first, which clients report as `Internal`.
+   */
   close(): void {
-    for (const session of this.#sessions.keys()) session.destroy();
+    for (const socket of this.#sockets) socket.destroy();
   }
 
   #accept(stream: http2.ServerHttp2Stream, head: http2.IncomingHttpHeaders): void {
