@@ -456,6 +456,7 @@ function fillRelayedRequest(m: Encodable<IRelayedRequest>): IRelayedRequest {
     isEnd: m.isEnd ?? false,
     isCancelled: m.isCancelled ?? false,
     takenBytes: m.takenBytes === undefined ? 0 : integerWithin(m.takenBytes, 0, 0xffff_ffff),
+    hasLeft: m.hasLeft ?? false,
   };
 }
 

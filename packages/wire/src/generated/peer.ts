@@ -1483,10 +1483,15 @@ export interface IRelayedRequest {
   readonly hasMessage: boolean;
   /** Whether the client has sent its last request. */
   readonly isEnd: boolean;
-  /** Whether the client has left. */
+  /** Whether the client has left, and the door wants no answer. */
   readonly isCancelled: boolean;
   /** Number of further bytes of a stream's responses that the client has read. */
   readonly takenBytes: number;
+  /**
+   * Whether the client has left, although the door still awaits the outcome in order to clean up.
+   * The member sends the call's write to no leader from now on.
+   */
+  readonly hasLeft: boolean;
 }
 /** Codec of RelayedRequest. */
 export const RelayedRequest: Codec<IRelayedRequest> = codec(
@@ -1519,6 +1524,9 @@ export function writeRelayedRequest(m: Encodable<IRelayedRequest>, w: Writer): v
   if (m.takenBytes !== undefined && m.takenBytes !== 0) {
     w.uint32(56, m.takenBytes);
   }
+  if (m.hasLeft !== undefined && m.hasLeft !== false) {
+    w.bool(64, m.hasLeft);
+  }
 }
 
 export function readRelayedRequest(r: Reader): IRelayedRequest {
@@ -1529,6 +1537,7 @@ export function readRelayedRequest(r: Reader): IRelayedRequest {
   let isEndValue = false;
   let isCancelledValue = false;
   let takenBytesValue = 0;
+  let hasLeftValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1553,6 +1562,9 @@ export function readRelayedRequest(r: Reader): IRelayedRequest {
       case 56:
         takenBytesValue = r.uint32();
         break;
+      case 64:
+        hasLeftValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1565,6 +1577,7 @@ export function readRelayedRequest(r: Reader): IRelayedRequest {
     isEnd: isEndValue,
     isCancelled: isCancelledValue,
     takenBytes: takenBytesValue,
+    hasLeft: hasLeftValue,
   };
 }
 

@@ -2874,6 +2874,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 isEnd: { type: "bool", id: 5, protoName: "is_end" },
                 isCancelled: { type: "bool", id: 6, protoName: "is_cancelled" },
                 takenBytes: { type: "uint32", id: 7, protoName: "taken_bytes" },
+                hasLeft: { type: "bool", id: 8, protoName: "has_left" },
               },
             },
             RelayedCaller: {

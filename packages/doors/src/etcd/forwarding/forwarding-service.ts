@@ -153,6 +153,7 @@ export class ForwardingService {
       isLocal: proof === "none" || proof === "position",
       takesTicket: resend === "once-proved" && this.#isOneZone(),
       isLasting: isLasting === true,
+      outlivesCaller,
       requiresLeader,
       signal: outlivesCaller ? this.#closed.signal : caller.signal,
       deadlineAtMs: outlivesCaller ? Infinity : caller.deadlineAtMs,
@@ -182,7 +183,7 @@ export class ForwardingService {
   }
 
   #ask(
-    errand: Errand,
+    errand: Errand & { readonly outlivesCaller?: true | undefined },
     caller: Encodable<IRelayedCaller>,
     request: Uint8Array,
     client?: Caller,
@@ -193,10 +194,14 @@ export class ForwardingService {
       if (client?.isGone() === true && ticket?.isApplied !== true)
         return Promise.reject(refusal("timeout"));
       const timeoutMs = this.#leftMs(client);
+      // A call that outlives its caller is not cancelled, but its member must not send the write.
+      const left = errand.outlivesCaller && ticket?.isApplied !== true ? client?.signal : undefined;
       return new Promise((resolve, reject) => {
         const cancel = (): void => (line.cancel(call), reject(signal.reason as Error));
+        const tellLeft = (): void => line.send({ call, hasLeft: true });
         const onEnd = (error?: Error): void => {
           signal.removeEventListener("abort", cancel);
+          left?.removeEventListener("abort", tellLeft);
           if (error === undefined) return;
           // A member that stops gives its calls up early, and another can complete them.
           const mayMove = (ticket ?? errand.isRepeatable) && this.#clock.nowMs() < earlyUntilMs;
@@ -209,6 +214,7 @@ export class ForwardingService {
           request,
         );
         signal.addEventListener("abort", cancel);
+        left?.addEventListener("abort", tellLeft);
       });
     });
   }

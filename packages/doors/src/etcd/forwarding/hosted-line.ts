@@ -101,18 +101,19 @@ export class HostedLine {
       this.#behind = undefined;
       const requests = frames.flatMap((it) => it.requests);
       if (!isCurrent) return requests.forEach((it) => this.#turnBack(it));
-      const cancelled = new Set(requests.filter((it) => it.isCancelled).map(({ call }) => call));
+      const left = new Set(requests.filter(isFarewell).map(({ call }) => call));
+      for (const it of requests) if (it.caller && left.has(it.call)) this.#turnBack(it);
       // A revision that never comes is from a history that was lost, and is awaited only once.
       if (service.revision < frame.revision) this.#foreign = frame.revision;
-      const isWanted = ({ call }: IRelayedRequest): boolean => !cancelled.has(call);
+      const isWanted = ({ call }: IRelayedRequest): boolean => !left.has(call);
       for (const it of frames) this.onFrame({ ...it, requests: it.requests.filter(isWanted) });
     });
   }
 
-  /** Keeps a frame until this member has caught up. A cancellation does not wait. */
+  /** Keeps a frame until this member has caught up. That a client has left does not wait. */
   #hold(frame: IRelayFrame): void {
     (this.#behind ??= []).push(frame);
-    for (const { call, isCancelled } of frame.requests) if (isCancelled) this.#forget(call);
+    for (const request of frame.requests) if (isFarewell(request)) this.#take(request);
   }
 
   onPart(): void {
@@ -153,6 +154,7 @@ export class HostedLine {
     const hosted = this.#calls.get(call);
     if (hosted === undefined) return;
     if (request.isCancelled) return this.#forget(call);
+    if (request.hasLeft) return hosted.caller.leave();
     hosted.untakenBytes -= request.takenBytes;
     if (request.takenBytes > 0) this.#resume([hosted]);
     const { method, input } = hosted;
@@ -307,6 +309,10 @@ export class HostedLine {
       client.flow.close();
     });
   }
+}
+
+function isFarewell({ isCancelled, hasLeft }: IRelayedRequest): boolean {
+  return isCancelled || hasLeft;
 }
 
 /** The error for a call that finds no memory. Its write may be applied already. */

@@ -183,3 +183,28 @@ test("a put that is cancelled while its member catches up is not sent", async ()
   await scene.run(1_000);
   expect(await settled(leader.call("KV/Range", { key }))).toMatchObject({ count: 0 });
 });
+
+test.for([
+  ["is behind its door", 1],
+  ["has no leader", 0],
+] as const)("a member that %s drops the write of a contender that has left", async ([, lack]) => {
+  const sites = await threeSites(5);
+  const { scene, leader, settled } = sites;
+  await settled(leader.call("Lease/LeaseGrant", { ID: 1, TTL: 600 }));
+  if (lack === 0) scene.isolate(sites.names[1]!);
+  await scene.run(5_000);
+  const { line } = lineAfter(sites, sites.services[1]!.revision + lack);
+  const { path, request } = loadMemberMethods().get("/meridian.door.Turns/Enqueue")!;
+  const ends: unknown[] = [];
+  const sink = { onMessage: () => undefined, onEnd: (error: unknown) => ends.push(error) };
+  const call = line.begin({ path }, sink, request.encode({ name: key, lease: 1 }).finish());
+  await scene.run(50);
+  line.send({ call, hasLeft: true });
+  await scene.run(50);
+  sites.connect();
+  await settled(leader.call("KV/Put", { key: Buffer.from("other") }));
+  await scene.run(5_000);
+  expect(ends).toEqual([expect.any(Error)]);
+  const contender = { key: Buffer.from("key/1") };
+  expect(await settled(leader.call("KV/Range", contender))).toMatchObject({ count: 0 });
+});
