@@ -1,4 +1,14 @@
 export { faultOfAcks, otherHolders } from "./acks.ts";
+export {
+  type Behaviour,
+  behaviourOf,
+  kindOf,
+  type Refused,
+  type Use,
+  uses,
+  type ZoneKind,
+  type ZoneRules,
+} from "./behaviour.ts";
 export { edgeAfter, residencyOf, settingsOf } from "./changed-settings.ts";
 export { type EdgeConsumer, type EdgeCopies, mayCopy } from "./edge-policy.ts";
 export { conflictOf, effectOnZxids, effectsOf } from "./effects.ts";
