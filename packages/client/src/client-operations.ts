@@ -44,6 +44,8 @@ import {
   type WriteReceipt,
 } from "./operations/write-receipts.ts";
 import { isPlaceholder, rootDeadlineMs, withZoneRoots } from "./operations/zone-roots.ts";
+import { checkOptions, noOptions } from "./option-check.ts";
+import { optionNames } from "./option-names.ts";
 import type {
   ChildrenOptions,
   CreateOptions,
@@ -111,8 +113,9 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
   async create(
     path: string,
     data?: string | Uint8Array,
-    options: CreateOptions = {},
+    options: CreateOptions = noOptions,
   ): Promise<Written> {
+    if (options !== noOptions) checkOptions(options, optionNames.create);
     const request = createRequest(createBody(path, data, options));
     return written(await this.#write(path, request, options), this.#settling);
   }
@@ -121,14 +124,16 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
   async set(
     path: string,
     data: string | Uint8Array,
-    options: VersionOptions = {},
+    options: VersionOptions = noOptions,
   ): Promise<Written> {
+    if (options !== noOptions) checkOptions(options, optionNames.version);
     const request = setRequest(setBody(path, data, options.version));
     return written(await this.#write(path, request, options), this.#settling);
   }
 
   /** Deletes a childless znode or, with `recursive`, a znode and everything below it. */
-  async delete(path: string, options: DeleteOptions = {}): Promise<Done> {
+  async delete(path: string, options: DeleteOptions = noOptions): Promise<Done> {
+    if (options !== noOptions) checkOptions(options, optionNames.delete);
     const { recursive = false, ...how } = options;
     if (recursive) return await this.#deleteSubtree(path, how);
     const request = deleteRequest({ path, version: versionNumber(options.version) });
@@ -142,8 +147,9 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
    */
   async multi(
     operations: readonly MultiOperation[],
-    options: OperationOptions = {},
+    options: OperationOptions = noOptions,
   ): Promise<MultiDone> {
+    if (options !== noOptions) checkOptions(options, optionNames.operation);
     const [first] = operations;
     if (first === undefined)
       throw new MeridianError("BAD_ARGUMENTS", "a multi requires at least one operation");
@@ -164,14 +170,16 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
   }
 
   /** Reads a znode. */
-  async get(path: string, options: ReadOptions = {}): Promise<NodeValue> {
+  async get(path: string, options: ReadOptions = noOptions): Promise<NodeValue> {
+    if (options !== noOptions) checkOptions(options, optionNames.read);
     const cache = this.#near(path, options);
     if (cache !== undefined) return cache.read(path);
     return nodeValue(await this.#read(path, options, () => getDraft(path)));
   }
 
   /** Checks whether a znode exists. */
-  async exists(path: string, options: ReadOptions = {}): Promise<Existence> {
+  async exists(path: string, options: ReadOptions = noOptions): Promise<Existence> {
+    if (options !== noOptions) checkOptions(options, optionNames.read);
     const cache = this.#near(path, options);
     if (cache !== undefined) return cache.existence(path);
     return existence(await this.#read(path, options, () => existsDraft(path)));
@@ -181,7 +189,8 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
    * Lists the children of a znode, as they were at one moment unless the result `isMixed`. The data
    * and Stat of a child that begins another zone are read from that zone.
    */
-  async children(path: string, options: ChildrenOptions = {}): Promise<ChildList> {
+  async children(path: string, options: ChildrenOptions = noOptions): Promise<ChildList> {
+    if (options !== noOptions) checkOptions(options, optionNames.children);
     const { withStats = false, withData = false, limit = Infinity } = options;
     if (!(limit >= 1)) throw invalidArgument("limit must be a positive integer", limit);
     const cache = this.#near(path, options);
@@ -205,7 +214,8 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
    * Advances the client's causal token to the latest state committed by the path's owner. Later
    * reads reflect at least that state, wherever they are served.
    */
-  async sync(path: string, options: OperationOptions = {}): Promise<Done> {
+  async sync(path: string, options: OperationOptions = noOptions): Promise<Done> {
+    if (options !== noOptions) checkOptions(options, optionNames.operation);
     this.assertOpen();
     const reading = { ...options, path, consistency: undefined, maxStalenessMs: undefined };
     const answer = await this.#context.router.readOwner({
@@ -219,13 +229,15 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
    * Lists the writes that regions accepted while they were cut off from their owner, newest first,
    * with their outcomes.
    */
-  receipts(options: ReceiptsOptions = {}): Promise<Gathered<WriteReceipt>> {
-    if (this.#isClosed) return Promise.reject(closed());
-    return listReceipts(this.#context, options);
+  async receipts(options: ReceiptsOptions = {}): Promise<Gathered<WriteReceipt>> {
+    checkOptions(options, optionNames.receipts);
+    this.assertOpen();
+    return await listReceipts(this.#context, options);
   }
 
   /** Watches a znode, or with `recursive` the znode and everything below it. */
   watch(path: string, options: WatchOptions = {}): Watch {
+    checkOptions(options, optionNames.watch);
     this.assertOpen();
     return this.#streams.watch(path, options);
   }
@@ -237,6 +249,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
    * not a token of the followed cluster; REGION_UNAVAILABLE when that cluster is not known.
    */
   changes(options: ChangesOptions = {}): Changes {
+    checkOptions(options, optionNames.changes);
     this.assertOpen();
     return this.#streams.changes(options);
   }

@@ -2,6 +2,8 @@ import type { NearCache, NearCacheOptions } from "./cache/near-cache.ts";
 import type { ClientContext } from "./client-context.ts";
 import { ClientOperations } from "./client-operations.ts";
 import type { SharedChannels } from "./connection/shared-channels.ts";
+import { checkOptions } from "./option-check.ts";
+import { optionNames } from "./option-names.ts";
 import type { SiblingOptions } from "./options.ts";
 import { Barrier } from "./recipes/barriers/barrier.ts";
 import { DoubleBarrier } from "./recipes/barriers/double-barrier.ts";
@@ -113,6 +115,7 @@ export class Meridian extends ClientOperations {
    * error that a read returns.
    */
   async nearCache(path: string, options: NearCacheOptions = {}): Promise<NearCache> {
+    checkOptions(options, optionNames.nearCache);
     options.signal?.throwIfAborted();
     const { nodesMax, bytesMax, signal } = options;
     const subtree = this.cachedSubtree(path, { nodesMax, bytesMax, signal });
@@ -128,6 +131,7 @@ export class Meridian extends ClientOperations {
     data: string | Uint8Array = "",
     options: PersistentNodeOptions = {},
   ): PersistentNode {
+    checkOptions(options, optionNames.persistentNode);
     this.assertOpen();
     return new PersistentNode(this.#recipes, path, data, options);
   }
@@ -163,6 +167,7 @@ export class Meridian extends ClientOperations {
     resolver: ConflictResolver,
     options: ConflictWatchOptions = {},
   ): ConflictWatch {
+    checkOptions(options, optionNames.conflictWatch);
     return new ConflictWatch(this.#recipes, prefix, resolver, options);
   }
 
@@ -228,6 +233,7 @@ export class Meridian extends ClientOperations {
    * closing the last one also closes the connections.
    */
   sibling(options: SiblingOptions = {}): Meridian {
+    checkOptions(options, optionNames.sibling);
     this.assertOpen();
     return this.#parts.sibling(options);
   }

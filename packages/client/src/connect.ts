@@ -13,6 +13,8 @@ import { Pipelines } from "./connection/pipelines.ts";
 import { isCutOff } from "./connection/cut-off.ts";
 import { LostRegions } from "./connection/lost-regions.ts";
 import { SharedChannels } from "./connection/shared-channels.ts";
+import { checkOptions } from "./option-check.ts";
+import { optionNames } from "./option-names.ts";
 import {
   type ClientCertificates,
   type ConnectOptions,
@@ -38,6 +40,8 @@ const strictDefaultMs = 15_000;
  * abort reason.
  */
 export async function connect(options: ConnectOptions): Promise<Meridian> {
+  checkOptions(options, optionNames.connect);
+  checkOptions(options.limits, optionNames.limits);
   const { topology: given } = options;
   const endpoints = endpointsOf(options);
   if (endpoints.length === 0 && given === undefined) {
@@ -101,6 +105,7 @@ function channelOpener(
 
 /** Converts certificates for the transport. With `hasToken`, no client certificate is required. */
 function checked(certificates: ClientCertificates, hasToken: boolean): ClientTls {
+  checkOptions(certificates, optionNames.certificates);
   const pem = (key: keyof ClientCertificates): Buffer => {
     const value: unknown = certificates[key];
     const bytes = typeof value === "string" || value instanceof Uint8Array;
@@ -135,6 +140,7 @@ function assemble(
   });
   const sibling = ({ token: own, ...rest }: SiblingOptions): Meridian => {
     checkConsistency(rest.consistency);
+    checkOptions(rest.limits, optionNames.limits);
     const seen = own === undefined ? token.list() : decodeToken(own);
     return assemble({ ...options, onSession: undefined, ...rest }, shared, seen);
   };

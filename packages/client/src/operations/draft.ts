@@ -12,6 +12,8 @@ import {
   type ISetData,
   MeridianError,
 } from "@meridian/wire";
+import { checkOptions } from "../option-check.ts";
+import { optionNames } from "../option-names.ts";
 import type { CreateModeName, CreateTraits, MultiOperation } from "../options.ts";
 import { draftRequest, type DraftRequest } from "./request.ts";
 
@@ -122,15 +124,19 @@ export function multiBody(operation: MultiOperation): IMultiOperation {
   const { path } = operation;
   switch (operation.kind) {
     case "create":
+      checkOptions(operation, optionNames.createPart);
       return { ...none, create: createBody(path, operation.data, operation) };
     case "set":
+      checkOptions(operation, optionNames.setPart);
       return {
         ...none,
         set: setBody(path, operation.data, operation.version),
       };
     case "delete":
+      checkOptions(operation, optionNames.versionPart);
       return { ...none, delete: { path, version: versionNumber(operation.version) } };
     case "check":
+      checkOptions(operation, optionNames.versionPart);
       return { ...none, check: { path, version: versionNumber(operation.version) } };
   }
   const { kind } = operation as { readonly kind: unknown };

@@ -1,4 +1,6 @@
 import { invalidArgument } from "@meridian/wire";
+import { checkOptions } from "../option-check.ts";
+import { optionNames } from "../option-names.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import type { OperationOptions } from "../routing/router.ts";
 import { changeCluster, type RegionChange, type RegionMember } from "./regions.ts";
@@ -47,6 +49,7 @@ export class Groups {
     members: readonly GroupVoter[],
     options: OperationOptions = {},
   ): Promise<RegionChange> {
+    checkOptions(options, optionNames.operation);
     if (!(members?.length > 0)) throw invalidArgument("a group must have a voter", members);
     const voters = members.map((member) => ({ addressFrom: {}, isWitness: false, ...member }));
     return await this.#change({ region: group, voters }, options);
@@ -56,9 +59,10 @@ export class Groups {
    * Removes a group permanently.
    * @throws {MeridianError} BAD_ARGUMENTS, listing the zones that still depend on the group.
    */
-  remove(group: string, options: GroupRemovalOptions = {}): Promise<RegionChange> {
+  async remove(group: string, options: GroupRemovalOptions = {}): Promise<RegionChange> {
+    checkOptions(options, optionNames.removal);
     const { dryRun = false, force = false } = options;
-    return this.#change({ region: group, dryRun, force }, options);
+    return await this.#change({ region: group, dryRun, force }, options);
   }
 
   async #change(

@@ -4,6 +4,8 @@ import {
   MeridianError,
   refuseEmptyNames,
 } from "@meridian/wire";
+import { checkOptions } from "../option-check.ts";
+import { optionNames } from "../option-names.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import type { OperationOptions } from "../routing/router.ts";
 import { askPlatform, changePlatform, followZones } from "./platform-request.ts";
@@ -71,6 +73,7 @@ export class Regions {
     members: readonly RegionMember[],
     options: OperationOptions = {},
   ): Promise<RegionChange> {
+    checkOptions(options, optionNames.operation);
     if (!(members?.length > 0))
       throw invalidArgument("a region must have at least one member", members);
     const all = members.map((member) => ({ addressFrom: {}, isObserver: false, ...member }));
@@ -82,9 +85,10 @@ export class Regions {
    * @throws {MeridianError} BAD_ARGUMENTS, listing what still depends on the region;
    * REGION_UNAVAILABLE if a region is unreachable; UNKNOWN if it may be removed all the same.
    */
-  remove(region: string, options: RegionRemovalOptions = {}): Promise<RegionChange> {
+  async remove(region: string, options: RegionRemovalOptions = {}): Promise<RegionChange> {
+    checkOptions(options, optionNames.removal);
     const { dryRun = false, force = false } = options;
-    return changeCluster(this.#context, { region, dryRun, force }, options);
+    return await changeCluster(this.#context, { region, dryRun, force }, options);
   }
 }
 

@@ -13,6 +13,8 @@ import {
   zonesWith,
 } from "@meridian/zones";
 import { fitZonesDraft } from "../operations/draft.ts";
+import { checkOptions } from "../option-check.ts";
+import { optionNames } from "../option-names.ts";
 import type { OperationOptions } from "../routing/router.ts";
 import type { RecipeContext } from "../recipes/recipe-context.ts";
 import { Backoff } from "../recipes/waiting/backoff.ts";
@@ -106,6 +108,7 @@ export class Zones {
     to: string,
     options: HomeMoveOptions = {},
   ): Promise<HomeMovePlan & Pick<ZonePlan, "effects">> {
+    checkOptions(options, optionNames.move);
     const plan = await planMove(this.#context, { prefix, to }, options);
     const before = settingsAt(await this.list(options), prefix);
     const consistency = this.#context.router.sites.groups.includes(to) ? "strict" : "regional";
@@ -123,8 +126,9 @@ export class Zones {
    * REGION_UNAVAILABLE when either home does not respond, in which case the zone is not moved;
    * UNKNOWN when the servers stop responding during the move, and `show` tells how it ended.
    */
-  move(prefix: string, to: string, options: HomeMoveOptions = {}): Promise<HomeMove> {
-    return move(this.#context, { prefix, to }, options);
+  async move(prefix: string, to: string, options: HomeMoveOptions = {}): Promise<HomeMove> {
+    checkOptions(options, optionNames.move);
+    return await move(this.#context, { prefix, to }, options);
   }
 
   /**
@@ -134,8 +138,9 @@ export class Zones {
    * example while the home still responds; REGION_UNAVAILABLE while the regions that do not
    * respond may be the only ones with a write that was acknowledged under `acks`.
    */
-  planLost(prefix: string, to?: string, options: OperationOptions = {}): Promise<LostHome> {
-    return moveLost(this.#context, { prefix, to, dryRun: true }, options);
+  async planLost(prefix: string, to?: string, options: OperationOptions = {}): Promise<LostHome> {
+    checkOptions(options, optionNames.operation);
+    return await moveLost(this.#context, { prefix, to, dryRun: true }, options);
   }
 
   /**
@@ -144,8 +149,9 @@ export class Zones {
    * handled as in `move`. Rejects with the same errors as `planLost`, and with UNKNOWN as `move`
    * does.
    */
-  moveLost(prefix: string, to?: string, options: OperationOptions = {}): Promise<LostHome> {
-    return moveLost(this.#context, { prefix, to }, options);
+  async moveLost(prefix: string, to?: string, options: OperationOptions = {}): Promise<LostHome> {
+    checkOptions(options, optionNames.operation);
+    return await moveLost(this.#context, { prefix, to }, options);
   }
 
   async #change(

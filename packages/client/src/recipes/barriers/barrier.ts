@@ -1,3 +1,5 @@
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
@@ -27,6 +29,7 @@ export class Barrier extends Recipe {
    * signal's abort reason.
    */
   async raise(options: WaitOptions = {}): Promise<void> {
+    checkOptions(options, optionNames.operation);
     this.requireOrder("barriers");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
@@ -38,6 +41,7 @@ export class Barrier extends Recipe {
    * @throws {MeridianError} the same errors as `raise`.
    */
   async lift(options: WaitOptions = {}): Promise<void> {
+    checkOptions(options, optionNames.operation);
     this.requireOrder("barriers");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
@@ -46,6 +50,7 @@ export class Barrier extends Recipe {
 
   /** Whether the barrier is currently raised. */
   async isRaised(options: OperationOptions = {}): Promise<boolean> {
+    checkOptions(options, optionNames.operation);
     this.requireOrder("barriers");
     const strict = { ...options, consistency: "strict" } as const;
     return (await this.client.exists(this.path, strict)).exists;
@@ -58,6 +63,7 @@ export class Barrier extends Recipe {
    * signal's abort reason.
    */
   async wait(options: WaitOptions = {}): Promise<void> {
+    checkOptions(options, optionNames.operation);
     this.requireOrder("barriers");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;

@@ -1,6 +1,8 @@
 import { MeridianError } from "@meridian/wire";
 import { arrivalNumber, LockQueue } from "@meridian/zones";
 import type { Child } from "../../operations/result.ts";
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { MultiOperation } from "../../options.ts";
 import { Contender, type ContendOptions } from "../locks/contender.ts";
 import type { HeldNode } from "../locks/held-node.ts";
@@ -54,6 +56,7 @@ export class DoubleBarrier extends Recipe {
    * during the wait; DEADLINE after `deadlineMs`; the signal's abort reason.
    */
   async enter(options: ContendOptions = {}): Promise<Visit> {
+    checkOptions(options, optionNames.contend);
     this.requireOrder("barriers");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
@@ -168,6 +171,7 @@ export class Visit {
    * @throws {MeridianError} DEADLINE after `deadlineMs`; the signal's abort reason.
    */
   async leave(options: WaitOptions = {}): Promise<void> {
+    checkOptions(options, optionNames.operation);
     using limit = new WaitLimit(this.#context.runtime, this.path, options);
     const { signal } = limit;
     try {

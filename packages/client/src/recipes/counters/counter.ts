@@ -1,6 +1,8 @@
 import { MeridianError } from "@meridian/wire";
 import { readable } from "../../operations/child-list.ts";
 import { textOf } from "../../operations/text.ts";
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { ReadOptions } from "../../options.ts";
 import type { Pinned } from "../../routing/router.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
@@ -78,6 +80,7 @@ export class Counter extends Recipe<WriterContext> {
    * that it was not. DEADLINE after `deadlineMs`; TOO_LARGE when the number would overflow.
    */
   async add(amount: number, options: WaitOptions = {}): Promise<number> {
+    checkOptions(options, optionNames.operation);
     if (!Number.isSafeInteger(amount)) {
       throw new MeridianError(
         "BAD_ARGUMENTS",
@@ -100,6 +103,7 @@ export class Counter extends Recipe<WriterContext> {
    * @throws {MeridianError} UNSUPPORTED in an eventual zone; otherwise the same errors as `add`.
    */
   async set(value: number, options: WaitOptions = {}): Promise<number> {
+    checkOptions(options, optionNames.operation);
     this.#requireOrder();
     return (await this.#take(() => value, options)).before;
   }
@@ -113,6 +117,7 @@ export class Counter extends Recipe<WriterContext> {
     value: number,
     options: WaitOptions = {},
   ): Promise<boolean> {
+    checkOptions(options, optionNames.operation);
     this.#requireOrder();
     const step: CounterStep = (now) => (now === expected ? value : undefined);
     return (await this.#take(step, options)).after !== undefined;

@@ -1,6 +1,8 @@
 import { invalidArgument, MeridianError } from "@meridian/wire";
 import { listed, readable } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { ReadOptions } from "../../options.ts";
 import { firstCreation } from "../membership/first-creation.ts";
 import { PersistentNode } from "../membership/persistent-node.ts";
@@ -68,6 +70,7 @@ export class Discovery extends Recipe<RenewingContext> {
    * `deadlineMs`; the signal's abort reason.
    */
   async register(options: RegisterOptions): Promise<ServiceRegistration> {
+    checkOptions(options, optionNames.register);
     const { runtime } = this.context;
     const instance = this.#instanceOf(options);
     using limit = new WaitLimit(runtime, this.path, options);
@@ -91,6 +94,7 @@ export class Discovery extends Recipe<RenewingContext> {
 
   /** The healthy instances of a service, sorted by id. */
   async find(service: string, options: FindOptions = {}): Promise<Listed<ServiceInstance>> {
+    checkOptions(options, optionNames.find);
     assertName(service);
     try {
       const path = `${this.path}/${service}`;

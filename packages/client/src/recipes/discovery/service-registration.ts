@@ -1,3 +1,5 @@
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { Runtime } from "../../runtime.ts";
 import type { PersistentNode } from "../membership/persistent-node.ts";
 import type { WaitOptions } from "../waiting/wait-limit.ts";
@@ -66,6 +68,8 @@ export class ServiceRegistration implements AsyncDisposable {
 
   /** Updates the properties that callers see. See `PersistentNode.setData`. */
   async update(update: InstanceUpdate, options: WaitOptions = {}): Promise<void> {
+    checkOptions(update, optionNames.instanceUpdate);
+    checkOptions(options, optionNames.operation);
     const { health = this.#instance.health, metadata = this.#instance.metadata } = update;
     const isSame = health === this.#instance.health && update.metadata === undefined;
     const wasOverdue = this.#isOverdue;

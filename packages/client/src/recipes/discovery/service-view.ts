@@ -1,3 +1,5 @@
+import { checkOptions, noOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { Runtime } from "../../runtime.ts";
 import type { CachedSubtree } from "../subtree/cached-subtree.ts";
 import { type CachedNode, nameOf } from "../subtree/subtree-table.ts";
@@ -68,7 +70,9 @@ export class ServiceView implements AsyncIterable<ServiceChange>, AsyncDisposabl
    * Chooses a healthy instance, or a degraded one if there is no healthy one. Returns undefined if
    * there is neither.
    */
-  pick({ strategy = "random", zone = "" }: PickOptions = {}): ServiceInstance | undefined {
+  pick(options: PickOptions = noOptions): ServiceInstance | undefined {
+    if (options !== noOptions) checkOptions(options, optionNames.pick);
+    const { strategy = "random", zone = "" } = options;
     const all = this.all();
     const up = all.filter(({ health }) => health === "up");
     const open = up.length > 0 ? up : all.filter(({ health }) => health === "degraded");

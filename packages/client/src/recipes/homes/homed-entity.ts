@@ -1,4 +1,6 @@
 import { MeridianError } from "@meridian/wire";
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { MultiOperation, ReadOptions, VersionOptions } from "../../options.ts";
 import type { Receipt, Stat } from "../../operations/receipt.ts";
 import { type ChildList, MultiError, type NodeValue } from "../../operations/result.ts";
@@ -60,35 +62,45 @@ export class HomedEntity {
   }
 
   /** Creates a znode within the entity, along with any missing parents. */
-  create(
+  async create(
     path: string,
     data: string | Uint8Array = "",
     options: OperationOptions = {},
   ): Promise<HomedWrite> {
+    checkOptions(options, optionNames.operation);
     const created = { kind: "create", data, parents: true } as const;
-    return this.#write(options, (root) => ({ ...created, path: root + below(path) }));
+    return await this.#write(options, (root) => ({ ...created, path: root + below(path) }));
   }
 
   /** Replaces the data of one of the entity's znodes. Versions go on when the entity moves. */
-  set(
+  async set(
     path: string,
     data: string | Uint8Array,
-    { version, ...options }: VersionOptions = {},
+    options: VersionOptions = {},
   ): Promise<HomedWrite> {
-    return this.#write(options, (root) => {
+    checkOptions(options, optionNames.version);
+    const { version } = options;
+    return await this.#write(options, (root) => {
       return { kind: "set", path: root + below(path), data, version };
     });
   }
 
   /** Deletes one of the entity's znodes. The znode must have no children. */
-  delete(path: string, { version, ...options }: VersionOptions = {}): Promise<HomedWrite> {
-    return this.#write(options, (root) => ({ kind: "delete", path: root + below(path), version }));
+  async delete(path: string, options: VersionOptions = {}): Promise<HomedWrite> {
+    checkOptions(options, optionNames.version);
+    const { version } = options;
+    return await this.#write(options, (root) => ({
+      kind: "delete",
+      path: root + below(path),
+      version,
+    }));
   }
 
   async #read<T>(
     options: ReadOptions,
     read: (at: Whereabouts, options: ReadOptions) => Promise<T>,
   ): Promise<T> {
+    checkOptions(options, optionNames.read);
     const next = sharedDeadline(this.#context.runtime, options);
     const entryOf = (lookup: Lookup): Promise<HomeEntry> => {
       const { signal, deadlineMs } = next();

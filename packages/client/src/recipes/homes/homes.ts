@@ -2,6 +2,8 @@ import { MeridianError } from "@meridian/wire";
 import { listed, readable } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
 import { deleteSubtree } from "../../operations/recursive-delete.ts";
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import type { RecipeContext } from "../recipe-context.ts";
@@ -68,6 +70,7 @@ export class Homes implements HomeDirectory {
    * or an invalid id.
    */
   async create(id: string, options: CreateHomeOptions = {}): Promise<HomedEntity> {
+    checkOptions(options, optionNames.createHome);
     const { region = this.#context.router.region, ...how } = options;
     const entity = this.at(id);
     this.#checkRegion(region);
@@ -105,6 +108,7 @@ export class Homes implements HomeDirectory {
    * @throws {MeridianError} NO_NODE when the directory does not exist.
    */
   async list(options: ListHomesOptions = {}): Promise<Listed<HomeRecord>> {
+    checkOptions(options, optionNames.listHomes);
     const { home, ...how } = options;
     if (home !== undefined) this.#checkRegion(home);
     const paging = { ...how, withData: true, consistency: "regional" } as const;

@@ -1,5 +1,7 @@
 import { contenderPrefixes, kazooMark, LockQueue, nameOf } from "@meridian/zones";
 import type { Child, ChildList } from "../../operations/result.ts";
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { untilChanged } from "../waiting/node-change.ts";
@@ -51,6 +53,7 @@ export class Contender {
    * `deadlineMs`; the signal's abort reason.
    */
   async contend(options: ContendOptions): Promise<HeldNode> {
+    checkOptions(options, optionNames.contend);
     using limit = new WaitLimit(this.#context.runtime, this.#queue, options);
     const { signal } = limit;
     for (;;) {
@@ -74,6 +77,7 @@ export class Contender {
    * immediately if it is not this contender's turn. A failed attempt leaves no node in the queue.
    */
   async tryContend(options: ContendOptions): Promise<HeldNode | undefined> {
+    checkOptions(options, optionNames.contend);
     const { deadlineMs = 0, signal } = options;
     if (deadlineMs > 0) {
       using limit = new WaitLimit(this.#context.runtime, this.#queue, { signal, deadlineMs });

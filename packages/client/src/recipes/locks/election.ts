@@ -2,6 +2,8 @@ import { LockQueue } from "@meridian/zones";
 import { listed } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
 import { withText } from "../../operations/text.ts";
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import { tokenOf } from "../fencing/fencing-token.ts";
@@ -73,6 +75,7 @@ export class Election extends Recipe {
   async *observe(
     options: { readonly signal?: AbortSignal | undefined } = {},
   ): AsyncGenerator<Leader | undefined, void, undefined> {
+    checkOptions(options, optionNames.signal);
     const stop = new AbortController();
     const signal =
       options.signal === undefined ? stop.signal : AbortSignal.any([options.signal, stop.signal]);

@@ -2,6 +2,8 @@ import { MeridianError } from "@meridian/wire";
 import { listed } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
 import { withText } from "../../operations/text.ts";
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { MultiOperation } from "../../options.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
@@ -72,6 +74,7 @@ export class Semaphore extends Recipe {
    * @throws {MeridianError} the same errors as `Lock.acquire`.
    */
   async acquire(options: ContendOptions = {}): Promise<Permit> {
+    checkOptions(options, optionNames.contend);
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
     const { data = "" } = options;
@@ -103,6 +106,7 @@ export class Semaphore extends Recipe {
    * @throws the same errors as `acquire`, except for DEADLINE after `deadlineMs`.
    */
   async tryAcquire(options: ContendOptions = {}): Promise<Permit | undefined> {
+    checkOptions(options, optionNames.contend);
     const { deadlineMs = 0, signal, data = "" } = options;
     if (deadlineMs > 0) {
       using limit = new WaitLimit(this.context.runtime, this.path, { signal, deadlineMs });

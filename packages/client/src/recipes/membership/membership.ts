@@ -3,6 +3,8 @@ import { listed, readable } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
 import type { Stat } from "../../operations/receipt.ts";
 import { withText } from "../../operations/text.ts";
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { ReadOptions } from "../../options.ts";
 import type { RenewingContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
@@ -60,6 +62,7 @@ export class Membership extends Recipe<RenewingContext> {
    * after `deadlineMs`; the signal's abort reason.
    */
   async join(options: JoinOptions = {}): Promise<OwnMembership> {
+    checkOptions(options, optionNames.join);
     const { runtime } = this.context;
     const { name = Buffer.from(runtime.randomBytes(8)).toString("hex"), data = "" } = options;
     if (typeof name !== "string" || name === "" || name.includes("/")) {

@@ -2,6 +2,8 @@ import { MeridianError } from "@meridian/wire";
 import type { Pipeline } from "../../connection/pipeline.ts";
 import { dataBytes } from "../../operations/draft.ts";
 import type { Stat } from "../../operations/receipt.ts";
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { CreateModeName } from "../../options.ts";
 import type {
   RecipeClient,
@@ -140,6 +142,7 @@ export class PersistentNode implements AsyncDisposable {
    * ends only the wait: the data is still stored as soon as possible.
    */
   async setData(data: string | Uint8Array, options: WaitOptions = {}): Promise<void> {
+    checkOptions(options, optionNames.operation);
     if (this.#stop.signal.aborted) throw this.#failure ?? closed(this.#base);
     using limit = new WaitLimit(this.#context.runtime, this.#base, options);
     this.#data = dataBytes(data);

@@ -1,6 +1,8 @@
 import { setMaxListeners } from "node:events";
 import { invalidArgument, MeridianError } from "@meridian/wire";
 import { dataBytes } from "../../operations/draft.ts";
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { MultiOperation, ReadOptions } from "../../options.ts";
 import type { WriterContext } from "../exactly-once/shared-writers.ts";
 import { Contender } from "../locks/contender.ts";
@@ -73,6 +75,7 @@ abstract class ItemQueue extends Recipe<WriterContext> {
    */
   constructor(context: WriterContext, path: string, options: QueueOptions) {
     super(context, path);
+    checkOptions(options, optionNames.queue);
     this.requireOrder("queues");
     const { max = Infinity } = options;
     if (!(max >= 1)) throw new MeridianError("BAD_ARGUMENTS", "max must be at least 1");
@@ -110,6 +113,7 @@ abstract class ItemQueue extends Recipe<WriterContext> {
 
   /** Waits for an item, then takes up to `max` (1 to 1,000) available items. */
   async takeMany(max: number, options: WaitOptions = {}): Promise<readonly QueueItem[]> {
+    checkOptions(options, optionNames.operation);
     assertCount(max);
     const { runtime } = this.renewing.context;
     using limit = new WaitLimit(runtime, this.path, options);
@@ -122,6 +126,7 @@ abstract class ItemQueue extends Recipe<WriterContext> {
 
   /** Takes an item if one is available now. */
   async tryTake(options: WaitOptions = {}): Promise<QueueItem | undefined> {
+    checkOptions(options, optionNames.operation);
     const { runtime, deadlineMs: usualMs } = this.renewing.context;
     const { signal: given, deadlineMs = deadlineFactor * usualMs } = options;
     using limit = new WaitLimit(runtime, this.path, { signal: given, deadlineMs });
@@ -137,6 +142,7 @@ abstract class ItemQueue extends Recipe<WriterContext> {
   async *consume(
     options: { readonly signal?: AbortSignal | undefined } = {},
   ): AsyncGenerator<QueueItem, undefined> {
+    checkOptions(options, optionNames.signal);
     const { signal } = options;
     for (;;) {
       const item = await this.take({ signal }).catch((error: unknown) => {
@@ -247,8 +253,9 @@ export class Queue extends ItemQueue {
    * @throws {MeridianError} QUOTA_EXCEEDED when the queue is full; UNKNOWN when the item may have
    * been added. Any other error, including the signal's abort reason, means that it was not.
    */
-  offer(data: string | Uint8Array, options: WaitOptions = {}): Promise<void> {
-    return this.add(data, options, () => "item-");
+  async offer(data: string | Uint8Array, options: WaitOptions = {}): Promise<void> {
+    checkOptions(options, optionNames.operation);
+    return await this.add(data, options, () => "item-");
   }
 }
 
@@ -264,6 +271,7 @@ export class PriorityQueue extends ItemQueue {
 
   /** Adds an item, exactly once. See `Queue.offer`. */
   async offer(data: string | Uint8Array, options: PriorityOptions = {}): Promise<void> {
+    checkOptions(options, optionNames.priority);
     const { priority = 0 } = options;
     if (!Number.isInteger(priority) || Math.abs(priority + 0.5) > priorityBias) {
       throw invalidArgument("priority must be an integer between -(2^31) and 2^31 - 1", priority);
@@ -288,6 +296,7 @@ export class DelayQueue extends ItemQueue {
 
   /** Adds an item, exactly once. See `Queue.offer`. */
   async offer(data: string | Uint8Array, options: DelayOptions = {}): Promise<void> {
+    checkOptions(options, optionNames.delay);
     const { delayMs = 0, dueAtMs } = options;
     const isSound = delayMs >= 0 && (dueAtMs ?? 0) >= 0 && (dueAtMs ?? delayMs) <= timeMaxMs;
     if (!isSound) {

@@ -5,6 +5,8 @@ import { MeridianError } from "@meridian/wire";
 import type { Receipt, Stat } from "../../operations/receipt.ts";
 import type { Written } from "../../operations/result.ts";
 import { textOf, withText } from "../../operations/text.ts";
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { CreateOptions, ReadOptions, VersionOptions } from "../../options.ts";
 import type { WatchOptions } from "../../watch/watch.ts";
 import type { RecipeClient } from "../recipe-context.ts";
@@ -74,9 +76,10 @@ export class SealedZone {
   static async open(
     client: RecipeClient,
     path: string,
-    { keys: text }: SealedZoneOptions,
+    options: SealedZoneOptions,
   ): Promise<SealedZone> {
-    const keys = parseSealingKeys(text);
+    checkOptions(options, optionNames.sealedZone);
+    const keys = parseSealingKeys(options.keys);
     const [first = new Uint8Array(0)] = keys;
     for (let tries = 0; tries < triesMax; tries += 1) {
       const found = await read(client, path);
@@ -91,8 +94,9 @@ export class SealedZone {
   }
 
   /** Restricts access to the zone to these keys. The data is not rewritten. */
-  async keepKeys({ keys: text }: SealedZoneOptions): Promise<void> {
-    const names = parseSealingKeys(text).map((key) => [nameOf(key), key] as const);
+  async keepKeys(options: SealedZoneOptions): Promise<void> {
+    checkOptions(options, optionNames.sealedZone);
+    const names = parseSealingKeys(options.keys).map((key) => [nameOf(key), key] as const);
     const sealed = names.map(([name, key]) => {
       return [name, seal(key, this.path, this.#key).toString("base64")] as const;
     });

@@ -1,5 +1,7 @@
 import { type IListLosses, type ILostValue, MeridianError } from "@meridian/wire";
 import { lossesDraft } from "../../operations/draft.ts";
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import {
   askRegions,
   type Gathered,
@@ -58,8 +60,9 @@ export class DivergenceJournal {
   }
 
   /** Lists the values that lost, newest first. Rejects if the caller's region does not respond. */
-  list(options: JournalOptions = {}): Promise<Gathered<LostValue>> {
-    return gathered(options, (noting) => this.#listAll(noting));
+  async list(options: JournalOptions = {}): Promise<Gathered<LostValue>> {
+    checkOptions(options, optionNames.journal);
+    return await gathered(options, (noting) => this.#listAll(noting));
   }
 
   async #listAll(options: JournalOptions): Promise<LostValue[]> {
@@ -89,6 +92,7 @@ export class DivergenceJournal {
    * @throws {MeridianError} NO_NODE if the journal has no such entry.
    */
   async get(id: string, options: JournalOptions = {}): Promise<LostValue> {
+    checkOptions(options, optionNames.journal);
     const asked = { path: "", id, limit: 1, after: "" };
     const found = await askRegions(this.#context.router, options, (region, some) =>
       this.#ask(asked, region, some),

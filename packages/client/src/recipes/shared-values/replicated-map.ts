@@ -1,4 +1,6 @@
 import { invalidArgument } from "@meridian/wire";
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { ReadOptions } from "../../options.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
@@ -41,11 +43,13 @@ export class ReplicatedMap extends Recipe {
    * JSON-serializable.
    */
   async set(key: string, value: JsonValue, options: WaitOptions = {}): Promise<void> {
+    checkOptions(options, optionNames.operation);
     await this.#parts.put(nameOf(key), value, options);
   }
 
   /** Removes a field. Does nothing if it does not exist. */
   async delete(key: string, options: WaitOptions = {}): Promise<void> {
+    checkOptions(options, optionNames.operation);
     await this.#parts.remove(nameOf(key), options);
   }
 }

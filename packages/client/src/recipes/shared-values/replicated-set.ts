@@ -1,3 +1,5 @@
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import type { ReadOptions } from "../../options.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
@@ -36,11 +38,13 @@ export class ReplicatedSet extends Recipe {
 
   /** Adds an element. Does nothing if it is already present. */
   async add(value: JsonValue, options: WaitOptions = {}): Promise<void> {
+    checkOptions(options, optionNames.operation);
     await this.#parts.put(textOf(value), value, options);
   }
 
   /** Removes an element. Does nothing if it is absent. */
   async delete(value: JsonValue, options: WaitOptions = {}): Promise<void> {
+    checkOptions(options, optionNames.operation);
     await this.#parts.remove(textOf(value), options);
   }
 }

@@ -2,6 +2,8 @@ import type { ReadConsistency } from "@meridian/routing";
 import { MeridianError } from "@meridian/wire";
 import { type Position, PositionMap } from "../../causality/position.ts";
 import { decodeToken, encodeToken } from "../../causality/token.ts";
+import { checkOptions } from "../../option-check.ts";
+import { optionNames } from "../../option-names.ts";
 import { EventQueue } from "../../watch/event-queue.ts";
 import type { Watch, WatchEvent } from "../../watch/watch.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
@@ -74,6 +76,7 @@ export class CachedSubtree implements AsyncIterable<SubtreeChange>, AsyncDisposa
 
   /** Use `Meridian.cachedSubtree` instead of calling this constructor. */
   constructor(context: RecipeContext, path: string, options: CachedSubtreeOptions = {}) {
+    checkOptions(options, optionNames.cachedSubtree);
     context.assertOpen();
     const policy = context.router.policyOf(path);
     this.path = path;
