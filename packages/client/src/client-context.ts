@@ -7,10 +7,13 @@ import type { SessionEvent } from "./options.ts";
 import type { Router } from "./routing/router.ts";
 import type { TopologySource } from "./routing/topology-source.ts";
 import type { Runtime } from "./runtime.ts";
+import type { Scope } from "./scope.ts";
 import type { Tracer } from "./tracing.ts";
 
 /** The internal components of a client. */
 export interface ClientContext {
+  readonly scope: Scope;
+  /** The runtime of `scope`. */
   readonly runtime: Runtime;
   readonly suspensions: Suspensions;
   readonly pool: ChannelPool;

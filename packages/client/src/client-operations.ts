@@ -60,6 +60,8 @@ import type { CachedSubtree } from "./recipes/subtree/cached-subtree.ts";
 import type { Gathered } from "./routing/ask-regions.ts";
 import type { OperationOptions, Pinned } from "./routing/router.ts";
 import { sharedDeadline } from "./routing/shared-deadline.ts";
+import type { CloseReport } from "./scope.ts";
+import type { UnreleasedSession } from "./sessions/session.ts";
 import { Streams } from "./watch/open-streams.ts";
 import { traced } from "./tracing.ts";
 import type { Watch, WatchOptions } from "./watch/watch.ts";
@@ -74,7 +76,6 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
   readonly #streams: Streams;
   readonly #caches: NearCaches;
   readonly #settling = (id: string): Promise<SettledState> => settledState(this.#context, id);
-  #isClosed = false;
 
   /** Use `connect` instead of calling this constructor. */
   constructor(context: ClientContext) {
@@ -287,14 +288,18 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     return () => this.#context.listeners.delete(listener);
   }
 
-  /** Ends all sessions and watches. The sessions' ephemeral znodes and locks are released. */
+  /**
+   * Ends all sessions, watches and recipes, which releases the client's ephemeral znodes and locks.
+   * The connections are also closed unless a sibling still uses them. Every call waits for the same
+   * end, and none rejects: `closed` tells what could not be released.
+   */
   async close(): Promise<void> {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
-    this.#caches.close();
-    this.#streams.close();
-    await this.#context.pipelines.close();
-    this.#context.router.close();
+    await this.#context.scope.close(() => this.release());
+  }
+
+  /** Resolves when the client has been closed, with the sessions that it could not end. */
+  get closed(): Promise<CloseReport> {
+    return this.#context.scope.closed;
   }
 
   /** Closes the client at the end of an `await using` scope. */
@@ -307,8 +312,8 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     request: ReturnType<typeof setRequest>,
     options: OperationOptions,
   ): Promise<Answer> {
-    if (this.#isClosed) return Promise.reject(closed());
-    const { router, tracer } = this.#context;
+    const { router, tracer, scope } = this.#context;
+    if (scope.isClosed) return Promise.reject(closed());
     if (tracer === undefined) return router.write(path, request, options);
     return traced(tracer, request, (traceparent) => {
       return router.write(path, { ...request, traceparent }, options);
@@ -388,8 +393,13 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     }
   }
 
-  protected get isClosed(): boolean {
-    return this.#isClosed;
+  /** Stops all that the client has started. Runs once. */
+  protected async release(): Promise<readonly UnreleasedSession[]> {
+    this.#caches.close();
+    this.#streams.close();
+    const unreleased = await this.#context.pipelines.close();
+    this.#context.router.close();
+    return unreleased;
   }
 
   /**
@@ -397,7 +407,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
    * @throws {MeridianError} SESSION_EXPIRED when the client has been closed.
    */
   protected assertOpen(): void {
-    if (this.#isClosed) throw closed();
+    if (this.#context.scope.isClosed) throw closed();
   }
 
   /** Serves this client's reads from a copy of a subtree, once the copy is complete. */

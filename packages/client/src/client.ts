@@ -32,6 +32,7 @@ import { ReplicatedMap } from "./recipes/shared-values/replicated-map.ts";
 import { ReplicatedSet } from "./recipes/shared-values/replicated-set.ts";
 import { Siblings } from "./recipes/shared-values/siblings.ts";
 import { CachedSubtree, type CachedSubtreeOptions } from "./recipes/subtree/cached-subtree.ts";
+import type { UnreleasedSession } from "./sessions/session.ts";
 import { Regions } from "./zones/regions.ts";
 import { Zones } from "./zones/zones.ts";
 import { Groups } from "./zones/groups.ts";
@@ -238,14 +239,9 @@ export class Meridian extends ClientOperations {
     return this.#parts.sibling(options);
   }
 
-  /**
-   * Ends all sessions and watches. The sessions' ephemeral znodes and locks are released. The
-   * connections are also closed unless a sibling still uses them.
-   */
-  override async close(): Promise<void> {
-    if (this.isClosed) return;
+  protected override async release(): Promise<readonly UnreleasedSession[]> {
     const { renewing, sharedChannels } = this.#parts;
-    await sharedChannels.leave(Promise.all([super.close(), renewing.close()]));
+    return (await sharedChannels.leave(Promise.all([super.release(), renewing.close()]))).flat();
   }
 }
 

@@ -8,7 +8,7 @@ import { ClientOperations } from "./client-operations.ts";
 import { Meridian } from "./client.ts";
 import { ChannelPool, type OpenChannel } from "./connection/channel.ts";
 import { parseEndpoints } from "./connection/endpoints.ts";
-import type { PipelineContext } from "./connection/pipeline-context.ts";
+import type { ConnectionLimits, PipelineContext } from "./connection/pipeline-context.ts";
 import { Pipelines } from "./connection/pipelines.ts";
 import { isCutOff } from "./connection/cut-off.ts";
 import { LostRegions } from "./connection/lost-regions.ts";
@@ -27,6 +27,7 @@ import { checkRegion } from "./routing/region-name.ts";
 import { Router } from "./routing/router.ts";
 import { TopologySource } from "./routing/topology-source.ts";
 import { endingWith, type Runtime, systemRuntime } from "./runtime.ts";
+import { Scope } from "./scope.ts";
 
 const connectDeadlineMs = 10_000;
 const sessionTimeoutMsMax = 2 ** 31 - 1;
@@ -129,13 +130,13 @@ function assemble(
   const token = new PositionMap();
   token.addAll(positions);
   const parts = { ...shared, token };
-  shared.sharedChannels.enter();
   const listeners = new Set<(event: SessionEvent) => void>();
   if (options.onSession !== undefined) listeners.add(options.onSession);
-  const renewing = new RenewingClient(() => {
-    const own = contextOf(options, parts, new Set());
+  const renewing = new RenewingClient(limitsOf(options).sessionTimeoutMs, (sessionTimeoutMs) => {
+    const limits = { ...options.limits, sessionTimeoutMs };
+    const own = contextOf({ ...options, limits }, parts, new Set());
     const client = new ClientOperations(own);
-    const context = { ...own, client, assertOpen: () => undefined };
+    const context = { ...own, client, assertOpen: () => own.scope.assertOpen() };
     return { context, close: () => client.close() };
   });
   const sibling = ({ token: own, ...rest }: SiblingOptions): Meridian => {
@@ -145,7 +146,19 @@ function assemble(
     return assemble({ ...options, onSession: undefined, ...rest }, shared, seen);
   };
   const { sharedChannels } = shared;
+  sharedChannels.enter();
   return new Meridian(contextOf(options, parts, listeners), { sharedChannels, renewing, sibling });
+}
+
+function limitsOf(options: ConnectOptions): ConnectionLimits {
+  const { sessionTimeoutMs = DEFAULT_LIMITS.sessionTimeoutMs } = options;
+  if (!(sessionTimeoutMs >= 1 && sessionTimeoutMs <= sessionTimeoutMsMax)) {
+    throw invalidArgument(
+      `sessionTimeoutMs must be between 1 and ${sessionTimeoutMsMax}`,
+      sessionTimeoutMs,
+    );
+  }
+  return { ...DEFAULT_LIMITS, sessionTimeoutMs: Math.ceil(sessionTimeoutMs), ...options.limits };
 }
 
 function contextOf(
@@ -154,17 +167,10 @@ function contextOf(
   listeners: Set<(event: SessionEvent) => void>,
 ): ClientContext {
   const { runtime, suspensions, pool, topology, health, token } = parts;
-  const { sessionTimeoutMs = DEFAULT_LIMITS.sessionTimeoutMs, deadlineMs = defaultMs } = options;
-  const { strictDeadlineMs = options.deadlineMs ?? strictDefaultMs } = options;
-  if (!(sessionTimeoutMs >= 1 && sessionTimeoutMs <= sessionTimeoutMsMax)) {
-    throw invalidArgument(
-      `sessionTimeoutMs must be between 1 and ${sessionTimeoutMsMax}`,
-      sessionTimeoutMs,
-    );
-  }
+  const { deadlineMs = defaultMs, strictDeadlineMs = options.deadlineMs ?? strictDefaultMs } =
+    options;
   const refreshTopology = (): Promise<void> => topology.refresh();
-  const ownMs = Math.ceil(sessionTimeoutMs);
-  const limits = { ...DEFAULT_LIMITS, sessionTimeoutMs: ownMs, ...options.limits };
+  const limits = limitsOf(options);
   const pipelineContext: PipelineContext = {
     runtime,
     suspensions,
@@ -199,7 +205,9 @@ function contextOf(
   const isDeadlineChosen = (options.deadlineMs ?? options.strictDeadlineMs) !== undefined;
   const times = { deadlineMs, strictDeadlineMs, isDeadlineChosen, hedgeMs: options.hedgeMs };
   const known = { health, token, directory, refreshTopology, listen };
-  const router = new Router({ runtime, pipelines, limits, ...times, ...known });
+  const scope = new Scope(runtime);
+  const scoped = { scope, runtime: scope.runtime };
+  const router = new Router({ runtime: scope.runtime, pipelines, limits, ...times, ...known });
   const { consistency, tracer } = options;
-  return { ...parts, pipelines, router, listeners, deadlineMs, consistency, tracer };
+  return { ...parts, ...scoped, pipelines, router, listeners, deadlineMs, consistency, tracer };
 }

@@ -141,6 +141,8 @@ export type {
   SiblingOptions,
   VersionOptions,
 } from "./options.ts";
+export type { CloseReport } from "./scope.ts";
+export type { UnreleasedSession } from "./sessions/session.ts";
 export type { Tracer, TracerSpan } from "./tracing.ts";
 export type { OperationOptions } from "./routing/router.ts";
 export type { Settle } from "./connection/pending-request.ts";

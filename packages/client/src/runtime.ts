@@ -36,6 +36,53 @@ export const systemRuntime: Runtime = {
   randomBytes: (length) => new Uint8Array(randomBytes(length)),
 };
 
+/**
+ * The runtime of one client. When the client has closed, every `pause` on it ends at once. The step
+ * after the pause then fails, so a recipe's retry loop needs no check of its own.
+ */
+export class ScopedRuntime implements Runtime {
+  readonly nowMs: Runtime["nowMs"];
+  declare readonly wallMs?: () => number;
+  readonly after: Runtime["after"];
+  readonly defer: Runtime["defer"];
+  readonly random: Runtime["random"];
+  readonly randomBytes: Runtime["randomBytes"];
+  /** Ends each pause that is in progress. */
+  readonly #pauses = new Set<() => void>();
+  #isOver = false;
+
+  constructor(runtime: Runtime) {
+    // Bound functions add no call to a request.
+    this.nowMs = runtime.nowMs.bind(runtime);
+    if (runtime.wallMs !== undefined) this.wallMs = runtime.wallMs.bind(runtime);
+    this.after = runtime.after.bind(runtime);
+    this.defer = runtime.defer.bind(runtime);
+    this.random = runtime.random.bind(runtime);
+    this.randomBytes = runtime.randomBytes.bind(runtime);
+  }
+
+  /** Like `after`, but also runs `callback` early, when the client has closed. */
+  afterAtMost(delayMs: number, callback: () => void): () => void {
+    const stop = (): boolean => {
+      cancel?.();
+      return this.#pauses.delete(wake);
+    };
+    const wake = (): void => {
+      if (stop()) callback();
+    };
+    this.#pauses.add(wake);
+    const cancel = this.#isOver ? undefined : this.after(delayMs, wake);
+    if (this.#isOver) this.defer(wake);
+    return stop;
+  }
+
+  /** Ends all pauses, including later ones. */
+  end(): void {
+    this.#isOver = true;
+    for (const wake of this.#pauses) wake();
+  }
+}
+
 /** Resolves after `delayMs`, or rejects with the signal's reason if that comes first. */
 export function pause(runtime: Runtime, delayMs: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
@@ -47,10 +94,12 @@ export function pause(runtime: Runtime, delayMs: number, signal?: AbortSignal): 
       cancel();
       reject(signal?.reason as Error);
     };
-    const cancel = runtime.after(delayMs, () => {
+    const wake = (): void => {
       signal?.removeEventListener("abort", onAbort);
       resolve();
-    });
+    };
+    const isScoped = runtime instanceof ScopedRuntime;
+    const cancel = isScoped ? runtime.afterAtMost(delayMs, wake) : runtime.after(delayMs, wake);
     signal?.addEventListener("abort", onAbort, { once: true });
   });
 }

@@ -11,7 +11,9 @@ import { globalCluster } from "@meridian/zones";
 import type { Position, PositionMap } from "../causality/position.ts";
 import { decodeStreamToken, encodeStreamToken, type StreamPlace } from "../causality/token.ts";
 import type { ChannelPool } from "../connection/channel.ts";
+import { closed } from "../connection/request-error.ts";
 import type { Runtime } from "../runtime.ts";
+import type { Scope } from "../scope.ts";
 import { EventQueue } from "../watch/event-queue.ts";
 import {
   BookmarkEvent,
@@ -85,6 +87,7 @@ export interface ChangesOptions {
 
 /** The parts of the client that a change stream depends on. */
 export interface ChangesContext {
+  readonly scope: Pick<Scope, "isClosed">;
   readonly runtime: Runtime;
   readonly pool: ChannelPool;
   readonly region: string;
@@ -373,7 +376,8 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
     this.#queue.end(error);
     this.#context.open.delete(this);
     if (this.#isRunning) return;
-    this.#settleReady(error ?? new MeridianError("DEADLINE", "the stream was closed"));
+    const why = this.#context.scope.isClosed ? closed().description : "the stream was closed";
+    this.#settleReady(error ?? new MeridianError("DEADLINE", why));
   }
 }
 

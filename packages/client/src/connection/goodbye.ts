@@ -8,9 +8,10 @@ const closeMs = 1_000;
  * The wait of a closing client for the end of its session. It outlasts a failover, but no outage.
  */
 export class Goodbye {
-  readonly ended: Promise<void>;
+  /** Resolves with whether the cluster has confirmed the end of the session. */
+  readonly ended: Promise<boolean>;
   /** Ends the wait. */
-  end: () => void = () => undefined;
+  end: (isConfirmed?: boolean) => void = () => undefined;
 
   /** The wait lasts for `leastMs`, whatever the view knows. */
   constructor(runtime: Runtime, view: Liveness, cluster: string, leastMs: number = closeMs) {
@@ -26,9 +27,9 @@ export class Goodbye {
       }),
     ];
     this.ended = new Promise((resolve) => {
-      this.end = () => {
+      this.end = (isConfirmed = false) => {
         for (const stop of stops) stop();
-        resolve();
+        resolve(isConfirmed);
       };
     });
   }

@@ -277,17 +277,21 @@ export class Pipeline {
 
   /**
    * Ends all open requests, and ends the session if its cluster is reachable. With `isLeft`, the
-   * session is not ended explicitly, and the servers detect its end on their own.
+   * session is not ended explicitly, and the servers detect its end on their own. Returns the
+   * session if the cluster has not confirmed its end.
    */
-  async close({ isLeft = false }: { readonly isLeft?: boolean } = {}): Promise<void> {
-    if (this.#isClosed) return;
+  async close({ isLeft = false }: { readonly isLeft?: boolean } = {}): Promise<
+    ClusterSession | undefined
+  > {
+    if (this.#isClosed) return undefined;
     this.#isClosed = true;
-    if (!isLeft && this.#session?.current.isOpen === true && !this.#session.isExpired) {
+    let unended = isLeft || this.#session?.mayExist !== true ? undefined : this.#session.current;
+    if (unended !== undefined) {
       const { runtime, pool } = this.#context;
       const leastMs = this.#options.hasLocalReads?.() === true ? settlingMsMax : undefined;
       this.#goodbye = new Goodbye(runtime, pool.view, this.name, leastMs);
       if (!this.#connector.sayGoodbye()) this.#goodbye.end();
-      await this.#goodbye.ended;
+      if (await this.#goodbye.ended) unended = undefined;
     }
     this.#connector.close();
     this.#deadlines.clear();
@@ -295,6 +299,7 @@ export class Pipeline {
     this.#cancelDoubt?.();
     this.#session?.close({ isLeft });
     this.#endAll(closed());
+    return unended;
   }
 
   #admit(pending: PendingRequest, nowMs: number): MeridianError | undefined {
@@ -499,7 +504,9 @@ export class Pipeline {
 
   #onStreamError(error: MeridianError): void {
     const end = endOfSession(error);
-    if (end !== undefined || isBarring(error.code)) this.#goodbye?.end();
+    if (end !== undefined || isBarring(error.code)) {
+      this.#goodbye?.end(error.code === "SESSION_EXPIRED");
+    }
     if (this.#isClosed) return;
     if (end !== undefined && this.#session !== undefined) this.#expire(end);
     if (!isBarring(error.code)) return;

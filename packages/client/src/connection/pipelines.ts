@@ -1,7 +1,7 @@
 import { type Destination, type Directory, ownerOf } from "@meridian/routing";
 import { zonesPath } from "@meridian/zones";
 import { MovedSessions, type PathHome } from "../sessions/moved-sessions.ts";
-import type { ClusterSession } from "../sessions/session.ts";
+import type { ClusterSession, UnreleasedSession } from "../sessions/session.ts";
 import type { PipelineContext } from "./pipeline-context.ts";
 import { Pipeline } from "./pipeline.ts";
 
@@ -193,11 +193,20 @@ export class Pipelines {
     return this.all().filter(({ name }) => name === cluster);
   }
 
-  /** Ends all sessions and open requests. */
-  async close(): Promise<void> {
+  /** Ends all sessions and open requests. Returns the sessions that may still own nodes. */
+  async close(): Promise<readonly UnreleasedSession[]> {
     this.#isClosed = true;
     this.#unlisten();
     const all = [...this.all(), ...this.#moved.all()];
-    await Promise.all(all.map((pipeline) => pipeline.close()));
+    const closing = all.map(async (pipeline): Promise<readonly UnreleasedSession[]> => {
+      const session = await pipeline.close();
+      if (session === undefined) return [];
+      const cluster = pipeline.name;
+      // A session that has followed a zone lists its nodes of all clusters.
+      const paths = session.ephemerals?.filter((path) => this.homeOf(path) === cluster);
+      if (paths?.length === 0) return [];
+      return [{ cluster, sessionId: session.id, paths, timeoutMs: session.timeoutMs }];
+    });
+    return (await Promise.all(closing)).flat();
   }
 }

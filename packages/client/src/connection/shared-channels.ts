@@ -6,6 +6,8 @@ export class SharedChannels {
   readonly #pool: ChannelPool;
   readonly #topology: TopologySource;
   #users = 0;
+  /** Number of clients that have left, but are still ending their sessions. */
+  #leaving = 0;
 
   constructor(parts: { readonly pool: ChannelPool; readonly topology: TopologySource }) {
     this.#pool = parts.pool;
@@ -18,14 +20,16 @@ export class SharedChannels {
   }
 
   /**
-   * Unregisters a client. After the last client leaves, the channels close once `goodbyes` has
-   * settled.
+   * Unregisters a client. After the last client leaves, the channels close once the `goodbyes` of
+   * all clients have settled.
    */
-  async leave(goodbyes: Promise<unknown>): Promise<void> {
+  async leave<T>(goodbyes: Promise<T>): Promise<T> {
     this.#users -= 1;
-    const isLast = this.#users === 0;
-    if (isLast) this.#topology.close();
-    await goodbyes;
-    if (isLast) this.#pool.close();
+    this.#leaving += 1;
+    if (this.#users === 0) this.#topology.close();
+    const outcome = await goodbyes;
+    this.#leaving -= 1;
+    if (this.#users === 0 && this.#leaving === 0) this.#pool.close();
+    return outcome;
   }
 }

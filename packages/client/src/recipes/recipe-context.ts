@@ -20,6 +20,7 @@ import type {
 import type { OperationOptions, Pinned, Router } from "../routing/router.ts";
 import type { TopologySource } from "../routing/topology-source.ts";
 import type { Runtime } from "../runtime.ts";
+import type { Scope } from "../scope.ts";
 import type { Watch, WatchOptions } from "../watch/watch.ts";
 
 /** The operations of a client that recipes are built from. `Meridian` implements this interface. */
@@ -50,6 +51,7 @@ export interface RecipeClient {
 export interface RecipeContext {
   readonly client: RecipeClient;
   readonly runtime: Runtime;
+  readonly scope: Pick<Scope, "isClosed" | "closed">;
   readonly suspensions: Suspensions;
   /** Resolves the zone and the owner of a path. */
   readonly router: Router;
@@ -85,4 +87,6 @@ export interface RenewingSessions {
   readonly context: RecipeContext;
   /** Whether a retry of the step may succeed, possibly in the next session. */
   isPassing(error: unknown): boolean;
+  /** A client like this one, whose sessions time out after at most about `timeoutMs`. */
+  expiringWithin(timeoutMs: number): RenewingSessions;
 }

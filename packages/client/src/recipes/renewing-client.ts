@@ -1,6 +1,10 @@
 import { closed } from "../connection/request-error.ts";
+import type { UnreleasedSession } from "../sessions/session.ts";
 import type { RecipeContext, RenewingSessions } from "./recipe-context.ts";
 import { hasCode, mayPass } from "./waiting/retry.ts";
+
+/** The shortest session timeout that servers grant by default. */
+const timeoutMsMin = 2_000;
 
 /** A client that only recipes use. */
 export interface OwnClient {
@@ -14,11 +18,16 @@ export interface OwnClient {
  * caller's sessions, which hold its locks, are never replaced silently.
  */
 export class RenewingClient implements RenewingSessions {
-  readonly #make: () => OwnClient;
+  readonly #timeoutMs: number;
+  readonly #make: (timeoutMs: number) => OwnClient;
+  /** The clients with shorter sessions, by timeout. */
+  readonly #shorter = new Map<number, RenewingClient>();
   #made: OwnClient | undefined;
   #isClosed = false;
 
-  constructor(make: () => OwnClient) {
+  /** `make` creates a client with the given session timeout. */
+  constructor(timeoutMs: number, make: (timeoutMs: number) => OwnClient) {
+    this.#timeoutMs = timeoutMs;
     this.#make = make;
   }
 
@@ -30,7 +39,7 @@ export class RenewingClient implements RenewingSessions {
   get context(): RecipeContext {
     if (this.#made !== undefined) return this.#made.context;
     if (this.#isClosed) throw closed();
-    const made = this.#make();
+    const made = this.#make(this.#timeoutMs);
     this.#made = made;
     const { client, runtime, pipelines } = made.context;
     client.onSession(({ state, cluster }) => {
@@ -51,9 +60,24 @@ export class RenewingClient implements RenewingSessions {
     return mayPass(error) || (hasCode(error, "SESSION_EXPIRED") && !this.#isClosed);
   }
 
-  /** Ends the second client's sessions. */
-  async close(): Promise<void> {
+  /**
+   * A client like this one, whose sessions time out after at most `timeoutMs`. That is rounded up
+   * to whole seconds, so that few clients serve all callers.
+   */
+  expiringWithin(timeoutMs: number): RenewingClient {
+    const roundedMs = Math.max(timeoutMsMin, Math.ceil(timeoutMs / 1_000) * 1_000);
+    if (roundedMs >= this.#timeoutMs || this.#isClosed) return this;
+    const client = this.#shorter.get(roundedMs) ?? new RenewingClient(roundedMs, this.#make);
+    this.#shorter.set(roundedMs, client);
+    return client;
+  }
+
+  /** Ends all sessions. Returns those that may still own nodes. */
+  async close(): Promise<readonly UnreleasedSession[]> {
     this.#isClosed = true;
+    const shorter = [...this.#shorter.values()].map((client) => client.close());
     await this.#made?.close();
+    const report = await this.#made?.context.scope.closed;
+    return [...(report?.unreleased ?? []), ...(await Promise.all(shorter)).flat()];
   }
 }

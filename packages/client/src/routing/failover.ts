@@ -46,6 +46,7 @@ export class Failover {
   /** The zones that have become eventual and are not written since, each with its last owner. */
   readonly #lastOwners = new Map<string, string>();
   #zones: ReportedZones;
+  #isClosed = false;
   readonly #unlisten: readonly (() => void)[];
 
   constructor(context: RouterContext) {
@@ -153,7 +154,7 @@ export class Failover {
 
   /** Doubts a cluster whenever its open requests make no progress. */
   watch(policy: ZonePolicy, cluster: string): void {
-    if (this.#watched.has(cluster)) return;
+    if (this.#watched.has(cluster) || this.#isClosed) return;
     const { runtime, pipelines } = this.#context;
     const check = (): void => {
       this.#watched.delete(cluster);
@@ -168,6 +169,7 @@ export class Failover {
 
   /** Stops watching. */
   close(): void {
+    this.#isClosed = true;
     for (const stop of [...this.#unlisten, ...this.#watched.values()]) stop();
   }
 

@@ -154,9 +154,10 @@ export class Router {
     this.#writes.retry();
   }
 
-  /** Stops the router's timers. */
+  /** Stops the router's timers. The pipelines must be closed, so that held writes fail. */
   close(): void {
     this.#failover.close();
+    this.#writes.retry();
   }
 
   /** Reads from the first destination that can serve the read. */

@@ -2,7 +2,7 @@ import { Directory, type TopologySnapshot } from "@meridian/routing";
 import { firstAnswer, retries, Retry } from "@meridian/transport";
 import { type ITopologyResponse, MeridianError } from "@meridian/wire";
 import type { ChannelPool } from "../connection/channel.ts";
-import type { Runtime } from "../runtime.ts";
+import { endingWith, type Runtime } from "../runtime.ts";
 import { isAboutClient } from "../connection/refusals.ts";
 import { isBarring } from "../connection/request-error.ts";
 
@@ -37,7 +37,7 @@ export class TopologySource {
   #refreshedAtMs = -Infinity;
   #refreshing: Promise<void> | undefined;
   #reaching: Promise<void> | undefined;
-  #isClosed = false;
+  readonly #stop = new AbortController();
   readonly #listeners = new Set<() => void>();
   readonly #revisit: Retry;
 
@@ -85,7 +85,7 @@ export class TopologySource {
         if (error instanceof MeridianError && isBarring(error.code)) throw error;
         if (runtime.nowMs() >= deadlineAtMs || this.#isClosed) throw unreachable(endpoints, last);
         if (runtime.nowMs() + retry.ceilingMs > deadlineAtMs) retry.reset();
-        await retry.wait();
+        await this.#wait(retry);
       }
       if (this.#isClosed) throw unreachable(endpoints, last);
     }
@@ -130,14 +130,23 @@ export class TopologySource {
 
   /** Stops refreshing. */
   close(): void {
-    this.#isClosed = true;
+    this.#stop.abort();
     this.#revisit.cancel();
+  }
+
+  get #isClosed(): boolean {
+    return this.#stop.signal.aborted;
+  }
+
+  /** Waits for the next delay of `retry`, or until the source is closed. */
+  async #wait(retry: Retry, askedMs?: number): Promise<void> {
+    await endingWith(this.#stop.signal, retry.wait(askedMs)).catch(() => retry.cancel());
   }
 
   async #refresh(): Promise<void> {
     const { runtime } = this.#options;
     const waitMs = this.#refreshedAtMs + refreshMinMs - runtime.nowMs();
-    if (waitMs > 0) await new Retry(runtime).wait(waitMs);
+    if (waitMs > 0) await this.#wait(new Retry(runtime), waitMs);
     this.#refreshedAtMs = runtime.nowMs();
     if (!this.#isClosed) await this.#refreshFrom(undefined);
   }
@@ -173,7 +182,8 @@ export class TopologySource {
       throw error;
     };
     const ask = (address: string, ms: number) => this.#askOne(address, ms).catch(note);
-    this.#adopt(await firstAnswer(this.#options.runtime, addresses.slice(0, askedMax), ask));
+    const some = addresses.slice(0, askedMax);
+    this.#adopt(await firstAnswer(this.#options.runtime, some, ask, this.#stop.signal));
   }
 
   async #askOne(address: string, deadlineMs: number): Promise<ITopologyResponse> {

@@ -34,7 +34,7 @@ export class MoveWatch {
   moves: Moves;
   readonly #context: PipelineContext;
   #vouchedAtMs: number;
-  #isOver = false;
+  readonly #stop = new AbortController();
 
   /**
    * `status` queries the node that serves the session. It returns undefined if there is no such
@@ -60,12 +60,13 @@ export class MoveWatch {
   }
 
   stop(): void {
-    this.#isOver = true;
+    this.#stop.abort();
   }
 
   async #ask(status: () => Promise<IStatusResponse> | undefined): Promise<void> {
     const { runtime } = this.#context;
-    for (let round = 0; !this.#isOver; round += 1) {
+    const { signal } = this.#stop;
+    for (let round = 0; !signal.aborted; round += 1) {
       const askedAtMs = runtime.nowMs();
       try {
         const old = await status();
@@ -76,13 +77,13 @@ export class MoveWatch {
       } catch {
         // The lease keeps running, and the stream detects a dead node on its own.
       }
-      await pause(runtime, periodMs);
+      await pause(runtime, periodMs, signal).catch(() => undefined);
     }
   }
 
   /** Asks a member of each new home, another one in each round. */
   async #askHomes(old: IStatusResponse, askedAtMs: number, round: number): Promise<void> {
-    if (this.#isOver) return;
+    if (this.#stop.signal.aborted) return;
     const context = this.#context;
     const known = context.zonesVersion();
     const ageOf = ({ zonesVersion, ageMs }: IStatusResponse): number => {

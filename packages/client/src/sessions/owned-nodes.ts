@@ -9,6 +9,11 @@ export class OwnedNodes {
   /** Undefined once the list is incomplete. */
   #paths: Set<string> | undefined = new Set();
 
+  /** The paths, or undefined if there were too many to track. */
+  get paths(): ReadonlySet<string> | undefined {
+    return this.#paths;
+  }
+
   /** Records the answer to a write that creates ephemeral nodes. */
   add(request: IRequest, response: IResponse, error: MeridianError | undefined): void {
     if (error !== undefined && error.code !== "UNKNOWN") return;

@@ -71,6 +71,11 @@ export class SessionKeeper {
     return this.#isExpired;
   }
 
+  /** Whether the cluster has the session, or may have it and its first ephemeral node by now. */
+  get mayExist(): boolean {
+    return !this.#isExpired && (this.#current.isOpen || this.#current.ownsEphemerals);
+  }
+
   /** Whether the cluster has never accepted the session, and cannot have timed it out yet. */
   get isStranger(): boolean {
     return this.#incarnation === 0 && this.#context.runtime.nowMs() < this.leaseEndsAtMs;

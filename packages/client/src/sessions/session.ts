@@ -1,6 +1,6 @@
 import type { IHello, IWelcome } from "@meridian/wire";
 import type { PendingRequest } from "../connection/pending-request.ts";
-import { makesEphemeral, parentsOfEphemerals } from "../operations/request.ts";
+import { isEphemeral, makesEphemeral, parentsOfEphemerals } from "../operations/request.ts";
 import type { Runtime } from "../runtime.ts";
 import { OwnedNodes } from "./owned-nodes.ts";
 
@@ -12,6 +12,20 @@ const marginShare = 0.1;
 const marginMinMs = 100;
 /** Maximum number of directories that a session tracks. */
 const directoriesMax = 10_000;
+
+/** A session that a closing client could not end. */
+export interface UnreleasedSession {
+  /** The session's cluster: a group or a region. */
+  readonly cluster: string;
+  readonly sessionId: number;
+  /**
+   * The ephemeral znodes that the session may own, such as those of locks. A sequential znode whose
+   * creation was not answered lacks its number. Undefined if there were more than 10,000.
+   */
+  readonly paths: readonly string[] | undefined;
+  /** The cluster deletes the znodes once it has not heard from the client for this long. */
+  readonly timeoutMs: number;
+}
 
 /**
  * One session with one cluster: its identity, its lease, and the sequence numbers of its writes. A
@@ -164,6 +178,16 @@ export class ClusterSession {
   /** Whether an unanswered write may have created an ephemeral node. */
   get isCreating(): boolean {
     return this.#numbered.some(({ isAnswered, request }) => !isAnswered && makesEphemeral(request));
+  }
+
+  /** The ephemeral nodes that the session may own or be creating; see `UnreleasedSession.paths`. */
+  get ephemerals(): readonly string[] | undefined {
+    const { paths } = this.owned;
+    const open = this.#numbered.filter(({ isAnswered }) => !isAnswered);
+    const coming = open
+      .flatMap(({ request }) => request.multi?.operations.map((it) => it.create) ?? request.create)
+      .flatMap((create) => (create && isEphemeral(create.mode) ? [create.path] : []));
+    return paths && [...new Set([...paths, ...coming])];
   }
 
   /** Highest sequence number up to which all responses have arrived. */

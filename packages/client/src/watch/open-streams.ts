@@ -25,12 +25,13 @@ export class Streams {
 
   /** Opens a watch. */
   watch(path: string, options: WatchOptions): Watch {
-    const { runtime, router, pipelines, topology, token } = this.#context;
+    const { scope, runtime, router, pipelines, topology, token } = this.#context;
     const wanted = options.consistency ?? "regional";
     router.ownerOf(path);
     const isWhole = options.complete === true && wanted !== "strict";
     let needed: readonly ZonePolicy[] = [];
     const context: WatchContext = {
+      scope,
       runtime,
       token,
       open: this.#watches,
@@ -92,7 +93,7 @@ export class Streams {
 
   /** Opens a change stream. */
   changes(options: ChangesOptions): Changes {
-    const { runtime, pool, topology, token } = this.#context;
+    const { scope, runtime, pool, topology, token } = this.#context;
     const { prefix = [], cluster } = options;
     const prefixes = typeof prefix === "string" ? [prefix] : prefix;
     const { directory } = topology;
@@ -100,6 +101,7 @@ export class Streams {
       throw new MeridianError("REGION_UNAVAILABLE", `${cluster} is not a known cluster`);
     }
     const context: ChangesContext = {
+      scope,
       runtime,
       pool,
       token,

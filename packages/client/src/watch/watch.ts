@@ -25,6 +25,7 @@ import { type Position, PositionMap } from "../causality/position.ts";
 import { encodeWatchToken, type Overhang } from "../causality/token.ts";
 import type { NodeStream } from "../connection/node-stream.ts";
 import type { Pipeline } from "../connection/pipeline.ts";
+import { closed } from "../connection/request-error.ts";
 import { existsDraft, watchDraft } from "../operations/draft.ts";
 import { consistencyNumber, type Stat } from "../operations/receipt.ts";
 import type { DraftRequest } from "../operations/request.ts";
@@ -32,6 +33,7 @@ import { textOf } from "../operations/text.ts";
 import { errorAt } from "../routing/route-errors.ts";
 import { submitUntil } from "../routing/submission.ts";
 import type { Runtime } from "../runtime.ts";
+import type { Scope } from "../scope.ts";
 import { EventQueue } from "./event-queue.ts";
 import type { OpenWatches, OrderedWatch } from "./open-watches.ts";
 import { Repeats } from "./repeats.ts";
@@ -132,6 +134,7 @@ export class WatchEvent {
 
 /** The parts of the client that a watch depends on. */
 export interface WatchContext {
+  readonly scope: Pick<Scope, "isClosed">;
   readonly runtime: Runtime;
   /** Positions that the client has seen. Reading events advances them. */
   readonly token: PositionMap;
@@ -581,7 +584,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     this.#pipeline?.unsubscribe(this.#subscription);
     this.#queue.end(error);
     if (!this.#isRunning) {
-      this.#settleReady(error ?? new MeridianError("DEADLINE", "the watch was closed"));
+      const why = this.#context.scope.isClosed ? closed().description : "the watch was closed";
+      this.#settleReady(error ?? new MeridianError("DEADLINE", why));
     }
   }
 }

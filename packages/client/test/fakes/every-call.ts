@@ -142,7 +142,9 @@ const web = { service: "web", address: "10.0.0.1", port: 80 };
 
 async function ofHeldThings(client: Meridian): Promise<Calls> {
   const member = await client.membership("/locks/members").join();
-  const instance = await client.discovery("/locks/services").register({ ...web, healthTtlMs: 5e3 });
+  const instance = await client
+    .discovery("/locks/services")
+    .register({ ...web, healthTtlMs: 15e3 });
   const visit = await client.doubleBarrier("/locks/round", 1).enter();
   const leadership = await client.election("/locks/election").elect();
   const writing = await client.readWriteLock("/locks/prices").write();

@@ -7,17 +7,25 @@ const deadlineMs = 3_000;
 
 /**
  * Asks nodes of which the view knows nothing yet, in turn, without waiting for slow ones. Resolves
- * with the first answer, or rejects with the last error. `addresses` must not be empty.
+ * with the first answer, or rejects with the last error. `addresses` must not be empty. If `signal`
+ * aborts meanwhile, no further node is asked.
  */
 export function firstAnswer<T>(
   clock: Pick<TransportClock, "after">,
   addresses: readonly string[],
   ask: (address: string, deadlineMs: number) => Promise<T>,
+  signal?: AbortSignal,
 ): Promise<T> {
   const left = [...addresses];
   const timers: (() => void)[] = [];
   let open = left.length;
   return new Promise<T>((resolve, reject) => {
+    const onAbort = (): void => {
+      left.length = 0;
+      reject(signal?.reason as Error);
+    };
+    signal?.addEventListener("abort", onAbort, { once: true });
+    timers.push(() => signal?.removeEventListener("abort", onAbort));
     let cancelHedge = (): void => undefined;
     const askNext = (): void => {
       cancelHedge();

@@ -88,6 +88,7 @@ export class DoubleBarrier extends Recipe {
     while (upTo < number) {
       const { value } = await watch.next();
       signal.throwIfAborted();
+      this.context.assertOpen();
       upTo = openedUpTo(value?.text);
     }
     return upTo;
@@ -163,6 +164,14 @@ export class Visit {
     this.path = own.path;
     this.lost = own.lost;
     own.watchOver();
+  }
+
+  /**
+   * Why the znode may still exist after `leave`, or undefined if it does not. See
+   * `HeldLock.releaseError`.
+   */
+  get releaseError(): MeridianError | undefined {
+    return this.#own.releaseError;
   }
 
   /**

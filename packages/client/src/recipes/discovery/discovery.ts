@@ -37,7 +37,8 @@ export interface RegisterOptions extends WaitOptions {
   readonly metadata?: Readonly<Record<string, string>> | undefined;
   /**
    * If no health report arrives for this long, the instance is considered down until the next
-   * report. This keeps hung processes out of the results. By default, health reports do not expire.
+   * report. If the process hangs or is cut off for this long, or for 2 s if that is longer, the
+   * servers remove the instance until it is back. By default, health reports do not expire.
    */
   readonly healthTtlMs?: number | undefined;
 }
@@ -76,9 +77,12 @@ export class Discovery extends Recipe<RenewingContext> {
     using limit = new WaitLimit(runtime, this.path, options);
     limit.signal.throwIfAborted();
     const path = `${this.path}/${instance.service}/${instance.id}`;
-    const node = new PersistentNode(this.context, path, encodeInstance(instance));
+    const { healthTtlMs } = options;
+    // A hung process cannot report that it is down, but it stops renewing its session.
+    const renewing = this.context.renewing.expiringWithin(healthTtlMs ?? Infinity);
+    const node = new PersistentNode({ ...this.context, renewing }, path, encodeInstance(instance));
     await firstCreation(node, limit);
-    return new ServiceRegistration(runtime, node, instance, options.healthTtlMs);
+    return new ServiceRegistration(this.context, node, instance, healthTtlMs);
   }
 
   /** Lists the names of the services that have, or once had, instances. */

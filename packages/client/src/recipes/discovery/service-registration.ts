@@ -1,7 +1,9 @@
+import type { MeridianError } from "@meridian/wire";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
-import type { Runtime } from "../../runtime.ts";
+import { pause } from "../../runtime.ts";
 import type { PersistentNode } from "../membership/persistent-node.ts";
+import type { RecipeContext } from "../recipe-context.ts";
 import type { WaitOptions } from "../waiting/wait-limit.ts";
 import { encodeInstance, type Health, type ServiceInstance } from "./service-instance.ts";
 
@@ -15,21 +17,23 @@ export interface InstanceUpdate {
 
 /** An instance that this client keeps registered until it is deregistered. */
 export class ServiceRegistration implements AsyncDisposable {
-  readonly #runtime: Runtime;
+  readonly #context: RecipeContext;
   readonly #node: PersistentNode;
   readonly #healthTtlMs: number | undefined;
   #instance: ServiceInstance;
   #isOverdue = false;
-  #cancel: () => void = () => undefined;
+  #isDeregistered = false;
+  /** Aborted when the health TTL no longer counts from the last report. */
+  #reported = new AbortController();
 
   /** Use `Discovery.register` instead of calling this constructor. */
   constructor(
-    runtime: Runtime,
+    context: RecipeContext,
     node: PersistentNode,
     instance: ServiceInstance,
     healthTtlMs: number | undefined,
   ) {
-    this.#runtime = runtime;
+    this.#context = context;
     this.#node = node;
     this.#instance = instance;
     this.#healthTtlMs = healthTtlMs;
@@ -59,6 +63,14 @@ export class ServiceRegistration implements AsyncDisposable {
   }
 
   /**
+   * Why the znode may still exist after `deregister`, or undefined if it does not. See
+   * `HeldLock.releaseError`.
+   */
+  get releaseError(): MeridianError | undefined {
+    return this.#node.releaseError;
+  }
+
+  /**
    * Reports the instance's health and resets its health TTL. Resolves when callers can see the
    * report.
    */
@@ -70,6 +82,7 @@ export class ServiceRegistration implements AsyncDisposable {
   async update(update: InstanceUpdate, options: WaitOptions = {}): Promise<void> {
     checkOptions(update, optionNames.instanceUpdate);
     checkOptions(options, optionNames.operation);
+    this.#context.assertOpen();
     const { health = this.#instance.health, metadata = this.#instance.metadata } = update;
     const isSame = health === this.#instance.health && update.metadata === undefined;
     const wasOverdue = this.#isOverdue;
@@ -84,25 +97,35 @@ export class ServiceRegistration implements AsyncDisposable {
    * the end of the session is guaranteed.
    */
   async deregister(): Promise<void> {
-    this.#cancel();
+    this.#stop();
     await this.#node.close();
   }
 
   /** Like `deregister`, but waits at most two seconds if the servers are unreachable. */
   [Symbol.asyncDispose](): Promise<void> {
-    this.#cancel();
+    this.#stop();
     return this.#node[Symbol.asyncDispose]();
+  }
+
+  #stop(): void {
+    this.#isDeregistered = true;
+    this.#reported.abort();
   }
 
   #watchHealth(): void {
     this.#isOverdue = false;
-    this.#cancel();
-    if (this.#healthTtlMs === undefined) return;
-    this.#cancel = this.#runtime.after(this.#healthTtlMs, () => {
-      this.#isOverdue = true;
-      // The persistent node keeps retrying until the change is stored.
-      this.#store({}).catch(() => undefined);
-    });
+    this.#reported.abort();
+    if (this.#healthTtlMs === undefined || this.#isDeregistered) return;
+    this.#reported = new AbortController();
+    // A new report ends the wait. The persistent node keeps retrying until the change is stored.
+    this.#lapse(this.#healthTtlMs, this.#reported.signal).catch(() => undefined);
+  }
+
+  async #lapse(afterMs: number, signal: AbortSignal): Promise<void> {
+    await pause(this.#context.runtime, afterMs, signal);
+    if (signal.aborted || this.#context.scope.isClosed) return;
+    this.#isOverdue = true;
+    await this.#store({});
   }
 
   #store(options: WaitOptions): Promise<void> {

@@ -2,11 +2,13 @@ import { MeridianError } from "@meridian/wire";
 import type { Position } from "../../causality/position.ts";
 import { encodeToken } from "../../causality/token.ts";
 import type { Pipeline } from "../../connection/pipeline.ts";
+import { closed } from "../../connection/request-error.ts";
 import type { Receipt, Stat } from "../../operations/receipt.ts";
 import type { SessionEvent } from "../../options.ts";
 import { pause } from "../../runtime.ts";
 import { tokenOf } from "../fencing/fencing-token.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
+import { Release, type Removal } from "../release.ts";
 import { boundedRelease } from "../waiting/bounded-release.ts";
 import { hasCode, mayPass } from "../waiting/retry.ts";
 
@@ -42,8 +44,10 @@ export class HeldNode {
   readonly #lost = new AbortController();
   readonly #unwatch = new AbortController();
   readonly #unlisten: () => void;
+  readonly #release: Release;
   #cancelWatch: () => void = () => undefined;
   #isLeft = false;
+  #isDeleted = false;
 
   constructor(context: RecipeContext, { path, stat, receipt }: MadeNode) {
     this.#client = context.client;
@@ -55,6 +59,7 @@ export class HeldNode {
     this.#czxid = stat.czxid;
     this.#position = receipt.position;
     this.fencingToken = tokenOf(stat, receipt);
+    this.#release = new Release(context, path, () => this.#delete());
     const listeners = [
       context.client.onSession((event) => {
         if (this.#isEndOfOurs(event)) this.#lose(this.gone());
@@ -98,6 +103,7 @@ export class HeldNode {
 
   /** The error to report once the node is lost. */
   gone(): MeridianError {
+    if (this.#context.scope.isClosed) return closed();
     const when = this.#isTakenOver ? "its zone was taken over" : "its session ended";
     return new MeridianError("SESSION_EXPIRED", `${this.path} was deleted when ${when}`);
   }
@@ -111,26 +117,14 @@ export class HeldNode {
     this.#cancelWatch = runtime.after(watchAfterMs, () => void this.#watch());
   }
 
+  /** Why the node may still exist after `remove` or `dispose`; see `Held.releaseError`. */
+  get releaseError(): MeridianError | undefined {
+    return this.#release.error;
+  }
+
   /** Deletes the node. Resolves when it is gone or its session has ended. Never rejects. */
-  async remove(): Promise<void> {
-    this.#isLeft = true;
-    this.#cancelWatch();
-    this.#unwatch.abort();
-    let isSure = true;
-    while (!this.#lost.signal.aborted && this.#hasSession) {
-      try {
-        // An earlier attempt may have deleted the node, and the path may now belong to another
-        // client.
-        if (!isSure && !(await this.#isThere())) break;
-        await this.#client.delete(this.path);
-        break;
-      } catch (error) {
-        if (!mayPass(error)) break;
-        isSure = false;
-        await pause(this.#context.runtime, retryMs);
-      }
-    }
-    this.leave();
+  remove(): Promise<void> {
+    return this.#release.run();
   }
 
   /** Like `remove`, but waits at most two seconds, for use at the end of a scope. */
@@ -140,10 +134,38 @@ export class HeldNode {
 
   /** Records that the node was deleted deliberately. */
   leave(): void {
+    this.#isDeleted = true;
+    this.#letGo();
+    this.#unlisten();
+  }
+
+  #letGo(): void {
     this.#isLeft = true;
     this.#cancelWatch();
     this.#unwatch.abort();
+  }
+
+  async #delete(): Promise<Removal> {
+    // An earlier attempt may have deleted the node, and the path may now belong to another client.
+    let isSure = !this.#isLeft;
+    this.#letGo();
+    while (!this.#isDeleted && this.mayLive) {
+      try {
+        if (isSure || (await this.#isThere())) await this.#client.delete(this.path);
+        this.leave();
+      } catch (error) {
+        isSure = false;
+        if (hasCode(error, "NO_NODE")) this.leave();
+        else if (hasCode(error, "SESSION_EXPIRED")) break;
+        else if (mayPass(error)) await pause(this.#context.runtime, retryMs);
+        else throw error;
+      }
+    }
     this.#unlisten();
+    if (this.#isDeleted) return "deleted";
+    // A holder that may not watch its node has lost the claim, but the node is still there.
+    if (this.#hasSession && hasCode(this.lost.reason, ...denials)) throw this.lost.reason;
+    return "left to its session";
   }
 
   /**

@@ -1,3 +1,4 @@
+import type { MeridianError } from "@meridian/wire";
 import type { MultiOperation } from "../../options.ts";
 import type { HeldNode } from "./held-node.ts";
 
@@ -46,9 +47,18 @@ export abstract class Held implements AsyncDisposable {
   }
 
   /**
+   * Why the znode may still exist after `release` or the end of an `await using` scope: the
+   * servers' refusal, or an error with the hint "pending" if it will be deleted later. Otherwise
+   * undefined.
+   */
+  get releaseError(): MeridianError | undefined {
+    return this.#node.releaseError;
+  }
+
+  /**
    * Releases the claim, so that the next waiter in the queue can proceed. Resolves when the servers
    * have deleted the znode, or at the latest when the session has ended. Never deletes another
-   * client's znode.
+   * client's znode, and never rejects: see `releaseError`. Every call waits for the same end.
    */
   release(): Promise<void> {
     return this.#node.remove();

@@ -1,4 +1,4 @@
-import { invalidArgument } from "@meridian/wire";
+import { invalidArgument, type MeridianError } from "@meridian/wire";
 import { listed, readable } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
 import type { Stat } from "../../operations/receipt.ts";
@@ -152,6 +152,14 @@ export class OwnMembership implements AsyncDisposable {
   /** Changes the data that other clients see. See `PersistentNode.setData`. */
   setData(data: string | Uint8Array, options: WaitOptions = {}): Promise<void> {
     return this.#node.setData(data, options);
+  }
+
+  /**
+   * Why the znode may still exist after `leave`, or undefined if it does not. See
+   * `HeldLock.releaseError`.
+   */
+  get releaseError(): MeridianError | undefined {
+    return this.#node.releaseError;
   }
 
   /**

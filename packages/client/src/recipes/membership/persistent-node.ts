@@ -11,6 +11,7 @@ import type {
   RenewingContext,
   RenewingSessions,
 } from "../recipe-context.ts";
+import { Release, type Removal } from "../release.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { boundedRelease } from "../waiting/bounded-release.ts";
 import { untilChanged } from "../waiting/node-change.ts";
@@ -66,6 +67,7 @@ export class PersistentNode implements AsyncDisposable {
   readonly #stop = new AbortController();
   readonly #onAbort = (): void => void this.close();
   readonly #unlisten: () => void;
+  readonly #release: Release;
   readonly #running: Promise<void>;
   #waiters: Waiter[] = [];
   #listeners = new Set<(isPresent: boolean) => void>();
@@ -106,6 +108,7 @@ export class PersistentNode implements AsyncDisposable {
       const holder = own.pipelines.holder(own.pipelines.homeOf(path), sessionId);
       if (this.#isEphemeral && holder?.isUsable !== true) this.#lose();
     });
+    this.#release = new Release(own, path, () => this.#delete());
     this.#signal = options.signal;
     this.#signal?.addEventListener("abort", this.#onAbort, { once: true });
     if (this.#signal?.aborted === true) this.#stop.abort();
@@ -136,6 +139,14 @@ export class PersistentNode implements AsyncDisposable {
   }
 
   /**
+   * Why the znode may still exist after `close`, or undefined if it does not. See
+   * `HeldLock.releaseError`.
+   */
+  get releaseError(): MeridianError | undefined {
+    return this.#release.error;
+  }
+
+  /**
    * Changes the data. Resolves when it is stored. A later call supersedes data that has not been
    * stored yet.
    * @throws {MeridianError} DEADLINE after `deadlineMs`, with the hint "pending". Like `signal`, it
@@ -143,6 +154,7 @@ export class PersistentNode implements AsyncDisposable {
    */
   async setData(data: string | Uint8Array, options: WaitOptions = {}): Promise<void> {
     checkOptions(options, optionNames.operation);
+    this.#context.assertOpen();
     if (this.#stop.signal.aborted) throw this.#failure ?? closed(this.#base);
     using limit = new WaitLimit(this.#context.runtime, this.#base, options);
     this.#data = dataBytes(data);
@@ -170,7 +182,7 @@ export class PersistentNode implements AsyncDisposable {
   /**
    * Stops maintaining the znode, and deletes it if it is ephemeral and belongs to this client.
    * Resolves once the znode is deleted, or once its deletion at the end of the session is
-   * guaranteed. Never rejects.
+   * guaranteed. Never rejects: see `releaseError`. Every call waits for the same end.
    */
   async close(): Promise<void> {
     this.#signal?.removeEventListener("abort", this.#onAbort);
@@ -338,21 +350,29 @@ export class PersistentNode implements AsyncDisposable {
     const error = this.#failure ?? closed(this.#base);
     for (const waiter of this.#waiters) waiter.reject(error);
     this.#waiters = [];
+    if (this.#isEphemeral) await this.#release.run();
+    this.#held = undefined;
+  }
+
+  async #delete(): Promise<Removal> {
     const session = this.#pipeline.sessionId;
     const backoff = new Backoff(this.#context.runtime);
-    while (this.#isEphemeral && this.#pipeline.isUsable && this.#pipeline.sessionId === session) {
+    while (this.#pipeline.isUsable && this.#pipeline.sessionId === session) {
       try {
         const found = await this.#find(AbortSignal.any([]));
         // The session may have ended during the wait, and the path may belong to another client.
-        if (found === undefined || this.#pipeline.sessionId !== session) break;
-        await this.#client.delete(found.path, { version: found.stat.version });
-        break;
-      } catch (failure) {
-        if (!mayPass(failure) && !hasCode(failure, "BAD_VERSION")) break;
-        await backoff.wait(failure);
+        if (this.#pipeline.sessionId !== session) break;
+        if (found !== undefined)
+          await this.#client.delete(found.path, { version: found.stat.version });
+        return "deleted";
+      } catch (error) {
+        if (hasCode(error, "NO_NODE")) return "deleted";
+        if (hasCode(error, "SESSION_EXPIRED")) break;
+        if (!mayPass(error) && !hasCode(error, "BAD_VERSION")) throw error;
+        await backoff.wait(error);
       }
     }
-    this.#held = undefined;
+    return "left to its session";
   }
 
   #fail(error: Error): void {

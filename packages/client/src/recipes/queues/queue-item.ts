@@ -1,4 +1,5 @@
 import { MeridianError } from "@meridian/wire";
+import { closed } from "../../connection/request-error.ts";
 import { textOf } from "../../operations/text.ts";
 import type { HeldNode } from "../locks/held-node.ts";
 import type { RenewingSessions } from "../recipe-context.ts";
@@ -51,6 +52,14 @@ export class QueueItem implements AsyncDisposable {
   }
 
   /**
+   * Why the item's claim may still exist after `release`, or undefined if it does not. See
+   * `HeldLock.releaseError`.
+   */
+  get releaseError(): MeridianError | undefined {
+    return this.#claim.releaseError;
+  }
+
+  /**
    * Acknowledges the item as processed and removes it from the queue. Does nothing if it is already
    * acknowledged.
    * @throws {MeridianError} SESSION_EXPIRED when the item is lost and will be redelivered; UNKNOWN
@@ -92,7 +101,6 @@ export class QueueItem implements AsyncDisposable {
    * rejects.
    */
   async release(): Promise<void> {
-    if (this.#isOver) return;
     this.#isOver = true;
     await this.#claim.remove();
   }
@@ -106,7 +114,8 @@ export class QueueItem implements AsyncDisposable {
   }
 
   #gone(isTried: boolean): MeridianError {
-    const message = `${this.path} is no longer held by this client`;
+    const why = this.#renewing.context.scope.isClosed ? `${closed().description}: ` : "";
+    const message = `${why}${this.path} is no longer held by this client`;
     if (!isTried)
       return new MeridianError("SESSION_EXPIRED", `${message}, and will be redelivered`);
     return new MeridianError("UNKNOWN", `${message}, and may have been acknowledged`);

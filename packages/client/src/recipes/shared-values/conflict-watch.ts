@@ -54,6 +54,7 @@ export class ConflictWatch implements AsyncDisposable {
   readonly #resolver: ConflictResolver;
   readonly #options: ConflictWatchOptions;
   readonly #subtree: CachedSubtree;
+  readonly #stop = new AbortController();
 
   /** Use `Meridian.onConflict` instead of calling this constructor. */
   constructor(
@@ -75,6 +76,7 @@ export class ConflictWatch implements AsyncDisposable {
 
   /** Stops resolving conflicts. */
   close(): void {
+    this.#stop.abort();
     this.#subtree.close();
   }
 
@@ -94,19 +96,20 @@ export class ConflictWatch implements AsyncDisposable {
   async #settle(path: string): Promise<void> {
     const backoff = new Backoff(this.#context.runtime);
     const siblings = new Siblings(this.#context, path);
-    for (;;) {
+    const signal = AbortSignal.any([this.#stop.signal, this.#options.signal ?? this.#stop.signal]);
+    while (!signal.aborted) {
       try {
-        const values = await siblings.get();
+        const values = await siblings.get({ signal });
         if (values.length < 2) return;
         await siblings.resolve(await this.#resolver({ path, values }));
         return;
       } catch (error) {
-        if (hasCode(error, "NO_NODE")) return;
+        if (hasCode(error, "NO_NODE") || error === signal.reason) return;
         if (!hasCode(error, "BAD_VERSION") && !mayPass(error)) {
           this.#options.onError?.(error, path);
           return;
         }
-        await backoff.wait(error, this.#options.signal);
+        await backoff.wait(error, signal).catch(() => undefined);
       }
     }
   }

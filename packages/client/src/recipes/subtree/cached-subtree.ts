@@ -2,6 +2,7 @@ import type { ReadConsistency } from "@meridian/routing";
 import { MeridianError } from "@meridian/wire";
 import { type Position, PositionMap } from "../../causality/position.ts";
 import { decodeToken, encodeToken } from "../../causality/token.ts";
+import { closed } from "../../connection/request-error.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import { EventQueue } from "../../watch/event-queue.ts";
@@ -204,7 +205,7 @@ export class CachedSubtree implements AsyncIterable<SubtreeChange>, AsyncDisposa
       this.#run(resolve).then(
         () => {
           this.#end(undefined);
-          reject(this.#refusal ?? closed(this.path));
+          reject(this.#refusal ?? this.#closed());
         },
         (error: unknown) => {
           this.#end(error as MeridianError);
@@ -349,9 +350,17 @@ export class CachedSubtree implements AsyncIterable<SubtreeChange>, AsyncDisposa
     }
   }
 
+  #closed(): MeridianError {
+    const what = `the cache of ${this.path}`;
+    const why = this.#context.scope.isClosed
+      ? `${closed().description}: ${what}`
+      : `${what} was closed and`;
+    return new MeridianError("STALE", `${why} is no longer kept up to date`);
+  }
+
   #end(error: MeridianError | undefined): void {
     if (this.#stop.signal.aborted) return;
-    this.#refusal = error ?? closed(this.path);
+    this.#refusal = error ?? this.#closed();
     this.#failure = error;
     this.#options.signal?.removeEventListener("abort", this.#onAbort);
     this.#freshness.stop();
@@ -368,11 +377,4 @@ function isLastOfTransaction({ position, resumeFrom }: WatchEvent): boolean {
     if (cluster !== position.cluster) return false;
     return incarnation === position.incarnation && index >= position.index;
   });
-}
-
-function closed(path: string): MeridianError {
-  return new MeridianError(
-    "STALE",
-    `the cache of ${path} was closed and is no longer kept up to date`,
-  );
 }

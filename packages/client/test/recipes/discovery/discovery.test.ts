@@ -75,6 +75,44 @@ test("an instance that does not say how it is counts as down until it does", asy
   expect(await runtime.until(discovery.find("web"))).toHaveLength(1);
 });
 
+test.each([
+  [50, 2_000],
+  [4_200, 5_000],
+  [60_000, 20_000],
+  [undefined, 20_000],
+])(
+  "with a health TTL of %s ms, the servers drop a hung instance after %i ms",
+  async (healthTtlMs, timeoutMs) => {
+    const scene = await recipeScene(1);
+    const { fleet, path } = scene;
+    const client = clientOf(scene, 0);
+    const own = await fleet.runtime.until(client.discovery(path).register({ ...web, healthTtlMs }));
+    const lock = await fleet.runtime.until(client.lock(`${path}-lock`).acquire());
+    const hellos = [...fleet.servers.values()].flatMap((server) => server.hellos);
+    const timeoutOf = (node: string): number | undefined => {
+      const owner = fleet.cluster("global").nodes.get(node)?.stat.ephemeralOwner;
+      return hellos.find(({ sessionId }) => sessionId === owner)?.timeoutMs;
+    };
+    expect([timeoutOf(own.path), timeoutOf(lock.path)]).toEqual([timeoutMs, 20_000]);
+  },
+);
+
+test("an instance that has hung returns as down, until it reports again", async () => {
+  const scene = await recipeScene(2);
+  const { fleet, path } = scene;
+  const { runtime } = fleet;
+  const { told } = await viewed(scene);
+  const discovery = clientOf(scene, 1).discovery(path);
+  const own = await runtime.until(discovery.register({ ...web, id: "a", healthTtlMs: 2_000 }));
+  await runtime.run(100);
+  expireOwner(scene, own.path);
+  runtime.stall(3_000);
+  await runtime.run(1_000);
+  await runtime.until(own.report("up"));
+  await runtime.run(50);
+  expect(told).toEqual(["added a up", "removed a up", "added a down", "changed a up"]);
+});
+
 test("an instance comes back after the end of its session, as it was last", async () => {
   const scene = await recipeScene(2);
   const { fleet, path } = scene;
