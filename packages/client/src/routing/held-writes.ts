@@ -1,15 +1,14 @@
-import { type Allowance, mayResend } from "@meridian/routing";
+import { mayResend } from "@meridian/routing";
 import type { MeridianError } from "@meridian/wire";
 import { pause, type Runtime } from "../runtime.ts";
+import { allowanceOf, type CallBounds } from "./moves.ts";
 
 /** A write whose path currently has no owning cluster. */
-export interface HeldWrite {
+export interface HeldWrite extends CallBounds {
   /** The write's position in the client's submission order. */
   readonly order: number;
-  readonly deadlineAtMs: number;
   /** Approximate size in bytes. */
   readonly bytes: number;
-  readonly signal: AbortSignal | undefined;
   /** Fails the write because no owner was found. */
   readonly giveUp: (cause: MeridianError) => void;
 }
@@ -214,9 +213,4 @@ export class WriteLine<Write extends HeldWrite> {
   get #pauseMaxMs(): number {
     return this.#cause.retryAfterMs > 0 ? namedPauseMaxMs : pauseMaxMs;
   }
-}
-
-/** What the caller of a write allows now. */
-export function allowanceOf({ deadlineAtMs, signal }: HeldWrite, runtime: Runtime): Allowance {
-  return { nowMs: runtime.nowMs(), deadlineAtMs, hasLeft: signal?.aborted === true };
 }

@@ -1,9 +1,11 @@
 import {
   defaultConsistency,
+  mayResend,
   originsOf,
   quorumOf,
   settlingMsMax,
   type Step,
+  type Trail,
   withChildOrigins,
 } from "@meridian/routing";
 import { invalidArgument, MeridianError, Tier } from "@meridian/wire";
@@ -15,6 +17,7 @@ import type { Answer } from "../operations/result.ts";
 import { pause } from "../runtime.ts";
 import type { Failover } from "./failover.ts";
 import { type Attempt, Hedging } from "./hedging.ts";
+import { allowanceOf, stepAfterMove } from "./moves.ts";
 import { readQuorum } from "./quorum-query.ts";
 import type { Outcome } from "./quorum-read.ts";
 import { errorAt, passedOn, reasonOf, unanswered, unheld, unowned, worse } from "./route-errors.ts";
@@ -22,8 +25,8 @@ import type { Reading, RouterContext } from "./router-context.ts";
 import { submitUntil } from "./submission.ts";
 import type { Owners } from "./write-router.ts";
 
-/** Maximum number of steps that a read adds to its plan, because a cluster redirects it. */
-const redirectsMax = 3;
+/** Maximum number of steps that a read repeats, because their session has expired. */
+const repeatsMax = 3;
 /**
  * Backoff while clusters disagree about the owner of a path, because a zone change takes time to
  * propagate.
@@ -80,7 +83,7 @@ export class ReadRunner {
     this.#submit(first, policy, reading, limits, settle);
   }
 
-  /** Gives the clusters time to agree on an owner. Returns false when the deadline has passed. */
+  /** Gives the clusters time to agree on an owner. Returns whether the read may go on. */
   async #disagree(
     pauseMs: number,
     deadlineAtMs: number,
@@ -90,7 +93,7 @@ export class ReadRunner {
     void this.#context.refreshTopology();
     const waitMs = Math.min(pauseMs * (0.5 + runtime.random() / 2), deadlineAtMs - runtime.nowMs());
     if (waitMs > 0) await pause(runtime, waitMs, signal).catch(() => undefined);
-    return runtime.nowMs() < deadlineAtMs && signal?.aborted !== true;
+    return mayResend(allowanceOf({ deadlineAtMs, signal }, runtime));
   }
 
   /**
@@ -186,7 +189,9 @@ export class ReadRunner {
     const owner = this.#failover.clusterOf(policy);
     let open = steps;
     let failure: MeridianError | undefined;
-    let redirects = redirectsMax;
+    let trail: Trail | undefined;
+    let repeats = 0;
+    const call = { deadlineAtMs, signal: reading.signal };
     for (let step = open[0]; step !== undefined; step = open[0]) {
       open = open.slice(1);
       const limits = this.#limitsOf(1 + open.length + behind, deadlineAtMs, policy);
@@ -198,24 +203,19 @@ export class ReadRunner {
       }
       const error = errorAt(step, outcome.error ?? unanswered());
       failure = worse(failure, error);
-      if (!passedOn.has(error.code) || reading.signal?.aborted === true) break;
-      if (runtime.nowMs() >= deadlineAtMs) break;
-      const again = redirects > 0 ? this.#redirected(error, step) : undefined;
-      if (again === undefined) continue;
-      redirects -= 1;
-      open = [again, ...open];
+      if (!passedOn.has(error.code) || !mayResend(allowanceOf(call, runtime))) break;
+      if (error.code === "SESSION_EXPIRED" && repeats < repeatsMax) {
+        repeats += 1;
+        open = [step, ...open];
+      }
+      if (!isMove(error, step)) continue;
+      const next = stepAfterMove(error, { cluster: clusterOf(step), trail }, call, this.#context);
+      // The other steps may serve the read. `readUntil` waits only after the last.
+      if (next.kind !== "go") continue;
+      trail = next.trail;
+      open = [{ ...step, destination: { kind: "cluster", cluster: next.cluster } }, ...open];
     }
     return failure ?? unheld(reading.path);
-  }
-
-  /** The step to try after a step was sent to the wrong cluster. */
-  #redirected(error: MeridianError, step: Step): Step | undefined {
-    if (error.code === "SESSION_EXPIRED") return step;
-    if (error.code !== "MOVED" || step.acceptsMirror === true) return undefined;
-    void this.#context.refreshTopology();
-    const cluster = error.hint;
-    if (!this.#context.directory().has(cluster)) return undefined;
-    return { destination: { kind: "cluster", cluster }, consistency: step.consistency };
   }
 
   /** Sends a request to one destination. Never rejects. */
@@ -253,7 +253,7 @@ export class ReadRunner {
     if (movedFrom !== undefined && !isOfOwner) {
       submission.settle = this.#unlessOutdated(policy, origins, settle);
     }
-    const here = step.destination.kind === "cluster" ? step.destination.cluster : "";
+    const here = clusterOf(step);
     if (!isOfOwner && reading.origins === undefined && this.#context.token.hasOther(here)) {
       const homes = submission.origins.filter((it) => it !== movedFrom);
       submission.settle = this.#unlessRezoned(homes, submission.settle, (all) => {
@@ -349,6 +349,16 @@ interface StepLimits {
 interface Begun {
   readonly steps: readonly Step[];
   readonly outcome: Outcome;
+}
+
+/** The cluster that a step asks, or "" for the edges or any other region. */
+function clusterOf({ destination }: Step): string {
+  return destination.kind === "cluster" ? destination.cluster : "";
+}
+
+/** Whether a refusal reports a move. A region also says MOVED to leave a read to the owner. */
+function isMove({ code }: MeridianError, { acceptsMirror }: Step): boolean {
+  return code === "MOVED" && acceptsMirror !== true;
 }
 
 function longer(pauseMs: number): number {

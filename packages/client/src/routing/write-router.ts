@@ -1,11 +1,12 @@
-import { mayResend, nextStep, type Patience, type Trail } from "@meridian/routing";
+import { mayResend, type Trail } from "@meridian/routing";
 import { MeridianError } from "@meridian/wire";
 import { mayHold, type ZonePolicy } from "@meridian/zones";
 import type { Settle } from "../connection/pending-request.ts";
 import { type DraftRequest, requestBytes } from "../operations/request.ts";
 import { type Answer, multiError } from "../operations/result.ts";
 import type { EventualWrite, Failover } from "./failover.ts";
-import { allowanceOf, type Attempted } from "./held-writes.ts";
+import type { Attempted } from "./held-writes.ts";
+import { allowanceOf, stepAfterMove } from "./moves.ts";
 import { writeEither } from "./provisional-write.ts";
 import { isUnavailable, reasonOf, unanswered, unowned } from "./route-errors.ts";
 import type { RouterContext } from "./router-context.ts";
@@ -33,8 +34,6 @@ export interface Owners {
 
 /** Maximum extension of a write's default deadline while large requests are being transferred. */
 const extensionMsMax = 60_000;
-/** A write waits for an owner until its deadline. */
-const patience: Patience = { waitMs: Infinity };
 
 /** Sends each write to the cluster that takes it. The writes to one zone stay in order. */
 export class WriteRouter {
@@ -161,11 +160,7 @@ export class WriteRouter {
     isAlone: boolean,
     trail: Trail | undefined,
   ): void {
-    const context = this.#context;
-    void context.refreshTopology();
-    const allowance = allowanceOf(write, context.runtime);
-    const attempt = { ...allowance, cluster, trail, sinceMs: allowance.nowMs, patience };
-    const step = nextStep(error, attempt, context.directory());
+    const step = stepAfterMove(error, { cluster, trail }, write, this.#context);
     if (write.onUnowned === undefined) {
       this.#lines.hold(write, error, step.kind === "go" ? step.cluster : undefined);
     } else if (step.kind === "go" && isAlone) {

@@ -2,7 +2,8 @@ import { mayResend } from "@meridian/routing";
 import { MeridianError } from "@meridian/wire";
 import type { ConnectionLimits } from "../connection/pipeline-context.ts";
 import type { Runtime } from "../runtime.ts";
-import { allowanceOf, type HeldWrite, type LineOptions, WriteLine } from "./held-writes.ts";
+import { type HeldWrite, type LineOptions, WriteLine } from "./held-writes.ts";
+import { allowanceOf } from "./moves.ts";
 import { SentWrites } from "./sent-writes.ts";
 
 /** A write and its destination. */

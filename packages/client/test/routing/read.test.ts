@@ -300,6 +300,28 @@ test("while clusters name each other as a path's owner, reads and writes wait", 
   expect(asked.length).toBeLessThan(80);
 });
 
+test("a read asks each of two clusters that name each other once, and then pauses", async () => {
+  const { fleet, client } = await seeded();
+  const { runtime } = fleet;
+  const askedAtMs: number[] = [];
+  disagree(fleet, Infinity);
+  for (const server of fleet.select(({ script }) => script !== undefined)) {
+    const { script } = server;
+    server.script = (...given) => {
+      if (given[0].get !== undefined) askedAtMs.push(runtime.nowMs());
+      return script?.(...given);
+    };
+  }
+  const read = client.get("/regions/eu-west/a", { consistency: "strict", deadlineMs: 5_000 });
+  await runtime.until(codeOf(read));
+  // The last pauses are half a second or more, far above any round trip.
+  const lastPauses = askedAtMs.flatMap((atMs, at) => {
+    return atMs - (askedAtMs[at - 1] ?? atMs) >= 500 ? [at] : [];
+  });
+  const [first = 0, second = 0] = lastPauses.slice(-2);
+  expect(second - first).toBe(2);
+});
+
 test("clusters that do not come to agree are unavailable at the deadline, not before", async () => {
   const { fleet, client } = await seeded();
   const { runtime } = fleet;

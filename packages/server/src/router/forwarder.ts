@@ -1,3 +1,4 @@
+import type { PositionMap } from "@meridian/client/rules";
 import {
   type Attempt,
   type Clock,
@@ -191,6 +192,13 @@ export function forwardedCall(
 /** The code of a reply's error; undefined if the operation succeeded. */
 export function codeOf({ response: { error } }: Reply): MeridianErrorCode | undefined {
   return error && errorCodeName(error.code ?? 0);
+}
+
+/** Advances positions to the state that a reply reflects. */
+export function cover(seen: PositionMap, { response, servedBy }: Reply): void {
+  const { index = 0, positions = [] } = response;
+  if (index > 0) seen.add(servedBy.cluster ?? "", servedBy.incarnation ?? 0, index);
+  for (const it of positions) seen.add(it.cluster ?? "", it.incarnation ?? 0, it.index ?? 0);
 }
 
 /** Whether a cluster did not take an operation, because it has no leader or was not reached. */

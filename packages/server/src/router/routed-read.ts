@@ -6,7 +6,6 @@ import {
   readQuorum,
 } from "@meridian/client/rules";
 import {
-  type Allowance,
   localSteps,
   originsOf,
   ownerOf,
@@ -14,29 +13,15 @@ import {
   readSteps,
   settlingMsMax,
   type Step,
+  type Trail,
   withChildOrigins,
 } from "@meridian/routing";
-import type { Clock, UnaryOperation } from "@meridian/serving";
 import type { ZonePolicy } from "@meridian/tree";
 import { Consistency, ExecuteResponse, type IRequest, MeridianError } from "@meridian/wire";
-import { codeOf, type Forwarder, type Reply, type Sending } from "./forwarder.ts";
-import type { Hop, NodeView } from "./node-view.ts";
+import { codeOf, cover, type Reply } from "./forwarder.ts";
+import type { Hop } from "./node-view.ts";
 import { levelNumbers, levelOf } from "./operation.ts";
-
-/** What one pass over the clusters that can serve an operation works with. */
-export interface Pass {
-  readonly operation: UnaryOperation;
-  readonly path: string;
-  readonly policy: ZonePolicy;
-  /** The positions of the caller's token. A quorum read adds those of all its votes. */
-  readonly seen: PositionMap;
-  readonly view: NodeView;
-  readonly forwarder: Forwarder;
-  readonly clock: Clock;
-  readonly signal: Sending["signal"];
-  /** See `Caller`. */
-  readonly needsOwner: boolean | undefined;
-}
+import { type Pass, stepAfterMove } from "./pass.ts";
 
 /** Maximum wait for any step but the last, whose data is fresher. */
 const stepMsMax = 2_000;
@@ -82,11 +67,12 @@ function ownLeader(steps: readonly Step[], { view }: Pass, level: string): reado
   return isAsked ? [{ cluster: undefined, consistency: "strict" }] : [];
 }
 
+/** Asks the hops in order. An owner that one of them names, and that is not among them, is next. */
 async function readAlong(hops: readonly Hop[], pass: Pass): Promise<Reply> {
-  const { operation, policy, view, forwarder, clock } = pass;
+  const { operation, policy, forwarder, clock } = pass;
   const after = awaitedBy(pass);
   const open = [...hops];
-  const asked = new Set(hops.map(({ cluster }) => cluster));
+  let trail: Trail | undefined;
   let failure: Reply | undefined;
   for (let hop = open.shift(); hop !== undefined; hop = open.shift()) {
     const leftMs = operation.deadlineAtMs - clock.nowMs();
@@ -100,10 +86,13 @@ async function readAlong(hops: readonly Hop[], pass: Pass): Promise<Reply> {
     if (code === undefined || code === "RESIDENCY_DENIED" || !passedOn.has(code)) return reply;
     // Data that is too old says more than a cluster that does not answer.
     if (failure === undefined || codeOf(failure) !== "STALE") failure = reply;
-    const owner = code === "MOVED" ? (reply.response.error?.hint ?? "") : "";
-    if (!view.directory.has(owner) || asked.has(owner)) continue;
-    asked.add(owner);
-    open.unshift({ cluster: owner, consistency: hop.consistency });
+    if (code !== "MOVED") continue;
+    const step = stepAfterMove(reply.response.error, { cluster: hop.cluster ?? "", trail }, pass);
+    // The other hops may serve the read. The router waits or gives up only after the last.
+    if (step.kind !== "go") continue;
+    trail = step.trail;
+    if (hops.some(({ cluster }) => cluster === step.cluster)) continue;
+    open.unshift({ cluster: step.cluster, consistency: hop.consistency });
   }
   const message = `no known region holds ${pass.path}`;
   return failure ?? forwarder.refused({ code: "REGION_UNAVAILABLE", message });
@@ -165,17 +154,4 @@ function ask(
   const asked = after.length === 0 ? request : { ...request, after: [...request.after, ...after] };
   const sending = { isRead: true, isRepeatable: true, signal };
   return forwarder.ask(cluster, { ...operation, request: asked, deadlineAtMs }, sending);
-}
-
-/** Advances positions to the state that a reply reflects. */
-export function cover(seen: PositionMap, { response, servedBy }: Reply): void {
-  const { index = 0, positions = [] } = response;
-  if (index > 0) seen.add(servedBy.cluster ?? "", servedBy.incarnation ?? 0, index);
-  for (const it of positions) seen.add(it.cluster ?? "", it.incarnation ?? 0, it.index ?? 0);
-}
-
-/** What the caller of an operation allows now. */
-export function allowanceOf({ operation, clock, signal }: Pass): Allowance {
-  const hasLeft = operation.isGone?.() ?? signal().aborted;
-  return { nowMs: clock.nowMs(), deadlineAtMs: operation.deadlineAtMs, hasLeft };
 }

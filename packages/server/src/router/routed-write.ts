@@ -5,7 +5,7 @@ import { mayHold } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import { codeOf, isUnavailable, type Reply } from "./forwarder.ts";
 import { isConditional } from "./operation.ts";
-import { allowanceOf, type Pass } from "./routed-read.ts";
+import { allowanceOf, type Pass } from "./pass.ts";
 
 /**
  * Offers a write to the clusters that may take it, until one does. It never reaches a second

@@ -6,14 +6,7 @@ import {
   rootDeadlineMs,
   withZoneRoots,
 } from "@meridian/client/rules";
-import {
-  mayResend,
-  nextStep,
-  type NextStep,
-  originsOf,
-  ownerOf,
-  type Patience,
-} from "@meridian/routing";
+import { mayResend, type NextStep, originsOf, ownerOf } from "@meridian/routing";
 import {
   type Clock,
   type Refusal,
@@ -31,21 +24,24 @@ import {
   MeridianError,
   Response,
 } from "@meridian/wire";
-import { codeOf, type Forwarder, isUnavailable, type Reply, type RouterWays } from "./forwarder.ts";
+import {
+  codeOf,
+  cover,
+  type Forwarder,
+  isUnavailable,
+  type Reply,
+  type RouterWays,
+} from "./forwarder.ts";
 import type { NodeView } from "./node-view.ts";
 import { type Subject, subjectOf } from "./operation.ts";
+import { allowanceOf, type Pass, patience, stepAfterMove } from "./pass.ts";
 import { refusalToken } from "./refusal-token.ts";
-import { allowanceOf, cover, type Pass, readOnce } from "./routed-read.ts";
+import { readOnce } from "./routed-read.ts";
 import { hasRequestId, writeOnce } from "./routed-write.ts";
 
 /** What follows a pass. An outage ends a call's trail through a move. */
 type PassStep = NextStep | { readonly kind: "wait"; readonly untilMs: number; trail?: undefined };
 
-/**
- * How long a call waits for another cluster to come back, or for a zone to finish its move. It
- * waits less long while clusters name each other as the owner, since a new table spreads quickly.
- */
-const patience: Patience = { waitMs: 10_000, disputeMs: 3_000 };
 /** Time kept back from the caller's deadline, so that a refusal still reaches it. */
 const marginMsMax = 250;
 
@@ -132,7 +128,8 @@ export class Router {
     const clock = this.#clock;
     const signal = (): AbortSignal => caller.signal;
     const subject = subjectOf(given.request);
-    const leftMs = given.deadlineAtMs - clock.nowMs();
+    const sinceMs = clock.nowMs();
+    const leftMs = given.deadlineAtMs - sinceMs;
     const deadlineAtMs = given.deadlineAtMs - Math.min(marginMsMax, leftMs / 10);
     const operation = { ...given, deadlineAtMs };
     // This node words the refusal of a malformed path, and of any path until it knows the zones.
@@ -146,14 +143,13 @@ export class Router {
     }
     const [path = "/"] = subject.paths;
     const { needsOwner } = caller;
-    const pass = { operation, path, seen, view, forwarder, clock, signal, needsOwner };
+    const pass = { operation, path, seen, view, forwarder, clock, sinceMs, signal, needsOwner };
     return this.#persist(subject, pass);
   }
 
   /** Repeats passes over the clusters for as long as waiting may help. */
   async #persist(subject: Subject, given: Omit<Pass, "policy">): Promise<Reply> {
-    const { operation, path, view, clock } = given;
-    const sinceMs = clock.nowMs();
+    const { operation, path, view, sinceMs } = given;
     let doubt: Reply | undefined;
     let step: PassStep | undefined;
     let retry: Retry | undefined;
@@ -167,7 +163,7 @@ export class Router {
       if (cause === "doubt") doubt = reply;
       step =
         cause === "move"
-          ? stepAfter(reply, subject, pass, { step, sinceMs })
+          ? stepAfter(reply, subject, pass, step)
           : { kind: "wait", untilMs: Math.min(operation.deadlineAtMs, sinceMs + patience.waitMs) };
       if (step.kind === "go") continue;
       retry ??= this.#liveness.retry();
@@ -230,15 +226,13 @@ function stepAfter(
   { response, servedBy }: Reply,
   { kind }: Subject,
   pass: Pass,
-  { step, sinceMs }: { step: PassStep | undefined; sinceMs: number },
+  step: PassStep | undefined,
 ): NextStep {
-  const { hint = "", retryAfterMs = 0 } = response.error ?? {};
   // A read has already asked each owner that was named on its way.
-  const refusal = { hint: kind === "write" ? hint : "", retryAfterMs };
+  const refusal = kind === "write" ? response.error : { ...response.error, hint: "" };
   const cluster = step?.kind === "go" ? step.cluster : (servedBy.cluster ?? "");
   const trail = step?.kind === "fail" ? undefined : step?.trail;
-  const attempt = { ...allowanceOf(pass), cluster, trail, sinceMs, patience };
-  return nextStep(refusal, attempt, pass.view.directory);
+  return stepAfterMove(refusal, { cluster, trail }, pass);
 }
 
 /** Pauses, unless that could last until `untilMs`. Returns whether the call may be sent again. */
