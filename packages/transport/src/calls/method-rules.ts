@@ -32,7 +32,7 @@ type ServiceName = {
 }[keyof Wire];
 
 /** A row for each method of each generated service. */
-export type MethodRules = {
+type MethodRules = {
   readonly [Service in ServiceName]: Readonly<Record<keyof Wire[Service], MethodRule>>;
 };
 

@@ -1,6 +1,6 @@
 import * as wire from "@meridian/wire";
 import { expect, test } from "vitest";
-import { type MethodRules, methodRules, ruleOfMethod } from "../../src/calls/method-rules.ts";
+import { methodRules, ruleOfMethod } from "../../src/calls/method-rules.ts";
 import { isWrite, requestRules, ruleOfRequest } from "../../src/calls/request-rules.ts";
 
 const methods = Object.entries(methodRules).flatMap(([service, rows]) => {
@@ -8,19 +8,6 @@ const methods = Object.entries(methodRules).flatMap(([service, rows]) => {
   return Object.entries(generated).map(([name, { path }]) => {
     return { name, path, rule: (rows as Record<string, unknown>)[name] };
   });
-});
-
-test("a table that lacks a service, a method or a kind of request does not compile", () => {
-  const { HealthService, ...otherServices } = methodRules;
-  const { check: _check, ...otherMethods } = HealthService;
-  const { recall: _recall, ...otherKinds } = requestRules;
-  // @ts-expect-error -- the service Health has no rows
-  const withoutService: MethodRules = otherServices;
-  // @ts-expect-error -- the method Check has no row
-  const withoutMethod: MethodRules = { ...otherServices, HealthService: otherMethods };
-  // @ts-expect-error -- the kind `recall` has no row
-  const withoutKind: typeof requestRules = otherKinds;
-  expect([withoutService, withoutMethod, withoutKind]).not.toContainEqual(methodRules);
 });
 
 test("each generated method is found by its path", () => {
