@@ -91,6 +91,35 @@ test("streams that take over at the same time are never welcomed under one numbe
   expect(new Set(numbers).size).toBe(numbers.length);
 });
 
+test("a stream keeps the session if the log first has an attempt under its number", async () => {
+  const { scene, names } = await started(72);
+  const [leader = "", first = "", second = ""] = names;
+  await new SessionClient(scene, "first", 7).open(leader);
+  scene.link([second], [leader, first], { delayMs: 100 });
+  const abandoned = new SessionClient(scene, "abandoned", 7);
+  const next = new SessionClient(scene, "next", 7);
+  abandoned.connect(first);
+  next.connect(second);
+  await scene.run(1_000);
+  expect([abandoned.isOpen, next.isOpen]).toEqual([false, true]);
+});
+
+test("a stream that has ended before it reached the log takes no session over", async () => {
+  const { scene, names } = await started(73);
+  const [leader = "", first = "", second = ""] = names;
+  await new SessionClient(scene, "first", 7).takesOver().open(leader);
+  await scene.run(100);
+  scene.link([first], [leader, second], { cut: true });
+  const client = new SessionClient(scene, "client", 7).takesOver();
+  client.connect(first);
+  await scene.run(10);
+  await client.open(second);
+  await scene.run(1_500);
+  scene.heal();
+  await scene.run(3_000);
+  expect(client.isOpen).toBe(true);
+});
+
 test("a goodbye that the log did not take is not confirmed", async () => {
   const { scene, group, names } = await started(71);
   const [, first = ""] = names;

@@ -22,8 +22,12 @@ export interface Holding {
 export interface HolderOptions {
   /** Generates a random number that identifies a log entry. */
   readonly drawNumber: () => number;
-  /** Submits a command to the log. */
-  readonly submit: (operation: Operation, done: (outcome: WriteOutcome) => void) => void;
+  /** Submits a command to the log. It is not sent, or sent again, once `isDropped` holds. */
+  readonly submit: (
+    operation: Operation,
+    done: (outcome: WriteOutcome) => void,
+    isDropped: () => boolean,
+  ) => void;
   /** Returns the refusal to send when the log is not accepting commands. */
   readonly noLeader: () => Refusal;
 }
@@ -32,6 +36,8 @@ interface Holder<Stream> {
   readonly stream: Stream;
   /** Ticket of the log entry that announces this stream to all members. */
   readonly ticket: number;
+  /** Whether that entry has yet to be applied. */
+  isPending: boolean;
 }
 
 /**
@@ -76,7 +82,7 @@ export class SessionHolders<Stream extends Holding> {
       return false;
     }
     const ticket = this.#options.drawNumber();
-    this.#holders.set(session, { stream, ticket });
+    this.#holders.set(session, { stream, ticket, isPending: !isFirst });
     older?.farewell(movedFrom(older, attachment));
     if (isFirst) onKnown?.();
     else this.#tell(stream, { kind: "attach-session", session, attachment, ticket }, onKnown);
@@ -88,27 +94,40 @@ export class SessionHolders<Stream extends Holding> {
     if (this.get(stream.session) === stream) this.#holders.delete(stream.session);
   }
 
-  /** Handles an applied entry that records which stream holds a session. */
+  /**
+   * Handles an applied entry that records which stream holds a session.
+   *
+   * A door keeps its stream's number when it leaves one member for the next, so the log can have
+   * both attempts under one number. The later entry holds the session. That does not apply to a
+   * number that this node has chosen, which another connection of the client may have too.
+   */
   onAttached({ session, attachment, ticket }: Attached): void {
     const holder = this.#holders.get(session);
-    if (holder === undefined || holder.ticket === ticket) return;
-    const { stream } = holder;
-    // The entry is either a write from this stream or older than this stream.
-    if (stream.attachment > attachment || (ticket === 0 && stream.attachment === attachment))
+    if (holder === undefined) return;
+    if (holder.ticket === ticket) {
+      holder.isPending = false;
       return;
+    }
+    const { stream, isPending } = holder;
+    // An entry without a ticket is a write from this stream.
+    const isHarmless = ticket === 0 || (isPending && !stream.takesOver);
+    if (stream.attachment > attachment || (stream.attachment === attachment && isHarmless)) return;
     stream.farewell(movedFrom(stream, attachment));
   }
 
   /** Announces to all members that a stream now holds its session. */
   #tell(stream: Stream, operation: Operation, onKnown?: () => void): void {
     const { submit, noLeader } = this.#options;
-    submit(operation, (outcome) => {
-      if (this.get(stream.session) !== stream) return;
+    // The entry of a stream that has ended would take the session from its successor.
+    const hasEnded = (): boolean => this.get(stream.session) !== stream;
+    const done = (outcome: WriteOutcome): void => {
+      if (hasEnded()) return;
       if (outcome.kind !== "applied") return stream.farewell(noLeader());
       const { result } = outcome.applied;
       if (result.kind === "failed") stream.farewell(result);
       else onKnown?.();
-    });
+    };
+    submit(operation, done, hasEnded);
   }
 }
 

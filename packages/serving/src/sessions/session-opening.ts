@@ -62,7 +62,7 @@ export class SessionOpening {
     this.#limits = limits;
     this.#holders = new SessionHolders({
       drawNumber: () => writes.drawNumber(),
-      submit: (operation, done) => writes.submit(operation, done),
+      submit: (operation, done, isDropped) => writes.submit(operation, done, isDropped),
       noLeader: () => noLeader(member),
     });
     this.#redirects = new Redirects(clock, random);

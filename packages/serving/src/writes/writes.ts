@@ -389,9 +389,13 @@ export class Writes {
   }
 
   /** Submits one of the node's own commands to the log, such as opening a session. */
-  submit(operation: Operation, done: (outcome: WriteOutcome) => void): void {
+  submit(
+    operation: Operation,
+    done: (outcome: WriteOutcome) => void,
+    isDropped?: UnnumberedWrite["isDropped"],
+  ): void {
     const deadlineAtMs = this.#clock.nowMs() + defaultDeadlineMs;
-    if (this.#submit({ operation }, deadlineAtMs, done) !== undefined)
+    if (this.#submit({ operation, isDropped }, deadlineAtMs, done) !== undefined)
       done({ kind: "unavailable" });
   }
 
