@@ -92,6 +92,8 @@ export class ClusterStream {
   #detach: () => void = () => undefined;
   /** Why the latest member did not open the session. */
   #refusal: IError | undefined = silent.toWire();
+  /** Whether this round of hellos has left a member without waiting for its answer. */
+  #hasLeftMember = false;
   readonly #open = new Map<number, Open>();
   /** Unanswered writes, oldest first. */
   readonly #writes: Open[] = [];
@@ -126,7 +128,7 @@ export class ClusterStream {
     this.#isAlone = options.isAlone ?? false;
     const follow = retryOf(options, "move");
     this.#next = { send: retryOf(options), attach: retryOf(options), follow };
-    this.#attach(options.hello, 0);
+    this.#attach(options.hello, options.clock.nowMs());
   }
 
   /** Queues a request and takes ownership of it. `flush` sends it. */
@@ -201,16 +203,30 @@ export class ClusterStream {
     this.#stream?.close();
   }
 
-  /** Offers a hello to the members, round after round until `untilMs`. */
-  #attach(hello: Encodable<IHello>, untilMs: number): void {
+  /** Offers a hello to the members, round after round. The first round began at `sinceMs`. */
+  #attach(hello: Encodable<IHello>, sinceMs: number): void {
     if (this.#isOver) return;
+    this.#hasLeftMember = false;
     this.#options
       .way((node, signal) => this.#greet(node, hello, signal), this.#isAlone)
       .catch((error: unknown) => {
         if (!(error instanceof MeridianError)) this.#fail(error);
-        else if (this.#options.clock.nowMs() >= untilMs) this.#end(this.#refusal);
-        else this.#next.attach.later(() => this.#attach(hello, untilMs));
+        else if (this.#options.clock.nowMs() - sinceMs >= this.#patienceMs)
+          this.#end(this.#refusal);
+        else this.#next.attach.later(() => this.#attach(hello, sinceMs));
       });
+  }
+
+  /**
+   * The time within which another round may begin. A new stream normally gets one round, so that
+   * its client can try another door. But a member that the door has left during an election has
+   * refused nothing. Unless the door is cut off, it then goes on while a client waits in silence.
+   */
+  get #patienceMs(): number {
+    const timeoutMs = this.welcome?.timeoutMs ?? this.#options.hello.timeoutMs ?? 0;
+    if (this.#hasLeftMember && this.#node?.isClusterReachable?.() === true)
+      return (2 * timeoutMs) / 3;
+    return this.welcome === undefined ? 0 : timeoutMs / 3;
   }
 
   /** A read that is sent again must not see a later write of the session. */
@@ -228,13 +244,13 @@ export class ClusterStream {
    * client keeps the session.
    */
   #resume(): void {
-    const { attachment, timeoutMs = 0 } = this.welcome ?? {};
+    const { attachment } = this.welcome ?? {};
     this.#isAttached = false;
     this.#detach();
     this.#refused = [];
     this.#unsent = [...this.#open.values()].map(({ request }) => request);
     const hello = { ...this.#options.hello, create: false, takesOver: false, attachment };
-    this.#attach(hello, this.#options.clock.nowMs() + timeoutMs / 3);
+    this.#attach(hello, this.#options.clock.nowMs());
   }
 
   /** Sends the hello to a member. Rejects if another member may give a better answer. */
@@ -254,6 +270,10 @@ export class ClusterStream {
         this.#detach();
         pass(silent);
       };
+      const leave = (): void => {
+        if (isCurrent()) this.#hasLeftMember = true;
+        lose(silent.toWire());
+      };
       this.#detach = () => {
         isPassed = true;
         this.#vigil?.stop();
@@ -262,7 +282,7 @@ export class ClusterStream {
       this.#stay = stay;
       this.#lose = lose;
       this.#node = node;
-      signal?.addEventListener("abort", () => lose(silent.toWire()));
+      signal?.addEventListener("abort", leave);
       const handler = {
         onFrame: (frame: IServerFrame) => {
           if (isCurrent()) this.#take(frame);
@@ -270,7 +290,7 @@ export class ClusterStream {
         onPart: () => this.#vigil?.heard(),
         onClose: (error: Error | undefined) => lose(reasonOf(error)),
       };
-      this.#attend(node, () => lose(silent.toWire()));
+      this.#attend(node, leave);
       this.#stream = node.session(handler, visitor);
       this.#identities = visitor.identities?.length ?? 0;
       this.#stream.send({ hello });

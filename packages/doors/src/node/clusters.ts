@@ -51,6 +51,8 @@ export interface SessionNode extends Pick<NodeAccess, "session"> {
   readonly attend?: ClusterMember["attend"] | undefined;
   /** Whether writes under `leader` would take a shorter way if the session were opened now. */
   readonly isRoundabout?: (leader: string) => boolean;
+  /** Whether some member of the node's cluster answers its probes. */
+  readonly isClusterReachable?: () => boolean;
 }
 
 /**
@@ -208,6 +210,8 @@ export function wayTo(
 ): Way {
   // A hello can be repeated, and each stream bounds its own wait.
   const options = { deadlineAtMs: Infinity, isRepeatable: true };
+  const isClusterReachable = (): boolean =>
+    from.others.membersOf(cluster).some(({ isSuspected }) => !isSuspected);
   return (open, isAlone) => {
     const attempt: Attempt<void> = (member, { signal }) => {
       const { address, channel, region } = member;
@@ -219,7 +223,13 @@ export function wayTo(
         if (best?.isFit !== true || best.node === member.node) return false;
         return best.node === leader || (best.region === from.region && region !== from.region);
       };
-      return open({ ...visited(line, from.region, cluster), attend, isRoundabout }, signal);
+      const node = {
+        ...visited(line, from.region, cluster),
+        attend,
+        isRoundabout,
+        isClusterReachable,
+      };
+      return open(node, signal);
     };
     return from.others.call(cluster, attempt, options);
   };

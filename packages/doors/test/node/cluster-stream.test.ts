@@ -7,11 +7,14 @@ import { wayTo } from "../../src/node/clusters.ts";
 
 const nothing = (): void => undefined;
 
-/** A door's session in a group that `us1` leads. A member's name begins with its region. */
-async function opened(region: string, refusers: readonly string[]) {
+/**
+ * A door's session in a group that `us1` leads. A member's name begins with its region. The members
+ * leave the first `ignored` hellos unanswered.
+ */
+async function opened(region: string, refusers: readonly string[], ignored: number = 0) {
   vi.useFakeTimers();
   const refusing = new Set(refusers);
-  const state = { hosts: [] as string[], mayResume: true };
+  const state = { hosts: [] as string[], mayResume: true, hellos: 0, isOver: false };
   const channelTo = (node: string) => {
     const session: Channel["session"] = (handler) => {
       const reply = (frame: Encodable<IServerFrame>): void => {
@@ -22,6 +25,8 @@ async function opened(region: string, refusers: readonly string[]) {
         close: nothing,
         send({ hello, requests = [] }) {
           if (hello === undefined) return reply({ responses: requests.map(({ id }) => ({ id })) });
+          state.hellos += 1;
+          if (state.hellos <= ignored) return;
           if (refusing.has(node))
             return reply({ farewell: new MeridianError("NOT_LEADER", "not yet").toWire() });
           state.hosts.push(node);
@@ -44,13 +49,13 @@ async function opened(region: string, refusers: readonly string[]) {
       clock: systemClock,
       random: Math.random,
       way: wayTo({ others, region }, "global"),
-      responseTimeoutMs: undefined,
+      responseTimeoutMs: 1_000,
       visitor: { address: "127.0.0.1:1", identities: [] },
-      hello: { create: true },
+      hello: { create: true, timeoutMs: 30_000 },
       nextId: () => (id += 1),
       mayResume: () => state.mayResume,
     },
-    { welcome: nothing, events: nothing, ended: nothing, failed: nothing },
+    { welcome: nothing, events: nothing, ended: () => (state.isOver = true), failed: nothing },
   );
   onTestFinished(() => {
     stream.close();
@@ -81,6 +86,23 @@ test.each([
   refusing.clear();
   await writeFor(60);
   expect(state.hosts).toEqual(it.hosts);
+});
+
+test("a hello that each member has left unanswered is offered again", async () => {
+  const { state } = await opened("us", [], 4);
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect([state.hosts.length, state.isOver]).toEqual([1, false]);
+});
+
+test("a hello that is never answered is given up within the session's timeout", async () => {
+  const { state } = await opened("us", [], Infinity);
+  await vi.advanceTimersByTimeAsync(29_000);
+  expect(state.isOver).toBe(true);
+});
+
+test("a hello that all members refuse is not offered again", async () => {
+  const { state } = await opened("us", ["us1", "eu1", "eu2", "sa1"]);
+  expect([state.hellos, state.isOver]).toEqual([4, true]);
 });
 
 test("a writer that may not move yet moves later", async () => {
