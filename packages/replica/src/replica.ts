@@ -155,6 +155,7 @@ export class Replica {
       outbox: this.#outbox,
       persister: this.#persister,
       applier: this.#applier,
+      turns: this.#turns,
     });
     this.#writes.forwards.restart(this.#soft.term);
     this.input = this.#newInput();
@@ -560,8 +561,9 @@ export class Replica {
   }
 
   #sweep(): void {
-    if (this.#turns.isIdle) return;
     const nowMs = this.#options.clock.nowMs();
+    this.#writes.onSweep(nowMs);
+    if (this.#turns.isIdle) return;
     const pauseMs = nowMs - this.#sweptAtMs;
     if (pauseMs > stallMs) this.contact.liveness.paused(pauseMs, nowMs);
     this.#sweptAtMs = nowMs;

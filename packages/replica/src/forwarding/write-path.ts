@@ -11,6 +11,7 @@ import type { PeerOutbox } from "../peers/peer-outbox.ts";
 import type { Persister } from "../persister.ts";
 import type { Arbiter, ReplicaOptions } from "../replica-options.ts";
 import type { TracedEntries } from "../traced-entries.ts";
+import type { Turns } from "../turns.ts";
 import type { TicketBook } from "./ticket-book.ts";
 import { VoidedTickets } from "./voided-tickets.ts";
 import { PendingWrite, type WriteQueue } from "./write-queue.ts";
@@ -33,7 +34,11 @@ interface WriteParts {
   readonly outbox: PeerOutbox;
   readonly persister: Persister;
   readonly applier: { readonly tree: Tree; readonly tickets: TicketBook };
+  readonly turns: Pick<Turns, "run">;
 }
+
+/** After so long without a sweep, the process has been paused, and has not read its input. */
+const unreadMs = 500;
 
 /** Takes writes to the log: a follower forwards them, and the leader appends them. */
 export class WritePath {
@@ -46,6 +51,8 @@ export class WritePath {
   #forwardedTo: NodeId | undefined;
   readonly #inbox = new ForwardInbox();
   readonly #voided = new VoidedTickets();
+  /** When the process was last known to have read its input. */
+  #readAtMs: number;
 
   constructor(options: ReplicaOptions, member: Member, parts: WriteParts) {
     this.#options = options;
@@ -53,6 +60,7 @@ export class WritePath {
     this.#parts = parts;
     this.#leaderWrites = new LeaderWrites(parts.queue, options.timing.appendsMax === 1);
     this.forwards = new ForwardOutbox(parts.queue);
+    this.#readAtMs = options.clock.nowMs();
   }
 
   /**
@@ -99,9 +107,30 @@ export class WritePath {
     return !isValid || this.#parts.queue.add(new PendingWrite(write));
   }
 
-  /** Sends queued writes to the leader. */
+  /**
+   * Records that the process is running. Call this several times a second.
+   *
+   * Suppose the process hangs with a write in its queue. The client hangs up, and another writes a
+   * newer value elsewhere. The node must find the end of that connection before it sends the write.
+   * That end may follow data, so after a pause the writes wait for two passes over the input.
+   */
+  onSweep(nowMs: number): void {
+    if (nowMs - this.#readAtMs <= unreadMs) {
+      this.#readAtMs = nowMs;
+      return;
+    }
+    const { clock } = this.#options;
+    const goOn = (): void => {
+      this.#readAtMs = clock.nowMs();
+      // If every pass of the event loop is as long as a pause, a later turn would wait again.
+      this.#parts.turns.run(true);
+    };
+    clock.defer(() => clock.defer(goOn));
+  }
+
+  /** Sends queued writes to the leader, unless the process has just been paused. */
   route({ leader, term }: SoftState, nowMs: number): void {
-    if (leader === undefined) return;
+    if (leader === undefined || nowMs - this.#readAtMs > unreadMs) return;
     if (leader !== this.#options.node) {
       for (let next = this.forwards.next(nowMs); next; next = this.forwards.next(nowMs)) {
         this.#forwardedTo = leader;
