@@ -61,6 +61,11 @@ export class ZookeeperClient {
     this.#socket.destroy();
   }
 
+  /** Ends the door's input, as a FIN does. A socket closes only some steps after that. */
+  hangUp(): void {
+    this.#socket.push(null);
+  }
+
   ping(): void {
     this.#socket.push(request(xid.ping, opcode.ping));
   }

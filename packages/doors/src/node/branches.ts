@@ -22,6 +22,8 @@ export interface BranchOptions {
   readonly connect: (cluster: string, hello: Encodable<IHello>, on: Opening) => ClusterStream;
   /** Called when a branch has opened, or has been recorded in the home cluster. */
   readonly onReady: () => void;
+  /** Called when the client must hear nothing more, and when it may again. */
+  readonly onMuted: (isMuted: boolean) => void;
   /** Called when the stream to a cluster has ended, or failed to open. */
   readonly onLost: (cluster: string, loss: BranchLoss) => void;
 }
@@ -50,6 +52,10 @@ interface Branch {
 
 /** Number of pings sent to a branch per session timeout. */
 const pingsPerTimeout = 12;
+/** The part of the timeout that is left after a client's wait on a silent connection. */
+const answeringShare = 1 / 3;
+/** The part after which the door disconnects. One check may pass first, and one is to spare. */
+const connectedShare = 1 - 2 / pingsPerTimeout;
 
 /**
  * A client's sessions in clusters other than its home cluster. They all share one id.
@@ -58,8 +64,11 @@ const pingsPerTimeout = 12;
  * created, the home records the branch in its log. Any door that resumes the session learns of the
  * branch from that log, and accepts the client only after resuming the branch too. While the client
  * is connected, the door pings the branch. If eu-west acknowledges no ping for a third of the
- * timeout, the door closes the connection. A client abandons a silent connection after two thirds,
- * so it is disconnected before eu-west can release its lock, even if the door dies.
+ * timeout, the door mutes the connection. A client abandons a silent connection after two thirds,
+ * so it is disconnected before eu-west can release its lock, even if the door dies. If eu-west was
+ * only electing a leader, its next acknowledgement lets the output go on. Otherwise the door closes
+ * the connection just before the timeout. The same holds for the home while it owes a response to a
+ * ping.
  */
 export class Branches {
   readonly #options: BranchOptions;
@@ -69,6 +78,9 @@ export class Branches {
   /** When the latest ping to the home cluster was sent, and whether it is still unanswered. */
   #askedAtMs: number;
   #isAsking = false;
+  /** When the latest ping that the home cluster has acknowledged was sent. */
+  #confirmedAtMs: number;
+  #isMuted = false;
   /** Whether the client gets responses from a mirror, which say nothing of its session. */
   #isReadingElsewhere = false;
   #isOver = false;
@@ -76,6 +88,7 @@ export class Branches {
   constructor(options: BranchOptions) {
     this.#options = options;
     this.#askedAtMs = options.clock.nowMs();
+    this.#confirmedAtMs = this.#askedAtMs;
   }
 
   /** The positions that the client has seen in other clusters. */
@@ -140,12 +153,15 @@ export class Branches {
 
   /** Pings the home cluster, whose response lists the branches. */
   ping(settle: Settle): void {
+    const nowMs = this.#options.clock.nowMs();
     // A later ping must not mask an earlier one that is still unanswered.
-    if (!this.#isAsking) this.#askedAtMs = this.#options.clock.nowMs();
+    if (!this.#isAsking) this.#askedAtMs = nowMs;
     this.#isAsking = true;
     this.#options.stream.submit({ ping: { withBranches: true } }, (answer) => {
       this.#isAsking = false;
+      if (answer.error === undefined) this.#confirmedAtMs = nowMs;
       this.learn(answer.branches, this.#askedAtMs);
+      if (this.#isMuted) this.#muteIfUnconfirmed();
       settle(answer);
     });
   }
@@ -238,19 +254,35 @@ export class Branches {
   #check(): void {
     const { hello, home, onLost } = this.#options;
     const nowMs = this.#options.clock.nowMs();
-    const oldestMs = nowMs - hello.timeoutMs / 3;
-    // Responses from branches would mask an unresponsive home cluster.
-    if (this.#isAsking && this.#askedAtMs < oldestMs) {
+    const lateMs = nowMs - hello.timeoutMs * answeringShare;
+    const lostMs = nowMs - hello.timeoutMs * connectedShare;
+    // After a long silence of the client, the last confirmation is old although the home is well.
+    if (this.#isAsking && this.#askedAtMs < lateMs && this.#confirmedAtMs < lostMs) {
       return onLost(home, { reason: silence(home), isVital: true, wasOpen: true });
     }
     for (const [cluster, branch] of this.#byCluster) {
       const isOpen = branch.stream.welcome !== undefined;
+      // No lock depends on other branches, and their requests can fail or go elsewhere.
+      const oldestMs = branch.isVital ? lostMs : lateMs;
       if (branch.confirmedAtMs < oldestMs) this.#lose(cluster, branch, silence(cluster));
       else if (isOpen && !branch.isPinged) this.#ping(branch, nowMs);
     }
+    this.#muteIfUnconfirmed();
     if (this.#byCluster.size > 0 || this.#isReadingElsewhere) return;
     this.#stopChecks?.();
     this.#stopChecks = undefined;
+  }
+
+  /** Keeps the responses of one cluster, or of a mirror, from masking the silence of another. */
+  #muteIfUnconfirmed(): void {
+    const { clock, hello, onMuted } = this.#options;
+    const lateMs = clock.nowMs() - hello.timeoutMs * answeringShare;
+    const isMuted =
+      (this.#isAsking && this.#confirmedAtMs < lateMs) ||
+      [...this.#byCluster.values()].some((it) => it.isVital && it.confirmedAtMs < lateMs);
+    if (isMuted === this.#isMuted || this.#isOver) return;
+    this.#isMuted = isMuted;
+    onMuted(isMuted);
   }
 
   #ping(branch: Branch, nowMs: number): void {
@@ -259,6 +291,7 @@ export class Branches {
       branch.isPinged = false;
       if (error === undefined) branch.confirmedAtMs = nowMs;
       this.learn(branches, nowMs);
+      if (this.#isMuted) this.#muteIfUnconfirmed();
     });
     branch.stream.flush();
   }

@@ -25,6 +25,12 @@ export interface SessionWays extends Runtime {
   readonly storeId?: string | undefined;
 }
 
+/** Callbacks for a session's events in all its clusters. */
+export interface LinkEvents extends StreamEvents {
+  /** Called when the client must hear nothing more, and when it may again. See `Branches`. */
+  muted?(isMuted: boolean): void;
+}
+
 /** Bounds on the timeout for a remote member's response to a hello. */
 const responseTimeoutMinMs = 1_000;
 const responseTimeoutMaxMs = 3_000;
@@ -46,7 +52,7 @@ export class SessionLink {
   readonly #ways: SessionWays;
   readonly #visitor: Visitor;
   readonly #hello: Encodable<IHello>;
-  readonly #events: StreamEvents;
+  readonly #events: LinkEvents;
   readonly #home: string;
   readonly #stream: ClusterStream;
   /** The branches and the router; undefined until the home cluster has responded. */
@@ -59,7 +65,7 @@ export class SessionLink {
   #lastId = 0;
   #isOver = false;
 
-  constructor(ways: SessionWays, visitor: Visitor, hello: Encodable<IHello>, events: StreamEvents) {
+  constructor(ways: SessionWays, visitor: Visitor, hello: Encodable<IHello>, events: LinkEvents) {
     const { clusters } = ways;
     this.#ways = ways;
     this.#visitor = visitor;
@@ -145,6 +151,8 @@ export class SessionLink {
 
   /** Ends the session in all clusters, the home cluster last. `ended` is called afterwards. */
   goodbye(): void {
+    // The client no longer relies on its locks.
+    this.#events.muted?.(false);
     this.#open?.branches.leave(() => this.#stream.goodbye());
   }
 
@@ -220,6 +228,7 @@ export class SessionLink {
       hello: { ...this.#hello, ...numbered, timeoutMs: welcome.timeoutMs || readerTimeoutMs },
       connect: (cluster, hello, opening) => this.#connect(cluster, hello, opening),
       onReady: () => this.#goOn(),
+      onMuted: (isMuted) => this.#events.muted?.(isMuted),
       onLost: (cluster, loss) => this.#onBranchLost(cluster, loss),
     });
     const { clusters } = this.#ways;

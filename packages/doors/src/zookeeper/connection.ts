@@ -92,6 +92,7 @@ export class ZookeeperConnection implements FlowOwner {
   /** Set while the door finishes the requests of a client that sent a close and hung up. */
   #stopLingering: (() => void) | undefined;
   #isCorked = false;
+  #isMuted = false;
   #writtenAtMs = 0;
   /** When the client last sent data, or when reading from it was last resumed. */
   #heardAtMs = 0;
@@ -136,6 +137,7 @@ export class ZookeeperConnection implements FlowOwner {
       this.#forwarded?.onDrain();
       this.session?.drained();
     });
+    socket.on("end", () => this.#onInputEnd());
     socket.on("error", () => this.#onHangUp("the connection was lost"));
     socket.on("close", () => this.#onHangUp("the client disconnected"));
   }
@@ -150,10 +152,11 @@ export class ZookeeperConnection implements FlowOwner {
     this.sent = 0;
   }
 
-  /** Closes the connection after flushing pending writes. */
+  /** Closes the connection after flushing pending writes, unless it is muted. */
   end(reason: string): void {
     if (this.#isOver) return;
     this.#close(reason);
+    if (this.#isMuted) return void this.#socket.destroy();
     this.#charges?.onEnding();
     this.#socket.end();
     this.#hold(false);
@@ -174,6 +177,20 @@ export class ZookeeperConnection implements FlowOwner {
     this.end("internal error in the ZooKeeper door");
   }
 
+  /** Whether the client has sent a close, even if that has yet to be read. */
+  get #hasSentClose(): boolean {
+    return this.session !== undefined && (this.session.isClosing || this.#packets.some(isClose));
+  }
+
+  /**
+   * Handles the client's FIN. The socket closes only some turns later, and a node that has just
+   * woken up would send the client's writes meanwhile.
+   */
+  #onInputEnd(): void {
+    if (this.#isOver || this.session === undefined || this.#hasSentClose) return;
+    this.end("the client disconnected");
+  }
+
   /**
    * Handles the loss of the socket. If the client has sent a close, its requests are carried out up
    * to that close, for at most one session timeout.
@@ -181,9 +198,7 @@ export class ZookeeperConnection implements FlowOwner {
   #onHangUp(reason: string): void {
     const { session } = this;
     if (this.#isOver || this.#stopLingering !== undefined) return;
-    if (session === undefined || !(session.isClosing || this.#packets.some(isClose))) {
-      return this.#close(reason);
-    }
+    if (session === undefined || !this.#hasSentClose) return this.#close(reason);
     const timeoutMs = session.welcome?.timeoutMs || greetingMaxMs;
     this.#stopLingering = this.#clock.after(timeoutMs, () => this.#close(reason));
     session.drained();
@@ -350,12 +365,20 @@ export class ZookeeperConnection implements FlowOwner {
         resume: () => {
           if (this.#unread.isHeld) this.#advance();
         },
+        mute: (isMuted) => this.#mute(isMuted),
         silenceMs: () => this.#clock.nowMs() - this.#writtenAtMs,
         idleMs: () => (this.#unread.isHeld ? 0 : this.#clock.nowMs() - this.#heardAtMs),
         end: (reason) => this.end(reason),
         fail: (error) => this.fail(error),
       },
     });
+  }
+
+  #mute(isMuted: boolean): void {
+    if (isMuted === this.#isMuted) return;
+    this.#isMuted = isMuted;
+    if (isMuted) this.#socket.cork();
+    else this.#socket.uncork();
   }
 
   #answers(): ForwardedAnswers | undefined {

@@ -44,6 +44,8 @@ export interface SessionOutlet {
   write(packet: Packet): void;
   /** Reads on, if the connection has waited for open requests. A write does so too. */
   resume(): void;
+  /** Holds packets back, or sends them again. Those that are held at the end are dropped. */
+  mute(isMuted: boolean): void;
   /** Time since the last packet was written. */
   silenceMs(): number;
   /** How long the client has been idle while the door was reading from it. */
@@ -126,6 +128,7 @@ export class ZookeeperSession implements ReadOnlySession {
         welcome: (welcome) => this.#open(welcome),
         events: (events) => this.#tell(events),
         retrying: () => this.#onRetry(),
+        muted: (isMuted) => outlet.mute(isMuted),
         ended: (reason) => this.#end(reason),
         failed: (error) => outlet.fail(error),
       });
