@@ -1,5 +1,6 @@
 import { checkInvariant } from "@meridian/transport";
 import type { IResponse, MeridianError } from "@meridian/wire";
+import type { Position } from "../causality/position.ts";
 import { type DraftRequest, emptyWrite, requestBytes } from "../operations/request.ts";
 import type { NodeStream } from "./node-stream.ts";
 
@@ -35,6 +36,8 @@ export interface Submission {
    * soon as no node can be reached.
    */
   readonly isFinal: boolean;
+  /** Whether a read that is not final must wait even for a node that is known to be behind. */
+  readonly isForThisNode?: boolean;
   /** Clusters for which the serving replica must have reached the token's position. */
   readonly origins: readonly string[];
   /** For a request that is meant for the owner of a path, that path; see `Pipeline.recall`. */
@@ -68,6 +71,10 @@ export class PendingRequest implements Submission {
   wasMaybeApplied = false;
   /** When the request was last sent. */
   sentAtMs: number = -Infinity;
+  /**
+   * The positions that the node had to reach before it could serve this read, if there were any.
+   */
+  declare awaited?: readonly Position[];
   /** The last refusal, if the request was resent. */
   refusal: MeridianError | undefined;
   /**

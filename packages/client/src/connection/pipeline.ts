@@ -1,5 +1,5 @@
 import { settlingMsMax } from "@meridian/routing";
-import { type IResponse, MeridianError } from "@meridian/wire";
+import { Consistency, type IResponse, MeridianError } from "@meridian/wire";
 import { globalCluster } from "@meridian/zones";
 import type { PositionMap } from "../causality/position.ts";
 import { type DraftRequest, makesEphemeral } from "../operations/request.ts";
@@ -11,6 +11,7 @@ import { CircuitBreaker } from "./circuit-breaker.ts";
 import { Connector } from "./connector.ts";
 import type { DeadlineTimer } from "./deadline-timer.ts";
 import { Deadlines } from "./deadlines.ts";
+import { Lag } from "./lag.ts";
 import type { NodeStream } from "./node-stream.ts";
 import { largeBytesMin, Outbox } from "./outbox.ts";
 import { PendingRequest, type Submission } from "./pending-request.ts";
@@ -72,6 +73,8 @@ export class Pipeline {
   /** A running score that is positive while more than a tenth of recent requests are writes. */
   #writeLead = 0;
   #goodbye: Goodbye | undefined;
+  /** Undefined until the node has been behind the token. */
+  #lag: Lag | undefined;
   /** When a request last succeeded. */
   #workedAtMs = -Infinity;
   #busySinceMs = -Infinity;
@@ -139,6 +142,12 @@ export class Pipeline {
       unavailable: (why, cause) => this.#unavailable(why, cause),
       whyPaused: options.whyPaused,
       giveUp: (pending, error) => this.#giveUp(pending, error),
+      workedAtMs: () => this.#workedAtMs,
+      submit: (submission) => this.submit(submission),
+      onBehind: (read, error) => {
+        this.#lag ??= new Lag(runtime, (probe) => this.submit(probe));
+        this.#lag.note(read, error);
+      },
       pump: () => this.#pump(),
     }).timer;
   }
@@ -209,7 +218,7 @@ export class Pipeline {
     const pending = new PendingRequest(submission);
     const nowMs = this.#context.runtime.nowMs();
     this.#wantedUntilMs = nowMs + wantedForMs;
-    const refusal = this.#admit(pending, nowMs);
+    const refusal = this.#admit(pending, nowMs) ?? this.#lag?.refusal(submission);
     if (refusal !== undefined) {
       pending.fail(refusal);
       return pending;
@@ -376,6 +385,10 @@ export class Pipeline {
       pending.maybeApplied = true;
     } else if (this.#context.token.size > 0) {
       request.after = this.#context.token.missing(pending.origins, stream.shown);
+      if (request.after.length > 0 && request.consistency !== Consistency.STRICT) {
+        pending.awaited = request.after;
+        this.#deadlines.setNoLaterThan((nowMs + pending.deadlineAtMs) / 2);
+      }
     }
     pending.id = stream.nextId();
     pending.sentAtMs = nowMs;

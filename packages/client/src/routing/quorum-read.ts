@@ -43,7 +43,7 @@ export function answerOf({ error, response, stream }: Vote, policy: ZonePolicy):
 
 /**
  * Waits for the first responses that form a quorum.
- * @throws {MeridianError} STALE when the responses are behind what the client has seen; the most
+ * @throws {MeridianError} STALE when the regions are behind what the client has seen; the most
  * common error when no majority responds.
  */
 export function firstVotes(
@@ -53,6 +53,7 @@ export function firstVotes(
   return new Promise((resolve, reject) => {
     const votes: Vote[] = [];
     let failures = 0;
+    let behind: MeridianError | undefined;
     if (outcomes.length < majority) reject(tooFew(majority, outcomes.length, undefined));
     for (const outcome of outcomes) {
       void outcome.then(({ error, response, stream }) => {
@@ -60,10 +61,11 @@ export function firstVotes(
         if (counts && response !== undefined && stream !== undefined) {
           votes.push({ error, response, stream });
         } else failures += 1;
+        if (error?.code === "STALE") behind = error;
         if (votes.length >= majority && seen.every((position) => isCovered(position, votes))) {
           resolve([...votes]);
         } else if (outcomes.length - failures < majority) {
-          reject(tooFew(majority, outcomes.length, error));
+          reject(behind ?? tooFew(majority, outcomes.length, error));
         } else if (votes.length + failures === outcomes.length) reject(tooOld(error));
       });
     }

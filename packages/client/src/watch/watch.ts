@@ -350,6 +350,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
         request,
         isWrite: false,
         isFinal: false,
+        isForThisNode: true,
         deadlineAtMs: runtime.nowMs() + withinMs,
         origins,
         settle: (error) => {
