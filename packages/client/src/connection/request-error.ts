@@ -64,6 +64,19 @@ export function lostError(pending: PendingRequest, error: MeridianError): Meridi
   );
 }
 
+/**
+ * Rethrows the error of a write that only prepares the caller's own. That one was never sent, so an
+ * UNKNOWN gives way to its cause.
+ */
+export function failUnsent(error: unknown): never {
+  if (!(error instanceof MeridianError) || error.code !== "UNKNOWN") throw error;
+  const { cause } = error;
+  const isKnown = cause instanceof MeridianError && !["UNKNOWN", "MOVED"].includes(cause.code);
+  throw isKnown
+    ? cause
+    : new MeridianError("DEADLINE", "a preparing write was not answered", { cause: error });
+}
+
 /** The error for all requests after the client is closed. */
 export function closed(): MeridianError {
   return new MeridianError("SESSION_EXPIRED", "the client has been closed");

@@ -1,3 +1,4 @@
+import { failUnsent } from "../connection/request-error.ts";
 import type { MultiOperation, ReadOptions, VersionOptions } from "../options.ts";
 import type { RecipeClient } from "../recipes/recipe-context.ts";
 import { hasCode } from "../recipes/waiting/retry.ts";
@@ -67,7 +68,7 @@ async function checkDeletable(
   try {
     await client.multi([check, { kind: "delete", path: check.path }, check], how);
   } catch (error) {
-    if (!wasOvertaken(error)) throw error;
+    if (!wasOvertaken(error)) failUnsent(error);
   }
 }
 

@@ -1,6 +1,7 @@
 import { MeridianError } from "@meridian/wire";
 import { MultiError } from "../../operations/result.ts";
 import type { MultiOperation } from "../../options.ts";
+import { Withdrawal } from "../../routing/submission.ts";
 import type { RenewingSessions } from "../recipe-context.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
@@ -103,7 +104,7 @@ export class ExactlyOnceWriter {
       if (write.isConditional) break;
     }
     this.#waitingBytes -= bytes;
-    return this.#waiting.splice(0, count).filter(({ pending }) => !pending.isSettled);
+    return this.#waiting.splice(0, count).filter(isOpen);
   }
 
   /**
@@ -133,28 +134,51 @@ export class ExactlyOnceWriter {
   }
 
   async #writeAll(jobs: readonly Job[]): Promise<void> {
-    const { context } = this.#renewing;
-    const { client } = context;
-    const backoff = new Backoff(context.runtime);
-    for (const { pending } of jobs) pending.send(() => context.pipelines.whyPaused(this.#folder));
+    const { runtime, pipelines } = this.#renewing.context;
+    const backoff = new Backoff(runtime);
     let isUnknown = false;
-    while (jobs.some(({ pending }) => !pending.isSettled)) {
+    let failure: string | undefined;
+    const obstacle = (): string | undefined => pipelines.whyPaused(this.#folder) ?? failure;
+    while (jobs.some(isOpen)) {
       try {
         const fate = isUnknown ? await this.#fate() : "not done";
         if (fate === "done") return;
         if (fate === "untellable") break;
-        const drafts: MultiOperation[] = [];
-        for (const { write } of jobs) drafts.push(...(await write.draft()));
-        await client.multi([...drafts, this.#count()]);
-        this.#version += 1;
+        await this.#attempt(jobs.filter(isOpen), isUnknown, obstacle);
         return;
       } catch (error) {
         if (hasCode(error, "UNKNOWN")) isUnknown = true;
+        if (error instanceof MeridianError) failure = error.description;
+        for (const { pending } of jobs) pending.endAttempt(isUnknown);
+        if (error instanceof Withdrawal) continue;
         if (!this.#mayRepeat(error, isUnknown, jobs)) throw this.#giveUp(isUnknown, error);
         await backoff.wait(error);
       }
     }
     throw this.#giveUp(isUnknown, new MeridianError("DEADLINE", "all callers canceled the write"));
+  }
+
+  /**
+   * Sends the multi once.
+   * @throws {Withdrawal} if a caller has left, and this attempt has had no effect.
+   */
+  async #attempt(
+    jobs: readonly Job[],
+    isUnknown: boolean,
+    obstacle: () => string | undefined,
+  ): Promise<void> {
+    const drafts: MultiOperation[] = [];
+    for (const { write } of jobs) drafts.push(...(await write.draft()));
+    if (jobs.length === 0 || !jobs.every(isOpen)) throw new Withdrawal();
+    const stop = new AbortController();
+    const withdraw = (): boolean => {
+      if (isUnknown) return false;
+      stop.abort(new Withdrawal());
+      return !(stop.signal.reason as Withdrawal).isTooLate;
+    };
+    for (const { pending } of jobs) pending.beginAttempt(withdraw, obstacle);
+    await this.#renewing.context.client.multi([...drafts, this.#count()], { signal: stop.signal });
+    this.#version += 1;
   }
 
   #mayRepeat(error: unknown, isUnknown: boolean, jobs: readonly Job[]): boolean {
@@ -214,4 +238,8 @@ export class ExactlyOnceWriter {
 function isOfRecord(error: unknown, ...codes: readonly MeridianError["code"][]): boolean {
   const last = error instanceof MultiError ? error.parts.at(-1) : undefined;
   return last !== undefined && last !== "" && codes.includes(last);
+}
+
+function isOpen({ pending }: Job): boolean {
+  return !pending.isSettled;
 }

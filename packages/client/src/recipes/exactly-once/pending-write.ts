@@ -1,4 +1,5 @@
 import { MeridianError } from "@meridian/wire";
+import { hasCode } from "../waiting/retry.ts";
 
 /** A pending write that its caller may cancel, and the promise for its result. */
 export class PendingWrite<T> {
@@ -8,6 +9,7 @@ export class PendingWrite<T> {
   readonly #onAbort = (): void => this.#giveUp();
   #isSent = false;
   #obstacle: (() => string | undefined) | undefined;
+  #withdraw: (() => boolean) | undefined;
   #isSettled = false;
 
   /** @throws the signal's abort reason if the signal is already aborted. */
@@ -33,6 +35,23 @@ export class PendingWrite<T> {
     this.#isSent = true;
   }
 
+  /**
+   * Marks the start of an attempt. If the caller cancels during it, `withdraw` tries to take the
+   * write back. If that is too late, the caller receives UNKNOWN, and otherwise the outcome of the
+   * attempt decides. Either error includes what `obstacle` then says.
+   */
+  beginAttempt(withdraw: () => boolean, obstacle: () => string | undefined): void {
+    this.send(obstacle);
+    this.#withdraw = withdraw;
+  }
+
+  /** Marks the end of a failed attempt. `maybeApplied` covers the earlier attempts too. */
+  endAttempt(maybeApplied: boolean): void {
+    this.#isSent = maybeApplied;
+    this.#withdraw = undefined;
+    if (this.#signal.aborted) this.#giveUp();
+  }
+
   resolve(value: T): void {
     if (this.#end()) this.#resolve(value);
   }
@@ -49,12 +68,16 @@ export class PendingWrite<T> {
   }
 
   #giveUp(): void {
+    if (this.#withdraw?.() === true) return;
     const { reason } = this.#signal;
     const cause = reason instanceof Error ? reason : new Error(String(reason));
     const end =
       cause instanceof MeridianError ? cause.description : "the caller canceled the request";
-    const why = [end, this.#obstacle?.()].filter(Boolean).join("; ");
-    this.reject(this.#isSent ? unknownFate(why, cause) : cause);
+    const obstacle = this.#obstacle?.();
+    const why = [end, obstacle].filter(Boolean).join("; ");
+    if (this.#isSent) return this.reject(unknownFate(why, cause));
+    const isExplained = obstacle !== undefined && hasCode(cause, "DEADLINE");
+    this.reject(isExplained ? new MeridianError("DEADLINE", why, { cause }) : cause);
   }
 }
 

@@ -1,4 +1,5 @@
 import { MeridianError } from "@meridian/wire";
+import { failUnsent } from "../../connection/request-error.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import type { MultiOperation, ReadOptions, VersionOptions } from "../../options.ts";
@@ -149,7 +150,7 @@ export class HomedEntity {
         if (attempt === 0) continue;
         await backoff.wait(error, limit.signal);
         const isLeft = attempt >= attemptsBeforeTakeover && entry.next !== undefined;
-        if (isLeft) await this.#directory.move(this.id, entry.next.home, how);
+        if (isLeft) await this.#directory.move(this.id, entry.next.home, how).catch(failUnsent);
       }
     }
   }

@@ -1,4 +1,5 @@
 import { MeridianError } from "@meridian/wire";
+import { failUnsent } from "../../connection/request-error.ts";
 import { listed, readable } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
 import { deleteSubtree } from "../../operations/recursive-delete.ts";
@@ -79,7 +80,7 @@ export class Homes implements HomeDirectory {
     const { client } = this.#context;
     const parts = [data, open].map((path) => ({ kind: "create", path, parents: true }) as const);
     const next = sharedDeadline(this.#context.runtime, how);
-    await client.multi(parts, next());
+    await client.multi(parts, next()).catch(failUnsent);
     try {
       const entry = JSON.stringify(place);
       await client.create(`${this.path}/${id}`, entry, { ...next(), parents: true });

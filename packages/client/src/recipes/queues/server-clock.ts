@@ -1,3 +1,4 @@
+import { failUnsent } from "../../connection/request-error.ts";
 import type { RenewingSessions } from "../recipe-context.ts";
 import { hasCode } from "../waiting/retry.ts";
 
@@ -48,7 +49,10 @@ export class ServerClock {
     let mostMs = Infinity;
     for (let count = 0; count < writesMax && mostMs - leastMs > slowMs; count += 1) {
       const sentAtMs = runtime.nowMs();
-      const toldMs = await this.#write(signal);
+      const toldMs = await this.#write(signal).catch((error: unknown) => {
+        signal.throwIfAborted();
+        return failUnsent(error);
+      });
       if (runtime.nowMs() - sentAtMs > mostMs - leastMs) continue;
       leastMs = toldMs - runtime.nowMs();
       mostMs = toldMs - sentAtMs;
