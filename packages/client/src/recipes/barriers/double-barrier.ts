@@ -1,9 +1,11 @@
 import { MeridianError } from "@meridian/wire";
 import { arrivalNumber, LockQueue } from "@meridian/zones";
+import { closed } from "../../connection/request-error.ts";
 import type { Child } from "../../operations/result.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import type { MultiOperation } from "../../options.ts";
+import { endingWith } from "../../runtime.ts";
 import { Contender, type ContendOptions } from "../locks/contender.ts";
 import type { HeldNode } from "../locks/held-node.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
@@ -86,9 +88,11 @@ export class DoubleBarrier extends Recipe {
     await watch.ready;
     let upTo = await this.#openIfComplete(own, signal);
     while (upTo < number) {
-      const { value } = await watch.next();
+      const { done, value } = await watch.next();
       signal.throwIfAborted();
-      upTo = openedUpTo(value?.text);
+      // Apart from the signal, only closing the client ends the watch without an error.
+      if (done === true) throw closed();
+      upTo = openedUpTo(value.text);
     }
     return upTo;
   }
@@ -177,7 +181,8 @@ export class Visit {
     try {
       await untilDone(this.#context, signal, () => this.#untilAlone(signal));
     } finally {
-      await this.#own.remove();
+      // In a partition the removal lasts as long as the session, so it goes on in the background.
+      await endingWith(signal, this.#own.remove());
     }
   }
 
@@ -198,7 +203,7 @@ export class Visit {
         await untilChanged(this.#client, `${queue}/${last.name}`, signal);
         continue;
       }
-      await this.#own.remove();
+      await endingWith(signal, this.#own.remove());
       if (first === undefined) return;
       await untilChanged(this.#client, `${queue}/${first.name}`, signal);
     }

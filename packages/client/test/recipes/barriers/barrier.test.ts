@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { closed } from "../../../src/connection/request-error.ts";
 import type { Visit } from "../../../src/recipes/barriers/double-barrier.ts";
 import {
   below,
@@ -216,4 +217,32 @@ test("there are no barriers in eventual zones, nor for numbers without sense", a
   for (const count of [0, -1, 1.5, 1_001, Number.NaN]) {
     expect(() => client.doubleBarrier(scene.path, count)).toThrow("have 1 to 1000");
   }
+});
+
+test("closing the client ends its wait at a double barrier", async () => {
+  const scene = await recipeScene(1);
+  const { runtime } = scene.fleet;
+  const client = clientOf(scene, 0);
+  const entering = codeOf(client.doubleBarrier(scene.path, 2).enter());
+  await runtime.run(1_000);
+  // The session outlasts the client's watches by a round trip.
+  scene.fleet.latencyMs = 50;
+  await runtime.until(client.close());
+  expect(await runtime.until(entering)).toBe(closed().code);
+});
+
+test("leaving ends at its deadline, even if the visitor's znode cannot be deleted", async () => {
+  const scene = await recipeScene(1);
+  const { fleet, path } = scene;
+  const visit = await fleet.runtime.until(clientOf(scene, 0).doubleBarrier(path, 1).enter());
+  for (const server of fleet.select(isGlobal)) {
+    server.script = (request) => (request.delete === undefined ? undefined : "drop");
+  }
+  const startMs = fleet.runtime.nowMs();
+  expect(await fleet.runtime.until(codeOf(visit.leave({ deadlineMs: 400 })))).toBe("DEADLINE");
+  expect(fleet.runtime.nowMs() - startMs).toBe(400);
+  for (const server of fleet.select(isGlobal)) server.script = undefined;
+  breakStreams(scene);
+  await fleet.runtime.run(1_000);
+  expect(below(scene, path)).not.toContain(visit.path.slice(path.length + 1));
 });
