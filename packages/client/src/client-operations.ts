@@ -60,6 +60,7 @@ import type { CachedSubtree } from "./recipes/subtree/cached-subtree.ts";
 import type { Gathered } from "./routing/ask-regions.ts";
 import type { OperationOptions, Pinned } from "./routing/router.ts";
 import { sharedDeadline } from "./routing/shared-deadline.ts";
+import type { Runtime } from "./runtime.ts";
 import { Streams } from "./watch/open-streams.ts";
 import { traced } from "./tracing.ts";
 import type { Watch, WatchOptions } from "./watch/watch.ts";
@@ -86,6 +87,11 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
   /** The caller's region. */
   get region(): string {
     return this.#context.topology.region;
+  }
+
+  /** The client's source of time, scheduling and randomness. See `ConnectOptions.runtime`. */
+  get runtime(): Runtime {
+    return this.#context.runtime;
   }
 
   /**

@@ -28,6 +28,8 @@ export interface RecipeClient {
   readonly region: string;
   /** Covers all that the client has seen. */
   readonly token: string;
+  /** The client's source of time. Without it, recipes use `systemRuntime`. */
+  readonly runtime?: Runtime;
   create(
     path: string,
     data?: string | Uint8Array,

@@ -2,6 +2,8 @@ import type { Receipt } from "../../operations/receipt.ts";
 import { withText } from "../../operations/text.ts";
 import type { MultiOperation } from "../../options.ts";
 import type { OperationOptions } from "../../routing/router.ts";
+import { sharedDeadline } from "../../routing/shared-deadline.ts";
+import { systemRuntime } from "../../runtime.ts";
 import type { RecipeClient } from "../recipe-context.ts";
 import { hasCode } from "../waiting/retry.ts";
 import { StaleTokenError } from "./fencing-guard.ts";
@@ -45,8 +47,9 @@ export class FencedNode {
    * @throws {StaleTokenError} when the znode has seen a higher token.
    */
   async read(token: number, options: OperationOptions = {}): Promise<FencedValue> {
-    await this.#show(token, options, []);
-    const reading = { ...options, consistency: "strict" } as const;
+    const next = this.#deadlineOf(options);
+    await this.#show(token, next, []);
+    const reading = { ...next(), consistency: "strict" } as const;
     const { data, receipt } = await this.#client.get(this.path, reading);
     return withText(this.path, { data, receipt });
   }
@@ -62,7 +65,11 @@ export class FencedNode {
     data: string | Uint8Array,
     options: OperationOptions = {},
   ): Promise<void> {
-    await this.#show(token, options, [{ kind: "set", path: this.path, data }]);
+    await this.#show(token, this.#deadlineOf(options), [{ kind: "set", path: this.path, data }]);
+  }
+
+  #deadlineOf(options: OperationOptions): () => OperationOptions {
+    return sharedDeadline(this.#client.runtime ?? systemRuntime, options);
   }
 
   /**
@@ -71,15 +78,15 @@ export class FencedNode {
    */
   async #show(
     token: number,
-    options: OperationOptions,
+    next: () => OperationOptions,
     parts: readonly MultiOperation[],
   ): Promise<void> {
     for (;;) {
-      const seen = await this.#seen(options);
+      const seen = await this.#seen(next());
       if (token < seen.token) throw new StaleTokenError(this.path, token, seen.token);
       if (token === seen.token && parts.length === 0) return;
       try {
-        await this.#client.multi([this.#keeping(token, seen), ...parts], options);
+        await this.#client.multi([this.#keeping(token, seen), ...parts], next());
         return;
       } catch (error) {
         // Another client has presented a token in the meantime, so compare the tokens again.

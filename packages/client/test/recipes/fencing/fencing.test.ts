@@ -152,3 +152,19 @@ test("what is in a transaction with the check of a lock happens only under it", 
   expect(end).toBe("NO_NODE");
   expect((await runtime.until(clientOf(scene, 1).get("/locks/balance"))).text).toBe("1");
 });
+
+test.each(["read", "write"] as const)(
+  "a fenced %s has one deadline for all steps",
+  async (call) => {
+    const scene = await recipeScene(1);
+    const { fleet } = scene;
+    await fleet.runtime.until(clientOf(scene, 0).create("/locks/balance", ""));
+    fleet.latencyMs = 200;
+    const node = new FencedNode(clientOf(scene, 0), "/locks/balance");
+    const options = { deadlineMs: 500 };
+    const startMs = fleet.runtime.nowMs();
+    const ended = call === "read" ? node.read(1, options) : node.write(1, "x", options);
+    expect(await fleet.runtime.until(codeOf(ended))).toBe("UNKNOWN");
+    expect(fleet.runtime.nowMs() - startMs).toBeLessThanOrEqual(501);
+  },
+);
