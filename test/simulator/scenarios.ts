@@ -19,6 +19,7 @@ export const scenarios: ReadonlyMap<string, () => Promise<Scenario>> = new Map([
   ["backends", async () => (await import("./backends/backends.ts")).backends],
   ["doors", async () => (await import("./doors/doors.ts")).doors],
   ["calls", async () => (await import("./calls/calls.ts")).calls],
+  ["degraded", async () => (await import("./degraded/degraded.ts")).degraded],
   ["stores", async () => (await import("./stores/stores.ts")).stores],
   ["scripts", async () => (await import("./scripts.ts")).scripts],
 ]);

@@ -22,10 +22,10 @@ export type Breach =
 export type Report = (breach: Breach, text: string) => void;
 
 /** The first breach of each kind in a run. */
-export class Verdict {
-  readonly #texts = new Map<Breach, string>();
+export class Verdict<Kind extends string = Breach> {
+  readonly #texts = new Map<Kind, string>();
 
-  add(breach: Breach, text: string): void {
+  add(breach: Kind, text: string): void {
     if (!this.#texts.has(breach)) this.#texts.set(breach, text);
   }
 

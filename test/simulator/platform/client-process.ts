@@ -6,7 +6,8 @@ import {
   type Runtime,
   type SessionEvent,
 } from "@meridian/client";
-import type { Scene } from "@meridian/replica/harness";
+import { type Scene, standIn } from "@meridian/replica/harness";
+import type { Encodable, IRequest } from "@meridian/wire";
 import { BrokenPromise, must } from "./failure.ts";
 import type { Chance } from "./shape.ts";
 
@@ -18,6 +19,8 @@ export class ProcessRuntime implements Runtime {
   #stoppedUntilMs = 0;
   #late: (() => void)[] = [];
   #stoppedMs = 0;
+  /** The delay of each timer that has neither run nor been cancelled. */
+  readonly #timers = new Set<{ readonly delayMs: number }>();
 
   constructor(scene: Scene) {
     this.#scene = scene;
@@ -33,15 +36,21 @@ export class ProcessRuntime implements Runtime {
     return this.#stoppedMs;
   }
 
+  /** The delays of the timers that would keep a real process alive. */
+  get timersMs(): readonly number[] {
+    return [...this.#timers].map(({ delayMs }) => delayMs);
+  }
+
   after(delayMs: number, callback: () => void): () => void {
-    let isOver = false;
+    const timer = { delayMs };
+    this.#timers.add(timer);
     const cancel = this.#scene.clock.after(delayMs, () => {
       this.hear(() => {
-        if (!isOver) callback();
+        if (this.#timers.delete(timer)) callback();
       });
     });
     return () => {
-      isOver = true;
+      this.#timers.delete(timer);
       cancel();
     };
   }
@@ -97,27 +106,30 @@ export class ProcessRuntime implements Runtime {
 }
 
 /** Opens channels from an address. Incoming messages are held while the process is stopped. */
-function channelsFrom(
-  scene: Scene,
-  address: string,
-  runtime: ProcessRuntime,
-  isStale: () => boolean,
-): (to: string) => ClientChannel {
+function channelsFrom(scene: Scene, process: ClientProcess): (to: string) => ClientChannel {
+  const { name, runtime } = process;
   return (to) => {
-    const channel = scene.network.openChannel(address, to);
+    const channel = scene.network.openChannel(name, to);
     return {
-      session: (handler) =>
-        channel.session({
+      session: (handler) => {
+        const stream = channel.session({
           onFrame: (frame) => runtime.hear(() => handler.onFrame(frame)),
           onClose: (error) => runtime.hear(() => handler.onClose(error)),
-        }),
+        });
+        return standIn(stream, {
+          send: (frame) => {
+            for (const request of frame.requests ?? []) process.onRequest?.(request);
+            return stream.send(frame);
+          },
+        });
+      },
       follow: (handler) =>
         channel.follow({
           onFrame: (frame) => runtime.hear(() => handler.onFrame(frame)),
           onClose: (error) => runtime.hear(() => handler.onClose(error)),
         }),
       topology: (options) => {
-        if (!isStale()) return channel.topology(options);
+        if (!process.withholdsTopology) return channel.topology(options);
         return Promise.reject(new MeridianError("DEADLINE", "the topology is withheld"));
       },
       status: (options) => channel.status(options),
@@ -189,6 +201,8 @@ export class ClientProcess {
 
   /** While this is set, the client keeps its current zone table. */
   withholdsTopology = false;
+  /** Called with each request that the client sends. */
+  onRequest: ((request: Encodable<IRequest>) => void) | undefined;
 
   get client(): Meridian {
     if (this.#client === undefined) throw new Error(`${this.name} is not connected`);
@@ -200,7 +214,7 @@ export class ClientProcess {
       endpoints,
       region: this.region,
       runtime: this.runtime,
-      openChannel: channelsFrom(this.#scene, this.name, this.runtime, () => this.withholdsTopology),
+      openChannel: channelsFrom(this.#scene, this),
       sessionTimeoutMs,
       onSession: (event) => this.sessions.push({ ...event, atMs: this.nowMs() }),
     });

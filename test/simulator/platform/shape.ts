@@ -22,6 +22,8 @@ export interface Shape {
   readonly keptEntries: number;
   /** One-way delays between pairs of regions, keyed by their indexes in `regions`. */
   readonly delaysMs: ReadonlyMap<string, number>;
+  /** Whether clusters call each other, as they must to move zones and settle provisional writes. */
+  readonly hasCallsBetweenClusters?: boolean;
 }
 
 /** An integer in [from, to). */

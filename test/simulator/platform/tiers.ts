@@ -326,8 +326,10 @@ export class Tiers {
     this.#regionOf.set(address, region);
   }
 
-  #make(options: GroupMemberOptions, restart: Restart): Part {
-    const { node, cluster } = options.place;
+  #make(given: GroupMemberOptions, restart: Restart): Part {
+    const { node, cluster } = given.place;
+    const isCalling = this.shape.hasCallsBetweenClusters === true;
+    const options = isCalling ? { ...given, operate: this.scene.operate(node) } : given;
     const isGlobal = cluster === "global";
     const tier = isGlobal ? globalPart(options, restart) : this.#regionalPart(options, node);
     const part = {

@@ -1,4 +1,4 @@
-import { MeridianError, type MeridianErrorCode } from "@meridian/client";
+import { MeridianError, type MeridianErrorCode, type WaitOptions } from "@meridian/client";
 import type { ClientProcess } from "../platform/client-process.ts";
 import type { Counter } from "../platform/counter.ts";
 import { BrokenPromise, must } from "../platform/failure.ts";
@@ -16,6 +16,13 @@ interface Held {
   isHeld(): boolean;
   giveBack(): Promise<void>;
 }
+
+/** Makes a call that waits, for a limited time. Returns undefined if it did not succeed. */
+export type Waiting = <T>(
+  process: ClientProcess,
+  path: string,
+  wait: (options: WaitOptions) => Promise<T | undefined>,
+) => Promise<T | undefined>;
 
 /** The only errors with which a wait may end, under any faults. */
 const allowed = new Set<MeridianErrorCode>([
@@ -44,19 +51,28 @@ export class Coordination {
   isHarsh = true;
   readonly #holdings = new Holdings();
   readonly #counter: Counter;
+  readonly #places: readonly string[];
+  readonly #wait: Waiting;
   /** The registers that locks guard, each with its highest token seen and its value. */
   readonly #registers = new Map<string, { seen: number; value: number }>();
   /** Attendances by barrier path. */
   readonly #attendances = new Map<string, readonly Attendance[]>();
   readonly #acknowledged = new Map<string, number>();
 
-  constructor(counter: Counter) {
+  /** The recipes have their znodes below the paths in `within`. */
+  constructor(
+    counter: Counter,
+    within: readonly string[] = places,
+    wait: Waiting = impatiently(counter),
+  ) {
     this.#counter = counter;
+    this.#places = within;
+    this.#wait = wait;
   }
 
   /** Increments a register under a lock, without ever checking that the lock is still held. */
   async lock(process: ClientProcess): Promise<void> {
-    const path = `${oneOf(process.chance, places)}/lock`;
+    const path = `${oneOf(process.chance, this.#places)}/lock`;
     const held = await this.#wait(process, path, async (options) => {
       const isHasty = process.chance() < 0.2;
       const lock = process.client.lock(path);
@@ -78,7 +94,7 @@ export class Coordination {
 
   /** Reads or writes under a read-write lock. */
   async share(process: ClientProcess): Promise<void> {
-    const path = `${oneOf(process.chance, places)}/shared-lock`;
+    const path = `${oneOf(process.chance, this.#places)}/shared-lock`;
     const isReader = process.chance() < 0.6;
     const held = await this.#wait(process, path, async (options) => {
       const lock = process.client.readWriteLock(path);
@@ -91,7 +107,7 @@ export class Coordination {
 
   /** Acquires one of a few semaphore permits. */
   async permit(process: ClientProcess): Promise<void> {
-    const path = `${oneOf(process.chance, places)}/semaphore`;
+    const path = `${oneOf(process.chance, this.#places)}/semaphore`;
     let thing = path;
     const held = await this.#wait(process, path, async (options) => {
       const got = await process.client.semaphore(path, permits).acquire(options);
@@ -110,7 +126,7 @@ export class Coordination {
 
   /** Campaigns in an election, and leads for a while. */
   async lead(process: ClientProcess): Promise<void> {
-    const path = `${oneOf(process.chance, places)}/election`;
+    const path = `${oneOf(process.chance, this.#places)}/election`;
     const held = await this.#wait(process, path, async (options) => {
       const leadership = await process.client.election(path).elect(options);
       const { fencingToken, lost } = leadership;
@@ -124,7 +140,7 @@ export class Coordination {
 
   /** Enters and leaves a barrier together with another client. */
   async meet(process: ClientProcess): Promise<void> {
-    const path = `${oneOf(process.chance, places)}/meeting`;
+    const path = `${oneOf(process.chance, this.#places)}/meeting`;
     const own: Attendance = { fromMs: process.nowMs(), untilMs: Infinity };
     const all = this.#attendances.get(path) ?? [];
     this.#attendances.set(path, [...all.filter(({ untilMs }) => untilMs > own.fromMs), own]);
@@ -152,32 +168,6 @@ export class Coordination {
     for (const [path, { value }] of this.#registers) {
       const acknowledged = this.#acknowledged.get(path) ?? 0;
       must(value === acknowledged, () => `${path} is at ${value} after ${acknowledged} updates`);
-    }
-  }
-
-  /** Waits for a limited time. Returns undefined if the wait did not succeed. */
-  async #wait<T>(
-    process: ClientProcess,
-    path: string,
-    wait: (options: {
-      readonly signal: AbortSignal;
-      readonly deadlineMs: number | undefined;
-    }) => Promise<T | undefined>,
-  ): Promise<T | undefined> {
-    const { chance, runtime, name } = process;
-    const given = new AbortController();
-    const deadlineMs = chance() < 0.5 ? between(chance, 100, 6_000) : undefined;
-    const cancel = runtime.after(between(chance, 1, 8_000), () => given.abort(givenUp));
-    try {
-      return await wait({ signal: given.signal, deadlineMs });
-    } catch (error) {
-      if (error !== givenUp && !(error instanceof MeridianError && allowed.has(error.code))) {
-        throw new BrokenPromise(`${name} at ${path}: ${String(error)}`);
-      }
-      this.#counter.count("missed");
-      return undefined;
-    } finally {
-      cancel();
     }
   }
 
@@ -231,6 +221,26 @@ export class Coordination {
 }
 
 const givenUp = new Error("no patience");
+
+/** Ends each wait after a random time, by its signal or by its deadline. */
+function impatiently(counter: Counter): Waiting {
+  return async ({ chance, runtime, name }, path, wait) => {
+    const given = new AbortController();
+    const deadlineMs = chance() < 0.5 ? between(chance, 100, 6_000) : undefined;
+    const cancel = runtime.after(between(chance, 1, 8_000), () => given.abort(givenUp));
+    try {
+      return await wait({ signal: given.signal, deadlineMs });
+    } catch (error) {
+      if (error !== givenUp && !(error instanceof MeridianError && allowed.has(error.code))) {
+        throw new BrokenPromise(`${name} at ${path}: ${String(error)}`);
+      }
+      counter.count("missed");
+      return undefined;
+    } finally {
+      cancel();
+    }
+  };
+}
 
 function ofLock(lock: {
   readonly fencingToken: number;

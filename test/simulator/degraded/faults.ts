@@ -1,0 +1,105 @@
+import type { ClientProcess } from "../platform/client-process.ts";
+import type { Deed } from "../platform/faults.ts";
+import { between, type Chance, oneOf } from "../platform/shape.ts";
+import type { Trial } from "./trial.ts";
+import { type World, worldRegions } from "./world.ts";
+
+/** A region and its clients know of a partition this long after it began. */
+export const knownAfterMs = 7_500;
+
+/** Whether a caller reaches its zone's home, as far as the table's columns apply to it. */
+export type Standing = "healthy" | "cut off" | "unclear";
+
+/** The faults of a run. All times are those of the virtual clock. */
+export class Faults {
+  /** The region that is cut off. It never has the global tier, so no failover explains the cut. */
+  readonly region: string;
+  readonly #world: World;
+  readonly #chance: Chance;
+  #cutAtMs = Infinity;
+  #joinedAtMs = Infinity;
+  /** When a process or a zone was first hit by a fault other than the partition. */
+  readonly #disturbedAtMs = new Map<ClientProcess | Trial, number>();
+
+  constructor(world: World, chance: Chance) {
+    this.#world = world;
+    this.#chance = chance;
+    this.region = oneOf(chance, worldRegions.slice(1));
+  }
+
+  /** Draws a partition, and perhaps further faults. The deeds are in the order of their times. */
+  draw(trials: readonly Trial[], operator: ClientProcess): readonly Deed[] {
+    const chance = this.#chance;
+    const atMs = this.#world.nowMs + between(chance, 2_000, 3_000);
+    const isLong = chance() < 0.85;
+    const forMs = isLong ? knownAfterMs + 6_500 : between(chance, 300, knownAfterMs);
+    const sometime = (): number => atMs + between(chance, -500, forMs);
+    const deeds = [...this.#partition(atMs, forMs)];
+    if (chance() < 0.4) deeds.push(...this.#lostClient(sometime()));
+    for (const trial of trials.filter(({ home }) => home !== undefined)) {
+      if (chance() < 0.3) deeds.push(this.#move(trial, operator, sometime()));
+    }
+    return deeds.toSorted((a, b) => a.atMs - b.atMs);
+  }
+
+  /** How a process stands to a zone throughout an interval. */
+  standingOf(process: ClientProcess, trial: Trial, fromMs: number, toMs: number): Standing {
+    const hits = [process, trial].map((each) => this.#disturbedAtMs.get(each) ?? Infinity);
+    if (toMs >= Math.min(...hits)) return "unclear";
+    const { home } = trial;
+    const isApart = home !== process.region && [home, process.region].includes(this.region);
+    if (!isApart || toMs < this.#cutAtMs) return "healthy";
+    const isKnown = fromMs >= this.#cutAtMs + knownAfterMs && toMs < this.#joinedAtMs;
+    return isKnown ? "cut off" : "unclear";
+  }
+
+  /** A cut in one direction swallows what travels that way, until the connections break. */
+  #partition(atMs: number, forMs: number): readonly Deed[] {
+    const { tiers, counter } = this.#world;
+    const lost = oneOf(this.#chance, ["requests", "answers", "answers", "both"] as const);
+    const turn = (isCut: boolean): void => {
+      const inside = tiers.within(this.region);
+      const others = worldRegions.filter((region) => region !== this.region);
+      const outside = others.flatMap((region) => tiers.within(region));
+      if (lost !== "answers") tiers.cut(inside, outside, isCut);
+      if (lost !== "requests") tiers.cut(outside, inside, isCut);
+      if (isCut) this.#cutAtMs = this.#world.nowMs;
+      else this.#joinedAtMs = this.#world.nowMs;
+      counter.count(`fault: lost ${lost}`);
+    };
+    return [
+      { atMs, text: `${this.region} is cut off, and loses ${lost}`, run: () => turn(true) },
+      { atMs: atMs + forMs, text: `${this.region} is joined again`, run: () => turn(false) },
+    ];
+  }
+
+  /** An application's process is stopped, mostly for longer than its sessions last. */
+  #lostClient(atMs: number): readonly Deed[] {
+    const process = oneOf(this.#chance, this.#world.processes);
+    const forMs = between(this.#chance, 2_000, 8_000);
+    const run = (): void => {
+      this.#disturbedAtMs.set(process, this.#world.nowMs);
+      process.runtime.stop(forMs);
+      this.#world.counter.count("fault: stopped client");
+    };
+    return [{ atMs, text: `${process.name} is stopped for ${forMs} ms`, run }];
+  }
+
+  /** The operator moves a regional zone. The servers end a move that the partition interrupts. */
+  #move(trial: Trial, { client }: ClientProcess, atMs: number): Deed {
+    const world = this.#world;
+    const others = worldRegions.filter((region) => region !== trial.home);
+    const to = oneOf(this.#chance, others);
+    const run = (): void => {
+      this.#disturbedAtMs.set(trial, world.nowMs);
+      client.zones.move(trial.root, to, { deadlineMs: 15_000 }).then(
+        () => {
+          trial.home = to;
+          world.counter.count("fault: move");
+        },
+        (error: unknown) => world.tell(`the move of ${trial.root} fails: ${String(error)}`),
+      );
+    };
+    return { atMs, text: `${trial.root} moves to ${to}`, run };
+  }
+}

@@ -1,0 +1,121 @@
+import type { ReadOptions, WaitOptions } from "@meridian/client";
+import type { Use } from "@meridian/zones";
+import type { Caller } from "./caller.ts";
+import type { Work, Workload } from "./work.ts";
+
+/** An entry that its client keeps in a list, across sessions. */
+interface Entry {
+  update(text: string, options: WaitOptions): Promise<void>;
+  leave(): Promise<void>;
+}
+
+/** A recipe that lists its clients' entries. Each entry begins with its name as its text. */
+interface Roster {
+  enter(caller: Caller, name: string, options: { readonly deadlineMs: number }): Promise<Entry>;
+  /** Each entry's name and text. */
+  list(caller: Caller, options: ReadOptions): Promise<readonly (readonly [string, string])[]>;
+}
+
+const pathOf = ({ trial }: Caller): string => `${trial.root}/list`;
+
+const membership: Roster = {
+  async enter(caller, name, options) {
+    const group = caller.client.membership(pathOf(caller));
+    const own = await group.join({ ...options, name, data: name });
+    return { update: (text, how) => own.setData(text, how), leave: () => own.leave() };
+  },
+  async list(caller, options) {
+    const members = await caller.client.membership(pathOf(caller)).members(options);
+    return members.map(({ name, text }) => [name, text]);
+  },
+};
+
+const discovery: Roster = {
+  async enter(caller, id, options) {
+    const instance = { service: "web", id, address: "host", port: 80, metadata: { text: id } };
+    // The TTL does not end within a run, but its timer must end with the client.
+    const how = { ...options, ...instance, healthTtlMs: 600_000 };
+    const own = await caller.client.discovery(pathOf(caller)).register(how);
+    return {
+      update: (text, limits) => own.update({ metadata: { text } }, limits),
+      leave: () => own.deregister(),
+    };
+  },
+  async list(caller, options) {
+    const instances = await caller.client.discovery(pathOf(caller)).find("web", options);
+    return instances.map(({ id, metadata }) => [id, metadata["text"] ?? ""]);
+  },
+};
+
+const persistentNodes: Roster = {
+  async enter(caller, name, { deadlineMs }) {
+    const node = caller.client.persistentNode(`${pathOf(caller)}/${name}`, name);
+    await caller.within(deadlineMs, node.ready).catch((error: unknown) => {
+      void node.close();
+      throw error;
+    });
+    return { update: (text, how) => node.setData(text, how), leave: () => node.close() };
+  },
+  async list(caller, options) {
+    const list = await caller.client.children(pathOf(caller), { ...options, withData: true });
+    return list.children.map(({ name, data }) => [name, Buffer.from(data ?? "").toString()]);
+  },
+};
+
+/** In the end a list has exactly the entries that were made and not left, with their last data. */
+export const presenceWorkloads: readonly Workload[] = [
+  listed("membership", membership),
+  listed("discovery", discovery),
+  listed("persistent-node", persistentNodes),
+];
+
+function listed(use: Use, roster: Roster): Workload {
+  return { name: use, uses: [use], begin: () => new Presence(use, roster) };
+}
+
+class Presence implements Work {
+  readonly #use: Use;
+  readonly #roster: Roster;
+  readonly #entries = new Map<string, { caller: Caller; entry: Entry; text: string }>();
+
+  constructor(use: Use, roster: Roster) {
+    this.#use = use;
+    this.#roster = roster;
+  }
+
+  async step(caller: Caller): Promise<void> {
+    const text = caller.process.nextValue();
+    const [name, own] = [...this.#entries].findLast(([, it]) => it.caller === caller) ?? [];
+    const draw = caller.chance();
+    if (name === undefined || own === undefined || draw < 0.4) {
+      const ended = await caller.call(this.#use, `enter ${text}`, (options) => {
+        return this.#roster.enter(caller, text, options);
+      });
+      if (ended.kind === "ok") this.#entries.set(text, { caller, entry: ended.value, text });
+    } else if (draw < 0.7) {
+      // The data is stored in the end, even if the wait for that times out.
+      own.text = text;
+      await caller.call(this.#use, `update ${name}`, (options) => own.entry.update(text, options));
+    } else {
+      this.#entries.delete(name);
+      await caller.call(undefined, `leave ${name}`, (options) => {
+        return caller.within(options.deadlineMs, own.entry.leave());
+      });
+    }
+  }
+
+  async audit(callers: readonly Caller[]): Promise<void> {
+    const due = textOf([...this.#entries].map(([name, { text }]) => [name, text]));
+    for (const caller of callers) {
+      await caller.eventually(async (options) => {
+        const list = await this.#roster.list(caller, { ...options, consistency: "strict" });
+        return textOf(list) === due ? undefined : `the list has ${textOf(list)} instead of ${due}`;
+      });
+    }
+  }
+}
+
+function textOf(entries: readonly (readonly [string, string])[]): string {
+  const texts = entries.map(([name, text]) => `${name}=${text}`);
+  return `[${texts.sort().join(", ")}]`;
+}
