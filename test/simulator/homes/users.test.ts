@@ -178,3 +178,23 @@ test("a user whose new home refuses the copy returns, and can be written", async
   await stage.done(ada.set("n0", "later"));
   expect((await stage.done(ada.get("n9"))).text).toBe("kept");
 });
+
+test("a mover that another one overtakes does not call the user missing", async () => {
+  const stage = await stageOf(24);
+  const [slow, fast] = [stage.client("apac"), stage.client("eu-west")];
+  const eve = await stage.done(fast.client.homes("/users").create("eve", { region: "us-west" }));
+  await stage.done(eve.create("a", "1"));
+  const moving = slow.client.homes("/users").move("eve", "eu-west");
+  // The slow mover stops just before it reads the old copy, which the fast one then deletes.
+  let isStopped = false;
+  slow.onRequest = ({ create, multi }) => {
+    const { path = "" } = create ?? multi?.operations?.[0]?.create ?? {};
+    if (isStopped || !path.startsWith("/regions/eu-west/")) return;
+    isStopped = true;
+    slow.runtime.stop(1_000);
+  };
+  await stage.scene.until("the copy begins", () => isStopped);
+  await stage.done(fast.client.homes("/users").move("eve", "eu-west"));
+  await stage.done(moving);
+  expect((await stage.done(eve.get("a", { consistency: "strict" }))).text).toBe("1");
+});

@@ -167,7 +167,16 @@ export class Homes implements HomeDirectory {
         await replace({ ...entry, next: place });
         continue;
       }
-      const failure = await this.#fill(id, entry, next, options);
+      let failure: Error | undefined;
+      try {
+        failure = await this.#fill(id, entry, next, options);
+      } catch (error) {
+        if (!hasCode(error, "NO_NODE")) throw error;
+        // Another mover may have finished, and deleted the old copy while this one was reading it.
+        const now = await client.get(path, { ...options, consistency: "strict" });
+        if (now.stat.version === stat.version) throw error;
+        continue;
+      }
       refusal ??= failure;
       // Another mover may close the old copy at any time, so the way back is a move too.
       const after = failure ? { ...entry, next: this.#newPlace(entry.home) } : next;
