@@ -48,7 +48,7 @@ test("an offer that is withdrawn from a batch is never added, and the others are
   expect(texts).toEqual(["2", "4"]);
 });
 
-test("an offer that leaves a batch in flight is UNKNOWN at once, and the others succeed", async () => {
+test("an offer that leaves a sent batch is UNKNOWN at once, and the others succeed", async () => {
   const scene = await recipeScene(1);
   const { fleet, path } = scene;
   const { runtime } = fleet;
