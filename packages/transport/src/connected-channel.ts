@@ -201,11 +201,11 @@ export function givenUp(
   signal: AbortSignal,
   { isUnsent }: MeridianErrorOptions = {},
 ): MeridianError {
-  const options = { cause: signal.reason as unknown, isAbandoned: true, isUnsent };
+  const options = { cause: signal.reason as unknown, isUnsent };
   return new MeridianError("UNKNOWN", "cancelled by the caller", options);
 }
 
 /** The error for a call that its caller's deadline has ended. */
 export function overdue(description: string): MeridianError {
-  return new MeridianError("DEADLINE", description, { isAbandoned: true });
+  return new MeridianError("DEADLINE", description);
 }

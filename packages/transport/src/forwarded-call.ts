@@ -26,7 +26,7 @@ export async function runForwarded<T>(
       let hasWaited = false;
       const begin = (): void => {
         if (!hasWaited || !sender.signal.aborted) work().then(resolve, reject);
-        else reject(new MeridianError("DEADLINE", "the caller has left", { isAbandoned: true }));
+        else reject(new MeridianError("DEADLINE", "the caller has left"));
       };
       hasWaited = !flow.run(requestCost + requestBytes, begin, isVital ? "heartbeat" : "request");
     });

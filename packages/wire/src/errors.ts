@@ -116,8 +116,6 @@ export interface MeridianErrorOptions extends ErrorOptions {
   readonly causalToken?: string | undefined;
   /** See `MeridianError.isUnsent`. */
   readonly isUnsent?: boolean | undefined;
-  /** See `MeridianError.isAbandoned`. */
-  readonly isAbandoned?: boolean | undefined;
 }
 
 /** The platform's only error class. `code` is part of the API; messages are not. */
@@ -142,11 +140,6 @@ export class MeridianError extends Error {
    * It describes the one attempt that failed, and says nothing about earlier attempts or steps.
    */
   declare readonly isUnsent?: true;
-  /**
-   * Set if the transport gave a call up, because its caller cancelled it or its deadline passed.
-   * Unless `isUnsent` is set too, the request may still take effect.
-   */
-  declare readonly isAbandoned?: true;
 
   constructor(code: MeridianErrorCode, description: string, options: MeridianErrorOptions = {}) {
     super(`[${code}] ${description}`, options);
@@ -157,7 +150,6 @@ export class MeridianError extends Error {
     this.hint = options.hint ?? "";
     if (options.causalToken) this.causalToken = options.causalToken;
     if (options.isUnsent) this.isUnsent = true;
-    if (options.isAbandoned) this.isAbandoned = true;
   }
 
   /** Creates an error from its wire form. */
@@ -170,8 +162,8 @@ export class MeridianError extends Error {
   }
 
   /**
-   * Converts the error to its wire form. That omits `isUnsent` and `isAbandoned`, which describe a
-   * call of this process, and not the receiver's.
+   * Converts the error to its wire form. That omits `isUnsent`, which describes a call of this
+   * process, and not the receiver's.
    */
   toWire(): IError {
     const { description: message, retryAfterMs, hint } = this;

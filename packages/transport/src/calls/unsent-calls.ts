@@ -63,7 +63,7 @@ export function fromDetour(error: MeridianError, isLastHop: boolean): MeridianEr
  */
 export function fromHandler(error: MeridianError): MeridianError {
   const isMisleading = readsAsUnsent(error);
-  if (!isMisleading && !error.isUnsent && !error.isAbandoned) return error;
+  if (!isMisleading && !error.isUnsent) return error;
   const { code, hint, retryAfterMs, causalToken } = error;
   const description = (isMisleading ? "the node's own call failed: " : "") + error.description;
   return new MeridianError(code, description, { hint, retryAfterMs, causalToken });

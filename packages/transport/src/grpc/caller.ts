@@ -81,5 +81,5 @@ export class GrpcCaller implements Caller {
 
 function gone(): MeridianError {
   const description = "the caller disconnected or its deadline passed";
-  return new MeridianError("DEADLINE", description, { isAbandoned: true });
+  return new MeridianError("DEADLINE", description);
 }

@@ -20,7 +20,7 @@ export class MemoryCaller implements Caller {
     this.#clock = clock;
     const gone = (): void => {
       const text = "the caller disconnected or its deadline passed";
-      this.#controller.abort(new MeridianError("DEADLINE", text, { isAbandoned: true }));
+      this.#controller.abort(new MeridianError("DEADLINE", text));
     };
     end.whenGone(gone);
     if (deadlineMs === undefined) return;

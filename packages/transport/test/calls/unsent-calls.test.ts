@@ -87,7 +87,7 @@ describe.each(networks.slice(0, 2))("over $name", (network) => {
     await arrived;
     await server.close();
     const error = await failure;
-    expect([error.code, error.isUnsent, error.isAbandoned]).toEqual([code, undefined, undefined]);
+    expect([error.code, error.isUnsent]).toEqual([code, undefined]);
   });
 
   test("a write whose channel is closed after it has left counts as sent", async () => {
@@ -100,7 +100,7 @@ describe.each(networks.slice(0, 2))("over $name", (network) => {
     expect([error.code, error.isUnsent]).toEqual(["UNKNOWN", undefined]);
   });
 
-  test("a cancelled or late call is abandoned, and unsent only if it never began", async () => {
+  test("a cancelled or late call is unsent only if it never began", async () => {
     const { server, arrived } = await silentServer(network);
     const channel = channelTo(network, server.address);
     const giveUp = new AbortController();
@@ -113,10 +113,10 @@ describe.each(networks.slice(0, 2))("over $name", (network) => {
       await failureOf(channel.execute(write, { deadlineMs: 20 })),
       await failureOf(channel.execute(write, { signal })),
     ];
-    expect(errors.map((it) => [it.code, it.isAbandoned, it.isUnsent])).toEqual([
-      ["UNKNOWN", true, undefined],
-      ["DEADLINE", true, undefined],
-      ["UNKNOWN", true, true],
+    expect(errors.map((it) => [it.code, it.isUnsent])).toEqual([
+      ["UNKNOWN", undefined],
+      ["DEADLINE", undefined],
+      ["UNKNOWN", true],
     ]);
   });
 });
