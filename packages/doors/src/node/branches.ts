@@ -175,7 +175,10 @@ export class Branches {
   /** Handles client activity, since a busy client may not send pings. */
   onActive(): void {
     const isDue = this.#options.clock.nowMs() - this.#askedAtMs > this.#options.hello.timeoutMs / 4;
-    if (isDue && !this.#isAsking) this.ping(() => undefined);
+    if (!isDue) return;
+    if (!this.#isAsking) this.ping(() => undefined);
+    // After a pause of the client, the last confirmation may be too old for a mirror's response.
+    if (this.#stopChecks !== undefined) this.#muteIfUnconfirmed();
   }
 
   /** Ends the branch sessions, and then calls `done`. */

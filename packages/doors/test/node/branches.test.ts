@@ -41,7 +41,7 @@ function silentBranch() {
   branches.learn(Named.decode(Named.encode({ clusters: ["eu-west"] })));
   open();
   const answerAll = (): void => owed.splice(0).forEach((settle) => settle(answer));
-  return { events, answerAll };
+  return { branches, events, answerAll };
 }
 
 test("a silent vital branch mutes its client, and is lost before it expires", () => {
@@ -58,6 +58,18 @@ test("only the answer to a recent ping unmutes the client", () => {
   answerAll();
   expect(events).toEqual(["muted"]);
   vi.advanceTimersByTime(timeoutMs / 12);
+  answerAll();
+  expect(events).toEqual(["muted", "unmuted"]);
+});
+
+test("a client that reads rarely hears nothing until the home has confirmed its session", () => {
+  const { branches, events, answerAll } = silentBranch();
+  for (let step = 0; step < 6; step += 1) {
+    vi.advanceTimersByTime(timeoutMs / 12);
+    answerAll();
+  }
+  branches.onActive();
+  expect(events).toEqual(["muted"]);
   answerAll();
   expect(events).toEqual(["muted", "unmuted"]);
 });
