@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { format } from "oxfmt";
 
 import { adminSections } from "./admin-api.ts";
+import { behaviourSections } from "./behaviour.ts";
 import { commandSections } from "./commands.ts";
 import { configurationSections, fleetSections } from "./configuration.ts";
 import { errorSections } from "./errors.ts";
@@ -19,6 +20,7 @@ import { sdkSections } from "./sdk.ts";
 const pages: Readonly<Record<string, () => Sections | Promise<Sections>>> = {
   "README.md": () => ({}),
   "admin-api.md": adminSections,
+  "behaviour.md": behaviourSections,
   "commands.md": commandSections,
   "configuration.md": configurationSections,
   "errors.md": errorSections,

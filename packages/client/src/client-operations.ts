@@ -368,7 +368,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     draft: () => ReturnType<typeof setRequest>,
   ): Promise<Answer> {
     this.assertOpen();
-    const { maxStalenessMs, hedgeMs, deadlineMs, signal, after, pinned } = options;
+    const { maxStalenessMs, hedgeMs, deadlineMs, signal, after, pinned, origins } = options;
     const consistency = options.consistency ?? this.#context.consistency;
     if (after !== undefined) this.observe(after);
     const reading = {
@@ -379,6 +379,7 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
       deadlineMs,
       signal,
       pinned,
+      origins,
       draft,
     };
     const { router, runtime, tracer } = this.#context;

@@ -7,6 +7,7 @@ import { optionNames } from "./option-names.ts";
 import type { SiblingOptions } from "./options.ts";
 import { Barrier } from "./recipes/barriers/barrier.ts";
 import { DoubleBarrier } from "./recipes/barriers/double-barrier.ts";
+import { writingAtHome } from "./recipes/home-writes.ts";
 import { Counter } from "./recipes/counters/counter.ts";
 import { Discovery } from "./recipes/discovery/discovery.ts";
 import { SharedWriters, type WriterContext } from "./recipes/exactly-once/shared-writers.ts";
@@ -57,7 +58,7 @@ export class Meridian extends ClientOperations {
     const { renewing } = parts;
     const writers = new SharedWriters(renewing);
     const assertOpen = (): void => this.assertOpen();
-    this.#recipes = { ...context, client: this, renewing, writers, assertOpen };
+    this.#recipes = { ...context, client: writingAtHome(this), renewing, writers, assertOpen };
   }
 
   /**

@@ -22,6 +22,7 @@ import {
   type SessionEvent,
   type SiblingOptions,
 } from "./options.ts";
+import { writingAtHome } from "./recipes/home-writes.ts";
 import { RenewingClient } from "./recipes/renewing-client.ts";
 import { checkRegion } from "./routing/region-name.ts";
 import { Router } from "./routing/router.ts";
@@ -136,7 +137,8 @@ function assemble(
     const limits = { ...options.limits, sessionTimeoutMs };
     const own = contextOf({ ...options, limits }, parts, new Set());
     const client = new ClientOperations(own);
-    const context = { ...own, client, assertOpen: () => own.scope.assertOpen() };
+    const assertOpen = (): void => own.scope.assertOpen();
+    const context = { ...own, client: writingAtHome(client), assertOpen };
     return { context, close: () => client.close() };
   });
   const sibling = ({ token: own, ...rest }: SiblingOptions): Meridian => {

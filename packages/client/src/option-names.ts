@@ -43,6 +43,7 @@ export const optionNames = {
   certificates: ["authority", "certificate", "key"],
   signal: ["signal"],
   operation: ["deadlineMs", "signal"],
+  update: ["deadlineMs", "signal", "withReceipt"],
   read: ["deadlineMs", "signal", "consistency", "maxStalenessMs", "hedgeMs", "after"],
   children: [
     "deadlineMs",
@@ -152,5 +153,5 @@ export const optionNames = {
   move: ["deadlineMs", "signal", "onStep", "onCopying"],
   removal: ["deadlineMs", "signal", "dryRun", "force"],
   /** Options that only the SDK's own recipes pass. */
-  internal: ["pinned", "queue"],
+  internal: ["pinned", "queue", "atHomeOnly", "origins"],
 } as const;

@@ -51,6 +51,7 @@ export const abilities = [
   "versions",
   "whole-copies",
   "whole-deletes",
+  "write-identities",
 ] as const;
 
 /** The name of an ability. */
@@ -69,6 +70,7 @@ const needs: Readonly<Record<Operation["kind"], Ability | undefined>> = {
   values: "values",
   provisional: "provisional",
   settle: "provisional",
+  "claim-write": "write-identities",
   forget: "policies",
   grow: "growth",
   "open-session": undefined,
@@ -103,6 +105,9 @@ export function lackingFor(operation: Operation, lacking: Lacking): Ability | un
  */
 export function readableBy(command: Command, lacking: Lacking): Command {
   if (lacking.size === 0) return command;
+  // Clients offer no copy of a write unless both clusters have said that they have this ability.
+  if (command.identity !== undefined && lacking.has("write-identities"))
+    return readableBy({ ...command, identity: undefined }, lacking);
   if (command.decided !== undefined && lacking.has("authorities")) {
     return withoutUnread({ ...command, decided: undefined }, lacking);
   }

@@ -4,6 +4,7 @@ import { failed } from "./failure.ts";
 import { invariant } from "./invariant.ts";
 import { UnreadableValueError } from "./nodes/stored-value.ts";
 import { applyAmidCopy } from "./remote/torn-writes.ts";
+import { refuseClaimed, rememberApplied } from "./provisional/identity-commands.ts";
 import { answerRequest, rememberRequest } from "./requests/request-commands.ts";
 import type { Applied } from "./result.ts";
 import { endedBefore, forgotten, movedOn } from "./sessions/session-commands.ts";
@@ -73,15 +74,19 @@ function applyOnce(state: State, index: number, term: number, command: Command):
   if (withheld !== undefined) state.residueIndex = index;
   if (known === "forgotten") return forgotten(sequence, index);
   if (known !== undefined) return unchanged(known.index, known.result);
-  const { request, owner } = command;
+  const { request, owner, identity } = command;
   const answered = request && answerRequest(state, index, command, request);
   if (answered !== undefined) return answered;
   const isOrphan = owner !== undefined && state.sessions.get(owner) === undefined;
   const apply = state.copies.hasTorn ? applyAmidCopy : applyOperation;
-  let applied = isOrphan ? endedBefore(owner, index) : apply(state, index, term, command);
+  const claimed = identity && refuseClaimed(state, index, command);
+  let applied = isOrphan
+    ? endedBefore(owner, index)
+    : (claimed ?? apply(state, index, term, command));
   if (applied.result.kind === "failed")
     applied = refusalFor(state, term, command, applied, withheld);
   if (request !== undefined) rememberRequest(state, command, request, applied);
+  if (identity !== undefined) rememberApplied(state, command, applied);
   if (isNumbered) {
     const { result } = applied;
     state.sessions.remember(session, command.acknowledged, { sequence, index, result });

@@ -3,6 +3,7 @@ import { failed } from "./failure.ts";
 import { found } from "./zones/founding.ts";
 import { grow } from "./zones/growth.ts";
 import { multi, reap, write } from "./nodes/node-commands.ts";
+import { claimWrite } from "./provisional/identity-commands.ts";
 import { settleWrites, writeProvisionally } from "./provisional/provisional-commands.ts";
 import { applyRemote, forgetDeletions, seedRemote } from "./remote/remote-commands.ts";
 import type { Applied } from "./result.ts";
@@ -66,6 +67,8 @@ export function applyOperation(
       return writeProvisionally(state, index, command, operation.operation);
     case "settle":
       return settleWrites(state, index, operation.settlements, operation.losses);
+    case "claim-write":
+      return claimWrite(state, index, command, operation.identity);
     case "forget":
       return forgetDeletions(state, index, operation);
     case "grow":

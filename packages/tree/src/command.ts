@@ -1,6 +1,7 @@
 import type { Decided } from "./authority/decided.ts";
 import type { Change, Position, RangePart, Transaction } from "./change.ts";
 import type { Settlement } from "./provisional/provisional-writes.ts";
+import type { WriteIdentity } from "./provisional/write-identities.ts";
 import type { AccessList } from "./nodes/access-list.ts";
 import type { CreateMode } from "./nodes/stat.ts";
 import type { TreeErrorCode } from "./result.ts";
@@ -62,6 +63,8 @@ export interface Command {
   readonly owner?: number | undefined;
   /** Set if the write may be repeated by its request id. */
   readonly request?: RequestId | undefined;
+  /** Set for a write that its client may also offer to its region, and for that copy. */
+  readonly identity?: WriteIdentity | undefined;
   readonly operation: Operation;
 }
 
@@ -197,6 +200,8 @@ export type Operation =
     }
   /** Accepts a write provisionally, because the cluster that owns its path is unreachable. */
   | { readonly kind: "provisional"; readonly operation: ProvisionalOperation }
+  /** Decides whether a region may settle its copy of a write; see `claimWrite`. */
+  | { readonly kind: "claim-write"; readonly identity: WriteIdentity }
   /** Records the outcome of provisional writes. */
   | {
       readonly kind: "settle";

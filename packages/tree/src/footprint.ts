@@ -38,11 +38,19 @@ interface Measured {
   readonly nodes: NodeStore;
   readonly sessions: Readonly<SessionUse>;
   readonly requests: { readonly bytes: number };
+  readonly identities: { readonly bytes: number };
   readonly stores: { readonly incoming: ReadonlyMap<string, Incoming> };
 }
 
 /** Estimates a tree's memory and disk usage, in constant time. */
-export function footprintOf({ nodes, sessions, requests, stores }: Measured): Footprint {
+export function footprintOf({
+  nodes,
+  sessions,
+  requests,
+  identities,
+  stores,
+}: Measured): Footprint {
+  const remembered = requests.bytes + identities.bytes;
   const { size, pathLength, accessBytes } = nodes;
   let { dataBytes } = nodes;
   let nodeBytes = size * heapBytesPerNode + 2 * pathLength + accessBytes;
@@ -54,11 +62,11 @@ export function footprintOf({ nodes, sessions, requests, stores }: Measured): Fo
     nodeBytes += (nodeCount + leases.size) * heapBytesPerIncoming;
   }
   return {
-    heapBytes: nodeBytes + heapOfSessions(sessions) + requests.bytes,
+    heapBytes: nodeBytes + heapOfSessions(sessions) + remembered,
     dataBytes,
     storedBytes,
     snapshotBytes:
-      size * snapshotBytesPerNode + pathLength + dataBytes + (accessBytes + requests.bytes) / 4,
+      size * snapshotBytesPerNode + pathLength + dataBytes + (accessBytes + remembered) / 4,
   };
 }
 

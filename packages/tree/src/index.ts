@@ -61,6 +61,7 @@ export {
   type Settlement,
   settledMax,
 } from "./provisional/provisional-writes.ts";
+export { identityLengthMax, type WriteIdentity } from "./provisional/write-identities.ts";
 export type { QuotaRecord, QuotaUsage } from "./quotas/quota-meter.ts";
 export { parseQuotas, type Quota } from "./quotas/quota-table.ts";
 export type {

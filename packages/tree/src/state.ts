@@ -18,6 +18,7 @@ import type { PageArchive } from "./history/page-archive.ts";
 import { storedBytesDefault, type ValuePlace, type ValueStore } from "./nodes/stored-value.ts";
 import { StoreVersions, type VersionLimits } from "./versions/store-versions.ts";
 import { ProvisionalWrites } from "./provisional/provisional-writes.ts";
+import { WriteIdentities } from "./provisional/write-identities.ts";
 import { ReapIndex } from "./nodes/reap-index.ts";
 import { FormerHomes } from "./requests/former-homes.ts";
 import { type RequestLimits, RequestTable } from "./requests/request-table.ts";
@@ -86,6 +87,8 @@ export class State {
   readonly handovers: Handovers = new Handovers(this);
   /** Writes accepted provisionally on behalf of unreachable clusters. */
   readonly provisional: ProvisionalWrites = new ProvisionalWrites();
+  /** The writes to this cluster's provisional zones that regions may have copies of. */
+  readonly identities: WriteIdentities = new WriteIdentities();
   /** Regions that were away for too long. */
   readonly absences: Absences = new Absences(this.nodes);
   /** Roots whose authority is, or once was, a backend. */

@@ -107,6 +107,14 @@ function merging(type: "counter" | "set" | "map"): Row {
   };
 }
 
+/** A recipe whose own records are no values of these types, which the zone would refuse. */
+function besides(row: Row, ...policies: readonly string[]): Row {
+  return (zone, conflict, isCutOff) =>
+    zone === "provisional" && policies.includes(conflict)
+      ? refused("BAD_ARGUMENTS", "use a zone with the policy lww")
+      : row(zone, conflict, isCutOff);
+}
+
 const setCounter: Row = (zone, conflict, isCutOff) => {
   if (zone === "eventual") return unordered;
   const added = merging("counter")(zone, conflict, isCutOff);
@@ -125,12 +133,12 @@ const rows: Readonly<Record<Use, Row>> = {
   map: merging("map"),
   lock: owning(waiting),
   election: owning(waiting),
-  semaphore: waiting,
+  semaphore: besides(waiting, ...types),
   barrier: waiting,
   queue: waiting,
   "persistent-node": waiting,
   membership: waiting,
-  discovery: waiting,
+  discovery: besides(waiting, "counter", "set"),
   "fenced-node": atHome,
 };
 

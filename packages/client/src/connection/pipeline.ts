@@ -1,7 +1,7 @@
 import { settlingMsMax } from "@meridian/routing";
 import { Consistency, type IResponse, MeridianError } from "@meridian/wire";
 import { globalCluster } from "@meridian/zones";
-import type { PositionMap } from "../causality/position.ts";
+import type { Position, PositionMap } from "../causality/position.ts";
 import { type DraftRequest, makesEphemeral } from "../operations/request.ts";
 import type { Moves } from "../sessions/move-watch.ts";
 import { sessionExpired, SessionKeeper, sessionlessHello } from "../sessions/session-keeper.ts";
@@ -81,6 +81,7 @@ export class Pipeline {
   /** Until this time, the caller's region counts as cut off from the global tier. */
   #cutOffUntilMs = -Infinity;
   #cancelDoubt: (() => void) | undefined;
+  #identitiesAfter: Position | undefined;
 
   constructor(context: PipelineContext, options: PipelineOptions) {
     const { runtime, pool, limits } = context;
@@ -119,7 +120,10 @@ export class Pipeline {
           this.#writeLead = 0;
           return hasWritten;
         },
-        onWelcome: (stream, welcome) => this.#session?.onWelcome(stream, welcome),
+        onWelcome: (stream, welcome) => {
+          this.#noteIdentities(stream, welcome.identitiesAfter);
+          return this.#session?.onWelcome(stream, welcome);
+        },
         onZones: (version, address) => {
           this.#session?.onZonesTold(version);
           context.onZones(version, address);
@@ -190,6 +194,16 @@ export class Pipeline {
   /** The positions that the connected node has shown; undefined without a stream. */
   get shown(): PositionMap | undefined {
     return this.#connector.stream?.shown;
+  }
+
+  /**
+   * The latest position that the cluster is known to have reached. Undefined until it has said that
+   * it heeds the identities of writes.
+   */
+  get identitiesAfter(): Position | undefined {
+    const told = this.#identitiesAfter;
+    const seen = told && this.#context.token.get(told.cluster);
+    return seen && seen.incarnation === told?.incarnation && seen.index > told.index ? seen : told;
   }
 
   /** How long the open requests have waited without any success; -1 if none is open. */
@@ -415,6 +429,7 @@ export class Pipeline {
   #onResponse(stream: NodeStream, response: IResponse): void {
     const pending = this.#outbox.answered(response.id);
     if (pending === undefined) {
+      this.#noteIdentities(stream, response.identitiesAfter);
       this.#subscriptions.onResponse(stream, response);
       if (this.#outbox.hasWaiting) this.#pump();
       return;
@@ -469,6 +484,11 @@ export class Pipeline {
     for (const part of request.multi?.operations ?? [request]) {
       if (part.delete !== undefined) this.#options.onDeleted?.(part.delete.path);
     }
+  }
+
+  #noteIdentities({ welcome }: NodeStream, index: number): void {
+    if (welcome === undefined || !(index > 0)) return;
+    this.#identitiesAfter = { cluster: welcome.cluster, incarnation: welcome.incarnation, index };
   }
 
   #moveToken(stream: NodeStream, response: IResponse): void {

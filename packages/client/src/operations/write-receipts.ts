@@ -13,8 +13,11 @@ export interface WriteReceipt {
   /** Path of the write or, for a multi, of its first part. */
   readonly path: string;
   readonly kind: "create" | "set" | "delete" | "multi";
-  /** The final outcome of the write, or "PENDING" until it is settled. */
-  readonly state: SettledState | "PENDING";
+  /**
+   * The final outcome of the write, or "PENDING" until it is settled. It is "UNKNOWN" if the write
+   * had also been sent to its home, which cannot tell any more whether it applied it.
+   */
+  readonly state: SettledState | "PENDING" | "UNKNOWN";
   /** Why the write was not committed as requested, or "" if it was. */
   readonly detail: string;
   /** When the write was accepted, in milliseconds since 1970. */
@@ -78,7 +81,8 @@ async function listOf(
 /**
  * Waits until a provisional write is settled.
  * @throws {MeridianError} NO_NODE if its region no longer has a record of the write;
- * REGION_UNAVAILABLE if that region was removed; otherwise the query's error.
+ * REGION_UNAVAILABLE if that region was removed; UNKNOWN as in `WriteReceipt.state`; otherwise the
+ * query's error.
  */
 export async function settledState(context: ClientContext, id: string): Promise<SettledState> {
   const region = id.slice(0, id.lastIndexOf("-"));
@@ -87,6 +91,9 @@ export async function settledState(context: ClientContext, id: string): Promise<
       const [receipt] = await listReceipts(context, { id, region });
       if (receipt === undefined) {
         throw new MeridianError("NO_NODE", `provisional write ${id} not found in ${region}`);
+      }
+      if (receipt.state === "UNKNOWN") {
+        throw new MeridianError("UNKNOWN", `provisional write ${id}: ${receipt.detail}`);
       }
       if (receipt.state !== "PENDING") return receipt.state;
     } catch (error) {

@@ -37,8 +37,11 @@ export interface RecipeClient {
     options?: CreateOptions & Pinned,
   ): Promise<Written>;
   set(path: string, data: string | Uint8Array, options?: VersionOptions & Pinned): Promise<Written>;
-  delete(path: string, options?: VersionOptions): Promise<Done>;
-  multi(operations: readonly MultiOperation[], options?: OperationOptions): Promise<MultiDone>;
+  delete(path: string, options?: VersionOptions & Pinned): Promise<Done>;
+  multi(
+    operations: readonly MultiOperation[],
+    options?: OperationOptions & Pinned,
+  ): Promise<MultiDone>;
   get(path: string, options?: ReadOptions & Pinned): Promise<NodeValue>;
   exists(path: string, options?: ReadOptions): Promise<Existence>;
   children(path: string, options?: ChildrenOptions & Pinned): Promise<ChildList>;

@@ -1,5 +1,6 @@
+import type { Use } from "@meridian/zones";
 import type { RecipeClient, RecipeContext } from "./recipe-context.ts";
-import { requireOrder } from "./waiting/ordered-zone.ts";
+import { requireUse } from "./waiting/zone-use.ts";
 
 /** Base class of all recipes. It holds the recipe's path and client. */
 export abstract class Recipe<Context extends RecipeContext = RecipeContext> {
@@ -19,11 +20,8 @@ export abstract class Recipe<Context extends RecipeContext = RecipeContext> {
     return this.#context.client;
   }
 
-  /**
-   * Requires a strict or regional zone. `what` names the recipe in the error message.
-   * @throws {MeridianError} UNSUPPORTED in an eventual zone.
-   */
-  protected requireOrder(what: string): void {
-    requireOrder(this.#context, this.path, what);
+  /** @throws {MeridianError} UNSUPPORTED or BAD_ARGUMENTS if the zone does not support the use. */
+  protected require(use: Use): void {
+    requireUse(this.#context, this.path, use);
   }
 }

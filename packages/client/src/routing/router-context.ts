@@ -18,14 +18,18 @@ export interface OperationOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Ties the read and the write of a recipe's step in an eventual zone to one region. */
+/** Options by which a recipe decides where its step is carried out. */
 export interface Pinned {
   /**
-   * The cluster that takes the path's writes; see `Router.pinOf`. Once another one does, a read
-   * fails with REGION_UNAVAILABLE and a write with BAD_VERSION. A read does not wait for what only
-   * lost regions have.
+   * In an eventual zone, the cluster that takes the path's writes; see `Router.pinOf`. Once another
+   * one does, a read fails with REGION_UNAVAILABLE and a write with BAD_VERSION. A read does not
+   * wait for what only lost regions have.
    */
   readonly pinned?: string | undefined;
+  /** Clusters whose history matters to a read. Defaults to those of the path's zone. */
+  readonly origins?: readonly string[] | undefined;
+  /** Whether a write must not be provisional; see `writingAtHome`. */
+  readonly atHomeOnly?: boolean | undefined;
 }
 
 /** A read request and its freshness requirements. */
@@ -35,8 +39,6 @@ export interface Reading extends OperationOptions, Pinned {
   readonly maxStalenessMs: number | undefined;
   /** Time after which an eventual read is also sent to the next destination. */
   readonly hedgeMs?: number | "auto" | undefined;
-  /** Clusters whose history matters to the result. Defaults to those of the path's zone. */
-  readonly origins?: readonly string[] | undefined;
   /** Whether only the cluster that takes the path's writes may respond. */
   readonly isOfOwner?: boolean;
   /** Creates a fresh request, because each step sends its own. */

@@ -91,6 +91,11 @@ export class Router {
     return this.#ownerUnder(this.policyOf(path), path);
   }
 
+  /** Whether the caller's region stood in for a path's home at this client's last write there. */
+  isStandingIn(path: string): boolean {
+    return this.#writes.isStandingIn(this.ownerOf(path));
+  }
+
   /** The region that now takes the writes of an eventual path. Undefined in other zones. */
   pinOf(path: string): string | undefined {
     const policy = this.policyOf(path);

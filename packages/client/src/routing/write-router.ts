@@ -2,12 +2,13 @@ import { mayResend, type Trail } from "@meridian/routing";
 import { MeridianError } from "@meridian/wire";
 import { mayHold, type ZonePolicy } from "@meridian/zones";
 import type { Settle } from "../connection/pending-request.ts";
-import { type DraftRequest, requestBytes } from "../operations/request.ts";
+import { type DraftRequest, makesOwned, requestBytes } from "../operations/request.ts";
 import { type Answer, multiError } from "../operations/result.ts";
 import type { EventualWrite, Failover } from "./failover.ts";
 import type { Attempted } from "./held-writes.ts";
 import { allowanceOf, stepAfterMove } from "./moves.ts";
-import { writeEither } from "./provisional-write.ts";
+import { ProvisionalLine } from "./provisional-line.ts";
+import type { EitherWrite } from "./provisional-write.ts";
 import { isUnavailable, reasonOf, unanswered, unowned } from "./route-errors.ts";
 import type { RouterContext } from "./router-context.ts";
 import { submitUntil } from "./submission.ts";
@@ -19,6 +20,8 @@ interface AskedWrite extends Pick<EventualWrite, "path" | "options" | "deadlineA
   readonly request: DraftRequest;
   readonly resolve: (answer: Answer) => void;
   readonly reject: (error: Error) => void;
+  /** Set if the caller's region may take the write too. */
+  readonly either?: EitherWrite;
 }
 
 interface Write extends AskedWrite, ZonedWrite, Pick<EventualWrite, "basis"> {
@@ -42,6 +45,8 @@ export class WriteRouter {
   readonly #unsettled: UnsettledWrites;
   readonly #failover: Failover;
   readonly #lines: ZoneLines<Write>;
+  /** By home. */
+  readonly #provisional = new Map<string, ProvisionalLine>();
   /** Number of writes so far. */
   #writes = 0;
 
@@ -67,16 +72,20 @@ export class WriteRouter {
 
   /** Sends a write, or queues it behind the earlier ones of its zone. */
   send(policy: ZonePolicy, owner: string, asked: AskedWrite): void {
+    if (policy.isProvisional && this.#isOffered(policy, asked))
+      return this.#sendToEither(policy, owner, asked);
     const isEventual = policy.consistency === "eventual";
     const cluster = isEventual ? this.#failover.clusterOf(policy, asked.request) : owner;
-    const isTakenHere = policy.isProvisional && mayHold(policy, this.#context.directory().region);
-    if (isTakenHere && policy.consistency === "strict")
-      return this.#sendToEither(policy, owner, asked);
     const write = this.#newWrite(policy, asked);
     if (this.#lines.take(write, policy.prefix, cluster)) return;
     if (!isEventual || this.#failover.isReady(policy, write, cluster)) {
       this.#writeAt(cluster, policy, write, true);
     } else this.#lines.hold(write, notReady(cluster), cluster);
+  }
+
+  /** See `ProvisionalLine.isStandingIn`. */
+  isStandingIn(owner: string): boolean {
+    return this.#provisional.get(owner)?.isStandingIn === true;
   }
 
   /** Retries the writes that are waiting for an owner. */
@@ -89,20 +98,28 @@ export class WriteRouter {
     return this.#context.directory().zones.policyOf(path);
   }
 
+  /** A region never takes an ephemeral or sequential znode, and its refusal ends the wait early. */
+  #isOffered(policy: ZonePolicy, { request, options, either }: AskedWrite): boolean {
+    if (either !== undefined || policy.consistency !== "strict") return false;
+    if (options.atHomeOnly === true && !makesOwned(request)) return false;
+    return mayHold(policy, this.#context.directory().region);
+  }
+
   #sendToEither(policy: ZonePolicy, owner: string, asked: AskedWrite): void {
-    const writeAtOwner = (options: AskedWrite["options"]): Promise<Answer> => {
+    const sendHome = (either: EitherWrite, signal: AbortSignal): Promise<Answer> => {
       return new Promise((resolve, reject) => {
-        const own = { ...asked, request: { ...asked.request }, options, resolve, reject };
-        this.#writeAt(owner, policy, this.#newWrite(policy, own), true);
+        const [request, options] = [{ ...asked.request }, { ...asked.options, signal }];
+        this.send(policy, owner, { ...asked, request, options, resolve, reject, either });
       });
     };
-    const either = { ...asked, policy, writeAtOwner };
     const resolve = (answer: Answer): void => {
       const { receiptId } = answer.response;
       if (receiptId !== "") this.#noteProvisional(asked, receiptId);
       asked.resolve(answer);
     };
-    writeEither(this.#context, either).then(resolve, asked.reject);
+    const line = this.#provisional.get(owner) ?? new ProvisionalLine(this.#context);
+    this.#provisional.set(owner, line);
+    line.add({ ...asked, resolve, sendHome });
   }
 
   #noteProvisional({ request }: AskedWrite, id: string): void {
@@ -128,7 +145,9 @@ export class WriteRouter {
 
   /** Unless `isAlone`, later writes follow this one at once, and would overtake a redirect. */
   #writeAt(owner: string, policy: ZonePolicy, write: Write, isAlone: boolean, trail?: Trail): void {
-    const { path, request, options, deadlineAtMs } = write;
+    const { path, request, options, deadlineAtMs, either } = write;
+    if (either?.isOnOffer === true) return this.#holdBack(write);
+    if (either !== undefined) request.identity = either.leavesFor(owner);
     const settle: Settle = (error, response, stream) => {
       this.#lines.answered(write);
       if (error === undefined && response !== undefined && stream !== undefined) {
@@ -150,6 +169,13 @@ export class WriteRouter {
       ownedPath: path,
       settle,
     });
+  }
+
+  /** Keeps a write from a further cluster, about which the region that may take it would not ask. */
+  #holdBack(write: Write): void {
+    const cause = new MeridianError("MOVED", `${write.path} has moved`);
+    if (write.onUnowned === undefined) this.#lines.hold(write, cause, undefined);
+    else write.onUnowned(cause);
   }
 
   /** Follows a move. A write that must wait or fail is left to its zone's queue. */

@@ -1,15 +1,16 @@
 import { MeridianError } from "@meridian/wire";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { Settle } from "../../src/connection/pending-request.ts";
-import { type EitherWrite, writeEither } from "../../src/routing/provisional-write.ts";
+import { ProvisionalLine } from "../../src/routing/provisional-line.ts";
 import type { RouterContext } from "../../src/routing/router-context.ts";
 
 test("a write pauses between attempts when owner and region both fail at once", async () => {
-  let [nowMs, attempts] = [0, 0];
+  vi.useFakeTimers({ now: 0 });
+  onTestFinished(() => void vi.useRealTimers());
+  let attempts = 0;
   const after = (ms: number, run: () => void) => {
-    const dueMs = nowMs + ms;
-    const timer = setImmediate(() => ((nowMs = Math.max(nowMs, dueMs)), run()));
-    return () => clearImmediate(timer);
+    const timer = setTimeout(run, ms);
+    return () => clearTimeout(timer);
   };
   const submit = ({ settle }: { settle: Settle }): void => {
     attempts += 1;
@@ -17,14 +18,15 @@ test("a write pauses between attempts when owner and region both fail at once", 
     settle(new MeridianError("REGION_UNAVAILABLE", "down"), undefined, undefined);
   };
   const context = {
-    runtime: { nowMs: () => nowMs, after },
+    runtime: { nowMs: Date.now, after },
     pipelines: { session: () => ({ submit }) },
     directory: () => ({ region: "a" }),
   } as unknown as RouterContext;
-  const writeAtOwner = () => Promise.reject(new MeridianError("GLOBAL_UNAVAILABLE", "down"));
-  const write = { policy: {}, request: {}, options: {}, deadlineAtMs: 5_000, writeAtOwner };
-  await expect(writeEither(context, write as unknown as EitherWrite)).rejects.toMatchObject({
-    code: "GLOBAL_UNAVAILABLE",
-  });
-  expect(nowMs).toBe(5_000);
+  const sendHome = () => Promise.reject(new MeridianError("GLOBAL_UNAVAILABLE", "down"));
+  const ends: unknown[] = [];
+  const end = (outcome: unknown) => ends.push([outcome, Date.now()]);
+  const write = { request: {} as never, options: {}, deadlineAtMs: 5_000, sendHome };
+  new ProvisionalLine(context).add({ ...write, resolve: end, reject: end });
+  await vi.runAllTimersAsync();
+  expect(ends).toMatchObject([[{ code: "GLOBAL_UNAVAILABLE" }, 5_000]]);
 });

@@ -428,6 +428,9 @@ type Request struct {
 	// Whether a region may serve this strict read or sync, in a zone with local strict reads. It
 	// responds with MOVED if it cannot. Unary calls are routed, and need not set this.
 	AcceptsMirror bool `protobuf:"varint,99,opt,name=accepts_mirror,json=acceptsMirror,proto3" json:"accepts_mirror,omitempty"`
+	// Writes on a stream only: ties a write to a provisional zone to the copy that its client may
+	// offer to its region with `provisional`. At most one of the two takes effect.
+	Identity *WriteIdentity `protobuf:"bytes,101,opt,name=identity,proto3" json:"identity,omitempty"`
 	// The operation to execute.
 	//
 	// Types that are valid to be assigned to Operation:
@@ -461,6 +464,7 @@ type Request struct {
 	//	*Request_SessionCall
 	//	*Request_Recall
 	//	*Request_LeaseZones
+	//	*Request_ClaimWrite
 	Operation     isRequest_Operation `protobuf_oneof:"operation"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -578,6 +582,13 @@ func (x *Request) GetAcceptsMirror() bool {
 		return x.AcceptsMirror
 	}
 	return false
+}
+
+func (x *Request) GetIdentity() *WriteIdentity {
+	if x != nil {
+		return x.Identity
+	}
+	return nil
 }
 
 func (x *Request) GetOperation() isRequest_Operation {
@@ -848,6 +859,15 @@ func (x *Request) GetLeaseZones() *LeaseZones {
 	return nil
 }
 
+func (x *Request) GetClaimWrite() *WriteIdentity {
+	if x != nil {
+		if x, ok := x.Operation.(*Request_ClaimWrite); ok {
+			return x.ClaimWrite
+		}
+	}
+	return nil
+}
+
 type isRequest_Operation interface {
 	isRequest_Operation()
 }
@@ -1000,6 +1020,13 @@ type Request_LeaseZones struct {
 	LeaseZones *LeaseZones `protobuf:"bytes,100,opt,name=lease_zones,json=leaseZones,proto3,oneof"`
 }
 
+type Request_ClaimWrite struct {
+	// Asks a home to leave a write to the region that has its provisional copy. It fails with
+	// NODE_EXISTS if the home has applied the write, and with NO_NODE if it cannot tell any more.
+	// For nodes only.
+	ClaimWrite *WriteIdentity `protobuf:"bytes,102,opt,name=claim_write,json=claimWrite,proto3,oneof"`
+}
+
 func (*Request_Create) isRequest_Operation() {}
 
 func (*Request_Set) isRequest_Operation() {}
@@ -1058,6 +1085,72 @@ func (*Request_Recall) isRequest_Operation() {}
 
 func (*Request_LeaseZones) isRequest_Operation() {}
 
+func (*Request_ClaimWrite) isRequest_Operation() {}
+
+// What a write to a provisional zone has in common with its provisional copy.
+type WriteIdentity struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A random ID of at most 32 characters.
+	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// The region that may take the copy.
+	Region string `protobuf:"bytes,2,opt,name=region,proto3" json:"region,omitempty"`
+	// The home that the write is sent to, and a position that it had reached before.
+	After         *Position `protobuf:"bytes,3,opt,name=after,proto3" json:"after,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WriteIdentity) Reset() {
+	*x = WriteIdentity{}
+	mi := &file_meridian_v1_coordination_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WriteIdentity) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WriteIdentity) ProtoMessage() {}
+
+func (x *WriteIdentity) ProtoReflect() protoreflect.Message {
+	mi := &file_meridian_v1_coordination_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WriteIdentity.ProtoReflect.Descriptor instead.
+func (*WriteIdentity) Descriptor() ([]byte, []int) {
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *WriteIdentity) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *WriteIdentity) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *WriteIdentity) GetAfter() *Position {
+	if x != nil {
+		return x.After
+	}
+	return nil
+}
+
 // Adds to a counter. The response's `node` has the new value as its data. In an eventual zone that
 // does not merge counters, that znode is the serving region's share, with the sum of all shares.
 type Addition struct {
@@ -1072,7 +1165,7 @@ type Addition struct {
 
 func (x *Addition) Reset() {
 	*x = Addition{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[1]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1084,7 +1177,7 @@ func (x *Addition) String() string {
 func (*Addition) ProtoMessage() {}
 
 func (x *Addition) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[1]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1097,7 +1190,7 @@ func (x *Addition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Addition.ProtoReflect.Descriptor instead.
 func (*Addition) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{1}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Addition) GetPath() string {
@@ -1129,7 +1222,7 @@ type SessionCall struct {
 
 func (x *SessionCall) Reset() {
 	*x = SessionCall{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[2]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1141,7 +1234,7 @@ func (x *SessionCall) String() string {
 func (*SessionCall) ProtoMessage() {}
 
 func (x *SessionCall) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[2]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1154,7 +1247,7 @@ func (x *SessionCall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionCall.ProtoReflect.Descriptor instead.
 func (*SessionCall) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{2}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *SessionCall) GetPath() string {
@@ -1192,7 +1285,7 @@ type Recall struct {
 
 func (x *Recall) Reset() {
 	*x = Recall{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[3]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1204,7 +1297,7 @@ func (x *Recall) String() string {
 func (*Recall) ProtoMessage() {}
 
 func (x *Recall) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[3]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1217,7 +1310,7 @@ func (x *Recall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recall.ProtoReflect.Descriptor instead.
 func (*Recall) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{3}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Recall) GetKey() string {
@@ -1247,7 +1340,7 @@ type MultiRead struct {
 
 func (x *MultiRead) Reset() {
 	*x = MultiRead{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[4]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1259,7 +1352,7 @@ func (x *MultiRead) String() string {
 func (*MultiRead) ProtoMessage() {}
 
 func (x *MultiRead) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[4]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1272,7 +1365,7 @@ func (x *MultiRead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiRead.ProtoReflect.Descriptor instead.
 func (*MultiRead) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{4}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *MultiRead) GetParts() []*ReadPart {
@@ -1302,7 +1395,7 @@ type ReadPart struct {
 
 func (x *ReadPart) Reset() {
 	*x = ReadPart{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[5]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1314,7 +1407,7 @@ func (x *ReadPart) String() string {
 func (*ReadPart) ProtoMessage() {}
 
 func (x *ReadPart) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[5]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1327,7 +1420,7 @@ func (x *ReadPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadPart.ProtoReflect.Descriptor instead.
 func (*ReadPart) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{5}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *ReadPart) GetPath() string {
@@ -1356,7 +1449,7 @@ type AddBranch struct {
 
 func (x *AddBranch) Reset() {
 	*x = AddBranch{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[6]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1368,7 +1461,7 @@ func (x *AddBranch) String() string {
 func (*AddBranch) ProtoMessage() {}
 
 func (x *AddBranch) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[6]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1381,7 +1474,7 @@ func (x *AddBranch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddBranch.ProtoReflect.Descriptor instead.
 func (*AddBranch) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{6}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *AddBranch) GetCluster() string {
@@ -1404,7 +1497,7 @@ type Branches struct {
 
 func (x *Branches) Reset() {
 	*x = Branches{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[7]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1416,7 +1509,7 @@ func (x *Branches) String() string {
 func (*Branches) ProtoMessage() {}
 
 func (x *Branches) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[7]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1429,7 +1522,7 @@ func (x *Branches) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Branches.ProtoReflect.Descriptor instead.
 func (*Branches) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{7}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Branches) GetClusters() []string {
@@ -1463,7 +1556,7 @@ type KeepSessions struct {
 
 func (x *KeepSessions) Reset() {
 	*x = KeepSessions{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[8]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1475,7 +1568,7 @@ func (x *KeepSessions) String() string {
 func (*KeepSessions) ProtoMessage() {}
 
 func (x *KeepSessions) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[8]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1488,7 +1581,7 @@ func (x *KeepSessions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeepSessions.ProtoReflect.Descriptor instead.
 func (*KeepSessions) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{8}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *KeepSessions) GetSessions() []*KeptSession {
@@ -1538,7 +1631,7 @@ type KeptSession struct {
 
 func (x *KeptSession) Reset() {
 	*x = KeptSession{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[9]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1550,7 +1643,7 @@ func (x *KeptSession) String() string {
 func (*KeptSession) ProtoMessage() {}
 
 func (x *KeptSession) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[9]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1563,7 +1656,7 @@ func (x *KeptSession) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeptSession.ProtoReflect.Descriptor instead.
 func (*KeptSession) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{9}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *KeptSession) GetSessionId() uint64 {
@@ -1615,7 +1708,7 @@ type FitZones struct {
 
 func (x *FitZones) Reset() {
 	*x = FitZones{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[10]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1627,7 +1720,7 @@ func (x *FitZones) String() string {
 func (*FitZones) ProtoMessage() {}
 
 func (x *FitZones) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[10]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1640,7 +1733,7 @@ func (x *FitZones) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FitZones.ProtoReflect.Descriptor instead.
 func (*FitZones) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{10}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *FitZones) GetTable() []byte {
@@ -1668,7 +1761,7 @@ type DigestZone struct {
 
 func (x *DigestZone) Reset() {
 	*x = DigestZone{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[11]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1680,7 +1773,7 @@ func (x *DigestZone) String() string {
 func (*DigestZone) ProtoMessage() {}
 
 func (x *DigestZone) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[11]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1693,7 +1786,7 @@ func (x *DigestZone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DigestZone.ProtoReflect.Descriptor instead.
 func (*DigestZone) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{11}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *DigestZone) GetPath() string {
@@ -1718,7 +1811,7 @@ type ListReceipts struct {
 
 func (x *ListReceipts) Reset() {
 	*x = ListReceipts{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[12]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1730,7 +1823,7 @@ func (x *ListReceipts) String() string {
 func (*ListReceipts) ProtoMessage() {}
 
 func (x *ListReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[12]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1743,7 +1836,7 @@ func (x *ListReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListReceipts.ProtoReflect.Descriptor instead.
 func (*ListReceipts) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{12}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ListReceipts) GetId() string {
@@ -1784,7 +1877,7 @@ type ListLosses struct {
 
 func (x *ListLosses) Reset() {
 	*x = ListLosses{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[13]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1796,7 +1889,7 @@ func (x *ListLosses) String() string {
 func (*ListLosses) ProtoMessage() {}
 
 func (x *ListLosses) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[13]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1809,7 +1902,7 @@ func (x *ListLosses) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListLosses.ProtoReflect.Descriptor instead.
 func (*ListLosses) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{13}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ListLosses) GetPath() string {
@@ -1870,7 +1963,7 @@ type Create struct {
 
 func (x *Create) Reset() {
 	*x = Create{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[14]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1882,7 +1975,7 @@ func (x *Create) String() string {
 func (*Create) ProtoMessage() {}
 
 func (x *Create) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[14]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1895,7 +1988,7 @@ func (x *Create) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Create.ProtoReflect.Descriptor instead.
 func (*Create) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{14}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Create) GetPath() string {
@@ -1976,7 +2069,7 @@ type SetAccess struct {
 
 func (x *SetAccess) Reset() {
 	*x = SetAccess{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[15]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1988,7 +2081,7 @@ func (x *SetAccess) String() string {
 func (*SetAccess) ProtoMessage() {}
 
 func (x *SetAccess) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[15]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2001,7 +2094,7 @@ func (x *SetAccess) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetAccess.ProtoReflect.Descriptor instead.
 func (*SetAccess) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{15}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *SetAccess) GetPath() string {
@@ -2036,7 +2129,7 @@ type GetAccess struct {
 
 func (x *GetAccess) Reset() {
 	*x = GetAccess{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[16]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2048,7 +2141,7 @@ func (x *GetAccess) String() string {
 func (*GetAccess) ProtoMessage() {}
 
 func (x *GetAccess) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[16]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2061,7 +2154,7 @@ func (x *GetAccess) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetAccess.ProtoReflect.Descriptor instead.
 func (*GetAccess) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{16}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *GetAccess) GetPath() string {
@@ -2082,7 +2175,7 @@ type Ephemerals struct {
 
 func (x *Ephemerals) Reset() {
 	*x = Ephemerals{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[17]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2094,7 +2187,7 @@ func (x *Ephemerals) String() string {
 func (*Ephemerals) ProtoMessage() {}
 
 func (x *Ephemerals) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[17]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2107,7 +2200,7 @@ func (x *Ephemerals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ephemerals.ProtoReflect.Descriptor instead.
 func (*Ephemerals) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{17}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Ephemerals) GetPrefix() string {
@@ -2130,7 +2223,7 @@ type Descendants struct {
 
 func (x *Descendants) Reset() {
 	*x = Descendants{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[18]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2142,7 +2235,7 @@ func (x *Descendants) String() string {
 func (*Descendants) ProtoMessage() {}
 
 func (x *Descendants) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[18]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2155,7 +2248,7 @@ func (x *Descendants) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Descendants.ProtoReflect.Descriptor instead.
 func (*Descendants) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{18}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Descendants) GetPath() string {
@@ -2190,7 +2283,7 @@ type SetData struct {
 
 func (x *SetData) Reset() {
 	*x = SetData{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[19]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2202,7 +2295,7 @@ func (x *SetData) String() string {
 func (*SetData) ProtoMessage() {}
 
 func (x *SetData) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[19]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2215,7 +2308,7 @@ func (x *SetData) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetData.ProtoReflect.Descriptor instead.
 func (*SetData) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{19}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *SetData) GetPath() string {
@@ -2260,7 +2353,7 @@ type Delete struct {
 
 func (x *Delete) Reset() {
 	*x = Delete{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[20]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2272,7 +2365,7 @@ func (x *Delete) String() string {
 func (*Delete) ProtoMessage() {}
 
 func (x *Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[20]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2285,7 +2378,7 @@ func (x *Delete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delete.ProtoReflect.Descriptor instead.
 func (*Delete) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{20}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Delete) GetPath() string {
@@ -2315,7 +2408,7 @@ type Check struct {
 
 func (x *Check) Reset() {
 	*x = Check{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[21]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2327,7 +2420,7 @@ func (x *Check) String() string {
 func (*Check) ProtoMessage() {}
 
 func (x *Check) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[21]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2340,7 +2433,7 @@ func (x *Check) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Check.ProtoReflect.Descriptor instead.
 func (*Check) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{21}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Check) GetPath() string {
@@ -2368,7 +2461,7 @@ type Multi struct {
 
 func (x *Multi) Reset() {
 	*x = Multi{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[22]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2380,7 +2473,7 @@ func (x *Multi) String() string {
 func (*Multi) ProtoMessage() {}
 
 func (x *Multi) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[22]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2393,7 +2486,7 @@ func (x *Multi) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Multi.ProtoReflect.Descriptor instead.
 func (*Multi) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{22}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Multi) GetOperations() []*MultiOperation {
@@ -2427,7 +2520,7 @@ type MultiOperation struct {
 
 func (x *MultiOperation) Reset() {
 	*x = MultiOperation{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[23]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2439,7 +2532,7 @@ func (x *MultiOperation) String() string {
 func (*MultiOperation) ProtoMessage() {}
 
 func (x *MultiOperation) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[23]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2452,7 +2545,7 @@ func (x *MultiOperation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiOperation.ProtoReflect.Descriptor instead.
 func (*MultiOperation) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{23}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *MultiOperation) GetOperation() isMultiOperation_Operation {
@@ -2555,7 +2648,7 @@ type Base struct {
 
 func (x *Base) Reset() {
 	*x = Base{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[24]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2567,7 +2660,7 @@ func (x *Base) String() string {
 func (*Base) ProtoMessage() {}
 
 func (x *Base) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[24]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2580,7 +2673,7 @@ func (x *Base) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Base.ProtoReflect.Descriptor instead.
 func (*Base) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{24}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Base) GetData() []byte {
@@ -2604,7 +2697,7 @@ type Get struct {
 
 func (x *Get) Reset() {
 	*x = Get{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[25]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2616,7 +2709,7 @@ func (x *Get) String() string {
 func (*Get) ProtoMessage() {}
 
 func (x *Get) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[25]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2629,7 +2722,7 @@ func (x *Get) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Get.ProtoReflect.Descriptor instead.
 func (*Get) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{25}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Get) GetPath() string {
@@ -2657,7 +2750,7 @@ type Exists struct {
 
 func (x *Exists) Reset() {
 	*x = Exists{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[26]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2669,7 +2762,7 @@ func (x *Exists) String() string {
 func (*Exists) ProtoMessage() {}
 
 func (x *Exists) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[26]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2682,7 +2775,7 @@ func (x *Exists) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exists.ProtoReflect.Descriptor instead.
 func (*Exists) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{26}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Exists) GetPath() string {
@@ -2721,7 +2814,7 @@ type Children struct {
 
 func (x *Children) Reset() {
 	*x = Children{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[27]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2733,7 +2826,7 @@ func (x *Children) String() string {
 func (*Children) ProtoMessage() {}
 
 func (x *Children) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[27]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2746,7 +2839,7 @@ func (x *Children) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Children.ProtoReflect.Descriptor instead.
 func (*Children) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{27}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Children) GetPath() string {
@@ -2818,7 +2911,7 @@ type QueueQuery struct {
 
 func (x *QueueQuery) Reset() {
 	*x = QueueQuery{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[28]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2830,7 +2923,7 @@ func (x *QueueQuery) String() string {
 func (*QueueQuery) ProtoMessage() {}
 
 func (x *QueueQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[28]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2843,7 +2936,7 @@ func (x *QueueQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueQuery.ProtoReflect.Descriptor instead.
 func (*QueueQuery) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{28}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *QueueQuery) GetNamePrefix() string {
@@ -2864,7 +2957,7 @@ type Sync struct {
 
 func (x *Sync) Reset() {
 	*x = Sync{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[29]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2876,7 +2969,7 @@ func (x *Sync) String() string {
 func (*Sync) ProtoMessage() {}
 
 func (x *Sync) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[29]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2889,7 +2982,7 @@ func (x *Sync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sync.ProtoReflect.Descriptor instead.
 func (*Sync) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{29}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Sync) GetPath() string {
@@ -2921,7 +3014,7 @@ type Watch struct {
 
 func (x *Watch) Reset() {
 	*x = Watch{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[30]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2933,7 +3026,7 @@ func (x *Watch) String() string {
 func (*Watch) ProtoMessage() {}
 
 func (x *Watch) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[30]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2946,7 +3039,7 @@ func (x *Watch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watch.ProtoReflect.Descriptor instead.
 func (*Watch) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{30}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Watch) GetPath() string {
@@ -3002,7 +3095,7 @@ type Unwatch struct {
 
 func (x *Unwatch) Reset() {
 	*x = Unwatch{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[31]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3014,7 +3107,7 @@ func (x *Unwatch) String() string {
 func (*Unwatch) ProtoMessage() {}
 
 func (x *Unwatch) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[31]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3027,7 +3120,7 @@ func (x *Unwatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unwatch.ProtoReflect.Descriptor instead.
 func (*Unwatch) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{31}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Unwatch) GetWatch() uint64 {
@@ -3048,7 +3141,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[32]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3060,7 +3153,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[32]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3073,7 +3166,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{32}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Ping) GetWithBranches() bool {
@@ -3118,14 +3211,17 @@ type Welcome struct {
 	// With `awaits_attachment`: the number of this stream. 0 if the node ignores `takes_over`.
 	Attachment uint64 `protobuf:"varint,94,opt,name=attachment,proto3" json:"attachment,omitempty"`
 	// See `Response.changed_index`.
-	ChangedIndex  uint64 `protobuf:"varint,95,opt,name=changed_index,json=changedIndex,proto3" json:"changed_index,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	ChangedIndex uint64 `protobuf:"varint,95,opt,name=changed_index,json=changedIndex,proto3" json:"changed_index,omitempty"`
+	// The node's applied index, if the stream has a session and its cluster heeds `Request.identity`.
+	// Otherwise 0.
+	IdentitiesAfter uint64 `protobuf:"varint,97,opt,name=identities_after,json=identitiesAfter,proto3" json:"identities_after,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[33]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3137,7 +3233,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[33]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3150,7 +3246,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{33}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Welcome) GetSessionId() uint64 {
@@ -3265,6 +3361,13 @@ func (x *Welcome) GetChangedIndex() uint64 {
 	return 0
 }
 
+func (x *Welcome) GetIdentitiesAfter() uint64 {
+	if x != nil {
+		return x.IdentitiesAfter
+	}
+	return 0
+}
+
 // The response to one request.
 type Response struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3294,6 +3397,8 @@ type Response struct {
 	// For a door in another cluster: the index of the last change, if that is below `index`. A mirror
 	// that has this change is as new as the response.
 	ChangedIndex uint64 `protobuf:"varint,95,opt,name=changed_index,json=changedIndex,proto3" json:"changed_index,omitempty"`
+	// For Ping: see `Welcome.identities_after`.
+	IdentitiesAfter uint64 `protobuf:"varint,97,opt,name=identities_after,json=identitiesAfter,proto3" json:"identities_after,omitempty"`
 	// The result, depending on the operation.
 	//
 	// Types that are valid to be assigned to Result:
@@ -3320,7 +3425,7 @@ type Response struct {
 
 func (x *Response) Reset() {
 	*x = Response{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[34]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3332,7 +3437,7 @@ func (x *Response) String() string {
 func (*Response) ProtoMessage() {}
 
 func (x *Response) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[34]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3345,7 +3450,7 @@ func (x *Response) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Response.ProtoReflect.Descriptor instead.
 func (*Response) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{34}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Response) GetId() uint64 {
@@ -3428,6 +3533,13 @@ func (x *Response) GetFence() uint64 {
 func (x *Response) GetChangedIndex() uint64 {
 	if x != nil {
 		return x.ChangedIndex
+	}
+	return 0
+}
+
+func (x *Response) GetIdentitiesAfter() uint64 {
+	if x != nil {
+		return x.IdentitiesAfter
 	}
 	return 0
 }
@@ -3697,7 +3809,7 @@ type ReadResults struct {
 
 func (x *ReadResults) Reset() {
 	*x = ReadResults{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[35]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3709,7 +3821,7 @@ func (x *ReadResults) String() string {
 func (*ReadResults) ProtoMessage() {}
 
 func (x *ReadResults) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[35]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3722,7 +3834,7 @@ func (x *ReadResults) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadResults.ProtoReflect.Descriptor instead.
 func (*ReadResults) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{35}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ReadResults) GetParts() []*ReadResult {
@@ -3754,7 +3866,7 @@ type ReadResult struct {
 
 func (x *ReadResult) Reset() {
 	*x = ReadResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[36]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3766,7 +3878,7 @@ func (x *ReadResult) String() string {
 func (*ReadResult) ProtoMessage() {}
 
 func (x *ReadResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[36]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3779,7 +3891,7 @@ func (x *ReadResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadResult.ProtoReflect.Descriptor instead.
 func (*ReadResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{36}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ReadResult) GetError() *Error {
@@ -3818,7 +3930,7 @@ type ReceiptList struct {
 
 func (x *ReceiptList) Reset() {
 	*x = ReceiptList{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[37]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3830,7 +3942,7 @@ func (x *ReceiptList) String() string {
 func (*ReceiptList) ProtoMessage() {}
 
 func (x *ReceiptList) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[37]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3843,7 +3955,7 @@ func (x *ReceiptList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptList.ProtoReflect.Descriptor instead.
 func (*ReceiptList) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{37}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ReceiptList) GetReceipts() []*WriteReceipt {
@@ -3876,7 +3988,7 @@ type WriteReceipt struct {
 	Path string `protobuf:"bytes,2,opt,name=path,proto3" json:"path,omitempty"`
 	// Kind of write: create, set or delete.
 	Kind string `protobuf:"bytes,3,opt,name=kind,proto3" json:"kind,omitempty"`
-	// State of the write: PENDING, COMMITTED, MERGED, SUPERSEDED or REJECTED.
+	// State of the write: PENDING, COMMITTED, MERGED, SUPERSEDED, REJECTED or UNKNOWN.
 	State string `protobuf:"bytes,4,opt,name=state,proto3" json:"state,omitempty"`
 	// Why the write did not take effect as requested.
 	Detail string `protobuf:"bytes,5,opt,name=detail,proto3" json:"detail,omitempty"`
@@ -3888,7 +4000,7 @@ type WriteReceipt struct {
 
 func (x *WriteReceipt) Reset() {
 	*x = WriteReceipt{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[38]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3900,7 +4012,7 @@ func (x *WriteReceipt) String() string {
 func (*WriteReceipt) ProtoMessage() {}
 
 func (x *WriteReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[38]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3913,7 +4025,7 @@ func (x *WriteReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WriteReceipt.ProtoReflect.Descriptor instead.
 func (*WriteReceipt) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{38}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *WriteReceipt) GetId() string {
@@ -3974,7 +4086,7 @@ type LossList struct {
 
 func (x *LossList) Reset() {
 	*x = LossList{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[39]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3986,7 +4098,7 @@ func (x *LossList) String() string {
 func (*LossList) ProtoMessage() {}
 
 func (x *LossList) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[39]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3999,7 +4111,7 @@ func (x *LossList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LossList.ProtoReflect.Descriptor instead.
 func (*LossList) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{39}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *LossList) GetLosses() []*LostValue {
@@ -4050,7 +4162,7 @@ type LostValue struct {
 
 func (x *LostValue) Reset() {
 	*x = LostValue{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[40]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4062,7 +4174,7 @@ func (x *LostValue) String() string {
 func (*LostValue) ProtoMessage() {}
 
 func (x *LostValue) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[40]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4075,7 +4187,7 @@ func (x *LostValue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostValue.ProtoReflect.Descriptor instead.
 func (*LostValue) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{40}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *LostValue) GetId() string {
@@ -4154,7 +4266,7 @@ type AccessResult struct {
 
 func (x *AccessResult) Reset() {
 	*x = AccessResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[41]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4166,7 +4278,7 @@ func (x *AccessResult) String() string {
 func (*AccessResult) ProtoMessage() {}
 
 func (x *AccessResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[41]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4179,7 +4291,7 @@ func (x *AccessResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccessResult.ProtoReflect.Descriptor instead.
 func (*AccessResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{41}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *AccessResult) GetAccess() *AccessList {
@@ -4238,7 +4350,7 @@ type ZoneDigest struct {
 
 func (x *ZoneDigest) Reset() {
 	*x = ZoneDigest{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[42]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4250,7 +4362,7 @@ func (x *ZoneDigest) String() string {
 func (*ZoneDigest) ProtoMessage() {}
 
 func (x *ZoneDigest) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[42]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4263,7 +4375,7 @@ func (x *ZoneDigest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDigest.ProtoReflect.Descriptor instead.
 func (*ZoneDigest) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{42}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *ZoneDigest) GetDigest() string {
@@ -4393,7 +4505,7 @@ type ZoneFit struct {
 
 func (x *ZoneFit) Reset() {
 	*x = ZoneFit{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[43]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4405,7 +4517,7 @@ func (x *ZoneFit) String() string {
 func (*ZoneFit) ProtoMessage() {}
 
 func (x *ZoneFit) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[43]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4418,7 +4530,7 @@ func (x *ZoneFit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneFit.ProtoReflect.Descriptor instead.
 func (*ZoneFit) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{43}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *ZoneFit) GetMisfits() []*ZoneMisfit {
@@ -4461,7 +4573,7 @@ type RangeSize struct {
 
 func (x *RangeSize) Reset() {
 	*x = RangeSize{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[44]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4473,7 +4585,7 @@ func (x *RangeSize) String() string {
 func (*RangeSize) ProtoMessage() {}
 
 func (x *RangeSize) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[44]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4486,7 +4598,7 @@ func (x *RangeSize) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RangeSize.ProtoReflect.Descriptor instead.
 func (*RangeSize) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{44}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *RangeSize) GetPath() string {
@@ -4535,7 +4647,7 @@ type PathsResult struct {
 
 func (x *PathsResult) Reset() {
 	*x = PathsResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[45]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4547,7 +4659,7 @@ func (x *PathsResult) String() string {
 func (*PathsResult) ProtoMessage() {}
 
 func (x *PathsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[45]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4560,7 +4672,7 @@ func (x *PathsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PathsResult.ProtoReflect.Descriptor instead.
 func (*PathsResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{45}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *PathsResult) GetPaths() []string {
@@ -4586,7 +4698,7 @@ type CountResult struct {
 
 func (x *CountResult) Reset() {
 	*x = CountResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[46]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4598,7 +4710,7 @@ func (x *CountResult) String() string {
 func (*CountResult) ProtoMessage() {}
 
 func (x *CountResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[46]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4611,7 +4723,7 @@ func (x *CountResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountResult.ProtoReflect.Descriptor instead.
 func (*CountResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{46}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *CountResult) GetCount() uint64 {
@@ -4646,7 +4758,7 @@ type ExistsResult struct {
 
 func (x *ExistsResult) Reset() {
 	*x = ExistsResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[47]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4658,7 +4770,7 @@ func (x *ExistsResult) String() string {
 func (*ExistsResult) ProtoMessage() {}
 
 func (x *ExistsResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[47]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4671,7 +4783,7 @@ func (x *ExistsResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExistsResult.ProtoReflect.Descriptor instead.
 func (*ExistsResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{47}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ExistsResult) GetStat() *Stat {
@@ -4700,7 +4812,7 @@ type ChildrenResult struct {
 
 func (x *ChildrenResult) Reset() {
 	*x = ChildrenResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[48]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4712,7 +4824,7 @@ func (x *ChildrenResult) String() string {
 func (*ChildrenResult) ProtoMessage() {}
 
 func (x *ChildrenResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[48]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4725,7 +4837,7 @@ func (x *ChildrenResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChildrenResult.ProtoReflect.Descriptor instead.
 func (*ChildrenResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{48}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ChildrenResult) GetChildren() []*Node {
@@ -4768,7 +4880,7 @@ type MultiResult struct {
 
 func (x *MultiResult) Reset() {
 	*x = MultiResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[49]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4780,7 +4892,7 @@ func (x *MultiResult) String() string {
 func (*MultiResult) ProtoMessage() {}
 
 func (x *MultiResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[49]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4793,7 +4905,7 @@ func (x *MultiResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiResult.ProtoReflect.Descriptor instead.
 func (*MultiResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{49}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *MultiResult) GetParts() []*MultiPart {
@@ -4818,7 +4930,7 @@ type MultiPart struct {
 
 func (x *MultiPart) Reset() {
 	*x = MultiPart{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[50]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4830,7 +4942,7 @@ func (x *MultiPart) String() string {
 func (*MultiPart) ProtoMessage() {}
 
 func (x *MultiPart) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[50]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4843,7 +4955,7 @@ func (x *MultiPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiPart.ProtoReflect.Descriptor instead.
 func (*MultiPart) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{50}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *MultiPart) GetNode() *Node {
@@ -4893,7 +5005,7 @@ type WatchEvents struct {
 
 func (x *WatchEvents) Reset() {
 	*x = WatchEvents{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[51]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4905,7 +5017,7 @@ func (x *WatchEvents) String() string {
 func (*WatchEvents) ProtoMessage() {}
 
 func (x *WatchEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[51]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4918,7 +5030,7 @@ func (x *WatchEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchEvents.ProtoReflect.Descriptor instead.
 func (*WatchEvents) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{51}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *WatchEvents) GetWatch() uint64 {
@@ -4987,7 +5099,7 @@ type WatchEvent struct {
 
 func (x *WatchEvent) Reset() {
 	*x = WatchEvent{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[52]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4999,7 +5111,7 @@ func (x *WatchEvent) String() string {
 func (*WatchEvent) ProtoMessage() {}
 
 func (x *WatchEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[52]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5012,7 +5124,7 @@ func (x *WatchEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchEvent.ProtoReflect.Descriptor instead.
 func (*WatchEvent) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{52}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *WatchEvent) GetKind() EventKind {
@@ -5092,7 +5204,7 @@ type CallOptions struct {
 
 func (x *CallOptions) Reset() {
 	*x = CallOptions{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[53]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5104,7 +5216,7 @@ func (x *CallOptions) String() string {
 func (*CallOptions) ProtoMessage() {}
 
 func (x *CallOptions) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[53]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5117,7 +5229,7 @@ func (x *CallOptions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallOptions.ProtoReflect.Descriptor instead.
 func (*CallOptions) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{53}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *CallOptions) GetConsistency() Consistency {
@@ -5182,7 +5294,7 @@ type ExecuteRequest struct {
 
 func (x *ExecuteRequest) Reset() {
 	*x = ExecuteRequest{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[54]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5194,7 +5306,7 @@ func (x *ExecuteRequest) String() string {
 func (*ExecuteRequest) ProtoMessage() {}
 
 func (x *ExecuteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[54]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5207,7 +5319,7 @@ func (x *ExecuteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExecuteRequest.ProtoReflect.Descriptor instead.
 func (*ExecuteRequest) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{54}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ExecuteRequest) GetRequest() *Request {
@@ -5240,7 +5352,7 @@ type ExecuteResponse struct {
 
 func (x *ExecuteResponse) Reset() {
 	*x = ExecuteResponse{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[55]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5252,7 +5364,7 @@ func (x *ExecuteResponse) String() string {
 func (*ExecuteResponse) ProtoMessage() {}
 
 func (x *ExecuteResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[55]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5265,7 +5377,7 @@ func (x *ExecuteResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExecuteResponse.ProtoReflect.Descriptor instead.
 func (*ExecuteResponse) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{55}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ExecuteResponse) GetResponse() *Response {
@@ -5303,7 +5415,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[56]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5315,7 +5427,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[56]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5328,7 +5440,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{56}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *WatchRequest) GetWatch() *Watch {
@@ -5361,7 +5473,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[57]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5373,7 +5485,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[57]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5386,7 +5498,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{57}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *WatchResponse) GetEvents() *WatchEvents {
@@ -5434,7 +5546,7 @@ type MoveZone struct {
 
 func (x *MoveZone) Reset() {
 	*x = MoveZone{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[58]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5446,7 +5558,7 @@ func (x *MoveZone) String() string {
 func (*MoveZone) ProtoMessage() {}
 
 func (x *MoveZone) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[58]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5459,7 +5571,7 @@ func (x *MoveZone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MoveZone.ProtoReflect.Descriptor instead.
 func (*MoveZone) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{58}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *MoveZone) GetPrefix() string {
@@ -5525,7 +5637,7 @@ type ChangeRegion struct {
 
 func (x *ChangeRegion) Reset() {
 	*x = ChangeRegion{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[59]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5537,7 +5649,7 @@ func (x *ChangeRegion) String() string {
 func (*ChangeRegion) ProtoMessage() {}
 
 func (x *ChangeRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[59]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5550,7 +5662,7 @@ func (x *ChangeRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRegion.ProtoReflect.Descriptor instead.
 func (*ChangeRegion) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{59}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ChangeRegion) GetRegion() string {
@@ -5611,7 +5723,7 @@ type PlatformResult struct {
 
 func (x *PlatformResult) Reset() {
 	*x = PlatformResult{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[60]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5623,7 +5735,7 @@ func (x *PlatformResult) String() string {
 func (*PlatformResult) ProtoMessage() {}
 
 func (x *PlatformResult) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[60]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5636,7 +5748,7 @@ func (x *PlatformResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlatformResult.ProtoReflect.Descriptor instead.
 func (*PlatformResult) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{60}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *PlatformResult) GetFailure() *Error {
@@ -5669,7 +5781,7 @@ type ReadRate struct {
 
 func (x *ReadRate) Reset() {
 	*x = ReadRate{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[61]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5681,7 +5793,7 @@ func (x *ReadRate) String() string {
 func (*ReadRate) ProtoMessage() {}
 
 func (x *ReadRate) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[61]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5694,7 +5806,7 @@ func (x *ReadRate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRate.ProtoReflect.Descriptor instead.
 func (*ReadRate) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{61}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{62}
 }
 
 // A znode that a zone table requires, and that has neither a value nor a session.
@@ -5714,7 +5826,7 @@ type UsedRoot struct {
 
 func (x *UsedRoot) Reset() {
 	*x = UsedRoot{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[62]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5726,7 +5838,7 @@ func (x *UsedRoot) String() string {
 func (*UsedRoot) ProtoMessage() {}
 
 func (x *UsedRoot) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[62]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5739,7 +5851,7 @@ func (x *UsedRoot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UsedRoot.ProtoReflect.Descriptor instead.
 func (*UsedRoot) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{62}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *UsedRoot) GetPath() string {
@@ -5781,7 +5893,7 @@ type LeaseZones struct {
 
 func (x *LeaseZones) Reset() {
 	*x = LeaseZones{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[63]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5793,7 +5905,7 @@ func (x *LeaseZones) String() string {
 func (*LeaseZones) ProtoMessage() {}
 
 func (x *LeaseZones) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[63]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5806,7 +5918,7 @@ func (x *LeaseZones) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseZones.ProtoReflect.Descriptor instead.
 func (*LeaseZones) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{63}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *LeaseZones) GetRegion() string {
@@ -5827,7 +5939,7 @@ type ZoneLeases struct {
 
 func (x *ZoneLeases) Reset() {
 	*x = ZoneLeases{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[64]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5839,7 +5951,7 @@ func (x *ZoneLeases) String() string {
 func (*ZoneLeases) ProtoMessage() {}
 
 func (x *ZoneLeases) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[64]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5852,7 +5964,7 @@ func (x *ZoneLeases) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneLeases.ProtoReflect.Descriptor instead.
 func (*ZoneLeases) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{64}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *ZoneLeases) GetLeases() []*ZoneLease {
@@ -5877,7 +5989,7 @@ type ZoneLease struct {
 
 func (x *ZoneLease) Reset() {
 	*x = ZoneLease{}
-	mi := &file_meridian_v1_coordination_proto_msgTypes[65]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5889,7 +6001,7 @@ func (x *ZoneLease) String() string {
 func (*ZoneLease) ProtoMessage() {}
 
 func (x *ZoneLease) ProtoReflect() protoreflect.Message {
-	mi := &file_meridian_v1_coordination_proto_msgTypes[65]
+	mi := &file_meridian_v1_coordination_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5902,7 +6014,7 @@ func (x *ZoneLease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneLease.ProtoReflect.Descriptor instead.
 func (*ZoneLease) Descriptor() ([]byte, []int) {
-	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{65}
+	return file_meridian_v1_coordination_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *ZoneLease) GetPrefix() string {
@@ -5930,7 +6042,7 @@ var File_meridian_v1_coordination_proto protoreflect.FileDescriptor
 
 const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\n" +
-	"\x1emeridian/v1/coordination.proto\x12\vmeridian.v1\x1a\x18meridian/v1/common.proto\"\xbf\x0f\n" +
+	"\x1emeridian/v1/coordination.proto\x12\vmeridian.v1\x1a\x18meridian/v1/common.proto\"\xb6\x10\n" +
 	"\aRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x1a\n" +
 	"\bsequence\x18\x02 \x01(\x04R\bsequence\x12\x1f\n" +
@@ -5945,7 +6057,8 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\x06region\x18< \x01(\tR\x06region\x121\n" +
 	"\n" +
 	"then_watch\x18Z \x01(\v2\x12.meridian.v1.WatchR\tthenWatch\x12%\n" +
-	"\x0eaccepts_mirror\x18c \x01(\bR\racceptsMirror\x12-\n" +
+	"\x0eaccepts_mirror\x18c \x01(\bR\racceptsMirror\x126\n" +
+	"\bidentity\x18e \x01(\v2\x1a.meridian.v1.WriteIdentityR\bidentity\x12-\n" +
 	"\x06create\x18\n" +
 	" \x01(\v2\x13.meridian.v1.CreateH\x00R\x06create\x12(\n" +
 	"\x03set\x18\v \x01(\v2\x14.meridian.v1.SetDataH\x00R\x03set\x12-\n" +
@@ -5983,8 +6096,14 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\fsession_call\x18a \x01(\v2\x18.meridian.v1.SessionCallH\x00R\vsessionCall\x12-\n" +
 	"\x06recall\x18b \x01(\v2\x13.meridian.v1.RecallH\x00R\x06recall\x12:\n" +
 	"\vlease_zones\x18d \x01(\v2\x17.meridian.v1.LeaseZonesH\x00R\n" +
-	"leaseZonesB\v\n" +
-	"\toperation\"6\n" +
+	"leaseZones\x12=\n" +
+	"\vclaim_write\x18f \x01(\v2\x1a.meridian.v1.WriteIdentityH\x00R\n" +
+	"claimWriteB\v\n" +
+	"\toperation\"d\n" +
+	"\rWriteIdentity\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
+	"\x06region\x18\x02 \x01(\tR\x06region\x12+\n" +
+	"\x05after\x18\x03 \x01(\v2\x15.meridian.v1.PositionR\x05after\"6\n" +
 	"\bAddition\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x16\n" +
 	"\x06amount\x18\x02 \x01(\x12R\x06amount\"n\n" +
@@ -6121,7 +6240,7 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\aUnwatch\x12\x14\n" +
 	"\x05watch\x18\x01 \x01(\x04R\x05watch\"+\n" +
 	"\x04Ping\x12#\n" +
-	"\rwith_branches\x18\x01 \x01(\bR\fwithBranches\"\x9d\x04\n" +
+	"\rwith_branches\x18\x01 \x01(\bR\fwithBranches\"\xc8\x04\n" +
 	"\aWelcome\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x04R\tsessionId\x12\x1d\n" +
@@ -6142,7 +6261,8 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\n" +
 	"attachment\x18^ \x01(\x04R\n" +
 	"attachment\x12#\n" +
-	"\rchanged_index\x18_ \x01(\x04R\fchangedIndex\"\xb8\t\n" +
+	"\rchanged_index\x18_ \x01(\x04R\fchangedIndex\x12)\n" +
+	"\x10identities_after\x18a \x01(\x04R\x0fidentitiesAfter\"\xe3\t\n" +
 	"\bResponse\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x12.meridian.v1.ErrorR\x05error\x12\x14\n" +
@@ -6156,7 +6276,8 @@ const file_meridian_v1_coordination_proto_rawDesc = "" +
 	"\x04acks\x18< \x01(\rR\x04acks\x12\x14\n" +
 	"\x05state\x18= \x01(\fR\x05state\x12\x14\n" +
 	"\x05fence\x18P \x01(\x04R\x05fence\x12#\n" +
-	"\rchanged_index\x18_ \x01(\x04R\fchangedIndex\x12'\n" +
+	"\rchanged_index\x18_ \x01(\x04R\fchangedIndex\x12)\n" +
+	"\x10identities_after\x18a \x01(\x04R\x0fidentitiesAfter\x12'\n" +
 	"\x04node\x18\n" +
 	" \x01(\v2\x11.meridian.v1.NodeH\x00R\x04node\x123\n" +
 	"\x06exists\x18\v \x01(\v2\x19.meridian.v1.ExistsResultH\x00R\x06exists\x129\n" +
@@ -6399,7 +6520,7 @@ func file_meridian_v1_coordination_proto_rawDescGZIP() []byte {
 }
 
 var file_meridian_v1_coordination_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_meridian_v1_coordination_proto_msgTypes = make([]protoimpl.MessageInfo, 66)
+var file_meridian_v1_coordination_proto_msgTypes = make([]protoimpl.MessageInfo, 67)
 var file_meridian_v1_coordination_proto_goTypes = []any{
 	(SessionStep)(0),        // 0: meridian.v1.SessionStep
 	(CreateMode)(0),         // 1: meridian.v1.CreateMode
@@ -6408,206 +6529,210 @@ var file_meridian_v1_coordination_proto_goTypes = []any{
 	(MultiOutcome)(0),       // 4: meridian.v1.MultiOutcome
 	(EventKind)(0),          // 5: meridian.v1.EventKind
 	(*Request)(nil),         // 6: meridian.v1.Request
-	(*Addition)(nil),        // 7: meridian.v1.Addition
-	(*SessionCall)(nil),     // 8: meridian.v1.SessionCall
-	(*Recall)(nil),          // 9: meridian.v1.Recall
-	(*MultiRead)(nil),       // 10: meridian.v1.MultiRead
-	(*ReadPart)(nil),        // 11: meridian.v1.ReadPart
-	(*AddBranch)(nil),       // 12: meridian.v1.AddBranch
-	(*Branches)(nil),        // 13: meridian.v1.Branches
-	(*KeepSessions)(nil),    // 14: meridian.v1.KeepSessions
-	(*KeptSession)(nil),     // 15: meridian.v1.KeptSession
-	(*FitZones)(nil),        // 16: meridian.v1.FitZones
-	(*DigestZone)(nil),      // 17: meridian.v1.DigestZone
-	(*ListReceipts)(nil),    // 18: meridian.v1.ListReceipts
-	(*ListLosses)(nil),      // 19: meridian.v1.ListLosses
-	(*Create)(nil),          // 20: meridian.v1.Create
-	(*SetAccess)(nil),       // 21: meridian.v1.SetAccess
-	(*GetAccess)(nil),       // 22: meridian.v1.GetAccess
-	(*Ephemerals)(nil),      // 23: meridian.v1.Ephemerals
-	(*Descendants)(nil),     // 24: meridian.v1.Descendants
-	(*SetData)(nil),         // 25: meridian.v1.SetData
-	(*Delete)(nil),          // 26: meridian.v1.Delete
-	(*Check)(nil),           // 27: meridian.v1.Check
-	(*Multi)(nil),           // 28: meridian.v1.Multi
-	(*MultiOperation)(nil),  // 29: meridian.v1.MultiOperation
-	(*Base)(nil),            // 30: meridian.v1.Base
-	(*Get)(nil),             // 31: meridian.v1.Get
-	(*Exists)(nil),          // 32: meridian.v1.Exists
-	(*Children)(nil),        // 33: meridian.v1.Children
-	(*QueueQuery)(nil),      // 34: meridian.v1.QueueQuery
-	(*Sync)(nil),            // 35: meridian.v1.Sync
-	(*Watch)(nil),           // 36: meridian.v1.Watch
-	(*Unwatch)(nil),         // 37: meridian.v1.Unwatch
-	(*Ping)(nil),            // 38: meridian.v1.Ping
-	(*Welcome)(nil),         // 39: meridian.v1.Welcome
-	(*Response)(nil),        // 40: meridian.v1.Response
-	(*ReadResults)(nil),     // 41: meridian.v1.ReadResults
-	(*ReadResult)(nil),      // 42: meridian.v1.ReadResult
-	(*ReceiptList)(nil),     // 43: meridian.v1.ReceiptList
-	(*WriteReceipt)(nil),    // 44: meridian.v1.WriteReceipt
-	(*LossList)(nil),        // 45: meridian.v1.LossList
-	(*LostValue)(nil),       // 46: meridian.v1.LostValue
-	(*AccessResult)(nil),    // 47: meridian.v1.AccessResult
-	(*ZoneDigest)(nil),      // 48: meridian.v1.ZoneDigest
-	(*ZoneFit)(nil),         // 49: meridian.v1.ZoneFit
-	(*RangeSize)(nil),       // 50: meridian.v1.RangeSize
-	(*PathsResult)(nil),     // 51: meridian.v1.PathsResult
-	(*CountResult)(nil),     // 52: meridian.v1.CountResult
-	(*ExistsResult)(nil),    // 53: meridian.v1.ExistsResult
-	(*ChildrenResult)(nil),  // 54: meridian.v1.ChildrenResult
-	(*MultiResult)(nil),     // 55: meridian.v1.MultiResult
-	(*MultiPart)(nil),       // 56: meridian.v1.MultiPart
-	(*WatchEvents)(nil),     // 57: meridian.v1.WatchEvents
-	(*WatchEvent)(nil),      // 58: meridian.v1.WatchEvent
-	(*CallOptions)(nil),     // 59: meridian.v1.CallOptions
-	(*ExecuteRequest)(nil),  // 60: meridian.v1.ExecuteRequest
-	(*ExecuteResponse)(nil), // 61: meridian.v1.ExecuteResponse
-	(*WatchRequest)(nil),    // 62: meridian.v1.WatchRequest
-	(*WatchResponse)(nil),   // 63: meridian.v1.WatchResponse
-	(*MoveZone)(nil),        // 64: meridian.v1.MoveZone
-	(*ChangeRegion)(nil),    // 65: meridian.v1.ChangeRegion
-	(*PlatformResult)(nil),  // 66: meridian.v1.PlatformResult
-	(*ReadRate)(nil),        // 67: meridian.v1.ReadRate
-	(*UsedRoot)(nil),        // 68: meridian.v1.UsedRoot
-	(*LeaseZones)(nil),      // 69: meridian.v1.LeaseZones
-	(*ZoneLeases)(nil),      // 70: meridian.v1.ZoneLeases
-	(*ZoneLease)(nil),       // 71: meridian.v1.ZoneLease
-	(Consistency)(0),        // 72: meridian.v1.Consistency
-	(*Position)(nil),        // 73: meridian.v1.Position
-	(*AccessList)(nil),      // 74: meridian.v1.AccessList
-	(Tier)(0),               // 75: meridian.v1.Tier
-	(*Jump)(nil),            // 76: meridian.v1.Jump
-	(*Error)(nil),           // 77: meridian.v1.Error
-	(*Node)(nil),            // 78: meridian.v1.Node
-	(*Stat)(nil),            // 79: meridian.v1.Stat
-	(*ZoneMisfit)(nil),      // 80: meridian.v1.ZoneMisfit
-	(ErrorCode)(0),          // 81: meridian.v1.ErrorCode
-	(*RegionMember)(nil),    // 82: meridian.v1.RegionMember
-	(*GroupVoter)(nil),      // 83: meridian.v1.GroupVoter
-	(*ZoneMove)(nil),        // 84: meridian.v1.ZoneMove
-	(*RegionChange)(nil),    // 85: meridian.v1.RegionChange
+	(*WriteIdentity)(nil),   // 7: meridian.v1.WriteIdentity
+	(*Addition)(nil),        // 8: meridian.v1.Addition
+	(*SessionCall)(nil),     // 9: meridian.v1.SessionCall
+	(*Recall)(nil),          // 10: meridian.v1.Recall
+	(*MultiRead)(nil),       // 11: meridian.v1.MultiRead
+	(*ReadPart)(nil),        // 12: meridian.v1.ReadPart
+	(*AddBranch)(nil),       // 13: meridian.v1.AddBranch
+	(*Branches)(nil),        // 14: meridian.v1.Branches
+	(*KeepSessions)(nil),    // 15: meridian.v1.KeepSessions
+	(*KeptSession)(nil),     // 16: meridian.v1.KeptSession
+	(*FitZones)(nil),        // 17: meridian.v1.FitZones
+	(*DigestZone)(nil),      // 18: meridian.v1.DigestZone
+	(*ListReceipts)(nil),    // 19: meridian.v1.ListReceipts
+	(*ListLosses)(nil),      // 20: meridian.v1.ListLosses
+	(*Create)(nil),          // 21: meridian.v1.Create
+	(*SetAccess)(nil),       // 22: meridian.v1.SetAccess
+	(*GetAccess)(nil),       // 23: meridian.v1.GetAccess
+	(*Ephemerals)(nil),      // 24: meridian.v1.Ephemerals
+	(*Descendants)(nil),     // 25: meridian.v1.Descendants
+	(*SetData)(nil),         // 26: meridian.v1.SetData
+	(*Delete)(nil),          // 27: meridian.v1.Delete
+	(*Check)(nil),           // 28: meridian.v1.Check
+	(*Multi)(nil),           // 29: meridian.v1.Multi
+	(*MultiOperation)(nil),  // 30: meridian.v1.MultiOperation
+	(*Base)(nil),            // 31: meridian.v1.Base
+	(*Get)(nil),             // 32: meridian.v1.Get
+	(*Exists)(nil),          // 33: meridian.v1.Exists
+	(*Children)(nil),        // 34: meridian.v1.Children
+	(*QueueQuery)(nil),      // 35: meridian.v1.QueueQuery
+	(*Sync)(nil),            // 36: meridian.v1.Sync
+	(*Watch)(nil),           // 37: meridian.v1.Watch
+	(*Unwatch)(nil),         // 38: meridian.v1.Unwatch
+	(*Ping)(nil),            // 39: meridian.v1.Ping
+	(*Welcome)(nil),         // 40: meridian.v1.Welcome
+	(*Response)(nil),        // 41: meridian.v1.Response
+	(*ReadResults)(nil),     // 42: meridian.v1.ReadResults
+	(*ReadResult)(nil),      // 43: meridian.v1.ReadResult
+	(*ReceiptList)(nil),     // 44: meridian.v1.ReceiptList
+	(*WriteReceipt)(nil),    // 45: meridian.v1.WriteReceipt
+	(*LossList)(nil),        // 46: meridian.v1.LossList
+	(*LostValue)(nil),       // 47: meridian.v1.LostValue
+	(*AccessResult)(nil),    // 48: meridian.v1.AccessResult
+	(*ZoneDigest)(nil),      // 49: meridian.v1.ZoneDigest
+	(*ZoneFit)(nil),         // 50: meridian.v1.ZoneFit
+	(*RangeSize)(nil),       // 51: meridian.v1.RangeSize
+	(*PathsResult)(nil),     // 52: meridian.v1.PathsResult
+	(*CountResult)(nil),     // 53: meridian.v1.CountResult
+	(*ExistsResult)(nil),    // 54: meridian.v1.ExistsResult
+	(*ChildrenResult)(nil),  // 55: meridian.v1.ChildrenResult
+	(*MultiResult)(nil),     // 56: meridian.v1.MultiResult
+	(*MultiPart)(nil),       // 57: meridian.v1.MultiPart
+	(*WatchEvents)(nil),     // 58: meridian.v1.WatchEvents
+	(*WatchEvent)(nil),      // 59: meridian.v1.WatchEvent
+	(*CallOptions)(nil),     // 60: meridian.v1.CallOptions
+	(*ExecuteRequest)(nil),  // 61: meridian.v1.ExecuteRequest
+	(*ExecuteResponse)(nil), // 62: meridian.v1.ExecuteResponse
+	(*WatchRequest)(nil),    // 63: meridian.v1.WatchRequest
+	(*WatchResponse)(nil),   // 64: meridian.v1.WatchResponse
+	(*MoveZone)(nil),        // 65: meridian.v1.MoveZone
+	(*ChangeRegion)(nil),    // 66: meridian.v1.ChangeRegion
+	(*PlatformResult)(nil),  // 67: meridian.v1.PlatformResult
+	(*ReadRate)(nil),        // 68: meridian.v1.ReadRate
+	(*UsedRoot)(nil),        // 69: meridian.v1.UsedRoot
+	(*LeaseZones)(nil),      // 70: meridian.v1.LeaseZones
+	(*ZoneLeases)(nil),      // 71: meridian.v1.ZoneLeases
+	(*ZoneLease)(nil),       // 72: meridian.v1.ZoneLease
+	(Consistency)(0),        // 73: meridian.v1.Consistency
+	(*Position)(nil),        // 74: meridian.v1.Position
+	(*AccessList)(nil),      // 75: meridian.v1.AccessList
+	(Tier)(0),               // 76: meridian.v1.Tier
+	(*Jump)(nil),            // 77: meridian.v1.Jump
+	(*Error)(nil),           // 78: meridian.v1.Error
+	(*Node)(nil),            // 79: meridian.v1.Node
+	(*Stat)(nil),            // 80: meridian.v1.Stat
+	(*ZoneMisfit)(nil),      // 81: meridian.v1.ZoneMisfit
+	(ErrorCode)(0),          // 82: meridian.v1.ErrorCode
+	(*RegionMember)(nil),    // 83: meridian.v1.RegionMember
+	(*GroupVoter)(nil),      // 84: meridian.v1.GroupVoter
+	(*ZoneMove)(nil),        // 85: meridian.v1.ZoneMove
+	(*RegionChange)(nil),    // 86: meridian.v1.RegionChange
 }
 var file_meridian_v1_coordination_proto_depIdxs = []int32{
-	72,  // 0: meridian.v1.Request.consistency:type_name -> meridian.v1.Consistency
-	73,  // 1: meridian.v1.Request.after:type_name -> meridian.v1.Position
-	36,  // 2: meridian.v1.Request.then_watch:type_name -> meridian.v1.Watch
-	20,  // 3: meridian.v1.Request.create:type_name -> meridian.v1.Create
-	25,  // 4: meridian.v1.Request.set:type_name -> meridian.v1.SetData
-	26,  // 5: meridian.v1.Request.delete:type_name -> meridian.v1.Delete
-	28,  // 6: meridian.v1.Request.multi:type_name -> meridian.v1.Multi
-	31,  // 7: meridian.v1.Request.get:type_name -> meridian.v1.Get
-	32,  // 8: meridian.v1.Request.exists:type_name -> meridian.v1.Exists
-	33,  // 9: meridian.v1.Request.children:type_name -> meridian.v1.Children
-	35,  // 10: meridian.v1.Request.sync:type_name -> meridian.v1.Sync
-	36,  // 11: meridian.v1.Request.watch:type_name -> meridian.v1.Watch
-	37,  // 12: meridian.v1.Request.unwatch:type_name -> meridian.v1.Unwatch
-	38,  // 13: meridian.v1.Request.ping:type_name -> meridian.v1.Ping
-	19,  // 14: meridian.v1.Request.losses:type_name -> meridian.v1.ListLosses
-	18,  // 15: meridian.v1.Request.receipts:type_name -> meridian.v1.ListReceipts
-	21,  // 16: meridian.v1.Request.set_access:type_name -> meridian.v1.SetAccess
-	22,  // 17: meridian.v1.Request.get_access:type_name -> meridian.v1.GetAccess
-	23,  // 18: meridian.v1.Request.ephemerals:type_name -> meridian.v1.Ephemerals
-	24,  // 19: meridian.v1.Request.descendants:type_name -> meridian.v1.Descendants
-	17,  // 20: meridian.v1.Request.zone_digest:type_name -> meridian.v1.DigestZone
-	16,  // 21: meridian.v1.Request.fit_zones:type_name -> meridian.v1.FitZones
-	14,  // 22: meridian.v1.Request.keep_sessions:type_name -> meridian.v1.KeepSessions
-	10,  // 23: meridian.v1.Request.multi_read:type_name -> meridian.v1.MultiRead
-	12,  // 24: meridian.v1.Request.add_branch:type_name -> meridian.v1.AddBranch
-	64,  // 25: meridian.v1.Request.move_zone:type_name -> meridian.v1.MoveZone
-	65,  // 26: meridian.v1.Request.change_region:type_name -> meridian.v1.ChangeRegion
-	67,  // 27: meridian.v1.Request.read_rate:type_name -> meridian.v1.ReadRate
-	7,   // 28: meridian.v1.Request.addition:type_name -> meridian.v1.Addition
-	8,   // 29: meridian.v1.Request.session_call:type_name -> meridian.v1.SessionCall
-	9,   // 30: meridian.v1.Request.recall:type_name -> meridian.v1.Recall
-	69,  // 31: meridian.v1.Request.lease_zones:type_name -> meridian.v1.LeaseZones
-	0,   // 32: meridian.v1.SessionCall.step:type_name -> meridian.v1.SessionStep
-	11,  // 33: meridian.v1.MultiRead.parts:type_name -> meridian.v1.ReadPart
-	15,  // 34: meridian.v1.KeepSessions.sessions:type_name -> meridian.v1.KeptSession
-	15,  // 35: meridian.v1.KeepSessions.closed:type_name -> meridian.v1.KeptSession
-	1,   // 36: meridian.v1.Create.mode:type_name -> meridian.v1.CreateMode
-	74,  // 37: meridian.v1.Create.access:type_name -> meridian.v1.AccessList
-	74,  // 38: meridian.v1.SetAccess.access:type_name -> meridian.v1.AccessList
-	29,  // 39: meridian.v1.Multi.operations:type_name -> meridian.v1.MultiOperation
-	27,  // 40: meridian.v1.MultiOperation.check:type_name -> meridian.v1.Check
-	20,  // 41: meridian.v1.MultiOperation.create:type_name -> meridian.v1.Create
-	25,  // 42: meridian.v1.MultiOperation.set:type_name -> meridian.v1.SetData
-	26,  // 43: meridian.v1.MultiOperation.delete:type_name -> meridian.v1.Delete
-	30,  // 44: meridian.v1.MultiOperation.base:type_name -> meridian.v1.Base
-	34,  // 45: meridian.v1.Children.queue:type_name -> meridian.v1.QueueQuery
-	2,   // 46: meridian.v1.Watch.kind:type_name -> meridian.v1.WatchKind
-	73,  // 47: meridian.v1.Watch.from:type_name -> meridian.v1.Position
-	3,   // 48: meridian.v1.Watch.hidden:type_name -> meridian.v1.HiddenNodes
-	75,  // 49: meridian.v1.Welcome.tier:type_name -> meridian.v1.Tier
-	13,  // 50: meridian.v1.Welcome.branches:type_name -> meridian.v1.Branches
-	76,  // 51: meridian.v1.Welcome.jumps:type_name -> meridian.v1.Jump
-	77,  // 52: meridian.v1.Response.error:type_name -> meridian.v1.Error
-	73,  // 53: meridian.v1.Response.positions:type_name -> meridian.v1.Position
-	72,  // 54: meridian.v1.Response.consistency:type_name -> meridian.v1.Consistency
-	78,  // 55: meridian.v1.Response.node:type_name -> meridian.v1.Node
-	53,  // 56: meridian.v1.Response.exists:type_name -> meridian.v1.ExistsResult
-	54,  // 57: meridian.v1.Response.children:type_name -> meridian.v1.ChildrenResult
-	55,  // 58: meridian.v1.Response.multi:type_name -> meridian.v1.MultiResult
-	45,  // 59: meridian.v1.Response.losses:type_name -> meridian.v1.LossList
-	43,  // 60: meridian.v1.Response.receipts:type_name -> meridian.v1.ReceiptList
-	47,  // 61: meridian.v1.Response.access:type_name -> meridian.v1.AccessResult
-	51,  // 62: meridian.v1.Response.paths:type_name -> meridian.v1.PathsResult
-	52,  // 63: meridian.v1.Response.count:type_name -> meridian.v1.CountResult
-	48,  // 64: meridian.v1.Response.zone_digest:type_name -> meridian.v1.ZoneDigest
-	49,  // 65: meridian.v1.Response.zone_fit:type_name -> meridian.v1.ZoneFit
-	41,  // 66: meridian.v1.Response.reads:type_name -> meridian.v1.ReadResults
-	13,  // 67: meridian.v1.Response.branches:type_name -> meridian.v1.Branches
-	66,  // 68: meridian.v1.Response.platform:type_name -> meridian.v1.PlatformResult
-	70,  // 69: meridian.v1.Response.zone_leases:type_name -> meridian.v1.ZoneLeases
-	42,  // 70: meridian.v1.ReadResults.parts:type_name -> meridian.v1.ReadResult
-	77,  // 71: meridian.v1.ReadResult.error:type_name -> meridian.v1.Error
-	78,  // 72: meridian.v1.ReadResult.node:type_name -> meridian.v1.Node
-	54,  // 73: meridian.v1.ReadResult.children:type_name -> meridian.v1.ChildrenResult
-	44,  // 74: meridian.v1.ReceiptList.receipts:type_name -> meridian.v1.WriteReceipt
-	46,  // 75: meridian.v1.LossList.losses:type_name -> meridian.v1.LostValue
-	74,  // 76: meridian.v1.AccessResult.access:type_name -> meridian.v1.AccessList
-	79,  // 77: meridian.v1.AccessResult.stat:type_name -> meridian.v1.Stat
-	80,  // 78: meridian.v1.ZoneFit.misfits:type_name -> meridian.v1.ZoneMisfit
-	50,  // 79: meridian.v1.ZoneFit.sizes:type_name -> meridian.v1.RangeSize
-	68,  // 80: meridian.v1.RangeSize.roots:type_name -> meridian.v1.UsedRoot
-	79,  // 81: meridian.v1.ExistsResult.stat:type_name -> meridian.v1.Stat
-	78,  // 82: meridian.v1.ChildrenResult.children:type_name -> meridian.v1.Node
-	79,  // 83: meridian.v1.ChildrenResult.stat:type_name -> meridian.v1.Stat
-	56,  // 84: meridian.v1.MultiResult.parts:type_name -> meridian.v1.MultiPart
-	78,  // 85: meridian.v1.MultiPart.node:type_name -> meridian.v1.Node
-	81,  // 86: meridian.v1.MultiPart.code:type_name -> meridian.v1.ErrorCode
-	4,   // 87: meridian.v1.MultiPart.outcome:type_name -> meridian.v1.MultiOutcome
-	58,  // 88: meridian.v1.WatchEvents.events:type_name -> meridian.v1.WatchEvent
-	73,  // 89: meridian.v1.WatchEvents.positions:type_name -> meridian.v1.Position
-	77,  // 90: meridian.v1.WatchEvents.error:type_name -> meridian.v1.Error
-	5,   // 91: meridian.v1.WatchEvent.kind:type_name -> meridian.v1.EventKind
-	79,  // 92: meridian.v1.WatchEvent.stat:type_name -> meridian.v1.Stat
-	73,  // 93: meridian.v1.WatchEvent.position:type_name -> meridian.v1.Position
-	72,  // 94: meridian.v1.CallOptions.consistency:type_name -> meridian.v1.Consistency
-	73,  // 95: meridian.v1.CallOptions.after:type_name -> meridian.v1.Position
-	6,   // 96: meridian.v1.ExecuteRequest.request:type_name -> meridian.v1.Request
-	59,  // 97: meridian.v1.ExecuteRequest.options:type_name -> meridian.v1.CallOptions
-	40,  // 98: meridian.v1.ExecuteResponse.response:type_name -> meridian.v1.Response
-	39,  // 99: meridian.v1.ExecuteResponse.served_by:type_name -> meridian.v1.Welcome
-	36,  // 100: meridian.v1.WatchRequest.watch:type_name -> meridian.v1.Watch
-	59,  // 101: meridian.v1.WatchRequest.options:type_name -> meridian.v1.CallOptions
-	57,  // 102: meridian.v1.WatchResponse.events:type_name -> meridian.v1.WatchEvents
-	82,  // 103: meridian.v1.ChangeRegion.members:type_name -> meridian.v1.RegionMember
-	83,  // 104: meridian.v1.ChangeRegion.voters:type_name -> meridian.v1.GroupVoter
-	77,  // 105: meridian.v1.PlatformResult.failure:type_name -> meridian.v1.Error
-	84,  // 106: meridian.v1.PlatformResult.move:type_name -> meridian.v1.ZoneMove
-	85,  // 107: meridian.v1.PlatformResult.region:type_name -> meridian.v1.RegionChange
-	79,  // 108: meridian.v1.UsedRoot.stat:type_name -> meridian.v1.Stat
-	71,  // 109: meridian.v1.ZoneLeases.leases:type_name -> meridian.v1.ZoneLease
-	60,  // 110: meridian.v1.Coordination.Execute:input_type -> meridian.v1.ExecuteRequest
-	62,  // 111: meridian.v1.Coordination.Watch:input_type -> meridian.v1.WatchRequest
-	61,  // 112: meridian.v1.Coordination.Execute:output_type -> meridian.v1.ExecuteResponse
-	63,  // 113: meridian.v1.Coordination.Watch:output_type -> meridian.v1.WatchResponse
-	112, // [112:114] is the sub-list for method output_type
-	110, // [110:112] is the sub-list for method input_type
-	110, // [110:110] is the sub-list for extension type_name
-	110, // [110:110] is the sub-list for extension extendee
-	0,   // [0:110] is the sub-list for field type_name
+	73,  // 0: meridian.v1.Request.consistency:type_name -> meridian.v1.Consistency
+	74,  // 1: meridian.v1.Request.after:type_name -> meridian.v1.Position
+	37,  // 2: meridian.v1.Request.then_watch:type_name -> meridian.v1.Watch
+	7,   // 3: meridian.v1.Request.identity:type_name -> meridian.v1.WriteIdentity
+	21,  // 4: meridian.v1.Request.create:type_name -> meridian.v1.Create
+	26,  // 5: meridian.v1.Request.set:type_name -> meridian.v1.SetData
+	27,  // 6: meridian.v1.Request.delete:type_name -> meridian.v1.Delete
+	29,  // 7: meridian.v1.Request.multi:type_name -> meridian.v1.Multi
+	32,  // 8: meridian.v1.Request.get:type_name -> meridian.v1.Get
+	33,  // 9: meridian.v1.Request.exists:type_name -> meridian.v1.Exists
+	34,  // 10: meridian.v1.Request.children:type_name -> meridian.v1.Children
+	36,  // 11: meridian.v1.Request.sync:type_name -> meridian.v1.Sync
+	37,  // 12: meridian.v1.Request.watch:type_name -> meridian.v1.Watch
+	38,  // 13: meridian.v1.Request.unwatch:type_name -> meridian.v1.Unwatch
+	39,  // 14: meridian.v1.Request.ping:type_name -> meridian.v1.Ping
+	20,  // 15: meridian.v1.Request.losses:type_name -> meridian.v1.ListLosses
+	19,  // 16: meridian.v1.Request.receipts:type_name -> meridian.v1.ListReceipts
+	22,  // 17: meridian.v1.Request.set_access:type_name -> meridian.v1.SetAccess
+	23,  // 18: meridian.v1.Request.get_access:type_name -> meridian.v1.GetAccess
+	24,  // 19: meridian.v1.Request.ephemerals:type_name -> meridian.v1.Ephemerals
+	25,  // 20: meridian.v1.Request.descendants:type_name -> meridian.v1.Descendants
+	18,  // 21: meridian.v1.Request.zone_digest:type_name -> meridian.v1.DigestZone
+	17,  // 22: meridian.v1.Request.fit_zones:type_name -> meridian.v1.FitZones
+	15,  // 23: meridian.v1.Request.keep_sessions:type_name -> meridian.v1.KeepSessions
+	11,  // 24: meridian.v1.Request.multi_read:type_name -> meridian.v1.MultiRead
+	13,  // 25: meridian.v1.Request.add_branch:type_name -> meridian.v1.AddBranch
+	65,  // 26: meridian.v1.Request.move_zone:type_name -> meridian.v1.MoveZone
+	66,  // 27: meridian.v1.Request.change_region:type_name -> meridian.v1.ChangeRegion
+	68,  // 28: meridian.v1.Request.read_rate:type_name -> meridian.v1.ReadRate
+	8,   // 29: meridian.v1.Request.addition:type_name -> meridian.v1.Addition
+	9,   // 30: meridian.v1.Request.session_call:type_name -> meridian.v1.SessionCall
+	10,  // 31: meridian.v1.Request.recall:type_name -> meridian.v1.Recall
+	70,  // 32: meridian.v1.Request.lease_zones:type_name -> meridian.v1.LeaseZones
+	7,   // 33: meridian.v1.Request.claim_write:type_name -> meridian.v1.WriteIdentity
+	74,  // 34: meridian.v1.WriteIdentity.after:type_name -> meridian.v1.Position
+	0,   // 35: meridian.v1.SessionCall.step:type_name -> meridian.v1.SessionStep
+	12,  // 36: meridian.v1.MultiRead.parts:type_name -> meridian.v1.ReadPart
+	16,  // 37: meridian.v1.KeepSessions.sessions:type_name -> meridian.v1.KeptSession
+	16,  // 38: meridian.v1.KeepSessions.closed:type_name -> meridian.v1.KeptSession
+	1,   // 39: meridian.v1.Create.mode:type_name -> meridian.v1.CreateMode
+	75,  // 40: meridian.v1.Create.access:type_name -> meridian.v1.AccessList
+	75,  // 41: meridian.v1.SetAccess.access:type_name -> meridian.v1.AccessList
+	30,  // 42: meridian.v1.Multi.operations:type_name -> meridian.v1.MultiOperation
+	28,  // 43: meridian.v1.MultiOperation.check:type_name -> meridian.v1.Check
+	21,  // 44: meridian.v1.MultiOperation.create:type_name -> meridian.v1.Create
+	26,  // 45: meridian.v1.MultiOperation.set:type_name -> meridian.v1.SetData
+	27,  // 46: meridian.v1.MultiOperation.delete:type_name -> meridian.v1.Delete
+	31,  // 47: meridian.v1.MultiOperation.base:type_name -> meridian.v1.Base
+	35,  // 48: meridian.v1.Children.queue:type_name -> meridian.v1.QueueQuery
+	2,   // 49: meridian.v1.Watch.kind:type_name -> meridian.v1.WatchKind
+	74,  // 50: meridian.v1.Watch.from:type_name -> meridian.v1.Position
+	3,   // 51: meridian.v1.Watch.hidden:type_name -> meridian.v1.HiddenNodes
+	76,  // 52: meridian.v1.Welcome.tier:type_name -> meridian.v1.Tier
+	14,  // 53: meridian.v1.Welcome.branches:type_name -> meridian.v1.Branches
+	77,  // 54: meridian.v1.Welcome.jumps:type_name -> meridian.v1.Jump
+	78,  // 55: meridian.v1.Response.error:type_name -> meridian.v1.Error
+	74,  // 56: meridian.v1.Response.positions:type_name -> meridian.v1.Position
+	73,  // 57: meridian.v1.Response.consistency:type_name -> meridian.v1.Consistency
+	79,  // 58: meridian.v1.Response.node:type_name -> meridian.v1.Node
+	54,  // 59: meridian.v1.Response.exists:type_name -> meridian.v1.ExistsResult
+	55,  // 60: meridian.v1.Response.children:type_name -> meridian.v1.ChildrenResult
+	56,  // 61: meridian.v1.Response.multi:type_name -> meridian.v1.MultiResult
+	46,  // 62: meridian.v1.Response.losses:type_name -> meridian.v1.LossList
+	44,  // 63: meridian.v1.Response.receipts:type_name -> meridian.v1.ReceiptList
+	48,  // 64: meridian.v1.Response.access:type_name -> meridian.v1.AccessResult
+	52,  // 65: meridian.v1.Response.paths:type_name -> meridian.v1.PathsResult
+	53,  // 66: meridian.v1.Response.count:type_name -> meridian.v1.CountResult
+	49,  // 67: meridian.v1.Response.zone_digest:type_name -> meridian.v1.ZoneDigest
+	50,  // 68: meridian.v1.Response.zone_fit:type_name -> meridian.v1.ZoneFit
+	42,  // 69: meridian.v1.Response.reads:type_name -> meridian.v1.ReadResults
+	14,  // 70: meridian.v1.Response.branches:type_name -> meridian.v1.Branches
+	67,  // 71: meridian.v1.Response.platform:type_name -> meridian.v1.PlatformResult
+	71,  // 72: meridian.v1.Response.zone_leases:type_name -> meridian.v1.ZoneLeases
+	43,  // 73: meridian.v1.ReadResults.parts:type_name -> meridian.v1.ReadResult
+	78,  // 74: meridian.v1.ReadResult.error:type_name -> meridian.v1.Error
+	79,  // 75: meridian.v1.ReadResult.node:type_name -> meridian.v1.Node
+	55,  // 76: meridian.v1.ReadResult.children:type_name -> meridian.v1.ChildrenResult
+	45,  // 77: meridian.v1.ReceiptList.receipts:type_name -> meridian.v1.WriteReceipt
+	47,  // 78: meridian.v1.LossList.losses:type_name -> meridian.v1.LostValue
+	75,  // 79: meridian.v1.AccessResult.access:type_name -> meridian.v1.AccessList
+	80,  // 80: meridian.v1.AccessResult.stat:type_name -> meridian.v1.Stat
+	81,  // 81: meridian.v1.ZoneFit.misfits:type_name -> meridian.v1.ZoneMisfit
+	51,  // 82: meridian.v1.ZoneFit.sizes:type_name -> meridian.v1.RangeSize
+	69,  // 83: meridian.v1.RangeSize.roots:type_name -> meridian.v1.UsedRoot
+	80,  // 84: meridian.v1.ExistsResult.stat:type_name -> meridian.v1.Stat
+	79,  // 85: meridian.v1.ChildrenResult.children:type_name -> meridian.v1.Node
+	80,  // 86: meridian.v1.ChildrenResult.stat:type_name -> meridian.v1.Stat
+	57,  // 87: meridian.v1.MultiResult.parts:type_name -> meridian.v1.MultiPart
+	79,  // 88: meridian.v1.MultiPart.node:type_name -> meridian.v1.Node
+	82,  // 89: meridian.v1.MultiPart.code:type_name -> meridian.v1.ErrorCode
+	4,   // 90: meridian.v1.MultiPart.outcome:type_name -> meridian.v1.MultiOutcome
+	59,  // 91: meridian.v1.WatchEvents.events:type_name -> meridian.v1.WatchEvent
+	74,  // 92: meridian.v1.WatchEvents.positions:type_name -> meridian.v1.Position
+	78,  // 93: meridian.v1.WatchEvents.error:type_name -> meridian.v1.Error
+	5,   // 94: meridian.v1.WatchEvent.kind:type_name -> meridian.v1.EventKind
+	80,  // 95: meridian.v1.WatchEvent.stat:type_name -> meridian.v1.Stat
+	74,  // 96: meridian.v1.WatchEvent.position:type_name -> meridian.v1.Position
+	73,  // 97: meridian.v1.CallOptions.consistency:type_name -> meridian.v1.Consistency
+	74,  // 98: meridian.v1.CallOptions.after:type_name -> meridian.v1.Position
+	6,   // 99: meridian.v1.ExecuteRequest.request:type_name -> meridian.v1.Request
+	60,  // 100: meridian.v1.ExecuteRequest.options:type_name -> meridian.v1.CallOptions
+	41,  // 101: meridian.v1.ExecuteResponse.response:type_name -> meridian.v1.Response
+	40,  // 102: meridian.v1.ExecuteResponse.served_by:type_name -> meridian.v1.Welcome
+	37,  // 103: meridian.v1.WatchRequest.watch:type_name -> meridian.v1.Watch
+	60,  // 104: meridian.v1.WatchRequest.options:type_name -> meridian.v1.CallOptions
+	58,  // 105: meridian.v1.WatchResponse.events:type_name -> meridian.v1.WatchEvents
+	83,  // 106: meridian.v1.ChangeRegion.members:type_name -> meridian.v1.RegionMember
+	84,  // 107: meridian.v1.ChangeRegion.voters:type_name -> meridian.v1.GroupVoter
+	78,  // 108: meridian.v1.PlatformResult.failure:type_name -> meridian.v1.Error
+	85,  // 109: meridian.v1.PlatformResult.move:type_name -> meridian.v1.ZoneMove
+	86,  // 110: meridian.v1.PlatformResult.region:type_name -> meridian.v1.RegionChange
+	80,  // 111: meridian.v1.UsedRoot.stat:type_name -> meridian.v1.Stat
+	72,  // 112: meridian.v1.ZoneLeases.leases:type_name -> meridian.v1.ZoneLease
+	61,  // 113: meridian.v1.Coordination.Execute:input_type -> meridian.v1.ExecuteRequest
+	63,  // 114: meridian.v1.Coordination.Watch:input_type -> meridian.v1.WatchRequest
+	62,  // 115: meridian.v1.Coordination.Execute:output_type -> meridian.v1.ExecuteResponse
+	64,  // 116: meridian.v1.Coordination.Watch:output_type -> meridian.v1.WatchResponse
+	115, // [115:117] is the sub-list for method output_type
+	113, // [113:115] is the sub-list for method input_type
+	113, // [113:113] is the sub-list for extension type_name
+	113, // [113:113] is the sub-list for extension extendee
+	0,   // [0:113] is the sub-list for field type_name
 }
 
 func init() { file_meridian_v1_coordination_proto_init() }
@@ -6646,14 +6771,15 @@ func file_meridian_v1_coordination_proto_init() {
 		(*Request_SessionCall)(nil),
 		(*Request_Recall)(nil),
 		(*Request_LeaseZones)(nil),
+		(*Request_ClaimWrite)(nil),
 	}
-	file_meridian_v1_coordination_proto_msgTypes[23].OneofWrappers = []any{
+	file_meridian_v1_coordination_proto_msgTypes[24].OneofWrappers = []any{
 		(*MultiOperation_Check)(nil),
 		(*MultiOperation_Create)(nil),
 		(*MultiOperation_Set)(nil),
 		(*MultiOperation_Delete)(nil),
 	}
-	file_meridian_v1_coordination_proto_msgTypes[34].OneofWrappers = []any{
+	file_meridian_v1_coordination_proto_msgTypes[35].OneofWrappers = []any{
 		(*Response_Node)(nil),
 		(*Response_Exists)(nil),
 		(*Response_Children)(nil),
@@ -6676,7 +6802,7 @@ func file_meridian_v1_coordination_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_meridian_v1_coordination_proto_rawDesc), len(file_meridian_v1_coordination_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   66,
+			NumMessages:   67,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

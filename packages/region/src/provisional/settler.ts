@@ -20,6 +20,7 @@ import {
   stateIn,
 } from "@meridian/tree";
 import { Consistency, MeridianError, type MeridianErrorCode } from "@meridian/wire";
+import { Claims } from "./claims.ts";
 import { type Marker, markerAfter, markerOf, markerPath, outcomeIn } from "./marker.ts";
 import { type OwnedNode, pathsOf, Replay } from "./replay.ts";
 
@@ -54,7 +55,7 @@ const attemptsMax = 8;
  *
  * Each transaction at the owner also updates a marker with the outcomes of its writes. A leader
  * reads the marker to resolve an unknown outcome, so no write is applied twice, even if either side
- * crashes.
+ * crashes. A write that its client had also sent to the owner is first claimed there.
  */
 export class Settler {
   readonly #options: SettlerOptions;
@@ -62,6 +63,7 @@ export class Settler {
   readonly #inheritedIndex: number;
   /** The index of the last write that this leader has sent to each group. */
   readonly #sent = new Map<string, number>();
+  readonly #claims: Claims;
   #isBusy = false;
   #isStopped = false;
   #partsMax = partsMax;
@@ -75,6 +77,7 @@ export class Settler {
   /** The replica must be the leader and must have applied all entries from earlier terms. */
   constructor(options: SettlerOptions) {
     this.#options = options;
+    this.#claims = new Claims(options);
     this.#inheritedIndex = options.replica.tree.appliedIndex;
   }
 
@@ -170,7 +173,8 @@ export class Settler {
    */
   async #settleSome(): Promise<readonly Settlement[]> {
     const { treeOf, region, replica } = this.#options;
-    const writes = this.#nextWrites();
+    const { decided, writes } = await this.#claims.divide(this.#nextWrites());
+    if (decided.length > 0) return decided;
     const group = this.#groupOf(writes[0]);
     const owner = treeOf(group);
     const path = markerPath(region, group);
@@ -268,7 +272,8 @@ export class Settler {
     const reads = [...new Set(writes.flatMap(pathsOf))].map(async (path) => {
       const { data, stat } = (await treeOf(group).read(path)) ?? {};
       if (data === undefined || stat === undefined) return;
-      nodes.set(path, { ...stat, data, isOurs: this.#written.get(path) === stat.version });
+      const isOurs = this.#written.get(path) === stat.version || this.#claims.hasLeft(path, data);
+      nodes.set(path, { ...stat, data, isOurs });
     });
     await Promise.all(reads);
     return nodes;

@@ -80,7 +80,9 @@ function decodeRare({
   difference: held,
   request,
   incoming,
+  identity,
 }: ISnapshotRecord): SnapshotRecord {
+  if (identity !== undefined) return { kind: "identity", identity };
   if (incoming !== undefined) {
     const { nodes, leases, part: parts, ...rest } = incoming;
     const progress = { ...rest, parts } as IncomingProgress;
@@ -145,6 +147,8 @@ function messageOf(
       return { session: encodeSession(record.session) };
     case "request":
       return { request: { ...record.request, response: encodeResult(record.request.result) } };
+    case "identity":
+      return { identity: record.identity };
     case "ending":
       return { session: { session: record.session, ended: true } };
     case "cursor":

@@ -40,14 +40,14 @@ import { encodeValues, valuesOf } from "./value-codec.ts";
 export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const command = lacking === undefined ? given : readableBy(given, lacking);
   const { session, sequence, acknowledged, timeMs, attachment = 0, operation } = command;
-  const { identities, decided } = command;
+  const { identities, decided, identity } = command;
   const tracksConflicts = command.hasEarlierMerges !== true;
   const large = command.hasFirstBounds !== true && exceedsFirstBounds(operation);
   const call = callOf(command);
-  if (large || decided !== undefined || call !== undefined) {
+  if (large || (decided ?? call ?? identity) !== undefined) {
     const issued = { session, sequence, acknowledged, timeMs, attachment, identities, large };
-    const message = { ...issued, tracksConflicts, decided, call, ...encodeOperation(operation) };
-    return CommandMessage.encode(message);
+    const rare = { tracksConflicts, decided, call, identity };
+    return CommandMessage.encode({ ...issued, ...rare, ...encodeOperation(operation) });
   }
   // Special-case the most common command, because an object spread would dominate its cost.
   if (operation.kind === "set") {
@@ -90,7 +90,9 @@ export function decodeCommand(bytes: Uint8Array): Command {
   const issued = { session, sequence, acknowledged, timeMs, attachment, identities, operation };
   const marked = message.decided === undefined ? issued : { ...issued, decided: message.decided };
   const merged = message.tracksConflicts ? marked : { ...marked, hasEarlierMerges: true };
-  const command = message.call === undefined ? merged : withCall(merged, message.call);
+  const called = message.call === undefined ? merged : withCall(merged, message.call);
+  const { identity } = message;
+  const command = identity === undefined ? called : { ...called, identity };
   const hasFirstBounds = !message.large && exceedsFirstBounds(operation);
   return hasFirstBounds ? { ...command, hasFirstBounds } : command;
 }
@@ -118,7 +120,8 @@ export function operationOf(request: IRequest): Operation | undefined {
   if (request.create !== undefined) return createOf(request.create);
   if (request.delete !== undefined) return { kind: "delete", ...request.delete };
   if (request.setAccess !== undefined) return accessOf(request.setAccess);
-  return request.multi === undefined ? undefined : multiOf(request.multi.operations, true);
+  if (request.multi !== undefined) return multiOf(request.multi.operations, true);
+  return request.claimWrite && { kind: "claim-write", identity: request.claimWrite };
 }
 
 function encodeOperation(operation: Operation): Encodable<ICommand> {
@@ -144,6 +147,8 @@ function encodeOperation(operation: Operation): Encodable<ICommand> {
         : { provisional: encodeNodeOperation(operation.operation) };
     case "settle":
       return { settle: operation };
+    case "claim-write":
+      return { claimWrite: operation.identity };
     case "forget":
       return { forget: operation };
     case "grow":
@@ -250,6 +255,8 @@ function refusalOf({ message, code }: IRefuseGrowth): Operation {
 function decodeClusterOperation(message: ICommand): Operation | undefined {
   const { bootstrap, applyRemote, seedRemote, reap, provisional, settle, forget } = message;
   const { provisionalMulti, grow, govern, raiseRevisions, numbering } = message;
+  const { claimWrite } = message;
+  if (claimWrite !== undefined) return { kind: "claim-write", identity: claimWrite };
   if (numbering !== undefined) return { kind: "numbering", numbering };
   if (raiseRevisions !== undefined) return { kind: "raise-revisions", ...raiseRevisions };
   if (govern !== undefined) {

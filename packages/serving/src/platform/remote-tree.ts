@@ -3,6 +3,7 @@ import {
   type Encodable,
   type IMultiOperation,
   type INode,
+  type IWriteIdentity,
   type IZoneDigest,
   MeridianError,
   type MeridianErrorCode,
@@ -58,6 +59,21 @@ export class RemoteTree {
   async digest(path: string): Promise<IZoneDigest | undefined> {
     const request = { zoneDigest: { path }, consistency: Consistency.STRICT };
     return (await this.#others.execute(this.#cluster, request)).response?.zoneDigest;
+  }
+
+  /**
+   * Asks for a write that this cluster may have applied. If it has not, it never will, and the
+   * caller may settle its copy. Asking again gives the same answer.
+   */
+  async claim(identity: Encodable<IWriteIdentity>): Promise<"claimed" | "applied" | "forgotten"> {
+    try {
+      await this.#others.execute(this.#cluster, { claimWrite: identity });
+      return "claimed";
+    } catch (error) {
+      const code = error instanceof MeridianError ? error.code : undefined;
+      if (code !== "NODE_EXISTS" && code !== "NO_NODE") throw error;
+      return code === "NODE_EXISTS" ? "applied" : "forgotten";
+    }
   }
 
   /** Applies operations atomically. Rejects with UNKNOWN or DEADLINE if it may have done so. */

@@ -326,6 +326,7 @@ export class SessionOpening {
         timeoutMs: session?.timeoutMs ?? 0,
         appliedSequence: session?.appliedSequence ?? 0,
         hasWholeReads: true,
+        identitiesAfter: stream.identitiesAfter,
         ...(awaitsAttachment && { index: tree.appliedIndex, branches: tree.branchesOf(sessionId) }),
         ...(awaitsAttachment && { jumps: tree.jumps, attachment: stream.attachment }),
       });

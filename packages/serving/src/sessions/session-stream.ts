@@ -533,12 +533,19 @@ export class SessionStream
       return this.#writes.write(call);
     }
     if (request.ping !== undefined) {
-      if (!request.ping.withBranches) return this.settle(call, {});
+      if (!request.ping.withBranches)
+        return this.settle(call, { identitiesAfter: this.identitiesAfter });
       return this.settle(call, { branches: this.#host.member.tree.branchesOf(this.session) });
     }
     if (request.addBranch !== undefined) return this.#writes.addBranch(call, request.addBranch);
     this.reads += 1;
     this.#reads.start(call, nowMs);
+  }
+
+  /** See `Welcome.identities_after`. */
+  get identitiesAfter(): number {
+    const { tree, lacking } = this.#host.member;
+    return this.session === 0 || lacking?.has("write-identities") === true ? 0 : tree.appliedIndex;
   }
 
   /** Answers a request with a refusal. */

@@ -1,5 +1,11 @@
 import type { FlowOwner } from "@meridian/transport";
-import { type Command, lackingFor, type Operation } from "@meridian/tree";
+import {
+  type Command,
+  identityLengthMax,
+  lackingFor,
+  type Operation,
+  type WriteIdentity,
+} from "@meridian/tree";
 import { type Encodable, ErrorCode, type IRequest, type IResponse } from "@meridian/wire";
 import type { MeridianCall } from "../pipeline/meridian-protocol.ts";
 import { encodeResult } from "../codec/answer-codec.ts";
@@ -29,10 +35,24 @@ export interface WritingStream {
   readonly client: FlowOwner;
 }
 
+/** No cluster has a longer name. */
+const nameLengthMax = 255;
+
 const unknownWrite: Refusal = {
   code: "BAD_ARGUMENTS",
   message: "expected a write of a supported kind with a sequence number",
 };
+
+const malformedIdentity: Refusal = {
+  code: "BAD_ARGUMENTS",
+  message: `a write's identity needs an id of 1 to ${identityLengthMax} characters, and a position`,
+};
+
+function isWellFormed({ id, region, after }: WriteIdentity): boolean {
+  const names = [region, after?.cluster ?? ""];
+  const isNamed = names.every((name) => name.length > 0 && name.length <= nameLengthMax);
+  return isNamed && id.length > 0 && id.length <= identityLengthMax;
+}
 
 /**
  * Submits the writes of one session stream in the order of their sequence numbers. When a write is
@@ -141,6 +161,7 @@ export class SessionWrites {
       timeMs: this.#node.writes.wallMs(),
       attachment,
       identities: caller.identities,
+      identity: request.identity,
       operation: (refusal ?? full) ? this.#logged(operation, refusal, full) : operation,
     };
     const ticket = this.#order.begin();
@@ -240,6 +261,7 @@ export class SessionWrites {
     const overtaking = this.#refuseOvertaking(request);
     if (overtaking !== undefined) return overtaking;
     if (operation === undefined || request.sequence === 0) return unknownWrite;
+    if (request.identity !== undefined && !isWellFormed(request.identity)) return malformedIdentity;
     const refusal = this.#node.writes.check(operation, caller);
     if (refusal?.code === "MOVED") this.#noteMoved(operation, request.sequence);
     return refusal ?? this.#moved?.refuse(operation, request.sequence, this.#acknowledged);

@@ -14,7 +14,8 @@ type Qualifier =
   | "traceparent"
   | "region"
   | "thenWatch"
-  | "acceptsMirror";
+  | "acceptsMirror"
+  | "identity";
 
 /** The name of an operation in `Request`. */
 export type RequestKind = Exclude<keyof IRequest, Qualifier>;
@@ -54,6 +55,7 @@ export const requestRules: Readonly<Record<RequestKind, RequestRule>> = {
   multi: write,
   setAccess: write,
   addition: { ...write, carrier: "execute" },
+  claimWrite: { ...write, resend: "freely", carrier: "execute" },
   addBranch: { ...write, resend: "freely", carrier: "stream" },
 
   get: read,

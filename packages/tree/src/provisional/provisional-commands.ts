@@ -71,7 +71,9 @@ export function writeProvisionally(
   }
   const [first, ...others] = draft.parts;
   if (first === undefined) return unchanged(index);
-  state.provisional.add(others.length === 0 ? first : { ...first, others });
+  const { identity } = command;
+  const more = { ...(others.length > 0 && { others }), ...(identity && { identity }) };
+  state.provisional.add({ ...first, ...more });
   const provisional = receiptOf(state.cluster, index);
   const parts = operations.map(({ path, kind }): PartResult => {
     const after = kind === "delete" || kind === "check" ? undefined : nodeAt(draft, path);
@@ -129,7 +131,7 @@ export function settleWrites(
       state.residueIndex = index;
       continue;
     }
-    const isLost = write !== undefined && (fate === "SUPERSEDED" || fate === "REJECTED");
+    const isLost = write !== undefined && fate !== "COMMITTED" && fate !== "MERGED";
     const reason: LossReason = fate === "REJECTED" ? "refused by the owner" : "provisional";
     for (const part of isLost ? journaledOf(state, write) : []) {
       const { path, kind, data, timeMs } = part;

@@ -11,6 +11,7 @@ import {
 } from "../nodes/hash.ts";
 import type { Stat } from "../nodes/stat.ts";
 import type { Loss } from "../zones/journal.ts";
+import type { WriteIdentity } from "./write-identities.ts";
 
 /** The outcome of a write that a region accepted while it was partitioned from the path's owner. */
 export type ProvisionalState =
@@ -23,7 +24,9 @@ export type ProvisionalState =
   /** The write lost to a concurrent write. */
   | "SUPERSEDED"
   /** The owner refused the write. */
-  | "REJECTED";
+  | "REJECTED"
+  /** The write had also been sent to the owner, which cannot tell any more whether it applied it. */
+  | "UNKNOWN";
 
 /** The outcome of one provisional write. */
 export interface Settlement {
@@ -56,6 +59,8 @@ export interface ProvisionalWrite {
   readonly state: ProvisionalState;
   /** The reason the outcome differs from the request, or "" if it does not. */
   readonly detail: string;
+  /** Set if the client has also sent the write to the owner. */
+  readonly identity?: WriteIdentity | undefined;
   /** The other parts of a multi. They are applied together with this part, or not at all. */
   readonly others?: readonly ProvisionalWrite[];
 }

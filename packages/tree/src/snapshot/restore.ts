@@ -24,6 +24,8 @@ export function restoreRecord(state: State, record: SnapshotRecord): void {
       return state.sessions.restore(record.session);
     case "request":
       return state.requests.set(record.request);
+    case "identity":
+      return state.identities.add(record.identity);
     case "ending":
       return state.sessions.end(record.session);
     case "cursor":

@@ -4,6 +4,7 @@ import type { Jumps } from "../authority/jumps.ts";
 import type { Change, Position } from "../change.ts";
 import type { Founding } from "../command.ts";
 import type { ProvisionalWrite } from "../provisional/provisional-writes.ts";
+import type { IdentityRecord } from "../provisional/write-identities.ts";
 import type { Loss } from "../zones/journal.ts";
 import type { NodeRecord, NodeSink } from "../nodes/node-view.ts";
 import type { QuotaRecord } from "../quotas/quota-meter.ts";
@@ -60,6 +61,7 @@ export type SnapshotRecord =
   | { readonly kind: "quota"; readonly quota: QuotaRecord }
   | { readonly kind: "session"; readonly session: SessionRecord }
   | { readonly kind: "request"; readonly request: RememberedRequest }
+  | { readonly kind: "identity"; readonly identity: IdentityRecord }
   /** An ended session that still has ephemeral nodes. */
   | { readonly kind: "ending"; readonly session: number }
   | { readonly kind: "cursor"; readonly position: Position }
@@ -128,6 +130,7 @@ interface Head {
   readonly sessions: readonly SessionRecord[];
   readonly ending: readonly number[];
   readonly requests: readonly RememberedRequest[];
+  readonly identities: readonly IdentityRecord[];
   readonly cursors: readonly Position[];
   readonly copies: readonly CopyRecord[];
   readonly incoming: readonly Iterable<IncomingRecord>[];
@@ -166,6 +169,7 @@ function headOf(state: State): Generator<SnapshotRecord, undefined> {
     sessions: sessions.records(),
     ending: sessions.ending(),
     requests: [...state.requests.values()],
+    identities: state.identities.records(),
     cursors: [...cursors.values()],
     copies: state.copies.records(),
     incoming: [...state.stores.incoming.values()].map((it) => it.records()),
@@ -183,6 +187,7 @@ function* head(parts: Head): Generator<SnapshotRecord, undefined> {
   for (const session of sessions) yield { kind: "session", session };
   for (const session of ending) yield { kind: "ending", session };
   for (const request of parts.requests) yield { kind: "request", request };
+  for (const identity of parts.identities) yield { kind: "identity", identity };
   for (const position of cursors) yield { kind: "cursor", position };
   yield* parts.copies;
   for (const records of parts.incoming) yield* records;

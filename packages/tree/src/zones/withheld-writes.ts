@@ -25,6 +25,7 @@ export function writtenPaths(operation: Operation): readonly string[] {
     case "provisional":
       return writtenPaths(operation.operation);
     case "settle":
+    case "claim-write":
     case "forget":
     case "grow":
     case "open-session":

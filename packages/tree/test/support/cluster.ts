@@ -42,7 +42,7 @@ export interface ClusterOptions {
   readonly values?: ValueStore;
 }
 
-export interface CommandOptions extends Pick<Command, "owner" | "request"> {
+export interface CommandOptions extends Pick<Command, "owner" | "request" | "identity"> {
   readonly session?: number;
   readonly sequence?: number;
   readonly acknowledged?: number;
@@ -95,8 +95,9 @@ export class Cluster {
       hasFirstBounds,
       hasEarlierMerges: this.hasEarlierMerges,
     };
-    const { owner, request } = options;
-    const command = { ...issued, ...(identities && { identities }), owner, request, operation };
+    const { owner, request, identity } = options;
+    const named = { owner, request, ...(identity && { identity }) };
+    const command = { ...issued, ...(identities && { identities }), ...named, operation };
     const applied = this.tree.apply(this.index, term, command);
     this.#done.push(...applied.transactions.filter(({ origin }) => origin === this.name));
     return applied;

@@ -512,6 +512,11 @@ export interface IRequest {
    * responds with MOVED if it cannot. Unary calls are routed, and need not set this.
    */
   readonly acceptsMirror: boolean;
+  /**
+   * Writes on a stream only: ties a write to a provisional zone to the copy that its client may
+   * offer to its region with `provisional`. At most one of the two takes effect.
+   */
+  readonly identity: IWriteIdentity | undefined;
   /** Creates a znode. */
   readonly create: ICreate | undefined;
   /** Replaces the data of a znode. */
@@ -579,6 +584,12 @@ export interface IRequest {
   readonly recall: IRecall | undefined;
   /** Asks a group which of its zones a region may serve strict reads of. For nodes only. */
   readonly leaseZones: ILeaseZones | undefined;
+  /**
+   * Asks a home to leave a write to the region that has its provisional copy. It fails with
+   * NODE_EXISTS if the home has applied the write, and with NO_NODE if it cannot tell any more.
+   * For nodes only.
+   */
+  readonly claimWrite: IWriteIdentity | undefined;
 }
 /** Codec of Request. */
 export const Request: Codec<IRequest> = codec("Request", writeRequest, readRequest);
@@ -624,6 +635,11 @@ export function writeRequest(m: Encodable<IRequest>, w: Writer): void {
   }
   if (m.acceptsMirror !== undefined && m.acceptsMirror !== false) {
     w.bool(792, m.acceptsMirror);
+  }
+  if (m.identity !== undefined) {
+    const start = w.begin(810);
+    writeWriteIdentity(m.identity, w);
+    w.end(start);
   }
   if (m.create !== undefined) {
     const start = w.begin(82);
@@ -770,6 +786,11 @@ export function writeRequest(m: Encodable<IRequest>, w: Writer): void {
     writeLeaseZones(m.leaseZones, w);
     w.end(start);
   }
+  if (m.claimWrite !== undefined) {
+    const start = w.begin(818);
+    writeWriteIdentity(m.claimWrite, w);
+    w.end(start);
+  }
 }
 
 export function readRequest(r: Reader): IRequest {
@@ -787,6 +808,7 @@ export function readRequest(r: Reader): IRequest {
   let regionValue = "";
   let thenWatchValue: IWatch | undefined;
   let acceptsMirrorValue = false;
+  let identityValue: IWriteIdentity | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -825,6 +847,9 @@ export function readRequest(r: Reader): IRequest {
         break;
       case 792:
         acceptsMirrorValue = r.uint32() !== 0;
+        break;
+      case 810:
+        identityValue = readNested(r, readWriteIdentity);
         break;
       case 82:
         operation = readNested(r, readCreate);
@@ -942,6 +967,10 @@ export function readRequest(r: Reader): IRequest {
         operation = readNested(r, readLeaseZones);
         operationIs = 100;
         break;
+      case 818:
+        operation = readNested(r, readWriteIdentity);
+        operationIs = 102;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -960,6 +989,7 @@ export function readRequest(r: Reader): IRequest {
       region: regionValue,
       thenWatch: thenWatchValue,
       acceptsMirror: acceptsMirrorValue,
+      identity: identityValue,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
       delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -985,6 +1015,7 @@ export function readRequest(r: Reader): IRequest {
     region: regionValue,
     thenWatch: thenWatchValue,
     acceptsMirror: acceptsMirrorValue,
+    identity: identityValue,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,
     delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -1014,7 +1045,61 @@ export function readRequest(r: Reader): IRequest {
     sessionCall: operationIs === 97 ? (operation as ISessionCall) : undefined,
     recall: operationIs === 98 ? (operation as IRecall) : undefined,
     leaseZones: operationIs === 100 ? (operation as ILeaseZones) : undefined,
+    claimWrite: operationIs === 102 ? (operation as IWriteIdentity) : undefined,
   };
+}
+
+/** What a write to a provisional zone has in common with its provisional copy. */
+export interface IWriteIdentity {
+  /** A random ID of at most 32 characters. */
+  readonly id: string;
+  /** The region that may take the copy. */
+  readonly region: string;
+  /** The home that the write is sent to, and a position that it had reached before. */
+  readonly after: IPosition | undefined;
+}
+/** Codec of WriteIdentity. */
+export const WriteIdentity: Codec<IWriteIdentity> = codec(
+  "WriteIdentity",
+  writeWriteIdentity,
+  readWriteIdentity,
+);
+
+export function writeWriteIdentity(m: Encodable<IWriteIdentity>, w: Writer): void {
+  if (m.id !== undefined && m.id !== "") {
+    w.string(10, m.id);
+  }
+  if (m.region !== undefined && m.region !== "") {
+    w.string(18, m.region);
+  }
+  if (m.after !== undefined) {
+    const start = w.begin(26);
+    writePosition(m.after, w);
+    w.end(start);
+  }
+}
+
+export function readWriteIdentity(r: Reader): IWriteIdentity {
+  let idValue = "";
+  let regionValue = "";
+  let afterValue: IPosition | undefined;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        idValue = readString(r);
+        break;
+      case 18:
+        regionValue = readString(r);
+        break;
+      case 26:
+        afterValue = readNested(r, readPosition);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { id: idValue, region: regionValue, after: afterValue };
 }
 
 /**
@@ -2827,6 +2912,11 @@ export interface IWelcome {
   readonly attachment: number;
   /** See `Response.changed_index`. */
   readonly changedIndex: number;
+  /**
+   * The node's applied index, if the stream has a session and its cluster heeds `Request.identity`.
+   * Otherwise 0.
+   */
+  readonly identitiesAfter: number;
 }
 /** Codec of Welcome. */
 export const Welcome: Codec<IWelcome> = codec("Welcome", writeWelcome, readWelcome);
@@ -2885,6 +2975,9 @@ export function writeWelcome(m: Encodable<IWelcome>, w: Writer): void {
   if (m.changedIndex !== undefined && m.changedIndex !== 0) {
     w.uint64(760, m.changedIndex);
   }
+  if (m.identitiesAfter !== undefined && m.identitiesAfter !== 0) {
+    w.uint64(776, m.identitiesAfter);
+  }
 }
 
 export function readWelcome(r: Reader): IWelcome {
@@ -2904,6 +2997,7 @@ export function readWelcome(r: Reader): IWelcome {
   const jumpsValue: IJump[] = [];
   let attachmentValue = 0;
   let changedIndexValue = 0;
+  let identitiesAfterValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2955,6 +3049,9 @@ export function readWelcome(r: Reader): IWelcome {
       case 760:
         changedIndexValue = readUint64(r);
         break;
+      case 776:
+        identitiesAfterValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2976,6 +3073,7 @@ export function readWelcome(r: Reader): IWelcome {
     jumps: jumpsValue,
     attachment: attachmentValue,
     changedIndex: changedIndexValue,
+    identitiesAfter: identitiesAfterValue,
   };
 }
 
@@ -3011,6 +3109,8 @@ export interface IResponse {
    * that has this change is as new as the response.
    */
   readonly changedIndex: number;
+  /** For Ping: see `Welcome.identities_after`. */
+  readonly identitiesAfter: number;
   /**
    * Result of Create (the created path), Set (the path) or Get (the path and data), always with
    * the Stat.
@@ -3089,6 +3189,9 @@ export function writeResponse(m: Encodable<IResponse>, w: Writer): void {
   }
   if (m.changedIndex !== undefined && m.changedIndex !== 0) {
     w.uint64(760, m.changedIndex);
+  }
+  if (m.identitiesAfter !== undefined && m.identitiesAfter !== 0) {
+    w.uint64(776, m.identitiesAfter);
   }
   if (m.node !== undefined) {
     const start = w.begin(82);
@@ -3182,6 +3285,7 @@ export function readResponse(r: Reader): IResponse {
   let stateValue: Uint8Array = EMPTY;
   let fenceValue = 0;
   let changedIndexValue = 0;
+  let identitiesAfterValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -3220,6 +3324,9 @@ export function readResponse(r: Reader): IResponse {
         break;
       case 760:
         changedIndexValue = readUint64(r);
+        break;
+      case 776:
+        identitiesAfterValue = readUint64(r);
         break;
       case 82:
         result = readNested(r, readNode);
@@ -3299,6 +3406,7 @@ export function readResponse(r: Reader): IResponse {
       state: stateValue,
       fence: fenceValue,
       changedIndex: changedIndexValue,
+      identitiesAfter: identitiesAfterValue,
       node: resultIs === 10 ? (result as INode) : undefined,
       exists: resultIs === 11 ? (result as IExistsResult) : undefined,
       children: resultIs === 12 ? (result as IChildrenResult) : undefined,
@@ -3317,6 +3425,7 @@ export function readResponse(r: Reader): IResponse {
     state: stateValue,
     fence: fenceValue,
     changedIndex: changedIndexValue,
+    identitiesAfter: identitiesAfterValue,
     node: resultIs === 10 ? (result as INode) : undefined,
     exists: resultIs === 11 ? (result as IExistsResult) : undefined,
     children: resultIs === 12 ? (result as IChildrenResult) : undefined,
@@ -3496,7 +3605,7 @@ export interface IWriteReceipt {
   readonly path: string;
   /** Kind of write: create, set or delete. */
   readonly kind: string;
-  /** State of the write: PENDING, COMMITTED, MERGED, SUPERSEDED or REJECTED. */
+  /** State of the write: PENDING, COMMITTED, MERGED, SUPERSEDED, REJECTED or UNKNOWN. */
   readonly state: string;
   /** Why the write did not take effect as requested. */
   readonly detail: string;

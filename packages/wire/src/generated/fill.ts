@@ -36,6 +36,7 @@ import type {
   IRelayedRequest,
   IRelayedResponse,
   IWatch,
+  IWriteIdentity,
   ICreate,
   ISetData,
   IDelete,
@@ -148,6 +149,8 @@ export function fillResponse(m: Encodable<IResponse>): IResponse {
     state: m.state?.length ? m.state : EMPTY,
     fence: m.fence === undefined ? 0 : integerWithin(m.fence, 0, Infinity),
     changedIndex: m.changedIndex === undefined ? 0 : integerWithin(m.changedIndex, 0, Infinity),
+    identitiesAfter:
+      m.identitiesAfter === undefined ? 0 : integerWithin(m.identitiesAfter, 0, Infinity),
     node: m.node && fillNode(m.node),
     exists: m.exists && fillExistsResult(m.exists),
     children: m.children && fillChildrenResult(m.children),
@@ -219,6 +222,7 @@ function fillRequest(m: Encodable<IRequest>): IRequest {
     region: m.region ?? "",
     thenWatch: m.thenWatch && fillWatch(m.thenWatch),
     acceptsMirror: m.acceptsMirror ?? false,
+    identity: m.identity && fillWriteIdentity(m.identity),
     create: m.create && fillCreate(m.create),
     set: m.set && fillSetData(m.set),
     delete: m.delete && fillDelete(m.delete),
@@ -248,6 +252,7 @@ function fillRequest(m: Encodable<IRequest>): IRequest {
     sessionCall: m.sessionCall && fillSessionCall(m.sessionCall),
     recall: m.recall && fillRecall(m.recall),
     leaseZones: m.leaseZones && fillLeaseZones(m.leaseZones),
+    claimWrite: m.claimWrite && fillWriteIdentity(m.claimWrite),
   };
 }
 
@@ -274,6 +279,8 @@ function fillWelcome(m: Encodable<IWelcome>): IWelcome {
     jumps: m.jumps?.map(fillJump) ?? [],
     attachment: m.attachment === undefined ? 0 : integerWithin(m.attachment, 0, Infinity),
     changedIndex: m.changedIndex === undefined ? 0 : integerWithin(m.changedIndex, 0, Infinity),
+    identitiesAfter:
+      m.identitiesAfter === undefined ? 0 : integerWithin(m.identitiesAfter, 0, Infinity),
   };
 }
 
@@ -483,6 +490,10 @@ function fillWatch(m: Encodable<IWatch>): IWatch {
     hidden: m.hidden === undefined ? 0 : integerWithin(m.hidden, 0, 0xffff_ffff),
     isUnresumable: m.isUnresumable ?? false,
   };
+}
+
+function fillWriteIdentity(m: Encodable<IWriteIdentity>): IWriteIdentity {
+  return { id: m.id ?? "", region: m.region ?? "", after: m.after && fillPosition(m.after) };
 }
 
 function fillCreate(m: Encodable<ICreate>): ICreate {

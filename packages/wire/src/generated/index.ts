@@ -304,6 +304,8 @@ export {
   type IVisitor,
   Request,
   type IRequest,
+  WriteIdentity,
+  type IWriteIdentity,
   Addition,
   type IAddition,
   SessionCall,
@@ -613,6 +615,8 @@ export {
   type ILastWrite,
   StoreContent,
   type IStoreContent,
+  SnapshotIdentity,
+  type ISnapshotIdentity,
 } from "./log.ts";
 export {
   RaftMessageType,

@@ -14,6 +14,7 @@ import {
   readResponse,
   readSetAccess,
   readSetData,
+  readWriteIdentity,
   type ICreate,
   type IDelete,
   type IMulti,
@@ -21,6 +22,7 @@ import {
   type IResponse,
   type ISetAccess,
   type ISetData,
+  type IWriteIdentity,
   writeCreate,
   writeDelete,
   writeMulti,
@@ -28,6 +30,7 @@ import {
   writeResponse,
   writeSetAccess,
   writeSetData,
+  writeWriteIdentity,
 } from "./coordination.ts";
 import {
   readAccessList,
@@ -319,6 +322,8 @@ export interface ICommand {
   readonly decided: IDecided | undefined;
   /** Set for a plain call that has a request ID or a session, or that adds to a counter. */
   readonly call: IPlainCall | undefined;
+  /** Set for a write that its client may also offer to its region, and for that copy. */
+  readonly identity: IWriteIdentity | undefined;
   /** Creates a node. */
   readonly create: ICreate | undefined;
   /** Replaces the data of a node. */
@@ -369,6 +374,8 @@ export interface ICommand {
   readonly numbering: INumbering | undefined;
   /** Takes a step on the content of a store. */
   readonly store: IStoreContent | undefined;
+  /** Decides whether a region may settle its copy of a write. */
+  readonly claimWrite: IWriteIdentity | undefined;
 }
 /** Codec of Command. */
 export const Command: Codec<ICommand> = codec("Command", writeCommand, readCommand);
@@ -410,6 +417,11 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
   if (m.call !== undefined) {
     const start = w.begin(506);
     writePlainCall(m.call, w);
+    w.end(start);
+  }
+  if (m.identity !== undefined) {
+    const start = w.begin(530);
+    writeWriteIdentity(m.identity, w);
     w.end(start);
   }
   if (m.create !== undefined) {
@@ -537,6 +549,11 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
     writeStoreContent(m.store, w);
     w.end(start);
   }
+  if (m.claimWrite !== undefined) {
+    const start = w.begin(538);
+    writeWriteIdentity(m.claimWrite, w);
+    w.end(start);
+  }
 }
 
 export function readCommand(r: Reader): ICommand {
@@ -553,6 +570,7 @@ export function readCommand(r: Reader): ICommand {
   let largeValue = false;
   let decidedValue: IDecided | undefined;
   let callValue: IPlainCall | undefined;
+  let identityValue: IWriteIdentity | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -588,6 +606,9 @@ export function readCommand(r: Reader): ICommand {
         break;
       case 506:
         callValue = readNested(r, readPlainCall);
+        break;
+      case 530:
+        identityValue = readNested(r, readWriteIdentity);
         break;
       case 82:
         operation = readNested(r, readCreate);
@@ -689,6 +710,10 @@ export function readCommand(r: Reader): ICommand {
         operation = readNested(r, readStoreContent);
         operationIs = 65;
         break;
+      case 538:
+        operation = readNested(r, readWriteIdentity);
+        operationIs = 67;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -706,6 +731,7 @@ export function readCommand(r: Reader): ICommand {
       large: largeValue,
       decided: decidedValue,
       call: callValue,
+      identity: identityValue,
       set: operation as ISetData,
     } as Partial<ICommand> as ICommand;
   if (operationIs < 40)
@@ -721,6 +747,7 @@ export function readCommand(r: Reader): ICommand {
       large: largeValue,
       decided: decidedValue,
       call: callValue,
+      identity: identityValue,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
       delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -749,6 +776,7 @@ export function readCommand(r: Reader): ICommand {
     large: largeValue,
     decided: decidedValue,
     call: callValue,
+    identity: identityValue,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,
     delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -774,6 +802,7 @@ export function readCommand(r: Reader): ICommand {
     raiseRevisions: operationIs === 62 ? (operation as IRevisionRaise) : undefined,
     numbering: operationIs === 64 ? (operation as INumbering) : undefined,
     store: operationIs === 65 ? (operation as IStoreContent) : undefined,
+    claimWrite: operationIs === 67 ? (operation as IWriteIdentity) : undefined,
   };
 }
 
@@ -1279,7 +1308,7 @@ export function readSettleWrites(r: Reader): ISettleWrites {
 export interface ISettlement {
   /** Index of the write in the region's log. */
   readonly index: number;
-  /** The outcome: COMMITTED, MERGED, SUPERSEDED or REJECTED. */
+  /** The outcome: COMMITTED, MERGED, SUPERSEDED, REJECTED or UNKNOWN. */
   readonly state: string;
   /** Why the write did not take effect as requested. */
   readonly detail: string;
@@ -1359,6 +1388,8 @@ export interface IProvisionalWrite {
   readonly isConditional: boolean;
   /** The ACL of the node at the time of the write. Absent if it had none. */
   readonly access: IAccessList | undefined;
+  /** Set if the client has also sent the write to the owner. */
+  readonly identity: IWriteIdentity | undefined;
 }
 /** Codec of ProvisionalWrite. */
 export const ProvisionalWrite: Codec<IProvisionalWrite> = codec(
@@ -1412,6 +1443,11 @@ export function writeProvisionalWrite(m: Encodable<IProvisionalWrite>, w: Writer
     writeAccessList(m.access, w);
     w.end(start);
   }
+  if (m.identity !== undefined) {
+    const start = w.begin(114);
+    writeWriteIdentity(m.identity, w);
+    w.end(start);
+  }
 }
 
 export function readProvisionalWrite(r: Reader): IProvisionalWrite {
@@ -1428,6 +1464,7 @@ export function readProvisionalWrite(r: Reader): IProvisionalWrite {
   const othersValue: IProvisionalWrite[] = [];
   let isConditionalValue = false;
   let accessValue: IAccessList | undefined;
+  let identityValue: IWriteIdentity | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1470,6 +1507,9 @@ export function readProvisionalWrite(r: Reader): IProvisionalWrite {
       case 106:
         accessValue = readNested(r, readAccessList);
         break;
+      case 114:
+        identityValue = readNested(r, readWriteIdentity);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1488,6 +1528,7 @@ export function readProvisionalWrite(r: Reader): IProvisionalWrite {
     others: othersValue,
     isConditional: isConditionalValue,
     access: accessValue,
+    identity: identityValue,
   };
 }
 
@@ -3684,6 +3725,8 @@ export interface ISnapshotRecord {
   readonly incoming: IStoreContent | undefined;
   /** Some of the old revisions of a store. */
   readonly versions: ISnapshotVersions | undefined;
+  /** A write that a region may have a provisional copy of. */
+  readonly identity: ISnapshotIdentity | undefined;
   /** The next value of the snapshot's list. Only a snapshot in transit has such records. */
   readonly listed: ISnapshotValue | undefined;
   /** The place of a node's data in the snapshot's list of values, from 1 on; 0 if the node has it. */
@@ -3767,6 +3810,11 @@ export function writeSnapshotRecord(m: Encodable<ISnapshotRecord>, w: Writer): v
     writeSnapshotVersions(m.versions, w);
     w.end(start);
   }
+  if (m.identity !== undefined) {
+    const start = w.begin(442);
+    writeSnapshotIdentity(m.identity, w);
+    w.end(start);
+  }
   if (m.listed !== undefined) {
     const start = w.begin(82);
     writeSnapshotValue(m.listed, w);
@@ -3840,6 +3888,10 @@ export function readSnapshotRecord(r: Reader): ISnapshotRecord {
         record = readNested(r, readSnapshotVersions);
         recordIs = 54;
         break;
+      case 442:
+        record = readNested(r, readSnapshotIdentity);
+        recordIs = 55;
+        break;
       case 82:
         record = readNested(r, readSnapshotValue);
         recordIs = 10;
@@ -3879,6 +3931,7 @@ export function readSnapshotRecord(r: Reader): ISnapshotRecord {
     request: recordIs === 52 ? (record as ISnapshotRequest) : undefined,
     incoming: recordIs === 53 ? (record as IStoreContent) : undefined,
     versions: recordIs === 54 ? (record as ISnapshotVersions) : undefined,
+    identity: recordIs === 55 ? (record as ISnapshotIdentity) : undefined,
     listed: recordIs === 10 ? (record as ISnapshotValue) : undefined,
     value: valueValue,
   };
@@ -5216,4 +5269,55 @@ export function readStoreContent(r: Reader): IStoreContent {
     lastPath: lastPathValue,
     revision: revisionValue,
   };
+}
+
+/** The ID of a write that a home has applied, or that a region has claimed. */
+export interface ISnapshotIdentity {
+  /** The region whose client made the write, or `/claims`. */
+  readonly list: string;
+  /** The ID. If it is empty, `index` is that of the last write that the list has forgotten. */
+  readonly id: string;
+  /** Log index at which the ID was recorded. */
+  readonly index: number;
+}
+/** Codec of SnapshotIdentity. */
+export const SnapshotIdentity: Codec<ISnapshotIdentity> = codec(
+  "SnapshotIdentity",
+  writeSnapshotIdentity,
+  readSnapshotIdentity,
+);
+
+export function writeSnapshotIdentity(m: Encodable<ISnapshotIdentity>, w: Writer): void {
+  if (m.list !== undefined && m.list !== "") {
+    w.string(10, m.list);
+  }
+  if (m.id !== undefined && m.id !== "") {
+    w.string(18, m.id);
+  }
+  if (m.index !== undefined && m.index !== 0) {
+    w.uint64(24, m.index);
+  }
+}
+
+export function readSnapshotIdentity(r: Reader): ISnapshotIdentity {
+  let listValue = "";
+  let idValue = "";
+  let indexValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        listValue = readString(r);
+        break;
+      case 18:
+        idValue = readString(r);
+        break;
+      case 24:
+        indexValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { list: listValue, id: idValue, index: indexValue };
 }

@@ -1137,6 +1137,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "sessionCall",
                     "recall",
                     "leaseZones",
+                    "claimWrite",
                   ],
                 },
               },
@@ -1153,6 +1154,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 region: { type: "string", id: 60 },
                 thenWatch: { type: "Watch", id: 90, protoName: "then_watch" },
                 acceptsMirror: { type: "bool", id: 99, protoName: "accepts_mirror" },
+                identity: { type: "WriteIdentity", id: 101 },
                 create: { type: "Create", id: 10 },
                 set: { type: "SetData", id: 11 },
                 delete: { type: "Delete", id: 12 },
@@ -1182,6 +1184,14 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 sessionCall: { type: "SessionCall", id: 97, protoName: "session_call" },
                 recall: { type: "Recall", id: 98 },
                 leaseZones: { type: "LeaseZones", id: 100, protoName: "lease_zones" },
+                claimWrite: { type: "WriteIdentity", id: 102, protoName: "claim_write" },
+              },
+            },
+            WriteIdentity: {
+              fields: {
+                id: { type: "string", id: 1 },
+                region: { type: "string", id: 2 },
+                after: { type: "Position", id: 3 },
               },
             },
             Addition: {
@@ -1415,6 +1425,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 jumps: { rule: "repeated", type: "Jump", id: 93 },
                 attachment: { type: "uint64", id: 94 },
                 changedIndex: { type: "uint64", id: 95, protoName: "changed_index" },
+                identitiesAfter: { type: "uint64", id: 97, protoName: "identities_after" },
               },
             },
             Response: {
@@ -1452,6 +1463,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 state: { type: "bytes", id: 61 },
                 fence: { type: "uint64", id: 80 },
                 changedIndex: { type: "uint64", id: 95, protoName: "changed_index" },
+                identitiesAfter: { type: "uint64", id: 97, protoName: "identities_after" },
                 node: { type: "Node", id: 10 },
                 exists: { type: "ExistsResult", id: 11 },
                 children: { type: "ChildrenResult", id: 12 },
@@ -1979,6 +1991,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "raiseRevisions",
                     "numbering",
                     "store",
+                    "claimWrite",
                   ],
                 },
               },
@@ -1994,6 +2007,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 large: { type: "bool", id: 9 },
                 decided: { type: "Decided", id: 60 },
                 call: { type: "PlainCall", id: 63 },
+                identity: { type: "WriteIdentity", id: 66 },
                 create: { type: "Create", id: 10 },
                 set: { type: "SetData", id: 11 },
                 delete: { type: "Delete", id: 12 },
@@ -2023,6 +2037,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 raiseRevisions: { type: "RevisionRaise", id: 62, protoName: "raise_revisions" },
                 numbering: { type: "Numbering", id: 64 },
                 store: { type: "StoreContent", id: 65 },
+                claimWrite: { type: "WriteIdentity", id: 67, protoName: "claim_write" },
               },
             },
             PlainCall: {
@@ -2102,6 +2117,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 others: { rule: "repeated", type: "ProvisionalWrite", id: 11 },
                 isConditional: { type: "bool", id: 12, protoName: "is_conditional" },
                 access: { type: "AccessList", id: 13 },
+                identity: { type: "WriteIdentity", id: 14 },
               },
             },
             WriteValues: {
@@ -2386,6 +2402,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "request",
                     "incoming",
                     "versions",
+                    "identity",
                     "listed",
                   ],
                 },
@@ -2405,6 +2422,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 request: { type: "SnapshotRequest", id: 52 },
                 incoming: { type: "StoreContent", id: 53 },
                 versions: { type: "SnapshotVersions", id: 54 },
+                identity: { type: "SnapshotIdentity", id: 55 },
                 listed: { type: "SnapshotValue", id: 10 },
                 value: { type: "uint32", id: 9 },
               },
@@ -2580,6 +2598,13 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 phase: { type: "string", id: 6 },
                 lastPath: { type: "string", id: 7, protoName: "last_path" },
                 revision: { type: "uint64", id: 8 },
+              },
+            },
+            SnapshotIdentity: {
+              fields: {
+                list: { type: "string", id: 1 },
+                id: { type: "string", id: 2 },
+                index: { type: "uint64", id: 3 },
               },
             },
             Detour: {

@@ -30,7 +30,7 @@ export class Barrier extends Recipe {
    */
   async raise(options: WaitOptions = {}): Promise<void> {
     checkOptions(options, optionNames.operation);
-    this.requireOrder("barriers");
+    this.require("barrier");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
     await untilDone(this.context, signal, () => ensurePresent(this.context, this.path, signal));
@@ -42,7 +42,7 @@ export class Barrier extends Recipe {
    */
   async lift(options: WaitOptions = {}): Promise<void> {
     checkOptions(options, optionNames.operation);
-    this.requireOrder("barriers");
+    this.require("barrier");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
     await untilDone(this.context, signal, () => ensureAbsent(this.context, this.path, signal));
@@ -51,7 +51,7 @@ export class Barrier extends Recipe {
   /** Whether the barrier is currently raised. */
   async isRaised(options: OperationOptions = {}): Promise<boolean> {
     checkOptions(options, optionNames.operation);
-    this.requireOrder("barriers");
+    this.require("barrier");
     const strict = { ...options, consistency: "strict" } as const;
     return (await this.client.exists(this.path, strict)).exists;
   }
@@ -64,7 +64,7 @@ export class Barrier extends Recipe {
    */
   async wait(options: WaitOptions = {}): Promise<void> {
     checkOptions(options, optionNames.operation);
-    this.requireOrder("barriers");
+    this.require("barrier");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
     let czxid: number | undefined;

@@ -59,7 +59,7 @@ export class DoubleBarrier extends Recipe {
    */
   async enter(options: ContendOptions = {}): Promise<Visit> {
     checkOptions(options, optionNames.contend);
-    this.requireOrder("barriers");
+    this.require("barrier");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
     const comer = new Contender(this.context, this.path);

@@ -12,6 +12,19 @@ interface Mark {
 const marksMax = 64;
 
 /**
+ * The count in a counter's znode, from the result of a read or from a watch's event. It is 0 for a
+ * znode without data. In an eventual zone without the policy `counter`, each region counts in a
+ * child of the counter's path, and the counter's value is the sum of their counts.
+ * @throws {MeridianError} BAD_ARGUMENTS if the znode does not contain a counter.
+ */
+export function countOf(znode: {
+  readonly path: string;
+  readonly text?: string | undefined;
+}): number {
+  return CounterState.decode(znode.path, znode.text ?? "").value;
+}
+
+/**
  * The content of a counter's node: the value, and the last write of each recent client. A write
  * whose response was lost can be looked up here. In the text format, the first line is the value,
  * which people and other programs may read and write. Each further line describes one client.

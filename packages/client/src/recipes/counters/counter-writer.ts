@@ -1,10 +1,15 @@
 import { MeridianError } from "@meridian/wire";
-import { PendingWrite, unknownFate } from "../exactly-once/pending-write.ts";
+import { kindOf, type Use } from "@meridian/zones";
+import type { Done } from "../../operations/result.ts";
+import type { OperationOptions, Pinned } from "../../routing/router.ts";
+import { Withdrawal } from "../../routing/submission.ts";
+import { beginAttempts, PendingWrite, unknownFate } from "../exactly-once/pending-write.ts";
 import type { RenewingSessions } from "../recipe-context.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
-import { readOwnNode } from "../waiting/own-node.ts";
+import { findBase, findOwnNode } from "../waiting/own-node.ts";
 import { hasCode } from "../waiting/retry.ts";
+import { mayBeProvisional, refusalOf } from "../waiting/zone-use.ts";
 import { CounterState } from "./counter-state.ts";
 
 /** Computes a new value from the current one, or returns undefined to leave it unchanged. */
@@ -16,7 +21,12 @@ export interface Stepped {
   readonly before: number;
   /** The value after the update, or undefined if it was unchanged. */
   readonly after: number | undefined;
+  /** The write that carried the update, if its answer has arrived. */
+  readonly write?: Done;
 }
+
+/** An addition can be merged with those of other regions. Other updates cannot. */
+export type CounterUse = Extract<Use, "counter-add" | "counter-set">;
 
 /** The node that this client counts in. */
 interface Place {
@@ -40,10 +50,10 @@ interface Attempt {
   readonly place: Place;
   readonly version: number;
   readonly czxid: number;
-  readonly outcomes: readonly Outcome[];
+  readonly outcomes: Outcomes;
 }
 
-type Outcome = Stepped | MeridianError;
+type Outcomes = ReadonlyMap<Request, Stepped | MeridianError>;
 
 /** Maximum number of updates in one write. */
 const stepsMax = 1_000;
@@ -53,6 +63,7 @@ const waitingMax = 16_384;
 const conflictMs = 4;
 
 interface Request {
+  readonly use: CounterUse;
   readonly step: CounterStep;
   readonly pending: PendingWrite<Stepped>;
 }
@@ -80,8 +91,8 @@ export class CounterWriter {
 
   /** Whether the zone itself merges counts, so that its nodes contain only the number. */
   get #isPlain(): boolean {
-    const { consistency, conflict } = this.#renewing.context.router.policyOf(this.#path);
-    return consistency === "eventual" && conflict === "counter";
+    const policy = this.#renewing.context.router.policyOf(this.#path);
+    return policy.conflict === "counter" && ["eventual", "provisional"].includes(kindOf(policy));
   }
 
   /** Unless an eventual zone merges counts, each region has a node that no other one writes. */
@@ -101,7 +112,7 @@ export class CounterWriter {
    * @throws {MeridianError} UNKNOWN if the update may have been applied. Any other error, including
    * the signal's abort reason, means that it was not.
    */
-  take(step: CounterStep, signal: AbortSignal): Promise<Stepped> {
+  take(use: CounterUse, step: CounterStep, signal: AbortSignal): Promise<Stepped> {
     return new Promise((resolve, reject) => {
       if (this.#waiting.length >= waitingMax) {
         throw new MeridianError(
@@ -109,57 +120,54 @@ export class CounterWriter {
           `${waitingMax} counter updates are queued for ${this.#path}`,
         );
       }
-      this.#waiting.push({ step, pending: new PendingWrite(signal, resolve, reject) });
+      this.#waiting.push({ use, step, pending: new PendingWrite(signal, resolve, reject) });
       if (!this.#isBusy) void this.#work();
     });
   }
 
   async #work(): Promise<void> {
     this.#isBusy = true;
-    while (this.#waiting.length > 0) {
-      const some = this.#waiting.splice(0, stepsMax);
-      const open = some.filter(({ pending }) => !pending.isSettled);
-      if (open.length === 0) continue;
-      // These updates now succeed or fail together, because a retry must write the same value.
-      const obstacle = () => this.#renewing.context.pipelines.whyPaused(this.#path);
-      for (const { pending } of open) pending.send(obstacle);
+    for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
+      const { use } = first;
+      const end = this.#waiting.findIndex((it, at) => it.use !== use || at === stepsMax);
+      const some = this.#waiting.splice(0, end === -1 ? stepsMax : end);
       try {
-        const outcomes = await this.#apply(open);
-        for (const [place, { pending }] of open.entries()) {
-          const outcome = outcomes[place] ?? unknownFate("the result does not contain the update");
+        for (const [{ pending }, outcome] of await this.#apply(use, some)) {
           if (outcome instanceof Error) pending.reject(outcome);
           else pending.resolve(outcome);
         }
       } catch (error) {
         this.#base = undefined;
-        for (const { pending } of open) pending.reject(error as Error);
+        for (const { pending } of some) pending.reject(error as Error);
       }
     }
     this.#isBusy = false;
   }
 
-  async #apply(requests: readonly Request[]): Promise<readonly Outcome[]> {
-    this.#operation += 1;
-    const operation = this.#operation;
+  async #apply(use: CounterUse, given: readonly Request[]): Promise<Outcomes> {
+    const { context } = this.#renewing;
+    const operation = (this.#operation += 1);
     const attempts: Attempt[] = [];
-    const { runtime } = this.#renewing.context;
-    const conflicts = new Backoff(runtime, conflictMs);
-    const failures = new Backoff(runtime);
-    let base = this.#base;
-    let isFresh = false;
-    while (requests.some(({ pending }) => !pending.isSettled)) {
+    const conflicts = new Backoff(context.runtime, conflictMs);
+    const failures = new Backoff(context.runtime);
+    let [requests, base] = [given, this.#base];
+    let [isFresh, isContended] = [false, false];
+    while (requests.some(isOpen)) {
       const { length } = attempts;
       try {
         const place = this.#place;
         // Another region cannot tell whether an attempt was counted, nor keep it from counting.
         if (attempts.some((each) => !isSame(each.place, place))) break;
+        const isEither = mayBeProvisional(context, this.#path, use);
         if (base === undefined || !isSame(base.place, place)) {
-          base = await this.#read(place);
+          base = await this.#read(place, isEither ? { isContended } : undefined);
           isFresh = true;
         }
         const done = this.#settled(attempts, base, operation);
         if (done === "untellable") break;
         if (done !== undefined) return done;
+        // While a write is in doubt, its updates stay together: a retry must write the same value.
+        if (length === 0) requests = requests.filter(isOpen);
         const { value, outcomes } = walk(requests, base.state.value);
         if (value === undefined) {
           // Skip an update only if the value is known to be current, never based on a stale one.
@@ -167,18 +175,19 @@ export class CounterWriter {
           base = undefined;
           continue;
         }
-        const { version, czxid } = base;
-        attempts.push({ place, version: version + 1, czxid, outcomes });
-        this.#base = await this.#write(base, value, operation);
-        return outcomes;
+        attempts.push({ place, version: base.version + 1, czxid: base.czxid, outcomes });
+        const signal = beginAttempts(requests, length > 0, this.#obstacle);
+        const how = { signal, atHomeOnly: !isEither };
+        return carriedBy(await this.#write(base, value, operation, how), outcomes);
       } catch (error) {
         base = undefined;
         if (!hasCode(error, "UNKNOWN")) attempts.length = length;
-        else if (needsAcks(this.#renewing.context, this.#path)) throw error;
-        const isConflict = hasCode(error, "BAD_VERSION", "NODE_EXISTS", "NO_NODE");
-        if (isConflict) await conflicts.wait(error);
-        else if (this.#renewing.isPassing(error)) await failures.wait(error);
-        else throw attempts.length === 0 ? error : unknownFate("the counter cannot be read", error);
+        else if (needsAcks(context, this.#path)) throw error;
+        for (const { pending } of requests) pending.endAttempt(attempts.length > 0);
+        if (error instanceof Withdrawal) continue;
+        isContended = hasCode(error, "BAD_VERSION", "NODE_EXISTS", "NO_NODE");
+        if (!isContended) this.#throwIfFinal(use, error, attempts.length > 0);
+        await (isContended ? conflicts : failures).wait(error);
       }
     }
     throw unknownFate(
@@ -186,12 +195,23 @@ export class CounterWriter {
     );
   }
 
+  readonly #obstacle = (): string | undefined =>
+    this.#renewing.context.pipelines.whyPaused(this.#path);
+
+  /** An update that is in doubt waits for its home, which alone can tell its outcome. */
+  #throwIfFinal(use: CounterUse, error: unknown, isInDoubt: boolean): void {
+    if (!this.#renewing.isPassing(error))
+      throw isInDoubt ? unknownFate("the counter cannot be read", error) : error;
+    const refusal = refusalOf(this.#renewing.context, this.#path, use, error);
+    if (refusal !== undefined && !isInDoubt) throw refusal;
+  }
+
   /** Returns the results of an earlier attempt if that attempt turns out to have succeeded. */
   #settled(
     attempts: readonly Attempt[],
     { state, czxid }: Base,
     operation: number,
-  ): readonly Outcome[] | "untellable" | undefined {
+  ): Outcomes | "untellable" | undefined {
     const [first] = attempts;
     if (first === undefined) return undefined;
     if (this.#isPlain) return "untellable";
@@ -202,39 +222,50 @@ export class CounterWriter {
     return attempts.find(({ version }) => version === fate)?.outcomes ?? "untellable";
   }
 
-  async #read(place: Place): Promise<Base> {
-    try {
-      const { path, pinned } = place;
-      const { text, stat } = await readOwnNode(this.#renewing.context, path, { pinned });
-      const state = CounterState.decode(path, text);
-      return { place, state, version: stat.version, czxid: stat.czxid };
-    } catch (error) {
-      if (!hasCode(error, "NO_NODE")) throw error;
-      return { place, state: new CounterState(0), version: -1, czxid: 0 };
-    }
+  /** `either` is set for a write that may be provisional. An addition can build on any count. */
+  async #read(place: Place, either: { readonly isContended: boolean } | undefined): Promise<Base> {
+    const { context } = this.#renewing;
+    const { path, pinned } = place;
+    const node = await (either === undefined
+      ? findOwnNode(context, path, { pinned })
+      : findBase(context, path, { ...either, mayBeOlder: true }));
+    if (node === undefined) return { place, state: new CounterState(0), version: -1, czxid: 0 };
+    const { version, czxid } = node.stat;
+    return { place, state: CounterState.decode(path, node.text), version, czxid };
   }
 
-  async #write({ place, state, version }: Base, value: number, operation: number): Promise<Base> {
+  async #write(
+    base: Base,
+    value: number,
+    operation: number,
+    given: OperationOptions & Pinned,
+  ): Promise<Done> {
     const { client } = this.#renewing.context;
-    const { path, pinned } = place;
+    const { place, state, version } = base;
     const next = state.after(value, this.#writer, operation, version + 1);
     const text = this.#isPlain ? String(value) : next.encode();
-    const { stat } =
+    const how = { ...given, pinned: place.pinned };
+    const written =
       version === -1
-        ? await client.create(path, text, { parents: true, pinned })
-        : await client.set(path, text, { version, pinned });
-    return { place, state: next, version: stat.version, czxid: stat.czxid };
+        ? await client.create(place.path, text, { ...how, parents: true })
+        : await client.set(place.path, text, { ...how, version });
+    this.#base = { place, state: next, version: written.stat.version, czxid: written.stat.czxid };
+    return written;
   }
+}
+
+function isOpen({ pending }: Request): boolean {
+  return !pending.isSettled;
 }
 
 /** Applies all updates in order. The value is undefined if none of them changes it. */
 function walk(
   requests: readonly Request[],
   from: number,
-): { readonly value: number | undefined; readonly outcomes: readonly Outcome[] } {
+): { readonly value: number | undefined; readonly outcomes: Outcomes } {
   let before = from;
   let isChanged = false;
-  const outcomes = requests.map(({ step }): Outcome => {
+  const outcomeOf = ({ step }: Request): Stepped | MeridianError => {
     const after = step(before);
     if (after === undefined) return { before, after };
     if (!Number.isSafeInteger(after)) return tooLarge(before);
@@ -242,8 +273,15 @@ function walk(
     before = after;
     isChanged = true;
     return stepped;
-  });
+  };
+  const outcomes = new Map(requests.map((request) => [request, outcomeOf(request)]));
   return { value: isChanged ? before : undefined, outcomes };
+}
+
+function carriedBy(write: Done, outcomes: Outcomes): Outcomes {
+  return new Map(
+    [...outcomes].map(([request, it]) => [request, it instanceof Error ? it : { ...it, write }]),
+  );
 }
 
 function tooLarge(value: number): MeridianError {

@@ -8,18 +8,30 @@ import type { Pinned } from "../../routing/router.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import type { WriterContext } from "../exactly-once/shared-writers.ts";
 import { Recipe } from "../recipe.ts";
+import {
+  type Update,
+  updateOf,
+  type UpdateOptions,
+  type WithReceipt,
+} from "../shared-values/update.ts";
 import { CachedSubtree, type CachedSubtreeOptions } from "../subtree/cached-subtree.ts";
 import { readUnderFreshPolicy, underFreshPolicy } from "../waiting/fresh-policy.ts";
 import { hasCode } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 import { CounterState } from "./counter-state.ts";
-import type { CounterStep, Stepped } from "./counter-writer.ts";
+import type { CounterStep, CounterUse, Stepped } from "./counter-writer.ts";
 
 /**
  * An update may need a lookup and a retry, so its deadline is this multiple of the operation
  * deadline.
  */
 const deadlineFactor = 3;
+
+/** The result of an addition with `withReceipt`. */
+export interface CounterUpdate extends Update {
+  /** The new value. Unless `kind` is `exact`, another client can get the same one. */
+  readonly value: number;
+}
 
 /**
  * An integer between -(2^53 - 1) and 2^53 - 1 that many clients can update concurrently. A missing
@@ -31,7 +43,8 @@ const deadlineFactor = 3;
  * one client are batched into one write.
  *
  * In eventual zones with the `counter` policy, the counter is also a single znode, and the zone
- * merges the regions' counts.
+ * merges the regions' counts. So it does in a strict zone with that policy and provisional writes,
+ * where a region that is cut off goes on counting.
  *
  * In other eventual zones, each region keeps its count in its own child znode, and the value is
  * their sum. Regions continue to count while they are cut off from each other, and later see the
@@ -63,24 +76,33 @@ export class Counter extends Recipe<WriterContext> {
     }
   }
 
+  /** With `withReceipt`, the result says how the update was applied. */
+  increment(options: WithReceipt): Promise<CounterUpdate>;
   /** Adds 1. Returns the new value. */
-  increment(options: WaitOptions = {}): Promise<number> {
+  increment(options?: UpdateOptions): Promise<number>;
+  increment(options: UpdateOptions = {}): Promise<CounterUpdate | number> {
     return this.add(1, options);
   }
 
+  /** With `withReceipt`, the result says how the update was applied. */
+  decrement(options: WithReceipt): Promise<CounterUpdate>;
   /** Subtracts 1. Returns the new value. */
-  decrement(options: WaitOptions = {}): Promise<number> {
+  decrement(options?: UpdateOptions): Promise<number>;
+  decrement(options: UpdateOptions = {}): Promise<CounterUpdate | number> {
     return this.add(-1, options);
   }
 
+  /** With `withReceipt`, the result says how the update was applied. */
+  add(amount: number, options: WithReceipt): Promise<CounterUpdate>;
   /**
-   * Adds an integer and returns the new value. In an eventual zone, this is the value known to the
-   * region that took the update.
+   * Adds an integer and returns the new value. If a region has taken the update alone, this is the
+   * value known there.
    * @throws {MeridianError} UNKNOWN when the update may have been applied; any other code means
    * that it was not. DEADLINE after `deadlineMs`; TOO_LARGE when the number would overflow.
    */
-  async add(amount: number, options: WaitOptions = {}): Promise<number> {
-    checkOptions(options, optionNames.operation);
+  add(amount: number, options?: UpdateOptions): Promise<number>;
+  async add(amount: number, options: UpdateOptions = {}): Promise<CounterUpdate | number> {
+    checkOptions(options, optionNames.update);
     if (!Number.isSafeInteger(amount)) {
       throw new MeridianError(
         "BAD_ARGUMENTS",
@@ -88,14 +110,14 @@ export class Counter extends Recipe<WriterContext> {
       );
     }
     const next = sharedDeadline(this.context.runtime, options);
-    const { after } = await this.#take((value) => value + amount, options);
-    if (!this.#isShared) return after ?? 0;
-    try {
-      return await this.#sumAfterUpdate(next);
-    } catch (cause) {
+    const { after = 0, write } = await this.#take("counter-add", (now) => now + amount, options);
+    const unread = (cause: unknown): never => {
       const message = `${amount} was added to ${this.path}, but the new value cannot be read`;
       throw new MeridianError("UNKNOWN", message, { cause });
-    }
+    };
+    const value = this.#isShared ? await this.#sumAfterUpdate(next).catch(unread) : after;
+    if (options.withReceipt !== true) return value;
+    return Object.assign(updateOf(this.context, this.path, write), { value });
   }
 
   /**
@@ -104,8 +126,7 @@ export class Counter extends Recipe<WriterContext> {
    */
   async set(value: number, options: WaitOptions = {}): Promise<number> {
     checkOptions(options, optionNames.operation);
-    this.#requireOrder();
-    return (await this.#take(() => value, options)).before;
+    return (await this.#take("counter-set", () => value, options)).before;
   }
 
   /**
@@ -118,9 +139,8 @@ export class Counter extends Recipe<WriterContext> {
     options: WaitOptions = {},
   ): Promise<boolean> {
     checkOptions(options, optionNames.operation);
-    this.#requireOrder();
     const step: CounterStep = (now) => (now === expected ? value : undefined);
-    return (await this.#take(step, options)).after !== undefined;
+    return (await this.#take("counter-set", step, options)).after !== undefined;
   }
 
   /**
@@ -156,24 +176,19 @@ export class Counter extends Recipe<WriterContext> {
     return consistency === "eventual" && conflict !== "counter";
   }
 
-  #requireOrder(): void {
-    if (this.context.router.policyOf(this.path).consistency !== "eventual") return;
-    const message = `${this.path} is in an eventual zone, where a counter supports only additions`;
-    throw new MeridianError("UNSUPPORTED", message);
+  #take(use: CounterUse, step: CounterStep, options: WaitOptions): Promise<Stepped> {
+    return underFreshPolicy(this.context, this.path, () => this.#takeOnce(use, step, options));
   }
 
-  #take(step: CounterStep, options: WaitOptions): Promise<Stepped> {
-    return underFreshPolicy(this.context, this.path, () => this.#takeOnce(step, options));
-  }
-
-  async #takeOnce(step: CounterStep, options: WaitOptions): Promise<Stepped> {
+  async #takeOnce(use: CounterUse, step: CounterStep, options: WaitOptions): Promise<Stepped> {
+    this.require(use);
     const { router, runtime, deadlineMs: usualMs } = this.context;
     const { path } = this;
     router.ownerOf(path);
     const line = this.context.writers.counter(path);
     const { signal, deadlineMs = deadlineFactor * usualMs } = options;
     using limit = new WaitLimit(runtime, path, { signal, deadlineMs });
-    return await line.take(step, limit.signal);
+    return await line.take(use, step, limit.signal);
   }
 
   async #sumAfterUpdate(bounds: () => ReadOptions): Promise<number> {

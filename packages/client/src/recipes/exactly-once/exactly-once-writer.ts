@@ -6,7 +6,7 @@ import type { RenewingSessions } from "../recipe-context.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { hasCode } from "../waiting/retry.ts";
-import { PendingWrite, unknownFate } from "./pending-write.ts";
+import { beginAttempts, PendingWrite, unknownFate } from "./pending-write.ts";
 
 /** A write that must be applied exactly once. */
 export interface ExactlyOnceWrite {
@@ -170,14 +170,8 @@ export class ExactlyOnceWriter {
     const drafts: MultiOperation[] = [];
     for (const { write } of jobs) drafts.push(...(await write.draft()));
     if (jobs.length === 0 || !jobs.every(isOpen)) throw new Withdrawal();
-    const stop = new AbortController();
-    const withdraw = (): boolean => {
-      if (isUnknown) return false;
-      stop.abort(new Withdrawal());
-      return !(stop.signal.reason as Withdrawal).isTooLate;
-    };
-    for (const { pending } of jobs) pending.beginAttempt(withdraw, obstacle);
-    await this.#renewing.context.client.multi([...drafts, this.#count()], { signal: stop.signal });
+    const signal = beginAttempts(jobs, isUnknown, obstacle);
+    await this.#renewing.context.client.multi([...drafts, this.#count()], { signal });
     this.#version += 1;
   }
 

@@ -1,4 +1,5 @@
 import { MeridianError } from "@meridian/wire";
+import { Withdrawal } from "../../routing/submission.ts";
 import { hasCode } from "../waiting/retry.ts";
 
 /** A pending write that its caller may cancel, and the promise for its result. */
@@ -27,21 +28,13 @@ export class PendingWrite<T> {
   }
 
   /**
-   * Marks the write as sent. If the caller cancels after this point, it receives UNKNOWN, with what
-   * `obstacle` then says.
-   */
-  send(obstacle: () => string | undefined): void {
-    this.#obstacle = obstacle;
-    this.#isSent = true;
-  }
-
-  /**
    * Marks the start of an attempt. If the caller cancels during it, `withdraw` tries to take the
    * write back. If that is too late, the caller receives UNKNOWN, and otherwise the outcome of the
    * attempt decides. Either error includes what `obstacle` then says.
    */
   beginAttempt(withdraw: () => boolean, obstacle: () => string | undefined): void {
-    this.send(obstacle);
+    this.#obstacle = obstacle;
+    this.#isSent = true;
     this.#withdraw = withdraw;
   }
 
@@ -79,6 +72,25 @@ export class PendingWrite<T> {
     const isExplained = obstacle !== undefined && hasCode(cause, "DEADLINE");
     this.reject(isExplained ? new MeridianError("DEADLINE", why, { cause }) : cause);
   }
+}
+
+/**
+ * Begins an attempt that carries several callers' writes, and returns its signal. When a caller
+ * leaves, that aborts with a `Withdrawal`, unless this or an earlier attempt may have had an effect.
+ */
+export function beginAttempts(
+  writes: readonly { readonly pending: Pick<PendingWrite<never>, "beginAttempt"> }[],
+  isInDoubt: boolean,
+  obstacle: () => string | undefined,
+): AbortSignal {
+  const stop = new AbortController();
+  const withdraw = (): boolean => {
+    if (isInDoubt) return false;
+    stop.abort(new Withdrawal());
+    return !(stop.signal.reason as Withdrawal).isTooLate;
+  };
+  for (const { pending } of writes) pending.beginAttempt(withdraw, obstacle);
+  return stop.signal;
 }
 
 /** Creates the error for a write that may have been applied. */

@@ -2,6 +2,7 @@ import type { Receipt } from "../../operations/receipt.ts";
 import { withText } from "../../operations/text.ts";
 import type { MultiOperation } from "../../options.ts";
 import type { OperationOptions } from "../../routing/router.ts";
+import { writingAtHome } from "../home-writes.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import { systemRuntime } from "../../runtime.ts";
 import type { RecipeClient } from "../recipe-context.ts";
@@ -36,7 +37,7 @@ export class FencedNode {
 
   /** The znode at `path` must exist. Its child `token` stores the highest fencing token. */
   constructor(client: RecipeClient, path: string) {
-    this.#client = client;
+    this.#client = writingAtHome(client);
     this.path = path;
     this.#tokenPath = `${path}/token`;
   }

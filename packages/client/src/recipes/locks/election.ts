@@ -51,7 +51,7 @@ export class Election extends Recipe {
    * `deadlineMs`; the signal's abort reason.
    */
   async elect(options: ElectOptions = {}): Promise<Leadership> {
-    this.requireOrder("elections");
+    this.require("election");
     const contender = new Contender(this.context, this.path);
     return new Leadership(await contender.contend(options), this.client);
   }
@@ -117,7 +117,7 @@ export class Election extends Recipe {
   }
 
   async #look(options: OperationOptions): Promise<Look | undefined> {
-    this.requireOrder("elections");
+    this.require("election");
     const strict = { ...options, consistency: "strict" } as const;
     const next = sharedDeadline(this.context.runtime, strict);
     for (;;) {

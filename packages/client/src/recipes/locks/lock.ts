@@ -59,7 +59,7 @@ export class Lock extends Recipe {
   }
 
   #contender(): Contender {
-    this.requireOrder("locks");
+    this.require("lock");
     return new Contender(this.context, this.path);
   }
 }

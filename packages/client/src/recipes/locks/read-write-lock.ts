@@ -69,7 +69,7 @@ export class ReadWriteLock extends Recipe {
   }
 
   #contender(contention: Contention): Contender {
-    this.requireOrder("locks");
+    this.require("lock");
     return new Contender(this.context, this.path, contention);
   }
 }

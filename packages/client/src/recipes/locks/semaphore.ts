@@ -165,7 +165,7 @@ export class Semaphore extends Recipe {
    * that verifies the stored number.
    */
   async #agree(signal: AbortSignal | undefined): Promise<MultiOperation> {
-    this.requireOrder("semaphores");
+    this.require("semaphore");
     const { path, permits } = this;
     return await untilDone(this.context, signal, async () => {
       for (;;) {

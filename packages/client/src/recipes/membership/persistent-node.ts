@@ -15,7 +15,7 @@ import { Release, type Removal } from "../release.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { boundedRelease } from "../waiting/bounded-release.ts";
 import { untilChanged } from "../waiting/node-change.ts";
-import { requireOrder } from "../waiting/ordered-zone.ts";
+import { requireUse } from "../waiting/zone-use.ts";
 import { hasCode, mayPass } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 
@@ -90,7 +90,7 @@ export class PersistentNode implements AsyncDisposable {
     data: string | Uint8Array,
     options: PersistentNodeOptions = {},
   ) {
-    requireOrder(context, path, "persistent znodes");
+    requireUse(context, path, "persistent-node");
     this.#renewing = context.renewing;
     const own = context.renewing.context;
     this.#client = own.client;

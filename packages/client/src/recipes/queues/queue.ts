@@ -76,7 +76,7 @@ abstract class ItemQueue extends Recipe<WriterContext> {
   constructor(context: WriterContext, path: string, options: QueueOptions) {
     super(context, path);
     checkOptions(options, optionNames.queue);
-    this.requireOrder("queues");
+    this.require("queue");
     const { max = Infinity } = options;
     if (!(max >= 1)) throw new MeridianError("BAD_ARGUMENTS", "max must be at least 1");
     this.#max = max;

@@ -201,8 +201,8 @@ async function write(
   const node = `${path}/${keyName}`;
   const data = JSON.stringify(record);
   try {
-    if (version === undefined) await client.create(node, data, { parents: true });
-    else await client.set(node, data, { version });
+    if (version === undefined) await client.create(node, data, { parents: true, atHomeOnly: true });
+    else await client.set(node, data, { version, atHomeOnly: true });
     return true;
   } catch (error) {
     if (hasCode(error, "NODE_EXISTS", "BAD_VERSION")) return false;

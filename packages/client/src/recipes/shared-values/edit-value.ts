@@ -1,10 +1,13 @@
 import { MeridianError } from "@meridian/wire";
+import type { Use } from "@meridian/zones";
+import type { Done } from "../../operations/result.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
-import { readOwnNode } from "../waiting/own-node.ts";
+import { findBase, findOwnNode } from "../waiting/own-node.ts";
 import { hasCode, mayPass } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
+import { mayBeProvisional, refusalOf } from "../waiting/zone-use.ts";
 
 /** An edit may need retries, so its deadline is this multiple of the operation deadline. */
 const deadlineFactor = 3;
@@ -12,21 +15,29 @@ const deadlineFactor = 3;
 const conflictMs = 4;
 
 /** Computes a node's new text from its current text, or returns undefined to leave it unchanged. */
-export type Edit = (text: string) => string | undefined;
+type Edit = (text: string) => string | undefined;
+
+/** An edit of a node, and the row of the table of behaviours that it follows. */
+export interface Editing {
+  readonly path: string;
+  readonly use: Use;
+  readonly edit: Edit;
+}
 
 /**
- * Edits a node, creating it if necessary. The edit must be safe to repeat, because it is reapplied
- * to the latest text after a conflicting write, and after a write whose outcome is unknown.
+ * Edits a node, creating it if necessary, and returns the write if one was needed. The edit must be
+ * safe to repeat, because it is reapplied to the latest text after a conflicting write, and after a
+ * write whose outcome is unknown.
  * @throws {MeridianError} UNKNOWN if the edit may have been applied; DEADLINE on timeout; otherwise
  * the write's error.
  */
 export async function editValue(
   context: RecipeContext,
-  path: string,
-  edit: Edit,
+  editing: Editing,
   options: WaitOptions = {},
-): Promise<void> {
+): Promise<Done | undefined> {
   const { runtime, deadlineMs: usualMs } = context;
+  const { path, use } = editing;
   const { signal: given, deadlineMs = deadlineFactor * usualMs } = options;
   using limit = new WaitLimit(runtime, path, { signal: given, deadlineMs });
   const { signal } = limit;
@@ -34,66 +45,62 @@ export async function editValue(
   const failures = new Backoff(runtime);
   // The last write whose outcome is unknown. It may have been applied even if later ones fail.
   let doubt: unknown;
-  for (;;) {
+  for (let isConflict = false; ;) {
     try {
       signal.throwIfAborted();
-      await editOnce(context, path, edit, signal);
-      return;
+      return mayBeProvisional(context, path, use)
+        ? await editAnywhere(context, editing, signal, isConflict)
+        : await editOnce(context, editing, signal);
     } catch (error) {
       if (hasCode(error, "UNKNOWN")) doubt = error;
       if (signal.aborted) throw doubt ?? signal.reason;
-      const isConflict = hasCode(error, "BAD_VERSION", "NODE_EXISTS", "NO_NODE");
+      isConflict = hasCode(error, "BAD_VERSION", "NODE_EXISTS", "NO_NODE");
       if (!isConflict && !mayPass(error)) throw doubt ?? error;
+      const refusal = doubt === undefined ? refusalOf(context, path, use, error) : undefined;
+      if (refusal !== undefined) throw refusal;
       await (isConflict ? conflicts : failures).wait(error, signal).catch(() => undefined);
     }
   }
 }
 
-/**
- * Rejects a recipe in a zone whose policy would lose concurrent writes.
- * @throws {MeridianError} UNSUPPORTED, naming the required policy.
- */
-export function requirePolicy(context: RecipeContext, path: string, wanted: string): void {
-  const { consistency, conflict, prefix } = context.router.policyOf(path);
-  if (consistency !== "eventual" || conflict === wanted) return;
-  const message =
-    `${path} is in ${prefix}, whose policy is ${conflict}: ` +
-    `a ${wanted} requires a zone with the policy ${wanted} or lww`;
-  throw new MeridianError("UNSUPPORTED", message);
-}
-
 /** Reads, edits and writes a node. With `acks`, an unchanged text is written too. */
 async function editOnce(
   context: RecipeContext,
-  path: string,
-  edit: Edit,
+  { path, edit }: Editing,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<Done | undefined> {
   const { client, router } = context;
   const pinned = router.pinOf(path);
-  const { text, version } = await ownNode(context, path, pinned);
-  const isRewritten = version !== undefined && needsAcks(context, path);
+  const node = await findOwnNode(context, path, { pinned, signal });
+  const text = node?.text ?? "";
+  const isRewritten = node !== undefined && needsAcks(context, path);
   const next = edit(text) ?? (isRewritten ? text : undefined);
   if (next === undefined) {
     // The edit may undo an earlier one of this client that only a lost region has.
-    if (pinned === undefined || !router.hasLostRegion) return;
-    if ((await ownNode(context, path, undefined)).text === text) return;
+    if (pinned === undefined || !router.hasLostRegion) return undefined;
+    if (((await findOwnNode(context, path, { signal }))?.text ?? "") === text) return undefined;
     throw new MeridianError("BAD_VERSION", `${path} has changed`);
   }
-  if (version === undefined) await client.create(path, next, { parents: true, signal, pinned });
-  else await client.set(path, next, { version, signal, pinned });
+  if (node === undefined) return await client.create(path, next, { parents: true, signal, pinned });
+  return await client.set(path, next, { version: node.stat.version, signal, pinned });
 }
 
-async function ownNode(
+/**
+ * Edits a node at its home, or provisionally. Only the difference from the base is merged, so any
+ * base will do that the edit changes. An unchanged text is written too, to prove it the latest.
+ */
+async function editAnywhere(
   context: RecipeContext,
-  path: string,
-  pinned: string | undefined,
-): Promise<{ readonly text: string; readonly version: number | undefined }> {
-  try {
-    const { text, stat } = await readOwnNode(context, path, { pinned });
-    return { text, version: stat.version };
-  } catch (error) {
-    if (!hasCode(error, "NO_NODE")) throw error;
-    return { text: "", version: undefined };
-  }
+  { path, edit }: Editing,
+  signal: AbortSignal,
+  isContended: boolean,
+): Promise<Done> {
+  const { client } = context;
+  let node = await findBase(context, path, { isContended, mayBeOlder: true, signal });
+  if (node === undefined || edit(node.text) === undefined)
+    node = await findBase(context, path, { isContended, mayBeOlder: false, signal });
+  const text = node?.text ?? "";
+  const [next, how] = [edit(text) ?? text, { signal, atHomeOnly: false }];
+  if (node === undefined) return await client.create(path, next, { ...how, parents: true });
+  return await client.set(path, next, { ...how, version: node.stat.version });
 }

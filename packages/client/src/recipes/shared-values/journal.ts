@@ -121,7 +121,8 @@ export class DivergenceJournal {
     }
     const text = new TextDecoder().decode(data);
     if (router.policyOf(path).conflict === "map") {
-      await editValue(this.#context, path, (now) => withFields(now, text), next());
+      const edit = (now: string): string => withFields(now, text);
+      await editValue(this.#context, { path, use: "strict-read", edit }, next());
       return loss;
     }
     for (;;) {

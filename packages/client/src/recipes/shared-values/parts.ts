@@ -1,13 +1,16 @@
 import { canonicalJson } from "@meridian/merge";
 import { MeridianError } from "@meridian/wire";
 import { readable } from "../../operations/child-list.ts";
+import type { Done } from "../../operations/result.ts";
 import type { ReadOptions } from "../../options.ts";
 import type { RecipeContext } from "../recipe-context.ts";
+import { type Update, updateOf, type UpdateOptions } from "./update.ts";
 import { ensureAbsent } from "../waiting/acknowledged.ts";
 import { hasCode, untilDone } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 import { readUnderFreshPolicy, underFreshPolicy } from "../waiting/fresh-policy.ts";
-import { editValue, requirePolicy } from "./edit-value.ts";
+import { requireUse } from "../waiting/zone-use.ts";
+import { editValue } from "./edit-value.ts";
 
 /** A JSON value. */
 export type JsonValue =
@@ -62,31 +65,30 @@ export class Parts {
     }
   }
 
-  put(key: string, value: JsonValue, options: WaitOptions = {}): Promise<void> {
-    return this.#fresh(() => this.#put(key, value, options));
+  put(key: string, value: JsonValue, options: UpdateOptions = {}): Promise<Update | undefined> {
+    return this.#update(() => this.#put(key, value, options), options);
   }
 
-  remove(key: string, options: WaitOptions = {}): Promise<void> {
-    return this.#fresh(() => this.#remove(key, options));
+  remove(key: string, options: UpdateOptions = {}): Promise<Update | undefined> {
+    return this.#update(() => this.#remove(key, options), options);
   }
 
-  #fresh<T>(run: () => Promise<T>): Promise<T> {
-    return underFreshPolicy(this.#context, this.#path, run);
+  async #update(
+    run: () => Promise<Done | undefined>,
+    { withReceipt }: UpdateOptions,
+  ): Promise<Update | undefined> {
+    const write = await underFreshPolicy(this.#context, this.#path, run);
+    return withReceipt === true ? updateOf(this.#context, this.#path, write) : undefined;
   }
 
-  async #put(key: string, value: JsonValue, options: WaitOptions): Promise<void> {
-    if (this.#isSpread) {
-      await editValue(this.#context, this.#childOf(key), () => textOf(value), options);
-      return;
-    }
-    await this.#edit((parts) => parts.set(key, value), options);
+  async #put(key: string, value: JsonValue, options: WaitOptions): Promise<Done | undefined> {
+    if (!this.#isSpread) return await this.#edit((parts) => parts.set(key, value), options);
+    const editing = { path: this.#childOf(key), use: this.#format.kind, edit: () => textOf(value) };
+    return await editValue(this.#context, editing, options);
   }
 
-  async #remove(key: string, options: WaitOptions): Promise<void> {
-    if (!this.#isSpread) {
-      await this.#edit((parts) => parts.delete(key), options);
-      return;
-    }
+  async #remove(key: string, options: WaitOptions): Promise<Done | undefined> {
+    if (!this.#isSpread) return await this.#edit((parts) => parts.delete(key), options);
     const path = this.#childOf(key);
     using limit = new WaitLimit(this.#context.runtime, path, options);
     const { signal } = limit;
@@ -103,12 +105,13 @@ export class Parts {
     await untilDone(this.#context, signal, remove).catch((error: unknown) => {
       throw doubt ?? error;
     });
+    return undefined;
   }
 
   get #isSpread(): boolean {
     const { consistency, conflict } = this.#context.router.policyOf(this.#path);
     if (consistency === "eventual" && conflict === "lww") return true;
-    requirePolicy(this.#context, this.#path, this.#format.kind);
+    requireUse(this.#context, this.#path, this.#format.kind);
     return false;
   }
 
@@ -118,14 +121,17 @@ export class Parts {
     return `${this.#path}/${name}`;
   }
 
-  #edit(change: (parts: Map<string, JsonValue>) => unknown, options: WaitOptions): Promise<void> {
+  #edit(
+    change: (parts: Map<string, JsonValue>) => unknown,
+    options: WaitOptions,
+  ): Promise<Done | undefined> {
     const edit = (text: string): string | undefined => {
       const parts = new Map(this.#parse(text));
       change(parts);
       const next = textOf(this.#format.format(parts));
       return next === text ? undefined : next;
     };
-    return editValue(this.#context, this.#path, edit, options);
+    return editValue(this.#context, { path: this.#path, use: this.#format.kind, edit }, options);
   }
 
   #parse(text: string): ReadonlyMap<string, JsonValue> {

@@ -4,7 +4,7 @@ import { optionNames } from "../../option-names.ts";
 import type { ReadOptions } from "../../options.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
-import type { WaitOptions } from "../waiting/wait-limit.ts";
+import type { Update, UpdateOptions, WithReceipt } from "./update.ts";
 import { type JsonValue, Parts } from "./parts.ts";
 
 /**
@@ -37,20 +37,26 @@ export class ReplicatedMap extends Recipe {
     return (await this.#parts.read(options)).get(key);
   }
 
+  /** With `withReceipt`, the result says how the update was applied. */
+  set(key: string, value: JsonValue, options: WithReceipt): Promise<Update>;
   /**
    * Sets a field.
    * @throws {MeridianError} BAD_ARGUMENTS for an empty name, or a value that is not
    * JSON-serializable.
    */
-  async set(key: string, value: JsonValue, options: WaitOptions = {}): Promise<void> {
-    checkOptions(options, optionNames.operation);
-    await this.#parts.put(nameOf(key), value, options);
+  set(key: string, value: JsonValue, options?: UpdateOptions): Promise<void>;
+  async set(key: string, value: JsonValue, options: UpdateOptions = {}): Promise<Update | void> {
+    checkOptions(options, optionNames.update);
+    return await this.#parts.put(nameOf(key), value, options);
   }
 
+  /** With `withReceipt`, the result says how the update was applied. */
+  delete(key: string, options: WithReceipt): Promise<Update>;
   /** Removes a field. Does nothing if it does not exist. */
-  async delete(key: string, options: WaitOptions = {}): Promise<void> {
-    checkOptions(options, optionNames.operation);
-    await this.#parts.remove(nameOf(key), options);
+  delete(key: string, options?: UpdateOptions): Promise<void>;
+  async delete(key: string, options: UpdateOptions = {}): Promise<Update | void> {
+    checkOptions(options, optionNames.update);
+    return await this.#parts.remove(nameOf(key), options);
   }
 }
 

@@ -3,7 +3,7 @@ import { optionNames } from "../../option-names.ts";
 import type { ReadOptions } from "../../options.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
-import type { WaitOptions } from "../waiting/wait-limit.ts";
+import type { Update, UpdateOptions, WithReceipt } from "./update.ts";
 import { type JsonValue, Parts, textOf } from "./parts.ts";
 
 /**
@@ -36,15 +36,21 @@ export class ReplicatedSet extends Recipe {
     return (await this.#parts.read(options)).has(textOf(value));
   }
 
+  /** With `withReceipt`, the result says how the update was applied. */
+  add(value: JsonValue, options: WithReceipt): Promise<Update>;
   /** Adds an element. Does nothing if it is already present. */
-  async add(value: JsonValue, options: WaitOptions = {}): Promise<void> {
-    checkOptions(options, optionNames.operation);
-    await this.#parts.put(textOf(value), value, options);
+  add(value: JsonValue, options?: UpdateOptions): Promise<void>;
+  async add(value: JsonValue, options: UpdateOptions = {}): Promise<Update | void> {
+    checkOptions(options, optionNames.update);
+    return await this.#parts.put(textOf(value), value, options);
   }
 
+  /** With `withReceipt`, the result says how the update was applied. */
+  delete(value: JsonValue, options: WithReceipt): Promise<Update>;
   /** Removes an element. Does nothing if it is absent. */
-  async delete(value: JsonValue, options: WaitOptions = {}): Promise<void> {
-    checkOptions(options, optionNames.operation);
-    await this.#parts.remove(textOf(value), options);
+  delete(value: JsonValue, options?: UpdateOptions): Promise<void>;
+  async delete(value: JsonValue, options: UpdateOptions = {}): Promise<Update | void> {
+    checkOptions(options, optionNames.update);
+    return await this.#parts.remove(textOf(value), options);
   }
 }

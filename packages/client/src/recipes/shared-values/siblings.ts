@@ -38,7 +38,7 @@ export class Siblings extends Recipe {
     if (this.#version === undefined) await this.get(next());
     const version = this.#version;
     this.#version = undefined;
-    return await this.client.set(this.path, value, { ...next(), version });
+    return await this.client.set(this.path, value, { ...next(), version, atHomeOnly: false });
   }
 
   async #get(options: OperationOptions): Promise<readonly Sibling[]> {

@@ -1,4 +1,4 @@
-import type { ZonePolicy } from "@meridian/zones";
+import { kindOf, type ZonePolicy } from "@meridian/zones";
 import type { RecipeContext } from "../recipe-context.ts";
 import { hasCode } from "./retry.ts";
 
@@ -37,5 +37,5 @@ export async function underFreshPolicy<T>(
 }
 
 function isSame(a: ZonePolicy, b: ZonePolicy): boolean {
-  return a.consistency === b.consistency && a.conflict === b.conflict;
+  return kindOf(a) === kindOf(b) && a.conflict === b.conflict;
 }

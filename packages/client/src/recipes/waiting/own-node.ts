@@ -1,6 +1,7 @@
 import type { NodeValue } from "../../operations/result.ts";
 import type { OperationOptions, Pinned } from "../../routing/router.ts";
 import type { RecipeContext } from "../recipe-context.ts";
+import { hasCode } from "./retry.ts";
 
 /** Reads a node at the newest level of its zone, so that a write can be conditional on it. */
 export function readOwnNode(
@@ -10,4 +11,43 @@ export function readOwnNode(
 ): Promise<NodeValue> {
   const isEventual = router.policyOf(path).consistency === "eventual";
   return client.get(path, { ...options, consistency: isEventual ? "regional" : "strict" });
+}
+
+/** Like `readOwnNode`, but undefined if the node does not exist. */
+export function findOwnNode(
+  context: Pick<RecipeContext, "client" | "router">,
+  path: string,
+  options: OperationOptions & Pinned,
+): Promise<NodeValue | undefined> {
+  return readOwnNode(context, path, options).catch(ifAbsent);
+}
+
+/** What a recipe knows when it reads the base of a write that may be provisional. */
+export interface BaseOptions extends Pick<OperationOptions, "signal"> {
+  /** Whether a write has just been refused because the node had changed. */
+  readonly isContended: boolean;
+  /** Whether the base may lack writes that this client has made or seen at the home. */
+  readonly mayBeOlder: boolean;
+}
+
+/**
+ * Reads the base of a conditional write that the caller's region may take. The region's mirror
+ * answers, also when it is cut off, and the write's condition proves that the base was the latest.
+ * Only after the home has refused a write is the home asked.
+ */
+export async function findBase(
+  context: Pick<RecipeContext, "client" | "router">,
+  path: string,
+  { isContended, mayBeOlder, signal }: BaseOptions,
+): Promise<NodeValue | undefined> {
+  const { client, router } = context;
+  const origins = mayBeOlder ? [] : undefined;
+  const near = await client.get(path, { consistency: "regional", origins, signal }).catch(ifAbsent);
+  // After a partition, the home lacks the region's writes until they have settled.
+  if (!isContended || router.isStandingIn(path) || near?.receipt.provisional === true) return near;
+  return await findOwnNode(context, path, { signal });
+}
+
+function ifAbsent(error: unknown): undefined {
+  if (!hasCode(error, "NO_NODE")) throw error;
 }

@@ -15,9 +15,13 @@ test("an edit that may have been made ends with UNKNOWN, also when its time is o
       },
     },
     runtime: { after: () => () => undefined, random: () => 0 },
-    router: { policyOf: () => ({ consistency: "eventual" }), pinOf: () => "a" },
+    router: { policyOf: () => ({ consistency: "eventual", conflict: "map" }), pinOf: () => "a" },
     deadlineMs: 1_000,
   } as unknown as RecipeContext;
-  const edited = editValue(context, "/a", () => "2", { signal: caller.signal });
+  const edited = editValue(
+    context,
+    { path: "/a", use: "map", edit: () => "2" },
+    { signal: caller.signal },
+  );
   await expect(edited).rejects.toMatchObject({ code: "UNKNOWN" });
 });

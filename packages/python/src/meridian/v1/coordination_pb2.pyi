@@ -145,7 +145,7 @@ class Visitor(_message.Message):
     def __init__(self, identities: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class Request(_message.Message):
-    __slots__ = ("id", "sequence", "deadline_ms", "consistency", "max_staleness_ms", "after", "provisional", "own_work", "traceparent", "region", "then_watch", "accepts_mirror", "create", "set", "delete", "multi", "get", "exists", "children", "sync", "watch", "unwatch", "ping", "losses", "receipts", "set_access", "get_access", "ephemerals", "descendants", "zone_digest", "fit_zones", "keep_sessions", "multi_read", "add_branch", "move_zone", "change_region", "read_rate", "addition", "session_call", "recall", "lease_zones")
+    __slots__ = ("id", "sequence", "deadline_ms", "consistency", "max_staleness_ms", "after", "provisional", "own_work", "traceparent", "region", "then_watch", "accepts_mirror", "identity", "create", "set", "delete", "multi", "get", "exists", "children", "sync", "watch", "unwatch", "ping", "losses", "receipts", "set_access", "get_access", "ephemerals", "descendants", "zone_digest", "fit_zones", "keep_sessions", "multi_read", "add_branch", "move_zone", "change_region", "read_rate", "addition", "session_call", "recall", "lease_zones", "claim_write")
     ID_FIELD_NUMBER: _ClassVar[int]
     SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     DEADLINE_MS_FIELD_NUMBER: _ClassVar[int]
@@ -158,6 +158,7 @@ class Request(_message.Message):
     REGION_FIELD_NUMBER: _ClassVar[int]
     THEN_WATCH_FIELD_NUMBER: _ClassVar[int]
     ACCEPTS_MIRROR_FIELD_NUMBER: _ClassVar[int]
+    IDENTITY_FIELD_NUMBER: _ClassVar[int]
     CREATE_FIELD_NUMBER: _ClassVar[int]
     SET_FIELD_NUMBER: _ClassVar[int]
     DELETE_FIELD_NUMBER: _ClassVar[int]
@@ -187,6 +188,7 @@ class Request(_message.Message):
     SESSION_CALL_FIELD_NUMBER: _ClassVar[int]
     RECALL_FIELD_NUMBER: _ClassVar[int]
     LEASE_ZONES_FIELD_NUMBER: _ClassVar[int]
+    CLAIM_WRITE_FIELD_NUMBER: _ClassVar[int]
     id: int
     sequence: int
     deadline_ms: int
@@ -199,6 +201,7 @@ class Request(_message.Message):
     region: str
     then_watch: Watch
     accepts_mirror: bool
+    identity: WriteIdentity
     create: Create
     set: SetData
     delete: Delete
@@ -228,7 +231,18 @@ class Request(_message.Message):
     session_call: SessionCall
     recall: Recall
     lease_zones: LeaseZones
-    def __init__(self, id: _Optional[int] = ..., sequence: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., consistency: _Optional[_Union[_common_pb2.Consistency, str]] = ..., max_staleness_ms: _Optional[int] = ..., after: _Optional[_Iterable[_Union[_common_pb2.Position, _Mapping]]] = ..., provisional: _Optional[bool] = ..., own_work: _Optional[bool] = ..., traceparent: _Optional[str] = ..., region: _Optional[str] = ..., then_watch: _Optional[_Union[Watch, _Mapping]] = ..., accepts_mirror: _Optional[bool] = ..., create: _Optional[_Union[Create, _Mapping]] = ..., set: _Optional[_Union[SetData, _Mapping]] = ..., delete: _Optional[_Union[Delete, _Mapping]] = ..., multi: _Optional[_Union[Multi, _Mapping]] = ..., get: _Optional[_Union[Get, _Mapping]] = ..., exists: _Optional[_Union[Exists, _Mapping]] = ..., children: _Optional[_Union[Children, _Mapping]] = ..., sync: _Optional[_Union[Sync, _Mapping]] = ..., watch: _Optional[_Union[Watch, _Mapping]] = ..., unwatch: _Optional[_Union[Unwatch, _Mapping]] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., losses: _Optional[_Union[ListLosses, _Mapping]] = ..., receipts: _Optional[_Union[ListReceipts, _Mapping]] = ..., set_access: _Optional[_Union[SetAccess, _Mapping]] = ..., get_access: _Optional[_Union[GetAccess, _Mapping]] = ..., ephemerals: _Optional[_Union[Ephemerals, _Mapping]] = ..., descendants: _Optional[_Union[Descendants, _Mapping]] = ..., zone_digest: _Optional[_Union[DigestZone, _Mapping]] = ..., fit_zones: _Optional[_Union[FitZones, _Mapping]] = ..., keep_sessions: _Optional[_Union[KeepSessions, _Mapping]] = ..., multi_read: _Optional[_Union[MultiRead, _Mapping]] = ..., add_branch: _Optional[_Union[AddBranch, _Mapping]] = ..., move_zone: _Optional[_Union[MoveZone, _Mapping]] = ..., change_region: _Optional[_Union[ChangeRegion, _Mapping]] = ..., read_rate: _Optional[_Union[ReadRate, _Mapping]] = ..., addition: _Optional[_Union[Addition, _Mapping]] = ..., session_call: _Optional[_Union[SessionCall, _Mapping]] = ..., recall: _Optional[_Union[Recall, _Mapping]] = ..., lease_zones: _Optional[_Union[LeaseZones, _Mapping]] = ...) -> None: ...
+    claim_write: WriteIdentity
+    def __init__(self, id: _Optional[int] = ..., sequence: _Optional[int] = ..., deadline_ms: _Optional[int] = ..., consistency: _Optional[_Union[_common_pb2.Consistency, str]] = ..., max_staleness_ms: _Optional[int] = ..., after: _Optional[_Iterable[_Union[_common_pb2.Position, _Mapping]]] = ..., provisional: _Optional[bool] = ..., own_work: _Optional[bool] = ..., traceparent: _Optional[str] = ..., region: _Optional[str] = ..., then_watch: _Optional[_Union[Watch, _Mapping]] = ..., accepts_mirror: _Optional[bool] = ..., identity: _Optional[_Union[WriteIdentity, _Mapping]] = ..., create: _Optional[_Union[Create, _Mapping]] = ..., set: _Optional[_Union[SetData, _Mapping]] = ..., delete: _Optional[_Union[Delete, _Mapping]] = ..., multi: _Optional[_Union[Multi, _Mapping]] = ..., get: _Optional[_Union[Get, _Mapping]] = ..., exists: _Optional[_Union[Exists, _Mapping]] = ..., children: _Optional[_Union[Children, _Mapping]] = ..., sync: _Optional[_Union[Sync, _Mapping]] = ..., watch: _Optional[_Union[Watch, _Mapping]] = ..., unwatch: _Optional[_Union[Unwatch, _Mapping]] = ..., ping: _Optional[_Union[Ping, _Mapping]] = ..., losses: _Optional[_Union[ListLosses, _Mapping]] = ..., receipts: _Optional[_Union[ListReceipts, _Mapping]] = ..., set_access: _Optional[_Union[SetAccess, _Mapping]] = ..., get_access: _Optional[_Union[GetAccess, _Mapping]] = ..., ephemerals: _Optional[_Union[Ephemerals, _Mapping]] = ..., descendants: _Optional[_Union[Descendants, _Mapping]] = ..., zone_digest: _Optional[_Union[DigestZone, _Mapping]] = ..., fit_zones: _Optional[_Union[FitZones, _Mapping]] = ..., keep_sessions: _Optional[_Union[KeepSessions, _Mapping]] = ..., multi_read: _Optional[_Union[MultiRead, _Mapping]] = ..., add_branch: _Optional[_Union[AddBranch, _Mapping]] = ..., move_zone: _Optional[_Union[MoveZone, _Mapping]] = ..., change_region: _Optional[_Union[ChangeRegion, _Mapping]] = ..., read_rate: _Optional[_Union[ReadRate, _Mapping]] = ..., addition: _Optional[_Union[Addition, _Mapping]] = ..., session_call: _Optional[_Union[SessionCall, _Mapping]] = ..., recall: _Optional[_Union[Recall, _Mapping]] = ..., lease_zones: _Optional[_Union[LeaseZones, _Mapping]] = ..., claim_write: _Optional[_Union[WriteIdentity, _Mapping]] = ...) -> None: ...
+
+class WriteIdentity(_message.Message):
+    __slots__ = ("id", "region", "after")
+    ID_FIELD_NUMBER: _ClassVar[int]
+    REGION_FIELD_NUMBER: _ClassVar[int]
+    AFTER_FIELD_NUMBER: _ClassVar[int]
+    id: str
+    region: str
+    after: _common_pb2.Position
+    def __init__(self, id: _Optional[str] = ..., region: _Optional[str] = ..., after: _Optional[_Union[_common_pb2.Position, _Mapping]] = ...) -> None: ...
 
 class Addition(_message.Message):
     __slots__ = ("path", "amount")
@@ -564,7 +578,7 @@ class Renewal(_message.Message):
     def __init__(self, request: _Optional[int] = ..., after_ms: _Optional[int] = ..., at_ms: _Optional[int] = ...) -> None: ...
 
 class Welcome(_message.Message):
-    __slots__ = ("session_id", "timeout_ms", "cluster", "incarnation", "region", "node", "tier", "leader", "applied_sequence", "zones_version", "has_whole_reads", "index", "branches", "jumps", "attachment", "changed_index")
+    __slots__ = ("session_id", "timeout_ms", "cluster", "incarnation", "region", "node", "tier", "leader", "applied_sequence", "zones_version", "has_whole_reads", "index", "branches", "jumps", "attachment", "changed_index", "identities_after")
     SESSION_ID_FIELD_NUMBER: _ClassVar[int]
     TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
     CLUSTER_FIELD_NUMBER: _ClassVar[int]
@@ -581,6 +595,7 @@ class Welcome(_message.Message):
     JUMPS_FIELD_NUMBER: _ClassVar[int]
     ATTACHMENT_FIELD_NUMBER: _ClassVar[int]
     CHANGED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    IDENTITIES_AFTER_FIELD_NUMBER: _ClassVar[int]
     session_id: int
     timeout_ms: int
     cluster: str
@@ -597,10 +612,11 @@ class Welcome(_message.Message):
     jumps: _containers.RepeatedCompositeFieldContainer[_common_pb2.Jump]
     attachment: int
     changed_index: int
-    def __init__(self, session_id: _Optional[int] = ..., timeout_ms: _Optional[int] = ..., cluster: _Optional[str] = ..., incarnation: _Optional[int] = ..., region: _Optional[str] = ..., node: _Optional[str] = ..., tier: _Optional[_Union[_common_pb2.Tier, str]] = ..., leader: _Optional[str] = ..., applied_sequence: _Optional[int] = ..., zones_version: _Optional[int] = ..., has_whole_reads: _Optional[bool] = ..., index: _Optional[int] = ..., branches: _Optional[_Union[Branches, _Mapping]] = ..., jumps: _Optional[_Iterable[_Union[_common_pb2.Jump, _Mapping]]] = ..., attachment: _Optional[int] = ..., changed_index: _Optional[int] = ...) -> None: ...
+    identities_after: int
+    def __init__(self, session_id: _Optional[int] = ..., timeout_ms: _Optional[int] = ..., cluster: _Optional[str] = ..., incarnation: _Optional[int] = ..., region: _Optional[str] = ..., node: _Optional[str] = ..., tier: _Optional[_Union[_common_pb2.Tier, str]] = ..., leader: _Optional[str] = ..., applied_sequence: _Optional[int] = ..., zones_version: _Optional[int] = ..., has_whole_reads: _Optional[bool] = ..., index: _Optional[int] = ..., branches: _Optional[_Union[Branches, _Mapping]] = ..., jumps: _Optional[_Iterable[_Union[_common_pb2.Jump, _Mapping]]] = ..., attachment: _Optional[int] = ..., changed_index: _Optional[int] = ..., identities_after: _Optional[int] = ...) -> None: ...
 
 class Response(_message.Message):
-    __slots__ = ("id", "error", "index", "positions", "consistency", "staleness_ms", "provisional", "receipt_id", "acks", "state", "fence", "changed_index", "node", "exists", "children", "multi", "losses", "receipts", "access", "paths", "count", "zone_digest", "zone_fit", "reads", "branches", "platform", "zone_leases")
+    __slots__ = ("id", "error", "index", "positions", "consistency", "staleness_ms", "provisional", "receipt_id", "acks", "state", "fence", "changed_index", "identities_after", "node", "exists", "children", "multi", "losses", "receipts", "access", "paths", "count", "zone_digest", "zone_fit", "reads", "branches", "platform", "zone_leases")
     ID_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
     INDEX_FIELD_NUMBER: _ClassVar[int]
@@ -613,6 +629,7 @@ class Response(_message.Message):
     STATE_FIELD_NUMBER: _ClassVar[int]
     FENCE_FIELD_NUMBER: _ClassVar[int]
     CHANGED_INDEX_FIELD_NUMBER: _ClassVar[int]
+    IDENTITIES_AFTER_FIELD_NUMBER: _ClassVar[int]
     NODE_FIELD_NUMBER: _ClassVar[int]
     EXISTS_FIELD_NUMBER: _ClassVar[int]
     CHILDREN_FIELD_NUMBER: _ClassVar[int]
@@ -640,6 +657,7 @@ class Response(_message.Message):
     state: bytes
     fence: int
     changed_index: int
+    identities_after: int
     node: _common_pb2.Node
     exists: ExistsResult
     children: ChildrenResult
@@ -655,7 +673,7 @@ class Response(_message.Message):
     branches: Branches
     platform: PlatformResult
     zone_leases: ZoneLeases
-    def __init__(self, id: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.Error, _Mapping]] = ..., index: _Optional[int] = ..., positions: _Optional[_Iterable[_Union[_common_pb2.Position, _Mapping]]] = ..., consistency: _Optional[_Union[_common_pb2.Consistency, str]] = ..., staleness_ms: _Optional[int] = ..., provisional: _Optional[bool] = ..., receipt_id: _Optional[str] = ..., acks: _Optional[int] = ..., state: _Optional[bytes] = ..., fence: _Optional[int] = ..., changed_index: _Optional[int] = ..., node: _Optional[_Union[_common_pb2.Node, _Mapping]] = ..., exists: _Optional[_Union[ExistsResult, _Mapping]] = ..., children: _Optional[_Union[ChildrenResult, _Mapping]] = ..., multi: _Optional[_Union[MultiResult, _Mapping]] = ..., losses: _Optional[_Union[LossList, _Mapping]] = ..., receipts: _Optional[_Union[ReceiptList, _Mapping]] = ..., access: _Optional[_Union[AccessResult, _Mapping]] = ..., paths: _Optional[_Union[PathsResult, _Mapping]] = ..., count: _Optional[_Union[CountResult, _Mapping]] = ..., zone_digest: _Optional[_Union[ZoneDigest, _Mapping]] = ..., zone_fit: _Optional[_Union[ZoneFit, _Mapping]] = ..., reads: _Optional[_Union[ReadResults, _Mapping]] = ..., branches: _Optional[_Union[Branches, _Mapping]] = ..., platform: _Optional[_Union[PlatformResult, _Mapping]] = ..., zone_leases: _Optional[_Union[ZoneLeases, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[int] = ..., error: _Optional[_Union[_common_pb2.Error, _Mapping]] = ..., index: _Optional[int] = ..., positions: _Optional[_Iterable[_Union[_common_pb2.Position, _Mapping]]] = ..., consistency: _Optional[_Union[_common_pb2.Consistency, str]] = ..., staleness_ms: _Optional[int] = ..., provisional: _Optional[bool] = ..., receipt_id: _Optional[str] = ..., acks: _Optional[int] = ..., state: _Optional[bytes] = ..., fence: _Optional[int] = ..., changed_index: _Optional[int] = ..., identities_after: _Optional[int] = ..., node: _Optional[_Union[_common_pb2.Node, _Mapping]] = ..., exists: _Optional[_Union[ExistsResult, _Mapping]] = ..., children: _Optional[_Union[ChildrenResult, _Mapping]] = ..., multi: _Optional[_Union[MultiResult, _Mapping]] = ..., losses: _Optional[_Union[LossList, _Mapping]] = ..., receipts: _Optional[_Union[ReceiptList, _Mapping]] = ..., access: _Optional[_Union[AccessResult, _Mapping]] = ..., paths: _Optional[_Union[PathsResult, _Mapping]] = ..., count: _Optional[_Union[CountResult, _Mapping]] = ..., zone_digest: _Optional[_Union[ZoneDigest, _Mapping]] = ..., zone_fit: _Optional[_Union[ZoneFit, _Mapping]] = ..., reads: _Optional[_Union[ReadResults, _Mapping]] = ..., branches: _Optional[_Union[Branches, _Mapping]] = ..., platform: _Optional[_Union[PlatformResult, _Mapping]] = ..., zone_leases: _Optional[_Union[ZoneLeases, _Mapping]] = ...) -> None: ...
 
 class ReadResults(_message.Message):
     __slots__ = ("parts", "more")

@@ -1,0 +1,70 @@
+import { type AskedEither, EitherWrite } from "./provisional-write.ts";
+import type { RouterContext } from "./router-context.ts";
+
+/** How long a write waits at its home before the caller's region is asked again. */
+const openPollMs = 1_000;
+/** The same, once the home has failed and only the region can still take the write. */
+const homelessPollMs = 100;
+
+/**
+ * A client's open writes to the provisional zones of one home, in call order. The oldest is offered
+ * to the caller's region. If the region stands in for the home, the others follow it there.
+ * Otherwise they all go home. So no write overtakes an earlier one when a partition begins.
+ */
+export class ProvisionalLine {
+  readonly #context: RouterContext;
+  readonly #open = new Set<EitherWrite>();
+  /** The writes that have been neither offered nor sent home. */
+  #fresh: EitherWrite[] = [];
+  #isOffering = false;
+  /** Whether the region has taken or judged the last write that it was offered. */
+  isStandingIn = false;
+  #cancelPoll: (() => void) | undefined;
+
+  constructor(context: RouterContext) {
+    this.#context = context;
+  }
+
+  add(asked: AskedEither): void {
+    const write = new EitherWrite(this.#context, asked, this.#onChange);
+    this.#open.add(write);
+    this.#fresh.push(write);
+    this.#proceed();
+  }
+
+  readonly #onChange = (write: EitherWrite): void => {
+    if (write.isOver) this.#open.delete(write);
+    this.#proceed();
+  };
+
+  /** Offers the writes if the oldest is due. Otherwise sends the new ones home, behind it. */
+  readonly #proceed = (): void => {
+    if (this.#isOffering) return;
+    const { runtime } = this.#context;
+    const oldest = this.#oldest();
+    const pollMs = oldest?.isHomeless === true ? homelessPollMs : openPollMs;
+    const waitMs = oldest === undefined ? pollMs : oldest.triedAtMs + pollMs - runtime.nowMs();
+    this.#cancelPoll?.();
+    this.#cancelPoll = undefined;
+    if (oldest !== undefined && waitMs <= 0) return void this.#offer(oldest);
+    if (this.#open.size > 0) this.#cancelPoll = runtime.after(waitMs, this.#proceed);
+    for (const write of this.#fresh.splice(0)) write.sendHome();
+  };
+
+  #oldest(): EitherWrite | undefined {
+    for (const write of this.#open) if (write.isOfferable) return write;
+    return undefined;
+  }
+
+  async #offer(oldest: EitherWrite): Promise<void> {
+    this.#isOffering = true;
+    this.isStandingIn = await oldest.offer();
+    if (this.isStandingIn) {
+      const others = [...this.#open].filter(({ isOfferable }) => isOfferable);
+      await Promise.all(others.map((write) => write.offer()));
+      this.#fresh = this.#fresh.filter(({ isOver }) => !isOver);
+    }
+    this.#isOffering = false;
+    this.#proceed();
+  }
+}
