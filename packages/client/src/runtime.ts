@@ -124,6 +124,7 @@ export function endingWith<T>(signal: AbortSignal | undefined, promise: Promise<
   if (signal === undefined) return promise;
   return new Promise((resolve, reject) => {
     const onAbort = (): void => reject(signal.reason as Error);
+    if (signal.aborted) onAbort();
     signal.addEventListener("abort", onAbort, { once: true });
     promise.finally(() => signal.removeEventListener("abort", onAbort)).then(resolve, reject);
   });

@@ -132,7 +132,7 @@ export class QueueClaims {
     for (;;) {
       try {
         signal.throwIfAborted();
-        const found = isUnknown ? await this.#find(client, path, mark) : undefined;
+        const found = isUnknown ? await this.#find(client, path, mark, signal) : undefined;
         return found ?? (await client.create(path, mark, { ephemeral: true, signal }));
       } catch (error) {
         if (hasCode(error, "UNKNOWN")) isUnknown = true;
@@ -146,9 +146,14 @@ export class QueueClaims {
   }
 
   /** Finds this client's own claim. The read is ordered after the create. */
-  async #find(client: RecipeClient, path: string, mark: string): Promise<MadeNode | undefined> {
+  async #find(
+    client: RecipeClient,
+    path: string,
+    mark: string,
+    signal?: AbortSignal,
+  ): Promise<MadeNode | undefined> {
     try {
-      const { text, stat, receipt } = await client.get(path, { consistency: "strict" });
+      const { text, stat, receipt } = await client.get(path, { consistency: "strict", signal });
       return text === mark ? { path, stat, receipt } : undefined;
     } catch (error) {
       if (hasCode(error, "NO_NODE")) return undefined;

@@ -231,12 +231,12 @@ test("closing the client ends its wait at a double barrier", async () => {
   expect(await runtime.until(entering)).toBe(closed().code);
 });
 
-test("leaving ends at its deadline, even if the visitor's znode cannot be deleted", async () => {
+test.each(["delete", "children"] as const)("leaving ends on time if %s hangs", async (first) => {
   const scene = await recipeScene(1);
   const { fleet, path } = scene;
   const visit = await fleet.runtime.until(clientOf(scene, 0).doubleBarrier(path, 1).enter());
   for (const server of fleet.select(isGlobal)) {
-    server.script = (request) => (request.delete === undefined ? undefined : "drop");
+    server.script = (request) => ((request[first] ?? request.delete) ? "drop" : undefined);
   }
   const startMs = fleet.runtime.nowMs();
   expect(await fleet.runtime.until(codeOf(visit.leave({ deadlineMs: 400 })))).toBe("DEADLINE");

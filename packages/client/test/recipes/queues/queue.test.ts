@@ -413,3 +413,19 @@ test("the end of the client ends its waiting", async () => {
   await fleet.runtime.run(60_000);
   expect(fleet.runtime.pending).toBe(0);
 });
+
+test("a take ends at its deadline while it looks for a claim whose answer was lost", async () => {
+  const scene = await recipeScene(1);
+  const { fleet, path } = scene;
+  const client = clientOf(scene, 0);
+  await offerAll(scene, client, path, ["a"]);
+  for (const server of fleet.select(isGlobal)) {
+    server.script = ({ create, get }) => {
+      return (create ?? get)?.path.endsWith("/claim") === true ? "drop" : undefined;
+    };
+  }
+  const startMs = fleet.runtime.nowMs();
+  const taking = client.queue(path).take({ deadlineMs: 20_000 });
+  expect(await fleet.runtime.until(codeOf(taking))).toBe("DEADLINE");
+  expect(fleet.runtime.nowMs() - startMs).toBe(20_000);
+});
