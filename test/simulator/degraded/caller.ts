@@ -21,6 +21,8 @@ const passing: ReadonlySet<string> = new Set([
 ]);
 /** A write outlasts the time that its region needs to notice a partition only with the longest. */
 const deadlinesMs = [3_000, 3_000, 8_000];
+/** The manual's time for which a client tries a cluster, before it refuses calls at once. */
+const triedMs = 5_000;
 /** How long after the faults a call may still fail, or show an old state. */
 const recoveryMs = 30_000;
 
@@ -31,6 +33,8 @@ export class Caller {
   /** Number of writes to the trial's zone that the process has sent. */
   sentWrites = 0;
   readonly #faults: Faults;
+  /** How long the calls of this caller have waited for a cut-off home. */
+  #waitedMs = 0;
 
   constructor(process: ClientProcess, trial: Trial, faults: Faults) {
     this.process = process;
@@ -69,7 +73,9 @@ export class Caller {
     const tookMs = world.nowMs - fromMs;
     const text = `${this.name} ${root} ${what}: ${told} after ${tookMs.toFixed(0)} ms`;
     world.tell(text);
-    if (ended.kind === "unknown" && sentWrites === this.sentWrites && use !== undefined) {
+    // A process that resumes may queue a write on a stream before it hears that this has ended.
+    const isUnsent = sentWrites === this.sentWrites && runtime.hasRunFor(1);
+    if (ended.kind === "unknown" && isUnsent && use !== undefined) {
       world.report(`UNKNOWN although nothing was sent (${use})`, text);
     }
     if (tookMs - (runtime.stoppedMs - stoppedMs) > deadlineMs + 50 && use !== undefined) {
@@ -81,6 +87,13 @@ export class Caller {
     const isProvisional = ended.kind === "ok" ? receiptIn(ended.value)?.provisional : undefined;
     if (use !== undefined) this.#judge(use, { ended, tookMs, isProvisional }, answers, text);
     return ended;
+  }
+
+  /** Whether the only fault that has hit this application since `fromMs` is a cut-off edge. */
+  hasLostOnlyEdge(fromMs: number): boolean {
+    const { process, trial } = this;
+    const standing = this.#faults.standingOf(process, trial, fromMs, process.nowMs());
+    return standing === "healthy" && this.#faults.hasLostEdge(process, fromMs);
   }
 
   /** Gives a deadline to a call that takes none. */
@@ -140,7 +153,10 @@ export class Caller {
     };
     const isOverdue = isRefused && tookMs > atOnceMs && during(atOnceMs) === "cut off";
     const standing = isOverdue ? "cut off" : during(tookMs);
-    if (standing === "unclear") return;
+    // No node reports that another region's cluster is out of reach, so the client must try it.
+    const isTrying = rules.consistency === "regional" && this.#waitedMs < triedMs;
+    if (standing !== "healthy" && ended.kind !== "ok") this.#waitedMs += tookMs;
+    if (standing === "unclear" || (isOverdue && isTrying)) return;
     const isCutOff = standing === "cut off";
     const behaviour = behaviourOf(use, rules, isCutOff);
     const mayAnswer = behaviour.kind !== "refused" && behaviour.kind !== "waits";

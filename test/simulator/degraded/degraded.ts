@@ -10,13 +10,21 @@ import { Caller } from "./caller.ts";
 import { allCells } from "./cells.ts";
 import { Faults } from "./faults.ts";
 import { planOf, workloads } from "./plan.ts";
+import { readWorkloads } from "./read-work.ts";
 import type { Trial } from "./trial.ts";
 import type { Work, Workload } from "./work.ts";
 import { sessionMsMax, World, worldRegions } from "./world.ts";
 
 /** The longest virtual time for a phase of a run. */
 const phaseMs = 120_000;
-const faults = ["lost requests", "lost answers", "lost both", "stopped client", "move"];
+const faults = [
+  "lost requests",
+  "lost answers",
+  "lost both",
+  "stopped client",
+  "move",
+  "cut-off edge",
+];
 
 /** Applications use every operation and recipe in every kind of zone, while a region is cut off. */
 export const degraded: Scenario = {
@@ -29,6 +37,8 @@ export const degraded: Scenario = {
     ...Object.fromEntries(faults.map((fault) => [`fault: ${fault}`, 0.05])),
     "expired sessions": 0.5,
     "reads at edges": 0.02,
+    "reads beside a cut-off edge": 0.01,
+    "unmet token: STALE": 0.01,
     "settled: COMMITTED": 0.02,
   },
 };
@@ -52,8 +62,8 @@ class Run {
     const chance = randomOf(seed ^ 0xde9);
     this.#chance = chance;
     const plan = planOf(seed, chance);
-    const readsAtEdges = plan.some(({ workload }) => workload.uses.includes("weak-read"));
-    const world = new World(seed, chance, chance() < (readsAtEdges ? 0.7 : 0.2), trace);
+    const readsAtEdges = plan.some(({ workload }) => readWorkloads.includes(workload));
+    const world = new World(seed, chance, chance() < (readsAtEdges ? 0.6 : 0.1), trace);
     this.#world = world;
     this.#faults = new Faults(world, chance);
     this.#running = plan.map(({ workload, rules }, place) => {

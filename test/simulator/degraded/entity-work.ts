@@ -16,7 +16,12 @@ export const entityWorkloads: readonly Workload[] = [
     suits: (rules) => rules.consistency === "strict" && takesAnyValue(rules),
     begin: (trial) => new Entities(trial),
   },
-  { name: "sealed-zone", uses: [], suits: takesAnyValue, begin: (trial) => new Secrets(trial) },
+  {
+    name: "sealed-zone",
+    uses: [],
+    suits: (rules) => rules.consistency !== "eventual" && takesAnyValue(rules),
+    begin: (trial) => new Secrets(trial),
+  },
 ];
 
 function takesAnyValue({ conflict }: ZoneRules): boolean {
@@ -41,17 +46,24 @@ class Entities implements Work {
   async step(caller: Caller): Promise<void> {
     const { client, chance, process } = caller;
     const homes = client.homes(this.#path);
-    if (chance() < 0.25) {
+    if (chance() < 0.35) {
       const [id, to] = [oneOf(chance, worldRegions), oneOf(chance, worldRegions)];
       await caller.call(undefined, `move ${id} to ${to}`, (o) => homes.move(id, to, o));
       return;
     }
     const [id, value] = [process.region, process.nextValue()];
+    const read = await caller.call(undefined, "get", (options) => {
+      return homes.at(id).get("", { ...options, consistency: "strict" });
+    });
+    const possible = this.#possible.get(id) ?? [""];
+    if (read.kind === "ok") {
+      const { text } = read.value;
+      must(possible.includes(text), () => `${id} has "${text}", not ${possible.join(" or ")}`);
+    }
     const { kind } = await caller.call(undefined, `set ${value}`, (options) => {
       return homes.at(id).set("", value, options);
     });
-    const before = kind === "ok" ? [] : (this.#possible.get(id) ?? [""]);
-    if (kind !== "failed") this.#possible.set(id, [...before, value]);
+    if (kind !== "failed") this.#possible.set(id, kind === "ok" ? [value] : [...possible, value]);
   }
 
   async audit(callers: readonly Caller[]): Promise<void> {
@@ -84,7 +96,7 @@ class Secrets implements Work {
 
   async step(caller: Caller): Promise<void> {
     const { client, process } = caller;
-    const zone = `${this.#trial.root}/${Math.floor(process.nowMs() / 5_000)}`;
+    const zone = `${this.#trial.root}/${Math.floor(process.nowMs() / 1_000)}`;
     const opened = await caller.call(
       undefined,
       `open ${zone}`,

@@ -18,6 +18,7 @@ export class Faults {
   readonly #chance: Chance;
   #cutAtMs = Infinity;
   #joinedAtMs = Infinity;
+  #lostEdge: { readonly region: string; readonly atMs: number } | undefined;
   /** When a process or a zone was first hit by a fault other than the partition. */
   readonly #disturbedAtMs = new Map<ClientProcess | Trial, number>();
 
@@ -36,6 +37,9 @@ export class Faults {
     const sometime = (): number => atMs + between(chance, -500, forMs);
     const deeds = [...this.#partition(atMs, forMs)];
     if (chance() < 0.4) deeds.push(...this.#lostClient(sometime()));
+    if (this.#world.tiers.edgeNames.length > 0 && chance() < 0.5) {
+      deeds.push(...this.#edgeCut(atMs, forMs));
+    }
     for (const trial of trials.filter(({ home }) => home !== undefined)) {
       if (chance() < 0.3) deeds.push(this.#move(trial, operator, sometime()));
     }
@@ -51,6 +55,29 @@ export class Faults {
     if (!isApart || toMs < this.#cutAtMs) return "healthy";
     const isKnown = fromMs >= this.#cutAtMs + knownAfterMs && toMs < this.#joinedAtMs;
     return isKnown ? "cut off" : "unclear";
+  }
+
+  /** Whether the edge of a process's region was cut off at or before a time. */
+  hasLostEdge({ region }: ClientProcess, atMs: number): boolean {
+    return this.#lostEdge?.region === region && this.#lostEdge.atMs <= atMs;
+  }
+
+  /** Outside the partition, an edge loses all clusters, while the applications still reach it. */
+  #edgeCut(atMs: number, forMs: number): readonly Deed[] {
+    const { tiers, counter } = this.#world;
+    const edges = tiers.edgeNames.filter((name) => tiers.regionOf(name) !== this.region);
+    const edge = oneOf(this.#chance, edges);
+    const members = [...tiers.groups.values()].flatMap(({ names }) => names);
+    const cut = (): void => {
+      tiers.scene.link([edge], members, { cut: true });
+      this.#lostEdge = { region: tiers.regionOf(edge), atMs };
+      counter.count("fault: cut-off edge");
+    };
+    const join = (): void => tiers.scene.link([edge], members, { cut: false });
+    return [
+      { atMs, text: `${edge} is cut off`, run: cut },
+      { atMs: atMs + forMs, text: `${edge} is joined again`, run: join },
+    ];
   }
 
   /** A cut in one direction swallows what travels that way, until the connections break. */

@@ -1,4 +1,4 @@
-import { FencedNode } from "@meridian/client";
+import { FencedNode, MeridianError, type WaitOptions } from "@meridian/client";
 import type { Use } from "@meridian/zones";
 import type { ClientProcess } from "../platform/client-process.ts";
 import { must } from "../platform/failure.ts";
@@ -34,10 +34,11 @@ class Holders implements Work {
 
   constructor({ world, root }: Trial, use: Use, task: Task) {
     const wait: Waiting = async (process, _, run) => {
+      const granted = async (options: WaitOptions) => (await run(options)) ?? notGranted();
       // Another client may hold the resource for longer than this one waits.
-      const ended = await this.#callers.get(process)?.call(use, task, run, ["DEADLINE"]);
+      const ended = await this.#callers.get(process)?.call(use, task, granted, ["DEADLINE"]);
       if (ended?.kind !== "ok") return undefined;
-      if (ended.value !== undefined) this.#granted.add(process);
+      this.#granted.add(process);
       return ended.value;
     };
     this.#coordination = new Coordination(world.counter, [root], wait);
@@ -59,9 +60,15 @@ class Holders implements Work {
         return this.#granted.size === callers.length ? undefined : "not all get their turn";
       });
     });
+    await Promise.allSettled(turns);
     await Promise.all(turns);
     this.#coordination.check();
   }
+}
+
+/** `tryAcquire` returns undefined where the other calls time out. */
+function notGranted(): never {
+  throw new MeridianError("DEADLINE", "nothing was granted");
 }
 
 /** Each application raises and lifts a barrier of its own, and waits at those of the others. */

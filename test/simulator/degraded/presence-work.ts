@@ -1,5 +1,6 @@
 import type { ReadOptions, WaitOptions } from "@meridian/client";
-import type { Use } from "@meridian/zones";
+import { behaviourOf, type Use } from "@meridian/zones";
+import { must } from "../platform/failure.ts";
 import type { Caller } from "./caller.ts";
 import type { Work, Workload } from "./work.ts";
 
@@ -57,6 +58,7 @@ const persistentNodes: Roster = {
     return { update: (text, how) => node.setData(text, how), leave: () => node.close() };
   },
   async list(caller, options) {
+    if (!(await caller.client.exists(pathOf(caller), options)).exists) return [];
     const list = await caller.client.children(pathOf(caller), { ...options, withData: true });
     return list.children.map(({ name, data }) => [name, Buffer.from(data ?? "").toString()]);
   },
@@ -67,6 +69,13 @@ export const presenceWorkloads: readonly Workload[] = [
   listed("membership", membership),
   listed("discovery", discovery),
   listed("persistent-node", persistentNodes),
+  {
+    name: "health-ttl",
+    uses: [],
+    suits: (rules) =>
+      behaviourOf("discovery", rules, false).kind === "exact" && !rules.isProvisional,
+    begin: () => new HungInstance(),
+  },
 ];
 
 function listed(use: Use, roster: Roster): Workload {
@@ -112,6 +121,28 @@ class Presence implements Work {
         return textOf(list) === due ? undefined : `the list has ${textOf(list)} instead of ${due}`;
       });
     }
+  }
+}
+
+/** The servers end the health TTL of an instance whose process hangs, long before its session. */
+class HungInstance implements Work {
+  async prepare(caller: Caller): Promise<void> {
+    const { world, root } = caller.trial;
+    const name = `hung-${root.slice(1)}`;
+    const { client, runtime } = await world.connect(name, caller.client.region, 600_000);
+    const instance = { service: "web", address: "host", port: 80, healthTtlMs: 2_000 };
+    await client.discovery(pathOf(caller)).register(instance);
+    runtime.stop(600_000);
+  }
+
+  step(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  async audit([caller]: readonly Caller[]): Promise<void> {
+    await caller?.process.runtime.pause(2_000);
+    const found = await caller?.surely((options) => discovery.list(caller, options));
+    must(found?.length === 0, () => "an instance that hangs is still found");
   }
 }
 

@@ -1,4 +1,10 @@
-import { type Meridian, MeridianError, type ReadConsistency } from "@meridian/client";
+import {
+  type Meridian,
+  MeridianError,
+  type NodeValue,
+  type ReadConsistency,
+  type ReadOptions,
+} from "@meridian/client";
 import { must } from "../platform/failure.ts";
 import { oneOf } from "../platform/shape.ts";
 import type { Caller } from "./caller.ts";
@@ -39,6 +45,7 @@ export const readWorkloads: readonly Workload[] = [
   ...Object.entries(views).map(([name, open]): Workload => {
     return { name, uses: ["watch"], begin: (trial) => new Views(trial, open) };
   }),
+  { name: "causal-token", uses: [], begin: (trial) => new TokenReads(trial) },
   { name: "near-cache", uses: ["weak-read"], begin: (trial) => new CachedReads(trial) },
 ];
 
@@ -127,23 +134,41 @@ abstract class Tallies implements Work {
   }
 }
 
+/** A read that takes longer than this has waited for something. */
+const slowMs = 1_000;
+
+type Found = Pick<NodeValue, "text" | "receipt">;
+
 /** A strict read shows every final write, and any read shows those of its own client. */
 class Reads extends Tallies {
   protected readonly levels: readonly ReadConsistency[] = ["strict", "regional", "eventual"];
+  /** The applications that have waited for a cut-off edge, and so know that it is behind. */
+  readonly #delayed = new Set<Caller>();
 
   async step(caller: Caller): Promise<void> {
     if (caller.chance() < 0.3) await this.write(caller);
     for (const consistency of this.levels) await this.#read(caller, consistency);
   }
 
+  /** Reads a znode by itself, or in the list of its parent. */
+  async #fetch(caller: Caller, path: string, options: ReadOptions): Promise<Found> {
+    const { client, chance } = caller;
+    if (chance() < 0.7) return await client.get(path, options);
+    const { root } = this.trial;
+    const { children, receipt } = await client.children(root, { ...options, withData: true });
+    const { data = "" } = children.find(({ name }) => `${root}/${name}` === path) ?? {};
+    return { text: Buffer.from(data).toString(), receipt };
+  }
+
   async #read(caller: Caller, consistency: ReadConsistency): Promise<void> {
     const path = oneOf(caller.chance, this.paths);
     const isStrict = consistency === "strict";
     const least = isStrict || path === this.ownPath(caller) ? this.tallyOf(path).final : 0;
+    const fromMs = caller.process.nowMs();
     const ended = await caller.call(
       isStrict ? "strict-read" : "weak-read",
       `${consistency} get ${path}`,
-      (options) => caller.client.get(path, { ...options, consistency }),
+      (options) => this.#fetch(caller, path, { ...options, consistency }),
       // The client may have seen more than the replicas that it can reach.
       isStrict ? [] : ["STALE"],
     );
@@ -151,10 +176,36 @@ class Reads extends Tallies {
     const { text, receipt } = ended.value;
     if (receipt.servedBy.tier === "edge") this.trial.world.counter.count("reads at edges");
     this.check(caller, path, text, least);
+    if (consistency !== "eventual" || !caller.hasLostOnlyEdge(fromMs)) return;
+    this.trial.world.counter.count("reads beside a cut-off edge");
+    const isSlow = caller.process.nowMs() - fromMs > slowMs;
+    must(!isSlow || !this.#delayed.has(caller), () => `${caller.name} waits for its edge again`);
+    if (isSlow) this.#delayed.add(caller);
   }
 }
 
-/** The same for eventual reads that a near cache answers. */
+/** A read with another application's causal token shows that one's writes, or is STALE. */
+class TokenReads extends Tallies {
+  async step(caller: Caller): Promise<void> {
+    await this.write(caller);
+    const writer = oneOf(caller.chance, this.trial.world.processes);
+    const path = `${this.trial.root}/${writer.region}`;
+    const { final } = this.tallyOf(path);
+    // A sibling keeps the token from holding up the application's other reads.
+    await using reader = caller.client.sibling({ token: writer.client.token });
+    const consistency = oneOf(caller.chance, ["regional", "eventual"] as const);
+    const ended = await caller.call(
+      "weak-read",
+      `${consistency} get ${path} with a token`,
+      (options) => reader.get(path, { ...options, consistency }),
+      ["STALE"],
+    );
+    if (ended.kind === "ok") this.check(caller, path, ended.value.text, final);
+    else if (ended.kind === "failed") this.trial.world.counter.count(`unmet token: ${ended.code}`);
+  }
+}
+
+/** An eventual read shows the writes of its client, also if a near cache answers it. */
 class CachedReads extends Reads {
   protected override readonly levels: readonly ReadConsistency[] = ["eventual"];
   readonly #cached = new Set<Caller>();
