@@ -19,7 +19,6 @@ test.each(["deadline", "signal"])(
     const options = limit === "signal" ? { signal: stop.signal } : { deadlineMs: 3_000 };
     const unknown: string[] = [];
     for (const [name, call] of Object.entries(calls)) {
-      if (name.startsWith("counter.")) continue;
       const calling = async (): Promise<unknown> => await call(options);
       void codeOf(calling()).then((code) => code === "UNKNOWN" && unknown.push(name));
     }
