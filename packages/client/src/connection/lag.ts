@@ -2,10 +2,18 @@ import { Consistency, type MeridianError } from "@meridian/wire";
 import type { Runtime } from "../runtime.ts";
 import type { PendingRequest, Submission } from "./pending-request.ts";
 
+/**
+ * Maximum wait for any routing step but the last. A new mirror may take a long time to reach the
+ * caller's position, and the next step's destination is fresher.
+ */
+export const stepMsMax = 2_000;
 /** How long the node holds each probe. */
 const probeMs = 2_000;
 /** The probes end once no read has needed their result for this long. */
 const wantedForMs = 60_000;
+
+/** A read, and the positions that it has waited for. */
+export type Waiter = Pick<PendingRequest, "request" | "awaited">;
 
 /** A read that the node could not serve, because it had not reached the client's token. */
 interface Gap {
@@ -33,7 +41,7 @@ export class Lag {
   }
 
   /** Records that a read has waited for its `awaited` positions until its deadline. */
-  note(read: PendingRequest, error: MeridianError): void {
+  note(read: Waiter, error: MeridianError): void {
     const clusters = (read.awaited ?? []).map(({ cluster }) => cluster);
     if (this.#gapIn(clusters) !== undefined) return;
     const gap = { clusters, error, wantedUntilMs: this.#runtime.nowMs() + wantedForMs };
@@ -45,6 +53,11 @@ export class Lag {
   refusal({ isFinal, isForThisNode, request, origins }: Submission): MeridianError | undefined {
     if (isFinal || isForThisNode === true || request.consistency === Consistency.STRICT)
       return undefined;
+    return this.errorFor(origins);
+  }
+
+  /** The error of an earlier read, if a request for these clusters would wait as that did. */
+  errorFor(origins: readonly string[]): MeridianError | undefined {
     const gap = this.#gapIn(origins);
     if (gap !== undefined) gap.wantedUntilMs = this.#runtime.nowMs() + wantedForMs;
     return gap?.error;
@@ -57,7 +70,7 @@ export class Lag {
     return undefined;
   }
 
-  #probe(gap: Gap, read: PendingRequest): void {
+  #probe(gap: Gap, read: Waiter): void {
     const deadlineAtMs = this.#runtime.nowMs() + probeMs;
     this.#submit({
       request: { ...read.request, after: [] },

@@ -11,7 +11,7 @@ import { CircuitBreaker } from "./circuit-breaker.ts";
 import { Connector } from "./connector.ts";
 import type { DeadlineTimer } from "./deadline-timer.ts";
 import { Deadlines } from "./deadlines.ts";
-import { Lag } from "./lag.ts";
+import { Lag, type Waiter } from "./lag.ts";
 import type { NodeStream } from "./node-stream.ts";
 import { largeBytesMin, Outbox } from "./outbox.ts";
 import { PendingRequest, type Submission } from "./pending-request.ts";
@@ -148,10 +148,7 @@ export class Pipeline {
       giveUp: (pending, error) => this.#giveUp(pending, error),
       workedAtMs: () => this.#workedAtMs,
       submit: (submission) => this.submit(submission),
-      onBehind: (read, error) => {
-        this.#lag ??= new Lag(runtime, (probe) => this.submit(probe));
-        this.#lag.note(read, error);
-      },
+      onBehind: (read, error) => this.noteBehind(read, error),
       pump: () => this.#pump(),
     }).timer;
   }
@@ -277,6 +274,17 @@ export class Pipeline {
   /** Abandons the stream, because its node is not responding. */
   reconnect(): void {
     this.#connector.leave(this.#unavailable("no node is responding"));
+  }
+
+  /** Records that the node has not reached the token in time; see `Lag`. */
+  noteBehind(read: Waiter, error: MeridianError): void {
+    this.#lag ??= new Lag(this.#context.runtime, (probe) => this.submit(probe));
+    this.#lag.note(read, error);
+  }
+
+  /** Whether the node is known to be behind the token in these clusters. */
+  isBehind(origins: readonly string[]): boolean {
+    return this.#lag?.errorFor(origins) !== undefined;
   }
 
   /** Starts a watch. The watch resumes on each new stream until it is unsubscribed or refused. */

@@ -10,6 +10,7 @@ import {
 } from "@meridian/routing";
 import { invalidArgument, MeridianError, Tier } from "@meridian/wire";
 import type { ZonePolicy } from "@meridian/zones";
+import { stepMsMax } from "../connection/lag.ts";
 import type { Settle } from "../connection/pending-request.ts";
 import { consistencyNumber, stalenessBound } from "../operations/receipt.ts";
 import type { DraftRequest } from "../operations/request.ts";
@@ -33,11 +34,6 @@ const repeatsMax = 3;
  */
 const disagreementMinMs = 50;
 const disagreementMaxMs = 1_000;
-/**
- * Maximum wait for any routing step but the last. A new mirror may take a long time to reach the
- * caller's position, and the next step's destination is fresher.
- */
-const stepMsMax = 2_000;
 
 /** Lists the destinations of a read under the current policy of its path. */
 type ReadPlan = (policy: ZonePolicy) => readonly Step[];

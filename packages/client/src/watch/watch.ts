@@ -23,6 +23,7 @@ import {
 } from "@meridian/wire";
 import { type Position, PositionMap } from "../causality/position.ts";
 import { encodeWatchToken, type Overhang } from "../causality/token.ts";
+import { stepMsMax } from "../connection/lag.ts";
 import type { NodeStream } from "../connection/node-stream.ts";
 import type { Pipeline } from "../connection/pipeline.ts";
 import { closed } from "../connection/request-error.ts";
@@ -227,6 +228,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   #directory: Directory;
   #step = -1;
   #pipeline: Pipeline | undefined;
+  /** The positions that the node must reach soon, or else the watch starts elsewhere. */
+  #awaited: readonly Position[] = [];
   /** The destinations that have lacked the watch's history or zones since it last progressed. */
   #ruledOut: readonly (string | undefined)[] = [];
   /** The next attempt after a refusal, and the return from a fallback. */
@@ -385,8 +388,15 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
       this.#end(new MeridianError("REGION_UNAVAILABLE", `no region holds ${this.path}`));
       return;
     }
-    this.#pipeline = this.#context.pipeline(step);
-    this.#pipeline.subscribe(this.#subscription);
+    const pipeline = this.#context.pipeline(step);
+    if (this.#maySkip && pipeline.isBehind(this.#context.origins)) return this.#subscribe();
+    this.#pipeline = pipeline;
+    pipeline.subscribe(this.#subscription);
+  }
+
+  /** Whether the watch has yet to start, and has a further destination that is fresher. */
+  get #maySkip(): boolean {
+    return this.#reached.size === 0 && this.#step < this.#steps.length - 1;
   }
 
   #draft(stream: NodeStream): DraftRequest {
@@ -399,6 +409,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     if (from.length === 0) {
       request.after = this.#context.token.missing(this.#context.origins, stream.shown);
     }
+    this.#awaited = this.#maySkip ? request.after : [];
+    if (this.#awaited.length > 0) request.deadlineMs = stepMsMax;
     return request;
   }
 
@@ -520,6 +532,10 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
 
   #onRefused(error: MeridianError): void {
     if (this.#isOver) return;
+    if (error.code === "STALE" && !this.#isRunning && this.#awaited.length > 0) {
+      const request = { ...existsDraft(this.path), consistency: consistencyNumber("eventual") };
+      this.#pipeline?.noteBehind({ request, awaited: this.#awaited }, error);
+    }
     this.#pipeline = undefined;
     this.#return?.cancel();
     const step = this.#steps[this.#step];
