@@ -18,6 +18,7 @@ const names: Readonly<Record<Use, string>> = {
   election: "election",
   semaphore: "semaphore",
   barrier: "barrier",
+  "double-barrier": "double barrier",
   queue: "queue",
   "persistent-node": "persistent znode",
   membership: "membership",

@@ -9,8 +9,8 @@ import type { ZonePolicy } from "./ownership.ts";
 export type Use =
   | ("strict-read" | "weak-read" | "watch" | "write" | "owned-znode")
   | ("counter-add" | "counter-set" | "set" | "map")
-  | ("lock" | "election" | "semaphore" | "barrier" | "queue" | "fenced-node")
-  | ("persistent-node" | "membership" | "discovery");
+  | ("lock" | "election" | "semaphore" | "barrier" | "double-barrier" | "queue")
+  | ("fenced-node" | "persistent-node" | "membership" | "discovery");
 
 /** A kind of zone. `provisional` is a strict zone with `degraded: provisional`. */
 export type ZoneKind = "strict" | "provisional" | "regional" | "eventual";
@@ -121,6 +121,10 @@ const setCounter: Row = (zone, conflict, isCutOff) => {
   return added.kind === "provisional" ? unreachable(zone) : added;
 };
 
+/** A fenced znode reads its token before it stores one, so an outage shows before the policy. */
+const fenced: Row = (zone, conflict, isCutOff) =>
+  (isCutOff ? atHome : besides(atHome, "set", "map"))(zone, conflict, isCutOff);
+
 const rows: Readonly<Record<Use, Row>> = {
   "strict-read": atHome,
   "weak-read": () => stale,
@@ -135,11 +139,12 @@ const rows: Readonly<Record<Use, Row>> = {
   election: owning(waiting),
   semaphore: besides(waiting, ...types),
   barrier: waiting,
-  queue: waiting,
+  "double-barrier": besides(waiting, "set", "map"),
+  queue: besides(waiting, ...types),
   "persistent-node": waiting,
   membership: waiting,
   discovery: besides(waiting, "counter", "set"),
-  "fenced-node": atHome,
+  "fenced-node": fenced,
 };
 
 /** The rows of the table, in order. */

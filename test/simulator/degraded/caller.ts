@@ -1,9 +1,9 @@
-import { type Meridian, MeridianError, type Receipt } from "@meridian/client";
+import { type Meridian, MeridianError } from "@meridian/client";
 import { behaviourOf, type Use } from "@meridian/zones";
 import type { ClientProcess, Ended } from "../platform/client-process.ts";
 import { BrokenPromise } from "../platform/failure.ts";
-import { type Chance, oneOf } from "../platform/shape.ts";
-import { type Answered, atOnceMs, cellOf, differenceOf } from "./cells.ts";
+import type { Chance } from "../platform/shape.ts";
+import { type Answered, atOnceMs, cellOf, differenceOf, isProvisional } from "./cells.ts";
 import type { Faults } from "./faults.ts";
 import type { Trial } from "./trial.ts";
 
@@ -19,8 +19,10 @@ const passing: ReadonlySet<string> = new Set([
   "STALE",
   "UNKNOWN",
 ]);
-/** A write outlasts the time that its region needs to notice a partition only with the longest. */
-const deadlinesMs = [3_000, 3_000, 8_000];
+/** A call with the short deadline leaves time for others within the partition. */
+const shortMs = 3_000;
+/** A call with the long one outlasts the time that its region needs to notice the partition. */
+const longMs = 8_000;
 /** The manual's time for which a client tries a cluster, before it refuses calls at once. */
 const triedMs = 5_000;
 /** How long after the faults a call may still fail, or show an old state. */
@@ -66,7 +68,7 @@ export class Caller {
   ): Promise<Ended<T>> {
     const { world, root } = this.trial;
     const { runtime } = this.process;
-    const deadlineMs = oneOf(this.chance, deadlinesMs);
+    const deadlineMs = this.#faults.isAmidPartition || this.chance() < 0.5 ? shortMs : longMs;
     const [fromMs, stoppedMs, sentWrites] = [world.nowMs, runtime.stoppedMs, this.sentWrites];
     this.process.renew();
     const { ended, told } = await endOf(() => run({ deadlineMs }));
@@ -84,8 +86,7 @@ export class Caller {
     if (ended.kind === "failed" && ![...answers, ...this.#refusals(use)].includes(ended.code)) {
       if (!passing.has(ended.code)) world.report(`wrong error (${use ?? what})`, text);
     }
-    const isProvisional = ended.kind === "ok" ? receiptIn(ended.value)?.provisional : undefined;
-    if (use !== undefined) this.#judge(use, { ended, tookMs, isProvisional }, answers, text);
+    if (use !== undefined) this.#judge(use, { ended, tookMs }, answers, text);
     return ended;
   }
 
@@ -111,7 +112,7 @@ export class Caller {
     for (;;) {
       this.process.renew();
       try {
-        return await run({ deadlineMs: 3_000 });
+        return await run({ deadlineMs: shortMs });
       } catch (error) {
         const isPassing = error instanceof MeridianError && passing.has(error.code);
         if (!isPassing || this.process.nowMs() > untilMs) throw error;
@@ -171,15 +172,11 @@ export class Caller {
 async function endOf<T>(run: () => Promise<T>): Promise<{ ended: Ended<T>; told: string }> {
   try {
     const value = await run();
-    const told = receiptIn(value)?.provisional === true ? "provisional" : "ok";
+    const told = isProvisional(value) === true ? "provisional" : "ok";
     return { ended: { kind: "ok", value }, told };
   } catch (error) {
     if (!(error instanceof MeridianError)) throw error;
     const { code, message: told } = error;
     return { ended: code === "UNKNOWN" ? { kind: "unknown" } : { kind: "failed", code }, told };
   }
-}
-
-function receiptIn(result: unknown): Receipt | undefined {
-  return (result as { readonly receipt?: Receipt } | undefined)?.receipt;
 }

@@ -1,3 +1,4 @@
+import type { Done, Update } from "@meridian/client";
 import { conflictPolicies } from "@meridian/merge";
 import {
   type Behaviour,
@@ -43,13 +44,17 @@ export const atOnceMs = 2_500;
 export interface Answered {
   readonly ended: Ended<unknown>;
   readonly tookMs: number;
-  /** What the result's receipt says, or undefined if the result has none. */
-  readonly isProvisional: boolean | undefined;
+}
+
+/** What a result says about itself, in its receipt or as an update. Undefined if it has neither. */
+export function isProvisional(result: unknown): boolean | undefined {
+  const { receipt, kind } = (result ?? {}) as Partial<Done & Update>;
+  return kind === undefined ? receipt?.provisional : kind === "provisional";
 }
 
 /** Says how an answer differs from its cell, or returns undefined if it agrees. */
 export function differenceOf(behaviour: Behaviour, answered: Answered): string | undefined {
-  const { ended, tookMs, isProvisional } = answered;
+  const { ended, tookMs } = answered;
   if (behaviour.kind === "waits") return ended.kind === "ok" ? "succeeds" : undefined;
   if (ended.kind === "unknown") return "ends as UNKNOWN";
   if (behaviour.kind === "refused") {
@@ -58,8 +63,16 @@ export function differenceOf(behaviour: Behaviour, answered: Answered): string |
     return tookMs > atOnceMs ? "is refused late" : undefined;
   }
   if (ended.kind === "failed") return `fails with ${ended.code}`;
+  return misstatementOf(behaviour, ended.value);
+}
+
+/** Says how the result of a successful call describes itself wrongly, if it does. */
+function misstatementOf(behaviour: Behaviour, result: unknown): string | undefined {
+  const { kind = behaviour.kind } = (result ?? {}) as Partial<Update>;
+  if (kind !== behaviour.kind) return `is called ${kind}`;
+  const isCalledSo = isProvisional(result);
   // A stale read may show its region's provisional writes, or not.
-  if (isProvisional === undefined || behaviour.kind === "stale") return undefined;
-  if (isProvisional === (behaviour.kind === "provisional")) return undefined;
-  return isProvisional ? "is provisional" : "is not called provisional";
+  if (isCalledSo === undefined || behaviour.kind === "stale") return undefined;
+  if (isCalledSo === (behaviour.kind === "provisional")) return undefined;
+  return isCalledSo ? "is provisional" : "is not called provisional";
 }

@@ -37,7 +37,9 @@ class Unions implements Work {
 
   async step(caller: Caller): Promise<void> {
     const siblings = caller.client.siblings(this.#path);
-    const read = await caller.call("weak-read", "siblings", (options) => siblings.get(options));
+    const read = await caller.call("weak-read", "siblings", (options) => siblings.get(options), [
+      "STALE",
+    ]);
     if (read.kind !== "ok") return;
     await caller.process.runtime.pause(caller.chance() * 200);
     const word = caller.process.nextValue();

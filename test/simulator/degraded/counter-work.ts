@@ -20,7 +20,7 @@ class CounterWork implements Work {
   readonly #trial: Trial;
   readonly #path: string;
   readonly #additions: { readonly caller: Caller; readonly ended: Ended<unknown> }[] = [];
-  /** The values that additions have returned as final. */
+  /** The values that exact updates have produced. */
   readonly #values = new Set<number>();
 
   constructor(trial: Trial) {
@@ -31,17 +31,23 @@ class CounterWork implements Work {
   async step(caller: Caller): Promise<void> {
     const counter = caller.client.counter(this.#path);
     const amount = amountOf(caller);
-    const ended = await caller.call("counter-add", "add", (o) => counter.add(amount, o));
+    const ended = await caller.call("counter-add", "add", (options) => {
+      return counter.add(amount, { ...options, withReceipt: true });
+    });
     this.#additions.push({ caller, ended });
+    if (ended.kind === "ok" && ended.value.kind === "exact") this.#reach(ended.value.value);
     if (caller.chance() < 0.5) return;
-    const expected = ended.kind === "ok" ? ended.value : 0;
+    const expected = ended.kind === "ok" ? ended.value.value : 0;
     const swap = await caller.call("counter-set", `swap ${expected}`, (options) => {
       return counter.compareAndSet(expected, expected + amount, options);
     });
     if (swap.kind !== "ok" || swap.value) this.#additions.push({ caller, ended: swap });
-    if (swap.kind !== "ok" || !swap.value) return;
-    must(!this.#values.has(expected), () => `two swaps have found ${expected}`);
-    this.#values.add(expected);
+    if (swap.kind === "ok" && swap.value) this.#reach(expected + amount);
+  }
+
+  #reach(value: number): void {
+    must(!this.#values.has(value), () => `two exact updates have made the counter ${value}`);
+    this.#values.add(value);
   }
 
   async audit(callers: readonly Caller[]): Promise<void> {

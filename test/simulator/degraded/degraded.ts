@@ -9,7 +9,7 @@ import type { Counts, Scenario, Trace } from "../scenario.ts";
 import { Caller } from "./caller.ts";
 import { allCells } from "./cells.ts";
 import { Faults } from "./faults.ts";
-import { planOf, workloads } from "./plan.ts";
+import { lapSeeds, planOf, workloads } from "./plan.ts";
 import { readWorkloads } from "./read-work.ts";
 import type { Trial } from "./trial.ts";
 import type { Work, Workload } from "./work.ts";
@@ -56,11 +56,13 @@ class Run {
   readonly #world: World;
   readonly #faults: Faults;
   readonly #running: readonly Running[];
+  readonly #isPlain: boolean;
   #isOver = false;
 
   constructor(seed: number, trace: Trace) {
     const chance = randomOf(seed ^ 0xde9);
     this.#chance = chance;
+    this.#isPlain = Math.floor(seed / lapSeeds) % 2 === 0;
     const plan = planOf(seed, chance);
     const readsAtEdges = plan.some(({ workload }) => readWorkloads.includes(workload));
     const world = new World(seed, chance, chance() < (readsAtEdges ? 0.6 : 0.1), trace);
@@ -84,7 +86,7 @@ class Run {
       return running.callers.map((caller) => this.#repeat(running, caller));
     });
     const trials = this.#running.map(({ trial }) => trial);
-    for (const deed of this.#faults.draw(trials, operator)) {
+    for (const deed of this.#faults.draw(trials, operator, this.#isPlain)) {
       await scene.run(deed.atMs - world.nowMs);
       world.tell(`fault: ${deed.text}`);
       await deed.run();
@@ -171,7 +173,8 @@ class Run {
     if (firstMs !== secondMs) {
       this.#world.report("second close returns early", `${name}: at ${secondMs}, not ${firstMs}`);
     }
-    const { timersMs } = runtime;
+    // A deferred callback runs before the process could exit.
+    const timersMs = runtime.timersMs.filter((delayMs) => delayMs > 0);
     if (timersMs.length > 0) {
       this.#world.report("timer after close", `${name} has timers of ${timersMs.join(", ")} ms`);
     }

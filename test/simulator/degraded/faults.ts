@@ -28,22 +28,31 @@ export class Faults {
     this.region = oneOf(chance, worldRegions.slice(1));
   }
 
-  /** Draws a partition, and perhaps further faults. The deeds are in the order of their times. */
-  draw(trials: readonly Trial[], operator: ClientProcess): readonly Deed[] {
+  /**
+   * Draws the deeds, in the order of their times. A plain run has a long partition, and no fault
+   * that hides a cell of the table.
+   */
+  draw(trials: readonly Trial[], operator: ClientProcess, isPlain: boolean): readonly Deed[] {
     const chance = this.#chance;
     const atMs = this.#world.nowMs + between(chance, 2_000, 3_000);
-    const isLong = chance() < 0.85;
+    const isLong = isPlain || chance() < 0.7;
     const forMs = isLong ? knownAfterMs + 6_500 : between(chance, 300, knownAfterMs);
     const sometime = (): number => atMs + between(chance, -500, forMs);
     const deeds = [...this.#partition(atMs, forMs)];
-    if (chance() < 0.4) deeds.push(...this.#lostClient(sometime()));
+    if (!isPlain && chance() < 0.7) deeds.push(...this.#lostClient(sometime()));
     if (this.#world.tiers.edgeNames.length > 0 && chance() < 0.5) {
       deeds.push(...this.#edgeCut(atMs, forMs));
     }
     for (const trial of trials.filter(({ home }) => home !== undefined)) {
-      if (chance() < 0.3) deeds.push(this.#move(trial, operator, sometime()));
+      if (!isPlain && chance() < 0.7) deeds.push(this.#move(trial, operator, sometime()));
     }
     return deeds.toSorted((a, b) => a.atMs - b.atMs);
+  }
+
+  /** Whether a partition is under way, and no longer in its first second. */
+  get isAmidPartition(): boolean {
+    const { nowMs } = this.#world;
+    return nowMs > this.#cutAtMs + 1_000 && nowMs < this.#joinedAtMs;
   }
 
   /** How a process stands to a zone throughout an interval. */

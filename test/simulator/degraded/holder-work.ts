@@ -16,7 +16,7 @@ export const holderWorkloads: readonly Workload[] = [
   coordinated("read-write-lock", "lock", "share"),
   coordinated("semaphore", "semaphore", "permit"),
   coordinated("election", "election", "lead"),
-  coordinated("double-barrier", "barrier", "meet"),
+  coordinated("double-barrier", "double-barrier", "meet"),
   { name: "barrier", uses: ["barrier"], begin: (trial) => new Barriers(trial) },
   { name: "fenced-node", uses: ["fenced-node"], begin: (trial) => new Fenced(trial) },
 ];

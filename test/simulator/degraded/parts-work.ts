@@ -1,15 +1,15 @@
-import type { JsonValue, Meridian, ReadOptions, WaitOptions } from "@meridian/client";
+import type { JsonValue, Meridian, ReadOptions, UpdateOptions } from "@meridian/client";
 import type { Ended } from "../platform/client-process.ts";
 import { oneOf } from "../platform/shape.ts";
-import type { Caller } from "./caller.ts";
+import type { Call, Caller } from "./caller.ts";
 import type { Trial } from "./trial.ts";
 import type { Work, Workload } from "./work.ts";
 import { fateOf, isApplied } from "./write-work.ts";
 
 /** A set or a map. A set's element is a key whose value is always 1. */
 interface Collection {
-  put(key: string, value: number, options: WaitOptions): Promise<unknown>;
-  remove(key: string, options: WaitOptions): Promise<unknown>;
+  put(key: string, value: number, options: UpdateOptions): Promise<unknown>;
+  remove(key: string, options: UpdateOptions): Promise<unknown>;
   read(options: ReadOptions): Promise<ReadonlyMap<JsonValue, JsonValue>>;
 }
 
@@ -66,11 +66,15 @@ class PartsWork implements Work {
     const next = this.#type === "set" ? 1 : own.length;
     const value = isNew || chance() < 0.4 ? next : undefined;
     const collection = this.#collectionOf(caller);
-    const ended = await caller.call(this.#type, `${key} = ${value}`, (options) => {
+    // A cut-off region cannot decide about a key if its mirror lacks what the client has seen.
+    const answers = this.#trial.rules.isProvisional && !isNew ? ["STALE", "DEADLINE"] : [];
+    const update: Call<unknown> = (limits) => {
+      const options = { ...limits, withReceipt: true };
       return value === undefined
         ? collection.remove(key, options)
         : collection.put(key, value, options);
-    });
+    };
+    const ended = await caller.call(this.#type, `${key} = ${value}`, update, answers);
     this.#updates.push({ caller, key, value, ended });
   }
 

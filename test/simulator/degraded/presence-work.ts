@@ -2,32 +2,37 @@ import type { ReadOptions, WaitOptions } from "@meridian/client";
 import { behaviourOf, type Use } from "@meridian/zones";
 import { must } from "../platform/failure.ts";
 import type { Caller } from "./caller.ts";
+import { numberIn, valueOf } from "./trial.ts";
 import type { Work, Workload } from "./work.ts";
 
 /** An entry that its client keeps in a list, across sessions. */
 interface Entry {
-  update(text: string, options: WaitOptions): Promise<void>;
+  update(number: string, options: WaitOptions): Promise<void>;
   leave(): Promise<void>;
 }
 
-/** A recipe that lists its clients' entries. Each entry begins with its name as its text. */
+/** A recipe that lists its clients' entries. An entry's first number is its name. */
 interface Roster {
   enter(caller: Caller, name: string, options: { readonly deadlineMs: number }): Promise<Entry>;
-  /** Each entry's name and text. */
+  /** Each entry's name and number. */
   list(caller: Caller, options: ReadOptions): Promise<readonly (readonly [string, string])[]>;
 }
 
 const pathOf = ({ trial }: Caller): string => `${trial.root}/list`;
+const dataOf = ({ trial }: Caller, number: string): string => valueOf(trial.rules, Number(number));
 
 const membership: Roster = {
   async enter(caller, name, options) {
     const group = caller.client.membership(pathOf(caller));
-    const own = await group.join({ ...options, name, data: name });
-    return { update: (text, how) => own.setData(text, how), leave: () => own.leave() };
+    const own = await group.join({ ...options, name, data: dataOf(caller, name) });
+    return {
+      update: (text, how) => own.setData(dataOf(caller, text), how),
+      leave: () => own.leave(),
+    };
   },
   async list(caller, options) {
     const members = await caller.client.membership(pathOf(caller)).members(options);
-    return members.map(({ name, text }) => [name, text]);
+    return members.map(({ name, text }) => [name, String(numberIn(text))]);
   },
 };
 
@@ -50,17 +55,23 @@ const discovery: Roster = {
 
 const persistentNodes: Roster = {
   async enter(caller, name, { deadlineMs }) {
-    const node = caller.client.persistentNode(`${pathOf(caller)}/${name}`, name);
+    const node = caller.client.persistentNode(`${pathOf(caller)}/${name}`, dataOf(caller, name));
     await caller.within(deadlineMs, node.ready).catch((error: unknown) => {
       void node.close();
       throw error;
     });
-    return { update: (text, how) => node.setData(text, how), leave: () => node.close() };
+    return {
+      update: (text, how) => node.setData(dataOf(caller, text), how),
+      leave: () => node.close(),
+    };
   },
   async list(caller, options) {
     if (!(await caller.client.exists(pathOf(caller), options)).exists) return [];
     const list = await caller.client.children(pathOf(caller), { ...options, withData: true });
-    return list.children.map(({ name, data }) => [name, Buffer.from(data ?? "").toString()]);
+    return list.children.map(({ name, data }) => [
+      name,
+      String(numberIn(Buffer.from(data ?? "").toString())),
+    ]);
   },
 };
 
@@ -86,6 +97,7 @@ class Presence implements Work {
   readonly #use: Use;
   readonly #roster: Roster;
   readonly #entries = new Map<string, { caller: Caller; entry: Entry; text: string }>();
+  #steps = 0;
 
   constructor(use: Use, roster: Roster) {
     this.#use = use;
@@ -93,7 +105,8 @@ class Presence implements Work {
   }
 
   async step(caller: Caller): Promise<void> {
-    const text = caller.process.nextValue();
+    this.#steps += 1;
+    const text = String(this.#steps);
     const [name, own] = [...this.#entries].findLast(([, it]) => it.caller === caller) ?? [];
     const draw = caller.chance();
     if (name === undefined || own === undefined || draw < 0.4) {

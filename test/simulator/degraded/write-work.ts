@@ -3,6 +3,7 @@ import type { Ended } from "../platform/client-process.ts";
 import { must } from "../platform/failure.ts";
 import { between, oneOf } from "../platform/shape.ts";
 import type { Caller } from "./caller.ts";
+import { isProvisional } from "./cells.ts";
 import { type Trial, valueOf } from "./trial.ts";
 import type { Work, Workload } from "./work.ts";
 
@@ -192,8 +193,8 @@ export function isApplied(fate: Fate | undefined): boolean {
 /** Waits until a write has settled. A result without `settled` is final. */
 export async function fateOf({ trial }: Caller, ended: Ended<unknown>): Promise<Fate> {
   if (ended.kind !== "ok") return ended.kind === "unknown" ? "UNKNOWN" : "refused";
-  const { receipt, settled } = (ended.value ?? {}) as Partial<Done>;
+  const { settled } = (ended.value ?? {}) as Partial<Done>;
   const state = (await settled) ?? "COMMITTED";
-  if (receipt?.provisional === true) trial.world.counter.count(`settled: ${state}`);
+  if (isProvisional(ended.value) === true) trial.world.counter.count(`settled: ${state}`);
   return state;
 }

@@ -126,14 +126,6 @@ export function makesEphemeral(request: IRequest): boolean {
   return request.multi.operations.some((part) => isEphemeral(part.create?.mode ?? 0));
 }
 
-/** Whether a write creates an ephemeral or a sequential node, which only its home can. */
-export function makesOwned(request: IRequest): boolean {
-  return (request.multi?.operations ?? [request]).some(({ create }) => {
-    const mode = create?.mode ?? CreateMode.PERSISTENT;
-    return isEphemeral(mode) || mode === CreateMode.PERSISTENT_SEQUENTIAL;
-  });
-}
-
 /** The parents of the ephemeral nodes that a request creates. */
 export function parentsOfEphemerals({ create, multi }: IRequest): readonly string[] {
   const created = create === undefined ? multi?.operations.map((part) => part.create) : [create];

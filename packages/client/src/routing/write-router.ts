@@ -2,7 +2,7 @@ import { mayResend, type Trail } from "@meridian/routing";
 import { MeridianError } from "@meridian/wire";
 import { mayHold, type ZonePolicy } from "@meridian/zones";
 import type { Settle } from "../connection/pending-request.ts";
-import { type DraftRequest, makesOwned, requestBytes } from "../operations/request.ts";
+import { type DraftRequest, requestBytes } from "../operations/request.ts";
 import { type Answer, multiError } from "../operations/result.ts";
 import type { EventualWrite, Failover } from "./failover.ts";
 import type { Attempted } from "./held-writes.ts";
@@ -98,10 +98,9 @@ export class WriteRouter {
     return this.#context.directory().zones.policyOf(path);
   }
 
-  /** A region never takes an ephemeral or sequential znode, and its refusal ends the wait early. */
-  #isOffered(policy: ZonePolicy, { request, options, either }: AskedWrite): boolean {
+  #isOffered(policy: ZonePolicy, { options, either }: AskedWrite): boolean {
     if (either !== undefined || policy.consistency !== "strict") return false;
-    if (options.atHomeOnly === true && !makesOwned(request)) return false;
+    if (options.atHomeOnly === true) return false;
     return mayHold(policy, this.#context.directory().region);
   }
 

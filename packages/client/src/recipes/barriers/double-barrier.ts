@@ -59,10 +59,10 @@ export class DoubleBarrier extends Recipe {
    */
   async enter(options: ContendOptions = {}): Promise<Visit> {
     checkOptions(options, optionNames.contend);
-    this.require("barrier");
+    this.require("double-barrier");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
-    const comer = new Contender(this.context, this.path);
+    const comer = new Contender(this.context, "double-barrier", this.path);
     const own = await comer.enter(options.data ?? "", signal);
     const stop = AbortSignal.any([signal, own.lost]);
     try {

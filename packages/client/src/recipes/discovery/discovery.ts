@@ -11,6 +11,7 @@ import { Recipe } from "../recipe.ts";
 import { CachedSubtree, type CachedSubtreeOptions } from "../subtree/cached-subtree.ts";
 import { hasCode } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
+import { requireUse } from "../waiting/zone-use.ts";
 import {
   decodeInstance,
   encodeInstance,
@@ -74,6 +75,7 @@ export class Discovery extends Recipe<RenewingContext> {
     checkOptions(options, optionNames.register);
     const { runtime } = this.context;
     const instance = this.#instanceOf(options);
+    requireUse(this.context, `${this.path}/${instance.service}`, "discovery");
     using limit = new WaitLimit(runtime, this.path, options);
     limit.signal.throwIfAborted();
     const path = `${this.path}/${instance.service}/${instance.id}`;

@@ -1,4 +1,11 @@
-import { contenderPrefixes, kazooMark, LockQueue, nameOf } from "@meridian/zones";
+import {
+  behaviourOf,
+  contenderPrefixes,
+  kazooMark,
+  LockQueue,
+  nameOf,
+  type Use,
+} from "@meridian/zones";
 import type { Child, ChildList } from "../../operations/result.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
@@ -31,6 +38,7 @@ export type Contention = keyof typeof contenderPrefixes;
 export class Contender {
   readonly #client: RecipeClient;
   readonly #context: RecipeContext;
+  readonly #use: Use;
   readonly #queue: string;
   readonly #contention: Contention;
   /** This contender's nodes that were found to be missing from the queue. */
@@ -40,7 +48,14 @@ export class Contender {
   /** The list that was asked for together with the latest create. */
   #early: Promise<ChildList | undefined> | undefined;
 
-  constructor(context: RecipeContext, queue: string, contention: Contention = "exclusive") {
+  /** `use` is the recipe's row in the table of behaviours. */
+  constructor(
+    context: RecipeContext,
+    use: Use,
+    queue: string,
+    contention: Contention = "exclusive",
+  ) {
+    this.#use = use;
     this.#client = context.client;
     this.#context = context;
     this.#queue = queue;
@@ -109,7 +124,10 @@ export class Contender {
     signal: AbortSignal | undefined,
     firstMark: string = this.#newMark(),
   ): Promise<HeldNode> {
-    const options = { ephemeral: true, sequential: true, parents: true, signal };
+    // A region that is cut off never takes this znode. Its refusal would end the wait early.
+    const policy = this.#context.router.policyOf(this.#queue);
+    const atHomeOnly = behaviourOf(this.#use, policy, true).kind === "waits";
+    const options = { ephemeral: true, sequential: true, parents: true, signal, atHomeOnly };
     // Use a new name for each attempt, because a node from an expired session may still appear.
     for (let mark = firstMark; ; mark = this.#newMark()) {
       signal?.throwIfAborted();

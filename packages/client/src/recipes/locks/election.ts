@@ -52,7 +52,7 @@ export class Election extends Recipe {
    */
   async elect(options: ElectOptions = {}): Promise<Leadership> {
     this.require("election");
-    const contender = new Contender(this.context, this.path);
+    const contender = new Contender(this.context, "election", this.path);
     return new Leadership(await contender.contend(options), this.client);
   }
 

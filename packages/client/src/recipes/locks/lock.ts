@@ -60,7 +60,7 @@ export class Lock extends Recipe {
 
   #contender(): Contender {
     this.require("lock");
-    return new Contender(this.context, this.path);
+    return new Contender(this.context, "lock", this.path);
   }
 }
 

@@ -70,7 +70,7 @@ export class ReadWriteLock extends Recipe {
 
   #contender(contention: Contention): Contender {
     this.require("lock");
-    return new Contender(this.context, this.path, contention);
+    return new Contender(this.context, "lock", this.path, contention);
   }
 }
 

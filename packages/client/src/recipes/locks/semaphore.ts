@@ -157,7 +157,7 @@ export class Semaphore extends Recipe {
   }
 
   #contender(): Contender {
-    return new Contender(this.context, this.#queue);
+    return new Contender(this.context, "semaphore", this.#queue);
   }
 
   /**

@@ -209,7 +209,7 @@ abstract class ItemQueue extends Recipe<WriterContext> {
 
   /** Waits in line, and takes items once this consumer is first. */
   async #takeInLine(max: number, signal: AbortSignal): Promise<readonly QueueItem[]> {
-    const line = new Contender(this.renewing.context, `${this.path}/line`);
+    const line = new Contender(this.renewing.context, "queue", `${this.path}/line`);
     const own = await line.contend({ signal });
     try {
       return await this.#takeAsFirst(max, own, signal);

@@ -9,7 +9,9 @@ type Routed = Pick<RecipeContext, "router">;
 const subjects: Partial<Record<Use, string>> = {
   "counter-add": "counters",
   "counter-set": "setting a counter",
+  "double-barrier": "double barriers",
   "persistent-node": "persistent znodes",
+  discovery: "the registration of services",
 };
 
 /**

@@ -1,0 +1,84 @@
+import type { ZoneChange } from "@meridian/client";
+import { randomOf } from "@meridian/replica/harness";
+import { expect, test, vi } from "vitest";
+import { EventTrace } from "../trace.ts";
+import { knownAfterMs } from "./faults.ts";
+import { World, worldRegions } from "./world.ts";
+
+vi.setConfig({ testTimeout: 120_000 });
+
+const region = "eu-central";
+const provisional = { consistency: "strict", degraded: "provisional" } as const;
+
+/** A platform with the zone /z, and a client in a region that can be cut off. */
+async function worldWith(zone: ZoneChange, hasEdges: boolean = false) {
+  const world = new World(1, randomOf(1), hasEdges, new EventTrace());
+  const { tiers } = world;
+  const { scene } = tiers;
+  const done = <T>(work: Promise<T>): Promise<T> => scene.clock.settled(work);
+  await tiers.start();
+  const { client } = await done(world.connect("app", region, 3_000));
+  await done(client.zones.put("/z", zone));
+  await scene.run(500);
+  const cutOff = async (): Promise<void> => {
+    const others = worldRegions.filter((it) => it !== region).flatMap((it) => tiers.within(it));
+    scene.link(tiers.within(region), others, { cut: true });
+    await scene.run(knownAfterMs + 3_000);
+  };
+  return { world, tiers, scene, client, done, cutOff };
+}
+
+test("a member of a provisional zone returns after a partition", async () => {
+  const { scene, client, done, cutOff } = await worldWith(provisional);
+  const group = client.membership("/z/group");
+  const own = await done(group.join({ name: "ada" }));
+  await cutOff();
+  await scene.run(20_000);
+  scene.heal();
+  await scene.run(10_000);
+  expect(own.isPresent).toBe(true);
+  expect(await done(group.members())).toMatchObject([{ name: "ada" }]);
+});
+
+test("in a provisional zone, an offer waits for the home, and a lock is refused", async () => {
+  const { scene, client, done, cutOff } = await worldWith(provisional);
+  await cutOff();
+  await expect(done(client.lock("/z/lock").acquire())).rejects.toThrow("UNSUPPORTED");
+  const offering = client.queue("/z/queue").offer("a");
+  offering.catch(() => undefined); // The error is thrown below.
+  await scene.run(2_000);
+  scene.heal();
+  await done(offering);
+  expect((await done(client.queue("/z/queue").take())).text).toBe("a");
+});
+
+test("recipes whose records a policy would refuse name the remedy", async () => {
+  const { client, done } = await worldWith({ ...provisional, conflict: "set" });
+  const calls = [
+    async () => await client.queue("/z/a").offer("[]"),
+    () => client.doubleBarrier("/z/b", 1).enter(),
+    () => client.discovery("/z/c").register({ service: "web", address: "host", port: 80 }),
+  ];
+  for (const call of calls) {
+    await expect(done<unknown>(call())).rejects.toThrow("use a zone with the policy lww");
+  }
+});
+
+test("only the first watch waits for an edge that lacks its client's writes", async () => {
+  const { world, tiers, scene, client, done } = await worldWith({ consistency: "eventual" }, true);
+  const edges = tiers.edgeNames.filter((edge) => tiers.regionOf(edge) === region);
+  const members = [...tiers.groups.values()].flatMap(({ names }) => names);
+  scene.link(edges, members, { cut: true });
+  const waitsMs: number[] = [];
+  for (const path of ["/z/a", "/z/b"]) {
+    await done(client.create(path, "", { parents: true }));
+    const fromMs = world.nowMs;
+    const watch = client.watch(path, { consistency: "eventual" });
+    await done(watch.ready);
+    waitsMs.push(world.nowMs - fromMs);
+    await done(client.set(path, "news"));
+    expect((await done(watch.next())).value?.text).toBe("news");
+  }
+  expect(waitsMs[0]).toBeLessThan(2_500);
+  expect(waitsMs[1]).toBeLessThan(100);
+});
