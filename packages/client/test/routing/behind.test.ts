@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Meridian } from "../../src/client.ts";
+import { refused } from "../fakes/fake-cluster.ts";
 import { FakeFleet } from "../fakes/fake-fleet.ts";
 import { codeOf } from "../fakes/scene.ts";
 
@@ -74,6 +75,24 @@ describe.each([
     for (const server of replicas) server.thaw(home);
     await fleet.runtime.run(10);
     expect(await readOwnWrite()).toEqual({ isWaiting: false, isNear: true });
+  });
+
+  test("delays one watch, and then no other watch or read", async () => {
+    const { fleet, client, replicas, readOwnWrite } = await lagging();
+    const { runtime } = fleet;
+    await runtime.run(65_000);
+    for (const server of replicas) {
+      server.script = ({ id, watch, deadlineMs }) => {
+        if (watch === undefined) return undefined;
+        runtime.after(deadlineMs || 10_000, () => {
+          for (const stream of server.streams) stream.respond(id, refused("STALE"));
+        });
+        return "drop";
+      };
+    }
+    await runtime.until(client.watch(path, { consistency }).ready, 2_100);
+    await runtime.until(client.watch(path, { consistency }).ready, 100);
+    expect(await readOwnWrite()).toEqual({ isWaiting: false, isNear: false });
   });
 
   test("still serves the zones of other clusters", async () => {
