@@ -82,3 +82,21 @@ test("only the first watch waits for an edge that lacks its client's writes", as
   expect(waitsMs[0]).toBeLessThan(2_500);
   expect(waitsMs[1]).toBeLessThan(100);
 });
+
+test("a member that leaves while its zone moves is gone", async () => {
+  const { world, scene, client, done } = await worldWith({
+    consistency: "regional",
+    home: "us-east",
+  });
+  const operator = await done(world.connect("operator", "us-east", 60_000));
+  const group = client.membership("/z/group");
+  const members = await done(Promise.all(Array.from({ length: 40 }, () => group.join())));
+  const moving = operator.client.zones.move("/z", region);
+  const leaving: Promise<void>[] = [];
+  for (const member of members) {
+    leaving.push(member.leave());
+    await scene.run(15);
+  }
+  await done(Promise.all([moving, ...leaving]));
+  expect(await done(group.members({ consistency: "strict" }))).toEqual([]);
+});

@@ -277,8 +277,10 @@ export class PersistentNode implements AsyncDisposable {
     if (stat === undefined) return undefined;
     const { ephemeralOwner: owner } = stat;
     const { pipelines } = this.#context;
+    // A new home may answer before this client has learned of the move, and resumed its session.
+    const homes = [receipt.position.cluster, pipelines.homeOf(path)];
     const isOurs = this.#isEphemeral
-      ? pipelines.holder(receipt.position.cluster, owner) !== undefined
+      ? homes.some((home) => pipelines.holder(home, owner) !== undefined)
       : owner === 0;
     return isOurs ? { path, stat } : undefined;
   }
@@ -354,7 +356,16 @@ export class PersistentNode implements AsyncDisposable {
     this.#held = undefined;
   }
 
+  /** A znode moves with its zone and keeps its session, so the deletion starts over there. */
   async #delete(): Promise<Removal> {
+    for (;;) {
+      const home = this.#pipeline;
+      const removal = await this.#deleteAtHome();
+      if (this.#pipeline === home) return removal;
+    }
+  }
+
+  async #deleteAtHome(): Promise<Removal> {
     const session = this.#pipeline.sessionId;
     const backoff = new Backoff(this.#context.runtime);
     while (this.#pipeline.isUsable && this.#pipeline.sessionId === session) {
