@@ -100,3 +100,17 @@ test("a member that leaves while its zone moves is gone", async () => {
   await done(Promise.all([moving, ...leaving]));
   expect(await done(group.members({ consistency: "strict" }))).toEqual([]);
 });
+
+test("a lock is released at a new home of which its client has only heard by a redirect", async () => {
+  const { world, scene, done } = await worldWith({ consistency: "regional", home: "us-east" });
+  const operator = await done(world.connect("operator", "us-east", 60_000));
+  const late = await done(world.connect("late", "us-east", 3_000));
+  late.withholdsTopology = true;
+  await done(operator.client.zones.move("/z", region));
+  const held = await done(late.client.lock("/z/lock").acquire());
+  await scene.run(200);
+  await done(held.release());
+  late.withholdsTopology = false;
+  const next = await done(operator.client.lock("/z/lock").tryAcquire({ deadlineMs: 20_000 }));
+  expect(next?.isHeld).toBe(true);
+});

@@ -219,6 +219,11 @@ export class Pipeline {
     this.#session?.watchMove(moves);
   }
 
+  /** See `SessionKeeper.awaitsZones`. */
+  get awaitsZones(): boolean {
+    return this.#session?.awaitsZones === true;
+  }
+
   /** See `SessionKeeper.onZonesFollowed`. */
   onZonesFollowed(): void {
     this.#session?.onZonesFollowed();

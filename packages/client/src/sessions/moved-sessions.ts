@@ -65,7 +65,8 @@ export class MovedSessions {
         const there = needed.get(key);
         if (there === undefined) needed.set(key, [directory]);
         else there.push(directory);
-        if (!this.#moved.has(key)) this.#resume(home.cluster, session);
+        // A write that followed a redirect is at the new home, while the table names the old one.
+        if (!this.#moved.has(key) && !pipeline.awaitsZones) this.#resume(home.cluster, session);
       }
       const homes = [...coming].filter((to) => to !== undefined).map(membersOf);
       pipeline.watchMove(

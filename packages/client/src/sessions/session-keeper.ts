@@ -135,6 +135,11 @@ export class SessionKeeper {
     if (this.#context.zonesVersion() >= this.#awaitedZones) this.#awaitedZones = 0;
   }
 
+  /** Whether the node has announced a later zone table than the client has. */
+  get awaitsZones(): boolean {
+    return this.#awaitedZones > this.#context.zonesVersion();
+  }
+
   #confirm({ confirmedAtMs, renewedAtMs }: NodeStream): void {
     if (this.#awaitedZones > 0 && this.#current.ownsEphemerals) return;
     const heardAtMs = Math.max(confirmedAtMs, renewedAtMs);
