@@ -3,11 +3,10 @@ import { connect } from "@meridian/client";
 import { parse } from "yaml";
 
 /**
- * Connects from the region MERIDIAN_REGION to the platform at MERIDIAN_ENDPOINTS (host:port,...).
- * By default, connects to the local platform in this directory, using its certificates.
+ * Connects from a region to the platform at MERIDIAN_ENDPOINTS (host:port,...). By default,
+ * connects to the local platform in this directory, using its certificates.
  */
-export function connectNear() {
-  const region = process.env["MERIDIAN_REGION"];
+export function connectNear(region = process.env["MERIDIAN_REGION"]) {
   const given = process.env["MERIDIAN_ENDPOINTS"]?.split(",");
   return connect({
     ...(given === undefined ? localPlatform(region) : { endpoints: given }),
