@@ -33,7 +33,7 @@ export interface Refused {
  * - `stale`: a replica answers, and the receipt says how old its data may be.
  * - `merged`: the caller's region applies the write alone. The zone's policy merges it with others.
  * - `provisional`: the caller's region stores the write, and it settles after the partition.
- * - `waits`: the call changes and grants nothing until the home can be reached again.
+ * - `waits`: the call changes and grants nothing. It waits for the home, or fails as unavailable.
  * - `refused`: the call fails as soon as the client knows that it cannot succeed.
  */
 export type Behaviour =

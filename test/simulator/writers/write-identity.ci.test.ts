@@ -163,3 +163,16 @@ test.for(["set", "map"] as const)("both sides' changes of a %s are merged", asyn
     "near",
   ]);
 });
+
+test("an eventual zone takes updates although the client has seen more than its region", async () => {
+  const { stage, scene, far, done } = await stageWith("lww");
+  scene.link(stage.group("apac").names, stage.group("us-west").names, { delayMs: 2_000 });
+  await done(far.create("/regions/us-west/seen"));
+  stage.cut("apac", true);
+  const options = { deadlineMs: 1_000, withReceipt: true } as const;
+  const updates = [
+    far.counter("/shared/count").increment(options),
+    far.replicatedMap("/shared/map").set("key", 1, options),
+  ];
+  expect(await done(Promise.all(updates))).toMatchObject([{ kind: "merged" }, { kind: "merged" }]);
+});

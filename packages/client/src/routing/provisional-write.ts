@@ -125,7 +125,8 @@ export class EitherWrite {
 
   /** Ends the write if its outcome is known. The home may still apply what the region refuses. */
   readonly #review = (): void => {
-    const [home, refusal] = [this.#home, this.#refusal];
+    const home = this.#home;
+    const refusal = this.#refusal;
     if (this.isOver || this.isOnOffer || home === "routed" || home === "sent") return;
     if (home !== "unasked" && "answer" in home) return this.#end(home.answer);
     if (home !== "unasked" && !this.isHomeless) {

@@ -236,7 +236,8 @@ export class Router {
       return [{ destination: { kind: "cluster", cluster }, consistency }];
     };
     const policy = this.policyOf(path);
-    const origins = pinned === undefined ? reading.origins : this.#failover.liveOrigins(policy);
+    const live = pinned === undefined ? undefined : this.#failover.liveOrigins(policy);
+    const origins = reading.origins ?? live;
     const own = { ...reading, origins, isOfOwner: true };
     try {
       return await this.#reads.readUntil(plan, own, this.deadlineAtMs(policy, reading));

@@ -107,7 +107,8 @@ export class WriteRouter {
   #sendToEither(policy: ZonePolicy, owner: string, asked: AskedWrite): void {
     const sendHome = (either: EitherWrite, signal: AbortSignal): Promise<Answer> => {
       return new Promise((resolve, reject) => {
-        const [request, options] = [{ ...asked.request }, { ...asked.options, signal }];
+        const request = { ...asked.request };
+        const options = { ...asked.options, signal };
         this.send(policy, owner, { ...asked, request, options, resolve, reject, either });
       });
     };
@@ -170,7 +171,7 @@ export class WriteRouter {
     });
   }
 
-  /** Keeps a write from a further cluster, about which the region that may take it would not ask. */
+  /** Holds a write that is on offer. Its region would not know to ask a further cluster. */
   #holdBack(write: Write): void {
     const cause = new MeridianError("MOVED", `${write.path} has moved`);
     if (write.onUnowned === undefined) this.#lines.hold(write, cause, undefined);

@@ -42,7 +42,7 @@ export class Claims {
     this.#options = options;
   }
 
-  /** Claims the copies among the oldest pending writes, and returns those up to the first change. */
+  /** Claims the copies among the oldest pending writes. Returns the first run of one kind. */
   async divide(oldest: readonly ProvisionalWrite[]): Promise<Divided> {
     const fates = await Promise.all(oldest.map((write) => this.#fateOf(write)));
     this.#fates = new Map(oldest.map(({ index }, at) => [index, fates[at] ?? "claimed"]));

@@ -110,30 +110,8 @@ function messageOf(
   record: Exclude<SnapshotRecord, { kind: "versions" }>,
 ): Encodable<ISnapshotRecord> {
   switch (record.kind) {
-    case "header": {
-      const { index, incarnation, founding, clock } = record;
-      const { ms: clockMs, counter: clockCounter } = clock;
-      const [forgotten, completeAfter] = [record.forgotten, record.completeAfter].map((vector) => {
-        return [...(vector ?? [])].map(([region, counter]) => ({ region, counter }));
-      });
-      return {
-        header: {
-          index,
-          incarnation,
-          bootstrap: founding,
-          clockMs,
-          clockCounter,
-          forgotten,
-          completeAfter,
-          authorities: record.authorities,
-          jumps: record.jumps,
-          numberings: record.numberings,
-          formerHomes: record.formerHomes,
-          lacks: record.lacks,
-          lastWrites: record.lastWrites,
-        },
-      };
-    }
+    case "header":
+      return { header: encodeHeader(record) };
     case "node": {
       const { change, nextSequence } = record;
       const { created: createdRevision, modified: modifiedRevision } = change.stat.revisions ?? {};
@@ -176,6 +154,31 @@ function messageOf(
     case "provisional":
       return { provisional: record.write };
   }
+}
+
+function encodeHeader(
+  record: Extract<SnapshotRecord, { kind: "header" }>,
+): Encodable<ISnapshotHeader> {
+  const { index, incarnation, founding, clock } = record;
+  const { ms: clockMs, counter: clockCounter } = clock;
+  const [forgotten, completeAfter] = [record.forgotten, record.completeAfter].map((vector) => {
+    return [...(vector ?? [])].map(([region, counter]) => ({ region, counter }));
+  });
+  return {
+    index,
+    incarnation,
+    bootstrap: founding,
+    clockMs,
+    clockCounter,
+    forgotten,
+    completeAfter,
+    authorities: record.authorities,
+    jumps: record.jumps,
+    numberings: record.numberings,
+    formerHomes: record.formerHomes,
+    lacks: record.lacks,
+    lastWrites: record.lastWrites,
+  };
 }
 
 function decodeHeader(header: ISnapshotHeader): SnapshotRecord {

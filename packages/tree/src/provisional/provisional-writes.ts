@@ -25,7 +25,7 @@ export type ProvisionalState =
   | "SUPERSEDED"
   /** The owner refused the write. */
   | "REJECTED"
-  /** The write had also been sent to the owner, which cannot tell any more whether it applied it. */
+  /** The write had also been sent to the owner, which has forgotten whether it applied it. */
   | "UNKNOWN";
 
 /** The outcome of one provisional write. */

@@ -7,7 +7,7 @@ import { beginAttempts, PendingWrite, unknownFate } from "../exactly-once/pendin
 import type { RenewingSessions } from "../recipe-context.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
-import { findBase, findOwnNode } from "../waiting/own-node.ts";
+import { findBase, findOwnNode, ownHistoryOf } from "../waiting/own-node.ts";
 import { hasCode } from "../waiting/retry.ts";
 import { mayBeProvisional, refusalOf } from "../waiting/zone-use.ts";
 import { CounterState } from "./counter-state.ts";
@@ -62,10 +62,28 @@ const waitingMax = 16_384;
 /** Approximate backoff after a conflict with another client. */
 const conflictMs = 4;
 
-interface Request {
+/** An update as its caller has asked for it. */
+export interface AskedUpdate {
   readonly use: CounterUse;
   readonly step: CounterStep;
+  /** See `UpdateLimit.isPatient`. */
+  readonly isPatient: boolean;
+}
+
+interface Request extends AskedUpdate {
   readonly pending: PendingWrite<Stepped>;
+}
+
+/** The updates that one write carries. */
+interface Batch {
+  readonly use: CounterUse;
+  /** The number by which the client's mark names the write. */
+  readonly operation: number;
+  requests: readonly Request[];
+  /** The attempts that may have had an effect. */
+  readonly attempts: Attempt[];
+  /** Whether the last attempt has lost to another client's write. */
+  isContended: boolean;
 }
 
 /**
@@ -112,7 +130,7 @@ export class CounterWriter {
    * @throws {MeridianError} UNKNOWN if the update may have been applied. Any other error, including
    * the signal's abort reason, means that it was not.
    */
-  take(use: CounterUse, step: CounterStep, signal: AbortSignal): Promise<Stepped> {
+  take(update: AskedUpdate, signal: AbortSignal): Promise<Stepped> {
     return new Promise((resolve, reject) => {
       if (this.#waiting.length >= waitingMax) {
         throw new MeridianError(
@@ -120,7 +138,7 @@ export class CounterWriter {
           `${waitingMax} counter updates are queued for ${this.#path}`,
         );
       }
-      this.#waiting.push({ use, step, pending: new PendingWrite(signal, resolve, reject) });
+      this.#waiting.push({ ...update, pending: new PendingWrite(signal, resolve, reject) });
       if (!this.#isBusy) void this.#work();
     });
   }
@@ -131,63 +149,47 @@ export class CounterWriter {
       const { use } = first;
       const end = this.#waiting.findIndex((it, at) => it.use !== use || at === stepsMax);
       const some = this.#waiting.splice(0, end === -1 ? stepsMax : end);
-      try {
-        for (const [{ pending }, outcome] of await this.#apply(use, some)) {
-          if (outcome instanceof Error) pending.reject(outcome);
-          else pending.resolve(outcome);
-        }
-      } catch (error) {
-        this.#base = undefined;
-        for (const { pending } of some) pending.reject(error as Error);
-      }
+      // A write that no caller waits for any more must not hold the later ones up.
+      await Promise.race([
+        this.#finish(use, some),
+        Promise.all(some.map(({ pending }) => pending.ended)),
+      ]);
     }
     this.#isBusy = false;
   }
 
-  async #apply(use: CounterUse, given: readonly Request[]): Promise<Outcomes> {
+  async #finish(use: CounterUse, requests: readonly Request[]): Promise<void> {
+    try {
+      for (const [{ pending }, outcome] of await this.#apply(use, requests)) {
+        if (outcome instanceof Error) pending.reject(outcome);
+        else pending.resolve(outcome);
+      }
+    } catch (error) {
+      for (const { pending } of requests) pending.reject(error as Error);
+    }
+  }
+
+  async #apply(use: CounterUse, requests: readonly Request[]): Promise<Outcomes> {
     const { context } = this.#renewing;
     const operation = (this.#operation += 1);
-    const attempts: Attempt[] = [];
+    const batch: Batch = { use, operation, requests, attempts: [], isContended: false };
     const conflicts = new Backoff(context.runtime, conflictMs);
     const failures = new Backoff(context.runtime);
-    let [requests, base] = [given, this.#base];
-    let [isFresh, isContended] = [false, false];
-    while (requests.some(isOpen)) {
-      const { length } = attempts;
+    while (batch.requests.some(isOpen)) {
+      const { length } = batch.attempts;
       try {
-        const place = this.#place;
-        // Another region cannot tell whether an attempt was counted, nor keep it from counting.
-        if (attempts.some((each) => !isSame(each.place, place))) break;
-        const isEither = mayBeProvisional(context, this.#path, use);
-        if (base === undefined || !isSame(base.place, place)) {
-          base = await this.#read(place, isEither ? { isContended } : undefined);
-          isFresh = true;
-        }
-        const done = this.#settled(attempts, base, operation);
-        if (done === "untellable") break;
-        if (done !== undefined) return done;
-        // While a write is in doubt, its updates stay together: a retry must write the same value.
-        if (length === 0) requests = requests.filter(isOpen);
-        const { value, outcomes } = walk(requests, base.state.value);
-        if (value === undefined) {
-          // Skip an update only if the value is known to be current, never based on a stale one.
-          if (isFresh) return outcomes;
-          base = undefined;
-          continue;
-        }
-        attempts.push({ place, version: base.version + 1, czxid: base.czxid, outcomes });
-        const signal = beginAttempts(requests, length > 0, this.#obstacle);
-        const how = { signal, atHomeOnly: !isEither };
-        return carriedBy(await this.#write(base, value, operation, how), outcomes);
+        const outcomes = await this.#attempt(batch);
+        if (outcomes === "untellable") break;
+        if (outcomes !== undefined) return outcomes;
       } catch (error) {
-        base = undefined;
-        if (!hasCode(error, "UNKNOWN")) attempts.length = length;
-        else if (needsAcks(context, this.#path)) throw error;
-        for (const { pending } of requests) pending.endAttempt(attempts.length > 0);
+        if (!hasCode(error, "UNKNOWN")) batch.attempts.length = length;
+        else if (this.#isPlain || needsAcks(context, this.#path)) throw error;
+        const isInDoubt = batch.attempts.length > 0;
+        for (const { pending } of batch.requests) pending.endAttempt(isInDoubt);
         if (error instanceof Withdrawal) continue;
-        isContended = hasCode(error, "BAD_VERSION", "NODE_EXISTS", "NO_NODE");
-        if (!isContended) this.#throwIfFinal(use, error, attempts.length > 0);
-        await (isContended ? conflicts : failures).wait(error);
+        batch.isContended = hasCode(error, "BAD_VERSION", "NODE_EXISTS", "NO_NODE");
+        if (!batch.isContended) this.#refuse(batch, error, isInDoubt);
+        await (batch.isContended ? conflicts : failures).wait(error);
       }
     }
     throw unknownFate(
@@ -195,15 +197,44 @@ export class CounterWriter {
     );
   }
 
+  /** Writes a batch once, unless an earlier attempt has. Undefined if the node must be read. */
+  async #attempt(batch: Batch): Promise<Outcomes | "untellable" | undefined> {
+    const { use, operation, attempts } = batch;
+    const place = this.#place;
+    const known = this.#base;
+    this.#base = undefined;
+    // Another region cannot tell whether an attempt was counted, nor keep it from counting.
+    if (attempts.some((each) => !isSame(each.place, place))) return "untellable";
+    const isEither = mayBeProvisional(this.#renewing.context, this.#path, use);
+    const isKnown = known !== undefined && isSame(known.place, place) && attempts.length === 0;
+    const base = isKnown ? known : await this.#read(place, isEither ? batch : undefined);
+    const done = this.#settled(attempts, base, operation);
+    if (done !== undefined) return done;
+    // While a write is in doubt, its updates stay together: a retry must write the same value.
+    const isInDoubt = attempts.length > 0;
+    if (!isInDoubt) batch.requests = batch.requests.filter(isOpen);
+    const { value, outcomes } = walk(batch.requests, base.state.value);
+    // Skip an update only if the value is known to be current, never based on a stale one.
+    if (value === undefined) return isKnown ? undefined : outcomes;
+    attempts.push({ place, version: base.version + 1, czxid: base.czxid, outcomes });
+    const signal = beginAttempts(batch.requests, isInDoubt, this.#obstacle);
+    const how = { signal, atHomeOnly: !isEither };
+    return carriedBy(await this.#write(base, value, operation, how), outcomes);
+  }
+
   readonly #obstacle = (): string | undefined =>
     this.#renewing.context.pipelines.whyPaused(this.#path);
 
-  /** An update that is in doubt waits for its home, which alone can tell its outcome. */
-  #throwIfFinal(use: CounterUse, error: unknown, isInDoubt: boolean): void {
+  /** Ends the updates that a failure decides. One that is in doubt waits for its home. */
+  #refuse({ use, requests }: Batch, error: unknown, isInDoubt: boolean): void {
     if (!this.#renewing.isPassing(error))
       throw isInDoubt ? unknownFate("the counter cannot be read", error) : error;
     const refusal = refusalOf(this.#renewing.context, this.#path, use, error);
-    if (refusal !== undefined && !isInDoubt) throw refusal;
+    if (refusal === undefined) return;
+    const unsent = isInDoubt ? this.#waiting : [...requests, ...this.#waiting];
+    for (const { pending, isPatient, use: own } of unsent)
+      if (!isPatient && own === use) pending.reject(refusal);
+    this.#waiting = this.#waiting.filter(isOpen);
   }
 
   /** Returns the results of an earlier attempt if that attempt turns out to have succeeded. */
@@ -214,6 +245,7 @@ export class CounterWriter {
   ): Outcomes | "untellable" | undefined {
     const [first] = attempts;
     if (first === undefined) return undefined;
+    // The zone has got the policy `counter` since, and its nodes have no marks.
     if (this.#isPlain) return "untellable";
     // If the node was recreated, there is no way to tell whether the attempt was counted.
     if (attempts.some((each) => each.czxid !== 0 && each.czxid !== czxid)) return "untellable";
@@ -222,13 +254,16 @@ export class CounterWriter {
     return attempts.find(({ version }) => version === fate)?.outcomes ?? "untellable";
   }
 
-  /** `either` is set for a write that may be provisional. An addition can build on any count. */
+  /**
+   * `either` is set for a write that may be provisional. An addition can build on any count, so a
+   * region that may write alone does not wait for what the client has seen elsewhere.
+   */
   async #read(place: Place, either: { readonly isContended: boolean } | undefined): Promise<Base> {
     const { context } = this.#renewing;
     const { path, pinned } = place;
     const node = await (either === undefined
-      ? findOwnNode(context, path, { pinned })
-      : findBase(context, path, { ...either, mayBeOlder: true }));
+      ? findOwnNode(context, path, ownHistoryOf(pinned))
+      : findBase(context, path, { isContended: either.isContended, mayBeOlder: true }));
     if (node === undefined) return { place, state: new CounterState(0), version: -1, czxid: 0 };
     const { version, czxid } = node.stat;
     return { place, state: CounterState.decode(path, node.text), version, czxid };

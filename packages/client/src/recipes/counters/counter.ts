@@ -10,22 +10,18 @@ import type { WriterContext } from "../exactly-once/shared-writers.ts";
 import { Recipe } from "../recipe.ts";
 import {
   type Update,
+  UpdateLimit,
   updateOf,
   type UpdateOptions,
   type WithReceipt,
 } from "../shared-values/update.ts";
 import { CachedSubtree, type CachedSubtreeOptions } from "../subtree/cached-subtree.ts";
 import { readUnderFreshPolicy, underFreshPolicy } from "../waiting/fresh-policy.ts";
+import { ownHistoryOf } from "../waiting/own-node.ts";
 import { hasCode } from "../waiting/retry.ts";
-import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
+import type { WaitOptions } from "../waiting/wait-limit.ts";
 import { CounterState } from "./counter-state.ts";
 import type { CounterStep, CounterUse, Stepped } from "./counter-writer.ts";
-
-/**
- * An update may need a lookup and a retry, so its deadline is this multiple of the operation
- * deadline.
- */
-const deadlineFactor = 3;
 
 /** The result of an addition with `withReceipt`. */
 export interface CounterUpdate extends Update {
@@ -182,19 +178,17 @@ export class Counter extends Recipe<WriterContext> {
 
   async #takeOnce(use: CounterUse, step: CounterStep, options: WaitOptions): Promise<Stepped> {
     this.require(use);
-    const { router, runtime, deadlineMs: usualMs } = this.context;
-    const { path } = this;
-    router.ownerOf(path);
-    const line = this.context.writers.counter(path);
-    const { signal, deadlineMs = deadlineFactor * usualMs } = options;
-    using limit = new WaitLimit(runtime, path, { signal, deadlineMs });
-    return await line.take(use, step, limit.signal);
+    const { context, path } = this;
+    context.router.ownerOf(path);
+    const line = context.writers.counter(path);
+    using limit = new UpdateLimit(context, path, options);
+    return await line.take({ use, step, isPatient: limit.isPatient }, limit.signal);
   }
 
   async #sumAfterUpdate(bounds: () => ReadOptions): Promise<number> {
     try {
       const pinned = this.context.router.pinOf(this.path);
-      return await this.#sum({ ...bounds(), consistency: "regional", pinned });
+      return await this.#sum({ ...bounds(), consistency: "regional", ...ownHistoryOf(pinned) });
     } catch (error) {
       // The region has just gained or lost the zone. The token makes another show the update.
       if (!hasCode(error, "STALE", "MOVED")) throw error;

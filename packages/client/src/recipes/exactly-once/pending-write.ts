@@ -4,6 +4,9 @@ import { hasCode } from "../waiting/retry.ts";
 
 /** A pending write that its caller may cancel, and the promise for its result. */
 export class PendingWrite<T> {
+  /** Resolves when the promise has settled. */
+  readonly ended: Promise<void>;
+  #onEnd: () => void = () => undefined;
   readonly #signal: AbortSignal;
   readonly #resolve: (value: T) => void;
   readonly #reject: (error: Error) => void;
@@ -16,6 +19,7 @@ export class PendingWrite<T> {
   /** @throws the signal's abort reason if the signal is already aborted. */
   constructor(signal: AbortSignal, resolve: (value: T) => void, reject: (error: Error) => void) {
     signal.throwIfAborted();
+    this.ended = new Promise((onEnd) => (this.#onEnd = onEnd));
     this.#signal = signal;
     this.#resolve = resolve;
     this.#reject = reject;
@@ -56,6 +60,7 @@ export class PendingWrite<T> {
   #end(): boolean {
     if (this.#isSettled) return false;
     this.#isSettled = true;
+    this.#onEnd();
     this.#signal.removeEventListener("abort", this.#onAbort);
     return true;
   }
@@ -76,7 +81,7 @@ export class PendingWrite<T> {
 
 /**
  * Begins an attempt that carries several callers' writes, and returns its signal. When a caller
- * leaves, that aborts with a `Withdrawal`, unless this or an earlier attempt may have had an effect.
+ * leaves, that aborts with a `Withdrawal`, unless some attempt may have had an effect.
  */
 export function beginAttempts(
   writes: readonly { readonly pending: Pick<PendingWrite<never>, "beginAttempt"> }[],

@@ -1,16 +1,15 @@
 import { MeridianError } from "@meridian/wire";
 import type { Use } from "@meridian/zones";
-import type { Done } from "../../operations/result.ts";
+import type { Done, NodeValue } from "../../operations/result.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
-import { findBase, findOwnNode } from "../waiting/own-node.ts";
+import { findBase, findOwnNode, ownHistoryOf } from "../waiting/own-node.ts";
 import { hasCode, mayPass } from "../waiting/retry.ts";
-import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
+import type { WaitOptions } from "../waiting/wait-limit.ts";
 import { mayBeProvisional, refusalOf } from "../waiting/zone-use.ts";
+import { UpdateLimit } from "./update.ts";
 
-/** An edit may need retries, so its deadline is this multiple of the operation deadline. */
-const deadlineFactor = 3;
 /** Approximate backoff after a conflicting write. */
 const conflictMs = 4;
 
@@ -36,10 +35,9 @@ export async function editValue(
   editing: Editing,
   options: WaitOptions = {},
 ): Promise<Done | undefined> {
-  const { runtime, deadlineMs: usualMs } = context;
+  const { runtime } = context;
   const { path, use } = editing;
-  const { signal: given, deadlineMs = deadlineFactor * usualMs } = options;
-  using limit = new WaitLimit(runtime, path, { signal: given, deadlineMs });
+  using limit = new UpdateLimit(context, path, options);
   const { signal } = limit;
   const conflicts = new Backoff(runtime, conflictMs);
   const failures = new Backoff(runtime);
@@ -56,8 +54,8 @@ export async function editValue(
       if (signal.aborted) throw doubt ?? signal.reason;
       isConflict = hasCode(error, "BAD_VERSION", "NODE_EXISTS", "NO_NODE");
       if (!isConflict && !mayPass(error)) throw doubt ?? error;
-      const refusal = doubt === undefined ? refusalOf(context, path, use, error) : undefined;
-      if (refusal !== undefined) throw refusal;
+      const refusal = refusalOf(context, path, use, error);
+      if (refusal !== undefined && doubt === undefined && !limit.isPatient) throw refusal;
       await (isConflict ? conflicts : failures).wait(error, signal).catch(() => undefined);
     }
   }
@@ -71,7 +69,10 @@ async function editOnce(
 ): Promise<Done | undefined> {
   const { client, router } = context;
   const pinned = router.pinOf(path);
-  const node = await findOwnNode(context, path, { pinned, signal });
+  let node = await findOwnNode(context, path, { ...ownHistoryOf(pinned), signal });
+  // What the client has seen of other regions matters only to an edit that seems to be needless.
+  if (pinned !== undefined && isNeedless(edit, node))
+    node = await findOwnNode(context, path, { pinned, signal });
   const text = node?.text ?? "";
   const isRewritten = node !== undefined && needsAcks(context, path);
   const next = edit(text) ?? (isRewritten ? text : undefined);
@@ -97,10 +98,17 @@ async function editAnywhere(
 ): Promise<Done> {
   const { client } = context;
   let node = await findBase(context, path, { isContended, mayBeOlder: true, signal });
-  if (node === undefined || edit(node.text) === undefined)
+  if (isNeedless(edit, node))
     node = await findBase(context, path, { isContended, mayBeOlder: false, signal });
   const text = node?.text ?? "";
-  const [next, how] = [edit(text) ?? text, { signal, atHomeOnly: false }];
+  const next = edit(text) ?? text;
+  const how = { signal, atHomeOnly: false };
   if (node === undefined) return await client.create(path, next, { ...how, parents: true });
   return await client.set(path, next, { ...how, version: node.stat.version });
+}
+
+/** Whether an edit adds nothing to a node, and removes nothing from it. */
+function isNeedless(edit: Edit, node: NodeValue | undefined): boolean {
+  const next = edit(node?.text ?? "");
+  return next === undefined || (node === undefined && ["[]", "{}"].includes(next));
 }

@@ -22,6 +22,11 @@ export function findOwnNode(
   return readOwnNode(context, path, options).catch(ifAbsent);
 }
 
+/** Options for a read that waits only for what the client has seen of the pinned region itself. */
+export function ownHistoryOf(pinned: string | undefined): Pinned {
+  return pinned === undefined ? {} : { pinned, origins: [pinned] };
+}
+
 /** What a recipe knows when it reads the base of a write that may be provisional. */
 export interface BaseOptions extends Pick<OperationOptions, "signal"> {
   /** Whether a write has just been refused because the node had changed. */

@@ -43,6 +43,8 @@ export function refusalOf(
   use: Use,
   error: unknown,
 ): MeridianError | undefined {
+  // A region that stands in for the home gets no further before the partition ends.
+  if (hasCode(error, "STALE") && router.isStandingIn(path)) return error as MeridianError;
   if (!hasCode(error, "GLOBAL_UNAVAILABLE", "REGION_UNAVAILABLE")) return undefined;
   const behaviour = behaviourOf(use, router.policyOf(path), true);
   if (behaviour.kind !== "refused") return undefined;

@@ -5,9 +5,9 @@ import { promisify } from "node:util";
 
 import { expect, test } from "vitest";
 
-import { blocksOf, commandsOf } from "../page-examples.ts";
-import { platformOfFile } from "../support/file-platform.ts";
-import { cleanEnvironment, root } from "../support/program.ts";
+import { blocksOf, commandsOf } from "./page-examples.ts";
+import { platformOfFile } from "./support/file-platform.ts";
+import { cleanEnvironment, root } from "./support/program.ts";
 
 const platform = platformOfFile({});
 
