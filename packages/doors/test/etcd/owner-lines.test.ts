@@ -101,3 +101,28 @@ test("short outages with a served call between them do not add up", async () => 
     await time.settled(sleep(clock, 1_500));
   }
 });
+
+test.for([
+  [true, "served"],
+  [false, "etcdserver: no leader"],
+] as const)(
+  "with an old mirror and a fit member (%s), a call ends as `%s`",
+  async ([isFit, end]) => {
+    const time = new VirtualClock();
+    const clock = new NodeClock(time, 0);
+    const refusal = new MeridianError("GLOBAL_UNAVAILABLE", "the leader has changed");
+    const others = {
+      call: async () => (clock.nowMs() < 500 ? await Promise.reject(refusal) : "served"),
+      view: { retry: () => retryOf({ clock, random: () => 0.5 }) },
+      membersOf: () => [{ isFit }],
+    };
+    const node = { place: { cluster: "eu", tier: "regional" }, others, ageMs: () => 4_000 };
+    const options = { node, group: () => "global", clock };
+    const lines = new OwnerLines(options as unknown as OwnerOptions, new SharedWatches());
+    const { signal } = new AbortController();
+    const errand = { lane: "calls", isRepeatable: true, requiresLeader: true, signal } as const;
+    const served = lines.run(errand, () => Promise.resolve("unused"));
+    expect(await time.settled(served.catch(({ message }: Error) => message))).toBe(end);
+    lines.close();
+  },
+);

@@ -194,12 +194,14 @@ export class OwnerLines {
     const isLong = nowMs - this.#outage.sinceMs >= leaderlessMs;
     if (isLong && !this.#outage.isTold) onFailure?.(reason);
     this.#outage.isTold ||= isLong;
-    // A mirror's age tells for how long no leader has been heard of. Only regions always have one.
-    const isMirrored = node.place.tier !== "global";
-    const isLeaderless = isLong || (isMirrored && node.ageMs(group()) > leaderlessMs);
+    const hasLeader = (): boolean => node.others.membersOf(group()).some(({ isFit }) => isFit);
+    // A mirror's age tells for how long no leader has been heard of, unless it still follows a
+    // deposed one. Only regions always have a mirror.
+    const isOld = node.place.tier !== "global" && node.ageMs(group()) > leaderlessMs;
+    const isLeaderless = isLong || (isOld && !hasLeader());
     // On `no leader`, etcd's Go client abandons a watch. A new home that is slow to take its store
     // over turns streams away although it has a leader.
-    const isLed = isStream === true && node.others.membersOf(group()).some(({ isFit }) => isFit);
+    const isLed = isStream === true && hasLeader();
     const isUrgent = requiresLeader && !isLed;
     if (isUrgent ? !isLeaderless : nowMs - sinceMs < patienceMs) return;
     if (isUrgent || isStream !== true) throw refusal("noLeader");
