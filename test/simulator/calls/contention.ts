@@ -58,15 +58,22 @@ export async function contend<At extends Entrance>(
   if (outcome.kind === "done") return;
   // A fault may yet hit the entrance, before that has withdrawn the key.
   world.audits.unshift(() => isHit() && holders.excuse(queue, isOwn));
-  await leave(world, contender);
+  await leave(world, contender, entrances.length > 1);
 }
 
 /**
  * Expects the servers to withdraw the key of a caller that has left. But if its turn comes before
  * they hear of that, they have answered, and the contender holds a lock without knowing it.
+ *
+ * A repeated call cannot know whether the earlier one has answered so. It finishes its write, reads
+ * the queue, and withdraws the key only while another is ahead, which takes three round trips.
  */
-async function leave(world: World, contender: Contender<Entrance>): Promise<void> {
-  await world.sleep(world.tripMs);
+async function leave(
+  world: World,
+  contender: Contender<Entrance>,
+  isRepeated: boolean,
+): Promise<void> {
+  await world.sleep((isRepeated ? 3 : 1) * world.tripMs);
   const [first] = world.holders.keysOf(contender.queue);
   if (first === undefined || contender.isOwn?.(first) === false)
     world.counter.count("waiters that leave");
