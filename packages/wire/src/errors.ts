@@ -103,6 +103,9 @@ export const copiedHint = "just copied";
 /** The hint of an UNSUPPORTED for a watch at a group that lacks the children in a template. */
 export const templateHint = "template below";
 
+/** The hint of an OVERLOADED for a write that only must not overtake a refused one. */
+export const orderHint = "order";
+
 /** Optional fields of a MeridianError. */
 export interface MeridianErrorOptions extends ErrorOptions {
   /** Minimum delay before a retry. */

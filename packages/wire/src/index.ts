@@ -4,6 +4,7 @@ export { detourAddress, parseDetour } from "./detour-address.ts";
 export { refuseEmptyNames } from "./empty-names.ts";
 export {
   copiedHint,
+  orderHint,
   templateHint,
   MeridianError,
   errorCodeName,

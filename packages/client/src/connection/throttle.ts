@@ -1,5 +1,5 @@
 import { Retry } from "@meridian/transport";
-import type { MeridianError } from "@meridian/wire";
+import { type MeridianError, orderHint } from "@meridian/wire";
 import type { Runtime } from "../runtime.ts";
 import type { Outbox } from "./outbox.ts";
 import type { PendingRequest } from "./pending-request.ts";
@@ -96,6 +96,9 @@ export class Throttle {
     if (isTooMuch) {
       this.#refusedOrder = pending.order;
       this.#behind = this.#outbox.countBehind(pending);
+    }
+    // The refusal of an earlier write has told whether the cluster is overloaded.
+    if (isTooMuch && error.hint !== orderHint) {
       this.#window ??= new SendWindow();
       this.#window.refused(this.#outbox.inflight, this.#behind, pending.sentAtMs, runtime.nowMs());
     }

@@ -1,4 +1,4 @@
-import type { IRequest } from "@meridian/wire";
+import { type IRequest, orderHint } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { SendWindow } from "../../src/connection/send-window.ts";
 import { draftRequest } from "../../src/operations/request.ts";
@@ -123,4 +123,20 @@ test("the window is narrowed once for all that was on its way, and grows until i
   expect(window.room(0)).toBe(64);
   for (let done = 0; done < 200_000; done += 1) window.answered();
   expect(window.isNarrow).toBe(false);
+});
+
+test("writes that are refused only for their order do not make new ones fail", async () => {
+  const { fleet, client } = await attached();
+  const { runtime } = fleet;
+  const untilMs = runtime.nowMs() + 1_500;
+  fleet.server("global-us-east-1").script = ({ sequence }: IRequest) => {
+    if (sequence === 0 || runtime.nowMs() > untilMs) return undefined;
+    return refused("OVERLOADED", { retryAfterMs: 50, hint: orderHint });
+  };
+  const writes = [];
+  for (let count = 0; count < 10; count += 1) {
+    writes.push(codeOf(client.set("/global/a", "")));
+    await runtime.until(new Promise<void>((resolve) => runtime.after(140, resolve)));
+  }
+  expect(new Set(await runtime.until(Promise.all(writes)))).toEqual(new Set(["none"]));
 });

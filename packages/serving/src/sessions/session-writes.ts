@@ -1,6 +1,12 @@
 import type { FlowOwner } from "@meridian/transport";
 import { type Command, lackingFor, type Operation } from "@meridian/tree";
-import { type Encodable, ErrorCode, type IRequest, type IResponse } from "@meridian/wire";
+import {
+  type Encodable,
+  ErrorCode,
+  type IRequest,
+  type IResponse,
+  orderHint,
+} from "@meridian/wire";
 import type { MeridianCall } from "../pipeline/meridian-protocol.ts";
 import { encodeResult } from "../codec/answer-codec.ts";
 import { encodeCommand, operationOf } from "../codec/command-codec.ts";
@@ -266,7 +272,7 @@ export class SessionWrites {
     if (sequence <= this.#refusedFrom) return undefined;
     const message =
       `write ${this.#refusedFrom} was rejected ` + `and must be retried before write ${sequence}`;
-    return { code: "OVERLOADED", message, retryAfterMs: 50 };
+    return { code: "OVERLOADED", message, retryAfterMs: 50, hint: orderHint };
   }
 
   /** Returns whether the write was taken. If so, `onEnd` is called after its outcome. */
