@@ -21,6 +21,7 @@ export class SessionKeeper {
   #current: ClusterSession;
   #stream: NodeStream | undefined;
   #isExpired = false;
+  #isClosed = false;
   #isDetached = false;
   /**
    * Whether the session replaces another one. The caller is notified once the cluster has created
@@ -217,6 +218,7 @@ export class SessionKeeper {
   /** Closes the keeper. With `isLeft`, the session is not ended but continues elsewhere. */
   close({ isLeft }: { readonly isLeft: boolean }): void {
     this.watchMove(undefined);
+    this.#isClosed = true;
     this.#alarm.clear();
     if (!isLeft) this.#tell("closed");
   }
@@ -240,7 +242,7 @@ export class SessionKeeper {
     // After a process pause, responses that extend the lease may still be unread.
     runtime.defer(() =>
       runtime.defer(() => {
-        if (this.#isExpired) return;
+        if (this.#isExpired || this.#isClosed) return;
         const endsAtMs = this.#expiresAtMs;
         if (runtime.nowMs() < endsAtMs) this.#alarm.setNoLaterThan(endsAtMs);
         else this.#onLapsed(sessionExpired(this.#cluster, "no server confirmed it in time"));
