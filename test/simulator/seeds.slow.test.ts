@@ -18,6 +18,7 @@ const counts = {
   backends: 4,
   doors: 10,
   calls: 16,
+  degraded: 10,
   stores: 10,
   zones: 4,
   "local-reads": 8,

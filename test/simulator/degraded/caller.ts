@@ -37,6 +37,7 @@ export class Caller {
   readonly #faults: Faults;
   /** How long the calls of this caller have waited for a cut-off home. */
   #waitedMs = 0;
+  #hasWritten = false;
 
   constructor(process: ClientProcess, trial: Trial, faults: Faults) {
     this.process = process;
@@ -70,24 +71,32 @@ export class Caller {
     const { runtime } = this.process;
     const deadlineMs = this.#faults.isAmidPartition || this.chance() < 0.5 ? shortMs : longMs;
     const [fromMs, stoppedMs, sentWrites] = [world.nowMs, runtime.stoppedMs, this.sentWrites];
+    const isResuming = !runtime.hasRunFor(1);
+    if (use === "write") this.#beginWrite();
     this.process.renew();
     const { ended, told } = await endOf(() => run({ deadlineMs }));
     const tookMs = world.nowMs - fromMs;
     const text = `${this.name} ${root} ${what}: ${told} after ${tookMs.toFixed(0)} ms`;
     world.tell(text);
+    if (ended.kind === "failed" && !this.#mayFailWith(ended.code, use, answers)) {
+      world.report(`wrong error (${use ?? what})`, text);
+    }
+    if (use === undefined) return ended;
     // A process that resumes may queue a write on a stream before it hears that this has ended.
-    const isUnsent = sentWrites === this.sentWrites && runtime.hasRunFor(1);
-    if (ended.kind === "unknown" && isUnsent && use !== undefined) {
+    const hasResumed = isResuming || runtime.stoppedMs > stoppedMs;
+    if (ended.kind === "unknown" && sentWrites === this.sentWrites && !hasResumed) {
       world.report(`UNKNOWN although nothing was sent (${use})`, text);
     }
-    if (tookMs - (runtime.stoppedMs - stoppedMs) > deadlineMs + 50 && use !== undefined) {
+    if (tookMs - (runtime.stoppedMs - stoppedMs) > deadlineMs + 50) {
       world.report(`call outlasts its deadline (${use})`, text);
     }
-    if (ended.kind === "failed" && ![...answers, ...this.#refusals(use)].includes(ended.code)) {
-      if (!passing.has(ended.code)) world.report(`wrong error (${use ?? what})`, text);
-    }
-    if (use !== undefined) this.#judge(use, { ended, tookMs }, answers, text);
+    this.#judge(use, { ended, tookMs }, answers, text);
     return ended;
+  }
+
+  /** Whether the zone has begun to move, and this application or its region may lag behind. */
+  get mayMissMove(): boolean {
+    return this.#faults.hasMoved(this.trial);
   }
 
   /** Whether the only fault that has hit this application since `fromMs` is a cut-off edge. */
@@ -135,11 +144,17 @@ export class Caller {
     }
   }
 
-  #refusals(use: Use | undefined): readonly string[] {
-    if (use === undefined) return [];
-    return [false, true].flatMap((isCutOff) => {
-      const behaviour = behaviourOf(use, this.trial.rules, isCutOff);
-      return behaviour.kind === "refused" ? [behaviour.code] : [];
+  /** The first write opens a session, whose stream has not tried the home yet. */
+  #beginWrite(): void {
+    if (!this.#hasWritten) this.#waitedMs = 0;
+    this.#hasWritten = true;
+  }
+
+  #mayFailWith(code: string, use: Use | undefined, answers: readonly string[]): boolean {
+    if (passing.has(code) || answers.includes(code)) return true;
+    return [false, true].some((isCutOff) => {
+      const behaviour = use && behaviourOf(use, this.trial.rules, isCutOff);
+      return behaviour?.kind === "refused" && behaviour.code === code;
     });
   }
 

@@ -36,7 +36,7 @@ export class Faults {
     const chance = this.#chance;
     const atMs = this.#world.nowMs + between(chance, 2_000, 3_000);
     const isLong = isPlain || chance() < 0.7;
-    const forMs = isLong ? knownAfterMs + 6_500 : between(chance, 300, knownAfterMs);
+    const forMs = isLong ? knownAfterMs + 7_500 : between(chance, 300, knownAfterMs);
     const sometime = (): number => atMs + between(chance, -500, forMs);
     const deeds = [...this.#partition(atMs, forMs)];
     if (!isPlain && chance() < 0.7) deeds.push(...this.#lostClient(sometime()));
@@ -64,6 +64,11 @@ export class Faults {
     if (!isApart || toMs < this.#cutAtMs) return "healthy";
     const isKnown = fromMs >= this.#cutAtMs + knownAfterMs && toMs < this.#joinedAtMs;
     return isKnown ? "cut off" : "unclear";
+  }
+
+  /** Whether a zone has begun to move. */
+  hasMoved(trial: Trial): boolean {
+    return this.#disturbedAtMs.has(trial);
   }
 
   /** Whether the edge of a process's region was cut off at or before a time. */

@@ -101,7 +101,7 @@ test("a member that leaves while its zone moves is gone", async () => {
   expect(await done(group.members({ consistency: "strict" }))).toEqual([]);
 });
 
-test("a lock is released at a new home of which its client has only heard by a redirect", async () => {
+test("a lock is released at a new home that its client knows only from a redirect", async () => {
   const { world, scene, done } = await worldWith({ consistency: "regional", home: "us-east" });
   const operator = await done(world.connect("operator", "us-east", 60_000));
   const late = await done(world.connect("late", "us-east", 3_000));

@@ -120,9 +120,8 @@ class Presence implements Work {
       await caller.call(this.#use, `update ${name}`, (options) => own.entry.update(text, options));
     } else {
       this.#entries.delete(name);
-      await caller.call(undefined, `leave ${name}`, (options) => {
-        return caller.within(options.deadlineMs, own.entry.leave());
-      });
+      // In a partition this lasts as long as the session, which would leave no time for calls.
+      await caller.call(undefined, `leave ${name}`, () => caller.within(300, own.entry.leave()));
     }
   }
 

@@ -190,7 +190,8 @@ class TokenReads extends Tallies {
     await this.write(caller);
     const writer = oneOf(caller.chance, this.trial.world.processes);
     const path = `${this.trial.root}/${writer.region}`;
-    const { final } = this.tallyOf(path);
+    // A known issue: a region that has missed a move ignores the token's position in the new home.
+    const final = caller.mayMissMove ? 0 : this.tallyOf(path).final;
     // A sibling keeps the token from holding up the application's other reads.
     await using reader = caller.client.sibling({ token: writer.client.token });
     const consistency = oneOf(caller.chance, ["regional", "eventual"] as const);

@@ -47,6 +47,7 @@ export class World {
     const { tiers } = this;
     tiers.join(name, region);
     const process = new ClientProcess(tiers.scene, name, region, { ended: () => undefined });
+    process.asksForMembers = true;
     await process.connect(tiers.group(region).names, sessionTimeoutMs);
     return process;
   }

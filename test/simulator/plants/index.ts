@@ -3,6 +3,7 @@ import { backendPlants } from "./backends.ts";
 import { callPlants } from "./calls.ts";
 import { consensusPlants } from "./consensus.ts";
 import { copyPlants } from "./copies.ts";
+import { degradedPlants } from "./degraded.ts";
 import { doorPlants } from "./doors.ts";
 import { groupPlants } from "./groups.ts";
 import { handoverPlants } from "./handover.ts";
@@ -37,6 +38,7 @@ export const plants: readonly Plant[] = [
   ...backendPlants,
   ...doorPlants,
   ...callPlants,
+  ...degradedPlants,
   ...storePlants,
 ];
 

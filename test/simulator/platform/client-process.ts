@@ -133,6 +133,7 @@ function channelsFrom(scene: Scene, process: ClientProcess): (to: string) => Cli
         return Promise.reject(new MeridianError("DEADLINE", "the topology is withheld"));
       },
       status: (options) => channel.status(options),
+      ...(process.asksForMembers && { members: channel.members.bind(channel) }),
       close: () => channel.close(),
     };
   };
@@ -201,6 +202,8 @@ export class ClientProcess {
 
   /** While this is set, the client keeps its current zone table. */
   withholdsTopology = false;
+  /** Whether the client calls `Members`, which reports an isolation, and not `Status`. */
+  asksForMembers = false;
   /** Called with each request that the client sends. */
   onRequest: ((request: Encodable<IRequest>) => void) | undefined;
 
