@@ -32,11 +32,11 @@ const bugs: readonly Omit<Plant, "scenario" | "seedsMax">[] = [
     replace: "expiringWithin(Infinity)",
   },
   {
-    name: "count-after-lost-answer",
-    what: "a counter repeats an addition whose answer was lost, although its mark is there",
+    name: "count-under-any-policy",
+    what: "a cut-off region counts provisionally, although its zone does not merge counts",
     file: `${recipes}/counters/counter-writer.ts`,
-    find: 'if (fate === "not done") return undefined;',
-    replace: "return undefined;",
+    find: "mayBeProvisional(this.#renewing.context, this.#path, use)",
+    replace: "this.#renewing.context.router.policyOf(this.#path).isProvisional",
   },
   {
     name: "set-in-one-value",
@@ -74,11 +74,11 @@ const bugs: readonly Omit<Plant, "scenario" | "seedsMax">[] = [
     replace: "[loss.path, loss]",
   },
   {
-    name: "lock-in-eventual-zone",
-    what: "a lock is given in an eventual zone, where each region has its own order",
+    name: "lock-without-waiting",
+    what: "a client holds a lock as soon as it has joined the queue",
     file: `${recipes}/locks/lock.ts`,
-    find: 'this.require("lock");',
-    replace: "",
+    find: ".contend(options)",
+    replace: '.enter("", AbortSignal.any([]))',
   },
   {
     name: "writer-queues-as-reader",
