@@ -74,15 +74,13 @@ function applyOnce(state: State, index: number, term: number, command: Command):
   if (withheld !== undefined) state.residueIndex = index;
   if (known === "forgotten") return forgotten(sequence, index);
   if (known !== undefined) return unchanged(known.index, known.result);
-  const { request, owner, identity } = command;
+  const { request, identity } = command;
   const answered = request && answerRequest(state, index, command, request);
   if (answered !== undefined) return answered;
-  const isOrphan = owner !== undefined && state.sessions.get(owner) === undefined;
   const apply = state.copies.hasTorn ? applyAmidCopy : applyOperation;
-  const claimed = identity && refuseClaimed(state, index, command);
-  let applied = isOrphan
-    ? endedBefore(owner, index)
-    : (claimed ?? apply(state, index, term, command));
+  const isTied = (command.owner ?? identity) !== undefined;
+  const overtaken = isTied ? refuseOvertaken(state, index, command) : undefined;
+  let applied = overtaken ?? apply(state, index, term, command);
   if (applied.result.kind === "failed")
     applied = refusalFor(state, term, command, applied, withheld);
   if (request !== undefined) rememberRequest(state, command, request, applied);
@@ -93,6 +91,14 @@ function applyOnce(state: State, index: number, term: number, command: Command):
   }
   state.nodes.settle();
   return applied;
+}
+
+/** Refuses a write whose owner has ended, or whose copy a region has claimed. */
+function refuseOvertaken(state: State, index: number, command: Command): Applied | undefined {
+  const { owner } = command;
+  if (owner !== undefined && state.sessions.get(owner) === undefined)
+    return endedBefore(owner, index);
+  return refuseClaimed(state, index, command);
 }
 
 /** The refusal that the client of a failed command may be told. */

@@ -25,7 +25,12 @@ async function stageWith(conflict: "lww" | "counter" | "set" | "map") {
     await scene.run(10_000);
   };
   const failure = (call: Promise<unknown>) =>
-    stage.done(call.then(() => expect.unreachable()).catch((error: MeridianError) => error));
+    stage.done(
+      call.then(
+        () => expect.unreachable(),
+        (error: MeridianError) => error,
+      ),
+    );
   return { stage, scene, far, near, swallowAnswers, heal, failure, done: stage.done.bind(stage) };
 }
 
@@ -164,7 +169,7 @@ test.for(["set", "map"] as const)("both sides' changes of a %s are merged", asyn
   ]);
 });
 
-test("an eventual zone takes updates although the client has seen more than its region", async () => {
+test("an eventual zone takes updates of a client that is ahead of its region", async () => {
   const { stage, scene, far, done } = await stageWith("lww");
   scene.link(stage.group("apac").names, stage.group("us-west").names, { delayMs: 2_000 });
   await done(far.create("/regions/us-west/seen"));

@@ -172,9 +172,13 @@ export class Settler {
    * Replays the oldest writes. Returns their outcomes, or an empty list if they must be retried.
    */
   async #settleSome(): Promise<readonly Settlement[]> {
-    const { treeOf, region, replica } = this.#options;
     const { decided, writes } = await this.#claims.divide(this.#nextWrites());
-    if (decided.length > 0) return decided;
+    return decided.length > 0 ? decided : await this.#settleOwn(writes);
+  }
+
+  /** Replays writes that their owner has not applied as the client sent them. */
+  async #settleOwn(writes: readonly ProvisionalWrite[]): Promise<readonly Settlement[]> {
+    const { treeOf, region, replica } = this.#options;
     const group = this.#groupOf(writes[0]);
     const owner = treeOf(group);
     const path = markerPath(region, group);

@@ -186,7 +186,7 @@ export class OwnerLines {
 
   /** @throws {EtcdError} if a call that has waited since `sinceMs` must not wait any longer. */
   #refuseWhenLate({ requiresLeader, isStream }: Errand, sinceMs: number, reason: Error): void {
-    const { clock, node, group, onFailure } = this.#options;
+    const { clock, onFailure } = this.#options;
     const nowMs = clock.nowMs();
     const isGoingOn = this.#outage !== undefined && nowMs - this.#outage.atMs < leaderlessMs;
     const outage = isGoingOn ? this.#outage : undefined;
@@ -194,18 +194,28 @@ export class OwnerLines {
     const isLong = nowMs - this.#outage.sinceMs >= leaderlessMs;
     if (isLong && !this.#outage.isTold) onFailure?.(reason);
     this.#outage.isTold ||= isLong;
-    const hasLeader = (): boolean => node.others.membersOf(group()).some(({ isFit }) => isFit);
-    // A mirror's age tells for how long no leader has been heard of, unless it still follows a
-    // deposed one. Only regions always have a mirror.
-    const isOld = node.place.tier !== "global" && node.ageMs(group()) > leaderlessMs;
-    const isLeaderless = isLong || (isOld && !hasLeader());
+    const isLeaderless = isLong || this.#isLongWithoutLeader();
     // On `no leader`, etcd's Go client abandons a watch. A new home that is slow to take its store
     // over turns streams away although it has a leader.
-    const isLed = isStream === true && hasLeader();
+    const isLed = isStream === true && this.#hasLeader();
     const isUrgent = requiresLeader && !isLed;
     if (isUrgent ? !isLeaderless : nowMs - sinceMs < patienceMs) return;
     if (isUrgent || isStream !== true) throw refusal("noLeader");
     throw new EtcdError(StatusCode.UNAVAILABLE, "meridian: no voter accepts the stream: try again");
+  }
+
+  #hasLeader(): boolean {
+    const { node, group } = this.#options;
+    return node.others.membersOf(group()).some(({ isFit }) => isFit);
+  }
+
+  /**
+   * A mirror's age tells for how long no leader has been heard of, unless it still follows a
+   * deposed one. Only regions always have a mirror.
+   */
+  #isLongWithoutLeader(): boolean {
+    const { node, group } = this.#options;
+    return node.place.tier !== "global" && node.ageMs(group()) > leaderlessMs && !this.#hasLeader();
   }
 
   #lineTo(member: ClusterMember, lane: Lane): CallLine {
