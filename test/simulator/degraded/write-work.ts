@@ -39,8 +39,8 @@ abstract class WriteWork implements Work {
       const fate = fates[place];
       const count = applications();
       const told = `${what} of ${caller.name} is ${fate}, and was applied ${count} times`;
-      // A merged write of a counter is applied as a difference, so its number does not show.
-      const isHidden = fate === "MERGED" && this.trial.rules.conflict === "counter";
+      // A merged write of a counter is applied as a difference, and a merged map's field can lose.
+      const isHidden = fate === "MERGED" && ["counter", "map"].includes(this.trial.rules.conflict);
       if (fate === "UNKNOWN" || isHidden) must(count <= 1, () => told);
       else must(count === (isApplied(fate) ? 1 : 0), () => told);
     }

@@ -181,3 +181,20 @@ test("an eventual zone takes updates of a client that is ahead of its region", a
   ];
   expect(await done(Promise.all(updates))).toMatchObject([{ kind: "merged" }, { kind: "merged" }]);
 });
+
+test("after a partition, a write waits until its client's earlier ones have settled", async () => {
+  const { stage, scene, far, done } = await stageWith("lww");
+  await done(far.create(path, "start"));
+  scene.link(stage.group("apac").names, stage.group("global").names, { delayMs: 150 });
+  await scene.run(1_000);
+  stage.cut("apac", true);
+  await scene.run(6_000);
+  for (let at = 0, isProvisional = true; isProvisional; at += 1) {
+    isProvisional = (await done(far.set(path, `${at}`))).receipt.provisional;
+    expect((await done(far.get(path, { consistency: "regional" }))).text).toBe(`${at}`);
+    if (at === 2) scene.heal();
+    await scene.run(20);
+  }
+  const states = (await done(far.receipts({ region: "apac" }))).map(({ state }) => state);
+  expect(new Set(states)).toEqual(new Set(["COMMITTED"]));
+});
