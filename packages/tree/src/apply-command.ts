@@ -77,14 +77,12 @@ function applyOnce(state: State, index: number, term: number, command: Command):
   const { request, identity } = command;
   const answered = request && answerRequest(state, index, command, request);
   if (answered !== undefined) return answered;
-  const apply = state.copies.hasTorn ? applyAmidCopy : applyOperation;
   const isTied = (command.owner ?? identity) !== undefined;
-  const overtaken = isTied ? refuseOvertaken(state, index, command) : undefined;
-  let applied = overtaken ?? apply(state, index, term, command);
+  const apply = isTied ? applyTied : state.copies.hasTorn ? applyAmidCopy : applyOperation;
+  let applied = apply(state, index, term, command);
   if (applied.result.kind === "failed")
     applied = refusalFor(state, term, command, applied, withheld);
   if (request !== undefined) rememberRequest(state, command, request, applied);
-  if (identity !== undefined) rememberApplied(state, command, applied);
   if (isNumbered) {
     const { result } = applied;
     state.sessions.remember(session, command.acknowledged, { sequence, index, result });
@@ -93,12 +91,15 @@ function applyOnce(state: State, index: number, term: number, command: Command):
   return applied;
 }
 
-/** Refuses a write whose owner has ended, or whose copy a region has claimed. */
-function refuseOvertaken(state: State, index: number, command: Command): Applied | undefined {
+/** Applies a write, unless its owner has ended or a region has claimed its copy. */
+function applyTied(state: State, index: number, term: number, command: Command): Applied {
   const { owner } = command;
   if (owner !== undefined && state.sessions.get(owner) === undefined)
     return endedBefore(owner, index);
-  return refuseClaimed(state, index, command);
+  const apply = state.copies.hasTorn ? applyAmidCopy : applyOperation;
+  const applied = refuseClaimed(state, index, command) ?? apply(state, index, term, command);
+  rememberApplied(state, command, applied);
+  return applied;
 }
 
 /** The refusal that the client of a failed command may be told. */

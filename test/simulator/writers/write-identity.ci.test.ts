@@ -162,7 +162,7 @@ test.for(["set", "map"] as const)("both sides' changes of a %s are merged", asyn
   await heal();
   expect([update.kind, await done(update.settled)]).toEqual(["provisional", "MERGED"]);
   const value = JSON.parse((await done(near.get(path))).text) as object;
-  expect((Array.isArray(value) ? value : Object.keys(value)).toSorted()).toEqual([
+  expect((Array.isArray(value) ? (value as string[]) : Object.keys(value)).toSorted()).toEqual([
     "again",
     "far",
     "near",

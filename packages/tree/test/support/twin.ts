@@ -110,6 +110,7 @@ export class Twin {
       case "provisional":
       case "set-acl":
       case "settle":
+      case "claim-write":
       case "values":
         throw new Error(`${operation.kind} is beyond the twin`);
     }
