@@ -31,6 +31,7 @@ const samples: { readonly [Kind in RequestKind]: Encodable<IRequest>[Kind] } = {
     access: { entries: [{ scheme: "world", id: "anyone", permissions: 31 }] },
   },
   addition: { path: `${path}-count`, amount: 1 },
+  claimWrite: { id: "a", region: "us-west", after: { cluster: "us-west", incarnation: 1 } },
   addBranch: { cluster: "us-west" },
   get: { path },
   exists: { path },
