@@ -34,6 +34,19 @@ async function until(call, answer) {
   throw new Error(`no answer was ${answer}`);
 }
 
+/** A client refuses calls until it has reconnected, and a long partition has ended its session. */
+async function shipAfterOutage(shop) {
+  for (const endMs = Date.now() + 60_000; ; await sleep(200)) {
+    try {
+      return await shop.ship(30_000);
+    } catch (error) {
+      if (error.code === "SESSION_EXPIRED") shop.meridian.renew();
+      else if (!error.retryable) throw error;
+      if (Date.now() > endMs) throw error;
+    }
+  }
+}
+
 const name = `shop-${Date.now()}`;
 const clients = await Promise.all(["us-west", "eu-west", "apac"].map((it) => connectNear(it)));
 const shops = clients.map((meridian) => new Shop(meridian, name));
@@ -56,15 +69,12 @@ try {
   await visit(apac, "emi", 1);
   await show(apac, "regional stock", apac.stock("regional"));
   await show(apac, "strict stock", apac.stock("strict"));
-  await show(apac, "ship", apac.ship(2_000));
+  await show(apac, "ship", apac.ship(30_000));
 
   console.log("apac is back.");
   await chaos("heal");
-  await until(() => apac.stock("regional"), 3);
-  // A long partition has ended apac's session with the global tier.
-  apac.meridian.renew();
-  await show(apac, "ship", apac.ship(60_000));
-  await show(apac, "ship", apac.ship(60_000));
+  await show(apac, "ship", shipAfterOutage(apac));
+  await show(apac, "ship", shipAfterOutage(apac));
 
   console.log("The totals, in each region:");
   for (const shop of shops) {
