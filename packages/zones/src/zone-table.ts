@@ -63,6 +63,8 @@ export class ZoneTable extends ZoneMatcher<Zone, Ownership> {
   readonly isMoving: boolean;
   /** Whether any zone is in a group, or is copied for a move to or from one. */
   readonly usesGroups: boolean;
+  /** Whether a zone takes provisional writes. */
+  readonly hasProvisional: boolean;
   /** The zones with local strict reads, by prefix. */
   readonly local: ReadonlyMap<string, LocalZone>;
   /** Whether any zone has local strict reads. */
@@ -98,6 +100,7 @@ export class ZoneTable extends ZoneMatcher<Zone, Ownership> {
     this.isMoving = closed.length > 0 || zones.some(({ moving }) => moving !== undefined);
     const spared = zones.filter(({ edge }) => edge !== undefined);
     this.#spared = spared.map(({ prefix }) => prefix.split("/"));
+    this.hasProvisional = this.zones.some(({ degraded }) => degraded === "provisional");
     this.usesGroups = usesGroups;
     this.#open = patternsOf(zones.filter(isOpenTemplate));
     this.hasOpenTemplates = this.#open.length > 0;

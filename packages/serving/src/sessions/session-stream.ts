@@ -533,8 +533,7 @@ export class SessionStream
       return this.#writes.write(call);
     }
     if (request.ping !== undefined) {
-      if (!request.ping.withBranches)
-        return this.settle(call, { identitiesAfter: this.identitiesAfter });
+      if (!request.ping.withBranches) return this.settle(call, this.#pong);
       return this.settle(call, { branches: this.#host.member.tree.branchesOf(this.session) });
     }
     if (request.addBranch !== undefined) return this.#writes.addBranch(call, request.addBranch);
@@ -546,6 +545,12 @@ export class SessionStream
   get identitiesAfter(): number {
     const { tree, lacking } = this.#host.member;
     return this.session === 0 || lacking?.has("write-identities") === true ? 0 : tree.appliedIndex;
+  }
+
+  /** Only a client that may write to a provisional zone needs a recent position. */
+  get #pong(): Encodable<IResponse> {
+    const { hasProvisional } = this.#host.member.tree.holding.zones;
+    return hasProvisional ? { identitiesAfter: this.identitiesAfter } : {};
   }
 
   /** Answers a request with a refusal. */
