@@ -138,7 +138,9 @@ export class CounterWriter {
           `${waitingMax} counter updates are queued for ${this.#path}`,
         );
       }
-      this.#waiting.push({ ...update, pending: new PendingWrite(signal, resolve, reject) });
+      const pending = new PendingWrite(signal, resolve, reject);
+      pending.explainBy(this.#obstacle);
+      this.#waiting.push({ ...update, pending });
       if (!this.#isBusy) void this.#work();
     });
   }

@@ -31,6 +31,11 @@ export class PendingWrite<T> {
     return this.#isSettled;
   }
 
+  /** Lets a timeout before the first attempt include what `obstacle` then says. */
+  explainBy(obstacle: () => string | undefined): void {
+    this.#obstacle = obstacle;
+  }
+
   /**
    * Marks the start of an attempt. If the caller cancels during it, `withdraw` tries to take the
    * write back. If that is too late, the caller receives UNKNOWN, and otherwise the outcome of the
