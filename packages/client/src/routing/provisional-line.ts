@@ -1,4 +1,4 @@
-import { Consistency } from "@meridian/wire";
+import { Consistency, MeridianError } from "@meridian/wire";
 import { receiptsDraft } from "../operations/draft.ts";
 import type { Answer } from "../operations/result.ts";
 import { type AskedEither, EitherWrite } from "./provisional-write.ts";
@@ -33,7 +33,12 @@ export class ProvisionalLine {
     this.#context = context;
   }
 
+  /** Takes a write, or refuses it as a pipeline does if too many are open. */
   add(asked: AskedEither): void {
+    if (this.#open.size >= this.#context.limits.outstandingMax) {
+      const message = `${this.#open.size} writes to provisional zones are outstanding`;
+      return asked.reject(new MeridianError("OVERLOADED", message, { retryAfterMs: idlePollMs }));
+    }
     const resolve = (answer: Answer): void => {
       if (answer.response.receiptId !== "") this.#unsettled = answer.response.receiptId;
       asked.resolve(answer);

@@ -20,6 +20,7 @@ test("a write pauses between attempts when owner and region both fail at once", 
   const context = {
     runtime: { nowMs: Date.now, after },
     pipelines: { session: () => ({ submit }) },
+    limits: { outstandingMax: 1 },
     directory: () => ({ region: "a" }),
   } as unknown as RouterContext;
   const sendHome = () => Promise.reject(new MeridianError("GLOBAL_UNAVAILABLE", "down"));
@@ -29,4 +30,20 @@ test("a write pauses between attempts when owner and region both fail at once", 
   new ProvisionalLine(context).add({ ...write, resolve: end, reject: end });
   await vi.runAllTimersAsync();
   expect(ends).toMatchObject([[{ code: "GLOBAL_UNAVAILABLE" }, 5_000]]);
+});
+
+test("writes beyond the client's limit are refused while the region has not answered", () => {
+  const context = {
+    runtime: { nowMs: () => 0, after: () => () => undefined },
+    pipelines: { session: () => ({ submit: () => undefined }) },
+    limits: { outstandingMax: 2 },
+    directory: () => ({ region: "a" }),
+  } as unknown as RouterContext;
+  const ends: unknown[] = [];
+  const end = (outcome: unknown) => ends.push(outcome);
+  const sendHome = () => expect.unreachable();
+  const write = { request: {} as never, options: {}, deadlineAtMs: 5_000, sendHome };
+  const line = new ProvisionalLine(context);
+  for (const _ of [1, 2, 3]) line.add({ ...write, resolve: end, reject: end });
+  expect(ends).toMatchObject([{ code: "OVERLOADED" }]);
 });
