@@ -424,7 +424,9 @@ export class Writes {
     const bytes = encodeCommand(this.#commandOf(given, sequence), this.#member.lacking);
     const refused = refuseSize(bytes);
     if (refused !== undefined) return refused;
-    const repeatable = isForwarded !== true && !ticket && operation.kind.endsWith("-session");
+    // A client may choose a lease's id, so a second grant or revocation could undo another's.
+    const isOwn = client === undefined && isForwarded !== true && !ticket;
+    const repeatable = isOwn && operation.kind.endsWith("-session");
     const write = {
       session: 0,
       sequence,

@@ -208,3 +208,23 @@ test.for([
   const contender = { key: Buffer.from("key/1") };
   expect(await settled(leader.call("KV/Range", contender))).toMatchObject({ count: 0 });
 });
+
+test.for([
+  ["Lease/LeaseGrant", "Lease/LeaseRevoke", -1],
+  ["Lease/LeaseRevoke", "Lease/LeaseGrant", 600],
+] as const)("a deposed leader's %s is not applied again after a %s", async ([first, next, TTL]) => {
+  const { scene, names, leader, follower, settled, connect } = await threeSites(40);
+  const lease = { ID: 7, TTL: 600 };
+  if (first === "Lease/LeaseRevoke") await settled(follower.call("Lease/LeaseGrant", lease));
+  const early = leader.call(first, lease);
+  // The leader confirms its term in one round trip. Its entry then arrives, but no answer does.
+  await scene.run(130);
+  scene.isolate(names[0]!);
+  await scene.run(2_000);
+  await settled(follower.call(next, lease));
+  connect();
+  await settled(early);
+  await scene.run(500);
+  const left = await settled(follower.call("Lease/LeaseTimeToLive", lease));
+  expect(left["grantedTTL"] || left["TTL"]).toBe(TTL);
+});
