@@ -100,8 +100,9 @@ export class Site {
       const onError = (error: unknown): void => {
         if (refusals.includes(codeOf(error)) && value !== undefined)
           world.log.ledger.refused(value);
-        // A node may give up a little before the deadline, when no answer could return in time.
-        const isLate = world.nowMs() + world.tripMs >= dueMs && outages.has(codeOf(error));
+        // A node may give up when no answer could return in time. A router keeps up to a tenth.
+        const marginMs = Math.max(world.tripMs, (patience?.forMs ?? 0) / 10 + 1);
+        const isLate = world.nowMs() + marginMs >= dueMs && outages.has(codeOf(error));
         if (isLate && this.#open.has(fail)) leave();
         else if (end({ kind: "failed" })) this.failed(title, error);
       };
