@@ -114,3 +114,61 @@ test("a lock is released at a new home that its client knows only from a redirec
   const next = await done(operator.client.lock("/z/lock").tryAcquire({ deadlineMs: 20_000 }));
   expect(next?.isHeld).toBe(true);
 });
+
+test("a read finds an entity that moves after each of its lookups", async () => {
+  const { world, client, done } = await worldWith({ consistency: "strict" });
+  const mover = (await done(world.connect("mover", "us-east", 60_000))).client.homes("/z/users");
+  await done(mover.create("ada", { home: "us-central" }));
+  await done(mover.at("ada").set("", "profile"));
+  const homes = client.homes("/z/users");
+  const lookUp = homes.entryOf.bind(homes);
+  const nextHomes = ["us-east", "us-central", "us-east"];
+  vi.spyOn(homes, "entryOf").mockImplementation(async (...given) => {
+    const [entry, home] = [await lookUp(...given), nextHomes.shift()];
+    if (home !== undefined) await mover.move("ada", home);
+    return entry;
+  });
+  const entity = homes.at("ada");
+  expect((await done(entity.get("", { consistency: "strict" }))).text).toBe("profile");
+  await expect(done(entity.get("absent"))).rejects.toThrow("NO_NODE");
+});
+
+/** A client that has seen a write of us-east, which its cut-off region has not mirrored. */
+async function aheadOfItsRegion(zone: ZoneChange) {
+  const staged = await worldWith(zone);
+  const { world, scene, client, done, cutOff } = staged;
+  const { client: other } = await done(world.connect("other", "us-east", 60_000));
+  await done(client.replicatedSet("/z/set").add("known"));
+  await scene.run(1_000);
+  await cutOff();
+  await done(other.replicatedSet("/z/set").delete("known"));
+  client.observe(other.token);
+  return staged;
+}
+
+test.each([{ consistency: "eventual" }, provisional] as const)(
+  "an update that depends on writes which its region lacks is STALE: %j",
+  async (zone) => {
+    const { scene, client, done } = await aheadOfItsRegion({ ...zone, conflict: "set" });
+    const set = client.replicatedSet("/z/set");
+    for (const deadlineMs of [3_000, 10_020, undefined]) {
+      await expect(done(set.add("known", { deadlineMs }))).rejects.toThrow(/STALE.*not changed/);
+    }
+    await done(set.add("new"));
+    scene.heal();
+    await scene.run(10_000);
+    await done(set.add("known"));
+    expect(new Set(await done(set.values()))).toEqual(new Set(["known", "new"]));
+  },
+);
+
+test("a cache starts once its region has what its client has seen", async () => {
+  const zone = { consistency: "regional", home: "us-east" } as const;
+  const { scene, client, done } = await aheadOfItsRegion(zone);
+  const cache = client.cachedSubtree("/z");
+  await scene.run(15_000);
+  expect(() => cache.get("/z/set")).toThrow("STALE");
+  scene.heal();
+  await done(cache.ready);
+  expect(cache.get("/z/set")?.text).toBe("[]");
+});

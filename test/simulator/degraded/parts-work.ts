@@ -66,8 +66,9 @@ class PartsWork implements Work {
     const next = this.#type === "set" ? 1 : own.length;
     const value = isNew || chance() < 0.4 ? next : undefined;
     const collection = this.#collectionOf(caller);
-    // A cut-off region cannot decide about a key if its mirror lacks what the client has seen.
-    const answers = this.#trial.rules.isProvisional && !isNew ? ["STALE", "DEADLINE"] : [];
+    // A region cannot decide about a known key if it lacks writes that the client has seen.
+    const { isProvisional, consistency } = this.#trial.rules;
+    const answers = (isProvisional || consistency === "eventual") && !isNew ? ["STALE"] : [];
     const update: Call<unknown> = (limits) => {
       const options = { ...limits, withReceipt: true };
       return value === undefined

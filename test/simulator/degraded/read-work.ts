@@ -55,6 +55,8 @@ interface Tally {
   /** The highest number that was acknowledged as final. */
   final: number;
   readonly refused: Set<number>;
+  /** Whether the home may have a write that the owner's region lacks. */
+  isInDoubt?: boolean;
 }
 
 /** The model of the applications' znodes. */
@@ -114,14 +116,29 @@ abstract class Tallies implements Work {
   protected async write(caller: Caller): Promise<boolean> {
     const path = this.ownPath(caller);
     const tally = this.tallyOf(path);
+    if (!(await this.#mayWrite(caller, path))) return false;
     tally.attempted += 1;
     const number = tally.attempted;
     const ended = await caller.call("write", `set ${number}`, (options) => {
       return caller.client.set(path, valueOf(this.trial.rules, number), options);
     });
     if (ended.kind === "failed") tally.refused.add(number);
+    tally.isInDoubt = ended.kind === "unknown";
     if (ended.kind === "ok" && !ended.value.receipt.provisional) tally.final = number;
     return tally.final === number;
+  }
+
+  /**
+   * A provisional write under the policy `counter` adds its difference from the region's value. On
+   * top of a write that only the home has, the sum would be a number that was never written.
+   */
+  async #mayWrite(caller: Caller, path: string): Promise<boolean> {
+    const { isProvisional, conflict } = this.trial.rules;
+    if (!isProvisional || conflict !== "counter" || !this.tallyOf(path).isInDoubt) return true;
+    const ended = await caller.call(undefined, "strict get", (options) => {
+      return caller.client.get(path, { ...options, consistency: "strict" });
+    });
+    return ended.kind === "ok";
   }
 
   /** Checks that a number was written, and is at least `least`. */
@@ -256,6 +273,28 @@ class Views extends Tallies {
     return Promise.resolve(seen.get(path));
   }
 
+  /** A view may wait only as long as a read would. The read's STALE then stands for the wait. */
+  async #untilReady(
+    caller: Caller,
+    { ready }: View,
+    { consistency, deadlineMs }: { consistency: ReadConsistency; deadlineMs: number },
+  ): Promise<void> {
+    const hasStarted = await caller
+      .within(
+        slowMs,
+        ready.then(() => true),
+      )
+      .catch(() => false);
+    if (hasStarted) return;
+    const leftMs = deadlineMs - slowMs;
+    const read = caller.client.exists(this.trial.root, { consistency, deadlineMs: leftMs });
+    read.catch(() => undefined); // Its error matters only if the view does not start.
+    await caller.within(leftMs, ready).catch(async (error: unknown) => {
+      await read;
+      throw error;
+    });
+  }
+
   #isOpen(caller: Caller): boolean {
     return this.#views.get(caller)?.view.hasEnded() === false;
   }
@@ -268,7 +307,7 @@ class Views extends Tallies {
     const ended = await caller.call(
       "watch",
       `open at ${level}`,
-      ({ deadlineMs }) => caller.within(deadlineMs, view.ready),
+      ({ deadlineMs }) => this.#untilReady(caller, view, { consistency: level, deadlineMs }),
       ["STALE"],
     );
     if (ended.kind === "ok") this.#views.set(caller, { view, seen: new Map() });

@@ -119,7 +119,17 @@ export class HomedEntity {
       // After a move, a mirror may receive the directory entry before the data, or vice versa.
       if (!hasCode(error, "NO_NODE")) throw error;
     }
-    return await read(this.#at(await entryOf("strict")), strictly());
+    for (let at = this.#at(await entryOf("strict")); ;) {
+      try {
+        return await read(at, strictly());
+      } catch (error) {
+        if (!hasCode(error, "NO_NODE")) throw error;
+        // A move that has ended since the lookup has deleted this copy.
+        const tried = at;
+        at = this.#at(await entryOf("strict"));
+        if (at.root === tried.root) throw error;
+      }
+    }
   }
 
   /**

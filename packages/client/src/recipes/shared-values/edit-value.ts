@@ -23,12 +23,23 @@ export interface Editing {
   readonly edit: Edit;
 }
 
+/** The state of an edit's latest attempt. */
+interface Attempt {
+  readonly signal: AbortSignal;
+  /**
+   * Whether the edit seems to be needless, but its region has not yet shown that it has everything
+   * that the client has seen. Another region may have removed the element that seems to be there.
+   */
+  isConfirming: boolean;
+}
+
 /**
  * Edits a node, creating it if necessary, and returns the write if one was needed. The edit must be
  * safe to repeat, because it is reapplied to the latest text after a conflicting write, and after a
  * write whose outcome is unknown.
- * @throws {MeridianError} UNKNOWN if the edit may have been applied; DEADLINE on timeout; otherwise
- * the write's error.
+ * @throws {MeridianError} UNKNOWN if the edit may have been applied; STALE if it depends on writes
+ * that have not reached the region in time; DEADLINE on another timeout; otherwise the write's
+ * error.
  */
 export async function editValue(
   context: RecipeContext,
@@ -43,15 +54,16 @@ export async function editValue(
   const failures = new Backoff(runtime);
   // The last write whose outcome is unknown. It may have been applied even if later ones fail.
   let doubt: unknown;
+  const attempt: Attempt = { signal, isConfirming: false };
   for (let isConflict = false; ;) {
     try {
       signal.throwIfAborted();
       return mayBeProvisional(context, path, use)
-        ? await editAnywhere(context, editing, signal, isConflict)
-        : await editOnce(context, editing, signal);
+        ? await editAnywhere(context, editing, attempt, isConflict)
+        : await editOnce(context, editing, attempt);
     } catch (error) {
       if (hasCode(error, "UNKNOWN")) doubt = error;
-      if (signal.aborted) throw doubt ?? signal.reason;
+      if (signal.aborted) throw doubt ?? reasonOf(limit, path, attempt);
       isConflict = hasCode(error, "BAD_VERSION", "NODE_EXISTS", "NO_NODE");
       if (!isConflict && !mayPass(error)) throw doubt ?? error;
       const refusal = refusalOf(context, path, use, error);
@@ -65,14 +77,16 @@ export async function editValue(
 async function editOnce(
   context: RecipeContext,
   { path, edit }: Editing,
-  signal: AbortSignal,
+  attempt: Attempt,
 ): Promise<Done | undefined> {
   const { client, router } = context;
+  const { signal } = attempt;
   const pinned = router.pinOf(path);
   let node = await findOwnNode(context, path, { ...ownHistoryOf(pinned), signal });
   // What the client has seen of other regions matters only to an edit that seems to be needless.
-  if (pinned !== undefined && isNeedless(edit, node))
-    node = await findOwnNode(context, path, { pinned, signal });
+  attempt.isConfirming = pinned !== undefined && isNeedless(edit, node);
+  if (attempt.isConfirming) node = await findOwnNode(context, path, { pinned, signal });
+  attempt.isConfirming = false;
   const text = node?.text ?? "";
   const isRewritten = node !== undefined && needsAcks(context, path);
   const next = edit(text) ?? (isRewritten ? text : undefined);
@@ -93,18 +107,29 @@ async function editOnce(
 async function editAnywhere(
   context: RecipeContext,
   { path, edit }: Editing,
-  signal: AbortSignal,
+  attempt: Attempt,
   isContended: boolean,
 ): Promise<Done> {
   const { client } = context;
+  const { signal } = attempt;
   let node = await findBase(context, path, { isContended, mayBeOlder: true, signal });
-  if (isNeedless(edit, node))
+  attempt.isConfirming = isNeedless(edit, node);
+  if (attempt.isConfirming)
     node = await findBase(context, path, { isContended, mayBeOlder: false, signal });
+  attempt.isConfirming = false;
   const text = node?.text ?? "";
   const next = edit(text) ?? text;
   const how = { signal, atHomeOnly: false };
   if (node === undefined) return await client.create(path, next, { ...how, parents: true });
   return await client.set(path, next, { ...how, version: node.stat.version });
+}
+
+/** Why an edit has ended, once its limit has aborted it. */
+function reasonOf({ isOver, signal }: UpdateLimit, path: string, attempt: Attempt): unknown {
+  if (!isOver || !attempt.isConfirming) return signal.reason;
+  const why = "the update depends on writes that this client has seen, but its region has not";
+  const message = `${path} was not changed: ${why}; repeat it when the regions are connected`;
+  return new MeridianError("STALE", message, { cause: signal.reason });
 }
 
 /** Whether an edit adds nothing to a node, and removes nothing from it. */
