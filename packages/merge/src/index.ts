@@ -29,5 +29,6 @@ export {
 } from "./replicated-value.ts";
 export { compareStamps, compareTimes, type HybridTime, type Stamp } from "./stamp.ts";
 export { mergeLate } from "./three-way.ts";
+export { partsOf, wholeNumber } from "./typed-data.ts";
 export { utf8Bytes, utf8Text } from "./utf8.ts";
 export { compareVectors, mergeVectors, type VersionVector } from "./version-vector.ts";

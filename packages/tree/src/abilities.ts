@@ -108,6 +108,8 @@ export function readableBy(command: Command, lacking: Lacking): Command {
   // Clients offer no copy of a write unless both clusters have said that they have this ability.
   if (command.identity !== undefined && lacking.has("write-identities"))
     return readableBy({ ...command, identity: undefined }, lacking);
+  if (command.operation.kind === "provisional" && lacking.has("write-identities"))
+    return withoutUnread({ ...command, hasMirroredParents: true }, lacking);
   if (command.decided !== undefined && lacking.has("authorities")) {
     return withoutUnread({ ...command, decided: undefined }, lacking);
   }

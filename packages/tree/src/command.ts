@@ -54,6 +54,12 @@ export interface Command {
    * write does not record its condition. Defaults to false.
    */
   readonly hasEarlierMerges?: boolean;
+  /**
+   * For a provisional write: whether a release without the `write-identities` ability wrote it, or
+   * must be able to apply it. If so, a znode has only the children that the mirror shows, and the
+   * ancestors that the write creates stay absent until it settles. Defaults to false.
+   */
+  readonly hasMirroredParents?: boolean;
   /** Set if a backend has already committed the command's changes. */
   readonly decided?: Decided | undefined;
   /**

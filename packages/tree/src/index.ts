@@ -56,6 +56,7 @@ export { dataBytesMax, exceedsFirstBounds, hasLongPath } from "./bounds.ts";
 export type { HeldNode, PlainNode } from "./nodes/plain-node.ts";
 export { receiptOf } from "./provisional/provisional-commands.ts";
 export {
+  parentsMadeBy,
   partsOf,
   type ProvisionalWrite,
   type Settlement,

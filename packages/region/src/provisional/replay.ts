@@ -1,8 +1,16 @@
-import { choosesValue, type ConflictPolicy, mergeLate } from "@meridian/merge";
+import { isDeepStrictEqual } from "node:util";
+import {
+  choosesValue,
+  type ConflictPolicy,
+  mergeLate,
+  partsOf as fieldsOf,
+  wholeNumber,
+} from "@meridian/merge";
 import {
   type Loss,
   lossId,
   parentOf,
+  parentsMadeBy,
   partsOf,
   type ProvisionalWrite,
   type Settlement,
@@ -36,9 +44,10 @@ const nothing = new Uint8Array(0);
 
 /** Returns the paths whose nodes determine the outcome of a write. */
 export function pathsOf(write: ProvisionalWrite): readonly string[] {
-  return partsOf(write).flatMap(({ kind, path }) =>
-    kind === "create" ? [path, parentOf(path)] : [path],
-  );
+  return partsOf(write).flatMap((part) => {
+    const { kind, path } = part;
+    return kind === "create" ? [path, ...[path, ...parentsMadeBy(part)].map(parentOf)] : [path];
+  });
 }
 
 /**
@@ -127,6 +136,8 @@ export class Replay {
     }
     const late = mergeLate(conflict, { base, own, ownMs, other, otherMs });
     if (late === undefined) return superseded(node);
+    if (conflict === "counter" && wholeNumber(late.data) === undefined)
+      return outcomeOf("REJECTED", "the sum is beyond the range of a counter");
     if (late.replaced) this.#replace(write, node, late.replaced, "later write");
     if (late.lost) {
       const { region } = this.#options;
@@ -134,6 +145,7 @@ export class Replay {
       const lostTo = stampOf(otherMs, this.#options.group);
       const id = lossId(path, region, index);
       this.losses.push({ id, path, data: late.lost, stamp, lostTo, reason: "later write" });
+      if (isUnchanged(late.data, other)) return superseded(node);
     }
     const timeMs = Math.max(ownMs, otherMs);
     this.#apply({ ...write, kind: "set", timeMs }, late.data);
@@ -162,7 +174,8 @@ export class Replay {
     return hasChildren ? "the znode has children" : undefined;
   }
 
-  #apply({ kind, path, parents, timeMs: writtenMs }: ProvisionalWrite, data: Uint8Array): void {
+  #apply(write: ProvisionalWrite, data: Uint8Array): void {
+    const { kind, path, parents, parentsMade = 0, timeMs: writtenMs } = write;
     const node = this.nodes.get(path);
     const version = node?.version ?? -1;
     if (kind === "check") return void this.operations.push({ check: { path, version } });
@@ -177,14 +190,16 @@ export class Replay {
     );
     const written = { data, version: (version + 1) % 2 ** 31, mtimeMs: writtenMs, isOurs: true };
     this.nodes.set(path, { mzxid: 0, numChildren: 0, ...node, ...written });
-    if (node === undefined) this.#countChild(parentOf(path), 1);
+    if (node === undefined) this.#countChild(parentOf(path), 1, parentsMade);
   }
 
-  #countChild(path: string, change: number): void {
+  /** `levels` is the number of further ancestors that have been read, and may have to be made. */
+  #countChild(path: string, change: number, levels: number = 0): void {
     const made = { data: nothing, version: 0, mtimeMs: 0, mzxid: 0, numChildren: 0, isOurs: true };
     const parent = this.nodes.get(path) ?? (change > 0 ? made : undefined);
     if (parent === undefined) return;
     this.nodes.set(path, { ...parent, numChildren: parent.numChildren + change });
+    if (parent === made && levels > 0) this.#countChild(parentOf(path), 1, levels - 1);
   }
 
   /** Records another client's value that a write overwrites at the owner. */
@@ -208,6 +223,11 @@ export class Replay {
       reason,
     });
   }
+}
+
+/** Whether a merged map has the same fields as before, however those were written. */
+function isUnchanged(after: Uint8Array, before: Uint8Array): boolean {
+  return isDeepStrictEqual(fieldsOf("map", after), fieldsOf("map", before));
 }
 
 const merged = outcomeOf("MERGED", "another client had written to the znode in the meantime");

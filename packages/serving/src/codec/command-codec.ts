@@ -44,9 +44,10 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const tracksConflicts = command.hasEarlierMerges !== true;
   const large = command.hasFirstBounds !== true && exceedsFirstBounds(operation);
   const call = callOf(command);
-  if (large || (decided ?? call ?? identity) !== undefined) {
+  const tracksParents = operation.kind === "provisional" && command.hasMirroredParents !== true;
+  if (large || tracksParents || (decided ?? call ?? identity) !== undefined) {
     const issued = { session, sequence, acknowledged, timeMs, attachment, identities, large };
-    const rare = { tracksConflicts, decided, call, identity };
+    const rare = { tracksConflicts, tracksParents, decided, call, identity };
     return CommandMessage.encode({ ...issued, ...rare, ...encodeOperation(operation) });
   }
   // Special-case the most common command, because an object spread would dominate its cost.
@@ -92,7 +93,9 @@ export function decodeCommand(bytes: Uint8Array): Command {
   const merged = message.tracksConflicts ? marked : { ...marked, hasEarlierMerges: true };
   const called = message.call === undefined ? merged : withCall(merged, message.call);
   const { identity } = message;
-  const command = identity === undefined ? called : { ...called, identity };
+  const identified = identity === undefined ? called : { ...called, identity };
+  const hasMirroredParents = operation.kind === "provisional" && !message.tracksParents;
+  const command = hasMirroredParents ? { ...identified, hasMirroredParents } : identified;
   const hasFirstBounds = !message.large && exceedsFirstBounds(operation);
   return hasFirstBounds ? { ...command, hasFirstBounds } : command;
 }

@@ -13,6 +13,7 @@ import { guardedBy, type Loss, lossId, type LossReason } from "../zones/journal.
 import {
   lastOf,
   partsOf,
+  pathsWrittenBy,
   type ProvisionalNode,
   type ProvisionalWrite,
   type Settlement,
@@ -41,6 +42,8 @@ const partsMax = 100;
 interface Draft {
   readonly state: State;
   readonly parts: ProvisionalWrite[];
+  /** See `Command.hasMirroredParents`. */
+  readonly hasMirroredParents: boolean;
 }
 
 /**
@@ -55,7 +58,8 @@ export function writeProvisionally(
 ): Applied {
   const isMulti = operation.kind === "multi";
   const operations = isMulti ? operation.operations : [operation];
-  const draft: Draft = { state, parts: [] };
+  const { hasMirroredParents = false } = command;
+  const draft: Draft = { state, parts: [], hasMirroredParents };
   if (operations.length > partsMax) {
     const message =
       `a provisional multi may have at most ${partsMax} parts, ` + `found ${operations.length}`;
@@ -93,12 +97,15 @@ function writeOf(
 ): ProvisionalWrite {
   const { path, kind } = operation;
   const isConditional = kind !== "create" && operation.version !== -1 && !hasEarlierMerges;
+  const parents = kind === "create" && operation.parents;
+  const parentsMade = parents && !draft.hasMirroredParents ? missingAbove(draft, path) : 0;
   return {
     index,
     path,
     kind,
     data: "data" in operation ? operation.data : nothing,
-    parents: kind === "create" && operation.parents,
+    parents,
+    ...(parentsMade > 0 && { parentsMade }),
     baseVersion: versionBefore(draft, path),
     base: kind === "check" && !isConditional ? nothing : (nodeAt(draft, path)?.data ?? nothing),
     ...(isConditional && { isConditional }),
@@ -222,6 +229,29 @@ function nodeAt({ state, parts }: Draft, path: string): ProvisionalNode | undefi
   return node === undefined ? undefined : { data: node.data, stat: node.stat() };
 }
 
+/** The number of a path's ancestors that clients in this region do not see. */
+function missingAbove(draft: Draft, path: string): number {
+  let count = 0;
+  for (let above = parentOf(path); above !== "/"; above = parentOf(above)) {
+    if (nodeAt(draft, above) !== undefined) break;
+    count += 1;
+  }
+  return count;
+}
+
+/** Whether a node has children, with the pending writes applied. */
+function hasChildren(draft: Draft, path: string, { stat }: ProvisionalNode): boolean {
+  if (draft.hasMirroredParents) return stat.numChildren > 0;
+  const { nodes, provisional } = draft.state;
+  const drafted = draft.parts.flatMap(pathsWrittenBy).filter((it) => parentOf(it) === path);
+  let untouched = stat.numChildren;
+  for (const child of new Set([...provisional.childrenOf(path), ...drafted])) {
+    if (nodeAt(draft, child) !== undefined) return true;
+    if (nodes.get(child) !== undefined) untouched -= 1;
+  }
+  return untouched > 0;
+}
+
 function refuse(draft: Draft, issuer: Command, operation: NodeOperation): Failure | undefined {
   const { state } = draft;
   const { path, kind } = operation;
@@ -251,7 +281,7 @@ function refuse(draft: Draft, issuer: Command, operation: NodeOperation): Failur
   }
   if (kind === "check") return undefined;
   if (kind === "delete") {
-    if (node.stat.numChildren === 0 && !state.fixed.has(path)) return undefined;
+    if (!hasChildren(draft, path, node) && !state.fixed.has(path)) return undefined;
     return { code: "NOT_EMPTY", message: `${quote(path)} has children, or belongs to a zone` };
   }
   return refuseData(draft, path, operation.data);

@@ -48,6 +48,8 @@ export interface ProvisionalWrite {
   readonly data: Uint8Array;
   /** Whether missing ancestors are created too. */
   readonly parents: boolean;
+  /** Number of ancestors that the region lacked, so that the write creates them. Defaults to 0. */
+  readonly parentsMade?: number;
   /** Version of the node that the write was based on, or -1 if there was no node. */
   readonly baseVersion: number;
   readonly base: Uint8Array;
@@ -71,12 +73,19 @@ export function partsOf(write: ProvisionalWrite): readonly ProvisionalWrite[] {
   return others.length === 0 ? [write] : [write, ...others];
 }
 
+/** The ancestors that a write creates, from its parent upwards. */
+export function parentsMadeBy({ path, parentsMade = 0 }: ProvisionalWrite): readonly string[] {
+  let ancestor = path;
+  return Array.from({ length: parentsMade }, () => (ancestor = parentOf(ancestor)));
+}
+
 /** A node with a provisional write applied. */
 export interface ProvisionalNode {
   readonly data: Uint8Array;
   readonly stat: Stat;
 }
 
+const nothing = new Uint8Array(0);
 /** Maximum number of pending writes, and maximum total size of their data. */
 const pendingMax = 100_000;
 const pendingBytesMax = 64 * 1024 * 1024;
@@ -89,8 +98,8 @@ export class ProvisionalWrites {
   readonly #settled = new Map<number, ProvisionalWrite>();
   /** Index of the last pending write to each path. */
   readonly #latest = new Map<string, number>();
-  /** By path, the number of pending writes that may change its children. */
-  readonly #parents = new Map<string, number>();
+  /** By path, the children that pending writes may change, each with the number of such writes. */
+  readonly #parents = new Map<string, Map<string, number>>();
   readonly #sum: Hash = { low: 0, high: 0 };
   #bytes = 0;
 
@@ -129,15 +138,20 @@ export class ProvisionalWrites {
     return this.#parents.has(path);
   }
 
+  /** The children of a path that pending writes may create, change or delete. */
+  childrenOf(path: string): Iterable<string> {
+    return this.#parents.get(path)?.keys() ?? [];
+  }
+
   /** Adds a new write, or restores one from a snapshot. */
   add(write: ProvisionalWrite): void {
     addHash(this.#sum, hashOf(write));
     if (write.state !== "PENDING") return this.#remember(write);
     this.#pending.set(write.index, write);
     this.#countParents(write, 1);
-    for (const { path, kind, data, base } of partsOf(write)) {
-      if (kind !== "check") this.#latest.set(path, write.index);
-      this.#bytes += data.byteLength + base.byteLength;
+    for (const part of partsOf(write)) {
+      for (const path of pathsWrittenBy(part)) this.#latest.set(path, write.index);
+      this.#bytes += part.data.byteLength + part.base.byteLength;
     }
   }
 
@@ -151,13 +165,13 @@ export class ProvisionalWrites {
     if (write === undefined) return undefined;
     this.#pending.delete(index);
     this.#countParents(write, -1);
-    for (const { path, data, base } of partsOf(write)) {
-      if (this.#latest.get(path) === index) this.#latest.delete(path);
-      this.#bytes -= data.byteLength + base.byteLength;
+    for (const part of partsOf(write)) {
+      for (const path of pathsWrittenBy(part))
+        if (this.#latest.get(path) === index) this.#latest.delete(path);
+      this.#bytes -= part.data.byteLength + part.base.byteLength;
     }
     subtractHash(this.#sum, hashOf(write));
     // Drop the data. If the value lost a conflict, the journal has a copy.
-    const nothing = new Uint8Array(0);
     const emptied = { state, detail, data: nothing, base: nothing };
     const others = write.others?.map((part) => ({ ...part, ...emptied }));
     const settled = { ...write, ...emptied, ...(others && { others }) };
@@ -191,9 +205,12 @@ export class ProvisionalWrites {
       if (kind === "check") continue;
       for (let child = path; child !== "/"; child = parents ? parentOf(child) : "/") {
         const parent = parentOf(child);
-        const count = (this.#parents.get(parent) ?? 0) + sign;
-        if (count === 0) this.#parents.delete(parent);
-        else this.#parents.set(parent, count);
+        const children = this.#parents.get(parent) ?? new Map<string, number>();
+        const count = (children.get(child) ?? 0) + sign;
+        if (count === 0) children.delete(child);
+        else children.set(child, count);
+        if (children.size === 0) this.#parents.delete(parent);
+        else this.#parents.set(parent, children);
       }
     }
   }
@@ -207,12 +224,18 @@ export class ProvisionalWrites {
   }
 }
 
-/** The last of the given parts that writes a path. */
+/** The paths that one part of a write creates, changes or deletes. */
+export function pathsWrittenBy(part: ProvisionalWrite): readonly string[] {
+  return part.kind === "check" ? [] : [part.path, ...parentsMadeBy(part)];
+}
+
+/** The last of the given parts that writes a path. A new ancestor appears as an empty create. */
 export function lastOf(
   parts: readonly ProvisionalWrite[],
   path: string,
 ): ProvisionalWrite | undefined {
-  return parts.findLast((part) => part.path === path && part.kind !== "check");
+  const last = parts.findLast((part) => pathsWrittenBy(part).includes(path));
+  return last === undefined || last.path === path ? last : { ...last, path, data: nothing };
 }
 
 function hashOf(write: ProvisionalWrite): Hash {

@@ -53,3 +53,11 @@ test("access control lists hold for provisional writes", () => {
   const listed = { ...create("/late/b"), acl: annas };
   expect(codeOf(take(own, listed))).toBe("UNSUPPORTED");
 });
+
+test("a write of an earlier release keeps its result when the log is replayed", () => {
+  const own = region();
+  const earlier = (operation: ProvisionalOperation) =>
+    codeOf(own.apply({ kind: "provisional", operation }, { hasMirroredParents: true }));
+  earlier({ ...create("/late/u/one"), parents: true });
+  expect(earlier({ ...create("/late/u/two"), parents: false })).toBe("NO_NODE");
+});

@@ -50,6 +50,7 @@ export interface CommandOptions extends Pick<Command, "owner" | "request" | "ide
   readonly term?: number;
   readonly identities?: readonly string[];
   readonly hasFirstBounds?: boolean;
+  readonly hasMirroredParents?: boolean;
 }
 
 export interface CreateOptions extends CommandOptions {
@@ -94,6 +95,7 @@ export class Cluster {
       timeMs,
       hasFirstBounds,
       hasEarlierMerges: this.hasEarlierMerges,
+      hasMirroredParents: options.hasMirroredParents === true,
     };
     const { owner, request, identity } = options;
     const named = { owner, request, ...(identity && { identity }) };

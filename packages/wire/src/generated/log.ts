@@ -324,6 +324,8 @@ export interface ICommand {
   readonly call: IPlainCall | undefined;
   /** Set for a write that its client may also offer to its region, and for that copy. */
   readonly identity: IWriteIdentity | undefined;
+  /** For a provisional write: pending writes count as children, and their new ancestors as znodes. */
+  readonly tracksParents: boolean;
   /** Creates a node. */
   readonly create: ICreate | undefined;
   /** Replaces the data of a node. */
@@ -423,6 +425,9 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
     const start = w.begin(530);
     writeWriteIdentity(m.identity, w);
     w.end(start);
+  }
+  if (m.tracksParents !== undefined && m.tracksParents !== false) {
+    w.bool(544, m.tracksParents);
   }
   if (m.create !== undefined) {
     const start = w.begin(82);
@@ -571,6 +576,7 @@ export function readCommand(r: Reader): ICommand {
   let decidedValue: IDecided | undefined;
   let callValue: IPlainCall | undefined;
   let identityValue: IWriteIdentity | undefined;
+  let tracksParentsValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -609,6 +615,9 @@ export function readCommand(r: Reader): ICommand {
         break;
       case 530:
         identityValue = readNested(r, readWriteIdentity);
+        break;
+      case 544:
+        tracksParentsValue = r.uint32() !== 0;
         break;
       case 82:
         operation = readNested(r, readCreate);
@@ -732,6 +741,7 @@ export function readCommand(r: Reader): ICommand {
       decided: decidedValue,
       call: callValue,
       identity: identityValue,
+      tracksParents: tracksParentsValue,
       set: operation as ISetData,
     } as Partial<ICommand> as ICommand;
   if (operationIs < 40)
@@ -748,6 +758,7 @@ export function readCommand(r: Reader): ICommand {
       decided: decidedValue,
       call: callValue,
       identity: identityValue,
+      tracksParents: tracksParentsValue,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
       delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -777,6 +788,7 @@ export function readCommand(r: Reader): ICommand {
     decided: decidedValue,
     call: callValue,
     identity: identityValue,
+    tracksParents: tracksParentsValue,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,
     delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -1390,6 +1402,8 @@ export interface IProvisionalWrite {
   readonly access: IAccessList | undefined;
   /** Set if the client has also sent the write to the owner. */
   readonly identity: IWriteIdentity | undefined;
+  /** Number of ancestors that the write creates. */
+  readonly parentsMade: number;
 }
 /** Codec of ProvisionalWrite. */
 export const ProvisionalWrite: Codec<IProvisionalWrite> = codec(
@@ -1448,6 +1462,9 @@ export function writeProvisionalWrite(m: Encodable<IProvisionalWrite>, w: Writer
     writeWriteIdentity(m.identity, w);
     w.end(start);
   }
+  if (m.parentsMade !== undefined && m.parentsMade !== 0) {
+    w.uint32(120, m.parentsMade);
+  }
 }
 
 export function readProvisionalWrite(r: Reader): IProvisionalWrite {
@@ -1465,6 +1482,7 @@ export function readProvisionalWrite(r: Reader): IProvisionalWrite {
   let isConditionalValue = false;
   let accessValue: IAccessList | undefined;
   let identityValue: IWriteIdentity | undefined;
+  let parentsMadeValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1510,6 +1528,9 @@ export function readProvisionalWrite(r: Reader): IProvisionalWrite {
       case 114:
         identityValue = readNested(r, readWriteIdentity);
         break;
+      case 120:
+        parentsMadeValue = r.uint32();
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1529,6 +1550,7 @@ export function readProvisionalWrite(r: Reader): IProvisionalWrite {
     isConditional: isConditionalValue,
     access: accessValue,
     identity: identityValue,
+    parentsMade: parentsMadeValue,
   };
 }
 

@@ -2008,6 +2008,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 decided: { type: "Decided", id: 60 },
                 call: { type: "PlainCall", id: 63 },
                 identity: { type: "WriteIdentity", id: 66 },
+                tracksParents: { type: "bool", id: 68, protoName: "tracks_parents" },
                 create: { type: "Create", id: 10 },
                 set: { type: "SetData", id: 11 },
                 delete: { type: "Delete", id: 12 },
@@ -2118,6 +2119,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 isConditional: { type: "bool", id: 12, protoName: "is_conditional" },
                 access: { type: "AccessList", id: 13 },
                 identity: { type: "WriteIdentity", id: 14 },
+                parentsMade: { type: "uint32", id: 15, protoName: "parents_made" },
               },
             },
             WriteValues: {
