@@ -68,6 +68,11 @@ export class Pipelines {
     });
   }
 
+  /** Whether the caller's region reports that it is cut off from the global tier. */
+  isCutOff(): boolean {
+    return this.#context.isCutOff();
+  }
+
   /** Records that no session has a node at a path, or a sequential one that begins so. */
   noteAbsent(path: string): void {
     for (const { openSession } of [...this.sessions(), ...this.#moved.all()])

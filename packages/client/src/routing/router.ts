@@ -193,7 +193,9 @@ export class Router {
         if (cluster === ownerOf(now, directory)) return usual;
         return [{ destination: { kind: "cluster", cluster }, consistency: asked }, ...usual];
       };
-      this.#reads.start(plan, policy, reading, deadlineAtMs, resolve);
+      const turn = this.#turnOf(policy, reading, deadlineAtMs);
+      if (turn === undefined) this.#reads.start(plan, policy, reading, deadlineAtMs, resolve);
+      else resolve(turn.then(() => this.#reads.readUntil(plan, reading, deadlineAtMs)));
     });
   }
 
@@ -239,13 +241,30 @@ export class Router {
     const live = pinned === undefined ? undefined : this.#failover.liveOrigins(policy);
     const origins = reading.origins ?? live;
     const own = { ...reading, origins, isOfOwner: true };
+    const deadlineAtMs = this.deadlineAtMs(policy, reading);
+    const turn = this.#turnOf(policy, { ...reading, consistency: "strict" }, deadlineAtMs);
+    if (turn !== undefined) await turn;
     try {
-      return await this.#reads.readUntil(plan, own, this.deadlineAtMs(policy, reading));
+      return await this.#reads.readUntil(plan, own, deadlineAtMs);
     } catch (error) {
       // An open circuit breaker fails a read before it has waited long enough to raise a doubt.
       if (isUnavailable(error)) this.#failover.doubt(policy, this.#failover.clusterOf(policy));
       throw error;
     }
+  }
+
+  /** What a strict read must wait for, if it would miss a provisional write of this client. */
+  #turnOf(
+    policy: ZonePolicy,
+    { path, consistency, signal }: Reading,
+    deadlineAtMs: number,
+  ): Promise<void> | undefined {
+    if (!policy.isProvisional || (consistency ?? defaultConsistency(policy)) !== "strict") return;
+    const owner = this.#ownerUnder(policy, path);
+    if (!this.#writes.isBusy(owner)) return;
+    return new Promise((send, reject) => {
+      this.#writes.follow(owner, { deadlineAtMs, signal, send, reject });
+    });
   }
 
   /** Computes an operation's deadline on the runtime clock, counting from now or from `sinceMs`. */

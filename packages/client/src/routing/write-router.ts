@@ -6,6 +6,7 @@ import { type DraftRequest, requestBytes } from "../operations/request.ts";
 import { type Answer, multiError } from "../operations/result.ts";
 import type { EventualWrite, Failover } from "./failover.ts";
 import type { Attempted } from "./held-writes.ts";
+import type { AskedAtHome } from "./home-call.ts";
 import { allowanceOf, stepAfterMove } from "./moves.ts";
 import { ProvisionalLine } from "./provisional-line.ts";
 import type { EitherWrite } from "./provisional-write.ts";
@@ -74,6 +75,27 @@ export class WriteRouter {
   send(policy: ZonePolicy, owner: string, asked: AskedWrite): void {
     if (policy.isProvisional && this.#isOffered(policy, asked))
       return this.#sendToEither(policy, owner, asked);
+    if (!this.isBusy(owner)) return this.#sendHome(policy, owner, asked);
+    const { deadlineAtMs, options, reject } = asked;
+    const send = (): void => this.#sendHome(policy, owner, asked);
+    this.follow(owner, { deadlineAtMs, signal: options.signal, send, reject });
+  }
+
+  /** See `ProvisionalLine.isBusy`. */
+  isBusy(owner: string): boolean {
+    return this.#provisional.get(owner)?.isBusy === true;
+  }
+
+  /** Puts a call behind the provisional writes to a home that `isBusy`. */
+  follow(owner: string, asked: Omit<AskedAtHome, "refusal">): void {
+    const refusal = (): MeridianError => {
+      const message = `this client's provisional writes have not reached ${owner} yet`;
+      return new MeridianError(this.#context.directory().outageOf(owner), message);
+    };
+    this.#provisional.get(owner)?.follow({ ...asked, refusal });
+  }
+
+  #sendHome(policy: ZonePolicy, owner: string, asked: AskedWrite): void {
     const isEventual = policy.consistency === "eventual";
     const cluster = isEventual ? this.#failover.clusterOf(policy, asked.request) : owner;
     const write = this.#newWrite(policy, asked);
@@ -98,9 +120,8 @@ export class WriteRouter {
     return this.#context.directory().zones.policyOf(path);
   }
 
-  #isOffered(policy: ZonePolicy, { options, either }: AskedWrite): boolean {
-    if (either !== undefined || policy.consistency !== "strict") return false;
-    if (options.atHomeOnly === true) return false;
+  #isOffered(policy: ZonePolicy, { options }: AskedWrite): boolean {
+    if (policy.consistency !== "strict" || options.atHomeOnly === true) return false;
     return mayHold(policy, this.#context.directory().region);
   }
 
@@ -109,7 +130,7 @@ export class WriteRouter {
       return new Promise((resolve, reject) => {
         const request = { ...asked.request };
         const options = { ...asked.options, signal };
-        this.send(policy, owner, { ...asked, request, options, resolve, reject, either });
+        this.#sendHome(policy, owner, { ...asked, request, options, resolve, reject, either });
       });
     };
     const resolve = (answer: Answer): void => {
