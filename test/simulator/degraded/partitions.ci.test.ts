@@ -172,3 +172,137 @@ test("a cache starts once its region has what its client has seen", async () => 
   await done(cache.ready);
   expect(cache.get("/z/set")?.text).toBe("[]");
 });
+
+test("a watch does not start at an edge that has missed its zone's move", async () => {
+  const zone = { consistency: "regional", home: "us-east" } as const;
+  const { tiers, scene, client, done } = await worldWith(zone, true);
+  await done(client.create("/z/a", "0", { parents: true }));
+  await done(client.watch("/z/other", { consistency: "eventual" }).ready);
+  const edges = tiers.edgeNames.filter((edge) => tiers.regionOf(edge) === region);
+  const members = [...tiers.groups.values()].flatMap(({ names }) => names);
+  scene.link(edges, members, { cut: true });
+  await done(client.set("/z/a", "1"));
+  await done(client.zones.move("/z", region));
+  for (const text of ["2", "3"]) await done(client.set("/z/a", text));
+  const watch = client.watch("/z/a", { consistency: "eventual" });
+  await done(watch.ready);
+  scene.heal();
+  await scene.run(10_000);
+  await done(client.set("/z/a", "4"));
+  expect((await done(watch.next())).value?.text).toBe("4");
+});
+
+test("a cut-off region sees the parents and children of its pending writes", async () => {
+  const { scene, client, done, cutOff } = await worldWith(provisional);
+  await done(client.create("/z/old/child", "", { parents: true }));
+  await scene.run(500);
+  await cutOff();
+  const writes = [
+    await done(client.create("/z/a/b/c/one", "1", { parents: true })),
+    await done(client.create("/z/a/b/c/two")),
+    await done(client.create("/z/a/three")),
+    await done(client.set("/z/a/b", "b")),
+    await done(client.delete("/z/old/child")),
+    await done(client.delete("/z/old")),
+  ];
+  expect((await done(client.get("/z/a", { consistency: "regional" }))).text).toBe("");
+  await expect(done(client.create("/z/a"))).rejects.toThrow("NODE_EXISTS");
+  await expect(done(client.delete("/z/a"))).rejects.toThrow("NOT_EMPTY");
+  scene.heal();
+  const fates = await done(Promise.all(writes.map(({ settled }) => settled)));
+  expect(new Set(fates)).toEqual(new Set(["COMMITTED"]));
+  await scene.run(10_000);
+  expect((await done(client.children("/z/a"))).names).toEqual(["b", "three"]);
+  expect((await done(client.get("/z/a/b"))).text).toBe("b");
+});
+
+test("an addition that would take a counter out of its range is rejected", async () => {
+  const { world, scene, client, done, cutOff } = await worldWith({
+    ...provisional,
+    conflict: "counter",
+  });
+  const { client: other } = await done(world.connect("other", "us-east", 60_000));
+  await done(client.counter("/z/n").add(Number.MAX_SAFE_INTEGER - 100));
+  await cutOff();
+  await done(other.counter("/z/n").add(90));
+  const up = await done(client.counter("/z/n").add(90, { withReceipt: true }));
+  const down = await done(client.counter("/z/n").add(-5, { withReceipt: true }));
+  scene.heal();
+  expect(await done(Promise.all([up.settled, down.settled]))).toEqual(["REJECTED", "MERGED"]);
+  expect(await done(other.counter("/z/n").get())).toBe(Number.MAX_SAFE_INTEGER - 15);
+});
+
+test("an update of a map whose only field loses is superseded", async () => {
+  const { world, scene, client, done, cutOff } = await worldWith({
+    ...provisional,
+    conflict: "map",
+  });
+  const { client: other } = await done(world.connect("other", "us-east", 60_000));
+  await done(client.replicatedMap("/z/m").set("k", "first"));
+  await cutOff();
+  const lost = await done(client.replicatedMap("/z/m").set("k", "own", { withReceipt: true }));
+  const kept = await done(client.replicatedMap("/z/m").set("j", "own", { withReceipt: true }));
+  await scene.run(5_000);
+  await done(other.replicatedMap("/z/m").set("k", "other"));
+  scene.heal();
+  expect(await done(Promise.all([lost.settled, kept.settled]))).toEqual(["SUPERSEDED", "MERGED"]);
+  const entries = Object.fromEntries(await done(other.replicatedMap("/z/m").entries()));
+  expect(entries).toEqual({ k: "other", j: "own" });
+});
+
+test("neither a release nor a strict read overtakes the client's provisional write", async () => {
+  const { world, tiers, scene, done, cutOff } = await worldWith(provisional);
+  const limits = { deadlineMs: 60_000 };
+  const { client } = await done(world.connect("holder", region, 120_000));
+  const { client: other } = await done(world.connect("other", "us-east", 120_000));
+  await done(client.create("/z/balance", "0"));
+  const held = await done(client.lock("/global/lock").acquire());
+  const next = other
+    .lock("/global/lock")
+    .acquire(limits)
+    .then(() => other.get("/z/balance"));
+  await scene.run(500);
+  await cutOff();
+  expect((await done(client.set("/z/balance", "1"))).receipt.provisional).toBe(true);
+  // The client reaches the home before its region does.
+  scene.link(["holder"], tiers.within("us-east"), { cut: false });
+  await scene.run(10_000);
+  await expect(done(client.get("/z/balance"))).rejects.toThrow("GLOBAL_UNAVAILABLE");
+  const released = held.release();
+  await scene.run(3_000);
+  scene.heal();
+  expect((await done(next)).text).toBe("1");
+  await done(released);
+  expect((await done(client.get("/z/balance"))).text).toBe("1");
+});
+
+test("on a healthy day, calls keep their place behind a write that is being offered", async () => {
+  const { client, done } = await worldWith(provisional);
+  await done(client.create("/z/a", "old"));
+  const [, read] = await done(Promise.all([client.set("/z/a", "new"), client.get("/z/a")]));
+  expect(read.text).toBe("new");
+});
+
+test.for(["raise", "lift"] as const)("an unanswered %s of a barrier is UNKNOWN", async (call) => {
+  const { tiers, scene, client, done } = await worldWith({ consistency: "strict" });
+  await done(client.barrier(call === "lift" ? "/z/gate" : "/z/other").raise());
+  const result = client.barrier("/z/gate")[call]({ deadlineMs: 1_000 }).catch(String);
+  await scene.run(2);
+  scene.link(tiers.within(region), tiers.within("us-east"), { cut: true });
+  expect(await done(result)).toContain("UNKNOWN");
+});
+
+test("a consumer that resumes gets no item whose claim has expired meanwhile", async () => {
+  const { world, scene, client, done } = await worldWith({ consistency: "strict" });
+  const consumer = await done(world.connect("consumer", region, 3_000));
+  for (let stopsAfterMs = 0; stopsAfterMs < 300; stopsAfterMs += 20) {
+    await done(client.queue("/z/queue").offer("job"));
+    const taking = consumer.client.queue("/z/queue").take();
+    const isHeld = taking.then((item) => item.isHeld);
+    await scene.run(stopsAfterMs);
+    consumer.runtime.stop(6_000);
+    expect(await done(isHeld)).toBe(true);
+    await scene.run(7_000);
+    await done((await taking).release());
+  }
+});

@@ -31,9 +31,9 @@ export class ProcessRuntime implements Runtime {
     return this.#scene.clock.nowMs() + this.#originMs;
   }
 
-  /** Total time that the process has been stopped. */
+  /** Total time that the process has been stopped so far. */
   get stoppedMs(): number {
-    return this.#stoppedMs;
+    return this.#stoppedMs - Math.max(0, this.#stoppedUntilMs - this.#scene.clock.nowMs());
   }
 
   /** The delays of the timers that would keep a real process alive. */

@@ -8,7 +8,7 @@ import {
   type Trail,
   withChildOrigins,
 } from "@meridian/routing";
-import { invalidArgument, MeridianError, Tier } from "@meridian/wire";
+import { invalidArgument, MeridianError } from "@meridian/wire";
 import type { ZonePolicy } from "@meridian/zones";
 import { stepMsMax } from "../connection/lag.ts";
 import type { Settle } from "../connection/pending-request.ts";
@@ -18,6 +18,7 @@ import type { Answer } from "../operations/result.ts";
 import { pause } from "../runtime.ts";
 import type { Failover } from "./failover.ts";
 import { type Attempt, Hedging } from "./hedging.ts";
+import { refuseMissedMove } from "./missed-move.ts";
 import { allowanceOf, stepAfterMove } from "./moves.ts";
 import { readQuorum } from "./quorum-query.ts";
 import type { Outcome } from "./quorum-read.ts";
@@ -287,29 +288,14 @@ export class ReadRunner {
     };
   }
 
-  /**
-   * Discards the answer of a mirror that may have missed the move of a zone.
-   *
-   * Suppose the zone has moved from A to B, and the client has written at B. A mirror without the
-   * new table waits only for the client's position in A, and answers with the old value.
-   */
-  #unlessOutdated(
-    { prefix, home }: ZonePolicy,
-    origins: readonly string[],
-    settle: Settle,
-  ): Settle {
+  /** Discards the answer of a mirror that may have missed the move of a zone. */
+  #unlessOutdated(policy: ZonePolicy, origins: readonly string[], settle: Settle): Settle {
     const { zonesVersion = 0 } = this.#context.directory();
-    const seen = this.#context.token.of(origins);
+    const known = { policy, zonesVersion, seen: this.#context.token.of(origins) };
     return (error, response, stream) => {
-      const isAnswer = stream !== undefined && showsData(error);
-      const isOutdated =
-        isAnswer &&
-        stream.zonesVersion < zonesVersion &&
-        (stream.welcome?.cluster !== home || stream.welcome.tier === Tier.EDGE) &&
-        seen.some((position) => !stream.shown.covers(position));
-      if (!isOutdated) return settle(error, response, stream);
-      const message = `the mirror of ${prefix} has an outdated zone table`;
-      settle(new MeridianError("STALE", message, { hint: home }), undefined, undefined);
+      const refusal = stream && showsData(error) ? refuseMissedMove(stream, known) : undefined;
+      if (refusal === undefined) settle(error, response, stream);
+      else settle(refusal, undefined, undefined);
     };
   }
 

@@ -31,6 +31,7 @@ import { existsDraft, watchDraft } from "../operations/draft.ts";
 import { consistencyNumber, type Stat } from "../operations/receipt.ts";
 import type { DraftRequest } from "../operations/request.ts";
 import { textOf } from "../operations/text.ts";
+import { refuseMissedMove } from "../routing/missed-move.ts";
 import { errorAt } from "../routing/route-errors.ts";
 import { submitUntil } from "../routing/submission.ts";
 import type { Runtime } from "../runtime.ts";
@@ -415,6 +416,12 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   }
 
   #onStarted(stream: NodeStream, response: IResponse): void {
+    if (this.#reached.size === 0) {
+      const { zones, zonesVersion = 0 } = this.#context.directory;
+      const known = { policy: zones.policyOf(this.path), zonesVersion, seen: this.#seen.list() };
+      const refusal = refuseMissedMove(stream, known);
+      if (refusal !== undefined) return this.#leave(refusal);
+    }
     this.#retry?.reset();
     // A resumed watch still expects the events between its position and that of the response.
     if (this.#reached.size === 0 && stream.welcome !== undefined) {
@@ -586,7 +593,10 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   /** Tries the next destination. After the last one, it starts over after a pause. */
   #onUnreachable(error: MeridianError): void {
     if (this.#isOver || !this.#renewSteps()) return;
-    if (this.#steps.length < 2 && this.#step !== -1) return;
+    if (this.#steps.length >= 2 || this.#step === -1) this.#leave(error);
+  }
+
+  #leave(error: MeridianError): void {
     this.#pipeline?.unsubscribe(this.#subscription);
     this.#onRefused(error);
   }

@@ -5,7 +5,7 @@ import type { RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
 import { ensureAbsent, ensurePresent } from "../waiting/acknowledged.ts";
 import { untilChanged } from "../waiting/node-change.ts";
-import { untilDone } from "../waiting/retry.ts";
+import { untilDone, untilWritten } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 
 /**
@@ -25,15 +25,15 @@ export class Barrier extends Recipe {
 
   /**
    * Raises the barrier. It stays raised until it is lifted, even if this client disconnects.
-   * @throws {MeridianError} UNSUPPORTED in an eventual zone; DEADLINE after `deadlineMs`; the
-   * signal's abort reason.
+   * @throws {MeridianError} UNKNOWN if it may have been raised; UNSUPPORTED in an eventual zone;
+   * DEADLINE after `deadlineMs`; the signal's abort reason.
    */
   async raise(options: WaitOptions = {}): Promise<void> {
     checkOptions(options, optionNames.operation);
     this.require("barrier");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
-    await untilDone(this.context, signal, () => ensurePresent(this.context, this.path, signal));
+    await untilWritten(this.context, signal, () => ensurePresent(this.context, this.path, signal));
   }
 
   /**
@@ -45,7 +45,7 @@ export class Barrier extends Recipe {
     this.require("barrier");
     using limit = new WaitLimit(this.context.runtime, this.path, options);
     const { signal } = limit;
-    await untilDone(this.context, signal, () => ensureAbsent(this.context, this.path, signal));
+    await untilWritten(this.context, signal, () => ensureAbsent(this.context, this.path, signal));
   }
 
   /** Whether the barrier is currently raised. */

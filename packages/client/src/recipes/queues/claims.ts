@@ -1,3 +1,4 @@
+import { MeridianError } from "@meridian/wire";
 import type { Child } from "../../operations/result.ts";
 import { HeldNode, type MadeNode } from "../locks/held-node.ts";
 import type { RecipeClient, RenewingSessions } from "../recipe-context.ts";
@@ -43,6 +44,9 @@ export class QueueClaims {
         const early = page.free.find(({ name }) => this.#dueAtMs(name) > nowMs);
         const due = page.free.filter(({ name }) => this.#dueAtMs(name) <= nowMs);
         await this.#takeSome(due, count, items, signal);
+        // The process may have been stopped since, and another consumer may have got the item.
+        if (items.some(({ isHeld }) => !isHeld))
+          throw new MeridianError("SESSION_EXPIRED", `a claim in ${this.#folder} has expired`);
         if (items.length >= count) break;
         if (early !== undefined) return { items, nextDueMs: this.#dueAtMs(early.name) };
         after = page.next;

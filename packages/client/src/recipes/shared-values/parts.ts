@@ -6,7 +6,7 @@ import type { ReadOptions } from "../../options.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { type Update, updateOf, type UpdateOptions } from "./update.ts";
 import { ensureAbsent } from "../waiting/acknowledged.ts";
-import { hasCode, untilDone } from "../waiting/retry.ts";
+import { hasCode, untilWritten } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 import { readUnderFreshPolicy, underFreshPolicy } from "../waiting/fresh-policy.ts";
 import { requireUse } from "../waiting/zone-use.ts";
@@ -92,19 +92,7 @@ export class Parts {
     const path = this.#childOf(key);
     using limit = new WaitLimit(this.#context.runtime, path, options);
     const { signal } = limit;
-    // The last deletion whose outcome is unknown. It may have been applied even if later ones fail.
-    let doubt: unknown;
-    const remove = async (): Promise<void> => {
-      try {
-        await ensureAbsent(this.#context, path, signal);
-      } catch (error) {
-        if (hasCode(error, "UNKNOWN")) doubt = error;
-        throw error;
-      }
-    };
-    await untilDone(this.#context, signal, remove).catch((error: unknown) => {
-      throw doubt ?? error;
-    });
+    await untilWritten(this.#context, signal, () => ensureAbsent(this.#context, path, signal));
     return undefined;
   }
 

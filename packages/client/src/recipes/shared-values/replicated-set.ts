@@ -7,8 +7,10 @@ import type { Update, UpdateOptions, WithReceipt } from "./update.ts";
 import { type JsonValue, Parts, textOf } from "./parts.ts";
 
 /**
- * A set of JSON values that all regions may change concurrently. Additions are never lost, and a
- * removal affects only the additions that its region has seen. Works in all zones.
+ * A set of JSON values that all regions may change concurrently. Changes of different elements
+ * never conflict. In an eventual zone with the policy `set`, a removal affects only the additions
+ * that its region has seen. Under `lww` the later change of an element wins, and a provisional
+ * change takes effect when it settles.
  */
 export class ReplicatedSet extends Recipe {
   readonly #parts: Parts;

@@ -37,3 +37,24 @@ export async function untilDone<T>(
     }
   }
 }
+
+/**
+ * Like `untilDone`, for a step whose write is the result of the call.
+ * @throws {MeridianError} UNKNOWN if an attempt may have been applied, however the later ones end.
+ */
+export async function untilWritten(
+  context: { readonly runtime: Runtime },
+  signal: AbortSignal,
+  write: () => Promise<void>,
+): Promise<void> {
+  let doubt: unknown;
+  const attempt = (): Promise<void> => {
+    return write().catch((error: unknown) => {
+      if (hasCode(error, "UNKNOWN")) doubt = error;
+      throw error;
+    });
+  };
+  await untilDone(context, signal, attempt).catch((error: unknown) => {
+    throw doubt ?? error;
+  });
+}
