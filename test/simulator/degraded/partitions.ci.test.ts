@@ -306,3 +306,13 @@ test("a consumer that resumes gets no item whose claim has expired meanwhile", a
     await done((await taking).release());
   }
 });
+
+test("the question about one receipt visits no other write", async () => {
+  const { tiers, scene, client, done, cutOff } = await worldWith(provisional);
+  await cutOff();
+  const writes = await done(Promise.all(["/z/a", "/z/b"].map((path) => client.create(path))));
+  const listing = vi.spyOn(tiers.groups.get(region)!.leader!.tree.provisional, "entries");
+  scene.heal();
+  const fates = await done(Promise.all(writes.map(({ settled }) => settled)));
+  expect([fates, listing.mock.calls.length]).toEqual([["COMMITTED", "COMMITTED"], 0]);
+});

@@ -32,8 +32,8 @@ export class SettlingWait {
     this.#isWaiting = true;
     try {
       await settledState(this.#context, writes.id).catch((error: unknown) => {
-        // Both are the ends of settled writes: a region forgets no other receipts.
-        if (!hasCode(error, "NO_NODE", "UNKNOWN")) throw error;
+        // That write has settled too: a region forgets no pending one.
+        if (!hasCode(error, "UNKNOWN")) throw error;
       });
       // This read puts the writes into the token, which the cache must cover.
       const reading = { path, maxStalenessMs: undefined, draft: () => existsDraft(path) };

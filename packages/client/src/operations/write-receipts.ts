@@ -80,9 +80,8 @@ async function listOf(
 
 /**
  * Waits until a provisional write is settled.
- * @throws {MeridianError} NO_NODE if its region no longer has a record of the write;
- * REGION_UNAVAILABLE if that region was removed; UNKNOWN as in `WriteReceipt.state`; otherwise the
- * query's error.
+ * @throws {MeridianError} UNKNOWN as in `WriteReceipt.state`, or if its region no longer has a
+ * record of the write; REGION_UNAVAILABLE if that region was removed; otherwise the query's error.
  */
 export async function settledState(context: ClientContext, id: string): Promise<SettledState> {
   const region = id.slice(0, id.lastIndexOf("-"));
@@ -90,7 +89,10 @@ export async function settledState(context: ClientContext, id: string): Promise<
     try {
       const [receipt] = await listReceipts(context, { id, region });
       if (receipt === undefined) {
-        throw new MeridianError("NO_NODE", `provisional write ${id} not found in ${region}`);
+        throw new MeridianError(
+          "UNKNOWN",
+          `${region} no longer knows the outcome of the write ${id}`,
+        );
       }
       if (receipt.state === "UNKNOWN") {
         throw new MeridianError("UNKNOWN", `provisional write ${id}: ${receipt.detail}`);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { FakeFleet } from "../fakes/fake-fleet.ts";
 
-test("the error for a missing provisional write names the write, then its region", async () => {
+test("the outcome of a write that its region has forgotten is UNKNOWN", async () => {
   const fleet = new FakeFleet();
   const client = await fleet.client();
   for (const server of fleet.servers.values()) {
@@ -12,7 +12,7 @@ test("the error for a missing provisional write names the write, then its region
   }
   const write = await fleet.runtime.until(client.delete("/global/a"));
   await expect(fleet.runtime.until(write.settled)).rejects.toMatchObject({
-    code: "NO_NODE",
-    description: "provisional write us-west-7 not found in us-west",
+    code: "UNKNOWN",
+    description: "us-west no longer knows the outcome of the write us-west-7",
   });
 });

@@ -17,24 +17,37 @@ export function listReceipts(
 ): Encodable<IResponse> {
   const { id, after } = request;
   const limit = Math.min(request.limit === 0 ? receiptsMax : request.limit, receiptsMax);
-  const all = [...tree.provisional.entries()].toSorted((a, b) => b.index - a.index);
-  const named = all.map((write) => ({ ...write, id: receiptOf(tree.cluster, write.index) }));
-  const from = after === "" ? 0 : named.findIndex((write) => write.id === after) + 1;
   const causesOf = (write: ProvisionalWrite): readonly (string | undefined)[] =>
     [write, ...(write.others ?? [])].map((part) => recordHiddenBy(tree, reader, part));
-  const found = named.slice(from).filter((write) => {
-    if (id !== "") return write.id === id;
-    return causesOf(write).every((cause) => cause === undefined || cause === "residency");
-  });
+  const isListed = (write: ProvisionalWrite): boolean =>
+    causesOf(write).every((cause) => cause === undefined || cause === "residency");
+  const found = id === "" ? writesBefore(tree, after).filter(isListed) : writeNamed(tree, id);
   const receipts = found.slice(0, limit).map((write): Encodable<IWriteReceipt> => {
     const { state, timeMs, others = [] } = write;
     const isShown = write.path !== "" && causesOf(write).every((cause) => cause === undefined);
     const { path, detail } = isShown ? write : { path: "", detail: "" };
     const kind = others.length === 0 ? write.kind : "multi";
-    return { id: write.id, path, kind, state, detail, timeMs };
+    return { id: receiptOf(tree.cluster, write.index), path, kind, state, detail, timeMs };
   });
   const more = found.length > receipts.length;
-  const isFull = all.length - tree.provisional.pendingCount >= settledMax;
+  const isFull = tree.provisional.settledCount >= settledMax;
   const omitted = isFull && !more && receipts[0]?.id !== id ? ["dropped"] : [];
   return { receipts: { receipts, more, omitted } };
+}
+
+/** The write with this receipt, if it is known. Clients poll for it, so no other is visited. */
+function writeNamed({ cluster, provisional }: Tree, id: string): readonly ProvisionalWrite[] {
+  const write = provisional.get(indexIn(id));
+  return write !== undefined && receiptOf(cluster, write.index) === id ? [write] : [];
+}
+
+/** The writes before a receipt, newest first. That one itself may have been dropped since. */
+function writesBefore({ provisional }: Tree, id: string): readonly ProvisionalWrite[] {
+  const end = id === "" ? Infinity : indexIn(id);
+  const earlier = [...provisional.entries()].filter(({ index }) => index < end);
+  return earlier.toSorted((a, b) => b.index - a.index);
+}
+
+function indexIn(id: string): number {
+  return Number(id.slice(id.lastIndexOf("-") + 1));
 }

@@ -112,6 +112,11 @@ export class ProvisionalWrites {
     return this.#pending.size;
   }
 
+  /** Number of settled writes whose outcome is still known. */
+  get settledCount(): number {
+    return this.#settled.size;
+  }
+
   /** Whether there is room for another write. */
   get hasRoom(): boolean {
     return this.#pending.size < pendingMax && this.#bytes < pendingBytesMax;
