@@ -206,6 +206,8 @@ test("a cut-off region sees the parents and children of its pending writes", asy
     await done(client.delete("/z/old")),
   ];
   expect((await done(client.get("/z/a", { consistency: "regional" }))).text).toBe("");
+  const listed = await done(client.children("/z/a", { consistency: "regional" }));
+  expect(listed.receipt.provisional).toBe(true);
   await expect(done(client.create("/z/a"))).rejects.toThrow("NODE_EXISTS");
   await expect(done(client.delete("/z/a"))).rejects.toThrow("NOT_EMPTY");
   scene.heal();
@@ -315,4 +317,11 @@ test("the question about one receipt visits no other write", async () => {
   scene.heal();
   const fates = await done(Promise.all(writes.map(({ settled }) => settled)));
   expect([fates, listing.mock.calls.length]).toEqual([["COMMITTED", "COMMITTED"], 0]);
+});
+
+test("tryAcquire does not wait for the end of a partition", async () => {
+  const { client, done, cutOff } = await worldWith({ consistency: "strict" });
+  await cutOff();
+  for (const recipe of [client.lock("/z/lock"), client.semaphore("/z/permits", 2)])
+    await expect(done<unknown>(recipe.tryAcquire())).rejects.toThrow("GLOBAL_UNAVAILABLE");
 });

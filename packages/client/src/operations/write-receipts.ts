@@ -100,7 +100,9 @@ export async function settledState(context: ClientContext, id: string): Promise<
       if (receipt.state !== "PENDING") return receipt.state;
     } catch (error) {
       const isRemoved = !context.router.regions.includes(region);
-      if (!(error instanceof MeridianError) || !error.retryable || isRemoved) throw error;
+      const isPassing =
+        error instanceof MeridianError && (error.retryable || error.code === "DEADLINE");
+      if (!isPassing || isRemoved) throw error;
     }
     await pause(context.runtime, pauseMs);
   }

@@ -79,7 +79,12 @@ function readAny(
     const stat = tree.stat(request.exists.path);
     return { exists: stat === undefined ? {} : { stat: encodeStat(stat) } };
   }
-  if (request.children !== undefined) return readChildren(tree, reader, request.children, source);
+  if (request.children !== undefined) {
+    const { path } = request.children;
+    const made = tree.stat(path) === undefined ? tree.provisionalNode(path)?.node : undefined;
+    if (made !== undefined) return { children: { stat: encodeStat(made.stat) }, provisional: true };
+    return readChildren(tree, reader, request.children, source);
+  }
   const path = request.getAccess?.path ?? request.descendants?.path;
   return path === undefined ? {} : (readAround(tree, reader, request, path) ?? noNode(path));
 }

@@ -5,10 +5,11 @@ import { withText } from "../../operations/text.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import type { MultiOperation } from "../../options.ts";
+import { isUnavailable } from "../../routing/route-errors.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
-import { hasCode, untilDone } from "../waiting/retry.ts";
+import { hasCode, mayPass, untilDone } from "../waiting/retry.ts";
 import { WaitLimit } from "../waiting/wait-limit.ts";
 import { Contender, type ContendOptions } from "./contender.ts";
 import { type Contestant, contestants } from "./contestants.ts";
@@ -117,7 +118,7 @@ export class Semaphore extends Recipe {
         throw error;
       }
     }
-    const check = await this.#agree(signal);
+    const check = await this.#agree(signal, (error) => mayPass(error) && !isUnavailable(error));
     const slot = await this.#slots.free(signal);
     if (slot === undefined) return undefined;
     const turn = await this.#contender().tryContend({ data, signal });
@@ -164,10 +165,13 @@ export class Semaphore extends Recipe {
    * Stores the number of permits, or compares it with the stored one. Returns a multi operation
    * that verifies the stored number.
    */
-  async #agree(signal: AbortSignal | undefined): Promise<MultiOperation> {
+  async #agree(
+    signal: AbortSignal | undefined,
+    isPassing: typeof mayPass = mayPass,
+  ): Promise<MultiOperation> {
     this.require("semaphore");
     const { path, permits } = this;
-    return await untilDone(this.context, signal, async () => {
+    const agree = async (): Promise<MultiOperation> => {
       for (;;) {
         try {
           const { text, stat } = await this.client.get(path, { consistency: "strict", signal });
@@ -181,7 +185,8 @@ export class Semaphore extends Recipe {
           else if (!hasCode(error, "BAD_VERSION")) throw error;
         }
       }
-    });
+    };
+    return await untilDone(this.context, signal, agree, isPassing);
   }
 
   async #found(signal: AbortSignal | undefined): Promise<void> {
