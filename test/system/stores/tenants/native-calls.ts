@@ -46,6 +46,7 @@ export function deniedOperations(root: string) {
     addition: { path: `${root}/count`, amount: 1 },
     recall: { key: "a" },
     leaseZones: { region },
+    claimWrite: { id: "a", region },
   };
 }
 
