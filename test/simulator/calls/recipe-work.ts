@@ -145,6 +145,7 @@ function call<Name extends keyof Methods>(
   const method = RecipesService[name] as unknown as Method<object, AnswerOf<Methods[Name]>>;
   return site.call({
     ...options,
+    outlives: true,
     what: `recipe ${name}`,
     async run(bounds, node) {
       const whole = method.request.decode(method.request.encode(request as object));

@@ -15,6 +15,8 @@ export class Sendings {
   readonly #world: Setting;
   /** When and where the caller of each abandoned write left. */
   readonly #left = new Map<string, { readonly site: string; readonly atMs: number }>();
+  /** The writes that may be sent once after their caller has left, unless they have been sent. */
+  readonly #outliving = new Set<string>();
   /** For each write, the forwards that no leader has appended. */
   readonly #forwards = new Map<string, number>();
 
@@ -25,6 +27,11 @@ export class Sendings {
   /** Records that a node has learned that the caller of a write has left. */
   abandon(value: string, site: string): void {
     this.#left.set(value, { site, atMs: this.#world.nowMs() });
+  }
+
+  /** Records a step of a recipe. One that is under way goes on, so that it can be undone. */
+  outlives(value: string): void {
+    this.#outliving.add(value);
   }
 
   readonly peers: NonNullable<Hooks["peers"]> = (node, peers) => {
@@ -69,6 +76,7 @@ export class Sendings {
     // Mirrors and new homes store what has been committed.
     if (world.log.has(value)) return;
     world.tell(`${node} ${text}`);
+    if (this.#outliving.delete(value)) return;
     const left = this.#left.get(value);
     if (left === undefined || atMs <= world.heardByMs(left.site, node, left.atMs)) return;
     const caller = `its caller left ${left.site} at ${left.atMs.toFixed(0)}`;

@@ -20,6 +20,8 @@ export interface Call<T> {
   readonly value?: string | undefined;
   /** Without this, the caller waits for the answer. */
   readonly patience?: Patience | undefined;
+  /** Whether a write that is under way goes on after the caller has left. */
+  readonly outlives?: boolean;
   /** Makes the caller give up. */
   readonly signal?: AbortSignal;
   run(bounds: Bounds, node: StoreNode): Promise<T>;
@@ -79,6 +81,7 @@ export class Site {
     const [gone, dueMs] = [new AbortController(), world.nowMs() + forMs];
     const bounds = { signal: gone.signal, deadlineAtMs: node.member.clock.nowMs() + forMs };
     world.tell(`${title} begins`);
+    if (call.outlives === true && value !== undefined) world.sendings.outlives(value);
     return new Promise((resolve) => {
       const end = (outcome: Outcome<T>): boolean => {
         if (!this.#open.delete(fail)) return false;
