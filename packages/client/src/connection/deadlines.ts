@@ -31,7 +31,7 @@ interface DeadlineOptions {
   readonly submit: (submission: Submission) => void;
   /** Called when a read that has another destination has waited in vain for the token. */
   readonly onBehind: (read: PendingRequest, error: MeridianError) => void;
-  /** Sends the requests that waited behind the overdue ones. */
+  /** Sends what has waited behind the overdue requests. */
   readonly pump: () => void;
 }
 
@@ -66,7 +66,7 @@ export class Deadlines {
     nextMs = Math.min(nextMs, this.#inquire(waiting, nowMs));
     outbox.compact();
     if (nextMs !== Infinity) this.timer.setNoLaterThan(nextMs);
-    if (outbox.hasWaiting) pump();
+    pump();
   }
 
   /** Extends an elapsed default deadline while large requests are still making progress. */

@@ -149,7 +149,7 @@ export class Pipeline {
       workedAtMs: () => this.#workedAtMs,
       submit: (submission) => this.submit(submission),
       onBehind: (read, error) => this.noteBehind(read, error),
-      pump: () => this.#pump(),
+      pump: () => this.#pumpWaiting(),
     }).timer;
   }
 
@@ -259,7 +259,7 @@ export class Pipeline {
   cancel(pending: PendingRequest, reason: MeridianError): void {
     if (pending.isSettled) return;
     this.#giveUp(pending, reason);
-    if (this.#outbox.hasWaiting) this.#pump();
+    this.#pumpWaiting();
   }
 
   /**
@@ -388,6 +388,11 @@ export class Pipeline {
     return this.#connector.stream ?? this.#connector.hopefulStream;
   }
 
+  /** Sends the requests and starts the watches that have waited for a request to end. */
+  #pumpWaiting(): void {
+    if (this.#outbox.hasWaiting || this.#subscriptions.hasWaiting) this.#pump();
+  }
+
   #pump(): void {
     if (!this.#isWanted()) return;
     const stream = this.#sendingStream();
@@ -444,7 +449,7 @@ export class Pipeline {
     if (pending === undefined) {
       this.#noteIdentities(stream, response.identitiesAfter);
       this.#subscriptions.onResponse(stream, response);
-      if (this.#outbox.hasWaiting) this.#pump();
+      this.#pumpWaiting();
       return;
     }
     this.#throttle.leave(pending);
@@ -455,7 +460,7 @@ export class Pipeline {
       this.#complete(pending, error, response, stream);
     }
     if (this.#outbox.isIdle) this.#connector.idle();
-    if (this.#outbox.hasWaiting) this.#pump();
+    this.#pumpWaiting();
   }
 
   #complete(

@@ -29,6 +29,11 @@ export class Subscriptions {
     return this.#ids.size;
   }
 
+  /** Whether a watch has yet to be sent. */
+  get hasWaiting(): boolean {
+    return this.#ids.size > this.#byId.size;
+  }
+
   /** Adds a watch and starts it, if there is a stream. */
   add(subscription: Subscription, stream: NodeStream | undefined): void {
     this.#ids.set(subscription, 0);

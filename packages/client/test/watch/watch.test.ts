@@ -1,3 +1,4 @@
+import { MeridianError } from "@meridian/wire";
 import { ErrorCode, EventKind } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { decodeToken } from "../../src/causality/token.ts";
@@ -422,3 +423,27 @@ test("events that came while the token stood still are marked when they come aga
     expect(told.map(({ value }) => value?.maybeSeen)).toEqual([true, false]);
   }
 });
+
+test.for(["answered", "timed out"])(
+  "a watch that begins while a refused read is repeated starts once that is %s",
+  async (end) => {
+    const fleet = new FakeFleet();
+    const client = await fleet.client();
+    const refusal = { error: new MeridianError("GLOBAL_UNAVAILABLE", "no quorum").toWire() };
+    const options = { consistency: "strict" } as const;
+    let reads = 0;
+    let watch: ReturnType<typeof client.watch> | undefined;
+    for (const server of fleet.servers.values()) {
+      server.script = (request) => {
+        if (request.exists === undefined) return undefined;
+        reads += 1;
+        if (reads === 1) return refusal;
+        watch ??= client.watch("/global/a", options);
+        return end === "answered" ? undefined : "drop";
+      };
+    }
+    const read = client.exists("/global/a", { ...options, deadlineMs: 1_000 });
+    await fleet.runtime.until(read.catch(() => undefined));
+    await expect(fleet.runtime.until(watch!.ready)).resolves.toBeUndefined();
+  },
+);
