@@ -120,3 +120,23 @@ test("a slow site that has lost the lead in an election also says why it stays a
   await all.load(15_000);
   expect(alarmsOf(all).map(({ kind }) => kind)).toEqual(["site-slow"]);
 });
+
+test.each([1, 2, 3, 4, 5, 6])(
+  "no site stays away if all links slow down at once: %i",
+  async (seed) => {
+    const all = await sites("three", seed);
+    const { scene, group } = all;
+    const delay = (delayMs: number) => scene.link(group.names, group.names, { delayMs });
+    delay(10);
+    await all.load(5_000);
+    // Each site then compares its new time with the others' reports from this short trouble.
+    delay(100);
+    await all.load(1_000);
+    delay(10);
+    await all.load(2_000);
+    delay(250);
+    await all.load(10_000);
+    expect(alarmsOf(all)).toEqual([]);
+    expect(group.leader).toBeDefined();
+  },
+);

@@ -187,7 +187,7 @@ export class MemberHealth {
     this.#isHandingOver = false;
     if (!hasTried) return;
     // The links may be too poor for a transfer. The other sites then elect among themselves.
-    if (slow === "site") this.#replica.stepDown();
+    if (slow === "site" && this.site.finding !== undefined) this.#replica.stepDown();
     const isRepeated = nowMs - this.#rest.untilMs < restMs.max;
     const forMs = isRepeated ? Math.min(2 * this.#rest.forMs, restMs.max) : restMs.min;
     this.#rest = { forMs, untilMs: nowMs + forMs };

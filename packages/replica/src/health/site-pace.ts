@@ -120,13 +120,18 @@ export class SitePace {
     const ownMs = this.#toQuorum(delayOf);
     const usualMs = this.#toQuorum((it) => it.usualMs);
     this.quorumMs = ownMs;
-    const better = links.find(({ way, report: { quorumMs = 0 } }) => {
-      const mayLead = !replica.configuration.witnesses.includes(way.node);
-      return mayLead && quorumMs > 0 && isFarAbove(ownMs, quorumMs);
+    const rivals = links.filter(({ way, report: { quorumMs = 0 } }) => {
+      return quorumMs > 0 && !replica.configuration.witnesses.includes(way.node);
     });
+    const farBelow = (ms: number) =>
+      rivals.find(({ report }) => isFarAbove(ms, report.quorumMs ?? 0));
+    const better = farBelow(ownMs);
     const isAboveUsual = isFarAbove(ownMs, usualMs);
-    const isUnwell = isFarAbove(this.#toQuorum(relapseOf), usualMs);
-    if (this.#hasRecovered(place.node, isUnwell)) this.finding = undefined;
+    const relapseMs = this.#toQuorum(relapseOf);
+    const hasRecovered = this.#hasRecovered(place.node, isFarAbove(relapseMs, usualMs));
+    // If all links slow down at once, each site first compares itself with outdated reports.
+    const areAllSlow = isAboveUsual && rivals.length > 0 && farBelow(relapseMs) === undefined;
+    if (hasRecovered || areAllSlow) this.finding = undefined;
     if (!isAboveUsual || ownMs === Infinity || !better?.isAnswering) return;
     const other = `${better.way.node} ${better.report.quorumMs} ms`;
     this.finding = `${Math.round(ownMs)} ms (usually ${Math.round(usualMs)} ms; ${other})`;
