@@ -31,8 +31,10 @@ const sessionSecondsMax = Math.floor((2 ** 32 - 1) / 1_000);
 /** The shortest TTL that is granted. */
 export const ttlSecondsMin = 2;
 /** How long a renewal waits at a member that is cut off, and how often that is then examined. */
-const patienceMs = 1_000;
+const patienceMs = { min: 1_000, max: 1_500 };
 const lookMs = 100;
+/** A round trip to a voter on another continent, once a follower has given its leader up. */
+const askingMs = 300;
 /** How often one renewal asks the leader. An election or a checkpoint adds a round. */
 const roundsMax = 5;
 /** The memory of a renewal that waits for the leader. */
@@ -222,15 +224,20 @@ export class LeaseService {
 
   /**
    * Gives a renewal up once this member seems to be cut off, so that its client has time to ask
-   * another. A member that has lost only its leader hears the others campaign, and waits.
+   * another. A member that has lost only its leader hears the others once it campaigns, and waits.
    */
   #unlessCutOff(renewal: Promise<void>): Promise<void> {
     const { node, clock } = this.#store;
     const heard = node.peerFrameCount();
     const isCutOff = () => !node.serving || (!node.vouches && node.peerFrameCount() === heard);
+    const sinceMs = clock.nowMs();
+    let allowedMs = patienceMs.min;
     return new Promise((resolve, reject) => {
-      let stopTimer = clock.after(patienceMs, function look() {
-        if (isCutOff()) reject(refusal("timeout"));
+      let stopTimer = clock.after(patienceMs.min - askingMs, function look() {
+        const isFollowing = node.leader !== undefined && node.leader !== node.place.node;
+        const waitedMs = clock.nowMs() - sinceMs;
+        if (isFollowing) allowedMs = Math.min(waitedMs + askingMs, patienceMs.max);
+        if (waitedMs >= allowedMs && isCutOff()) reject(refusal("timeout"));
         else stopTimer = clock.after(lookMs, look);
       });
       renewal.finally(() => stopTimer()).then(resolve, reject);

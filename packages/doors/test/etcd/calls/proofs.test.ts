@@ -228,3 +228,17 @@ test.for([
   const left = await settled(follower.call("Lease/LeaseTimeToLive", lease));
   expect(left["grantedTTL"] || left["TTL"]).toBe(TTL);
 });
+
+test("a renewal outlasts a leader that hangs, whenever it comes", async () => {
+  for (let beginsAfterMs = 0; beginsAfterMs <= 300; beginsAfterMs += 50) {
+    const { scene, names, follower, settled } = await threeSites(120);
+    await settled(follower.call("Lease/LeaseGrant", { ID: 1, TTL: 20 }));
+    // An idle cluster has slow heartbeats, so the followers notice a loss late.
+    await scene.run(16_000);
+    scene.isolate(names[0]!);
+    await scene.run(beginsAfterMs);
+    const heard = follower.stream("Lease/LeaseKeepAlive", { ID: 1 });
+    await scene.run(5_000);
+    expect(heard).toMatchObject([{ TTL: 20 }]);
+  }
+});
