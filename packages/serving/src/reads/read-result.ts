@@ -79,12 +79,7 @@ function readAny(
     const stat = tree.stat(request.exists.path);
     return { exists: stat === undefined ? {} : { stat: encodeStat(stat) } };
   }
-  if (request.children !== undefined) {
-    const { path } = request.children;
-    const made = tree.stat(path) === undefined ? tree.provisionalNode(path)?.node : undefined;
-    if (made !== undefined) return { children: { stat: encodeStat(made.stat) }, provisional: true };
-    return readChildren(tree, reader, request.children, source);
-  }
+  if (request.children !== undefined) return readList(tree, reader, request.children, source);
   const path = request.getAccess?.path ?? request.descendants?.path;
   return path === undefined ? {} : (readAround(tree, reader, request, path) ?? noNode(path));
 }
@@ -102,6 +97,19 @@ function readNode(tree: Tree, path: string): Encodable<IResponse> {
 
 function hasNullMark(tree: Tree, path: string): boolean {
   return tree.accessOf(path)?.some(isNullDataMark) === true;
+}
+
+/** Lists children. A znode that only a pending write has created has none yet. */
+function readList(
+  tree: Tree,
+  reader: Reader,
+  asked: NonNullable<IRequest["children"]>,
+  source: NameSource,
+): Encodable<IResponse> {
+  const made = tree.provisionalNode(asked.path)?.node;
+  if (made === undefined || tree.stat(asked.path) !== undefined)
+    return readChildren(tree, reader, asked, source);
+  return { children: { stat: encodeStat(made.stat) }, provisional: true };
 }
 
 /** Reads a znode with its pending provisional writes applied. */
