@@ -27,6 +27,7 @@ const records: readonly SnapshotRecord[] = [
       kind: "set",
       data: Buffer.from("own"),
       parents: false,
+      parentsMade: 2,
       baseVersion: -1,
       base: Buffer.from("base"),
       timeMs: 5,
