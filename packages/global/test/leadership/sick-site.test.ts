@@ -134,9 +134,9 @@ test.each([1, 2, 3, 4, 5, 6])(
     await all.load(1_000);
     delay(10);
     await all.load(2_000);
+    const before = all.term();
     delay(250);
     await all.load(10_000);
-    expect(alarmsOf(all)).toEqual([]);
-    expect(group.leader).toBeDefined();
+    expect([all.term(), alarmsOf(all)]).toEqual([before, []]);
   },
 );

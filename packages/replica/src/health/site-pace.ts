@@ -48,6 +48,8 @@ export class SitePace {
   #sites: Contact[][] = [];
   #measuredAtMs = -Infinity;
   #troubledAtMs = -Infinity;
+  /** Since when another site has reported a far shorter time. */
+  #slowestSinceMs = Infinity;
 
   constructor(member: Member) {
     this.#member = member;
@@ -129,10 +131,14 @@ export class SitePace {
     const isAboveUsual = isFarAbove(ownMs, usualMs);
     const relapseMs = this.#toQuorum(relapseOf);
     const hasRecovered = this.#hasRecovered(place.node, isFarAbove(relapseMs, usualMs));
-    // If all links slow down at once, each site first compares itself with outdated reports.
+    // The other sites may have slowed down since, and then none is better off.
     const areAllSlow = isAboveUsual && rivals.length > 0 && farBelow(relapseMs) === undefined;
     if (hasRecovered || areAllSlow) this.finding = undefined;
-    if (!isAboveUsual || ownMs === Infinity || !better?.isAnswering) return;
+    const nowMs = this.#member.clock.nowMs();
+    const isSlowest = isAboveUsual && ownMs < Infinity && better?.isAnswering === true;
+    this.#slowestSinceMs = isSlowest ? Math.min(this.#slowestSinceMs, nowMs) : Infinity;
+    // The other site's report is outdated by its own last probe, and by the one that fetched it.
+    if (!isSlowest || nowMs - this.#slowestSinceMs < 2 * ownMs) return;
     const other = `${better.way.node} ${better.report.quorumMs} ms`;
     this.finding = `${Math.round(ownMs)} ms (usually ${Math.round(usualMs)} ms; ${other})`;
   }
