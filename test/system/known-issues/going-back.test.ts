@@ -1,7 +1,7 @@
 /** What stays on a node's disk after it has gone back to release 0.4.0. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { test } from "vitest";
+import { expect, test } from "vitest";
 
 import { expectKnownIssue } from "../../known-issues/known-issue.ts";
 import { Cluster } from "../support/cluster.ts";
@@ -40,19 +40,21 @@ test("a value that is removed after going back leaves no file of values", async 
       return (now.length === 1 && !before.includes(now[0]!)) || undefined;
     });
   };
+  const isInFileOfValues = (): boolean =>
+    filesOf("values-").some((it) => readFileSync(join(node.data, it)).includes(secret));
 
   await restartOn(program);
   await client.create(path, secret);
+  // The first snapshot may have begun before the write.
   await replaceSnapshot();
+  await replaceSnapshot();
+  expect(isInFileOfValues()).toBe(true);
   await restartOn(released);
   await client.delete(path);
   await replaceSnapshot();
   await replaceSnapshot();
 
-  const isKept = filesOf("values-").some((it) =>
-    readFileSync(join(node.data, it)).includes(secret),
-  );
-  expectKnownIssue("Restricted values stay on disk after going back", isKept, {
+  expectKnownIssue("Restricted values stay on disk after going back", isInFileOfValues(), {
     right: false,
     wrong: true,
   });
