@@ -46,7 +46,6 @@ export function deniedOperations(root: string) {
     addition: { path: `${root}/count`, amount: 1 },
     recall: { key: "a" },
     leaseZones: { region },
-    claimWrite: { id: "a", region },
   };
 }
 
@@ -65,6 +64,7 @@ export function answeredOperations(root: string, lease: object) {
     addBranch: { cluster: region },
     readRate: {},
     sessionCall: { path },
+    claimWrite: { id: "a", region },
   };
 }
 
