@@ -46,6 +46,7 @@ export function deniedOperations(root: string) {
     addition: { path: `${root}/count`, amount: 1 },
     recall: { key: "a" },
     leaseZones: { region },
+    claimWrite: {},
   };
 }
 
@@ -64,7 +65,6 @@ export function answeredOperations(root: string, lease: object) {
     addBranch: { cluster: region },
     readRate: {},
     sessionCall: { path },
-    claimWrite: { id: "a", region },
   };
 }
 
@@ -82,7 +82,7 @@ function callsOf([name, operation]: readonly [string, object]): readonly NativeC
     request: { request: { ...request, ownWork: true } },
   };
   if (name === "watch") return [inSession];
-  return ["addition", "recall"].includes(name) ? [plain] : [inSession, plain];
+  return ["addition", "recall", "claimWrite"].includes(name) ? [plain] : [inSession, plain];
 }
 
 const follow = (path: string, more: object = {}): NativeCall => ({
