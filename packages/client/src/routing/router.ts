@@ -242,7 +242,7 @@ export class Router {
     const origins = reading.origins ?? live;
     const own = { ...reading, origins, isOfOwner: true };
     const deadlineAtMs = this.deadlineAtMs(policy, reading);
-    const turn = this.#turnOf(policy, { ...reading, consistency: "strict" }, deadlineAtMs);
+    const turn = this.#turnOf(policy, own, deadlineAtMs);
     if (turn !== undefined) await turn;
     try {
       return await this.#reads.readUntil(plan, own, deadlineAtMs);
@@ -256,10 +256,11 @@ export class Router {
   /** What a strict read must wait for, if it would miss a provisional write of this client. */
   #turnOf(
     policy: ZonePolicy,
-    { path, consistency, signal }: Reading,
+    { path, consistency, isOfOwner, signal }: Reading,
     deadlineAtMs: number,
   ): Promise<void> | undefined {
-    if (!policy.isProvisional || (consistency ?? defaultConsistency(policy)) !== "strict") return;
+    if (!policy.isProvisional) return;
+    if (isOfOwner !== true && (consistency ?? defaultConsistency(policy)) !== "strict") return;
     const owner = this.#ownerUnder(policy, path);
     if (!this.#writes.isBusy(owner)) return;
     return new Promise((send, reject) => {

@@ -63,7 +63,7 @@ export async function editValue(
         : await editOnce(context, editing, attempt);
     } catch (error) {
       if (hasCode(error, "UNKNOWN")) doubt = error;
-      if (signal.aborted) throw doubt ?? reasonOf(limit, path, attempt);
+      if (signal.aborted) throw doubt ?? whyAborted(limit, path, attempt);
       isConflict = hasCode(error, "BAD_VERSION", "NODE_EXISTS", "NO_NODE");
       if (!isConflict && !mayPass(error)) throw doubt ?? error;
       const refusal = refusalOf(context, path, use, error);
@@ -125,7 +125,7 @@ async function editAnywhere(
 }
 
 /** Why an edit has ended, once its limit has aborted it. */
-function reasonOf({ isOver, signal }: UpdateLimit, path: string, attempt: Attempt): unknown {
+function whyAborted({ isOver, signal }: UpdateLimit, path: string, attempt: Attempt): unknown {
   if (!isOver || !attempt.isConfirming) return signal.reason;
   const why = "the update depends on writes that this client has seen, but its region has not";
   const message = `${path} was not changed: ${why}; repeat it when the regions are connected`;
