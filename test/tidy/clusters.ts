@@ -3,7 +3,8 @@ import { type Breach, breach } from "./repository.ts";
 import { type Source, nameOf } from "./syntax.ts";
 
 /** The packages that route, store or serve data. Tools may name the global tier to a person. */
-const dataPackages = "client|doors|edge|global|region|replica|routing|server|serving|tree|zones";
+const dataPackages =
+  "client|control|doors|edge|global|region|replica|routing|server|serving|tree|zones";
 const dataPath = new RegExp(`^packages/((${dataPackages})/src/.*)\\.ts$`);
 
 /** The files that treat the global tier specially, mostly as the keeper of the system tables. */
@@ -21,9 +22,9 @@ const exempt: ReadonlySet<string> = new Set([
   "server/src/node/platform-identity",
   "server/src/node/tier-options",
   "serving/src/earlier-clients",
-  "serving/src/platform/group-changes",
-  "serving/src/platform/other-clusters",
-  "serving/src/platform/region-obstacles",
+  "control/src/platform/group-changes",
+  "serving/src/clusters/other-clusters",
+  "control/src/platform/region-obstacles",
   "serving/src/writes/zone-sites",
   "tree/src/records/records",
   "tree/src/earlier/whole-copies",

@@ -5,8 +5,8 @@ import { type Placed, type Source, nameOf } from "./syntax.ts";
 type Mechanism = "timer" | "probe" | "backoff";
 
 /** The packages that run in a client or a server, each of which has a view of who is alive. */
-const ruled =
-  /^packages\/((?:client|doors|edge|global|region|replica|server|serving|transport)\/src\/.*)\.ts$/;
+const ruledPackages = "client|control|doors|edge|global|region|replica|server|serving|transport";
+const ruled = new RegExp(`^packages/((?:${ruledPackages})/src/.*)\\.ts$`);
 
 /** The view itself. */
 const view = "transport/src/liveness/";

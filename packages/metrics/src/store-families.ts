@@ -1,4 +1,4 @@
-import type { StoreUse } from "@meridian/serving";
+import type { StoreUse } from "@meridian/control";
 import type { Family, Sample } from "./family.ts";
 
 /** What the stores use of a node. Callers are left out, because clients choose their names. */

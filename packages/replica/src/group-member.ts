@@ -1,4 +1,5 @@
 import { type Configuration, membersOf, votersOf } from "@meridian/consensus";
+import { PlatformWork, TableWriter } from "@meridian/control";
 import type { Caller, PeerMember, Services } from "@meridian/transport";
 import { type Lacking, platformOf, type Position, type Tree } from "@meridian/tree";
 import {
@@ -18,7 +19,6 @@ import {
   type OfferedWrite,
   OtherClusters,
   type Place,
-  PlatformWork,
   prepareDigest,
   quotasResponse,
   ReaderBalance,
@@ -27,7 +27,6 @@ import {
   SessionRoster,
   SessionService,
   SteadyClock,
-  TableWriter,
   type TopologyNode,
   topologyResponse,
   topologyWith,

@@ -1,5 +1,6 @@
+import { StoreUses } from "@meridian/control";
 import { EventJournal } from "@meridian/metrics";
-import { admissionLimits, StoreUses } from "@meridian/serving";
+import { admissionLimits } from "@meridian/serving";
 import { AdmissionController } from "@meridian/serving/harness";
 import type { Caller, Resource, Services } from "@meridian/transport";
 import type { StoreRecord } from "@meridian/tree";

@@ -1,4 +1,4 @@
-export type { AuditedAct, RecordAct } from "./access/call-audit.ts";
+export type { AuditedAct, AuditedCaller, RecordAct } from "./access/call-audit.ts";
 export { partOf, type PartReads, Popularity } from "./changes/popularity.ts";
 export {
   type KnownRules,
@@ -6,7 +6,7 @@ export {
   type OperatorAudit,
   withOperatorRules,
 } from "./access/operator-rules.ts";
-export { aclPermits, refuseByStores, rulesShow } from "./access/visibility.ts";
+export { aclPermits, refuseByStores, refuseVerb, rulesShow } from "./access/visibility.ts";
 export { ChangeFeed } from "./changes/change-feed.ts";
 export {
   ChangeFollower,
@@ -20,7 +20,13 @@ export { isOnce } from "./watches/watch-events.ts";
 export { SteadyClock } from "./steady-clock.ts";
 export { type Clock, every, inStep, inTurn, sleep, systemClock } from "./clock.ts";
 export { encodeResult, outcomeOf } from "./codec/answer-codec.ts";
-export { decodeChange, decodeStat, decodeTransaction, encodeChange } from "./codec/change-codec.ts";
+export {
+  decodeChange,
+  decodeStat,
+  decodeTransaction,
+  encodeChange,
+  modeOf,
+} from "./codec/change-codec.ts";
 export { decodeCommand, encodeCommand, operationOf } from "./codec/command-codec.ts";
 export { decodeLoss } from "./codec/replicated-value-codec.ts";
 export { crash, invariant } from "./invariant.ts";
@@ -45,23 +51,21 @@ export {
 } from "./status.ts";
 export { addressFor, isGroupMember, type TopologyNode, topologyWith } from "./topology.ts";
 export type { TracedChange, Traces, TraceSpan, TraceStep } from "./traces/traces.ts";
-export type { UnnumberedOutcome } from "./writes/writes.ts";
+export { defaultDeadlineMs, type UnnumberedOutcome, Writes } from "./writes/writes.ts";
 export type { AdmissionCounts } from "./admission/admission-controller.ts";
 export type { GivenAdmissionLimits } from "./admission/admission-limits.ts";
 export { type Call, type Principal, type Protocol, type WayIn, waysIn } from "./pipeline/call.ts";
 export type { ClusterView } from "./pipeline/cluster-view.ts";
 export type { Pipeline } from "./pipeline/pipeline.ts";
 export type { OfferedWrite, WriteOutcome } from "./writes/offered-write.ts";
-export { TableWriter } from "./handover/table-writer.ts";
-export { isFinal, RemoteTree } from "./platform/remote-tree.ts";
+export { isFinal, RemoteTree } from "./clusters/remote-tree.ts";
 export {
   type Attempt,
   type ClusterCallOptions,
   type ClusterMember,
   keptAbroad,
   OtherClusters,
-} from "./platform/other-clusters.ts";
-export { PlatformWork } from "./platform/platform-work.ts";
+} from "./clusters/other-clusters.ts";
 export type { CallerAccount, CallerStream, RequestCost } from "./callers/caller-account.ts";
 export type { CallerLimitsTable } from "./callers/caller-accounts.ts";
 export { refuseOutside } from "./residency.ts";
@@ -69,9 +73,8 @@ export { mayHaveLeft } from "./reads/sealed-zone.ts";
 export { planRead } from "./reads/read-plan.ts";
 export type { Route, Routed, UnaryOperation } from "./calls/unary-calls.ts";
 export type { LoneWatch } from "./watches/standalone-watch.ts";
-export { type StoreUse, StoreUses } from "./stores/store-uses.ts";
 export { type Alarm, type AlarmKind, alarmKinds, alarmOf } from "./alarm.ts";
-export { noLeader, notAdmitted } from "./redirect.ts";
+export { isPassing, noLeader, notAdmitted } from "./redirect.ts";
 export { admissionLimits } from "./admission/admission-limits.ts";
 export {
   type SessionName,
@@ -81,15 +84,30 @@ export {
 } from "./calls/call-digests.ts";
 export { notASession, refuseEventual } from "./calls/plain-sessions.ts";
 export { refuseUnheard } from "./watches/unheard-watch.ts";
-export { mayPass } from "./platform/passage.ts";
-export { identifierOf } from "./stores/identifier.ts";
-export { chosenSessionOf, type Lease, leaseOf, secretOf, sessionOf } from "./stores/lease-id.ts";
-export { storeFacts } from "./stores/store-facts.ts";
-export { measureStore } from "./stores/store-messages.ts";
+export { mayPass } from "./clusters/passage.ts";
+export { identifierOf } from "./identifier.ts";
+export { chosenSessionOf, type Lease, leaseOf, secretOf, sessionOf } from "./sessions/lease-id.ts";
 export { Timings } from "./timings.ts";
 export { HeldOutput } from "./settlement/held-output.ts";
 export { type LeaseHolder, ReadLeases } from "./settlement/read-leases.ts";
 export { type Settlement, settleMs } from "./settlement/settlement.ts";
 export { depths } from "./settlement/unsettled-writes.ts";
-export { type Fate, ticketBase } from "./platform/write-tickets.ts";
+export { type Fate, ticketBase } from "./clusters/write-tickets.ts";
 export { weightOfChanges, WriteWindow } from "./admission/write-window.ts";
+export { checkZones } from "./reads/zone-fit.ts";
+export {
+  type Propose,
+  rebased,
+  stamped,
+  storedEntries,
+  type TableWrite,
+  withTable,
+} from "./writes/table-write.ts";
+export { refuseLacking } from "./writes/write-check.ts";
+export {
+  faultOfGroupSites,
+  faultOfSites,
+  groupsOf,
+  type Sites,
+  sitesOf,
+} from "./writes/zone-sites.ts";

@@ -1,12 +1,12 @@
 import type { Lacking, Position, Tree } from "@meridian/tree";
 import type { Encodable, IBackendAge, IRequest, IResponse, IWriteTicket } from "@meridian/wire";
-import type { OtherClusters } from "./platform/other-clusters.ts";
+import type { OtherClusters } from "./clusters/other-clusters.ts";
 import type { TracedChange } from "./traces/traces.ts";
-import type { TableWriting } from "./handover/table-write.ts";
+import type { TableWriting } from "./writes/table-write.ts";
 import type { OfferedWrite } from "./writes/offered-write.ts";
 import type { TopologyNode } from "./topology.ts";
 import type { ReadLeases } from "./settlement/read-leases.ts";
-import type { Fate } from "./platform/write-tickets.ts";
+import type { Fate } from "./clusters/write-tickets.ts";
 
 /** Identifies a node, its region and its cluster. */
 export interface Place {

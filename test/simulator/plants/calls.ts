@@ -80,7 +80,7 @@ const bugs: readonly Omit<Plant, "scenario">[] = [
   {
     name: "lost-follower-fails-writes",
     what: "a write through a follower has no ticket, so the follower's loss fails it",
-    file: "packages/serving/src/platform/write-tickets.ts",
+    file: "packages/serving/src/clusters/write-tickets.ts",
     find: "return { ...report.ticket, number:",
     replace:
       "return arguments[0].way.node !== report.leader ? undefined : { ...report.ticket, number:",

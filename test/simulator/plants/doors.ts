@@ -14,7 +14,7 @@ export const doorPlants: readonly Plant[] = [
   {
     name: "follower-write-without-ticket",
     what: "a write through a follower has no ticket, so it fails when that follower is lost",
-    file: "packages/serving/src/platform/other-clusters.ts",
+    file: "packages/serving/src/clusters/other-clusters.ts",
     find: "return takesTicket === true ? ticketFor(",
     replace: "return takesTicket === true && member.report.leader === member.way.node ? ticketFor(",
     scenario: "doors",

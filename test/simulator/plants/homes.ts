@@ -5,7 +5,7 @@ export const homePlants: readonly Plant[] = [
   {
     name: "home-switched-before-drained",
     what: "the new home of a zone takes over before it has everything",
-    file: "packages/serving/src/platform/move-drain.ts",
+    file: "packages/control/src/platform/move-drain.ts",
     find: "      if (hasSessions && old.digest === copy.digest) end(",
     replace: "      if (copy.strangers >= 0) end(",
     scenario: "homes",

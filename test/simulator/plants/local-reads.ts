@@ -68,7 +68,7 @@ export const localReadPlants: readonly Plant[] = [
   {
     name: "handover-ignores-read-leases",
     what: "a zone loses a reader whose lease is still valid",
-    file: "packages/serving/src/handover/zone-check.ts",
+    file: "packages/control/src/handover/zone-check.ts",
     find: "if (readers.length === 0) return;",
     replace: "return;",
     scenario: "local-reads",

@@ -1,6 +1,6 @@
 import type { Plant } from "../plant.ts";
 
-const [serving, tree] = ["packages/serving/src/stores", "packages/tree/src/stores"];
+const [serving, tree] = ["packages/control/src/stores", "packages/tree/src/stores"];
 
 /** Bugs in each step of a store's life. */
 export const storePlants: readonly Plant[] = [

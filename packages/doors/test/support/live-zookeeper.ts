@@ -1,5 +1,5 @@
-import { storeFacts } from "@meridian/serving";
 import { setTimeout as pause } from "node:timers/promises";
+import { storeFacts } from "@meridian/control";
 import { Scene } from "@meridian/replica/harness";
 import type { Tree } from "@meridian/tree";
 import { OwnNode } from "../../src/node/own-node.ts";

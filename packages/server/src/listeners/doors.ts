@@ -1,6 +1,6 @@
+import type { StoreUses } from "@meridian/control";
 import type { ZookeeperDoorOptions } from "@meridian/doors";
 import { parseAddress } from "@meridian/input";
-import type { StoreUses } from "@meridian/serving";
 import { identityOfPem, type Services } from "@meridian/transport";
 import type { Encodable, IDoorClient, IDoorsResponse } from "@meridian/wire";
 

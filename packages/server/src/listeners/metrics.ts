@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
 
 import { faultKinds, ownHealth, ownMirrors } from "@meridian/admin";
+import type { StoreUses } from "@meridian/control";
 import { parseAddress } from "@meridian/input";
 import {
   type EventJournal,
@@ -10,7 +11,7 @@ import {
   type ProcessFacts,
 } from "@meridian/metrics";
 import type { GroupMember } from "@meridian/replica";
-import type { OperationMeter, Pipeline, StoreUses } from "@meridian/serving";
+import type { OperationMeter, Pipeline } from "@meridian/serving";
 import {
   connectionAccount,
   createSocketServer,

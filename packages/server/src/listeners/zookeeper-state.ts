@@ -1,7 +1,7 @@
 import { votersOf } from "@meridian/consensus";
+import { measureStore, storeFacts } from "@meridian/control";
 import type { ZookeeperDoorOptions } from "@meridian/doors";
 import type { GroupMember } from "@meridian/replica";
-import { measureStore, storeFacts } from "@meridian/serving";
 import type { AdminHandlers } from "@meridian/transport";
 import type { IStoreFactsRequest } from "@meridian/wire";
 

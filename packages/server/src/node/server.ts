@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
+import { StoreUses } from "@meridian/control";
 import type { MemberData } from "@meridian/replica";
 import {
   addressFor,
-  inStep,
   crash,
+  inStep,
   OperationMeter,
-  StoreUses,
   systemClock,
   withOperatorRules,
 } from "@meridian/serving";

@@ -1,6 +1,7 @@
+import type { StoreUses } from "@meridian/control";
 import { visible } from "@meridian/input";
 import type { EventJournal } from "@meridian/metrics";
-import { type Alarm, alarmOf, type StoreUses } from "@meridian/serving";
+import { type Alarm, alarmOf } from "@meridian/serving";
 import type { ConnectionAccount, Services } from "@meridian/transport";
 import { isTenant } from "@meridian/tree";
 

@@ -7,7 +7,7 @@ import {
   systemPath,
 } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
-import { isFinal } from "../platform/remote-tree.ts";
+import { isFinal } from "../clusters/remote-tree.ts";
 import { type OperatorCall, operatorCalls } from "./operator-calls.ts";
 
 /** A node's access rules: undefined if the platform has none, "unknown" until they are loaded. */

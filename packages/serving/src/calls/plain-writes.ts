@@ -20,7 +20,7 @@ import {
   MeridianError,
 } from "@meridian/wire";
 import type { Clock } from "../clock.ts";
-import type { ClusterMember } from "../platform/other-clusters.ts";
+import type { ClusterMember } from "../clusters/other-clusters.ts";
 import { noLeader } from "../redirect.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";

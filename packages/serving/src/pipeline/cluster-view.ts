@@ -1,6 +1,6 @@
 import type { PeerCounts } from "@meridian/transport";
 import type { Lacking } from "@meridian/tree";
-import type { OtherClusters } from "../platform/other-clusters.ts";
+import type { OtherClusters } from "../clusters/other-clusters.ts";
 import type { ServingNode } from "../serving-node.ts";
 import type { Timings } from "../timings.ts";
 import type { TopologyNode } from "../topology.ts";

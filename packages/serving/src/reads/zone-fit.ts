@@ -1,7 +1,7 @@
 import { utf8Text } from "@meridian/merge";
 import { parseZones, zonesPath } from "@meridian/tree";
 import type { Encodable, IFitZones, IResponse } from "@meridian/wire";
-import { stamped } from "../handover/table-write.ts";
+import { stamped } from "../writes/table-write.ts";
 import { encodeRefusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
 import { faultOfGroupSites, sitesOf } from "../writes/zone-sites.ts";

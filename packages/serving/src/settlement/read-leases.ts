@@ -2,7 +2,7 @@ import { type Position, stateIn, type Tree } from "@meridian/tree";
 import { type IExecuteResponse, type IZoneLease, MeridianError } from "@meridian/wire";
 import { isReadIn } from "@meridian/zones";
 import type { Log } from "../log.ts";
-import type { OtherClusters } from "../platform/other-clusters.ts";
+import type { OtherClusters } from "../clusters/other-clusters.ts";
 import { type FollowedZone, readLeaseMs, type Settlement } from "./settlement.ts";
 
 /** The member of a region that holds leases. */

@@ -1,7 +1,7 @@
 import { type Command, type Refused, zonesPath } from "@meridian/tree";
 import type { Clock } from "../clock.ts";
 import type { ServingNode } from "../serving-node.ts";
-import { zonesIn } from "../handover/table-write.ts";
+import { zonesIn } from "./table-write.ts";
 
 /**
  * How long a write waits for a quorum to confirm that its quota is full. After that, it passes the

@@ -22,7 +22,7 @@ import { refuseLargeDelete, refuseLargeOwner } from "./large-deletes.ts";
 import type { WriteCharge, WriteOutcome } from "./offered-write.ts";
 import { WriteGate } from "./write-gate.ts";
 import { checkWrite, encodeWriteRefusal, type WriteRefusal } from "./write-check.ts";
-import { ticketBase } from "../platform/write-tickets.ts";
+import { ticketBase } from "../clusters/write-tickets.ts";
 
 /** The deadline for operations that do not specify one. */
 export const defaultDeadlineMs = 30_000;

@@ -1,0 +1,261 @@
+import { defaultDeadlineMs, sleep } from "@meridian/serving";
+import type { Caller } from "@meridian/transport";
+import { type StoreRecord, storesPath } from "@meridian/tree";
+import {
+  type Encodable,
+  type IRemoveStoreRequest,
+  type IRestoreStoreRequest,
+  type IRestoreStoreResponse,
+  type IStore,
+  type IStoresRequest,
+  type IStoreWish,
+  MeridianError,
+} from "@meridian/wire";
+import { refused } from "../platform/move-refusal.ts";
+import type { PlatformContext } from "../platform/platform-context.ts";
+import { EarlierFormat } from "./earlier-format.ts";
+import { DoorsAsked } from "./node-doors.ts";
+import { named } from "./store-edits.ts";
+import { askHome, isUnreachable, measureStore, sendWork } from "./store-messages.ts";
+import { doorFields, fieldsIn } from "./store-settings.ts";
+import { readStores, viewsOf } from "./store-views.ts";
+
+type View = Encodable<IStore>;
+
+const pollMs = 50;
+const retryMs = 250;
+/** How long a commit waits before it reports its progress. */
+const reportMs = 1_000;
+/** Fraction of a caller's deadline that a wait may use. The rest is for the response. */
+const waitShare = 0.8;
+
+/** An operator's call about stores, at any member. It states a wish, and follows the record. */
+export class StoreCall {
+  readonly #context: PlatformContext;
+  readonly #signal: AbortSignal;
+  readonly #untilMs: number;
+  readonly #doors: DoorsAsked;
+  #tableVersion = 0;
+
+  constructor(context: PlatformContext, { signal, deadlineMs = defaultDeadlineMs }: Caller) {
+    this.#context = context;
+    this.#signal = signal;
+    this.#untilMs = context.clock.nowMs() + waitShare * deadlineMs;
+    this.#doors = new DoorsAsked(context);
+  }
+
+  async list({ name, withRemoved }: IStoresRequest): Promise<readonly View[]> {
+    const shown = (await this.#table())
+      .filter(({ state }) => state !== "deleted" && (withRemoved || state !== "removed"))
+      .sort((a, b) => a.name.localeCompare(b.name));
+    return await viewsOf(this.#context, name ? [named(shown, name)] : shown, this.#doors.all());
+  }
+
+  async create(create: IStore): Promise<View> {
+    const id = Math.floor(this.#context.others.random() * 2 ** 52).toString(16);
+    await this.#table();
+    if (!(await this.#isRecorded({ id, create }, EarlierFormat.holds(create))))
+      return await this.#view(await this.#earlier.create({ ...create, id }));
+    const record = await this.#follow(id, ({ creation }) => creation === undefined);
+    return await this.#ready(created(create.name, record));
+  }
+
+  /** If a door cannot follow the new settings, the old ones return. */
+  async set(store: IStore, names: readonly string[]): Promise<View> {
+    const fields = fieldsIn(names);
+    const old = named(await this.#table(), store.name);
+    const hasDoorField = doorFields.some((field) => fields.includes(field));
+    const before = hasDoorField ? await this.#view(old) : undefined;
+    const apply = async (values: View) => {
+      await this.#wish({ id: old.id, set: { store: values, fields } });
+      const record = named(await this.#again(() => this.#table()), store.name);
+      return { record, refusals: await this.#doors.refusalsOf(record) };
+    };
+    const { record, refusals } = await apply(store);
+    const causes = refusals.filter((it) => before?.faults?.includes(it) === false);
+    // Another operator's change must not be undone; the faults are reported then.
+    const isAlone = record.version === (old.version ?? 0) + 1;
+    if (before === undefined || causes.length === 0 || !isAlone) return await this.#ready(record);
+    await apply(before);
+    throw refused(`store ${old.name} keeps its settings, because of ${causes.join("; ")}`);
+  }
+
+  async remove(remove: IRemoveStoreRequest): Promise<View> {
+    const { name, deleteData } = remove;
+    const known = (await this.#table()).filter(({ state }) => deleteData || state !== "removed");
+    const old = named(known, name);
+    if (old.state === "deleting" && !deleteData)
+      throw refused(`store ${name} is being deleted: add --delete-data to wait for that`);
+    const view = await this.#view(old);
+    if (!(await this.#isRecorded({ id: old.id, remove }, true)))
+      await this.#earlier.remove(old, deleteData);
+    const left = await this.#follow(old.id, ({ state }) => state !== "deleting");
+    if (deleteData && left === undefined) await this.#refuseRevived(old);
+    const isOwn = ({ store }: { readonly store: string }): boolean => store === name;
+    const nodes = await this.#doors.until(({ doors }) => !doors.some(isOwn));
+    const faults = nodes.flatMap(({ node, doors }) => {
+      if (doors === undefined) return `${node}: not responding`;
+      return doors.doors.some(isOwn) ? `${node}: its door is still open` : [];
+    });
+    return { ...view, state: "removed", facts: undefined, endpoints: [], faults };
+  }
+
+  async restore(restore: IRestoreStoreRequest): Promise<Encodable<IRestoreStoreResponse>> {
+    const { name, id, begin, part, commit, cancel } = restore;
+    if (!/^[a-zA-Z\d-]{1,64}$/.test(id))
+      throw refused("the id of a restore has up to 64 letters, digits and hyphens");
+    if ((begin ?? part ?? commit ?? cancel) === undefined) throw refused("a step is required");
+    const table = await this.#table();
+    if (begin?.create !== undefined) return await this.#beginNew(restore);
+    const record = table.find((it) => it.id === storeIdOf(id)) ?? named(table, name);
+    if (commit !== undefined) return await this.#commit(record, restore);
+    if (part !== undefined) {
+      if (record.restore?.id !== id) throw cancelled(record);
+      await this.#askHome(record, { action: "fill", id, part });
+    } else if (record.state !== "deleted") await this.#wish({ id: record.id, restore });
+    if (cancel !== undefined) await this.#follow(record.id, ({ state }) => state !== "deleting");
+    return {};
+  }
+
+  /** A store that takes a removed one's data has another id, so the deletion has missed it. */
+  async #refuseRevived({ name, root }: StoreRecord): Promise<void> {
+    const table = await this.#again(() => this.#table());
+    if (!table.some((it) => it.root === root && it.state !== "deleted")) return;
+    const cause = `another command has created a store at ${root} meanwhile`;
+    throw new MeridianError("BAD_VERSION", `the data of ${name} may remain: ${cause}`);
+  }
+
+  async #beginNew(restore: IRestoreStoreRequest): Promise<object> {
+    const id = storeIdOf(restore.id);
+    await this.#wish({ id, restore });
+    const isDecided = ({ state, creation }: StoreRecord): boolean =>
+      creation === undefined || (state === "creating" && creation.found !== undefined);
+    created(restore.name, await this.#follow(id, isDecided));
+    return {};
+  }
+
+  async #commit(
+    old: StoreRecord,
+    restore: IRestoreStoreRequest,
+  ): Promise<Encodable<IRestoreStoreResponse>> {
+    const { clock, member } = this.#context;
+    const { id, name } = restore;
+    if (old.restore?.id === id && old.restore.isCommitted !== true)
+      await this.#wish({ id: old.id, restore });
+    const isOver = (it: StoreRecord): boolean => it.restore?.id !== id && !it.creation;
+    const reportAtMs = Math.min(clock.nowMs() + reportMs, this.#untilMs);
+    const record = await this.#follow(old.id, (it) => isOver(it) || clock.nowMs() >= reportAtMs);
+    if (record !== undefined && !isOver(record)) {
+      const { root } = record;
+      const { cluster = "" } = member.tree.ownership(root);
+      const facts = await measureStore(this.#context, cluster, { root, withPaths: false });
+      if (facts !== undefined) return { nodesLeft: facts.incomingNodes };
+      throw new MeridianError("UNKNOWN", `${cluster} does not respond; ${goesOn(record)}`);
+    }
+    if (old.id === storeIdOf(id)) return { store: await this.#ready(created(name, record)) };
+    if (record?.restored?.id === id) return { store: await this.#ready(record) };
+    throw cancelled(old);
+  }
+
+  /** Describes a store once its home has the record too, and so takes writes under its quota. */
+  async #ready(record: StoreRecord): Promise<View> {
+    const step = { action: "prepare", id: record.id, tableVersion: this.#tableVersion } as const;
+    const lags = await askHome(this.#context, record, step).then(
+      () => [],
+      (error: unknown) => {
+        if (!(error instanceof MeridianError)) throw error;
+        return isUnreachable(error) ? [error.description] : [];
+      },
+    );
+    const view = await this.#again(() => this.#view(record));
+    return {
+      ...view,
+      faults: [...(view.faults ?? []), ...lags.map((it) => `${view.home}: ${it}`)],
+    };
+  }
+
+  async #view(record: StoreRecord): Promise<View> {
+    return (await viewsOf(this.#context, [record], this.#doors.all()))[0] ?? {};
+  }
+
+  /** This node's own table may be too old to name the home of a new store. */
+  #askHome(record: StoreRecord, step: Parameters<typeof askHome>[2]): Promise<unknown> {
+    const { tree, place } = this.#context.member;
+    if (tree.stores.at(record.root)?.id !== record.id)
+      throw new MeridianError("NOT_LEADER", `${place.node} has not heard of store ${record.name}`);
+    return askHome(this.#context, record, { ...step, tableVersion: this.#tableVersion });
+  }
+
+  #wish(wish: Encodable<IStoreWish>): Promise<unknown> {
+    return this.#again(() => sendWork(this.#context, storesPath, { wish }));
+  }
+
+  /** Like `#wish`, but with `hasFallback`, returns false until an upgrade is finalized. */
+  #isRecorded(wish: Encodable<IStoreWish>, hasFallback: boolean): Promise<boolean> {
+    return this.#wish(wish).then(Boolean, (error: unknown) => {
+      if (hasFallback && error instanceof MeridianError && error.code === "UNSUPPORTED")
+        return false;
+      throw error;
+    });
+  }
+
+  get #earlier(): EarlierFormat {
+    return new EarlierFormat(this.#context, this.#doors);
+  }
+
+  /** Waits until a record passes a test. Returns undefined if the record is gone. */
+  async #follow(
+    id: string,
+    isDone: (it: StoreRecord) => boolean,
+  ): Promise<StoreRecord | undefined> {
+    for (; ; await sleep(this.#context.clock, pollMs)) {
+      const record = (await this.#again(() => this.#table())).find((it) => it.id === id);
+      if (record === undefined || isDone(record)) return record;
+      if (this.#isLate) throw new MeridianError("DEADLINE", goesOn(record));
+    }
+  }
+
+  /** Repeats work that follows a wish. Its failure must not pass for a refusal of the wish. */
+  async #again<T>(work: () => Promise<T>): Promise<T> {
+    for (; ; await sleep(this.#context.clock, retryMs)) {
+      try {
+        return await work();
+      } catch (cause) {
+        if (!isUnreachable(cause)) throw cause;
+        const message = `${cause.description}; \`meridian store ls\` shows the outcome`;
+        if (this.#isLate) throw new MeridianError("UNKNOWN", message, { cause });
+      }
+    }
+  }
+
+  async #table(): Promise<readonly StoreRecord[]> {
+    const { table, version } = await readStores(this.#context);
+    this.#tableVersion = version;
+    return table;
+  }
+
+  get #isLate(): boolean {
+    return this.#signal.aborted || this.#context.clock.nowMs() >= this.#untilMs;
+  }
+}
+
+/** The id of the store that a restore creates. It differs from that of its content. */
+function storeIdOf(restore: string): string {
+  return `${restore}.0`;
+}
+
+function created(name: string, record: StoreRecord | undefined): StoreRecord {
+  if (record !== undefined && !["removed", "deleting", "deleted"].includes(record.state))
+    return record;
+  if (record?.fault) throw refused(`store ${name} was not created, because ${record.fault}`);
+  throw new MeridianError("BAD_VERSION", `store ${name} was removed meanwhile`);
+}
+
+function cancelled({ name }: StoreRecord): MeridianError {
+  const causes = "another command has replaced it, its caller was silent, or its home was lost";
+  return new MeridianError("BAD_VERSION", `this restore of ${name} is not in effect: ${causes}`);
+}
+
+function goesOn({ name, state }: StoreRecord): string {
+  return `store ${name} is still ${state}, and the servers go on: see \`meridian store ls\``;
+}

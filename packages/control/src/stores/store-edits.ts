@@ -1,0 +1,96 @@
+import { utf8Text } from "@meridian/merge";
+import { storedEntries } from "@meridian/serving";
+import { isPrivate, parseQuotas, type StoreRecord, storesPath, type Tree } from "@meridian/tree";
+import { MeridianError } from "@meridian/wire";
+import {
+  keepingFence,
+  quotasPath,
+  settingsAt,
+  settingsOf,
+  type ZoneChange,
+  type ZoneEntry,
+  type ZoneSettings,
+  zonesPath,
+  zonesWith,
+} from "@meridian/zones";
+import { refused } from "../platform/move-refusal.ts";
+import type { TableEdit } from "../platform/tables.ts";
+
+/** The store of a name, unless it is deleted. @throws {MeridianError} NO_NODE */
+export function named(records: readonly StoreRecord[], name: string): StoreRecord {
+  const record = records.find((it) => it.name === name && it.state !== "deleted");
+  if (record !== undefined) return record;
+  throw new MeridianError("NO_NODE", `there is no store ${name}; see \`meridian store ls\``);
+}
+
+/** Replaces the record with an id. A store that serves takes its port over from a deleted one. */
+export function withRecords(tree: Tree, id: string, ...records: readonly StoreRecord[]): TableEdit {
+  const isSpent = (old: StoreRecord): boolean =>
+    old.state === "deleted" &&
+    records.some(({ state, port, root }) => {
+      if (state !== "serving" && state !== "deleted") return false;
+      // The record hides the history of a private store, also from the next one.
+      if (state === "serving" && old.privateUntilMs !== undefined) return false;
+      return old.port === 0 ? old.root === root : old.port === port;
+    });
+  const others = tree.stores.table.filter((it) => it.id !== id && !isSpent(it));
+  return { [storesPath]: [...others, ...records] };
+}
+
+/** What remains of a store that is deleted. */
+export function remainsOf(record: StoreRecord, deletedAtMs?: number): StoreRecord {
+  const { id, name, protocol, root, port, version, creation, fault } = record;
+  const privateUntilMs = isPrivate(record) ? deletedAtMs : undefined;
+  // No program was given the port of a store that never served.
+  return {
+    id,
+    name,
+    protocol,
+    root,
+    port: creation ? 0 : port,
+    state: "deleted",
+    version,
+    fault,
+    privateUntilMs,
+  };
+}
+
+/** Undoes the creation of a store. Only a root that was empty is erased. */
+export function undone(record: StoreRecord, fault: string): StoreRecord {
+  const { id, version, creation: { revives, found } = {} } = record;
+  if (revives !== undefined) return { ...revives, id, version, fault };
+  return { ...record, state: "deleting", restore: undefined, isErased: found !== "nothing", fault };
+}
+
+/** Ends a restore that has not replaced the store's content. */
+export function unrestored(record: StoreRecord, cause: string): StoreRecord {
+  if (record.state === "creating") return undone(record, cause);
+  return { ...record, state: "serving", restore: undefined };
+}
+
+/** Sets the limit on a root's size, or lifts it with 0. Undefined removes the whole quota. */
+export function withQuota(tree: Tree, path: string, bytes: number | undefined): TableEdit {
+  const quotas = parseQuotas(utf8Text(tree.get(quotasPath)?.data ?? new Uint8Array()));
+  if (typeof quotas === "string") throw refused(quotas);
+  const known = quotas.find((it) => it.path === path);
+  if (known === undefined && !bytes) return {};
+  const isLeft = bytes !== undefined && (bytes > 0 || known?.nodesMax !== undefined);
+  const own = isLeft ? [{ ...known, path, bytesMax: bytes || undefined }] : [];
+  return { [quotasPath]: [...quotas.filter((it) => it !== known), ...own] };
+}
+
+/** Creates or changes the zone at a root, or removes it. */
+export function withZone(tree: Tree, root: string, change: ZoneChange | undefined): TableEdit {
+  const zones = storedEntries(tree);
+  const known = [zones.find(({ prefix }) => prefix === root), settingsAt(zones, root)];
+  const [own, above] = known as readonly (ZoneSettings | undefined)[];
+  const plain = change && (settingsOf(root, own, above, change) as ZoneEntry);
+  const zone = plain?.strictReads === "local" ? withMirrors(plain) : plain;
+  if (JSON.stringify(zone) === JSON.stringify(own)) return {};
+  return { [zonesPath]: keepingFence(zones, zonesWith(zones, root, zone), root) };
+}
+
+/** Local reads need mirrors, and a zone that names its group has none by default. */
+function withMirrors(zone: ZoneEntry): ZoneEntry {
+  return (zone.replicate ?? "none") === "none" ? { ...zone, replicate: "all" } : zone;
+}

@@ -1,0 +1,69 @@
+import type { Writes } from "@meridian/serving";
+import type { Caller, StoreHandlers } from "@meridian/transport";
+import { type Encodable, type IStore, MeridianError } from "@meridian/wire";
+import { isTenant, storesPath, type Tree } from "@meridian/tree";
+import { refused } from "../platform/move-refusal.ts";
+import type { PlatformContext } from "../platform/platform-context.ts";
+import { StoreCall } from "./store-call.ts";
+import { storeFacts } from "./store-facts.ts";
+import { StoreHome } from "./store-home.ts";
+import type { StoreReconciler } from "./store-reconciler.ts";
+import { StoreWishes } from "./store-wishes.ts";
+
+/** The Admin service's methods for stores. */
+export function storeHandlers(
+  context: PlatformContext,
+  writes: Writes,
+  reconciler: StoreReconciler,
+): StoreHandlers {
+  const wishes = new StoreWishes(context);
+  const home = new StoreHome(context, writes);
+  const call = (caller: Caller): StoreCall => new StoreCall(context, caller);
+  return {
+    async list(request, caller) {
+      const stores = await call(caller).list(request);
+      return { stores: shownTo(context.member.tree, caller, stores, request.name !== "") };
+    },
+    create: ({ store }, caller) => call(caller).create(required(store)),
+    set: ({ store, fields }, caller) => call(caller).set(required(store), fields),
+    remove: (request, caller) => call(caller).remove(request),
+    restore: (request, caller) => call(caller).restore(request),
+    measure(request) {
+      const { tree, place, vouches } = context.member;
+      if (vouches && tree.ownership(request.root).cluster === place.cluster)
+        return storeFacts(tree, request);
+      throw new MeridianError("NOT_LEADER", `${place.node} does not serve ${request.root} now`);
+    },
+    async work({ wish, step }) {
+      if (step !== undefined) return await home.take(step);
+      if (wish === undefined) throw refused("a wish or a step is required");
+      await wishes.record(wish);
+      reconciler.look();
+      return {};
+    },
+  };
+}
+
+/**
+ * The stores that a caller may read. A tenant gets no secrets.
+ * @throws {MeridianError} PERMISSION_DENIED if it has asked for another store by name.
+ */
+function shownTo(
+  { stores: { guard } }: Tree,
+  { identities = [] }: Caller,
+  stores: readonly Encodable<IStore>[],
+  isNamed: boolean,
+): readonly Encodable<IStore>[] {
+  if (!isTenant(identities)) return stores;
+  const isOperator = guard?.refuse(identities, "admin", storesPath) === undefined;
+  return stores.flatMap((store) => {
+    const refusal = isOperator ? undefined : guard?.refuse(identities, "read", store.root ?? "");
+    if (refusal !== undefined && isNamed) throw new MeridianError(refusal.code, refusal.message);
+    return refusal === undefined ? { ...store, superDigest: "" } : [];
+  });
+}
+
+function required(store: IStore | undefined): IStore {
+  if (store === undefined) throw refused("store is required");
+  return store;
+}

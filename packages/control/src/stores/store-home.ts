@@ -1,0 +1,143 @@
+import { refuseLacking, sleep, type Writes } from "@meridian/serving";
+import {
+  type ContentPart,
+  contentIdOf,
+  isWithin,
+  type StoreRecord,
+  storesPath,
+  switchMark,
+  type Tree,
+} from "@meridian/tree";
+import {
+  type Encodable,
+  type IStorePart,
+  type IStoreStep,
+  type IStoreWorkResponse,
+  MeridianError,
+} from "@meridian/wire";
+import { refused } from "../platform/move-refusal.ts";
+import type { PlatformContext } from "../platform/platform-context.ts";
+import { contentIn } from "./store-parts.ts";
+
+/** How long a step waits for the table that it was sent under. */
+const tableMs = 4_000;
+const pollMs = 10;
+/** How long one call goes on replacing content. */
+const advanceMs = 2_000;
+
+/** Takes the steps on a store's content, in the cluster that owns its root. See `stepStore`. */
+export class StoreHome {
+  readonly #context: PlatformContext;
+  readonly #writes: Writes;
+
+  constructor(context: PlatformContext, writes: Writes) {
+    this.#context = context;
+    this.#writes = writes;
+  }
+
+  /** @throws {MeridianError} BAD_VERSION if the store's record no longer asks for the step. */
+  async take(step: IStoreStep): Promise<Encodable<IStoreWorkResponse>> {
+    const { root, action, id, part } = step;
+    const record = await this.#recordFor(step);
+    if (action === "prepare") return { isEmpty: await this.#prepare(record) };
+    if (action === "fill" && part !== undefined) await this.#fill(record, id, part);
+    if (action === "advance") await this.#advance(record, id);
+    const { stores } = this.#context.member.tree;
+    const { progress, nodeCount: nodesLeft } = stores.incoming.get(root) ?? {};
+    return { parts: progress?.parts, phase: progress?.phase, nodesLeft };
+  }
+
+  async #recordFor({ root, id, action, tableVersion }: IStoreStep): Promise<StoreRecord> {
+    const { member, tables, clock } = this.#context;
+    const { cluster } = member.place;
+    await tables.sync();
+    const untilMs = clock.nowMs() + tableMs;
+    while ((member.tree.stat(storesPath)?.version ?? -1) < tableVersion) {
+      if (clock.nowMs() > untilMs)
+        throw new MeridianError("DEADLINE", `${cluster} lacks the latest table of stores`);
+      await sleep(clock, pollMs);
+    }
+    const lacking = refuseLacking(member, "store-states");
+    if (lacking !== undefined) throw new MeridianError(lacking.code, lacking.message);
+    const record = member.tree.stores.at(root);
+    const isMeant = record !== undefined && ["", record.id, contentIdOf(record)].includes(id);
+    if (!isMeant || member.tree.ownership(root).cluster !== cluster)
+      throw new MeridianError("BAD_VERSION", `the store at ${root} has changed meanwhile`);
+    if (action !== "prepare") this.#refuseObstacles(record);
+    return record;
+  }
+
+  #refuseObstacles({ name, root }: StoreRecord): void {
+    const { member } = this.#context;
+    const backend = member.backendIn?.(root);
+    const mark = `${root}/${switchMark}`;
+    const { cluster } = member.place;
+    const remedy = `run \`meridian backends switch meridian --region ${cluster}\` first`;
+    if (backend !== undefined) throw refused(`${backend} has the data of store ${name}: ${remedy}`);
+    if (member.tree.stat(mark)?.czxid)
+      throw refused(`the servers need the name ${mark}: delete that znode first`);
+  }
+
+  /** Returns whether a new store's root is empty. Its history is hidden then. */
+  async #prepare(record: StoreRecord): Promise<boolean> {
+    const { member } = this.#context;
+    const { root, id, state, creation } = record;
+    if (state !== "creating" || !isEmpty(member.tree, record)) return false;
+    if (member.backendIn?.(root) !== undefined) return false;
+    if (creation?.hasPast === true) await this.#submit(root, id);
+    return true;
+  }
+
+  async #fill(record: StoreRecord, id: string, part: IStorePart): Promise<void> {
+    const { tree, growthRefusal } = this.#context.member;
+    if (part.number === 0) throw refused("the parts of a restore are numbered from 1");
+    if (part.number <= (tree.stores.incoming.get(record.root)?.progress.parts ?? 0)) return;
+    const content = contentIn(tree, record, part);
+    const full =
+      faultOfSize(tree, record, content) ??
+      growthRefusal ??
+      this.#writes.refuseStoreGrowth(record.root);
+    if (full !== undefined) throw new MeridianError("QUOTA_EXCEEDED", full);
+    await this.#submit(record.root, id, { ...content, part: part.number });
+  }
+
+  /** Each command waits for the one before, so that the neighbours' writes come in between. */
+  async #advance({ root }: StoreRecord, id: string): Promise<void> {
+    const { member, clock } = this.#context;
+    for (const untilMs = clock.nowMs() + advanceMs; clock.nowMs() < untilMs;) {
+      await this.#submit(root, id);
+      if ((member.tree.stores.incoming.get(root)?.progress.phase ?? "done") === "done") return;
+    }
+  }
+
+  #submit(root: string, id: string, fill?: ContentPart & { readonly part: number }): Promise<void> {
+    const operation = { kind: "store", root, id, part: 0, nodes: [], leases: [], ...fill } as const;
+    return this.#context.tables.submit(operation);
+  }
+}
+
+/** Whether a root has nothing but what any etcd door writes by itself. */
+function isEmpty(tree: Tree, { root, creation }: StoreRecord): boolean {
+  const idle = ["%!members", "%!compacted", "%!compacted-at"];
+  // Only the servers' own marks are born blank.
+  const isIdle = ({ name }: { readonly name: string }): boolean =>
+    idle.includes(name) && (!creation?.needsEmptyRoot || tree.stat(`${root}/${name}`)?.czxid === 0);
+  const isBlank = !tree.stat(root)?.dataLength && tree.accessOf(root) === undefined;
+  const isUnused = isBlank && tree.stores.sessionsOf(root).length === 0;
+  return isUnused && tree.values.list(root, "", idle.length + 1).every(isIdle);
+}
+
+/** Why content would not fit a quota on or above the root. */
+function faultOfSize(tree: Tree, record: StoreRecord, part: ContentPart): string | undefined {
+  const { name, root, creation } = record;
+  const { bytes: earlier = 0, nodeCount = 0 } = tree.stores.incoming.get(root) ?? {};
+  const bytes = part.nodes.reduce((sum, it) => sum + it.path.length + it.data.byteLength, earlier);
+  const wished = { path: root, bytesMax: creation?.quotaBytes || undefined, nodesMax: undefined };
+  for (const { path, bytesMax = Infinity, nodesMax = Infinity } of [wished, ...tree.quotas()]) {
+    const isOver = bytes > bytesMax || nodeCount + part.nodes.length > nodesMax;
+    if (!isOver || !isWithin(root, path)) continue;
+    const limit = bytes > bytesMax ? `${bytesMax} bytes` : `${nodesMax} znodes`;
+    return `the content for store ${name} exceeds the ${limit} of ${path}: raise its quota`;
+  }
+  return undefined;
+}

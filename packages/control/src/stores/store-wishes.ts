@@ -1,0 +1,158 @@
+import { refuseLacking, sitesOf } from "@meridian/serving";
+import { revisionMax, type StoreRecord, type Tree } from "@meridian/tree";
+import {
+  type IRemoveStoreRequest,
+  type IRestoreBegin,
+  type IRestoreStoreRequest,
+  type IStore,
+  type IStoreWish,
+  MeridianError,
+} from "@meridian/wire";
+import { prefixesBelow } from "@meridian/zones";
+import { refused } from "../platform/move-refusal.ts";
+import type { PlatformContext } from "../platform/platform-context.ts";
+import { type TableEdit, theNode } from "../platform/tables.ts";
+import { DoorsAsked } from "./node-doors.ts";
+import { creation, type Surroundings } from "./store-creation.ts";
+import { named, undone, unrestored, withRecords } from "./store-edits.ts";
+import { askHome, isUnreachable } from "./store-messages.ts";
+import { formerPort, withSettings } from "./store-settings.ts";
+
+/**
+ * Records what operators want of stores, in the cluster that has the tables. Each wish is one
+ * write, and may be stated twice. `StoreReconciler` does the rest.
+ */
+export class StoreWishes {
+  readonly #context: PlatformContext;
+
+  constructor(context: PlatformContext) {
+    this.#context = context;
+  }
+
+  /** `id` is that of the store that the caller means, or is to create. @throws {MeridianError} */
+  async record({ id, create, set, remove, restore }: IStoreWish): Promise<void> {
+    const { member, tables } = this.#context;
+    await tables.sync();
+    const lacking = refuseLacking(member, "store-states");
+    if (lacking !== undefined) throw new MeridianError(lacking.code, lacking.message);
+    if (create !== undefined) await this.#create({ ...create, id });
+    else if (remove !== undefined) await this.#remove(id, remove);
+    else if (restore !== undefined) await this.#restore(id, restore);
+    else if (set?.store !== undefined) {
+      const { store, fields } = set;
+      const nodes = fields.includes("port") ? await new DoorsAsked(this.#context).all() : [];
+      await this.#edit((tree) => {
+        return withSettings({ tree, nodes }, storeIn(tree, id, store.name), store, fields);
+      });
+    }
+  }
+
+  async #create(wish: IStore, restore?: StoreRecord["restore"]): Promise<void> {
+    const around: Omit<Surroundings, "tree"> = {
+      nodes: await new DoorsAsked(this.#context).all(),
+      groups: [...sitesOf(this.#context.topology(), []).groups.keys()],
+    };
+    await this.#edit((tree) => {
+      if (tree.stores.table.some(({ id }) => id === wish.id)) return undefined;
+      return creation({ ...around, tree }, wish, restore);
+    });
+  }
+
+  async #remove(id: string, { deleteData }: IRemoveStoreRequest): Promise<void> {
+    const find = (tree: Tree) => tree.stores.records.find((it) => it.id === id);
+    const known = find(this.#context.member.tree);
+    // A silent home deletes the data when it returns.
+    if (deleteData && known !== undefined)
+      await askHome(this.#context, known, { action: "check" }).catch((error: unknown) => {
+        if (!isUnreachable(error)) throw error;
+      });
+    await this.#edit((tree) => {
+      const old = find(tree);
+      if (old === undefined || old.state === "deleting") return undefined;
+      if (old.state === "creating" && !deleteData)
+        return withRecords(tree, id, undone(old, "it was removed meanwhile"));
+      if (deleteData) refuseSplit(tree, old);
+      else refuseSwitching(old);
+      const state = deleteData ? "deleting" : "removed";
+      const next = { ...old, state, creation: undefined, restore: undefined } as const;
+      return withRecords(tree, id, next, ...formerPort(old.creation?.revives, old.port));
+    });
+  }
+
+  async #restore(store: string, { name, id, begin, commit }: IRestoreStoreRequest): Promise<void> {
+    if (begin !== undefined) return await this.#begin(store, { name, id }, begin);
+    const known = storeIn(this.#context.member.tree, store, name);
+    if (commit !== undefined && known.restore?.id === id && known.restore.isCommitted !== true) {
+      const { parts, nodesLeft, phase } = await askHome(this.#context, known, { action: "check" });
+      if (parts !== commit.parts || (phase === "filling" && nodesLeft === 0) || parts === 0)
+        throw refused(`${parts} of ${commit.parts} parts have arrived; content needs its root`);
+    }
+    await this.#edit((tree) => {
+      const old = storeIn(tree, store, name);
+      if (old.restore?.id !== id || old.restore.isCommitted === true) return undefined;
+      const restore = { ...old.restore, isCommitted: true };
+      const next = commit ? { ...old, restore } : unrestored(old, "its caller has given up");
+      return withRecords(tree, store, next);
+    });
+  }
+
+  async #begin(
+    store: string,
+    { name, id }: Pick<IRestoreStoreRequest, "name" | "id">,
+    { create, protocol, revision, sequenceGaps }: IRestoreBegin,
+  ): Promise<void> {
+    if (revision > revisionMax)
+      throw refused(`doors support revisions up to ${revisionMax}; found ${revision}`);
+    const target = create ?? storeIn(this.#context.member.tree, store, name);
+    if ((target.protocol || protocol) !== protocol)
+      throw refused(`store ${name} speaks ${target.protocol}, but its source speaks ${protocol}`);
+    const restore = { id, revision, gaps: sequenceGaps };
+    if (create) return await this.#create({ ...create, name, protocol, id: store }, restore);
+    await askHome(this.#context, target, { action: "check" });
+    await this.#edit((tree) => {
+      const old = storeIn(tree, store, name);
+      if (old.restore?.id === id || old.restored?.id === id) return undefined;
+      if (old.state !== "serving" && old.state !== "restoring")
+        throw refused(`store ${name} is ${old.state}, and cannot be restored`);
+      refuseSwitching(old);
+      refuseSplit(tree, old);
+      // Each earlier restore may have skipped numbers, which clients have then seen.
+      const gaps = Math.max(sequenceGaps, 1 + (old.restored?.count ?? 0));
+      return withRecords(tree, store, {
+        ...old,
+        state: "restoring",
+        restore: { ...restore, gaps },
+      });
+    });
+  }
+
+  #edit(edit: (tree: Tree) => TableEdit | undefined): Promise<void> {
+    const { tables, member } = this.#context;
+    return tables.edit(theNode, () => edit(member.tree));
+  }
+}
+
+function storeIn({ stores }: Tree, id: string, name: string): StoreRecord {
+  return named(
+    stores.records.filter((it) => it.id === id),
+    name,
+  );
+}
+
+function refuseSwitching({ name, restore }: StoreRecord): void {
+  if (restore?.isCommitted !== true) return;
+  throw refused(`store ${name} is being restored: wait until \`meridian store ls\` says serving`);
+}
+
+/** Content is replaced by one cluster, which must own and serve all of it. */
+function refuseSplit(tree: Tree, { name, root }: StoreRecord): void {
+  const { zone, cluster } = tree.ownership(root);
+  if (zone.moving) throw refused(`store ${name} is moving: wait for the move to finish`);
+  const [inner] = prefixesBelow(
+    root,
+    tree.zonesInForce.map(({ prefix }) => prefix),
+  );
+  if (inner) throw refused(`store ${name} contains the zone ${inner}: remove that first`);
+  if (cluster === undefined || tree.holding.storeOf(root) !== cluster)
+    throw refused(`the zone of store ${name} has left the cluster that serves it: move it back`);
+}
