@@ -1,6 +1,7 @@
+import { defaultFailover } from "@meridian/backends";
 import { electionTiming } from "@meridian/global";
 import { planTraces } from "@meridian/metrics";
-import { defaultFailover, defaultRetention } from "@meridian/region";
+import { defaultRetention } from "@meridian/region";
 import { limitsOf, timingOf } from "@meridian/server";
 import { type NodeConfig, singleNode } from "@meridian/server/config";
 import { admissionLimits, silentLog } from "@meridian/serving";

@@ -4,7 +4,7 @@ import { type Source, nameOf } from "./syntax.ts";
 
 /** The packages that route, store or serve data. Tools may name the global tier to a person. */
 const dataPackages =
-  "client|control|doors|edge|global|region|replica|routing|server|serving|tree|zones";
+  "backends|client|control|doors|edge|global|region|replica|routing|server|serving|tree|zones";
 const dataPath = new RegExp(`^packages/((${dataPackages})/src/.*)\\.ts$`);
 
 /** The files that treat the global tier specially, mostly as the keeper of the system tables. */

@@ -5,7 +5,8 @@ import { type Placed, type Source, nameOf } from "./syntax.ts";
 type Mechanism = "timer" | "probe" | "backoff";
 
 /** The packages that run in a client or a server, each of which has a view of who is alive. */
-const ruledPackages = "client|control|doors|edge|global|region|replica|server|serving|transport";
+const ruledPackages =
+  "backends|client|control|doors|edge|global|region|replica|server|serving|transport";
 const ruled = new RegExp(`^packages/((?:${ruledPackages})/src/.*)\\.ts$`);
 
 /** The view itself. */
@@ -37,7 +38,7 @@ const exceptions: Readonly<Record<Mechanism, Readonly<Record<string, string>>>> 
     "client/src/operations/write-receipts": "polls until a provisional write is settled",
     "client/src/routing/held-writes": "waits for a zone's handover; a new zone table ends it",
     "client/src/routing/read-runner": "waits for clusters to agree on a path's owner",
-    "region/src/backend/backend-link": "reconnects to a backend, which the view does not know",
+    "backends/src/backend-link": "reconnects to a backend, which the view does not know",
     "replica/src/health/member-health": "spaces the handovers of a slow leader",
     "replica/src/peers/relays": "spaces a leader's returns to a relay, in ticks",
     "replica/src/recovery/admission": "spaces a new member's introductions to all voters",

@@ -83,6 +83,7 @@ const injected: ReadonlySet<string> = new Set([
   "replica",
   "global",
   "region",
+  "backends",
   "edge",
   "client",
   "doors",

@@ -1,4 +1,4 @@
-import type { BackendTransaction } from "@meridian/region";
+import type { BackendTransaction } from "@meridian/backends";
 import { isWithin } from "@meridian/doors/etcd-protocol";
 
 import type { SourcePlace } from "./source-place.ts";

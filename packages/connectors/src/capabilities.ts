@@ -1,4 +1,4 @@
-import type { Backend } from "@meridian/region";
+import type { Backend } from "@meridian/backends";
 
 /** Default timeout for a session that does not request one. */
 const usualTimeoutMs = 20_000;

@@ -1,4 +1,4 @@
-import { type BackendNote, SupersededError } from "@meridian/region";
+import { type BackendNote, SupersededError } from "@meridian/backends";
 
 const format = 1;
 

@@ -1,4 +1,4 @@
-import type { Backend, BackendChange, BackendNode } from "@meridian/region";
+import type { Backend, BackendChange, BackendNode } from "@meridian/backends";
 
 /** A node copied from another system. */
 export interface SourceNode extends Pick<BackendNode, "path" | "data"> {

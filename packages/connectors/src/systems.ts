@@ -1,5 +1,4 @@
-import type { Backend } from "@meridian/region";
-
+import type { Backend } from "@meridian/backends";
 import { type ImportSource, parseSource, placeOf, type SourceOptions } from "./address.ts";
 import { consulBackend } from "./consul/backend.ts";
 import { etcdBackend } from "./etcd/backend.ts";

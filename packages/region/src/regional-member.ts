@@ -1,3 +1,4 @@
+import { MemberBackends, type MemberBackendsOptions, rootPlans } from "@meridian/backends";
 import {
   agesOf,
   GroupMember,
@@ -36,10 +37,8 @@ import {
 } from "./absence/attendance.ts";
 import { seenByAll, seenOfRemoved } from "./absence/seen-positions.ts";
 import { TableHandover } from "./table-handover.ts";
-import { MemberBackends, type MemberBackendsOptions } from "./backend/member-backends.ts";
 import { TakenPositions } from "./taken-positions.ts";
 import { WriteAcks } from "./write-acks.ts";
-import { rootPlans } from "./backend/root-plan.ts";
 
 /** The options that a regional member adds to a group member. */
 export interface RegionalMemberOptions

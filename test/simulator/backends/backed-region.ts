@@ -1,4 +1,5 @@
-import { type FailoverPolicy, type OwnBackend, RegionalMember } from "@meridian/region";
+import type { FailoverPolicy, OwnBackend } from "@meridian/backends";
+import { RegionalMember } from "@meridian/region";
 import type { GroupMemberOptions } from "@meridian/replica";
 import { codeOf, type Part, type Pending, Scene, SessionClient } from "@meridian/replica/harness";
 import { silentLog } from "@meridian/serving";

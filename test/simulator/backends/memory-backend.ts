@@ -10,7 +10,7 @@ import {
   RefusedNodesError,
   type StoredNote,
   SupersededError,
-} from "@meridian/region";
+} from "@meridian/backends";
 import { isWithin, parentOf } from "@meridian/tree";
 
 interface Time {

@@ -1,6 +1,6 @@
 import type { Plant } from "../plant.ts";
 
-const engine = "packages/region/src/backend";
+const engine = "packages/backends/src";
 const hunt = { scenario: "backends", seedsMax: 60 } as const;
 
 /** Bugs that break the rules by which a region trusts its backends. */

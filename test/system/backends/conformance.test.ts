@@ -1,6 +1,6 @@
 /** Tests what a region requires of each backend system, against every installed release. */
+import type { BackendChange, BackendPut } from "@meridian/backends";
 import { capabilitiesOf, systemAt } from "@meridian/connectors";
-import type { BackendChange, BackendPut } from "@meridian/region";
 import { afterAll, expect, test, type TestContext } from "vitest";
 
 import { until } from "../support/condition.ts";

@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
+import type { Backend } from "@meridian/backends";
 import type { Meridian } from "@meridian/client";
 import { capabilitiesOf, systemAt } from "@meridian/connectors";
-import type { Backend } from "@meridian/region";
 import { expect, test } from "vitest";
 
 import { ZookeeperServer } from "../../zookeeper/zookeeper-server.ts";

@@ -1,6 +1,6 @@
+import type { Backend, BackendNode, BackendPut } from "@meridian/backends";
 import { followSystem, type Snapshot, snapshotOf, type SourceEvent } from "@meridian/connectors";
 import { parseSource, type SourceOptions } from "@meridian/connectors/address";
-import type { Backend, BackendNode, BackendPut } from "@meridian/region";
 
 type Options = SourceOptions & { readonly onRead?: (count: number) => void };
 

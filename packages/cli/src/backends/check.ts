@@ -1,9 +1,9 @@
 import { fleetHealth, isGroup } from "@meridian/admin";
+import type { Backend, BackendConnection, BackendNode } from "@meridian/backends";
 import { capabilitiesOf, systemAt } from "@meridian/connectors";
 import type { SourceOptions } from "@meridian/connectors/address";
 import { counted } from "@meridian/input";
 import { flagsOf } from "@meridian/migrate/omissions";
-import type { Backend, BackendConnection, BackendNode } from "@meridian/region";
 
 import type { Output } from "../command/options.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";

@@ -10,8 +10,7 @@ import {
   type Committed,
   RefusedNodesError,
   type StoredNote,
-} from "@meridian/region";
-
+} from "@meridian/backends";
 import { type BackendOptions, dependence, mapSome } from "../backend-options.ts";
 import { decodeNote, encodeNote, naming, superseded } from "../note.ts";
 import { ServerChoice } from "../source-place.ts";

@@ -1,5 +1,4 @@
-import type { BackendNode } from "@meridian/region";
-
+import type { BackendNode } from "@meridian/backends";
 import { leaseMsFor } from "../backend-options.ts";
 import type { ConsulConnection } from "./connection.ts";
 import { isDenial } from "./keys.ts";

@@ -1,13 +1,4 @@
 import {
-  bigintOf,
-  bitsOf,
-  type Compare,
-  type KeyValue,
-  numberOf,
-  type RequestOperation,
-  type WatchEvent,
-} from "@meridian/doors/etcd-protocol";
-import {
   type Backend,
   type BackendChange,
   type BackendConnection,
@@ -19,7 +10,16 @@ import {
   type Committed,
   RefusedNodesError,
   type StoredNote,
-} from "@meridian/region";
+} from "@meridian/backends";
+import {
+  bigintOf,
+  bitsOf,
+  type Compare,
+  type KeyValue,
+  numberOf,
+  type RequestOperation,
+  type WatchEvent,
+} from "@meridian/doors/etcd-protocol";
 
 import { type BackendOptions, leaseMsFor, mapSome } from "../backend-options.ts";
 import { decodeNote, encodeNote, naming, superseded } from "../note.ts";

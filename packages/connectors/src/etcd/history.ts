@@ -1,4 +1,4 @@
-import type { BackendNote } from "@meridian/region";
+import type { BackendNote } from "@meridian/backends";
 
 /**
  * Bytes of Meridian's writes between two of its own compactions. Each keeps the writes since the

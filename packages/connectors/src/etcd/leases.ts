@@ -1,7 +1,6 @@
 import { createHash } from "node:crypto";
 
-import type { BackendNode } from "@meridian/region";
-
+import type { BackendNode } from "@meridian/backends";
 import { leaseMsFor } from "../backend-options.ts";
 import type { EtcdConnection } from "./connection.ts";
 

@@ -1,5 +1,5 @@
+import type { BackendListener } from "@meridian/backends";
 import { numberOf, type WatchEvent, type WatchResponse } from "@meridian/doors/etcd-protocol";
-import type { BackendListener } from "@meridian/region";
 
 import { type EtcdConnection, refusalOf } from "./connection.ts";
 import type { EtcdRange } from "./keys.ts";

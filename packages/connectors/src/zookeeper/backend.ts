@@ -1,7 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { isWithin } from "@meridian/doors/etcd-protocol";
-import { errorCode, opcode, setAclRequest } from "@meridian/doors/zookeeper-protocol";
 import {
   type Backend,
   type BackendChange,
@@ -13,7 +11,9 @@ import {
   type Committed,
   RefusedNodesError,
   type StoredNote,
-} from "@meridian/region";
+} from "@meridian/backends";
+import { isWithin } from "@meridian/doors/etcd-protocol";
+import { errorCode, opcode, setAclRequest } from "@meridian/doors/zookeeper-protocol";
 
 import { type BackendOptions, dependence } from "../backend-options.ts";
 import { decodeNote, encodeNote, superseded } from "../note.ts";

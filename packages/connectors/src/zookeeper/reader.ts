@@ -1,3 +1,4 @@
+import type { BackendChange, BackendNode } from "@meridian/backends";
 import {
   type Access,
   aclAndStat,
@@ -9,7 +10,6 @@ import {
   pathOnly,
   pathWatch,
 } from "@meridian/doors/zookeeper-protocol";
-import type { BackendChange, BackendNode } from "@meridian/region";
 
 import { mapSome } from "../backend-options.ts";
 import { isRefusal, type ZookeeperConnection } from "./connection.ts";

@@ -1,5 +1,5 @@
+import { type BackendPut, type BackendTransaction, RefusedNodesError } from "@meridian/backends";
 import { type Access, errorCode, isNullDataMark } from "@meridian/doors/zookeeper-protocol";
-import { type BackendPut, type BackendTransaction, RefusedNodesError } from "@meridian/region";
 
 import { type KnownNode, type KnownNodes, loggedBytes } from "./known-nodes.ts";
 import { notes, parentOf, type ZookeeperPaths } from "./paths.ts";

@@ -1,6 +1,6 @@
+import { type OwnBackend, ownStore } from "@meridian/backends";
 import { parseSource, usualTarget } from "@meridian/connectors/address";
 import { readInput } from "@meridian/input";
-import { type OwnBackend, ownStore } from "@meridian/region";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import type { BackendConfig } from "../config/settings.ts";

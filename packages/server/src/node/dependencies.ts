@@ -1,5 +1,5 @@
+import type { OwnBackend } from "@meridian/backends";
 import type { AuditTrail, EventJournal, NodeTraces } from "@meridian/metrics";
-import type { OwnBackend } from "@meridian/region";
 import type { OnRefusal, RenewedTls, TokenVerifier } from "@meridian/transport";
 
 import type { NodeConfig } from "../config/node-config.ts";
