@@ -1,6 +1,6 @@
 /** The causal token that a caller of plain gRPC takes from an error. */
+import { refusalToken } from "@meridian/calls";
 import { decodeToken, encodeToken } from "@meridian/client/rules";
-import { refusalToken } from "@meridian/server/harness";
 import { expect, test } from "vitest";
 import { expectKnownIssue } from "./known-issue.ts";
 

@@ -3,9 +3,23 @@ import { type Breach, breach } from "./repository.ts";
 import { type Source, nameOf } from "./syntax.ts";
 
 /** The packages that route, store or serve data. Tools may name the global tier to a person. */
-const dataPackages =
-  "backends|client|control|doors|edge|global|region|replica|routing|server|serving|tree|zones";
-const dataPath = new RegExp(`^packages/((${dataPackages})/src/.*)\\.ts$`);
+const dataPackages = [
+  "backends",
+  "calls",
+  "client",
+  "control",
+  "doors",
+  "edge",
+  "global",
+  "region",
+  "replica",
+  "routing",
+  "server",
+  "serving",
+  "tree",
+  "zones",
+];
+const dataPath = new RegExp(`^packages/((${dataPackages.join("|")})/src/.*)\\.ts$`);
 
 /** The files that treat the global tier specially, mostly as the keeper of the system tables. */
 const exempt: ReadonlySet<string> = new Set([

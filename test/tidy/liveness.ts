@@ -6,7 +6,7 @@ type Mechanism = "timer" | "probe" | "backoff";
 
 /** The packages that run in a client or a server, each of which has a view of who is alive. */
 const ruledPackages =
-  "backends|client|control|doors|edge|global|region|replica|server|serving|transport";
+  "backends|calls|client|control|doors|edge|global|region|replica|server|serving|transport";
 const ruled = new RegExp(`^packages/((?:${ruledPackages})/src/.*)\\.ts$`);
 
 /** The view itself. */
@@ -19,7 +19,7 @@ const viewNames =
 /** Users of the view that are handed its answers, and so have none of its names. */
 const indirectUsers: ReadonlySet<string> = new Set([
   "client/src/connection/circuit-breaker",
-  "server/src/router/forwarded-watch",
+  "calls/src/router/forwarded-watch",
 ]);
 
 /** The files that may have a mechanism, each with the reason why it does not route a call. */

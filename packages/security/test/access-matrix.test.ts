@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { type ClientHttp2Session, connect, type SecureClientSessionOptions } from "node:http2";
 import { setTimeout as pause } from "node:timers/promises";
+import { withRecipes } from "@meridian/calls";
 import { Scene } from "@meridian/replica/harness";
-import { withRecipes } from "@meridian/server";
 import { sessionNonceBytes, sessionString, withOperatorRules } from "@meridian/serving";
 import { type Identity, serve, type Server, type Tls } from "@meridian/transport";
 import * as wire from "@meridian/wire";

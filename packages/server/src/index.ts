@@ -5,4 +5,3 @@ export { type RunningNode, startNode } from "./node/start-node.ts";
 export { recoverByForce, type Recovery } from "./data/forced-recovery.ts";
 export { timingOf } from "./config/timing.ts";
 export { limitsOf } from "./node/tier-options.ts";
-export { withRecipes } from "./recipes/recipes.ts";

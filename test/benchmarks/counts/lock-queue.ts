@@ -4,9 +4,8 @@
  */
 import { randomBytes } from "node:crypto";
 import { setImmediate as turn } from "node:timers/promises";
+import { withRecipes, withRouting } from "@meridian/calls";
 import type { Meridian } from "@meridian/client";
-import { withRecipes } from "@meridian/server";
-import { withRouting } from "@meridian/server/harness";
 import { serve } from "@meridian/transport";
 import { RecipeClient } from "../../system/regions/recipe-client.ts";
 import { CallMeter } from "./call-meter.ts";

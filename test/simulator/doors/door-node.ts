@@ -1,3 +1,4 @@
+import { withDetours, withRecipes, withRouting } from "@meridian/calls";
 import {
   EtcdDoor,
   mirrorTest,
@@ -17,7 +18,7 @@ import { electionTiming, GlobalMember, type GroupRank } from "@meridian/global";
 import { RegionalMember } from "@meridian/region";
 import type { GroupMember, GroupMemberOptions } from "@meridian/replica";
 import type { Part, Scene } from "@meridian/replica/harness";
-import { platformOf, withDetours, withRecipes, withRouting } from "@meridian/server/harness";
+import { platformOf } from "@meridian/server/harness";
 import { type OpenFollow, silentLog } from "@meridian/serving";
 import { type Channel, type Services } from "@meridian/transport";
 

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { withDetours, withRecipes, withRouting } from "@meridian/calls";
 import { StoreUses } from "@meridian/control";
 import type { MemberData } from "@meridian/replica";
 import {
@@ -31,9 +32,6 @@ import { watchEvents, withEvents } from "../observability/events.ts";
 import { PeerNames } from "../observability/peer-names.ts";
 import { crowdingOf, limitedStoresOf, ProcessAlarm } from "../observability/process-alarm.ts";
 import { withUsage } from "../observability/usage.ts";
-import { withRecipes } from "../recipes/recipes.ts";
-import { withDetours } from "../router/detours.ts";
-import { withRouting } from "../router/routing.ts";
 import { Channels, neighbours } from "./channels.ts";
 import type { Disposers } from "./disposers.ts";
 import { checkSoleVoter } from "./earlier-history.ts";
