@@ -138,8 +138,11 @@ class Presence implements Work {
 
 /** The servers end the health TTL of an instance whose process hangs, long before its session. */
 class HungInstance implements Work {
+  #firstHome: string | undefined;
+
   async prepare(caller: Caller): Promise<void> {
     const { world, root } = caller.trial;
+    this.#firstHome = caller.trial.home;
     const name = `hung-${root.slice(1)}`;
     const { client, runtime } = await world.connect(name, caller.client.region, 600_000);
     const instance = { service: "web", address: "host", port: 80, healthTtlMs: 2_000 };
@@ -152,7 +155,9 @@ class HungInstance implements Work {
   }
 
   async audit([caller]: readonly Caller[]): Promise<void> {
-    await caller?.process.runtime.pause(2_000);
+    // A move keeps the zone's sessions alive for 3 s, so that their clients can follow it.
+    const graceMs = caller?.trial.home === this.#firstHome ? 0 : 3_000;
+    await caller?.process.runtime.pause(2_000 + graceMs);
     const found = await caller?.surely((options) => discovery.list(caller, options));
     must(found?.length === 0, () => "an instance that hangs is still found");
   }
