@@ -18,6 +18,8 @@ let recipes: RecipeClient;
 let session: string;
 /** Covers writes at a that b has not received. */
 let token: string;
+/** Covers a write to the global tier that b has not received. */
+let strictToken: string;
 
 beforeAll(async () => {
   scratch = new Scratch("plain-failover");
@@ -40,6 +42,7 @@ beforeAll(async () => {
     });
   }
   await platform.server("b").stop("SIGKILL");
+  ({ token: strictToken } = await a.call("Create", { create: { path: "/settings/fresh" } }));
   await a.set(old, "unseen");
   await a.call("Delete", { delete: { path: gone }, anyVersion: true });
   ({ token } = await a.call("Create", { create: { path: fresh } }));
@@ -110,6 +113,11 @@ test("a write that cannot be provisional says why", async () => {
   const why = /UNAVAILABLE.*cannot be provisional/;
   await expect(b.set("/settings", "2", { requestId: "provisional" })).rejects.toThrow(why);
   await expect(recipes.once("Add", { path: "/settings", amount: 1 })).rejects.toThrow(why);
+});
+
+test("a provisional write is not denied a znode that its caller has seen", async () => {
+  expect(await failure(b.set("/settings/fresh", "", { token: strictToken }))).toBe("STALE");
+  expect(await failure(b.set("/settings/fresh", ""))).toBe("NO_NODE");
 });
 
 test("STALE leaves a request id unused", async () => {

@@ -139,3 +139,8 @@ function positionOf(response: IResponse, welcome: IWelcome, owner: string): Posi
   const { cluster, incarnation } = welcome;
   return { cluster, incarnation, index: response.index };
 }
+
+/** The region that has taken a provisional write. The write's id begins with its name. */
+export function regionOfReceipt(id: string): string {
+  return id.replace(/-\d+$/, "");
+}

@@ -5,7 +5,7 @@ import { askRegions, type Gathered, gathered, type GatherOptions } from "../rout
 import { sharedDeadline } from "../routing/shared-deadline.ts";
 import { pause } from "../runtime.ts";
 import { receiptsDraft } from "./draft.ts";
-import type { SettledState } from "./receipt.ts";
+import { regionOfReceipt, type SettledState } from "./receipt.ts";
 
 /** A write that a region accepted while it was cut off from the owner of the path. */
 export interface WriteReceipt {
@@ -48,8 +48,7 @@ export function listReceipts(
 
 async function listAll(context: ClientContext, options: ReceiptsOptions): Promise<WriteReceipt[]> {
   const { id = "", limit = Infinity } = options;
-  // A write's id begins with the name of its region.
-  const named = String(id).replace(/-\d+$/, "");
+  const named = regionOfReceipt(String(id));
   const region = options.region ?? (context.router.regions.includes(named) ? named : undefined);
   const found = await askRegions(context.router, { ...options, region }, (each, some) => {
     return listOf(context, each, some);
@@ -84,7 +83,7 @@ async function listOf(
  * record of the write; REGION_UNAVAILABLE if that region was removed; otherwise the query's error.
  */
 export async function settledState(context: ClientContext, id: string): Promise<SettledState> {
-  const region = id.slice(0, id.lastIndexOf("-"));
+  const region = regionOfReceipt(id);
   for (let pauseMs = pollMinMs; ; pauseMs = Math.min(2 * pauseMs, pollMaxMs)) {
     try {
       const [receipt] = await listReceipts(context, { id, region });

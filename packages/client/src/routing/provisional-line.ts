@@ -1,5 +1,6 @@
 import { Consistency, MeridianError } from "@meridian/wire";
 import { receiptsDraft } from "../operations/draft.ts";
+import { regionOfReceipt } from "../operations/receipt.ts";
 import type { Answer } from "../operations/result.ts";
 import { type AskedAtHome, HomeCall } from "./home-call.ts";
 import { type AskedEither, EitherWrite } from "./provisional-write.ts";
@@ -9,7 +10,7 @@ import type { RouterContext } from "./router-context.ts";
 const openPollMs = 1_000;
 /** The same, for a write that its home has failed, or that waits for earlier ones to settle. */
 const idlePollMs = 100;
-/** Deadline for the question whether a write has settled. */
+/** Deadline for the question whether a write has settled, and its interval while no call waits. */
 const questionMs = 2_000;
 /** How long a call that only the home can serve waits for pending writes to settle. */
 const settlingMs = 2_000;
@@ -37,6 +38,7 @@ export class ProvisionalLine {
   /** When the region was last asked whether that write has settled. */
   #askedAtMs = -Infinity;
   #cancelPoll: (() => void) | undefined;
+  #isClosed = false;
 
   constructor(context: RouterContext) {
     this.#context = context;
@@ -69,6 +71,12 @@ export class ProvisionalLine {
     this.#proceed();
   }
 
+  /** Stops waiting for writes to settle. */
+  close(): void {
+    this.#isClosed = true;
+    this.#proceed();
+  }
+
   get #count(): number {
     return this.#open.size + this.#calls.size;
   }
@@ -84,7 +92,7 @@ export class ProvisionalLine {
 
   readonly #onEnd = (call: HomeCall): void => {
     this.#calls.delete(call);
-    if (this.#count === 0) this.#cancelPoll?.();
+    if (this.#count === 0 && this.#unsettled === "") this.#cancelPoll?.();
   };
 
   readonly #onChange = (write: EitherWrite): void => {
@@ -97,17 +105,23 @@ export class ProvisionalLine {
     if (this.#isOffering) return;
     const { runtime } = this.#context;
     const oldest = this.#oldest();
-    const isHeld = this.#unsettled !== "";
-    const pollMs = isHeld || oldest?.isHomeless === true ? idlePollMs : openPollMs;
-    const triedAtMs =
-      oldest?.triedAtMs ?? (isHeld && this.#calls.size > 0 ? this.#askedAtMs : undefined);
-    const waitMs = triedAtMs === undefined ? pollMs : triedAtMs + pollMs - runtime.nowMs();
+    const isHeld = this.#unsettled !== "" && !this.#isClosed;
+    const waitMs = this.#waitMs(oldest, isHeld);
     this.#cancelPoll?.();
     this.#cancelPoll = undefined;
     if (waitMs <= 0) return void this.#offer(oldest);
-    if (this.#count > 0) this.#cancelPoll = runtime.after(waitMs, this.#proceed);
+    if (this.#count > 0 || isHeld) this.#cancelPoll = runtime.after(waitMs, this.#proceed);
     if (!isHeld) for (const write of this.#fresh.splice(0)) write.sendHome();
   };
+
+  /** The time until the region is asked again. */
+  #waitMs(oldest: EitherWrite | undefined, isHeld: boolean): number {
+    const busyMs = isHeld || oldest?.isHomeless === true ? idlePollMs : openPollMs;
+    // An idle client asks too. Otherwise a later loss of its region would hold its calls for ever.
+    const pollMs = oldest === undefined && this.#calls.size === 0 ? questionMs : busyMs;
+    const triedAtMs = oldest?.triedAtMs ?? (isHeld ? this.#askedAtMs : undefined);
+    return triedAtMs === undefined ? pollMs : triedAtMs + pollMs - this.#context.runtime.nowMs();
+  }
 
   #oldest(): EitherWrite | undefined {
     for (const write of this.#open) if (write.isOfferable) return write;
@@ -141,10 +155,12 @@ export class ProvisionalLine {
     for (const call of this.#calls) if (call.sinceMs <= lateMs) call.refuse();
   }
 
-  /** A region that does not answer must not keep the client from a home that does. */
+  /** A write counts as pending until its region says otherwise, or is removed or forgotten. */
   #isPending(): Promise<boolean> {
-    const { pipelines, runtime } = this.#context;
-    const { region } = this.#context.directory();
+    const { pipelines, runtime, token } = this.#context;
+    const region = regionOfReceipt(this.#unsettled);
+    const isGivenUp = token.get(region) === undefined || !this.#context.directory().has(region);
+    if (isGivenUp) return Promise.resolve(false);
     const asked = receiptsDraft({ id: this.#unsettled, limit: 1, after: "" });
     return new Promise((resolve) => {
       pipelines.reader({ kind: "cluster", cluster: region }).submit({
@@ -153,7 +169,9 @@ export class ProvisionalLine {
         deadlineAtMs: runtime.nowMs() + questionMs,
         isFinal: true,
         origins: [region],
-        settle: (_, response) => resolve(response?.receipts?.receipts[0]?.state === "PENDING"),
+        settle: (error, response) => {
+          resolve(error !== undefined || response?.receipts?.receipts[0]?.state === "PENDING");
+        },
       });
     });
   }

@@ -9,6 +9,8 @@ import { submitUntil } from "./submission.ts";
 /** A write to a strict zone that allows provisional writes, as its caller has asked for it. */
 export interface AskedEither {
   readonly request: DraftRequest;
+  /** The clusters whose history the region must have, if it is to refuse the write by its data. */
+  readonly origins: readonly string[];
   readonly options: OperationOptions;
   readonly deadlineAtMs: number;
   readonly resolve: (answer: Answer) => void;
@@ -151,7 +153,8 @@ export class EitherWrite {
 
   /** Resolves to undefined if the region is not cut off from the home, or is unreachable too. */
   #askRegion(): Promise<Answer | Error | undefined> {
-    const { request, options, deadlineAtMs } = this.#asked;
+    const { request, origins, options, deadlineAtMs } = this.#asked;
+    const after = this.#context.token.of(origins);
     const { region } = this.#context.directory();
     const identity = this.#home === "sent" ? this.#identity : undefined;
     return new Promise((resolve) => {
@@ -163,7 +166,7 @@ export class EitherWrite {
         } else resolve(reasonOf(multiError(error, response), options.signal));
       };
       submitUntil(options.signal, this.#regionPipeline, {
-        request: { ...request, provisional: true, identity },
+        request: { ...request, provisional: true, identity, after },
         isWrite: true,
         deadlineAtMs: Math.min(deadlineAtMs, this.#context.runtime.nowMs() + offerMsMax),
         isFinal: true,

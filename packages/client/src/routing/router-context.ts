@@ -26,7 +26,7 @@ export interface Pinned {
    * wait for what only lost regions have.
    */
   readonly pinned?: string | undefined;
-  /** Clusters whose history matters to a read. Defaults to those of the path's zone. */
+  /** Clusters whose history matters to a read or a refusal. Defaults to those of the zone. */
   readonly origins?: readonly string[] | undefined;
   /** Whether a write must not be provisional; see `writingAtHome`. */
   readonly atHomeOnly?: boolean | undefined;

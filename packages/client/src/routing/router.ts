@@ -162,7 +162,7 @@ export class Router {
   /** Stops the router's timers. The pipelines must be closed, so that held writes fail. */
   close(): void {
     this.#failover.close();
-    this.#writes.retry();
+    this.#writes.close();
   }
 
   /** Reads from the first destination that can serve the read. */
@@ -188,6 +188,7 @@ export class Router {
         const usual = readSteps(now, asked, directory, isBounded);
         if (now.isReadLocally === true && asked === "strict" && !this.#open.has(now))
           return [...localSteps(now, directory), ...usual];
+        if (now.isProvisional && asked !== "strict") return this.#withOwnWrites(usual, reading);
         if (now.consistency !== "eventual") return usual;
         const cluster = this.#failover.clusterOf(now);
         if (cluster === ownerOf(now, directory)) return usual;
@@ -251,6 +252,19 @@ export class Router {
       if (isUnavailable(error)) this.#failover.doubt(policy, this.#failover.clusterOf(policy));
       throw error;
     }
+  }
+
+  /**
+   * The steps that show this client's provisional writes. Only its region has them while they are
+   * pending. Then their home has them too, but no position tells a mirror to wait for them.
+   */
+  #withOwnWrites(steps: readonly Step[], { path }: Reading): readonly Step[] {
+    if (this.unsettled.find(path) === undefined) return steps;
+    const owner = this.ownerOf(path);
+    const holders = this.#writes.isBusy(owner) ? [this.region] : [this.region, owner];
+    return steps.filter(({ destination }) => {
+      return destination.kind === "cluster" && holders.includes(destination.cluster);
+    });
   }
 
   /** What a strict read must wait for, if it would miss a provisional write of this client. */

@@ -89,8 +89,11 @@ export class WriteRouter {
   /** Puts a call behind the provisional writes to a home that `isBusy`. */
   follow(owner: string, asked: Omit<AskedAtHome, "refusal">): void {
     const refusal = (): MeridianError => {
-      const message = `this client's provisional writes have not reached ${owner} yet`;
-      return new MeridianError(this.#context.directory().outageOf(owner), message);
+      const directory = this.#context.directory();
+      const message =
+        `this client's provisional writes have not reached ${owner} yet: try again later, ` +
+        `or call forget("${directory.region}") to go on without them`;
+      return new MeridianError(directory.outageOf(owner), message);
     };
     this.#provisional.get(owner)?.follow({ ...asked, refusal });
   }
@@ -108,6 +111,12 @@ export class WriteRouter {
   /** See `ProvisionalLine.isStandingIn`. */
   isStandingIn(owner: string): boolean {
     return this.#provisional.get(owner)?.isStandingIn === true;
+  }
+
+  /** Stops the timers. The pipelines must be closed, so that held calls fail. */
+  close(): void {
+    for (const line of this.#provisional.values()) line.close();
+    this.retry();
   }
 
   /** Retries the writes that are waiting for an owner. */
@@ -140,7 +149,7 @@ export class WriteRouter {
     };
     const line = this.#provisional.get(owner) ?? new ProvisionalLine(this.#context);
     this.#provisional.set(owner, line);
-    line.add({ ...asked, resolve, sendHome });
+    line.add({ ...asked, origins: asked.options.origins ?? [owner], resolve, sendHome });
   }
 
   #noteProvisional({ request }: AskedWrite, id: string): void {

@@ -1,5 +1,6 @@
 import { MeridianError } from "@meridian/wire";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { PositionMap } from "../../src/causality/position.ts";
 import type { Settle } from "../../src/connection/pending-request.ts";
 import { ProvisionalLine } from "../../src/routing/provisional-line.ts";
 import type { RouterContext } from "../../src/routing/router-context.ts";
@@ -22,11 +23,12 @@ test("a write pauses between attempts when owner and region both fail at once", 
     pipelines: { session: () => ({ submit }) },
     limits: { outstandingMax: 1 },
     directory: () => ({ region: "a" }),
+    token: new PositionMap(),
   } as unknown as RouterContext;
   const sendHome = () => Promise.reject(new MeridianError("GLOBAL_UNAVAILABLE", "down"));
   const ends: unknown[] = [];
   const end = (outcome: unknown) => ends.push([outcome, Date.now()]);
-  const write = { request: {} as never, options: {}, deadlineAtMs: 5_000, sendHome };
+  const write = { request: {} as never, origins: [], options: {}, deadlineAtMs: 5_000, sendHome };
   new ProvisionalLine(context).add({ ...write, resolve: end, reject: end });
   await vi.runAllTimersAsync();
   expect(ends).toMatchObject([[{ code: "GLOBAL_UNAVAILABLE" }, 5_000]]);
@@ -38,11 +40,12 @@ test("writes beyond the client's limit are refused while the region has not answ
     pipelines: { session: () => ({ submit: () => undefined }) },
     limits: { outstandingMax: 2 },
     directory: () => ({ region: "a" }),
+    token: new PositionMap(),
   } as unknown as RouterContext;
   const ends: unknown[] = [];
   const end = (outcome: unknown) => ends.push(outcome);
   const sendHome = () => expect.unreachable();
-  const write = { request: {} as never, options: {}, deadlineAtMs: 5_000, sendHome };
+  const write = { request: {} as never, origins: [], options: {}, deadlineAtMs: 5_000, sendHome };
   const line = new ProvisionalLine(context);
   for (const _ of [1, 2, 3]) line.add({ ...write, resolve: end, reject: end });
   expect(ends).toMatchObject([{ code: "OVERLOADED" }]);

@@ -409,7 +409,8 @@ type Request struct {
 	Consistency Consistency `protobuf:"varint,4,opt,name=consistency,proto3,enum=meridian.v1.Consistency" json:"consistency,omitempty"`
 	// Reads only: fails with STALE if the data is staler than this. 0 means no limit.
 	MaxStalenessMs uint32 `protobuf:"varint,5,opt,name=max_staleness_ms,json=maxStalenessMs,proto3" json:"max_staleness_ms,omitempty"`
-	// Reads only: the response must reflect at least these positions, one per cluster.
+	// The response to a read must reflect at least these positions, one per cluster. A provisional
+	// write that the data of a region without them would refuse fails with STALE instead.
 	After []*Position `protobuf:"bytes,6,rep,name=after,proto3" json:"after,omitempty"`
 	// Lets a regional cluster accept a write to another cluster's path, if that cluster is
 	// unreachable and the zone allows it. Otherwise such a write fails with MOVED.

@@ -25,7 +25,9 @@ export async function writeOnce(
   const after = basisOf(pass, paths);
   const open = named === undefined ? [...clustersOf(pass, paths, after)] : [named];
   if (named === undefined && mayBeProvisional(pass)) {
-    const request = { ...operation.request, provisional: true };
+    const home = ownerOf(pass.policy, view.directory);
+    const atHome = [...operation.request.after, ...pass.seen.of([home])];
+    const request = { ...operation.request, provisional: true, after: atHome };
     const reply = await forwarder.ask(view.directory.region, { ...operation, request }, sending);
     if (codeOf(reply) !== "MOVED" && !isUnavailable(codeOf(reply))) return reply;
     if (!mayResend(allowanceOf(pass))) return reply;

@@ -33,6 +33,7 @@ import { responseBytes } from "../streams/frame-packer.ts";
 import { defaultDeadlineMs } from "../writes/writes.ts";
 import { PlainSessions } from "./plain-sessions.ts";
 import { additionOf, type PlainWrite, PlainWrites, type WriteAnswer } from "./plain-writes.ts";
+import { withoutDenial } from "../writes/provisional-denial.ts";
 import { WriteOrder } from "./write-order.ts";
 import { waitForResponse } from "../settlement/sights.ts";
 
@@ -191,7 +192,8 @@ export class UnaryCalls {
       if (refusal !== undefined) return this.refused(refusal);
     }
     if (isPlain(given, operation)) return await this.#carryOutPlain(given, operation);
-    const response = await new Promise<Encodable<IResponse>>((resolve) => {
+    const missing = request.provisional ? reads.positions.missing(request.after) : undefined;
+    const outcome = await new Promise<Encodable<IResponse>>((resolve) => {
       if (operation === undefined)
         return reads.execute(request, principal, deadlineAtMs, resolve, given);
       const { identities, region } = principal;
@@ -207,6 +209,7 @@ export class UnaryCalls {
       };
       writes.execute(write, deadlineAtMs, resolve);
     });
+    const response = missing === undefined ? outcome : withoutDenial(outcome, missing);
     const isAudited = operation !== undefined;
     if (isAudited) this.#audit(given, response);
     if (settlement.isInUse) await waitForResponse(settlement, request, response);

@@ -66,6 +66,11 @@ export class ReadPositions {
     this.wait(after, concerns, { deadlineAtMs, isGone }, done);
   }
 
+  /** The first of these positions that the node has not reached, if there is one. */
+  missing(after: readonly IPosition[]): IPosition | undefined {
+    return after.find((position) => this.#reached(position) === "behind");
+  }
+
   /** Calls `onUnheard` if any position refers to an index that this cluster never reached. */
   doubt(
     path: string,

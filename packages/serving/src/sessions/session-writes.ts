@@ -9,6 +9,7 @@ import {
 import {
   type Encodable,
   ErrorCode,
+  type IPosition,
   type IRequest,
   type IResponse,
   orderHint,
@@ -20,6 +21,7 @@ import type { ServingNode } from "../serving-node.ts";
 import type { Reads } from "../reads/reads.ts";
 import { encodeRefusal, type Refusal } from "../refusal.ts";
 import type { WriteCharge, WriteOutcome } from "../writes/offered-write.ts";
+import { withoutDenial } from "../writes/provisional-denial.ts";
 import type { WriteGate } from "../writes/write-gate.ts";
 import { encodeWriteRefusal, type WriteRefusal } from "../writes/write-check.ts";
 import { defaultDeadlineMs, queueFull, refuseSize, type Writes } from "../writes/writes.ts";
@@ -310,6 +312,7 @@ export class SessionWrites {
       this.#end(call, ticket, { error: encodeRefusal(refused) });
       return false;
     }
+    const missing = request.provisional ? reads.positions.missing(request.after) : undefined;
     const isTaken = member.submit({
       session,
       sequence,
@@ -321,7 +324,7 @@ export class SessionWrites {
       charge: (this.#charge ??= this.#node.writes.chargeOf(this.#stream.client)),
       deadlineAtMs: reads.deadlineAtMs(request, defaultDeadlineMs),
       done: (outcome) => {
-        this.#onOutcome(call, command, ticket, outcome);
+        this.#onOutcome(call, command, ticket, outcome, missing);
         onEnd?.();
       },
     });
@@ -336,7 +339,13 @@ export class SessionWrites {
   }
 
   /** Handles a write's outcome. The write is audited even if its stream has already ended. */
-  #onOutcome(call: MeridianCall, command: Command, ticket: number, outcome: WriteOutcome): void {
+  #onOutcome(
+    call: MeridianCall,
+    command: Command,
+    ticket: number,
+    outcome: WriteOutcome,
+    missing: IPosition | undefined,
+  ): void {
     const { request } = call;
     this.#submitted -= 1;
     this.#abandoned?.delete(request.sequence);
@@ -344,7 +353,8 @@ export class SessionWrites {
     // it.
     const isDone = outcome.kind === "applied" || outcome.kind === "short";
     if (!isDone) this.noteRefused(request);
-    const response = this.#node.writes.responseOf(outcome, request.id);
+    const logged = this.#node.writes.responseOf(outcome, request.id);
+    const response = missing === undefined ? logged : withoutDenial(logged, missing);
     if (response.error?.code !== ErrorCode.MOVED) return this.#end(call, ticket, response);
     this.#noteMoved(command.operation, request.sequence);
     // A logged refusal names no owner, and the client's own table may be out of date.

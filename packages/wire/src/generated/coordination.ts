@@ -483,7 +483,10 @@ export interface IRequest {
   readonly consistency: number;
   /** Reads only: fails with STALE if the data is staler than this. 0 means no limit. */
   readonly maxStalenessMs: number;
-  /** Reads only: the response must reflect at least these positions, one per cluster. */
+  /**
+   * The response to a read must reflect at least these positions, one per cluster. A provisional
+   * write that the data of a region without them would refuse fails with STALE instead.
+   */
   readonly after: readonly IPosition[];
   /**
    * Lets a regional cluster accept a write to another cluster's path, if that cluster is

@@ -220,7 +220,7 @@ export class CounterWriter {
     if (value === undefined) return isKnown ? undefined : outcomes;
     attempts.push({ place, version: base.version + 1, czxid: base.czxid, outcomes });
     const signal = beginAttempts(batch.requests, isInDoubt, this.#obstacle);
-    const how = { signal, atHomeOnly: !isEither };
+    const how = { signal, atHomeOnly: !isEither, origins: [] };
     return carriedBy(await this.#write(base, value, operation, how), outcomes);
   }
 

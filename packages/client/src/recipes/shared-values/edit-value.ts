@@ -119,7 +119,7 @@ async function editAnywhere(
   attempt.isConfirming = false;
   const text = node?.text ?? "";
   const next = edit(text) ?? text;
-  const how = { signal, atHomeOnly: false };
+  const how = { signal, atHomeOnly: false, origins: [] };
   if (node === undefined) return await client.create(path, next, { ...how, parents: true });
   return await client.set(path, next, { ...how, version: node.stat.version });
 }
