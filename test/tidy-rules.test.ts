@@ -7,7 +7,12 @@ import { dependencyBreaches } from "./tidy/dependencies.ts";
 import { circleBreaches } from "./tidy/circles.ts";
 import { clusterNameBreaches } from "./tidy/clusters.ts";
 import { docstringBreaches } from "./tidy/docstrings.ts";
-import { allowanceBreaches, floorBreaches, floorTableBreaches } from "./tidy/floors.ts";
+import {
+  allowanceBreaches,
+  floorBreaches,
+  floorTableBreaches,
+  sdkBreaches,
+} from "./tidy/floors.ts";
 import { crowdBreaches, readmeBreaches, topLevelBreaches } from "./tidy/layout.ts";
 import { livenessBreaches, unusedEntryBreaches } from "./tidy/liveness.ts";
 import { declarationBreaches, pathBreaches } from "./tidy/names.ts";
@@ -48,6 +53,16 @@ test("a client imports no server package, a tier no other tier", () => {
   expect(floorBreaches(source("packages/edge/src/a.ts", "import '@meridian/region';"))).toEqual([
     "packages/edge/src/a.ts:1: edge may not import @meridian/region",
   ]);
+});
+
+test.each([
+  ["server", "const sdk = import('@meridian/client');", 1],
+  ["backup", "import { type Meridian, nullData } from '@meridian/client';", 1],
+  ["backup", "import type { Meridian } from '@meridian/client';", 0],
+  ["calls", "import { PositionMap } from '@meridian/client/rules';", 0],
+  ["migrate", "import { connect } from '@meridian/client';", 0],
+])("the SDK stays out of servers: %s, %s", (name, text, count) => {
+  expect(sdkBreaches(source(`packages/${name}/src/a.ts`, text))).toHaveLength(count);
 });
 
 test("a test imports what it likes, but by name", () => {

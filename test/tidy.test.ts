@@ -13,6 +13,7 @@ import {
   floors,
   floorTableBreaches,
   packageOf,
+  sdkBreaches,
 } from "./tidy/floors.ts";
 import { crowdBreaches, readmeBreaches, topLevelBreaches } from "./tidy/layout.ts";
 import { livenessBreaches, unusedEntryBreaches } from "./tidy/liveness.ts";
@@ -65,6 +66,10 @@ test("imports point to a lower floor, never sideways or up", () => {
 
 test("the table of floors agrees with the allow-lists, and every allowance is used", () => {
   holds([...floorTableBreaches(read("packages/README.md")), ...allowanceBreaches(sources)]);
+});
+
+test("servers do not load the SDK", () => {
+  holds(written.flatMap(sdkBreaches));
 });
 
 test("no files import each other in a circle, not even for types", () => {

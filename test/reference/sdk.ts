@@ -13,14 +13,14 @@ const leading: readonly string[] = ["connect", "ConnectOptions", "Meridian", "Me
 
 /** Headings by the file that declares a name. The first match counts. */
 const topics: readonly (readonly [string, RegExp])[] = [
-  ["Operation options", /\/(?:options|router|route)\.d\.ts$/],
-  ["Results", /\/operations\/(?:result|receipt|write-receipts)\.|\/causality\/|\/wire\//],
+  ["Operation options", /\/(?:options|operation-options|router|route)\.d\.ts$/],
+  ["Results", /\/(?:result|receipt|write-receipts)\.|\/causality\/|\/wire\/dist\/(?!fencing)/],
   ["Watches, change streams and caches", /\/(?:watch|changes|cache|subtree)\//],
-  ["Locks, elections and barriers", /\/(?:locks|fencing|barriers|waiting)\//],
+  ["Locks, elections and barriers", /\/(?:locks|fencing|barriers|waiting)[/-]/],
   ["Queues", /\/queues\//],
   ["Membership and discovery", /\/(?:membership|discovery)\//],
   ["Counters, shared values and conflicts", /\/(?:counters|shared-values)\//],
-  ["Zones, regions and homes", /\/(?:zones|homes|sealing)\//],
+  ["Zones, regions and homes", /\/(?:zones|zoning|homes|sealing)\//],
   ["Low-level interfaces", /./],
 ];
 

@@ -18,6 +18,7 @@ const dataPackages = [
   "serving",
   "tree",
   "zones",
+  "zoning",
 ];
 const dataPath = new RegExp(`^packages/((${dataPackages.join("|")})/src/.*)\\.ts$`);
 

@@ -16,15 +16,16 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   routing: ["wire", "zones"],
   transport: ["consensus", "wire"],
   serving: ["consensus", "merge", "transport", "tree", "wire", "zones"],
-  client: ["merge", "routing", "transport", "wire", "zones"],
   security: ["input", "transport"],
-  admin: ["client", "tree", "wire"],
-  backup: ["client", "input", "tree", "wire"],
-  bench: ["client", "transport", "tree", "wire"],
+  zoning: ["merge", "routing", "wire", "zones"],
+  client: ["merge", "routing", "transport", "wire", "zones", "zoning"],
   edge: ["serving", "transport", "tree", "wire"],
   doors: ["routing", "serving", "transport", "tree", "wire"],
   control: ["merge", "serving", "transport", "tree", "wire", "zones"],
-  calls: ["client", "input", "routing", "serving", "transport", "tree", "wire"],
+  admin: ["client", "tree", "wire"],
+  backup: ["client", "input", "merge", "tree", "wire"],
+  bench: ["client", "transport", "tree", "wire"],
+  calls: ["client", "input", "routing", "serving", "transport", "tree", "wire", "zoning"],
   replica: ["consensus", "control", "serving", "storage", "transport", "tree", "wire"],
   metrics: ["control", "serving", "wire"],
   dashboard: ["admin"],
@@ -37,7 +38,6 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
     "backends",
     "backup",
     "calls",
-    "client",
     "connectors",
     "consensus",
     "control",
@@ -55,6 +55,8 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
     "transport",
     "tree",
     "wire",
+    "zones",
+    "zoning",
   ],
   migrate: ["admin", "backup", "client", "connectors", "input", "tree", "zones"],
   fleet: [
@@ -138,6 +140,24 @@ export function allowanceBreaches(sources: readonly Source[], allowed = floors):
       .filter((sister) => !used.includes(sister))
       .map((sister) => breach("test/tidy/floors.ts", 1, `${name} never imports ${sister}`));
   });
+}
+
+/**
+ * Finds imports that load the SDK in a package that servers run. A node reaches other clusters by
+ * its own view of who is alive. The SDK's types, and its pure `rules`, are allowed.
+ */
+export function sdkBreaches(source: Source): Breach[] {
+  const name = /^packages\/([^/]+)\/src\//.exec(source.path)?.[1];
+  if (name === undefined || !isLoadedBy("server", name)) return [];
+  return imports(source)
+    .filter(({ specifier, isType }) => specifier === "@meridian/client" && !isType)
+    .map(({ line }) =>
+      breach(source.path, line, `servers run ${name}, so it may not load the SDK`),
+    );
+}
+
+function isLoadedBy(importer: string, name: string): boolean {
+  return importer === name || (floors[importer] ?? []).some((it) => isLoadedBy(it, name));
 }
 
 function sisterOf(specifier: string): string | undefined {

@@ -86,6 +86,7 @@ const injected: ReadonlySet<string> = new Set([
   "backends",
   "edge",
   "client",
+  "zoning",
   "doors",
 ]);
 

@@ -18,6 +18,8 @@ export interface Placed {
 /** A specifier that a file imports or re-exports from. */
 export interface Import {
   readonly specifier: string;
+  /** Whether the statement is an `import type` or `export type`, which loads nothing. */
+  readonly isType: boolean;
   readonly line: number;
 }
 
@@ -40,7 +42,13 @@ export function imports(source: Source): Import[] {
   return source.nodes.flatMap(({ node }) => {
     const from = importedFrom(node);
     if (from?.type !== "Literal" || typeof from.value !== "string") return [];
-    return [{ specifier: from.value, line: source.lineOf(from.start) }];
+    const kinds = [
+      "importKind" in node && node.importKind,
+      "exportKind" in node && node.exportKind,
+    ];
+    return [
+      { specifier: from.value, isType: kinds.includes("type"), line: source.lineOf(from.start) },
+    ];
   });
 }
 

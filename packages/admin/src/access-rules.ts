@@ -1,4 +1,4 @@
-import { MeridianError, type NodeValue } from "@meridian/client";
+import type { NodeValue } from "@meridian/client";
 import {
   type AccessBinding,
   accessPath,
@@ -15,6 +15,7 @@ import {
   type Verb,
 } from "@meridian/tree";
 
+import { MeridianError } from "@meridian/wire";
 import { editTable, readTable, type TableCallOptions, type TableClient } from "./table-node.ts";
 
 /** A client that reads and writes the access rules. */

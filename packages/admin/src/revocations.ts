@@ -1,6 +1,7 @@
-import { MeridianError, type NodeValue } from "@meridian/client";
+import type { NodeValue } from "@meridian/client";
 import { parseRevocations, type Revocation, revocationsPath } from "@meridian/tree";
 
+import { MeridianError } from "@meridian/wire";
 import { editTable, readTable, type TableCallOptions, type TableClient } from "./table-node.ts";
 
 /**

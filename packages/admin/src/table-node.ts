@@ -1,4 +1,5 @@
-import { type Meridian, MeridianError, type NodeValue } from "@meridian/client";
+import type { Meridian, NodeValue } from "@meridian/client";
+import { MeridianError } from "@meridian/wire";
 
 /** A client that reads and writes one of the platform's tables. */
 export type TableClient = Pick<Meridian, "create" | "get" | "set">;

@@ -1,12 +1,6 @@
-import {
-  type ChangesEvent,
-  type Inventory,
-  type Meridian,
-  type NodeChange,
-  nullData,
-  type Position,
-} from "@meridian/client";
+import type { ChangesEvent, Inventory, Meridian, NodeChange, Position } from "@meridian/client";
 import { OperatorError } from "@meridian/input";
+import { nullData } from "@meridian/merge";
 import { zonesPath } from "@meridian/tree";
 import { Loss, MeridianError } from "@meridian/wire";
 import { deleteBackup } from "./archive/deletion.ts";

@@ -1,5 +1,6 @@
-import { type CreateOptions, type Meridian, nullData } from "@meridian/client";
+import type { CreateOptions, Meridian } from "@meridian/client";
 import { hasCode } from "@meridian/input";
+import { nullData } from "@meridian/merge";
 import { permission, permits, recordAt, revocationsPath, sequenceGap } from "@meridian/tree";
 import { CreateMode } from "@meridian/wire";
 import type { NodeRecord } from "./archive/format.ts";

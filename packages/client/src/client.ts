@@ -1,3 +1,4 @@
+import { Groups, Regions, Zones } from "@meridian/zoning";
 import type { NearCache, NearCacheOptions } from "./cache/near-cache.ts";
 import type { ClientContext } from "./client-context.ts";
 import { ClientOperations } from "./client-operations.ts";
@@ -5,6 +6,7 @@ import type { SharedChannels } from "./connection/shared-channels.ts";
 import { checkOptions } from "./option-check.ts";
 import { optionNames } from "./option-names.ts";
 import type { SiblingOptions } from "./options.ts";
+import { accessOf } from "./platform-access.ts";
 import { Barrier } from "./recipes/barriers/barrier.ts";
 import { DoubleBarrier } from "./recipes/barriers/double-barrier.ts";
 import { writingAtHome } from "./recipes/home-writes.ts";
@@ -34,9 +36,6 @@ import { ReplicatedSet } from "./recipes/shared-values/replicated-set.ts";
 import { Siblings } from "./recipes/shared-values/siblings.ts";
 import { CachedSubtree, type CachedSubtreeOptions } from "./recipes/subtree/cached-subtree.ts";
 import type { UnreleasedSession } from "./sessions/session.ts";
-import { Regions } from "./zones/regions.ts";
-import { Zones } from "./zones/zones.ts";
-import { Groups } from "./zones/groups.ts";
 
 /**
  * A client of the platform. It sends each operation to the cluster that its path and consistency
@@ -180,17 +179,17 @@ export class Meridian extends ClientOperations {
 
   /** Manages zones, which determine the consistency of each path. */
   get zones(): Zones {
-    return new Zones(this.#recipes);
+    return new Zones(accessOf(this.#recipes));
   }
 
   /** Adds groups to the platform, and removes them. */
   get groups(): Groups {
-    return new Groups(this.#recipes);
+    return new Groups(accessOf(this.#recipes));
   }
 
   /** Adds regions to the platform, and removes them. */
   get regions(): Regions {
-    return new Regions(this.#recipes);
+    return new Regions(accessOf(this.#recipes));
   }
 
   /**

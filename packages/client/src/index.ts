@@ -29,7 +29,6 @@ export {
   type SealedZoneOptions,
 } from "./recipes/sealing/sealed-zone.ts";
 export { nullData } from "@meridian/merge";
-export { fencingToken } from "./recipes/fencing/fencing-token.ts";
 export type { Contestant } from "./recipes/locks/contestants.ts";
 export { HeldWriteLock, ReadWriteLock } from "./recipes/locks/read-write-lock.ts";
 export {
@@ -102,22 +101,6 @@ export type { JsonValue } from "./recipes/shared-values/parts.ts";
 export { ReplicatedMap } from "./recipes/shared-values/replicated-map.ts";
 export { ReplicatedSet } from "./recipes/shared-values/replicated-set.ts";
 export { Siblings } from "./recipes/shared-values/siblings.ts";
-export { Zones } from "./zones/zones.ts";
-export type {
-  HomeMove,
-  HomeMoveOptions,
-  HomeMovePlan,
-  LostHome,
-  MoveStep,
-} from "./zones/zone-move.ts";
-export {
-  type RegionChange,
-  type RegionMember,
-  type RegionRemovalOptions,
-  Regions,
-} from "./zones/regions.ts";
-export { type GroupRemovalOptions, Groups, type GroupVoter } from "./zones/groups.ts";
-export type { Misfit, ZonePlan } from "./zones/zone-plan.ts";
 export { Election, Leadership, type ElectOptions, type Leader } from "./recipes/locks/election.ts";
 export type {
   ConnectionLimits,
@@ -172,10 +155,27 @@ export type { ReadConsistency } from "@meridian/routing";
 export { systemRuntime, type Runtime } from "./runtime.ts";
 export { decodeToken, encodeToken } from "./causality/token.ts";
 export { Watch, WatchEvent, type WatchKindName, type WatchOptions } from "./watch/watch.ts";
-export { MeridianError, type MeridianErrorCode } from "@meridian/wire";
+export { fencingToken, MeridianError, type MeridianErrorCode } from "@meridian/wire";
 export { countOf } from "./recipes/counters/counter-state.ts";
 export type { CounterUpdate } from "./recipes/counters/counter.ts";
 export type { Update, UpdateOptions, WithReceipt } from "./recipes/shared-values/update.ts";
 export type { RecipeClient } from "./recipes/recipe-context.ts";
-export type { ZoneRange } from "./zones/zone-ranges.ts";
 export type { MovedHome, ZoneChange, ZoneSettings } from "@meridian/zones";
+export {
+  type GroupRemovalOptions,
+  Groups,
+  type GroupVoter,
+  type HomeMove,
+  type HomeMoveOptions,
+  type HomeMovePlan,
+  type LostHome,
+  type Misfit,
+  type MoveStep,
+  type RegionChange,
+  type RegionMember,
+  type RegionRemovalOptions,
+  Regions,
+  type ZonePlan,
+  type ZoneRange,
+  Zones,
+} from "@meridian/zoning";

@@ -8,7 +8,6 @@ export { unreadable } from "./operations/child-list.ts";
 export { textOf } from "./operations/text.ts";
 export { isPlaceholder, rootDeadlineMs, withZoneRoots } from "./operations/zone-roots.ts";
 export { CounterState } from "./recipes/counters/counter-state.ts";
-export { tokenOf } from "./recipes/fencing/fencing-token.ts";
 export { type EntityCopy, entityCopyAt, isHomeEntry } from "./recipes/homes/home-entry.ts";
 export { readQuorum } from "./routing/quorum-query.ts";
 export type { Outcome } from "./routing/quorum-read.ts";
@@ -30,6 +29,7 @@ export {
 export { passedOn, worse } from "./routing/route-errors.ts";
 export { kazooMark, LockQueue, zoneOf, type ZonePolicy } from "@meridian/zones";
 export { Repeats } from "./watch/repeats.ts";
+export { tokenOf } from "@meridian/wire";
 
 /** Whether a zone's data may be stored in a region. */
 export const mayBeIn: (policy: PolicyResidency, region: string) => boolean = mayHold;

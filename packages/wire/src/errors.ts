@@ -178,3 +178,16 @@ export class MeridianError extends Error {
     };
   }
 }
+
+/** Whether an error has one of these codes. */
+export function hasCode<Code extends MeridianErrorCode>(
+  error: unknown,
+  ...codes: readonly Code[]
+): error is MeridianError & { readonly code: Code } {
+  return error instanceof MeridianError && codes.includes(error.code as Code);
+}
+
+/** Whether every node would repeat a refusal. Another node may accept what was UNAUTHENTICATED. */
+export function isBarring(code: MeridianErrorCode): boolean {
+  return ["PERMISSION_DENIED", "UNSUPPORTED", "BAD_ARGUMENTS", "BAD_PATH"].includes(code);
+}

@@ -4,16 +4,18 @@ export { detourAddress, parseDetour } from "./detour-address.ts";
 export { refuseEmptyNames } from "./empty-names.ts";
 export {
   copiedHint,
-  orderHint,
-  templateHint,
-  MeridianError,
   errorCodeName,
   errorCodeNumber,
   grpcStatusOf,
+  hasCode,
+  isBarring,
   isErrorCode,
   isRetryable,
+  MeridianError,
   type MeridianErrorCode,
   type MeridianErrorOptions,
+  orderHint,
+  templateHint,
 } from "./errors.ts";
 export {
   fillClientFrame,
@@ -28,3 +30,5 @@ export { plainNodeBytesMax, PlainNodeWriter } from "./plain-node-writer.ts";
 export { decodeValue } from "./replicated-value.ts";
 export { STATUS_DETAILS_KEY, decodeStatusDetails, encodeStatusDetails } from "./status-details.ts";
 export { WireError } from "./wire-error.ts";
+export { fencingToken, tokenOf } from "./fencing-token.ts";
+export type { OperationOptions } from "./operation-options.ts";

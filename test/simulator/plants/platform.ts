@@ -98,7 +98,7 @@ export const platformPlants: readonly Plant[] = [
   {
     name: "fencing-by-clock",
     what: "fencing tokens are times of the leader's wall clock",
-    file: "packages/client/src/recipes/fencing/fencing-token.ts",
+    file: "packages/wire/src/fencing-token.ts",
     find: "fencingToken(position.incarnation, stat.czxid, fence);",
     replace: "fencingToken(position.incarnation, stat.ctimeMs, fence);",
     scenario: "platform",

@@ -1,13 +1,14 @@
 import {
   CreateMode,
   type Encodable,
+  hasCode,
   type ILockRequest,
   type ILockResponse,
   type IMultiOperation,
   MeridianError,
 } from "@meridian/wire";
 import { type Place, type PlaceNode, Queue, type QueueNode } from "./queue.ts";
-import { hasCode, type RecipeCall } from "./recipe-call.ts";
+import type { RecipeCall } from "./recipe-call.ts";
 import { withdraw } from "./withdrawal.ts";
 
 /** A node that a call has written, and the version that it left. */

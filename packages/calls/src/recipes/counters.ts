@@ -1,8 +1,14 @@
 import { CounterState, textOf, unreadable } from "@meridian/client/rules";
 import { joinPath, type Zone } from "@meridian/tree";
-import { errorCodeName, type IAddRequest, type INode, MeridianError } from "@meridian/wire";
+import {
+  errorCodeName,
+  hasCode,
+  type IAddRequest,
+  type INode,
+  MeridianError,
+} from "@meridian/wire";
 import { listChildren } from "./listing.ts";
-import { hasCode, type RecipeCall } from "./recipe-call.ts";
+import type { RecipeCall } from "./recipe-call.ts";
 
 /** Adds to a counter, and returns its new value. */
 export async function add(call: RecipeCall, { path, amount }: IAddRequest): Promise<number> {

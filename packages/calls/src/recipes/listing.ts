@@ -1,5 +1,5 @@
-import type { Encodable, IChildren, INode } from "@meridian/wire";
-import { type Answer, hasCode } from "./recipe-call.ts";
+import { type Encodable, hasCode, type IChildren, type INode } from "@meridian/wire";
+import type { Answer } from "./recipe-call.ts";
 
 /** The children of a node. Each has its name in `path`. */
 interface Listing {

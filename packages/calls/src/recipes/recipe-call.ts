@@ -12,13 +12,13 @@ import {
   Consistency,
   type Encodable,
   ExecuteResponse,
+  hasCode,
   type ICallOptions,
   type IExecuteResponse,
   type IPosition,
   type IRequest,
   type IResponse,
   MeridianError,
-  type MeridianErrorCode,
   Request,
   Watch,
   WatchKind,
@@ -234,11 +234,6 @@ export class RecipeCall {
 
 function decoded(answer: Encodable<IExecuteResponse>): IExecuteResponse {
   return ExecuteResponse.decode(ExecuteResponse.encode(answer));
-}
-
-/** Whether an error is a refusal with one of the codes. */
-export function hasCode(error: unknown, ...codes: MeridianErrorCode[]): error is MeridianError {
-  return error instanceof MeridianError && codes.includes(error.code);
 }
 
 /** The router has already followed a MOVED as far as it leads, and waited for a silent cluster. */

@@ -14,6 +14,7 @@ import { type Caller, type RecipeHandlers, runForwarded, type Services } from "@
 import { validatePath } from "@meridian/tree";
 import {
   type Encodable,
+  hasCode,
   type ICallOptions,
   type ILeaderRequest,
   type ILeaderResponse,
@@ -29,7 +30,7 @@ import { Contender } from "./contender.ts";
 import { add, getCounter } from "./counters.ts";
 import { OwnerCalls } from "./owner-call.ts";
 import { checkQueue, Queue, type QueueNode } from "./queue.ts";
-import { hasCode, RecipeCall } from "./recipe-call.ts";
+import { RecipeCall } from "./recipe-call.ts";
 import { withdraw } from "./withdrawal.ts";
 
 /** What the Recipes service needs besides the routed handlers. */

@@ -1,5 +1,6 @@
+import { hasCode } from "@meridian/wire";
 import type { PlaceNode } from "./queue.ts";
-import { hasCode, type RecipeCall } from "./recipe-call.ts";
+import type { RecipeCall } from "./recipe-call.ts";
 
 /**
  * Records that Unlock withdraws a place, or asks whether it has. Returns false if the place is gone

@@ -56,6 +56,8 @@ export interface Sending {
 export interface Reply extends Routed {
   /** Whether the refusal stands whatever the router tries next. */
   readonly isFinal?: boolean;
+  /** Whether another member was sent the operation before. */
+  readonly isResent?: boolean;
 }
 
 /** The hint of a refusal for a cluster that has been away for too long to wait for it. */
@@ -80,7 +82,7 @@ export class Forwarder {
   /** Asks a cluster or, without one, this node. Every failure is an error in the response. */
   ask(cluster: string | undefined, operation: UnaryOperation, sending: Sending): Promise<Reply> {
     const isHere = cluster === undefined || this.#view.isMemberOf(cluster);
-    return isHere ? this.#calls.carryOut(operation) : this.#forward(cluster, operation, sending);
+    return isHere ? this.#calls.carryOut(operation) : this.forward(cluster, operation, sending);
   }
 
   /** This node's own refusal. */
@@ -90,7 +92,8 @@ export class Forwarder {
     return this.#calls.refused({ code, message, hint, retryAfterMs });
   }
 
-  async #forward(cluster: string, operation: UnaryOperation, sending: Sending): Promise<Reply> {
+  /** Asks another member of a cluster, even if this node is one. */
+  async forward(cluster: string, operation: UnaryOperation, sending: Sending): Promise<Reply> {
     const { request, principal, options, traceparent, deadlineAtMs } = operation;
     const call = { ...forwardedCall(principal, { ...request, traceparent }), options };
     const { isRead } = sending;
@@ -98,13 +101,20 @@ export class Forwarder {
     const kind = kindOf(request, sending);
     const bounds = { deadlineAtMs, signal: sending.signal(), ...kind, isSilent };
     let isOlder = false;
+    let sent = 0;
     const attempt: Attempt<Reply> = async (member, { ticket, ...limits }) => {
       if (!isRead && isUnwanted(operation, ticket)) return { ...this.refused(left), isFinal: true };
       const line = this.#ways.lineTo(member.address, request.sessionCall && "renewals");
       this.openCount += 1;
+      sent += 1;
       try {
         const { response, servedBy = {} } = await line.channel.forward({ ...call, ticket }, limits);
-        const reply = { response: response ?? {}, servedBy, isAudited: !isRead };
+        const reply = {
+          response: response ?? {},
+          servedBy,
+          isAudited: !isRead,
+          isResent: sent > 1,
+        };
         if (ticket !== undefined) requireFate(reply, ticket);
         return this.#checked(reply, member, cluster, isRead);
       } catch (error) {

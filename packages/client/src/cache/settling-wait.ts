@@ -1,8 +1,9 @@
+import { hasCode } from "@meridian/wire";
 import { isWithin } from "@meridian/zones";
 import type { ClientContext } from "../client-context.ts";
 import { existsDraft } from "../operations/draft.ts";
 import { settledState } from "../operations/write-receipts.ts";
-import { hasCode, untilDone } from "../recipes/waiting/retry.ts";
+import { untilDone } from "../recipes/waiting/retry.ts";
 import type { Unsettled } from "../routing/unsettled-writes.ts";
 
 /** Holds a near cache back while its client has provisional writes, which no watch reports. */

@@ -7,6 +7,7 @@ import {
   type IFollowFrame,
   type IInventory,
   type IOpened,
+  isBarring,
   type ISeedRemote,
   type ITransaction,
   MeridianError,
@@ -16,7 +17,6 @@ import type { Position } from "../causality/position.ts";
 import { encodeToken } from "../causality/token.ts";
 import type { ChannelPool, PooledChannel } from "../connection/channel.ts";
 import { Attempts } from "../connection/attempts.ts";
-import { isBarring } from "../connection/request-error.ts";
 import type { Runtime } from "../runtime.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { settlingMsMax } from "@meridian/routing";
-import { Consistency, type IResponse, MeridianError } from "@meridian/wire";
+import { Consistency, type IResponse, isBarring, MeridianError } from "@meridian/wire";
 import { globalCluster } from "@meridian/zones";
 import type { Position, PositionMap } from "../causality/position.ts";
 import { type DraftRequest, makesEphemeral } from "../operations/request.ts";
@@ -19,7 +19,6 @@ import type { PipelineContext, PipelineOptions } from "./pipeline-context.ts";
 import {
   closed,
   endOfSession,
-  isBarring,
   isPassing,
   isUncertain,
   isWithoutEffect,

@@ -9,14 +9,6 @@ const passing = new Set<MeridianErrorCode>([
   "REGION_UNAVAILABLE",
 ]);
 
-/** Error codes for refusals that every node would repeat. For UNAUTHENTICATED, see `Refusals`. */
-const barring = new Set<MeridianErrorCode>([
-  "PERMISSION_DENIED",
-  "UNSUPPORTED",
-  "BAD_ARGUMENTS",
-  "BAD_PATH",
-]);
-
 /** Whether the request had no effect and a retry may succeed. */
 export function isPassing(code: MeridianErrorCode): boolean {
   return passing.has(code);
@@ -28,11 +20,6 @@ export function isPassing(code: MeridianErrorCode): boolean {
  */
 export function isUncertain(code: MeridianErrorCode): boolean {
   return code === "UNKNOWN" || code === "DEADLINE";
-}
-
-/** Whether every node would refuse the stream. */
-export function isBarring(code: MeridianErrorCode): boolean {
-  return barring.has(code);
 }
 
 /**

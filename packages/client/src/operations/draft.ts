@@ -171,13 +171,6 @@ export function receiptsDraft(receipts: IListReceipts): DraftRequest {
   return request;
 }
 
-/** A request that asks the owner of the zone table whether it would accept a new table. */
-export function fitZonesDraft(table: string): DraftRequest {
-  const request = draftRequest();
-  request.fitZones = { table: Buffer.from(table), everywhere: true };
-  return request;
-}
-
 /** A request that brings the serving replica up to date with its leader. */
 export function syncDraft(path: string): DraftRequest {
   const request = draftRequest();

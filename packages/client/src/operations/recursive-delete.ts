@@ -1,7 +1,7 @@
+import { hasCode } from "@meridian/wire";
 import { failUnsent } from "../connection/request-error.ts";
 import type { MultiOperation, ReadOptions, VersionOptions } from "../options.ts";
 import type { RecipeClient } from "../recipes/recipe-context.ts";
-import { hasCode } from "../recipes/waiting/retry.ts";
 import { type ChildList, type Done, MultiError } from "./result.ts";
 
 /**

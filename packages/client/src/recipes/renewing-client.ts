@@ -1,7 +1,8 @@
+import { hasCode } from "@meridian/wire";
 import { closed } from "../connection/request-error.ts";
 import type { UnreleasedSession } from "../sessions/session.ts";
 import type { RecipeContext, RenewingSessions } from "./recipe-context.ts";
-import { hasCode, mayPass } from "./waiting/retry.ts";
+import { mayPass } from "./waiting/retry.ts";
 
 /** The shortest session timeout that servers grant by default. */
 const timeoutMsMin = 2_000;

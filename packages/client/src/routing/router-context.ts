@@ -1,4 +1,5 @@
 import type { Directory, ReadConsistency } from "@meridian/routing";
+import type { OperationOptions } from "@meridian/wire";
 import type { PositionMap } from "../causality/position.ts";
 import type { ConnectionLimits } from "../connection/pipeline-context.ts";
 import type { Pipelines } from "../connection/pipelines.ts";
@@ -6,17 +7,7 @@ import type { LostRegions } from "../connection/lost-regions.ts";
 import type { DraftRequest } from "../operations/request.ts";
 import type { Runtime } from "../runtime.ts";
 
-/** Options common to all operations. */
-export interface OperationOptions {
-  /**
-   * Deadline for the operation. The default is 10 s per request, or 15 s in strict zones, extended
-   * by up to a minute for writes while large writes are being transferred over a slow link. Zone
-   * changes, moves and fenced znodes apply an explicit deadline per request as well.
-   */
-  readonly deadlineMs?: number | undefined;
-  /** Cancels the operation when aborted. A write that was already sent then fails with UNKNOWN. */
-  readonly signal?: AbortSignal | undefined;
-}
+export type { OperationOptions };
 
 /** Options by which a recipe decides where its step is carried out. */
 export interface Pinned {

@@ -1,10 +1,9 @@
 import { Directory, type TopologySnapshot } from "@meridian/routing";
 import { firstAnswer, retries, Retry } from "@meridian/transport";
-import { type ITopologyResponse, MeridianError } from "@meridian/wire";
+import { isBarring, type ITopologyResponse, MeridianError } from "@meridian/wire";
 import type { ChannelPool } from "../connection/channel.ts";
 import { endingWith, type Runtime } from "../runtime.ts";
 import { isAboutClient } from "../connection/refusals.ts";
-import { isBarring } from "../connection/request-error.ts";
 
 /** Options that specify where to fetch the topology, and for which region. */
 export interface TopologyOptions {

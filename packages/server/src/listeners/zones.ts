@@ -1,5 +1,4 @@
-import type { Meridian, ZoneChange, ZonePlan, ZoneSettings } from "@meridian/client";
-import type { AdminHandlers, Caller, Channel, Services, ZoneHandlers } from "@meridian/transport";
+import type { Caller, Services, ZoneHandlers } from "@meridian/transport";
 import {
   type Encodable,
   type IMoveZoneRequest,
@@ -8,24 +7,31 @@ import {
   type IZonePlan,
   MeridianError,
 } from "@meridian/wire";
+import type { ZoneChange, ZoneSettings } from "@meridian/zones";
+import { Groups, type PlatformAccess, Regions, type ZonePlan, Zones } from "@meridian/zoning";
 
-/** Dependencies of a node's zone methods. */
-export interface ZoneWays {
-  readonly region: string;
-  /** Returns the shared connection to an address. */
-  readonly channelTo: (address: string) => Channel;
+/** The operations on zones and clusters, with the rights of one caller. */
+interface Client {
+  readonly zones: Zones;
+  readonly groups: Groups;
+  readonly regions: Regions;
 }
 
-/**
- * Extends a node's services to list, change and move zones, and to add and remove regions.
- * The methods use a platform client that has
- * only the caller's permissions.
- */
-export function withZones(services: Services, ways: ZoneWays): Services {
+/** Extends a node's services to list, change and move zones, and to add and remove regions. */
+export function withZones(
+  services: Services,
+  accessFor: (caller: Caller) => Promise<PlatformAccess>,
+): Services {
   const { admin } = services;
   if (admin === undefined) return services;
-  const acting = <T>(caller: Caller, work: (client: Meridian) => Promise<T>): Promise<T> =>
-    actingFor(admin, ways, caller, work);
+  const acting = async <T>(caller: Caller, work: (client: Client) => Promise<T>): Promise<T> => {
+    const access = await accessFor(caller);
+    return await work({
+      zones: new Zones(access),
+      groups: new Groups(access),
+      regions: new Regions(access),
+    });
+  };
   const zones: ZoneHandlers = {
     list: ({ path }, caller) =>
       acting(caller, async (client) => {
@@ -60,32 +66,8 @@ export function withZones(services: Services, ways: ZoneWays): Services {
   return { ...services, admin: { ...admin, zones } };
 }
 
-/** Runs `work` with a client that acts on behalf of the caller. */
-async function actingFor<T>(
-  admin: AdminHandlers,
-  { region, channelTo }: ZoneWays,
-  caller: Caller,
-  work: (client: Meridian) => Promise<T>,
-): Promise<T> {
-  // Load the client lazily to save memory: most nodes never receive a zone request.
-  const { connect } = await import("@meridian/client");
-  const { signal, deadlineMs, identities = [] } = caller;
-  const client = await connect({
-    topology: await admin.topology(caller),
-    region,
-    signal,
-    deadlineMs,
-    openChannel: (address) => visitorChannel(channelTo(address), identities),
-  });
-  try {
-    return await work(client);
-  } finally {
-    await client.close();
-  }
-}
-
 async function move(
-  { zones }: Meridian,
+  { zones }: Client,
   { prefix, to, lost, dryRun, detach }: IMoveZoneRequest,
 ): Promise<Encodable<IZoneMove>> {
   if (lost) {
@@ -108,35 +90,6 @@ async function move(
     if (error !== left.signal.reason) throw error;
     return { prefix, to, step };
   }
-}
-
-/**
- * Wraps a shared channel so that its sessions have a caller's permissions. Closing the wrapper
- * leaves the channel open.
- */
-function visitorChannel(
-  channel: Channel,
-  identities: readonly string[],
-): Pick<Channel, "session" | "follow" | "topology" | "status" | "close"> {
-  return {
-    session(handler) {
-      const stream = channel.session(handler);
-      return {
-        send({ hello, ...frame }) {
-          const asVisitor = hello && { ...hello, visitor: { identities } };
-          stream.send({ ...frame, hello: asVisitor });
-        },
-        get bufferedBytes() {
-          return stream.bufferedBytes;
-        },
-        close: (error) => stream.close(error),
-      };
-    },
-    follow: (handler) => channel.follow(handler),
-    topology: (options) => channel.topology(options),
-    status: (options) => channel.status(options),
-    close: () => undefined,
-  };
 }
 
 /** Extracts the zone change from a request. Empty fields are treated as unset. */

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { withDetours, withRecipes, withRouting } from "@meridian/calls";
+import { forwardedAccess, withDetours, withRecipes, withRouting } from "@meridian/calls";
 import { StoreUses } from "@meridian/control";
 import type { MemberData } from "@meridian/replica";
 import {
@@ -182,18 +182,18 @@ function servicesOf(
   disposers.defer(() => tables.stop());
   const { member } = tier;
   const topology = () => (member ?? tier).topology ?? [];
-  const { region } = config;
+  const sessions = (member ?? tier).sessions ?? crash("a node is a member or an edge");
   const others = (member ?? tier).others ?? crash("a node is a member or an edge");
   disposers.defer(() => others.close());
   channels.suspicionsOf = (address) => others.view.suspicionsOf(address);
   // A node closes a connection with too many resets, so the doors' clients must not share it.
   const lineTo = (address: string, lane = "") => channels.lineTo(address, `native ${lane}`);
   const ways = { others, topology, lineTo, clock: systemClock };
-  let services = withRouting(tier.services(), (member ?? tier).sessions, ways);
-  const means = { node: (member ?? tier).sessions?.member, clock: systemClock, randomBytes };
+  let services = withRouting(tier.services(), sessions, ways);
+  const means = { node: sessions.member, clock: systemClock, randomBytes };
   services = withRecipes(services, { ...means, ways, log: context.log });
   services = withDetours(services, means.node, ways);
-  services = withZones(services, { region, channelTo: channels.to });
+  services = withZones(services, forwardedAccess(sessions, { ...ways, randomBytes }));
   const declared = config.stores;
   const stores = services.admin?.stores;
   if (declared && member && stores)

@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import { arrivalNumber, LockQueue } from "@meridian/zones";
 import { closed } from "../../connection/request-error.ts";
 import type { Child } from "../../operations/result.ts";
@@ -11,7 +11,7 @@ import type { HeldNode } from "../locks/held-node.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
 import { untilChanged } from "../waiting/node-change.ts";
-import { hasCode, untilDone } from "../waiting/retry.ts";
+import { untilDone } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 
 const countMax = 1_000;

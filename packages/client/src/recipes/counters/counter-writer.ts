@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import { kindOf, type Use } from "@meridian/zones";
 import type { Done } from "../../operations/result.ts";
 import type { OperationOptions, Pinned } from "../../routing/router.ts";
@@ -8,7 +8,6 @@ import type { RenewingSessions } from "../recipe-context.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { findBase, findOwnNode, ownHistoryOf } from "../waiting/own-node.ts";
-import { hasCode } from "../waiting/retry.ts";
 import { mayBeProvisional, refusalOf } from "../waiting/zone-use.ts";
 import { CounterState } from "./counter-state.ts";
 

@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import { readable } from "../../operations/child-list.ts";
 import { textOf } from "../../operations/text.ts";
 import { checkOptions } from "../../option-check.ts";
@@ -18,7 +18,6 @@ import {
 import { CachedSubtree, type CachedSubtreeOptions } from "../subtree/cached-subtree.ts";
 import { readUnderFreshPolicy, underFreshPolicy } from "../waiting/fresh-policy.ts";
 import { ownHistoryOf } from "../waiting/own-node.ts";
-import { hasCode } from "../waiting/retry.ts";
 import type { WaitOptions } from "../waiting/wait-limit.ts";
 import { CounterState } from "./counter-state.ts";
 import type { CounterStep, CounterUse, Stepped } from "./counter-writer.ts";

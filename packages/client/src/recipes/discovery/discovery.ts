@@ -1,4 +1,4 @@
-import { invalidArgument, MeridianError } from "@meridian/wire";
+import { hasCode, invalidArgument, MeridianError } from "@meridian/wire";
 import { listed, readable } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
 import { checkOptions } from "../../option-check.ts";
@@ -9,7 +9,6 @@ import { PersistentNode } from "../membership/persistent-node.ts";
 import type { RenewingContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
 import { CachedSubtree, type CachedSubtreeOptions } from "../subtree/cached-subtree.ts";
-import { hasCode } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 import { requireUse } from "../waiting/zone-use.ts";
 import {

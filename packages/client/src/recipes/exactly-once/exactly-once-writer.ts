@@ -1,11 +1,10 @@
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import { MultiError } from "../../operations/result.ts";
 import type { MultiOperation } from "../../options.ts";
 import { Withdrawal } from "../../routing/submission.ts";
 import type { RenewingSessions } from "../recipe-context.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
-import { hasCode } from "../waiting/retry.ts";
 import { beginAttempts, PendingWrite, unknownFate } from "./pending-write.ts";
 
 /** A write that must be applied exactly once. */

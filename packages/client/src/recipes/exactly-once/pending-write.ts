@@ -1,6 +1,5 @@
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import { Withdrawal } from "../../routing/submission.ts";
-import { hasCode } from "../waiting/retry.ts";
 
 /** A pending write that its caller may cancel, and the promise for its result. */
 export class PendingWrite<T> {

@@ -1,3 +1,4 @@
+import { hasCode } from "@meridian/wire";
 import type { Receipt } from "../../operations/receipt.ts";
 import { withText } from "../../operations/text.ts";
 import type { MultiOperation } from "../../options.ts";
@@ -6,7 +7,6 @@ import { writingAtHome } from "../home-writes.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import { systemRuntime } from "../../runtime.ts";
 import type { RecipeClient } from "../recipe-context.ts";
-import { hasCode } from "../waiting/retry.ts";
 import { StaleTokenError } from "./fencing-guard.ts";
 
 /** Data that was read with a fencing token. */

@@ -1,11 +1,10 @@
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import { readable } from "../../operations/child-list.ts";
 import type { Stat } from "../../operations/receipt.ts";
 import { draftRequest } from "../../operations/request.ts";
 import type { MultiOperation } from "../../options.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
-import { hasCode } from "../waiting/retry.ts";
 import type { Whereabouts } from "./home-entry.ts";
 
 /**

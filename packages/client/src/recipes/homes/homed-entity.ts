@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import { failUnsent } from "../../connection/request-error.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
@@ -9,7 +9,6 @@ import type { OperationOptions } from "../../routing/router.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { Backoff } from "../waiting/backoff.ts";
-import { hasCode } from "../waiting/retry.ts";
 import { WaitLimit } from "../waiting/wait-limit.ts";
 import { type HomeEntry, type Lookup, type Whereabouts, whereabouts } from "./home-entry.ts";
 

@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import { failUnsent } from "../../connection/request-error.ts";
 import { listed, readable } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
@@ -9,7 +9,6 @@ import type { OperationOptions } from "../../routing/router.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
-import { hasCode } from "../waiting/retry.ts";
 import { type HomeEntry, type Lookup, parseEntry, type Place, whereabouts } from "./home-entry.ts";
 import { checkMovable, transfer } from "./home-transfer.ts";
 import { type HomeDirectory, HomedEntity } from "./homed-entity.ts";

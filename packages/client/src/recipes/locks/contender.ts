@@ -1,3 +1,4 @@
+import { hasCode } from "@meridian/wire";
 import {
   behaviourOf,
   contenderPrefixes,
@@ -12,7 +13,7 @@ import { optionNames } from "../../option-names.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { untilChanged } from "../waiting/node-change.ts";
-import { hasCode, mayPass } from "../waiting/retry.ts";
+import { mayPass } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 import { readQueue } from "./contestants.ts";
 import { HeldNode, type MadeNode } from "./held-node.ts";

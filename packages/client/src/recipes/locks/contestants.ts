@@ -1,13 +1,11 @@
-import type { MeridianErrorCode } from "@meridian/wire";
+import { hasCode, type MeridianErrorCode, tokenOf } from "@meridian/wire";
 import { LockQueue } from "@meridian/zones";
 import { type InQueue, listed } from "../../operations/child-list.ts";
 import type { Child, ChildList, Listed } from "../../operations/result.ts";
 import { withText } from "../../operations/text.ts";
 import type { ChildrenOptions } from "../../options.ts";
 import type { OperationOptions } from "../../routing/router.ts";
-import { tokenOf } from "../fencing/fencing-token.ts";
 import type { RecipeClient } from "../recipe-context.ts";
-import { hasCode } from "../waiting/retry.ts";
 
 /** A holder or waiter in a queue, as other clients see it. */
 export interface Contestant {

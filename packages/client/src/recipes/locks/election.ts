@@ -1,3 +1,4 @@
+import { hasCode, tokenOf } from "@meridian/wire";
 import { LockQueue } from "@meridian/zones";
 import { listed } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
@@ -6,10 +7,9 @@ import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
-import { tokenOf } from "../fencing/fencing-token.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
-import { hasCode, untilDone } from "../waiting/retry.ts";
+import { untilDone } from "../waiting/retry.ts";
 import { Contender, type ContendOptions } from "./contender.ts";
 import { type Contestant, contestants, readQueue } from "./contestants.ts";
 import type { HeldNode } from "./held-node.ts";

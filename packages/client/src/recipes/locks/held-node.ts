@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError, tokenOf } from "@meridian/wire";
 import type { Position } from "../../causality/position.ts";
 import { encodeToken } from "../../causality/token.ts";
 import type { Pipeline } from "../../connection/pipeline.ts";
@@ -6,11 +6,10 @@ import { closed } from "../../connection/request-error.ts";
 import type { Receipt, Stat } from "../../operations/receipt.ts";
 import type { SessionEvent } from "../../options.ts";
 import { pause } from "../../runtime.ts";
-import { tokenOf } from "../fencing/fencing-token.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Release, type Removal } from "../release.ts";
 import { boundedRelease } from "../waiting/bounded-release.ts";
-import { hasCode, mayPass } from "../waiting/retry.ts";
+import { mayPass } from "../waiting/retry.ts";
 
 /** An ephemeral node that was created or found. */
 export interface MadeNode {

@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import { listed } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
 import { withText } from "../../operations/text.ts";
@@ -9,7 +9,7 @@ import { isUnavailable } from "../../routing/route-errors.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
-import { hasCode, mayPass, untilDone } from "../waiting/retry.ts";
+import { mayPass, untilDone } from "../waiting/retry.ts";
 import { WaitLimit } from "../waiting/wait-limit.ts";
 import { Contender, type ContendOptions } from "./contender.ts";
 import { type Contestant, contestants } from "./contestants.ts";

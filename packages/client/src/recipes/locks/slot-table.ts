@@ -1,12 +1,11 @@
+import { hasCode, tokenOf } from "@meridian/wire";
 import { listed } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
 import type { Stat } from "../../operations/receipt.ts";
 import type { MultiOperation } from "../../options.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import type { Runtime } from "../../runtime.ts";
-import { tokenOf } from "../fencing/fencing-token.ts";
 import type { RecipeClient } from "../recipe-context.ts";
-import { hasCode } from "../waiting/retry.ts";
 import type { MadeNode } from "./held-node.ts";
 
 /** A slot that is taken. */

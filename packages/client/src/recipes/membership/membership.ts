@@ -1,4 +1,4 @@
-import { invalidArgument, type MeridianError } from "@meridian/wire";
+import { hasCode, invalidArgument, type MeridianError } from "@meridian/wire";
 import { listed, readable } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
 import type { Stat } from "../../operations/receipt.ts";
@@ -10,7 +10,6 @@ import type { RenewingContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
 import { CachedSubtree, type CachedSubtreeOptions } from "../subtree/cached-subtree.ts";
 import { type CachedNode, nameOf, parentOf } from "../subtree/subtree-table.ts";
-import { hasCode } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 import { firstCreation } from "./first-creation.ts";
 import { PersistentNode } from "./persistent-node.ts";

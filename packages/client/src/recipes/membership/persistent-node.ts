@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import type { Pipeline } from "../../connection/pipeline.ts";
 import { dataBytes } from "../../operations/draft.ts";
 import type { Stat } from "../../operations/receipt.ts";
@@ -16,7 +16,7 @@ import { Backoff } from "../waiting/backoff.ts";
 import { boundedRelease } from "../waiting/bounded-release.ts";
 import { untilChanged } from "../waiting/node-change.ts";
 import { requireUse } from "../waiting/zone-use.ts";
-import { hasCode, mayPass } from "../waiting/retry.ts";
+import { mayPass } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 
 /** Options for a persistent znode. */

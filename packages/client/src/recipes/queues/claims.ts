@@ -1,9 +1,8 @@
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import type { Child } from "../../operations/result.ts";
 import { HeldNode, type MadeNode } from "../locks/held-node.ts";
 import type { RecipeClient, RenewingSessions } from "../recipe-context.ts";
 import { Backoff } from "../waiting/backoff.ts";
-import { hasCode } from "../waiting/retry.ts";
 import { QueueItem } from "./queue-item.ts";
 
 /** Number of extra items to read beyond those requested, because some may already be claimed. */

@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import { closed } from "../../connection/request-error.ts";
 import { textOf } from "../../operations/text.ts";
 import type { HeldNode } from "../locks/held-node.ts";
@@ -6,7 +6,6 @@ import type { RenewingSessions } from "../recipe-context.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { boundedRelease } from "../waiting/bounded-release.ts";
-import { hasCode } from "../waiting/retry.ts";
 
 /**
  * An item that was taken from a queue. No other client receives it until it is released or the

@@ -1,6 +1,6 @@
+import { hasCode } from "@meridian/wire";
 import { failUnsent } from "../../connection/request-error.ts";
 import type { RenewingSessions } from "../recipe-context.ts";
-import { hasCode } from "../waiting/retry.ts";
 
 /** How often the client asks the servers for the time. */
 const validMs = 60_000;

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 
 import type { Receipt, Stat } from "../../operations/receipt.ts";
 import type { Written } from "../../operations/result.ts";
@@ -10,7 +10,6 @@ import { optionNames } from "../../option-names.ts";
 import type { CreateOptions, ReadOptions, VersionOptions } from "../../options.ts";
 import type { WatchOptions } from "../../watch/watch.ts";
 import type { RecipeClient } from "../recipe-context.ts";
-import { hasCode } from "../waiting/retry.ts";
 import { keyBytes, nameOf, parseSealingKeys, seal, unseal } from "./sealing-key.ts";
 
 /** Keys of a sealed zone. */

@@ -1,10 +1,10 @@
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import type { Sibling } from "../../operations/result.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { CachedSubtree, type CachedSubtreeOptions } from "../subtree/cached-subtree.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { underFreshPolicy } from "../waiting/fresh-policy.ts";
-import { hasCode, mayPass } from "../waiting/retry.ts";
+import { mayPass } from "../waiting/retry.ts";
 import { Siblings } from "./siblings.ts";
 
 /** Concurrent values of one znode, for the application to merge. */

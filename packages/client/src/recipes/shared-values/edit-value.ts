@@ -1,11 +1,11 @@
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import type { Use } from "@meridian/zones";
 import type { Done, NodeValue } from "../../operations/result.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { needsAcks } from "../waiting/acknowledged.ts";
 import { Backoff } from "../waiting/backoff.ts";
 import { findBase, findOwnNode, ownHistoryOf } from "../waiting/own-node.ts";
-import { hasCode, mayPass } from "../waiting/retry.ts";
+import { mayPass } from "../waiting/retry.ts";
 import type { WaitOptions } from "../waiting/wait-limit.ts";
 import { mayBeProvisional, refusalOf } from "../waiting/zone-use.ts";
 import { UpdateLimit } from "./update.ts";

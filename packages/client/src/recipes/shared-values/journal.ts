@@ -1,4 +1,4 @@
-import { type IListLosses, type ILostValue, MeridianError } from "@meridian/wire";
+import { hasCode, type IListLosses, type ILostValue, MeridianError } from "@meridian/wire";
 import { lossesDraft } from "../../operations/draft.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
@@ -10,7 +10,6 @@ import {
 } from "../../routing/ask-regions.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import type { RecipeContext } from "../recipe-context.ts";
-import { hasCode } from "../waiting/retry.ts";
 import { editValue } from "./edit-value.ts";
 import { type JsonValue, textOf } from "./parts.ts";
 

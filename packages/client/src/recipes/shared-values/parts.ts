@@ -1,12 +1,12 @@
 import { canonicalJson } from "@meridian/merge";
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import { readable } from "../../operations/child-list.ts";
 import type { Done } from "../../operations/result.ts";
 import type { ReadOptions } from "../../options.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { type Update, updateOf, type UpdateOptions } from "./update.ts";
 import { ensureAbsent } from "../waiting/acknowledged.ts";
-import { hasCode, untilWritten } from "../waiting/retry.ts";
+import { untilWritten } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 import { readUnderFreshPolicy, underFreshPolicy } from "../waiting/fresh-policy.ts";
 import { requireUse } from "../waiting/zone-use.ts";

@@ -1,5 +1,5 @@
 import type { ReadConsistency } from "@meridian/routing";
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import { type Position, PositionMap } from "../../causality/position.ts";
 import { decodeToken, encodeToken } from "../../causality/token.ts";
 import { closed } from "../../connection/request-error.ts";
@@ -9,7 +9,6 @@ import { EventQueue } from "../../watch/event-queue.ts";
 import type { Watch, WatchEvent } from "../../watch/watch.ts";
 import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
 import { Backoff } from "../waiting/backoff.ts";
-import { hasCode } from "../waiting/retry.ts";
 import { SubtreeLookups } from "./subtree-lookups.ts";
 import { SubtreeFreshness } from "./subtree-freshness.ts";
 import { assertBounds, SubtreeLoader } from "./subtree-loader.ts";

@@ -1,5 +1,5 @@
 import type { ReadConsistency } from "@meridian/routing";
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import { isInGroup } from "@meridian/zones";
 import { childrenDraft, existsDraft, getDraft } from "../../operations/draft.ts";
 import type { DraftRequest } from "../../operations/request.ts";
@@ -12,7 +12,7 @@ import {
 } from "../../operations/result.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { Backoff } from "../waiting/backoff.ts";
-import { hasCode, mayPass } from "../waiting/retry.ts";
+import { mayPass } from "../waiting/retry.ts";
 import { SubtreeCoverage } from "./subtree-coverage.ts";
 import { childOf, SubtreeTable } from "./subtree-table.ts";
 

@@ -1,9 +1,10 @@
 import type { ReadConsistency } from "@meridian/routing";
+import { hasCode } from "@meridian/wire";
 import { getDraft } from "../../operations/draft.ts";
 import { nodeValue, type NodeValue } from "../../operations/result.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { Backoff } from "../waiting/backoff.ts";
-import { hasCode, mayPass } from "../waiting/retry.ts";
+import { mayPass } from "../waiting/retry.ts";
 
 /** Maximum number of concurrent reads. */
 const readersMax = 8;

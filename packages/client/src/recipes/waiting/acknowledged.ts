@@ -1,5 +1,5 @@
+import { hasCode } from "@meridian/wire";
 import type { RecipeContext } from "../recipe-context.ts";
-import { hasCode } from "./retry.ts";
 
 /**
  * Whether a path's zone waits for other regions to keep each write. There, only a write that

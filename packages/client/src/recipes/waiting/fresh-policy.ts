@@ -1,6 +1,6 @@
+import { hasCode } from "@meridian/wire";
 import { kindOf, type ZonePolicy } from "@meridian/zones";
 import type { RecipeContext } from "../recipe-context.ts";
-import { hasCode } from "./retry.ts";
 
 /**
  * Runs a read that depends on the policy of a path's zone. Zone changes reach a client with a

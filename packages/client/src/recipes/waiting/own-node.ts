@@ -1,7 +1,7 @@
+import { hasCode } from "@meridian/wire";
 import type { NodeValue } from "../../operations/result.ts";
 import type { OperationOptions, Pinned } from "../../routing/router.ts";
 import type { RecipeContext } from "../recipe-context.ts";
-import { hasCode } from "./retry.ts";
 
 /** Reads a node at the newest level of its zone, so that a write can be conditional on it. */
 export function readOwnNode(

@@ -1,4 +1,4 @@
-import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
+import { hasCode, MeridianError, type MeridianErrorCode } from "@meridian/wire";
 import type { Runtime } from "../../runtime.ts";
 import { Backoff } from "./backoff.ts";
 
@@ -8,11 +8,6 @@ const passing = new Set<MeridianErrorCode>(["DEADLINE", "UNKNOWN", "COMPACTED", 
 /** Whether a retry of the step may succeed. */
 export function mayPass(error: unknown): boolean {
   return error instanceof MeridianError && (error.retryable || passing.has(error.code));
-}
-
-/** Whether an error has one of these codes. */
-export function hasCode(error: unknown, ...codes: readonly MeridianErrorCode[]): boolean {
-  return error instanceof MeridianError && codes.includes(error.code);
 }
 
 /**

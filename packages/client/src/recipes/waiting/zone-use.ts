@@ -1,8 +1,7 @@
 /** What the table of behaviours means for a recipe's call. */
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError } from "@meridian/wire";
 import { behaviourOf, kindOf, type Use } from "@meridian/zones";
 import type { RecipeContext } from "../recipe-context.ts";
-import { hasCode } from "./retry.ts";
 
 type Routed = Pick<RecipeContext, "router">;
 

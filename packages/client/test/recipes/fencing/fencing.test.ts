@@ -1,3 +1,4 @@
+import { fencingToken } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { FencedNode } from "../../../src/recipes/fencing/fenced-node.ts";
 import {
@@ -5,7 +6,6 @@ import {
   StaleTokenError,
   type TokenStore,
 } from "../../../src/recipes/fencing/fencing-guard.ts";
-import { fencingToken } from "../../../src/recipes/fencing/fencing-token.ts";
 import { clientOf, expireOwner, recipeScene } from "../../fakes/recipe-scene.ts";
 import { codeOf } from "../../fakes/scene.ts";
 

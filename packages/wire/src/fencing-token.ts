@@ -1,5 +1,4 @@
-import { MeridianError } from "@meridian/wire";
-import type { Receipt, Stat } from "../../operations/receipt.ts";
+import { MeridianError } from "./errors.ts";
 
 /**
  * Number of log indexes per incarnation, 2^43. At a million writes per second an incarnation lasts
@@ -35,10 +34,10 @@ function isWithin(value: number, max: number): boolean {
 
 /** The fencing token of a node returned in a response. */
 export function tokenOf(
-  stat: Stat,
-  { position, fence }: Pick<Receipt, "position" | "fence">,
+  stat: { readonly fencingToken: number; readonly czxid: number },
+  receipt: { readonly position: { readonly incarnation: number }; readonly fence?: number },
 ): number {
   // A node that moved here with its zone keeps the token that its old home assigned.
   if (stat.fencingToken > 0) return stat.fencingToken;
-  return fencingToken(position.incarnation, stat.czxid, fence);
+  return fencingToken(receipt.position.incarnation, stat.czxid, receipt.fence);
 }

@@ -1,8 +1,5 @@
-import { invalidArgument } from "@meridian/wire";
-import { checkOptions } from "../option-check.ts";
-import { optionNames } from "../option-names.ts";
-import type { RecipeContext } from "../recipes/recipe-context.ts";
-import type { OperationOptions } from "../routing/router.ts";
+import { invalidArgument, type OperationOptions } from "@meridian/wire";
+import type { PlatformAccess } from "./access.ts";
 import { changeCluster, type RegionChange, type RegionMember } from "./regions.ts";
 
 /** A voter or witness of a group. */
@@ -27,16 +24,16 @@ export interface GroupRemovalOptions extends OperationOptions {
 
 /** Adds groups to the platform, and removes them. In the results, `region` names the group. */
 export class Groups {
-  readonly #context: RecipeContext;
+  readonly #context: PlatformAccess;
 
   /** Use `Meridian.groups` instead of calling this constructor. */
-  constructor(context: RecipeContext) {
+  constructor(context: PlatformAccess) {
     this.#context = context;
   }
 
   /** The groups, as far as this client knows. The first is `global`, the global tier. */
   get names(): readonly string[] {
-    return this.#context.router.sites.groups;
+    return this.#context.directory.sites.groups;
   }
 
   /**
@@ -49,7 +46,7 @@ export class Groups {
     members: readonly GroupVoter[],
     options: OperationOptions = {},
   ): Promise<RegionChange> {
-    checkOptions(options, optionNames.operation);
+    this.#context.checkOptions?.("operation", options);
     if (!(members?.length > 0)) throw invalidArgument("a group must have a voter", members);
     const voters = members.map((member) => ({ addressFrom: {}, isWitness: false, ...member }));
     return await this.#change({ region: group, voters }, options);
@@ -60,7 +57,7 @@ export class Groups {
    * @throws {MeridianError} BAD_ARGUMENTS, listing the zones that still depend on the group.
    */
   async remove(group: string, options: GroupRemovalOptions = {}): Promise<RegionChange> {
-    checkOptions(options, optionNames.removal);
+    this.#context.checkOptions?.("removal", options);
     const { dryRun = false, force = false } = options;
     return await this.#change({ region: group, dryRun, force }, options);
   }
@@ -70,7 +67,7 @@ export class Groups {
     options: OperationOptions,
   ): Promise<RegionChange> {
     // Servers of an earlier release would take the request for the removal of that region.
-    if (this.#context.router.regions.includes(change.region)) {
+    if (this.#context.directory.regions.includes(change.region)) {
       throw invalidArgument("a group cannot have the name of a region", change.region);
     }
     return await changeCluster(this.#context, { ...change, isGroup: true }, options);

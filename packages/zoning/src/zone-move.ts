@@ -4,11 +4,11 @@ import {
   type IPlatformResult,
   type IZoneMove,
   MeridianError,
+  type OperationOptions,
   refuseEmptyNames,
 } from "@meridian/wire";
-import type { RecipeContext } from "../recipes/recipe-context.ts";
-import type { OperationOptions } from "../routing/router.ts";
-import { askPlatform, changePlatform, followZones } from "./platform-request.ts";
+import type { PlatformAccess } from "./access.ts";
+import { askPlatform, changePlatform } from "./platform-request.ts";
 
 /**
  * A completed step of a move. `sealed`: the old home has stopped accepting writes. `drained`: the
@@ -78,7 +78,7 @@ const steps: readonly string[] = ["sealed", "drained", "switched", "started"];
 
 /** Asks the servers for the expected effects of a move. */
 export async function planMove(
-  context: RecipeContext,
+  context: PlatformAccess,
   asked: Asked,
   options: OperationOptions,
 ): Promise<HomeMovePlan> {
@@ -87,7 +87,7 @@ export async function planMove(
 
 /** Starts a server-driven move and follows its progress. */
 export async function move(
-  context: RecipeContext,
+  context: PlatformAccess,
   asked: Asked,
   options: HomeMoveOptions,
 ): Promise<HomeMove> {
@@ -105,26 +105,26 @@ export async function move(
   while (!last.isLast) {
     last = await ask(context, { ...asked, id: first.id, step: last.step }, options, tell);
   }
-  await followZones(context, options);
+  await context.followZones(options);
   const { from, ephemerals } = first;
   return { ...planOf(last), from, ephemerals, pauseMs: last.pauseMs || undefined };
 }
 
 /** Abandons a lost home or, with `dryRun`, only reports the effects. */
 export async function moveLost(
-  context: RecipeContext,
+  context: PlatformAccess,
   asked: Asked,
   options: OperationOptions,
 ): Promise<LostHome> {
   const moved = await ask(context, { ...asked, lost: true }, options);
-  if (asked.dryRun !== true) await followZones(context, options);
+  if (asked.dryRun !== true) await context.followZones(options);
   const { incarnation = 0, index = 0 } = moved.kept ?? {};
   const { keptAgeMs: ageMs, isTorn } = moved;
   return { ...planOf(moved), kept: { incarnation, index, ageMs }, isTorn };
 }
 
 async function ask(
-  context: RecipeContext,
+  context: PlatformAccess,
   asked: Asked,
   options: OperationOptions,
   tell?: (step: string) => void,
@@ -148,7 +148,7 @@ async function ask(
 }
 
 async function send(
-  context: RecipeContext,
+  context: PlatformAccess,
   moveZone: IMoveZone,
   options: OperationOptions,
 ): Promise<Partial<IPlatformResult>> {

@@ -2,13 +2,11 @@ import {
   type IChangeRegion,
   invalidArgument,
   MeridianError,
+  type OperationOptions,
   refuseEmptyNames,
 } from "@meridian/wire";
-import { checkOptions } from "../option-check.ts";
-import { optionNames } from "../option-names.ts";
-import type { RecipeContext } from "../recipes/recipe-context.ts";
-import type { OperationOptions } from "../routing/router.ts";
-import { askPlatform, changePlatform, followZones } from "./platform-request.ts";
+import type { PlatformAccess } from "./access.ts";
+import { askPlatform, changePlatform } from "./platform-request.ts";
 
 /** A member of a region's cluster. */
 export interface RegionMember {
@@ -51,16 +49,16 @@ const changeMs = 30_000;
 
 /** Adds regions to the platform, and removes them. */
 export class Regions {
-  readonly #context: RecipeContext;
+  readonly #context: PlatformAccess;
 
   /** Use `Meridian.regions` instead of calling this constructor. */
-  constructor(context: RecipeContext) {
+  constructor(context: PlatformAccess) {
     this.#context = context;
   }
 
   /** The regions with a cluster, as far as this client knows. */
   get names(): readonly string[] {
-    return this.#context.router.regions;
+    return this.#context.directory.regions;
   }
 
   /**
@@ -73,7 +71,7 @@ export class Regions {
     members: readonly RegionMember[],
     options: OperationOptions = {},
   ): Promise<RegionChange> {
-    checkOptions(options, optionNames.operation);
+    this.#context.checkOptions?.("operation", options);
     if (!(members?.length > 0))
       throw invalidArgument("a region must have at least one member", members);
     const all = members.map((member) => ({ addressFrom: {}, isObserver: false, ...member }));
@@ -86,7 +84,7 @@ export class Regions {
    * REGION_UNAVAILABLE if a region is unreachable; UNKNOWN if it may be removed all the same.
    */
   async remove(region: string, options: RegionRemovalOptions = {}): Promise<RegionChange> {
-    checkOptions(options, optionNames.removal);
+    this.#context.checkOptions?.("removal", options);
     const { dryRun = false, force = false } = options;
     return await changeCluster(this.#context, { region, dryRun, force }, options);
   }
@@ -94,7 +92,7 @@ export class Regions {
 
 /** Has the servers add or remove a region or a group. */
 export async function changeCluster(
-  context: RecipeContext,
+  context: PlatformAccess,
   change: Partial<IChangeRegion> & Pick<IChangeRegion, "region">,
   options: OperationOptions,
 ): Promise<RegionChange> {
@@ -109,7 +107,7 @@ export async function changeCluster(
     : await changePlatform(context, { changeRegion }, asked, inDoubt);
   if (failure !== undefined) throw MeridianError.fromWire(failure);
   if (region === undefined) throw new MeridianError("CORRUPT", "the response contains no region");
-  if (!dryRun) await followZones(context, options);
+  if (!dryRun) await context.followZones(options);
   return region;
 }
 

@@ -1,6 +1,6 @@
+import type { OperationOptions } from "@meridian/wire";
 import { entriesOf, placementsKey, type ZoneSettings, zonesPath } from "@meridian/zones";
-import type { RecipeClient } from "../recipes/recipe-context.ts";
-import type { OperationOptions } from "../routing/router.ts";
+import type { TreeAccess } from "./access.ts";
 
 /** Maximum number of attempts when another client writes the table concurrently. */
 export const attemptsMax = 16;
@@ -14,11 +14,9 @@ export interface ZoneFile {
 }
 
 /** Reads the zone table from its owner. */
-export async function readZones(
-  client: RecipeClient,
-  options: OperationOptions,
-): Promise<ZoneFile> {
-  const { text, stat } = await client.get(zonesPath, { ...options, consistency: "strict" });
+export async function readZones(client: TreeAccess, options: OperationOptions): Promise<ZoneFile> {
+  const { data, stat } = await client.get(zonesPath, { ...options, consistency: "strict" });
+  const text = Buffer.from(data).toString();
   // The tree validates the table on write, so no check is needed.
   const [first = {}] = JSON.parse(text) as readonly object[];
   return { zones: entriesOf(text), version: stat.version, isPlaced: placementsKey in first };

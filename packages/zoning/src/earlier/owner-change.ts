@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import { fencingToken, hasCode, MeridianError, type OperationOptions } from "@meridian/wire";
 import {
   fenceOf,
   globalCluster,
@@ -9,11 +9,7 @@ import {
   zonesPath,
   zonesWith,
 } from "@meridian/zones";
-import { fencingToken } from "../../recipes/fencing/fencing-token.ts";
-import type { RecipeContext } from "../../recipes/recipe-context.ts";
-import { hasCode } from "../../recipes/waiting/retry.ts";
-import type { OperationOptions } from "../../routing/router.ts";
-import { awaitTable } from "../platform-request.ts";
+import type { PlatformAccess } from "../access.ts";
 import { attemptsMax, readZones, type ZoneFile } from "../zone-file.ts";
 import { changedRanges } from "../zone-ranges.ts";
 
@@ -60,12 +56,12 @@ type Fences = readonly (readonly [string, number])[];
  * Returns a sentence for each promise that the servers could not keep.
  */
 export async function writeChange(
-  context: RecipeContext,
+  context: PlatformAccess,
   change: TableChange,
   options: OperationOptions,
 ): Promise<readonly string[]> {
   const { file, prefix, after } = change;
-  const { regions } = context.router;
+  const { regions } = context.directory;
   const handovers = handoversOf(change, regions);
   const keeper = ownerOf(settingsAt(file.zones, zonesPath));
   const others = handovers.filter(({ owner }) => owner !== keeper);
@@ -82,7 +78,7 @@ export async function writeChange(
   }
   try {
     const writers = others.flatMap((handover) => handover.writers);
-    await Promise.all([...new Set(writers)].map((it) => awaitTable(context, it, options)));
+    await Promise.all([...new Set(writers)].map((it) => context.awaitTable(it, options)));
     await change.check();
     const fences = await fencesFor(context, change, handovers, options);
     await reopen(context, ids, (zones) => tableAfter(zones, prefix, after, fences), options);
@@ -95,8 +91,8 @@ export async function writeChange(
 }
 
 /** A sentence for each path whose fencing tokens a change may lower. */
-export function tokenWarnings(context: RecipeContext, step: Step): readonly string[] {
-  return handoversOf(step, context.router.regions)
+export function tokenWarnings(context: PlatformAccess, step: Step): readonly string[] {
+  return handoversOf(step, context.directory.regions)
     .filter((it) => it.owner !== undefined && !isFenced(context, step, it))
     .map(({ path }) => `Later fencing tokens in ${path} may be below earlier ones${untilFinal}`);
 }
@@ -117,7 +113,7 @@ function handoversOf(
 
 /** Stops the writes below each path, and returns the ids of those attempts. */
 async function close(
-  context: RecipeContext,
+  context: PlatformAccess,
   file: ZoneFile,
   handovers: readonly Handover[],
   options: OperationOptions,
@@ -155,7 +151,7 @@ function ownerOf(zone: ZoneSettings | undefined): string | undefined {
 }
 
 async function write(
-  { client }: RecipeContext,
+  { client }: PlatformAccess,
   { version }: ZoneFile,
   zones: Zones,
   options: OperationOptions,
@@ -174,16 +170,16 @@ function ofEarlierRelease(error: unknown): readonly string[] {
 
 /** The first SDK ignores offsets, so without groups a new or deleted zone gets none. */
 function isFenced(
-  { router }: RecipeContext,
+  { directory }: PlatformAccess,
   { prefix, after }: Step,
   { old, owner, heir }: Handover,
 ): boolean {
   const isKept = after !== undefined && old.prefix === prefix && heir !== undefined;
-  return owner !== undefined && (isKept || router.sites.groups.length > 1);
+  return owner !== undefined && (isKept || directory.sites.groups.length > 1);
 }
 
 function fencesFor(
-  context: RecipeContext,
+  context: PlatformAccess,
   step: Step,
   handovers: readonly Handover[],
   options: OperationOptions,
@@ -196,7 +192,7 @@ function fencesFor(
 
 /** An offset that puts the tokens of a zone's next owner above those that its owner has issued. */
 async function fenceFor(
-  context: RecipeContext,
+  context: PlatformAccess,
   { path, old, heir }: Handover,
   options: OperationOptions,
 ): Promise<number> {
@@ -205,13 +201,12 @@ async function fenceFor(
   const last = fencingToken(incarnation, index + tokenMargin, fenceOf(old));
   if (heir === undefined || last < fencingToken(2, 1)) return last;
   // If every change added an incarnation's range, a thousand changes would use up the tokens.
-  const { welcome } = (await awaitTable(context, heir, options)).stream;
-  return Math.max(0, last - fencingToken(welcome?.incarnation || 1, 1));
+  return Math.max(0, last - fencingToken((await context.awaitTable(heir, options)) || 1, 1));
 }
 
 /** Reopens the closed zones and edits the table, whatever else has changed in it. */
 async function reopen(
-  context: RecipeContext,
+  context: PlatformAccess,
   ids: readonly string[],
   edit: (zones: Zones) => Zones,
   options: OperationOptions,

@@ -1,7 +1,7 @@
 import type { Sites } from "@meridian/routing";
 import { residencyOf } from "@meridian/zones";
 import { expect, test } from "vitest";
-import { checkResidency } from "../../src/zones/zone-residency.ts";
+import { checkResidency } from "../src/zone-residency.ts";
 
 const sites: Sites = {
   all: ["apac", "eu-central", "eu-west", "us-east"],

@@ -1,4 +1,5 @@
 import { unfitData } from "@meridian/merge";
+import { hasCode, type OperationOptions } from "@meridian/wire";
 import {
   conflictOf,
   covers,
@@ -8,10 +9,7 @@ import {
   type ZoneSettings,
   zonesWith,
 } from "@meridian/zones";
-import type { ReadOptions } from "../../options.ts";
-import type { RecipeClient, RecipeContext } from "../../recipes/recipe-context.ts";
-import { hasCode } from "../../recipes/waiting/retry.ts";
-import type { OperationOptions } from "../../routing/router.ts";
+import type { PlatformAccess, Reading, TreeAccess } from "../access.ts";
 import type { Misfit, ZonePlan } from "../zone-plan.ts";
 
 /** The subtree to scan and the check to apply. */
@@ -21,7 +19,7 @@ interface Survey {
   readonly inner: readonly { readonly prefix: string }[];
   /** Returns why data is incompatible, or undefined if it is compatible. */
   readonly refuse: (data: Uint8Array) => string | undefined;
-  readonly options: ReadOptions;
+  readonly options: Reading;
 }
 
 /** Maximum number of misfits in a plan. */
@@ -33,7 +31,7 @@ const unmoved =
 
 /** Adds to a plan what the client finds in the data, for servers that may not look themselves. */
 export async function surveyed(
-  { client, router }: RecipeContext,
+  { client, directory }: PlatformAccess,
   zones: readonly ZoneSettings[],
   plan: ZonePlan,
   options: OperationOptions,
@@ -41,7 +39,7 @@ export async function surveyed(
   const { prefix, after } = plan;
   const next = zonesWith(zones, prefix, after);
   const checked = await Promise.all(
-    expandPrefix(prefix, router.regions).map((root) => {
+    expandPrefix(prefix, directory.regions).map((root) => {
       const inner = zones.filter((zone) => zone.prefix !== prefix && covers(root, zone.prefix));
       return check(client, root, inner, [settingsAt(zones, root), settingsAt(next, root)], options);
     }),
@@ -53,7 +51,7 @@ export async function surveyed(
 
 /** Checks whether the data of a zone is compatible with another policy. */
 async function check(
-  client: RecipeClient,
+  client: TreeAccess,
   prefix: string,
   inner: readonly ZoneSettings[],
   [before, after]: readonly (ZoneSettings | undefined)[],
@@ -75,7 +73,7 @@ async function check(
 
 /** Scans the nodes of a zone, stopping after 100,000 nodes or ten incompatible ones. */
 async function survey(
-  client: RecipeClient,
+  client: TreeAccess,
   { prefix, inner, refuse, options }: Survey,
 ): Promise<{ readonly nodes: number; readonly misfits: readonly Misfit[] }> {
   const isOutside = (path: string): boolean => {
@@ -103,9 +101,9 @@ async function survey(
 
 /** Reads the data of the zone's root node. Undefined unless it has data, or a session owns it. */
 async function dataOf(
-  client: RecipeClient,
+  client: TreeAccess,
   path: string,
-  options: ReadOptions,
+  options: Reading,
 ): Promise<Uint8Array | undefined> {
   try {
     const { data, stat } = await client.get(path, options);
@@ -117,9 +115,9 @@ async function dataOf(
 }
 
 async function childrenOf(
-  client: RecipeClient,
+  client: TreeAccess,
   path: string,
-  options: ReadOptions,
+  options: Reading,
 ): Promise<readonly { readonly name: string; readonly data: Uint8Array | undefined }[]> {
   try {
     return (await client.children(path, { ...options, withData: true })).children;

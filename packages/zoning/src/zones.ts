@@ -1,4 +1,10 @@
-import { invalidArgument, type IZoneFit, MeridianError } from "@meridian/wire";
+import {
+  hasCode,
+  invalidArgument,
+  type IZoneFit,
+  MeridianError,
+  type OperationOptions,
+} from "@meridian/wire";
 import {
   covers,
   effectOnZxids,
@@ -12,17 +18,11 @@ import {
   zonesPath,
   zonesWith,
 } from "@meridian/zones";
-import { fitZonesDraft } from "../operations/draft.ts";
-import { checkOptions } from "../option-check.ts";
-import { optionNames } from "../option-names.ts";
-import type { OperationOptions } from "../routing/router.ts";
-import type { RecipeContext } from "../recipes/recipe-context.ts";
-import { Backoff } from "../recipes/waiting/backoff.ts";
-import { hasCode } from "../recipes/waiting/retry.ts";
+import type { PlatformAccess } from "./access.ts";
 import { awaitSwap, swapping } from "./residency-swap.ts";
 import { checkAcks } from "./zone-acks.ts";
 import { tokenWarnings, writeChange } from "./earlier/owner-change.ts";
-import { awaitRegions, followZones } from "./platform-request.ts";
+import { awaitRegions } from "./platform-request.ts";
 import {
   type HomeMove,
   type HomeMoveOptions,
@@ -43,10 +43,10 @@ import type { ZonePlan } from "./zone-plan.ts";
  * and every cluster applies a change as soon as it receives it.
  */
 export class Zones {
-  readonly #context: RecipeContext;
+  readonly #context: PlatformAccess;
 
   /** Use `Meridian.zones` instead of calling this constructor. */
-  constructor(context: RecipeContext) {
+  constructor(context: PlatformAccess) {
     this.#context = context;
   }
 
@@ -108,10 +108,10 @@ export class Zones {
     to: string,
     options: HomeMoveOptions = {},
   ): Promise<HomeMovePlan & Pick<ZonePlan, "effects">> {
-    checkOptions(options, optionNames.move);
+    this.#context.checkOptions?.("move", options);
     const plan = await planMove(this.#context, { prefix, to }, options);
     const before = settingsAt(await this.list(options), prefix);
-    const consistency = this.#context.router.sites.groups.includes(to) ? "strict" : "regional";
+    const consistency = this.#context.directory.sites.groups.includes(to) ? "strict" : "regional";
     const after = settingsOf(prefix, before, undefined, { consistency, home: to });
     return { ...plan, effects: [...effectsOf(before, after), effectOnZxids] };
   }
@@ -127,7 +127,7 @@ export class Zones {
    * UNKNOWN when the servers stop responding during the move, and `show` tells how it ended.
    */
   async move(prefix: string, to: string, options: HomeMoveOptions = {}): Promise<HomeMove> {
-    checkOptions(options, optionNames.move);
+    this.#context.checkOptions?.("move", options);
     return await move(this.#context, { prefix, to }, options);
   }
 
@@ -139,7 +139,7 @@ export class Zones {
    * respond may be the only ones with a write that was acknowledged under `acks`.
    */
   async planLost(prefix: string, to?: string, options: OperationOptions = {}): Promise<LostHome> {
-    checkOptions(options, optionNames.operation);
+    this.#context.checkOptions?.("operation", options);
     return await moveLost(this.#context, { prefix, to, dryRun: true }, options);
   }
 
@@ -150,7 +150,7 @@ export class Zones {
    * does.
    */
   async moveLost(prefix: string, to?: string, options: OperationOptions = {}): Promise<LostHome> {
-    checkOptions(options, optionNames.operation);
+    this.#context.checkOptions?.("operation", options);
     return await moveLost(this.#context, { prefix, to }, options);
   }
 
@@ -167,9 +167,9 @@ export class Zones {
       // Until a region learns of a residency rule, it forwards the zone's writes to all regions.
       const { residency = "all" } = plan.after ?? {};
       const holders =
-        residency === "all" ? [] : holdersOf({ residency }, this.#context.router.regions);
+        residency === "all" ? [] : holdersOf({ residency }, this.#context.directory.regions);
       await Promise.all([
-        followZones(this.#context, options),
+        this.#context.followZones(options),
         awaitRegions(this.#context, holders, options),
       ]);
       return plan;
@@ -177,7 +177,7 @@ export class Zones {
   }
 
   async #write(file: ZoneFile, plan: ZonePlan, options: OperationOptions): Promise<ZonePlan> {
-    const { client, router } = this.#context;
+    const { client, directory } = this.#context;
     const { zones, version } = file;
     const { prefix, after } = plan;
     const approve = () => this.#judged(file, plan, options).then(refuseMisfits);
@@ -190,7 +190,9 @@ export class Zones {
     }
     const next = zonesWith(zones, prefix, after);
     // Only a dry run tells how many nodes were checked.
-    const isChecked = changedRanges(zones, next, router.regions).some(({ condition }) => condition);
+    const isChecked = changedRanges(zones, next, directory.regions).some(
+      ({ condition }) => condition,
+    );
     const step = isChecked ? await this.#firstStep(file, plan, options) : { plan, entry: after };
     const { nodes } = refuseMisfits(step.plan);
     await client.set(zonesPath, JSON.stringify(zonesWith(zones, prefix, step.entry)), {
@@ -224,7 +226,7 @@ export class Zones {
     options: OperationOptions,
     work: (file: ZoneFile) => Promise<ZonePlan>,
   ): Promise<ZonePlan> {
-    const backoff = new Backoff(this.#context.runtime);
+    const backoff = this.#context.backoff();
     for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
       try {
         return await work(await readZones(this.#context.client, options));
@@ -244,16 +246,17 @@ export class Zones {
       const prefixes = zones.map((zone) => zone.prefix).join(", ");
       throw new MeridianError("NO_NODE", `there is no zone ${prefix}; the zones are ${prefixes}`);
     }
-    const { groups } = this.#context.router.sites;
+    const { groups } = this.#context.directory.sites;
     const kind = groups.includes(change?.home ?? "") && {
       consistency: change?.consistency ?? "strict",
     };
     const after = change && settingsOf(prefix, own, before, { ...change, ...kind });
-    checkHome(after, this.#context.router.regions, groups);
-    if (after && change) checkAcks(after, change, holdersOf(after, this.#context.router.regions));
+    checkHome(after, this.#context.directory.regions, groups);
+    if (after && change)
+      checkAcks(after, change, holdersOf(after, this.#context.directory.regions));
     const others = zones.filter((zone) => zone !== own);
     const ruling = after ?? settingsAt(others, prefix);
-    if (after !== undefined) checkResidency(after, this.#context.router.sites);
+    if (after !== undefined) checkResidency(after, this.#context.directory.sites);
     return {
       prefix,
       before,
@@ -270,7 +273,7 @@ export class Zones {
     plan: ZonePlan,
     options: OperationOptions,
   ): Promise<ZonePlan> {
-    const { client, router } = this.#context;
+    const { client, directory } = this.#context;
     const next = zonesWith(zones, plan.prefix, plan.after);
     const isRefused = plan.misfits.length > 0;
     const { misfits = [], sizes = [] } = await this.#fitOf(
@@ -285,7 +288,7 @@ export class Zones {
     if (misfits.length > 0 && (await readZones(client, options)).version !== version) {
       throw new MeridianError("BAD_VERSION", `${zonesPath} has changed`);
     }
-    const changed = changedRanges(zones, next, router.regions);
+    const changed = changedRanges(zones, next, directory.regions);
     const checked = measuredRanges(
       changed.filter(({ condition }) => condition),
       sizes,
@@ -304,16 +307,9 @@ export class Zones {
     table: string,
     options: OperationOptions,
   ): Promise<Partial<IZoneFit>> {
-    const { deadlineMs, signal } = options;
+    const fitZones = { table: Buffer.from(table), everywhere: true };
     try {
-      const { response } = await this.#context.router.readOwner({
-        path: zonesPath,
-        consistency: undefined,
-        maxStalenessMs: undefined,
-        deadlineMs,
-        signal,
-        draft: () => fitZonesDraft(table),
-      });
+      const { response } = await this.#context.askOwner({ fitZones }, options);
       return response.zoneFit ?? {};
     } catch (error) {
       // Servers that run an older release do not recognize the request, and expect a path.

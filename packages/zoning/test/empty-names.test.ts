@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 
-import { Groups } from "../../src/zones/groups.ts";
-import { Regions } from "../../src/zones/regions.ts";
-import { Zones } from "../../src/zones/zones.ts";
+import { Groups } from "../src/groups.ts";
+import { Regions } from "../src/regions.ts";
+import { Zones } from "../src/zones.ts";
 
 /** A client that cannot send, so only a refusal before the request has an error code. */
-const context = { router: { regions: [] } } as never;
+const context = { directory: { regions: [] } } as never;
 const refusal = { code: "BAD_ARGUMENTS" };
 
 test.each(["move", "planMove", "moveLost", "planLost"] as const)(

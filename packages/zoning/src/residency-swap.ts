@@ -1,8 +1,6 @@
-import { MeridianError } from "@meridian/wire";
+import { MeridianError, type OperationOptions } from "@meridian/wire";
 import type { ZoneSettings } from "@meridian/zones";
-import type { RecipeContext } from "../recipes/recipe-context.ts";
-import { Backoff } from "../recipes/waiting/backoff.ts";
-import type { OperationOptions } from "../routing/router.ts";
+import type { PlatformAccess } from "./access.ts";
 import { readZones } from "./zone-file.ts";
 import type { ZonePlan } from "./zone-plan.ts";
 
@@ -26,12 +24,13 @@ export function swapping({ before, after }: ZonePlan): ZoneSettings | undefined 
  * @throws {MeridianError} UNKNOWN if that takes longer than the deadline.
  */
 export async function awaitSwap(
-  { client, runtime }: RecipeContext,
+  context: PlatformAccess,
   prefix: string,
   options: OperationOptions,
 ): Promise<void> {
+  const { client, runtime } = context;
   const untilMs = runtime.nowMs() + (options.deadlineMs ?? defaultWaitMs);
-  const backoff = new Backoff(runtime);
+  const backoff = context.backoff();
   const message =
     `${prefix} may still be in its old regions, which it leaves once the new ones have all data: ` +
     `see \`meridian zone show ${prefix}\``;

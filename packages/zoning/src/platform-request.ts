@@ -1,0 +1,74 @@
+import {
+  hasCode,
+  type IPlatformResult,
+  type IRequest,
+  isBarring,
+  MeridianError,
+  type OperationOptions,
+} from "@meridian/wire";
+import type { PlatformAccess } from "./access.ts";
+
+/** Timeout for a region that may be cut off. */
+const regionMsMax = 3_000;
+
+type Work = Pick<IRequest, "moveZone"> | Pick<IRequest, "changeRegion">;
+
+/**
+ * Requests a change, and returns the servers' verdict. Without one, it throws the error that
+ * `inDoubt` makes of the cause.
+ *
+ * Suppose the caller loses member 1 and repeats its request at member 2, which refuses it. Member 1
+ * may still make the change. So a refusal is a verdict only on the stream that was open beforehand.
+ */
+export async function changePlatform(
+  context: PlatformAccess,
+  work: Work,
+  options: OperationOptions,
+  inDoubt: (cause: MeridianError) => MeridianError,
+): Promise<Partial<IPlatformResult>> {
+  const first = await context.reachOwner(options);
+  const result = await askPlatform(context, work, options).catch((error: unknown) => {
+    if (options.signal?.aborted === true || !(error instanceof MeridianError)) throw error;
+    throw isBarring(error.code) ? error : inDoubt(error);
+  });
+  const { failure, stream } = result;
+  if (failure === undefined || stream === (first ?? stream)) return result;
+  throw inDoubt(MeridianError.fromWire(failure));
+}
+
+/** Asks the cluster that stores the zone table to move a zone or to change a region. */
+export async function askPlatform(
+  context: PlatformAccess,
+  work: Work,
+  options: OperationOptions,
+): Promise<Partial<IPlatformResult> & { readonly stream: object }> {
+  try {
+    const { response, stream } = await context.askOwner(work, options);
+    return { ...response.platform, stream };
+  } catch (cause) {
+    // Servers that run an older release do not recognize the request, and expect a path.
+    if (!hasCode(cause, "BAD_PATH")) throw cause;
+    const message =
+      "the servers run an earlier release: upgrade them, or use that release's client";
+    throw new MeridianError("UNSUPPORTED", message, { cause });
+  }
+}
+
+/**
+ * Waits until the given regions have applied the zone table that this client last wrote or read. A
+ * region that is cut off applies it later.
+ */
+export async function awaitRegions(
+  context: PlatformAccess,
+  regions: readonly string[],
+  { signal }: OperationOptions,
+): Promise<void> {
+  const asked = regions.map(async (region) => {
+    await context
+      .awaitTable(region, { deadlineMs: regionMsMax, signal })
+      .catch((error: unknown) => {
+        if (!(error instanceof MeridianError)) throw error;
+      });
+  });
+  await Promise.all(asked);
+}
