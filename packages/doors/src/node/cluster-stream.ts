@@ -1,3 +1,4 @@
+import { invariant } from "@meridian/serving";
 import { isWrite, largeMessageBytes, type Retry, type Vigil } from "@meridian/transport";
 import type { Jumps } from "@meridian/tree";
 import {
@@ -50,6 +51,33 @@ export interface StreamOptions extends Runtime {
   readonly isAlone?: boolean;
 }
 
+/** A member that has been sent the hello. What it says counts only while the state names it. */
+interface Member {
+  readonly node: SessionNode;
+  /** Ends the round of hellos, so that no other member is tried. */
+  readonly stay: () => void;
+  /** Lets the round go on with the next member. Has no effect after `stay`. */
+  readonly pass: () => void;
+  stream?: NodeStream;
+  vigil?: Vigil | undefined;
+}
+
+/**
+ * Where a stream stands. It goes from `seeking` by way of `greeting` to `attached`, and back to
+ * `seeking` when it leaves its member. It can close in any state, and then stays closed.
+ */
+type State =
+  | { readonly kind: "seeking" | "closed"; readonly member?: undefined }
+  | { readonly kind: "greeting" | "attached"; readonly member: Member };
+
+/** The goodbye of a session. It outlasts a change of member. */
+interface Ending {
+  /** Until when another member may be asked to end the session. */
+  readonly byMs: number;
+  /** Whether the client has gone, so that only the confirmation is awaited. */
+  readonly isClientGone: boolean;
+}
+
 interface Open {
   readonly request: Encodable<IRequest>;
   readonly settle: Settle;
@@ -82,18 +110,13 @@ export class ClusterStream {
   endIndex = 0;
   readonly #options: StreamOptions;
   #events: StreamEvents;
-  #stream: NodeStream | undefined;
+  #state: State = { kind: "seeking" };
+  #ending: Ending | undefined;
   #older: OlderNode | undefined;
-  /** Ends the wait for a member's welcome, so that no other member is tried. */
-  #stay: (() => void) | undefined;
-  /** Handles the end of the stream to the current member. */
-  #lose: (reason: IError | undefined) => void = () => undefined;
-  /** Closes the stream to the current member, and ignores it from then on. */
-  #detach: () => void = () => undefined;
   /** Why the latest member did not open the session. */
   #refusal: IError | undefined = silent.toWire();
-  /** Whether this round of hellos has left a member without waiting for its answer. */
-  #hasLeftMember = false;
+  /** The member that this round of hellos has last left without waiting for its answer. */
+  #unawaited: SessionNode | undefined;
   readonly #open = new Map<number, Open>();
   /** Unanswered writes, oldest first. */
   readonly #writes: Open[] = [];
@@ -102,25 +125,16 @@ export class ClusterStream {
   #refused: Encodable<IRequest>[] = [];
   /** The next attempts: to send those requests, to find a member, and to follow the leader. */
   readonly #next: Readonly<Record<"send" | "attach" | "follow", Retry>>;
-  /** Whether only the confirmation that the session has ended is awaited. */
-  #isLeaving = false;
   /** How many of the visitor's identities have been sent to the node. */
   #identities = 0;
   #lastSequence = 0;
-  /** Whether a member has the stream now. */
-  #isAttached = false;
   #isAlone: boolean;
-  /** Once the session is being ended, until when another member may be asked to do that. */
-  #endsByMs: number | undefined;
   /** Whether a long response has arrived in part. */
   #isInParts = false;
   /** The leader that the member has named last. */
   #leader = "";
   /** The moves towards that leader so far. */
   #moves = 0;
-  #node: SessionNode | undefined;
-  #vigil: Vigil | undefined;
-  #isOver = false;
 
   constructor(options: StreamOptions, events: StreamEvents) {
     this.#options = options;
@@ -145,7 +159,8 @@ export class ClusterStream {
     const { identities = [] } = this.#options.visitor;
     const visitor = identities.length === this.#identities ? undefined : { identities };
     if (this.#unsent.length === 0 && visitor === undefined) return;
-    if (this.#isOver || !this.#isAttached) return;
+    const { kind, member } = this.#state;
+    if (kind !== "attached") return;
     const isHeavy = !this.#isAlone && this.#options.mayResume && isLarge(this.#unsent);
     if (isHeavy && this.#mayResume) {
       this.#isAlone = true;
@@ -155,58 +170,76 @@ export class ClusterStream {
     this.#unsent = [];
     this.#identities = identities.length;
     const acknowledged = (this.#writes[0]?.request.sequence ?? this.#lastSequence + 1) - 1;
-    this.#stream?.send({ requests, acknowledged, visitor });
-    this.#checkWay();
+    member.stream?.send({ requests, acknowledged, visitor });
+    this.#checkWay(member);
   }
 
   /** Schedules the checks of the way to a remote member. */
-  #checkWay(): void {
-    if (this.#node?.isRoundabout === undefined) return;
-    if (this.#open.size > 0) this.#vigil?.expect();
+  #checkWay({ node, vigil }: Member): void {
+    if (node.isRoundabout === undefined) return;
+    if (this.#open.size > 0) vigil?.expect();
     // The best member may have been unfit when the session chose, as it is during an election.
     if (this.#writes.length > 0 && !this.#next.follow.isPending) this.#followLater(false);
   }
 
   /** Reports that the client has read everything that was sent to it. */
   drained(): void {
-    this.#stream?.drained?.();
+    this.#state.member?.stream?.drained?.();
   }
 
   /** Ends the session, not just the stream. `ended` is called afterwards. */
   goodbye(): void {
-    this.#endsByMs ??= this.#options.clock.nowMs() + (this.welcome?.timeoutMs ?? 0) / 3;
-    if (this.#node?.isRoundabout !== undefined) this.#vigil?.expect();
+    this.#ending ??= this.#endingOf(false);
     this.flush();
-    if (this.#isAttached) this.#stream?.send({ goodbye: true });
+    const { kind, member } = this.#state;
+    if (kind !== "attached") return;
+    if (member.node.isRoundabout !== undefined) member.vigil?.expect();
+    member.stream?.send({ goodbye: true });
   }
 
   /** Ends the session, and calls `done` on completion or timeout. No further events follow. */
   leave(done: () => void): void {
-    if (this.#isOver || this.welcome === undefined) {
+    if (this.#state.kind === "closed" || this.welcome === undefined) {
       this.close();
       return done();
     }
     const nothing = (): void => undefined;
     this.#open.clear();
     this.#events = { welcome: nothing, events: nothing, failed: done, ended: done };
-    this.#isLeaving = true;
-    this.#vigil?.expect();
+    this.#ending = this.#endingOf(true);
+    this.#state.member?.vigil?.expect();
     this.goodbye();
   }
 
   /** Closes the stream without calling `ended`. The session remains until it expires. */
   close(): void {
-    this.#isOver = true;
-    this.#stay?.();
+    if (this.#state.kind === "closed") return;
+    this.#state.member?.stay();
     for (const retry of Object.values(this.#next)) retry.cancel();
-    this.#vigil?.stop();
-    this.#stream?.close();
+    this.#become({ kind: "closed" });
+  }
+
+  /** Changes the state, and lets go of a member that the new state does not name. */
+  #become(next: State): void {
+    const { kind, member } = this.#state;
+    invariant(kind !== "closed", "a closed stream stays closed");
+    invariant(next.kind !== "attached" || next.member === member, "only a greeted member attaches");
+    this.#state = next;
+    if (member === undefined || member === next.member) return;
+    member.vigil?.stop();
+    member.stream?.close();
+    member.pass();
+  }
+
+  #endingOf(isClientGone: boolean): Ending {
+    const byMs = this.#options.clock.nowMs() + (this.welcome?.timeoutMs ?? 0) / 3;
+    return { byMs: this.#ending?.byMs ?? byMs, isClientGone };
   }
 
   /** Offers a hello to the members, round after round. The first round began at `sinceMs`. */
   #attach(hello: Encodable<IHello>, sinceMs: number): void {
-    if (this.#isOver) return;
-    this.#hasLeftMember = false;
+    if (this.#state.kind === "closed") return;
+    this.#unawaited = undefined;
     this.#options
       .way((node, signal) => this.#greet(node, hello, signal), this.#isAlone)
       .catch((error: unknown) => {
@@ -224,8 +257,7 @@ export class ClusterStream {
    */
   get #patienceMs(): number {
     const timeoutMs = this.welcome?.timeoutMs ?? this.#options.hello.timeoutMs ?? 0;
-    if (this.#hasLeftMember && this.#node?.isClusterReachable?.() === true)
-      return (2 * timeoutMs) / 3;
+    if (this.#unawaited?.isClusterReachable?.() === true) return (2 * timeoutMs) / 3;
     return this.welcome === undefined ? 0 : timeoutMs / 3;
   }
 
@@ -233,7 +265,7 @@ export class ClusterStream {
   get #mayResume(): boolean {
     const { mayResume, clock } = this.#options;
     if (mayResume === undefined || this.#isInParts || this.#older !== undefined) return false;
-    if (this.#endsByMs !== undefined) return clock.nowMs() < this.#endsByMs;
+    if (this.#ending !== undefined) return clock.nowMs() < this.#ending.byMs;
     const read = [...this.#open.values()].find(({ request }) => !request.sequence && !request.ping);
     const isOvertaken = read !== undefined && read.writesBefore < this.#lastSequence;
     return !isOvertaken && mayResume();
@@ -244,9 +276,10 @@ export class ClusterStream {
    * client keeps the session.
    */
   #resume(): void {
-    const { attachment } = this.welcome ?? {};
-    this.#isAttached = false;
-    this.#detach();
+    invariant(this.#state.kind === "attached", "only an attached stream changes its member");
+    invariant(this.welcome !== undefined, "an attached stream has been welcomed");
+    const { attachment } = this.welcome;
+    this.#become({ kind: "seeking" });
     this.#refused = [];
     this.#unsent = [...this.#open.values()].map(({ request }) => request);
     const hello = { ...this.#options.hello, create: false, takesOver: false, attachment };
@@ -257,50 +290,45 @@ export class ClusterStream {
   #greet(node: SessionNode, hello: Encodable<IHello>, signal?: AbortSignal): Promise<void> {
     const { visitor } = this.#options;
     return new Promise((stay, pass) => {
-      if (this.#isOver) return stay();
-      let isPassed = false;
-      const isCurrent = (): boolean => !isPassed && !this.#isOver;
-      const lose = (reason: IError | undefined): void => {
-        if (!isCurrent()) return;
-        if (isFinal(reason)) return this.#end(reason);
-        this.#refusal = reason;
-        // Sending the same reads again would keep the member overloaded, and the client waiting.
-        const mayResume = nameOf(reason) !== "OVERLOADED" && this.#mayResume;
-        if (this.#isAttached) return mayResume ? this.#resume() : this.#end(reason);
-        this.#detach();
-        pass(silent);
-      };
+      if (this.#state.kind === "closed" || this.#state.kind === "attached") return stay();
+      const member: Member = { node, stay, pass: () => pass(silent) };
+      this.#become({ kind: "greeting", member });
       const leave = (): void => {
-        if (isCurrent()) this.#hasLeftMember = true;
-        lose(silent.toWire());
+        if (this.#state.member === member) this.#unawaited = node;
+        this.#lose(member, silent.toWire());
       };
-      this.#detach = () => {
-        isPassed = true;
-        this.#vigil?.stop();
-        this.#stream?.close();
-      };
-      this.#stay = stay;
-      this.#lose = lose;
-      this.#node = node;
       signal?.addEventListener("abort", leave);
       const handler = {
         onFrame: (frame: IServerFrame) => {
-          if (isCurrent()) this.#take(frame);
+          if (this.#state.member === member) this.#take(member, frame);
         },
-        onPart: () => this.#vigil?.heard(),
-        onClose: (error: Error | undefined) => lose(reasonOf(error)),
+        onPart: () => member.vigil?.heard(),
+        onClose: (error: Error | undefined) => this.#lose(member, reasonOf(error)),
       };
-      this.#attend(node, leave);
-      this.#stream = node.session(handler, visitor);
+      member.vigil = this.#attend(node, leave);
+      member.vigil?.expect();
+      member.stream = node.session(handler, visitor);
       this.#identities = visitor.identities?.length ?? 0;
-      this.#stream.send({ hello });
+      member.stream.send({ hello });
     });
   }
 
-  #attend(node: SessionNode, onSilent: () => void): void {
+  /** Handles the end of the stream to a member. */
+  #lose(member: Member, reason: IError | undefined): void {
+    if (this.#state.member !== member) return;
+    if (isFinal(reason)) return this.#end(reason);
+    this.#refusal = reason;
+    if (this.#state.kind === "greeting") return this.#become({ kind: "seeking" });
+    // Sending the same reads again would keep the member overloaded, and the client waiting.
+    if (nameOf(reason) !== "OVERLOADED" && this.#mayResume) this.#resume();
+    else this.#end(reason);
+  }
+
+  #attend(node: SessionNode, onSilent: () => void): Vigil | undefined {
     const { responseTimeoutMs = Infinity, hello } = this.#options;
-    if (node.isRoundabout === undefined && responseTimeoutMs === Infinity) return;
-    const limitMs = () => (this.#isAttached && !this.#isLeaving ? Infinity : responseTimeoutMs);
+    if (node.isRoundabout === undefined && responseTimeoutMs === Infinity) return undefined;
+    const isAttached = (): boolean => this.#state.kind === "attached";
+    const limitMs = () => (isAttached() && !this.#ending?.isClientGone ? Infinity : responseTimeoutMs);
     let oldest: { readonly open: Open; readonly seenAtMs: number } | undefined;
     const waitedMs = (): number => {
       const [open] = this.#open.values();
@@ -308,11 +336,10 @@ export class ClusterStream {
       if (open !== oldest?.open) oldest = open && { open, seenAtMs: nowMs };
       return oldest === undefined ? -1 : nowMs - oldest.seenAtMs;
     };
-    const isCostly = (): boolean => this.#isAttached && !this.#mayResume;
+    const isCostly = (): boolean => isAttached() && !this.#mayResume;
     // A client pings after a third of its timeout, and disconnects after two.
     const answerWithinMs = () => (this.welcome?.timeoutMs || hello.timeoutMs || Infinity) / 3;
-    this.#vigil = node.attend?.({ limitMs, waitedMs, isCostly, answerWithinMs, onSilent });
-    this.#vigil?.expect();
+    return node.attend?.({ limitMs, waitedMs, isCostly, answerWithinMs, onSilent });
   }
 
   #submit(request: Encodable<IRequest>, settle: Settle): void {
@@ -329,13 +356,13 @@ export class ClusterStream {
     this.#unsent.push(open.request);
   }
 
-  #take(frame: IServerFrame): void {
+  #take(member: Member, frame: IServerFrame): void {
     try {
-      this.#onFrame(frame);
-      const isFar = this.#node?.isRoundabout !== undefined;
-      const owes = this.#open.size > 0 || this.#endsByMs !== undefined;
-      if (this.#isAttached && !this.#isLeaving) this.#vigil?.heard(isFar && owes);
-      if (this.#stream?.drained === undefined) this.#options.visitor.onForwarded?.();
+      this.#onFrame(member, frame);
+      const isFar = member.node.isRoundabout !== undefined;
+      const owes = this.#open.size > 0 || this.#ending !== undefined;
+      if (this.#state.kind === "attached" && !this.#ending?.isClientGone) member.vigil?.heard(isFar && owes);
+      if (member.stream?.drained === undefined) this.#options.visitor.onForwarded?.();
     } catch (error) {
       this.#fail(error);
     }
@@ -346,11 +373,11 @@ export class ClusterStream {
     this.#events.failed(error);
   }
 
-  #onFrame({ welcome, responses, events, farewell, endIndex, jumps, leader }: IServerFrame): void {
-    const stream = this.#stream;
+  #onFrame(member: Member, frame: IServerFrame): void {
+    const { welcome, responses, events, farewell, endIndex, jumps, leader } = frame;
     if (leader !== "") this.#onLeader(leader);
     if (jumps.length > 0) this.jumps = jumps;
-    if (welcome !== undefined) this.#onWelcome(welcome);
+    if (welcome !== undefined) this.#onWelcome(member, welcome);
     let next = 0;
     let between: IWatchEvents[] = [];
     for (const told of events) {
@@ -364,20 +391,20 @@ export class ClusterStream {
     }
     if (between.length > 0) this.#tell(between);
     for (; next < responses.length; next += 1) this.#answer(responses[next]);
-    if (farewell === undefined || this.#stream !== stream) return;
+    if (farewell === undefined) return;
     this.endIndex = endIndex;
-    this.#lose(farewell);
+    this.#lose(member, farewell);
   }
 
-  #onWelcome(welcome: IWelcome): void {
+  #onWelcome(member: Member, welcome: IWelcome): void {
     this.#next.attach.reset();
-    this.#stay?.();
+    member.stay();
     const isResumed = this.welcome !== undefined;
-    this.#isAttached = true;
+    this.#become({ kind: "attached", member });
     this.welcome = welcome;
     this.#leader = welcome.leader;
     this.jumps = welcome.jumps;
-    if (isResumed) return this.#endsByMs === undefined ? this.flush() : this.goodbye();
+    if (isResumed) return this.#ending === undefined ? this.flush() : this.goodbye();
     this.#lastSequence = welcome.appliedSequence + sequenceGap;
     if (!welcome.hasWholeReads) {
       this.#older = new OlderNode((request, settle) => {
@@ -400,9 +427,10 @@ export class ClusterStream {
     // Only a move lengthens the delay, and a look that finds no reason for one does not.
     this.#next.follow.attempts = this.#moves;
     this.#next.follow.later(() => {
-      if (!this.#isAttached || !this.#mayResume) return;
+      const { kind, member } = this.#state;
+      if (kind !== "attached" || !this.#mayResume) return;
       const isLeftBehind = isNewLeader && this.#leader !== this.welcome?.node;
-      if (!isLeftBehind && this.#node?.isRoundabout?.(this.#leader) !== true) return;
+      if (!isLeftBehind && member.node.isRoundabout?.(this.#leader) !== true) return;
       this.#moves += 1;
       this.#resume();
     });
@@ -410,11 +438,11 @@ export class ClusterStream {
 
   #tell(events: readonly IWatchEvents[]): void {
     this.#older?.note(events);
-    if (!this.#isOver) this.#events.events(events);
+    if (this.#state.kind !== "closed") this.#events.events(events);
   }
 
   #answer(response: IResponse | undefined): void {
-    if (response === undefined || this.#isOver || !this.#isAttached) return;
+    if (response === undefined || this.#state.kind !== "attached") return;
     const open = this.#open.get(response.id);
     if (open === undefined) return;
     const { error, children, reads } = response;
@@ -451,7 +479,7 @@ export class ClusterStream {
   }
 
   #end(reason: IError | undefined): void {
-    if (this.#isOver) return;
+    if (this.#state.kind === "closed") return;
     this.close();
     this.#events.ended(reason);
   }
