@@ -1,4 +1,4 @@
-export { groupNames } from "./plan/region-loss.ts";
+export { groupNames } from "./plan/platform-model.ts";
 export { bestPlacement, costOf, type Placement, strictWriteMs } from "./plan/strict-writes.ts";
 export {
   type LocalReadCosts,

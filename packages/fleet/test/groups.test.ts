@@ -9,9 +9,11 @@ import { fleetTemplate } from "../src/deployment/template.ts";
 import { namesOf, withNames } from "../src/gameday/names.ts";
 import { isLed } from "../src/gameday/platform-stage.ts";
 import { parseScenario } from "../src/gameday/scenario.ts";
-import { loseRegion, type PlacedPlatform } from "../src/plan/region-loss.ts";
+import type { PlacedPlatform } from "../src/plan/platform-model.ts";
+import { loseRegion } from "../src/plan/region-loss.ts";
 import { writeLatency } from "../src/plan/write-latency.ts";
 import { scenarioText } from "../src/scenarios.ts";
+import { printedZones } from "./printed-zones.ts";
 
 const plain = fleetTemplate("shop", ["us-east", "us-west", "eu-west"]);
 const text = `${plain}
@@ -91,19 +93,19 @@ test("an upgrade takes one group at a time, and its leader last", () => {
 test("the loss of a region is judged by each zone's own group", () => {
   expect(loseRegion(platform, "eu-central")).toMatchObject({
     leader: "us-east",
-    leaders: { europe: "us-west", jobs: "us-west" },
-    zones: [{ downtimeMs: 2_800, loss: "none" }, { downtimeMs: 0 }],
+    leaders: new Map([["europe", "us-west"], ["jobs", "us-west"]]),
     critical: ["us-east", "us-west"],
   });
+  expect(printedZones(platform, "eu-central")).toMatchObject([{ downtimeMs: 2_800, loss: "none" }, { downtimeMs: 0 }]);
   const held = { ...platform, groups: { europe: { heldBy: "primary" } } };
-  expect(loseRegion(held, "eu-central").zones[0]?.remedy).toMatch(/release --cluster europe$/);
+  expect(printedZones(held, "eu-central")[0]?.remedy).toMatch(/release --cluster europe$/);
 });
 
 test("a group with one site loses all that no region mirrors", () => {
-  const lost = { downtimeMs: Infinity, loss: "all" };
-  expect(loseRegion(platform, "us-west").zones).toMatchObject([{ downtimeMs: 0 }, lost]);
+  const lost = { downtimeMs: null, loss: "all" };
+  expect(printedZones(platform, "us-west")).toMatchObject([{ downtimeMs: 0 }, lost]);
   const zones = platform.zones.map((zone) => ({ ...zone, replicate: ["eu-west"] }));
-  expect(loseRegion({ ...platform, zones }, "us-west").zones[1]?.lossMs).toBe(20);
+  expect(printedZones({ ...platform, zones }, "us-west")[1]?.lossMs).toBe(20);
 });
 
 test("each group has its own latency, and a proposal near its writers", () => {

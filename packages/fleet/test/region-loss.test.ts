@@ -1,8 +1,10 @@
 import { expect, test } from "vitest";
 
 import { brokenGoals } from "../src/plan/goals.ts";
-import { loseRegion, type PlacedPlatform, type PlacedZone } from "../src/plan/region-loss.ts";
+import type { PlacedPlatform, PlacedZone } from "../src/plan/platform-model.ts";
+import { loseRegion } from "../src/plan/region-loss.ts";
 import { writeLatency } from "../src/plan/write-latency.ts";
+import { printedZones } from "./printed-zones.ts";
 
 const regions = ["a", "b", "c"];
 const regional = regions.map((region) => ({ node: region, region, role: "regional-voter" }));
@@ -32,7 +34,7 @@ const platform: PlacedPlatform = {
 };
 
 function outcome(changed: Partial<PlacedPlatform>, region: string): Record<string, unknown> {
-  const { zones: told } = loseRegion({ ...platform, ...changed }, region);
+  const told = printedZones({ ...platform, ...changed }, region);
   return Object.fromEntries(
     told.map(({ prefix, downtimeMs, lossMs }) => [prefix, [downtimeMs, lossMs]]),
   );
@@ -41,9 +43,9 @@ function outcome(changed: Partial<PlacedPlatform>, region: string): Record<strin
 test("a lost region takes its own writes with it, as far as no other region has them", () => {
   expect(outcome({}, "a")).toEqual({
     "/": [2_800, 0],
-    "/regions/a": [Infinity, 20],
-    "/orders": [Infinity, 0],
-    "/private": [Infinity, Infinity],
+    "/regions/a": [null, 20],
+    "/orders": [null, 0],
+    "/private": [null, null],
     "/shared": [0, 20],
   });
   expect(outcome({}, "c")).toMatchObject({ "/": [0, 0], "/orders": [0, 0], "/shared": [0, 20] });
@@ -64,23 +66,24 @@ test("the secondary leads without the primary, and the witnesses never do", () =
 test("a second loss stops strict writes, and takes the last ones with it", () => {
   const isDown = (region: string) => region === "b";
   const nodes = platform.nodes.map((node) => ({ ...node, isDown: isDown(node.region) }));
-  const { leader, zones: told, critical } = loseRegion({ ...platform, nodes }, "a");
+  const { leader, critical } = loseRegion({ ...platform, nodes }, "a");
+const told = printedZones({ ...platform, nodes }, "a");
   expect([leader, critical]).toEqual([undefined, []]);
-  expect(told[0]).toMatchObject({ downtimeMs: Infinity, loss: "last", lossMs: 50, remedy: "" });
-  const without = loseRegion({ ...platform, nodes }, "c").zones[0];
+  expect(told[0]).toMatchObject({ downtimeMs: null, loss: "last", lossMs: 50, remedy: "" });
+  const without = printedZones({ ...platform, nodes }, "c")[0];
   expect(without?.remedy).toBe("meridian global force-promote --accept-loss --region a");
 });
 
 test("a held leadership does not move, and nothing is lost", () => {
-  const held = loseRegion({ ...platform, heldBy: "primary" }, "a");
+  const held = printedZones({ ...platform, heldBy: "primary" }, "a");
   const remedy = "meridian global release";
-  expect(held.zones[0]).toMatchObject({ downtimeMs: Infinity, loss: "none", remedy });
+  expect(held[0]).toMatchObject({ downtimeMs: null, loss: "none", remedy });
 });
 
 test("with primary and secondary in one region, its loss stops strict writes", () => {
   const nodes = [voter("a", "primary"), voter("a", "secondary"), voter("c", "witness")];
-  const { zones: told } = loseRegion({ ...platform, nodes: [...nodes, ...regional] }, "a");
-  expect(told[0]).toMatchObject({ downtimeMs: Infinity, loss: "last", lossMs: 20 });
+  const told = printedZones({ ...platform, nodes: [...nodes, ...regional] }, "a");
+  expect(told[0]).toMatchObject({ downtimeMs: null, loss: "last", lossMs: 20 });
 });
 
 test("goals are broken by what is longer, and by what is not known", () => {
@@ -106,7 +109,7 @@ function without(...names: readonly string[]): PlacedPlatform {
 }
 
 function repairs(of: PlacedPlatform, region: string): Record<string, string> {
-  const stopped = loseRegion(of, region).zones.filter(({ downtimeMs }) => downtimeMs === Infinity);
+  const stopped = printedZones(of, region).filter(({ downtimeMs }) => downtimeMs === null);
   return Object.fromEntries(
     stopped.map(({ prefix, remedy, advice }) => [prefix, remedy || advice]),
   );
@@ -129,7 +132,7 @@ test("the loss of another region comes on top of the one that is down", () => {
     "/regions/c": "meridian zone move /regions/c --lost --yes",
   });
   // Region c may be the one that acknowledged the last orders.
-  expect(outcome(without("a"), "c")).toMatchObject({ "/orders": [Infinity, 20] });
+  expect(outcome(without("a"), "c")).toMatchObject({ "/orders": [null, 20] });
   expect(loseRegion(without("a"), "c").nodes).toEqual({ all: 6, before: 4, after: 2 });
 });
 
@@ -140,9 +143,9 @@ test("a home with a minority of its voters does not serve", () => {
 });
 
 test("a zone stops when too few regions are left to acknowledge its writes", () => {
-  const asking = (acks: number) => [zone("/orders", "regional", { home: "a", acks })];
+  const asking = (acks: PlacedZone["acks"]) => [zone("/orders", "regional", { home: "a", acks })];
   expect(repairs({ ...platform, zones: asking(1) }, "c")).toEqual({});
-  for (const acks of [2, Infinity]) {
+  for (const acks of [2, "all"] as const) {
     expect(repairs({ ...platform, zones: asking(acks) }, "c")["/orders"]).toMatch(
       /lower its --acks/,
     );
@@ -150,13 +153,13 @@ test("a zone stops when too few regions are left to acknowledge its writes", () 
 });
 
 test("a takeover that leaves too few regions for a zone's acks is not the whole repair", () => {
-  const adviceFor = (acks: number) => {
+  const adviceFor = (acks: PlacedZone["acks"]) => {
     const asking = [zone("/orders", "regional", { home: "a", acks })];
-    return loseRegion({ ...platform, zones: asking }, "a").zones[0]?.advice;
+    return printedZones({ ...platform, zones: asking }, "a")[0]?.advice;
   };
   expect(adviceFor(1)).toBe("");
-  for (const acks of [2, Infinity]) expect(adviceFor(acks)).toMatch(/after the move, .* --acks/);
-  const orders = loseRegion(without("c"), "a").zones.find(({ prefix }) => prefix === "/orders");
+  for (const acks of [2, "all"] as const) expect(adviceFor(acks)).toMatch(/after the move, .* --acks/);
+  const orders = printedZones(without("c"), "a").find(({ prefix }) => prefix === "/orders");
   expect(orders?.advice).toContain("the move is refused without c");
 });
 
@@ -205,15 +208,15 @@ test("strict writes cost what the present leader and the voters in service make 
 });
 
 test.each([
-  ["jobs", "c", Infinity],
-  ["c", "c", Infinity],
+  ["jobs", "c", null],
+  ["c", "c", null],
   ["global", "a", 2_800],
   ["jobs", "a", 0],
   ["c", "a", 0],
-])("an etcd store that stayed in %s stops without %s for %d ms", (cluster, lost, downtimeMs) => {
+])("an etcd store that stayed in %s stops without %s for %s ms", (cluster, lost, downtimeMs) => {
   const nodes = [...platform.nodes, { ...voter("c", "primary"), memberOf: "jobs" }];
   const moved = zone("/etcd", "regional", { home: "b", stores: { "/etcd": cluster } });
-  const [told] = loseRegion({ ...platform, nodes, zones: [moved] }, lost).zones;
+  const [told] = printedZones({ ...platform, nodes, zones: [moved] }, lost);
   expect(told?.downtimeMs).toBe(downtimeMs);
-  expect(told?.advice.includes(`/etcd stays in ${cluster}`)).toBe(downtimeMs > 0);
+  expect(told?.advice.includes(`/etcd stays in ${cluster}`)).toBe(downtimeMs !== 0);
 });

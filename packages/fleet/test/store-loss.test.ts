@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 
 import { brokenGoals, loseRegion, platformOfFile } from "../src/loss.ts";
-import type { PlacedPlatform } from "../src/plan/region-loss.ts";
+import type { PlacedPlatform } from "../src/plan/platform-model.ts";
+import { printedZones } from "./printed-zones.ts";
 
 const [a, b, c] = ["eu-west", "us-east", "us-west"];
 const text = `
@@ -51,33 +52,33 @@ test.each([
   ["/stores/plain", a, 2_800, "none", /^$/],
   ["/stores/plain", c, 0, "none", /^$/],
   ["/stores/wide", b, 2_800, "none", /^$/],
-  ["/stores/narrow", b, Infinity, "all", /restore a backup/],
-  ["/stores/near", a, Infinity, "last", /zone move \/stores\/near --lost/],
-  ["/safe/store", a, Infinity, "none", /--lost.*lower its --acks/],
-  ["/safe/store", c, Infinity, "none", /lower its --acks/],
-  ["/stores/lonely", c, Infinity, "none", /no door left/],
+  ["/stores/narrow", b, null, "all", /restore a backup/],
+  ["/stores/near", a, null, "last", /zone move \/stores\/near --lost/],
+  ["/safe/store", a, null, "none", /--lost.*lower its --acks/],
+  ["/safe/store", c, null, "none", /lower its --acks/],
+  ["/stores/lonely", c, null, "none", /no door left/],
   ["/stores/lonely", b, 0, "none", /^$/],
 ])(
   "the plan of a fleet file has the store %s without %s",
   (root, lost, downtimeMs, loss, repair) => {
-    const [told] = loseRegion(platformOf(), lost, [root]).zones;
+    const [told] = printedZones(platformOf(), lost, [root]);
     expect(told).toMatchObject({ downtimeMs, loss });
     expect(`${told?.remedy}${told?.advice}`).toMatch(repair);
   },
 );
 
 test("a zone with local strict reads waits for a lost reader, and for no other region", () => {
-  const without = (region: string) => loseRegion(platformOf(), region, ["/flags"]);
-  expect(without(c).zones[0]?.advice).toContain(`--replicate leaves out ${c}`);
-  expect(brokenGoals(without(c), { maxDowntime: 2_000 })).toHaveLength(1);
-  expect(without(a).zones[0]).toMatchObject({ downtimeMs: 2_800, advice: "" });
+  const without = (region: string) => [platformOf(), region, ["/flags"]] as const;
+  expect(printedZones(...without(c))[0]?.advice).toContain(`--replicate leaves out ${c}`);
+  expect(brokenGoals(loseRegion(...without(c)), { maxDowntime: 2_000 })).toHaveLength(1);
+  expect(printedZones(...without(a))[0]).toMatchObject({ downtimeMs: 2_800, advice: "" });
 });
 
 test("a store stops with a second site of its group, or with the site that holds it", () => {
   const platform = platformOf();
   const remedies = (changed: Partial<PlacedPlatform>) => {
     const roots = ["/stores/plain", "/stores/wide"];
-    return loseRegion({ ...platform, ...changed }, b, roots).zones.map(({ remedy }) => remedy);
+    return printedZones({ ...platform, ...changed }, b, roots).map(({ remedy }) => remedy);
   };
   const nodes = platform.nodes.map((node) => ({ ...node, isDown: node.region === a }));
   const promote = `meridian global force-promote --accept-loss --region ${c}`;
@@ -91,7 +92,7 @@ test("the last full voter keeps all but the last writes, also without any mirror
   const nodes = platform.nodes
     .filter(({ role }) => role !== "regional-voter")
     .map((node) => ({ ...node, isDown: node.region === a }));
-  const { zones } = loseRegion({ ...platform, nodes }, c);
+  const zones = printedZones({ ...platform, nodes }, c);
   expect(zones.find(({ prefix }) => prefix === "/")?.loss).toBe("last");
 });
 
@@ -100,7 +101,7 @@ test.each([
   ["tickMs: 100", 7_400],
   ["tickMs: 20, heartbeatMs: 60, electionMs: 400", 2_240],
 ])("the pause follows the timeouts of the file: %s", (timeouts, downtimeMs) => {
-  const { zones } = loseRegion(platformOf(`timeouts: { ${timeouts} }`), a);
+  const zones = printedZones(platformOf(`timeouts: { ${timeouts} }`), a);
   expect(zones[0]).toMatchObject({ prefix: "/", downtimeMs });
 });
 

@@ -1,7 +1,7 @@
 /** Compares what the tools foretell and report with what the clients of stores get. */
 import type { Coverage, FleetHealth } from "@meridian/admin";
 import { connect } from "@meridian/client";
-import type { RegionLoss } from "@meridian/fleet/loss";
+import type { ZoneLossJson } from "@meridian/fleet/loss";
 import type { IStoresResponse } from "@meridian/wire";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
@@ -92,7 +92,7 @@ async function foretold(lost: string): Promise<RegionLoss> {
   });
   for (const { region, stops = [] } of ready) expect(stops).toEqual(region === "b" ? [] : [region]);
   return await until("a plan that assumes nothing about nodes and doors", 20_000, async () => {
-    type Plan = { losses: RegionLoss[] } & Record<"problems" | "unknown" | "assumptions", string[]>;
+    type Plan = { losses: { zones: ZoneLossJson[] }[] } & Record<"problems" | "unknown" | "assumptions", string[]>;
     const { losses, problems, unknown, assumptions } = await json<Plan>("plan", "lose", lost);
     expect([
       ...problems,

@@ -1,15 +1,4 @@
-import {
-  brokenGoals,
-  type FoundPlatform,
-  type Goals,
-  loseRegion,
-  lossText,
-  pauseText,
-  platformOfFile,
-  type RegionLoss,
-  runningPlatform,
-  zonesOf,
-} from "@meridian/fleet/loss";
+import { brokenGoals, type FoundPlatform, type Goals, loseRegion, lossText, pauseText, platformOfFile, type RegionLoss, repairText, runningPlatform, zoneLossJson, zonesOf } from "@meridian/fleet/loss";
 import { counted } from "@meridian/input";
 
 import type { Output } from "../command/options.ts";
@@ -75,9 +64,12 @@ function checkNames(kind: string, names: readonly string[], known: readonly stri
   throw usageError(`unknown ${kind} ${unknown}; expected one of ${known.join(", ")}`);
 }
 
-/** Converts a region loss for JSON output, where Infinity is serialized as null. */
-function jsonOf({ leader, ...loss }: ToldLoss): object {
-  return { ...loss, leader: leader ?? null };
+/** Converts a region loss for JSON output, which has `leaders` only if there are groups. */
+function jsonOf({ region, leader, leaders, zones, nodes, critical, clients }: ToldLoss): object {
+  const named = [...leaders].map(([group, at]) => [group, at ?? null] as const);
+  const groups = named.length > 0 && { leaders: Object.fromEntries(named) };
+  const told = zones.map(zoneLossJson);
+  return { region, zones: told, nodes, critical, ...groups, clients, leader: leader ?? null };
 }
 
 type Row = RegionLoss["zones"][number] & { readonly region: string };
@@ -88,7 +80,7 @@ const columns: readonly Column<Row>[] = [
   { head: "CONSISTENCY", cell: ({ consistency }) => consistency, expendable: 1 },
   { head: "DOWNTIME", cell: pauseText },
   { head: "LOST", cell: lossText },
-  { head: "REPAIR", cell: ({ remedy }) => remedy, expendable: 2 },
+  { head: "REPAIR", cell: (zone) => repairText(zone).remedy, expendable: 2 },
 ];
 
 /** Renders the plan for a terminal of `width` columns. Repairs that do not fit follow the table. */
@@ -102,7 +94,9 @@ export function textOf(
   const hasRepairs = /^.* REPAIR\n/.test(table);
   // A zone can move only once the global tier accepts writes, so its repair comes first.
   const ordered = rows.toSorted((a, b) => Number(a.home !== "") - Number(b.home !== ""));
-  const repairs = ordered.flatMap(({ region, prefix, remedy, advice }) => {
+  const repairs = ordered.flatMap((zone) => {
+    const { region, prefix } = zone;
+    const { remedy, advice } = repairText(zone);
     const without = losses.length > 1 ? `without ${region}, ` : "";
     const told = advice === "" ? [] : [wrapped(`- ${without}${prefix}: ${advice}`, width, "  ")];
     // A command stays on one line, so that it can be copied.
@@ -124,14 +118,14 @@ export function textOf(
 }
 
 function sentenceOf(loss: ToldLoss, hasGlobal: boolean): string {
-  const { region, leader, leaders = {}, nodes, clients, critical } = loss;
+  const { region, leader, leaders, nodes, clients, critical } = loss;
   const leads = hasGlobal ? `${leader ?? "no region"} leads and ` : "";
   const left = `${nodes.after} of ${counted(nodes.all, "node")} remain`;
   const moved = clients ? ` to serve ${counted(clients, "additional SDK client")}` : "";
   const next = critical.join(" or ");
   const then = next === "" ? "" : `; losing ${next} as well would stop strict writes`;
-  const groups = Object.entries(leaders).map(([name, at]) => {
-    return ` Group ${name} ${at === null ? "has no leader" : `is led from ${at}`}.`;
+  const groups = [...leaders].map(([name, at]) => {
+    return ` Group ${name} ${at === undefined ? "has no leader" : `is led from ${at}`}.`;
   });
   return `Without ${region}, ${leads}${left}${moved}${then}.${groups.join("")}`;
 }

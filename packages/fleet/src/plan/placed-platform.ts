@@ -15,7 +15,7 @@ import { nodeConfig, readFleet } from "../deployment/fleet.ts";
 import { roundTripMs } from "../wan/round-trip-times.ts";
 import { roundTripTimesOf } from "../wan/table.ts";
 import { runningDoors, withDeclaredStores } from "./placed-stores.ts";
-import { groupNames, type PlacedPlatform } from "./region-loss.ts";
+import { groupNames, type PlacedPlatform } from "./platform-model.ts";
 
 /** A platform model and the assumptions behind it. */
 export interface FoundPlatform {
@@ -37,8 +37,8 @@ export function platformOfFile(file: string, wan: string): FoundPlatform {
   const { nodes, document } = fleet;
   const regions = [...new Set(nodes.map(({ region }) => region))];
   const times = roundTripTimesOf(wan, regions);
-  const member = nodes.find(({ role }) => role.endsWith("voter"));
-  const config = member === undefined ? undefined : nodeConfig(fleet, member.name);
+  const configured = nodes.map((node) => ({ node, config: nodeConfig(fleet, node.name) }));
+  const config = configured.find(({ node }) => node.role.endsWith("voter"))?.config;
   const founding = document.global === undefined ? zonesOwnedBy(regions[0] ?? "") : defaultZones;
   const zones = config?.zones ?? founding;
   // A mirror follows the nearest voter.
@@ -47,9 +47,8 @@ export function platformOfFile(file: string, wan: string): FoundPlatform {
     return voters.length > 0 ? voters.map(({ region }) => region) : [cluster];
   };
   const platform: PlacedPlatform = {
-    nodes: nodes.map((node) => {
-      const timeouts = failoverTimeouts(timingOf(nodeConfig(fleet, node.name)));
-      return { ...node, node: node.name, timeouts };
+    nodes: configured.map(({ node, config }) => {
+      return { ...node, node: node.name, timeouts: failoverTimeouts(timingOf(config)) };
     }),
     zones: zones.map(({ acks = "async", ...zone }) => ({ ...zone, acks: acksOf(acks) })),
     copyAgeMs(cluster, region) {
@@ -59,7 +58,7 @@ export function platformOfFile(file: string, wan: string): FoundPlatform {
     },
   };
   return {
-    platform: withDeclaredStores(platform, fleet),
+    platform: withDeclaredStores(platform, fleet, configured.map((it) => it.config)),
     assumptions: [`mirrors lag by one round trip: ${times.source}`],
     problems: [],
     unknown: [],
@@ -159,8 +158,8 @@ function placedZone({ residency, acks, ...zone }: IZone): PlacedPlatform["zones"
   return { ...zone, residency: residency.length === 0 ? undefined : residency, acks: acksOf(acks) };
 }
 
-function acksOf(acks: string | number): number {
-  return acks === "all" ? Infinity : Number(acks) || 0;
+function acksOf(acks: string | number): number | "all" {
+  return acks === "all" ? acks : Number(acks) || 0;
 }
 
 /** Asks for the voter group that holds leadership. A hold matters most when there is no leader. */

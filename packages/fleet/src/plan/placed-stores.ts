@@ -1,18 +1,17 @@
 import { type FleetStatus, storeRecords } from "@meridian/admin";
 import { zoneOf } from "@meridian/client/rules";
-import { allowsPort, storeWishes } from "@meridian/server/config";
+import { allowsPort, type NodeConfig, storeWishes } from "@meridian/server/config";
 import { MeridianError } from "@meridian/wire";
 
 import type { FleetAccess } from "../access.ts";
 import { clientIn } from "../checks.ts";
-import { type Fleet, nodeConfig } from "../deployment/fleet.ts";
-import { type PlacedPlatform, type PlacedZone, zonesOf } from "./region-loss.ts";
+import type { Fleet } from "../deployment/fleet.ts";
+import { type PlacedPlatform, type PlacedZone, zonesOf } from "./platform-model.ts";
 
 const deadlineMs = 2_000;
 
 /** Adds the zones and the doors of the stores that a fleet file declares. */
-export function withDeclaredStores(platform: PlacedPlatform, fleet: Fleet): PlacedPlatform {
-  const configs = fleet.nodes.map(({ name }) => nodeConfig(fleet, name));
+export function withDeclaredStores(platform: PlacedPlatform, fleet: Fleet, configs: readonly NodeConfig[]): PlacedPlatform {
   const wishes = configs.flatMap(({ stores }) => storeWishes(stores));
   const declared = new Map(wishes.map((wish) => [wish.name, wish]));
   const named = zonesOf(platform).map(({ zone }) => zone);

@@ -3,7 +3,7 @@ import { InputError } from "@meridian/input";
 
 import { roundTripMs, type RoundTripTimes } from "../wan/round-trip-times.ts";
 import { roundTripTimesOf } from "../wan/table.ts";
-import { groupIn, groupNames, type PlacedGroup, type PlacedPlatform } from "./region-loss.ts";
+import { groupIn, groupNames, type PlacedGroup, type PlacedPlatform } from "./platform-model.ts";
 import {
   bestPlacement,
   costOf,
