@@ -40,3 +40,8 @@ test("a region without a cluster cannot read", () => {
   expect(() => localReadCosts(nodes, "real", now, ["us-east"])).toThrow("no regional cluster");
   expect(localReadCosts(nodes.slice(0, 3), "real", now)).toBeUndefined();
 });
+
+test("a voter of another group at the witness's site saves no round trip", () => {
+  const other = { region: "us-west", role: "global-voter", group: "primary", memberOf: "jobs" };
+  expect(localReadCosts([...nodes, other], "real", now, ["us-west"])).toEqual(localReadCosts(nodes, "real", now, ["us-west"]));
+});

@@ -52,11 +52,12 @@ export async function latency(
   const nodes = file === undefined ? nodesOf(topology) : readFleet(file).nodes;
   const { platform, problems, unknown } = file === undefined ? await stateOf(topology) : planned;
   const callers = listed(from);
-  const found = writeLatency(nodes, wan, callers, platform, group === "global" ? undefined : group);
+  const named = group === "global" ? undefined : group;
+  const found = writeLatency(nodes, wan, callers, platform, named);
   const others = (group === undefined ? groupNames(nodes) : []).map((name) => {
     return [name, writeLatency(nodes, wan, undefined, platform, name)] as const;
   });
-  const localReads = localReadCosts(nodes, wan, found.now, listed(readers));
+  const localReads = localReadCosts(nodes, wan, found.now, listed(readers), named);
   if (output === "json") {
     const groups = Object.fromEntries(others.map(([name, each]) => [name, jsonOf(each)]));
     const costs = { source: found.source, ...jsonOf(found), ...(others.length > 0 && { groups }) };

@@ -57,8 +57,7 @@ export function writeLatency(
   if (unknown !== undefined) {
     throw new InputError(`there is no region ${unknown}; the regions are ${regions.join(", ")}`);
   }
-  const voters = nodes.filter((it) => it.memberOf === group && voterRoles.includes(it.role));
-  const direct = regions.filter((region) => isDirect(voters, placement.primary, region));
+  const direct = directRegions(nodes, group, placement.primary);
   const now = costOf(times, placement, callers, direct);
   const best = bestPlacement(times, regions, callers, Math.max(1, direct.length));
   return {
@@ -82,6 +81,7 @@ export function localReadCosts(
   wan: string,
   { writeMs, ...placement }: PlacementCost,
   readers?: readonly string[],
+  group?: string,
 ): LocalReadCosts | undefined {
   const able = nodes.filter(({ role }) => role === "regional-voter").map(({ region }) => region);
   const reading = readers ?? able;
@@ -91,9 +91,8 @@ export function localReadCosts(
   if (reading.length === 0) return undefined;
   const times = roundTripTimesOf(wan, [...new Set(nodes.map(({ region }) => region))]);
   const tripMs = (from: string, to: string): number => roundTripMs(times, from, to) ?? 0;
-  const { primary, secondary, witnesses } = placement;
-  const full = nodes.filter(({ role }) => role === "global-voter").map(({ region }) => region);
-  const direct = [secondary, ...witnesses.filter((region) => full.includes(region))];
+  const { primary } = placement;
+  const direct = directRegions(nodes, group, primary);
   /** The site whose voter a region calls and follows. */
   const siteOf = (region: string): string => (direct.includes(region) ? region : primary);
   // The write travels by the leader to a reader, and the reader's mark back to the caller.
@@ -132,6 +131,13 @@ function present(
       return [it, Math.round(10 * ms) / 10];
     }),
   );
+}
+
+/** The regions for which `isDirect` holds in a group, or else in the global tier. */
+function directRegions(nodes: readonly PlannedNode[], group: string | undefined, leader: string): readonly string[] {
+  const voters = nodes.filter((it) => it.memberOf === group && voterRoles.includes(it.role));
+  const regions = [...new Set(voters.map(({ region }) => region))];
+  return regions.filter((region) => isDirect(voters, leader, region));
 }
 
 /** Whether the full voters of a region commit with those of the leader's, in one round trip. */
