@@ -288,8 +288,7 @@ export class Raft {
 
   /** `Status.safeIndex`, without the cost of a whole status. */
   get safeIndex(): number {
-    const core = this.#core;
-    return core.role.kind === "leader" ? safeIndex(core, core.role) : 0;
+    return safeIndex(this.#core);
   }
 
   /** Highest index in the log, durable or not. */

@@ -71,7 +71,7 @@ export function statusOf(core: Core): Status {
     configuration: core.configuration,
     transferTo: role.kind === "leader" ? role.transfer?.to : undefined,
     progress: progressOf(core),
-    safeIndex: role.kind === "leader" ? safeIndex(core, role) : 0,
+    safeIndex: safeIndex(core),
   };
 }
 

@@ -118,9 +118,11 @@ export function flush(core: Core): void {
 
 /**
  * Highest index that is durable on a majority of every non-witness group. Witnesses may discard the
- * log up to this index.
+ * log up to this index. Only a leader knows it; other members get 0.
  */
-export function safeIndex(core: Core, leader: Leader): number {
+export function safeIndex(core: Core): number {
+  const { role: leader } = core;
+  if (leader.kind !== "leader") return 0;
   const { groups, outgoingGroups, witnesses } = core.configuration;
   let safe = core.log.commitIndex;
   for (const group of [...groups, ...outgoingGroups]) {
