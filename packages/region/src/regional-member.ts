@@ -117,6 +117,7 @@ export class RegionalMember {
   #tier(): MemberTier {
     const hasBackends = rootPlans(this.#options.backends ?? []).length > 0;
     return {
+      hasBackends,
       ...(hasBackends && { barrier: (...read) => this.#backends.reads?.barrier(...read) }),
       backendIn: (path) => this.#backends.backendIn(path),
       backendStatus: () => this.#backends.status,

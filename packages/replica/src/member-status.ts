@@ -125,8 +125,7 @@ export function memberReport(member: ReportingMember, isLed: boolean): Report {
     leaderlessMs: isLed || proofAgeMs === undefined ? 0 : Math.ceil(silenceMs),
     isolatedMs: mirrors ? Math.min(Math.ceil(member.ageMs(globalCluster)), ageMaxMs) : 0,
     heardRegions: heard.filter((origin) => !tree.isGroup(origin)),
-    // A backend may keep a write that the log lacks.
-    ticket: tier.barrier === undefined ? replica.ticket : undefined,
+    ticket: tier.hasBackends === true ? undefined : replica.ticket,
     lagging: isLed && !replica.isLeader && (lagMs > laggingMs || !member.serving),
     quorumMs: quorumMs < Infinity ? Math.max(1, Math.round(quorumMs)) : 0,
   };

@@ -5,6 +5,8 @@ import type { Encodable, IBackendStatus } from "@meridian/wire";
 export interface MemberTier extends Partial<
   Pick<ServingNode, "barrier" | "backendIn" | "isCutOff">
 > {
+  /** Whether a backend may order writes, and so keep one that the log lacks. */
+  readonly hasBackends?: boolean;
   /** Makes a write wait for other regions, if its zone requires it. */
   readonly awaiting?: (write: OfferedWrite) => OfferedWrite;
   /** See `ServingNode.isReturning`. */
