@@ -1,8 +1,7 @@
 /** At every way in, a large answer waits for memory, and returns it once it has been read. */
 import { once } from "node:events";
 import http2 from "node:http2";
-import { crash } from "@meridian/serving";
-import { type AdmissionControl, frameOf, openChannel, serve } from "@meridian/transport";
+import { type AdmissionControl, crash, frameOf, openChannel, serve } from "@meridian/transport";
 import {
   CoordinationService,
   type Encodable,

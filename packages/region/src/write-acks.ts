@@ -1,12 +1,11 @@
 import {
   type Clock,
   decodeCommand,
-  invariant,
   type OfferedWrite,
   type Place,
   type WriteOutcome,
 } from "@meridian/serving";
-import type { TakenPosition } from "@meridian/transport";
+import { invariant, type TakenPosition } from "@meridian/transport";
 import { type Applied, type Tree, writtenPaths } from "@meridian/tree";
 import { AckDemand } from "./ack-demand.ts";
 

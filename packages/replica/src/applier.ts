@@ -1,6 +1,7 @@
 import type { Entry, Raft } from "@meridian/consensus";
 import { type Command, type Operation, type Tree, zonesPath } from "@meridian/tree";
-import { decodeCommand, invariant } from "@meridian/serving";
+import { decodeCommand } from "@meridian/serving";
+import { invariant } from "@meridian/transport";
 import type { ExpiryProposer } from "./session-expiry/expiry-proposer.ts";
 import type { LeaderContact } from "./leader-contact/leader-contact.ts";
 import { checkReadable } from "./membership/abilities-note.ts";

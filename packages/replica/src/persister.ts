@@ -1,6 +1,6 @@
 import type { Message, Persist, PersistMark } from "@meridian/consensus";
-import { invariant } from "@meridian/serving";
 import { type Storage, StorageError, type Write } from "@meridian/storage";
+import { invariant } from "@meridian/transport";
 import type { DiskPace } from "./health/disk-pace.ts";
 
 /**

@@ -1,5 +1,5 @@
 import type { ReadState } from "@meridian/consensus";
-import { invariant } from "@meridian/serving";
+import { invariant } from "@meridian/transport";
 
 /** A read that must see everything committed before it arrived. */
 interface Barrier {

@@ -9,9 +9,9 @@ import {
   type SoftState,
   type Status,
 } from "@meridian/consensus";
-import type { PeerTransport, TakenPosition } from "@meridian/transport";
+import { invariant, type PeerTransport, type TakenPosition } from "@meridian/transport";
 import type { Command, Lacking, Tree } from "@meridian/tree";
-import { encodeCommand, every, inStep, invariant, type OfferedWrite } from "@meridian/serving";
+import { encodeCommand, every, inStep, type OfferedWrite } from "@meridian/serving";
 import type { ISettleMark } from "@meridian/wire";
 import { Applier } from "./applier.ts";
 import { WritePath } from "./forwarding/write-path.ts";

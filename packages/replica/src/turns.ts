@@ -1,6 +1,7 @@
 import { StorageError } from "@meridian/storage";
 import { UnreadableValueError } from "@meridian/tree";
-import { type Clock, crash, invariant } from "@meridian/serving";
+import type { Clock } from "@meridian/serving";
+import { crash, invariant } from "@meridian/transport";
 import type { ReplicaOptions } from "./replica-options.ts";
 
 /** Decides when a replica's loop runs. One turn at a time handles all input that has arrived. */

@@ -1,13 +1,11 @@
 import { uptime } from "node:os";
-import { afterDelay } from "@meridian/transport";
+import { afterDelay, type TransportClock } from "@meridian/transport";
 import { LongWork } from "./long-work.ts";
 
 /**
  * The source of time and scheduling. It is injected, so that a whole fleet can run on virtual time.
  */
-export interface Clock {
-  /** Monotonic milliseconds from an arbitrary origin. */
-  nowMs(): number;
+export interface Clock extends TransportClock {
   /** Unix time in milliseconds. Used only for display, ctime and the hybrid logical clock. */
   wallMs(): number;
   /**
@@ -15,8 +13,6 @@ export interface Clock {
    * stops. Absent if unknown.
    */
   sleptMs?(): number;
-  /** Runs `callback` once after `delayMs`; the returned function cancels it. */
-  after(delayMs: number, callback: () => void): () => void;
   /** Runs `callback` after all input that has already arrived. */
   defer(callback: () => void): void;
   /**

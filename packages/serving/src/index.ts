@@ -29,7 +29,6 @@ export {
 } from "./codec/change-codec.ts";
 export { decodeCommand, encodeCommand, operationOf } from "./codec/command-codec.ts";
 export { decodeLoss } from "./codec/replicated-value-codec.ts";
-export { crash, invariant } from "./invariant.ts";
 export { type Log, silentLog } from "./log.ts";
 export type { ServingNode, ForkPoint, Place } from "./serving-node.ts";
 export { ageMaxMs, Freshness } from "./staleness/freshness.ts";

@@ -1,4 +1,4 @@
-import { invariant } from "./invariant.ts";
+import { invariant } from "@meridian/transport";
 
 /** The operation names used in metrics. */
 const operationNames = [

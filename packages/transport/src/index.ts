@@ -102,7 +102,7 @@ export {
   type Ticket,
 } from "./flow.ts";
 export { admitBody, holdInput, isInputHeld } from "./grpc/input/held-input.ts";
-export { checkInvariant } from "./invariant.ts";
+export { checkInvariant, crash, invariant } from "./invariant.ts";
 export { framedParts, frameOf, prefixBytes } from "./grpc/message-stream.ts";
 export { OpenStreams, streamsAtFirst } from "./grpc/open-streams.ts";
 export { narrowWindowBytes, StreamWindow } from "./grpc/input/stream-window.ts";

@@ -1,7 +1,6 @@
 import { utf8Bytes, utf8Text } from "@meridian/merge";
 import {
   type Clock,
-  invariant,
   type Propose,
   rebased,
   type ServingNode,
@@ -10,6 +9,7 @@ import {
   type TableWrite,
   withTable,
 } from "@meridian/serving";
+import { invariant } from "@meridian/transport";
 import {
   type Command,
   isOfServer,

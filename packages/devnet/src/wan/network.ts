@@ -2,9 +2,9 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 
 import { roundTripMs, type RoundTripTimes } from "@meridian/fleet/wan";
 import { parseAddress } from "@meridian/input";
+import { afterDelay, type TransportClock } from "@meridian/transport";
 
 import { openCircuit, type Send } from "./circuit.ts";
-import { systemClock, type Clock } from "./clock.ts";
 import { DelayLine } from "./delay-line.ts";
 
 /** The current state of one directed line between two regions. */
@@ -27,7 +27,7 @@ const connectionsMax = 1024;
  * handshake is not delayed, but all data is.
  */
 export class WanNetwork {
-  readonly #clock: Clock;
+  readonly #clock: TransportClock;
   readonly #lines = new Map<string, DelayLine>();
   readonly #servers = new Set<Server>();
   /** Open sockets, each with the region of the circuit's caller. */
@@ -38,7 +38,11 @@ export class WanNetwork {
   #timerDueMs = Infinity;
 
   /** @throws {RangeError} if the table has no entry for a pair of regions. */
-  constructor(regions: readonly string[], times: RoundTripTimes, clock: Clock = systemClock) {
+  constructor(
+    regions: readonly string[],
+    times: RoundTripTimes,
+    clock: TransportClock = { nowMs: () => performance.now(), after: afterDelay },
+  ) {
     this.#clock = clock;
     for (const from of regions) {
       for (const to of regions) {

@@ -1,7 +1,7 @@
-import type { Clock } from "../../src/wan/clock.ts";
+import type { TransportClock } from "@meridian/transport";
 
 /** A clock that moves only when it is advanced. */
-export class ManualClock implements Clock {
+export class ManualClock implements TransportClock {
   #nowMs = 0;
   #timers: { readonly dueMs: number; readonly callback: () => void }[] = [];
 

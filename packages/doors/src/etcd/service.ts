@@ -1,4 +1,5 @@
-import { type ClusterView, every, invariant, type Pipeline } from "@meridian/serving";
+import { type ClusterView, every, type Pipeline } from "@meridian/serving";
+import { invariant } from "@meridian/transport";
 import { admissionOf } from "../store-admission.ts";
 import type { Runtime } from "../runtime.ts";
 import { LeaderStreams } from "./calls/leader-streams.ts";

@@ -1,5 +1,4 @@
-import { invariant } from "@meridian/serving";
-import { isWrite, largeMessageBytes, type Retry, type Vigil } from "@meridian/transport";
+import { invariant, isWrite, largeMessageBytes, type Retry, type Vigil } from "@meridian/transport";
 import type { Jumps } from "@meridian/tree";
 import {
   type Encodable,
@@ -328,7 +327,8 @@ export class ClusterStream {
     const { responseTimeoutMs = Infinity, hello } = this.#options;
     if (node.isRoundabout === undefined && responseTimeoutMs === Infinity) return undefined;
     const isAttached = (): boolean => this.#state.kind === "attached";
-    const limitMs = () => (isAttached() && !this.#ending?.isClientGone ? Infinity : responseTimeoutMs);
+    const limitMs = () =>
+      isAttached() && !this.#ending?.isClientGone ? Infinity : responseTimeoutMs;
     let oldest: { readonly open: Open; readonly seenAtMs: number } | undefined;
     const waitedMs = (): number => {
       const [open] = this.#open.values();
@@ -361,7 +361,8 @@ export class ClusterStream {
       this.#onFrame(member, frame);
       const isFar = member.node.isRoundabout !== undefined;
       const owes = this.#open.size > 0 || this.#ending !== undefined;
-      if (this.#state.kind === "attached" && !this.#ending?.isClientGone) member.vigil?.heard(isFar && owes);
+      if (this.#state.kind === "attached" && !this.#ending?.isClientGone)
+        member.vigil?.heard(isFar && owes);
       if (member.stream?.drained === undefined) this.#options.visitor.onForwarded?.();
     } catch (error) {
       this.#fail(error);

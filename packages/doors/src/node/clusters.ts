@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { hasMovedWhole, regionsFor } from "@meridian/routing";
-import { type Attempt, type ClusterMember, crash, type OtherClusters } from "@meridian/serving";
-import type { Channel } from "@meridian/transport";
+import type { Attempt, ClusterMember, OtherClusters } from "@meridian/serving";
+import { type Channel, crash } from "@meridian/transport";
 import { guestMarks, type Numbering, ZoneTable } from "@meridian/tree";
 import { type IWelcome, MeridianError } from "@meridian/wire";
 import type { NodeAccess } from "./access.ts";

@@ -1,5 +1,5 @@
-import { type Clock, invariant } from "@meridian/serving";
-import type { Ticket } from "@meridian/transport";
+import type { Clock } from "@meridian/serving";
+import { invariant, type Ticket } from "@meridian/transport";
 import type { Packet } from "./jute/writer.ts";
 import type { Traffic } from "./traffic.ts";
 

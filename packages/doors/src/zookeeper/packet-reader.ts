@@ -1,5 +1,4 @@
-import { invariant } from "@meridian/serving";
-import { BegunMessage } from "@meridian/transport";
+import { BegunMessage, invariant } from "@meridian/transport";
 
 /** A unit of client input: a complete packet, or the start of an oversized one. */
 export type Received =

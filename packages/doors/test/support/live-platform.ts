@@ -2,7 +2,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { RegionalMember } from "@meridian/region";
 import { GroupMember } from "@meridian/replica";
 import { type Group, type GroupOptions, Scene } from "@meridian/replica/harness";
-import { crash } from "@meridian/serving";
+import { crash } from "@meridian/transport";
 import { type Tree, zonesPath } from "@meridian/tree";
 import { expect, onTestFinished } from "vitest";
 import { EtcdDoor } from "../../src/etcd/door.ts";

@@ -1,5 +1,6 @@
 import type { GroupMember, Puller } from "@meridian/replica";
-import { invariant, type Log, type RemoteTree } from "@meridian/serving";
+import type { Log, RemoteTree } from "@meridian/serving";
+import { invariant } from "@meridian/transport";
 import { type Absence, absencesPath, parseAbsences, type Position } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 

@@ -1,12 +1,6 @@
 import type { Replica } from "@meridian/replica";
-import {
-  type Clock,
-  type RemoteTree,
-  invariant,
-  isFinal,
-  type Log,
-  sleep,
-} from "@meridian/serving";
+import { type Clock, type RemoteTree, isFinal, type Log, sleep } from "@meridian/serving";
+import { invariant } from "@meridian/transport";
 import {
   globalCluster,
   groupOf,

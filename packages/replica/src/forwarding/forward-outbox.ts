@@ -1,5 +1,4 @@
-import { invariant } from "@meridian/serving";
-import type { Forward, ForwardAnswer } from "@meridian/transport";
+import { type Forward, type ForwardAnswer, invariant } from "@meridian/transport";
 import { firstEpochOf, termOfEpoch } from "./forward-inbox.ts";
 import type { PendingWrite, WriteQueue } from "./write-queue.ts";
 

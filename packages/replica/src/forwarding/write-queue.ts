@@ -1,5 +1,5 @@
-import { invariant, type OfferedWrite, type WriteOutcome } from "@meridian/serving";
-import { OpenRequests } from "@meridian/transport";
+import type { OfferedWrite, WriteOutcome } from "@meridian/serving";
+import { invariant, OpenRequests } from "@meridian/transport";
 import type { Applied, Command } from "@meridian/tree";
 import { DrainRate } from "./drain-rate.ts";
 

@@ -1,13 +1,13 @@
 import {
   ChangeFollower,
   type Clock,
-  invariant,
   type LinkTraffic,
   type Log,
   type FollowOptions,
   type Settlement,
   type TracedChange,
 } from "@meridian/serving";
+import { invariant } from "@meridian/transport";
 import {
   type CopyProgress,
   gapOf,

@@ -1,4 +1,4 @@
-import { invariant } from "@meridian/serving";
+import { invariant } from "@meridian/transport";
 import { checkpointIntervalMs, type Session } from "@meridian/tree";
 
 /** Maximum number of keep-alives queued for the next report to the leader. */

@@ -25,9 +25,9 @@ import {
   decodeStat,
   encodeChange,
   encodeResult,
-  invariant,
   outcomeOf,
 } from "@meridian/serving";
+import { invariant } from "@meridian/transport";
 import { decodeVersions, encodeVersions, listedAt, nodeIn, withData } from "./value-records.ts";
 
 /** Encodes a snapshot record. `placeOf` lists stored data; without it, a record has its data. */

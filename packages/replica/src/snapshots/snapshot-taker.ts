@@ -7,7 +7,8 @@ import {
   type ValueList,
 } from "@meridian/storage";
 import { type Tree, ViewLostError } from "@meridian/tree";
-import { type Clock, invariant, type Log, sleep } from "@meridian/serving";
+import { type Clock, type Log, sleep } from "@meridian/serving";
+import { invariant } from "@meridian/transport";
 import type { Level } from "../health/capacity.ts";
 import { labelOf, yieldTurn } from "./restore-tree.ts";
 import { LogHold } from "./log-hold.ts";

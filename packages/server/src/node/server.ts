@@ -4,13 +4,12 @@ import { StoreUses } from "@meridian/control";
 import type { MemberData } from "@meridian/replica";
 import {
   addressFor,
-  crash,
   inStep,
   OperationMeter,
   systemClock,
   withOperatorRules,
 } from "@meridian/serving";
-import { connectionAccount, machineNames, type Services } from "@meridian/transport";
+import { connectionAccount, crash, machineNames, type Services } from "@meridian/transport";
 import { platformOf } from "@meridian/tree";
 
 import type { NodeConfig } from "../config/node-config.ts";

@@ -1,4 +1,4 @@
-import { invariant } from "../invariant.ts";
+import { invariant } from "@meridian/transport";
 
 /** The position of an item in a queue. */
 export interface Place<Item> {

@@ -1,4 +1,4 @@
-import { invariant } from "../invariant.ts";
+import { invariant } from "@meridian/transport";
 import type { AdmissionLimits } from "./admission-limits.ts";
 
 /** Permission to read one large message. */

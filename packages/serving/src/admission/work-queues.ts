@@ -1,6 +1,5 @@
-import type { FlowOwner } from "@meridian/transport";
+import { type FlowOwner, invariant } from "@meridian/transport";
 import type { Clock } from "../clock.ts";
-import { invariant } from "../invariant.ts";
 import { FairQueue, type Place } from "./fair-queue.ts";
 import { payerOf } from "./payer.ts";
 

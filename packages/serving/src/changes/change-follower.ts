@@ -2,6 +2,7 @@ import {
   type Contact,
   type FrameHandler,
   type FrameStream,
+  invariant,
   type Liveness,
   Picker,
   type Retry,
@@ -28,7 +29,6 @@ import {
   WireError,
 } from "@meridian/wire";
 import { type Clock, inTurn } from "../clock.ts";
-import { invariant } from "../invariant.ts";
 import type { Log } from "../log.ts";
 import type { PartReads } from "./popularity.ts";
 import type { TracedChange } from "../traces/traces.ts";

@@ -1,6 +1,7 @@
 import {
   type Channel,
   type Contact,
+  crash,
   isOutdone,
   isSilence,
   Liveness,
@@ -21,7 +22,6 @@ import {
   MeridianError,
 } from "@meridian/wire";
 import type { Clock } from "../clock.ts";
-import { crash } from "../invariant.ts";
 import { addressFor, isGroupMember, type TopologyNode } from "../topology.ts";
 import { AbandonedWrites } from "./abandoned-writes.ts";
 import { viasTo } from "./passage.ts";

@@ -1,6 +1,6 @@
+import { invariant } from "@meridian/transport";
 import type { IPosition } from "@meridian/wire";
 import type { Refusal } from "../refusal.ts";
-import { invariant } from "../invariant.ts";
 import type { Proof } from "../staleness/freshness.ts";
 
 /** A read that is waiting for a cluster's history to be applied up to an index. */

@@ -1,4 +1,4 @@
-import { largeAnswerBytes } from "@meridian/transport";
+import { crash, largeAnswerBytes } from "@meridian/transport";
 import { type Tree, validatePath } from "@meridian/tree";
 import { Consistency, type IRequest } from "@meridian/wire";
 import { mayHide, type Reader, refuseHidden } from "../access/visibility.ts";
@@ -21,7 +21,6 @@ import {
   type WholeNames,
   withPositions,
 } from "./template-children.ts";
-import { crash } from "../invariant.ts";
 import { refuseTornRead } from "./torn-paths.ts";
 import type { Refusal } from "../refusal.ts";
 import {

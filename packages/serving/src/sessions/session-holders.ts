@@ -1,5 +1,5 @@
+import { invariant } from "@meridian/transport";
 import type { Attached, Operation, Session } from "@meridian/tree";
-import { invariant } from "../invariant.ts";
 import type { Refusal } from "../refusal.ts";
 import type { WriteOutcome } from "../writes/offered-write.ts";
 

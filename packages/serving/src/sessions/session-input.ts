@@ -2,13 +2,13 @@ import {
   type Flow,
   freeHolding,
   type Holding,
+  invariant,
   largeMessageBytes,
   requestCost,
   type Ticket,
 } from "@meridian/transport";
 import type { IClientFrame, IRequest } from "@meridian/wire";
 import type { Clock } from "../clock.ts";
-import { invariant } from "../invariant.ts";
 import type { RequestBatch } from "../pipeline/call.ts";
 import { overloaded, type Refusal } from "../refusal.ts";
 import { unchargedBytes } from "../streams/running-charge.ts";

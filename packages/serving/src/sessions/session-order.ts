@@ -1,4 +1,4 @@
-import { invariant } from "../invariant.ts";
+import { invariant } from "@meridian/transport";
 
 /**
  * Holds back a session's reads until its earlier writes have completed, so that the session reads

@@ -4,6 +4,7 @@ import {
   type Caller,
   type Flow,
   type FrameHandler,
+  invariant,
   isWrite,
   largeMessageBytes,
 } from "@meridian/transport";
@@ -18,7 +19,6 @@ import {
   MeridianError,
 } from "@meridian/wire";
 import { mayBringVisitors } from "../access/identities.ts";
-import { invariant } from "../invariant.ts";
 import type { Principal, RequestBatch } from "../pipeline/call.ts";
 import { type MeridianCall, meridianProtocol } from "../pipeline/meridian-protocol.ts";
 import type { LaterParts } from "../reads/respond.ts";

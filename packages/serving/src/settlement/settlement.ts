@@ -1,8 +1,8 @@
+import { invariant } from "@meridian/transport";
 import { type Applied, isWithin, type Transaction, type Tree } from "@meridian/tree";
 import type { ISettleMark } from "@meridian/wire";
 import { componentsOf, isReadIn, type LocalZone } from "@meridian/zones";
 import type { Clock } from "../clock.ts";
-import { invariant } from "../invariant.ts";
 import {
   depths,
   type QueuedWrite,

@@ -1,8 +1,7 @@
-import { Suspensions } from "@meridian/transport";
+import { invariant, Suspensions } from "@meridian/transport";
 import type { Clock } from "../clock.ts";
 import { isWithin } from "@meridian/tree";
 import type { IBackendAge } from "@meridian/wire";
-import { invariant } from "../invariant.ts";
 
 /** Proof that everything an origin had committed at local time `asOfMs` is at or below `index`. */
 export interface Proof {

@@ -1,5 +1,5 @@
+import { invariant } from "@meridian/transport";
 import type { Encodable, IChildrenResult, IResponse, IServerFrame, IWelcome } from "@meridian/wire";
-import { invariant } from "../invariant.ts";
 import type { LaterParts } from "../reads/respond.ts";
 import { AddressedReport, type FrameItem, type PackedFrame, packFrame } from "./server-frame.ts";
 import type { WatchReport } from "../watches/watch-report.ts";

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { invariant } from "@meridian/serving";
+import { invariant } from "@meridian/transport";
 import protobuf from "protobufjs";
 import { type EtcdRule, rules, type StreamName, type UnaryName } from "./rules.ts";
 

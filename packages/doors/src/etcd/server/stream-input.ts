@@ -1,6 +1,5 @@
 import type { Readable } from "node:stream";
-import { invariant } from "@meridian/serving";
-import { holdInput, requestCost } from "@meridian/transport";
+import { holdInput, invariant, requestCost } from "@meridian/transport";
 import type { Method } from "../protocol/protocol.ts";
 import { refusal } from "../protocol/status.ts";
 import { Backlog } from "./backlog.ts";

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { GroupMember, MemberLimits } from "@meridian/replica";
 import { Scene } from "@meridian/replica/harness";
-import { crash } from "@meridian/serving";
+import { crash } from "@meridian/transport";
 import type { Encodable, IChangeMembersRequest } from "@meridian/wire";
 import { vi } from "vitest";
 import { EtcdDoor, type EtcdDoorOptions } from "../../../src/etcd/door.ts";
