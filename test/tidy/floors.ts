@@ -23,7 +23,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   doors: ["routing", "serving", "transport", "tree", "wire"],
   control: ["merge", "serving", "transport", "tree", "wire", "zones"],
   admin: ["client", "tree", "wire"],
-  backup: ["client", "input", "merge", "tree", "wire"],
+  backup: ["client", "input", "merge", "transport", "tree", "wire"],
   bench: ["client", "transport", "tree", "wire"],
   calls: ["client", "input", "routing", "serving", "transport", "tree", "wire", "zoning"],
   replica: ["consensus", "control", "serving", "storage", "transport", "tree", "wire"],

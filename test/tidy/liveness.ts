@@ -27,7 +27,6 @@ const exceptions: Readonly<Record<Mechanism, Readonly<Record<string, string>>>> 
   timer: {
     "client/src/connection/connector": "limits the wait for answers before a planned move",
     "client/src/connection/goodbye": "limits how long a client takes to close",
-    "client/src/recipes/waiting/backoff": "waits for a delay of Retry, which a signal can abort",
     "client/src/routing/failover": "times requests, to doubt a cluster that makes no progress",
     "edge/src/edge-observer": "changes its upstream only after long, since that costs a snapshot",
     "replica/src/leadership/leader-watch": "starts an election when Suspicion says so",
@@ -35,16 +34,10 @@ const exceptions: Readonly<Record<Mechanism, Readonly<Record<string, string>>>> 
   },
   probe: {},
   backoff: {
-    "client/src/operations/write-receipts": "polls until a provisional write is settled",
-    "client/src/routing/held-writes": "waits for a zone's handover; a new zone table ends it",
-    "client/src/routing/read-runner": "waits for clusters to agree on a path's owner",
-    "backends/src/backend-link": "reconnects to a backend, which the view does not know",
-    "replica/src/health/member-health": "spaces the handovers of a slow leader",
+    "client/src/routing/held-writes": "its longest delay changes with each refusal",
     "replica/src/peers/relays": "spaces a leader's returns to a relay, in ticks",
-    "replica/src/recovery/admission": "spaces a new member's introductions to all voters",
-    "replica/src/recovery/file-care": "spaces the repairs of a file",
+    "replica/src/recovery/admission": "slows down by laps over the voters, and not by attempts",
     "replica/src/snapshots/snapshot-taker": "rests twice as long as it has worked",
-    "server/src/observability/log-buffer": "spaces writes to a full pipe",
   },
 };
 

@@ -1,4 +1,5 @@
 import { sleep } from "@meridian/serving";
+import { Delays } from "@meridian/transport";
 import {
   type Applied,
   compactionIn,
@@ -34,8 +35,7 @@ export interface BackendLinkOptions extends Pick<
   readonly mayConnect: () => boolean;
 }
 
-const retryMsMin = 100;
-const retryMsMax = 1_000;
+const reconnections = { minMs: 100, maxMs: 1_000, growth: 2 };
 const renewMs = 1_000;
 /**
  * Minimum interval between updates of the authority's note when only its native clients have
@@ -172,12 +172,13 @@ export class BackendLink {
 
   async #run(): Promise<void> {
     const { clock } = this.#context.regionLog.member;
-    for (let retryMs = retryMsMin; !this.#isStopped; await sleep(clock, retryMs)) {
+    const delays = new Delays(reconnections);
+    for (; !this.#isStopped; await sleep(clock, delays.ceilingMs)) {
       if (!this.#mayConnect()) continue;
       this.#interruption = new Interruption();
       this.#ended = this.#attend().catch((error: unknown) => {
         const hasWorked = this.state === "connected" || error instanceof Reconnect;
-        retryMs = hasWorked ? retryMsMin : Math.min(2 * retryMs, retryMsMax);
+        delays.attempts = hasWorked ? 0 : delays.attempts + 1;
         this.#onEnded(error as Error);
       });
       await this.#ended;

@@ -125,6 +125,7 @@ export { isOutdone, Picker } from "./liveness/picker.ts";
 export { type Contact, isSilence, type Report, type Way } from "./liveness/contact.ts";
 export { silentMs } from "./liveness/inquiry.ts";
 export { Liveness } from "./liveness/liveness.ts";
+export { Delays } from "./liveness/delays.ts";
 export { retries, Retry } from "./liveness/retry.ts";
 export { Vigil, type VigilOptions } from "./liveness/vigil.ts";
 export { firstAnswer } from "./liveness/first-answer.ts";

@@ -9,6 +9,7 @@ import {
 } from "@aws-sdk/client-s3";
 import { loadConfig } from "@smithy/core/config";
 import { OperatorError } from "@meridian/input";
+import { Delays } from "@meridian/transport";
 import type { BackupStore, StoreOptions } from "./store.ts";
 
 /**
@@ -21,8 +22,7 @@ const retriesMax = 7;
  * quickly.
  */
 const firstRetriesMax = 2;
-const retryMs = 250;
-const retryMsMax = 30_000;
+const pauses = { minMs: 250, maxMs: 30_000, growth: 2 };
 const silenceMsDefault = 30_000;
 /** Longest timeout of a socket. The SDK adds to it, and timers overflow at 24.8 days. */
 const socketMsMax = 24 * 86_400_000;
@@ -110,6 +110,7 @@ export class S3Store implements BackupStore {
   async #retried<T>(attempt: () => Promise<T>): Promise<T> {
     const { persistsUntil: signal, onRetry, silenceMs = Infinity } = this.#options;
     let silentSinceMs = this.#hasAnswered ? Infinity : performance.now();
+    const delays = new Delays(pauses);
     for (let retries = 0; ; retries += 1) {
       try {
         const answer = await attempt();
@@ -118,7 +119,7 @@ export class S3Store implements BackupStore {
       } catch (cause) {
         const message = `${this.location} ${inWords(cause as Failure)}`;
         const persists = this.#hasAnswered && signal?.aborted === false;
-        const pauseMs = Math.min(retryMs * 2 ** retries, retryMsMax);
+        const pauseMs = delays.nextMs();
         const nowMs = performance.now();
         silentSinceMs = isResponse(cause as Failure) ? Infinity : Math.min(silentSinceMs, nowMs);
         const isLate = nowMs + pauseMs - silentSinceMs >= silenceMs;

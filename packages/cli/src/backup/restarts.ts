@@ -1,9 +1,9 @@
 import { durationText } from "@meridian/input";
+import { Delays } from "@meridian/transport";
 
-const pauseMsMin = 1_000;
-const pauseMsMax = 60_000;
+const pauses = { minMs: 1_000, maxMs: 60_000, growth: 2 };
 /** A backup that has lasted this long did not fail for the same reason as the one before. */
-const steadyMs = 10 * pauseMsMax;
+const steadyMs = 10 * pauses.maxMs;
 
 /** The clock and the output of `Restarts`. */
 interface RestartOptions {
@@ -15,7 +15,7 @@ interface RestartOptions {
 /** Reports and spaces the restarts of a backup, each of which costs its cluster a snapshot. */
 export class Restarts {
   readonly #options: RestartOptions;
-  #inRow = 0;
+  readonly #delays = new Delays(pauses);
   #startedMs = -Infinity;
 
   constructor(options: RestartOptions) {
@@ -25,10 +25,10 @@ export class Restarts {
   /** Waits until the next backup may start. The pause doubles with each restart in a row. */
   async after(reason: string): Promise<void> {
     const { nowMs, pause, note } = this.#options;
-    if (nowMs() - this.#startedMs >= steadyMs) this.#inRow = 0;
-    const pauseMs = Math.min(pauseMsMin * 2 ** this.#inRow, pauseMsMax);
-    this.#inRow += 1;
-    const count = this.#inRow === 1 ? "" : ` (${this.#inRow} restarts in a row)`;
+    if (nowMs() - this.#startedMs >= steadyMs) this.#delays.reset();
+    const pauseMs = this.#delays.nextMs();
+    const inRow = this.#delays.attempts;
+    const count = inRow === 1 ? "" : ` (${inRow} restarts in a row)`;
     note(`${reason}; starting a new backup in ${durationText(pauseMs)}${count}`);
     await pause(pauseMs);
     this.#startedMs = nowMs();

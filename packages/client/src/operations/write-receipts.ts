@@ -1,3 +1,4 @@
+import { Delays } from "@meridian/transport";
 import { type IListReceipts, type IReceiptList, MeridianError } from "@meridian/wire";
 import type { ClientContext } from "../client-context.ts";
 import type { OperationOptions } from "../routing/router.ts";
@@ -35,8 +36,7 @@ export interface ReceiptsOptions extends GatherOptions {
 }
 
 const pageMax = 1_000;
-const pollMinMs = 200;
-const pollMaxMs = 2_000;
+const polls = { minMs: 200, maxMs: 2_000, growth: 2 };
 
 /** Lists provisional writes, newest first. Rejects if the caller's region does not respond. */
 export function listReceipts(
@@ -84,7 +84,8 @@ async function listOf(
  */
 export async function settledState(context: ClientContext, id: string): Promise<SettledState> {
   const region = regionOfReceipt(id);
-  for (let pauseMs = pollMinMs; ; pauseMs = Math.min(2 * pauseMs, pollMaxMs)) {
+  const delays = new Delays(polls);
+  for (;;) {
     try {
       const [receipt] = await listReceipts(context, { id, region });
       if (receipt === undefined) {
@@ -103,7 +104,7 @@ export async function settledState(context: ClientContext, id: string): Promise<
         error instanceof MeridianError && (error.retryable || error.code === "DEADLINE");
       if (!isPassing || isRemoved) throw error;
     }
-    await pause(context.runtime, pauseMs);
+    await pause(context.runtime, delays.nextMs());
   }
 }
 

@@ -8,6 +8,7 @@ import {
   type Trail,
   withChildOrigins,
 } from "@meridian/routing";
+import { Delays } from "@meridian/transport";
 import { invalidArgument, MeridianError } from "@meridian/wire";
 import type { ZonePolicy } from "@meridian/zones";
 import { stepMsMax } from "../connection/lag.ts";
@@ -33,8 +34,7 @@ const repeatsMax = 3;
  * Backoff while clusters disagree about the owner of a path, because a zone change takes time to
  * propagate.
  */
-const disagreementMinMs = 50;
-const disagreementMaxMs = 1_000;
+const disagreements = { minMs: 50, maxMs: 1_000, growth: 2 };
 
 /** Lists the destinations of a read under the current policy of its path. */
 type ReadPlan = (policy: ZonePolicy) => readonly Step[];
@@ -88,7 +88,7 @@ export class ReadRunner {
   ): Promise<boolean> {
     const { runtime } = this.#context;
     void this.#context.refreshTopology();
-    const waitMs = Math.min(pauseMs * (0.5 + runtime.random() / 2), deadlineAtMs - runtime.nowMs());
+    const waitMs = Math.min(pauseMs, deadlineAtMs - runtime.nowMs());
     if (waitMs > 0) await pause(runtime, waitMs, signal).catch(() => undefined);
     return mayResend(allowanceOf({ deadlineAtMs, signal }, runtime));
   }
@@ -104,7 +104,8 @@ export class ReadRunner {
     begun?: Begun,
   ): Promise<Answer> {
     let first = begun;
-    for (let pauseMs = disagreementMinMs; ; pauseMs = longer(pauseMs)) {
+    let delays: Delays | undefined;
+    for (;;) {
       const policy = this.#router.policyOf(reading.path);
       const outcome =
         first === undefined
@@ -115,7 +116,8 @@ export class ReadRunner {
       // The default consistency is rejected only if the path now belongs to a different zone.
       const isOther = outcome.code === "UNSUPPORTED" && reading.consistency === undefined;
       if (outcome.code !== "MOVED" && !isOther) throw reasonOf(outcome, reading.signal);
-      if (!(await this.#disagree(pauseMs, deadlineAtMs, reading.signal))) {
+      delays ??= new Delays(disagreements, this.#context.runtime);
+      if (!(await this.#disagree(delays.nextMs(), deadlineAtMs, reading.signal))) {
         throw reasonOf(unowned(this.#context.directory(), reading.path, outcome), reading.signal);
       }
     }
@@ -341,10 +343,6 @@ function clusterOf({ destination }: Step): string {
 /** Whether a refusal reports a move. A region also says MOVED to leave a read to the owner. */
 function isMove({ code }: MeridianError, { acceptsMirror }: Step): boolean {
   return code === "MOVED" && acceptsMirror !== true;
-}
-
-function longer(pauseMs: number): number {
-  return Math.min(2 * pauseMs, disagreementMaxMs);
 }
 
 function showsData(error: MeridianError | undefined): boolean {

@@ -1,5 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import { closeSync, openSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { Delays } from "@meridian/transport";
 
 import type { PlannedProcess } from "../picture.ts";
 
@@ -50,9 +51,8 @@ export interface SupervisedOptions {
   readonly launch: (output: number, report: Report) => ChildProcess;
 }
 
-/** Initial backoff before restarting a crashed process. It grows up to `restartMsMax`. */
-const restartMsMin = 500;
-const restartMsMax = 10_000;
+/** The backoff before restarting a crashed process. */
+const restarts = { minMs: 500, maxMs: 10_000, growth: 2 };
 /** Uptime after which the restart backoff resets. */
 const healthyMs = 30_000;
 /** Size above which a log file is rotated to `.1` when its process starts. */
@@ -69,7 +69,7 @@ export class SupervisedProcess implements NodeHost {
   #started: Promise<void> = Promise.resolve();
   /** Whether the process should be running. */
   #wanted = false;
-  #restartMs = restartMsMin;
+  readonly #delays = new Delays(restarts);
   #restartTimer: NodeJS.Timeout | undefined;
 
   constructor(options: SupervisedOptions, observer: ProcessObserver) {
@@ -147,10 +147,9 @@ export class SupervisedProcess implements NodeHost {
     readonly failure: string | undefined;
     readonly ranMs: number;
   }): void {
-    if (exit.ranMs >= healthyMs) this.#restartMs = restartMsMin;
-    const restartInMs = this.#wanted ? this.#restartMs : undefined;
+    if (exit.ranMs >= healthyMs) this.#delays.reset();
+    const restartInMs = this.#wanted ? this.#delays.nextMs() : undefined;
     if (restartInMs !== undefined) {
-      this.#restartMs = Math.min(restartMsMax, restartInMs * 2);
       this.#restartTimer = setTimeout(() => this.#spawn(), restartInMs);
     }
     this.#observer.onExit(this, {

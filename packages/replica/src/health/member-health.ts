@@ -8,6 +8,7 @@ import {
   silentMs,
 } from "@meridian/serving";
 import type { Storage } from "@meridian/storage";
+import { Delays } from "@meridian/transport";
 import type { IGrowthBound } from "@meridian/wire";
 import type { Replica } from "../replica.ts";
 import {
@@ -28,7 +29,7 @@ const measuredBytes = 256 * 1024;
 /** Alarms that make a member a poor choice as the leader. */
 const poorLeader: readonly string[] = [...fullDisk, "disk-slow", "site-slow", "data-differs"];
 /** Bounds of the pause between a member's handovers for slowness. */
-const restMs = { min: 60_000, max: 3_600_000 };
+const rests = { minMs: 60_000, maxMs: 3_600_000, growth: 2 };
 /** The space of deleted files shows within this time. */
 const crowdedMs = 2_000;
 const unlimited: MemoryBudget = { heapBytes: Infinity, totalBytes: Infinity };
@@ -66,7 +67,8 @@ export class MemberHealth {
   #hadRoomAtMs = -Infinity;
   #isHandingOver = false;
   /** The pause after the last handover for slowness. */
-  #rest = { forMs: 0, untilMs: -Infinity };
+  #restUntilMs = -Infinity;
+  readonly #rests = new Delays(rests);
 
   constructor(replica: Replica, options: HealthOptions, site: SitePace) {
     this.site = site;
@@ -180,7 +182,7 @@ export class MemberHealth {
   async #leave(slow: "disk" | "site"): Promise<void> {
     const { clock, log, handOver } = this.#options;
     const nowMs = clock.nowMs();
-    if (this.#isHandingOver || nowMs < this.#rest.untilMs) return;
+    if (this.#isHandingOver || nowMs < this.#restUntilMs) return;
     this.#isHandingOver = true;
     const neighbours = slow === "site" ? this.site.neighbours : [];
     const hasTried = await handOver([...this.poorLeaders, ...neighbours]);
@@ -188,9 +190,9 @@ export class MemberHealth {
     if (!hasTried) return;
     // The links may be too poor for a transfer. The other sites then elect among themselves.
     if (slow === "site" && this.site.finding !== undefined) this.#replica.stepDown();
-    const isRepeated = nowMs - this.#rest.untilMs < restMs.max;
-    const forMs = isRepeated ? Math.min(2 * this.#rest.forMs, restMs.max) : restMs.min;
-    this.#rest = { forMs, untilMs: nowMs + forMs };
+    if (nowMs - this.#restUntilMs >= rests.maxMs) this.#rests.reset();
+    const forMs = this.#rests.nextMs();
+    this.#restUntilMs = nowMs + forMs;
     const { leader } = this.#replica.soft;
     log.info({ leader, pauseMs: forMs }, `offered leadership to a voter with a faster ${slow}`);
   }

@@ -2,7 +2,7 @@ import type { NodeId } from "@meridian/consensus";
 import type { Acquaintance, Storage } from "@meridian/storage";
 import { type Encodable, type IMeetResponse, type IPeerHello, MeetOutcome } from "@meridian/wire";
 import { generationOf } from "@meridian/wire/member-name";
-import { saysDeparted, saysSuperseded } from "@meridian/transport";
+import { Delays, saysDeparted, saysSuperseded } from "@meridian/transport";
 import type { Clock, Log } from "@meridian/serving";
 
 /** The dependencies of `Admission`. */
@@ -31,8 +31,7 @@ export interface AdmissionOptions {
 }
 
 /** Minimum and maximum delay between rounds of introductions. */
-const pauseMsMin = 50;
-const pauseMsMax = 1_000;
+const rounds = { minMs: 50, maxMs: 1_000, growth: 2 };
 /** Time after admission during which a peer may still reveal that this member was wiped. */
 const doubtMs = 10_000;
 /** Interval at which a long wait is logged. */
@@ -85,7 +84,7 @@ export class Admission {
   readonly #unreachable = new Set<NodeId>();
   /** Whether a member with committed entries has welcomed this one. */
   #isJoiner = false;
-  #rounds = 0;
+  readonly #rounds: Delays;
   #admitted: boolean;
   #settled: boolean;
   #stopped = false;
@@ -96,6 +95,7 @@ export class Admission {
 
   constructor(options: AdmissionOptions) {
     this.#options = options;
+    this.#rounds = new Delays(rounds, options);
     const { voters, node } = options;
     // Each member starts with the next one in the list, so that they ask different voters.
     const place = voters.indexOf(node) + 1;
@@ -226,12 +226,9 @@ export class Admission {
 
   /** Runs a round of introductions. Voters that do not respond are asked last in the next round. */
   #round(): void {
-    const { clock, random } = this.#options;
     this.#ask();
-    const pauseMs = Math.min(pauseMsMin * 2 ** this.#rounds, pauseMsMax);
-    this.#rounds += 1;
     this.#tell();
-    this.#cancel = clock.after(pauseMs * (0.5 + random() / 2), () => this.#round());
+    this.#cancel = this.#options.clock.after(this.#rounds.nextMs(), () => this.#round());
   }
 
   /** Asks a majority first and the rest afterwards, since handshakes can overload a new cluster. */

@@ -1,5 +1,6 @@
 import type { Clock, Log } from "@meridian/serving";
 import type { Storage } from "@meridian/storage";
+import { Delays } from "@meridian/transport";
 
 /** The dependencies of `FileCare`. */
 export interface FileCareOptions {
@@ -15,8 +16,7 @@ export interface FileCareOptions {
 /** Bytes that are verified per sweep, which makes 4 MiB a second. */
 const sweepBytes = 1024 * 1024;
 /** Minimum and maximum pause after a rewrite, before a finding starts the next one. */
-const retryMsMin = 1_000;
-const retryMsMax = 300_000;
+const repairs = { minMs: 1_000, maxMs: 300_000, growth: 2 };
 
 /**
  * Keeps a running member's files fit for a restart. A file is otherwise read only by a restart or
@@ -36,7 +36,7 @@ export class FileCare {
   #isTold = false;
   #isRepairing = false;
   #repairAtMs = -Infinity;
-  #retryMs = retryMsMin;
+  readonly #delays = new Delays(repairs);
   #isStopped = false;
 
   constructor(options: FileCareOptions) {
@@ -99,13 +99,13 @@ export class FileCare {
       await rewrite();
       log.info({}, "repaired the damaged files");
       this.#isTold = false;
-      this.#retryMs = retryMsMin;
+      this.#delays.reset();
     } catch (error) {
       if (this.#isStopped) return;
       log.error({ error: String(error) }, "cannot repair the damaged files yet: avoid a restart");
-      this.#retryMs = Math.min(2 * this.#retryMs, retryMsMax);
+      this.#delays.attempts += 1;
     }
-    this.#repairAtMs = clock.nowMs() + this.#retryMs;
+    this.#repairAtMs = clock.nowMs() + this.#delays.ceilingMs;
     this.#isRepairing = false;
   }
 

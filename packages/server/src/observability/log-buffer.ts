@@ -1,3 +1,5 @@
+import { Delays } from "@meridian/transport";
+
 /** The place that log lines go to, and the timing of retries. */
 export interface LogOutlet {
   /** Writes without waiting, and returns the number of bytes taken: 0 if there is no room. */
@@ -11,8 +13,7 @@ export interface LogOutlet {
 /** Maximum size of the lines that wait for the reader. */
 export const logBytesMax: number = 1 << 20;
 /** The delay of a retry doubles between these bounds while the reader takes nothing. */
-const retryMsMin = 5;
-const retryMsMax = 500;
+const retries = { minMs: 5, maxMs: 500, growth: 2 };
 /** At exit, the reader is given up after this long without progress. */
 const exitSilenceMs = 1_000;
 /** At exit, the reader is given up after this long in all. */
@@ -34,7 +35,7 @@ export class LogBuffer {
   #rest: Buffer = Buffer.alloc(0);
   /** Number of dropped lines that no notice has reported yet. */
   #untold = 0;
-  #retryMs = retryMsMin;
+  readonly #delays = new Delays(retries);
   #isRetryDue = false;
 
   constructor(outlet: LogOutlet, noticeOf: (dropped: number) => string) {
@@ -59,10 +60,10 @@ export class LogBuffer {
   /** Blocks until the reader has taken all lines, or has proved to be stalled. */
   drain(): void {
     let silentMs = 0;
-    for (let ms = 0; ms < exitMsMax && silentMs < exitSilenceMs; ms += retryMsMin) {
-      silentMs = this.#flush() ? 0 : silentMs + retryMsMin;
+    for (let ms = 0; ms < exitMsMax && silentMs < exitSilenceMs; ms += retries.minMs) {
+      silentMs = this.#flush() ? 0 : silentMs + retries.minMs;
       if (this.#isEmpty) return;
-      this.#outlet.pause(retryMsMin);
+      this.#outlet.pause(retries.minMs);
     }
   }
 
@@ -81,7 +82,7 @@ export class LogBuffer {
       const taken = this.#outlet.write(bytes);
       if (taken === 0) break;
       hasMoved = true;
-      this.#retryMs = retryMsMin;
+      this.#delays.attempts = 0;
       this.#rest = bytes.subarray(taken);
       if (notice !== undefined) this.#untold = 0;
       else if (!isRest) this.#shift();
@@ -96,9 +97,9 @@ export class LogBuffer {
   #retryLater(): void {
     if (this.#isRetryDue || this.#isEmpty) return;
     this.#isRetryDue = true;
-    this.#outlet.after(this.#retryMs, () => {
+    this.#outlet.after(this.#delays.ceilingMs, () => {
       this.#isRetryDue = false;
-      this.#retryMs = Math.min(2 * this.#retryMs, retryMsMax);
+      this.#delays.attempts += 1;
       this.#flush();
       this.#retryLater();
     });

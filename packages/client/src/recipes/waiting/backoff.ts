@@ -1,29 +1,29 @@
-import { Retry } from "@meridian/transport";
+import { Delays } from "@meridian/transport";
 import { MeridianError } from "@meridian/wire";
 import { pause, type Runtime } from "../../runtime.ts";
 
 const pauseMinMs = 50;
 const pauseMaxMs = 2_000;
 
-/** The `Retry` of a recipe, whose caller can abort a delay. */
+/** Waits for the `Delays` of a recipe, whose caller can abort the wait. */
 export class Backoff {
   readonly #runtime: Runtime;
-  readonly #retry: Retry;
+  readonly #delays: Delays;
 
   /** Creates a backoff. `minMs` is the approximate delay after the first failure. */
   constructor(runtime: Runtime, minMs: number = pauseMinMs) {
     this.#runtime = runtime;
-    this.#retry = new Retry(runtime, { minMs: 2 * minMs, maxMs: pauseMaxMs });
+    this.#delays = new Delays({ minMs: 2 * minMs, maxMs: pauseMaxMs }, runtime);
   }
 
   /** Starts over after a successful attempt. */
   reset(): void {
-    this.#retry.reset();
+    this.#delays.reset();
   }
 
   /** Waits after a failure. If the signal aborts, rejects with its reason. */
   async wait(error: unknown, signal?: AbortSignal): Promise<void> {
     const askedMs = error instanceof MeridianError ? error.retryAfterMs : 0;
-    await pause(this.#runtime, this.#retry.nextMs(askedMs), signal);
+    await pause(this.#runtime, this.#delays.nextMs(askedMs), signal);
   }
 }
