@@ -58,7 +58,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
     "zones",
     "zoning",
   ],
-  migrate: ["admin", "backup", "client", "connectors", "input", "tree", "zones"],
+  migrate: ["admin", "backup", "client", "connectors", "input", "tree", "wire", "zones"],
   fleet: [
     "admin",
     "bench",

@@ -6,6 +6,7 @@ import {
   type IStore,
   type IStoreLease,
   type IStoreNode,
+  isUnreachable,
   MeridianError,
 } from "@meridian/wire";
 
@@ -46,7 +47,6 @@ const partLeasesMax = 2_000;
 const nodeBytes = 256;
 const attemptsMax = 20;
 const retryMs = 500;
-const passing = /^(?:NOT_LEADER|\w+_UNAVAILABLE|DEADLINE|UNKNOWN|OVERLOADED)$/;
 
 /**
  * Makes content that of a store, and returns the store once it serves it.
@@ -89,7 +89,7 @@ async function take(
   try {
     return await call({ name, id, ...step });
   } catch (error) {
-    if (!isPassing(error) || attempt === attemptsMax) throw error;
+    if (!isUnreachable(error) || attempt === attemptsMax) throw error;
     await pause(retryMs);
     return await take(step, options, attempt + 1);
   }
@@ -116,12 +116,8 @@ function* partsOf({
   yield { nodes: part, leases: [] };
 }
 
-function isPassing(error: unknown): error is MeridianError {
-  return error instanceof MeridianError && passing.test(error.code);
-}
-
 function inDoubt(cause: unknown): never {
-  if (!isPassing(cause)) throw cause;
+  if (!isUnreachable(cause)) throw cause;
   const message = `the servers may still finish the restore: ${cause.description}`;
   throw new MeridianError("UNKNOWN", message, { cause });
 }

@@ -4,6 +4,7 @@ import type { Meridian } from "@meridian/client";
 import { type Snapshot, snapshotOf, type SourceEvent, startOf } from "@meridian/connectors";
 import type { ImportSource } from "@meridian/connectors/address";
 import { diagnose, hasCode, OperatorError } from "@meridian/input";
+import { unreachableCodes } from "@meridian/wire";
 
 import { refuseLateImport } from "./late-import.ts";
 import { MigrationError } from "./migration-error.ts";
@@ -37,16 +38,7 @@ export interface MoveListener {
 /** Interval between writes of the migration record while nothing changes. */
 const touchMs = 10_000;
 const retryMs = 1_000;
-const awayCodes = [
-  "REGION_UNAVAILABLE",
-  "GLOBAL_UNAVAILABLE",
-  "NOT_LEADER",
-  "OVERLOADED",
-  "DEADLINE",
-  "UNKNOWN",
-  "SESSION_EXPIRED",
-  "COMPACTED",
-];
+const awayCodes = [...unreachableCodes, "SESSION_EXPIRED", "COMPACTED"];
 
 /**
  * Syncs the target with the source until the listener or `signal` stops it. A failure on either

@@ -92,6 +92,21 @@ export function isRetryable(code: MeridianErrorCode): boolean {
   return TRAITS[code].retryable;
 }
 
+/** The codes of a cluster that has failed to answer. A write may have been applied all the same. */
+export const unreachableCodes: readonly MeridianErrorCode[] = [
+  "NOT_LEADER",
+  "GLOBAL_UNAVAILABLE",
+  "REGION_UNAVAILABLE",
+  "OVERLOADED",
+  "DEADLINE",
+  "UNKNOWN",
+];
+
+/** Whether a cluster has failed to answer, and may do so later. */
+export function isUnreachable(error: unknown): error is MeridianError {
+  return hasCode(error, ...unreachableCodes);
+}
+
 /** Returns the gRPC status code for an error, for callers that understand only gRPC's codes. */
 export function grpcStatusOf(code: MeridianErrorCode): number {
   return TRAITS[code].grpcStatus;

@@ -11,11 +11,13 @@ export {
   isBarring,
   isErrorCode,
   isRetryable,
+  isUnreachable,
   MeridianError,
   type MeridianErrorCode,
   type MeridianErrorOptions,
   orderHint,
   templateHint,
+  unreachableCodes,
 } from "./errors.ts";
 export {
   fillClientFrame,

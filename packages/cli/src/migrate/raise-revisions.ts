@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { hasCode } from "@meridian/input";
+import { unreachableCodes } from "@meridian/wire";
 
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import { failureOf } from "../failure/report.ts";
@@ -9,7 +10,6 @@ import { lookAtFleet, withChannel } from "../fleet/fleet.ts";
 /** Timeout for a cluster to elect a leader. */
 const askMsMax = 20_000;
 const retryMs = 200;
-const passing = ["NOT_LEADER", "OVERLOADED", "REGION_UNAVAILABLE", "UNKNOWN", "DEADLINE"];
 
 /**
  * Asks a cluster's leader to make its doors report revisions and zxids above a given number.
@@ -31,7 +31,7 @@ export async function raiseRevisions(
       });
       return undefined;
     } catch (error) {
-      const isPassing = passing.some((code) => hasCode(error, code));
+      const isPassing = unreachableCodes.some((code) => hasCode(error, code));
       if (!isPassing || Date.now() > untilMs) return failureOf(error).message;
     }
   }

@@ -1,19 +1,14 @@
 import { type Directory, ownerOf, type Step } from "@meridian/routing";
-import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
+import { MeridianError, type MeridianErrorCode, unreachableCodes } from "@meridian/wire";
 
 /** Errors after which the next routing step may succeed. */
 export const passedOn: ReadonlySet<MeridianErrorCode> = new Set<MeridianErrorCode>([
+  ...unreachableCodes,
   "STALE",
-  "NOT_LEADER",
-  "OVERLOADED",
-  "GLOBAL_UNAVAILABLE",
-  "REGION_UNAVAILABLE",
   "MOVED",
   "RESIDENCY_DENIED",
   "UNSUPPORTED",
   "SESSION_EXPIRED",
-  "DEADLINE",
-  "UNKNOWN",
 ]);
 
 /**

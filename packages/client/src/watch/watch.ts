@@ -17,8 +17,8 @@ import {
   type IWatchEvent,
   type IWatchEvents,
   MeridianError,
-  type MeridianErrorCode,
   templateHint,
+  unreachableCodes,
   WatchKind,
 } from "@meridian/wire";
 import { type Position, PositionMap } from "../causality/position.ts";
@@ -164,17 +164,7 @@ const kinds: Readonly<Record<WatchKindName, number>> = {
   "persistent-recursive": WatchKind.PERSISTENT_RECURSIVE,
 };
 /** Refusals that do not end the watch, because another node or a later attempt may succeed. */
-const transient = new Set<MeridianErrorCode>([
-  "NOT_LEADER",
-  "OVERLOADED",
-  "GLOBAL_UNAVAILABLE",
-  "REGION_UNAVAILABLE",
-  "STALE",
-  "MOVED",
-  "DEADLINE",
-  "UNKNOWN",
-  "SESSION_EXPIRED",
-]);
+const transient = new Set([...unreachableCodes, "STALE", "MOVED", "SESSION_EXPIRED"]);
 const bufferMax = 16_384;
 
 /**

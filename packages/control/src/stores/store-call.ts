@@ -9,6 +9,7 @@ import {
   type IStore,
   type IStoresRequest,
   type IStoreWish,
+  isUnreachable,
   MeridianError,
 } from "@meridian/wire";
 import { refused } from "../platform/move-refusal.ts";
@@ -16,7 +17,7 @@ import type { PlatformContext } from "../platform/platform-context.ts";
 import { EarlierFormat } from "./earlier-format.ts";
 import { DoorsAsked } from "./node-doors.ts";
 import { named } from "./store-edits.ts";
-import { askHome, isUnreachable, measureStore, sendWork } from "./store-messages.ts";
+import { askHome, measureStore, sendWork } from "./store-messages.ts";
 import { doorFields, fieldsIn } from "./store-settings.ts";
 import { readStores, viewsOf } from "./store-views.ts";
 

@@ -15,20 +15,6 @@ const measureMs = 2_000;
 /** Covers a change of zones, and a home's wait for the table. */
 const workMs = 15_000;
 
-const unreachable: ReadonlySet<string> = new Set([
-  "NOT_LEADER",
-  "GLOBAL_UNAVAILABLE",
-  "REGION_UNAVAILABLE",
-  "DEADLINE",
-  "UNKNOWN",
-  "OVERLOADED",
-]);
-
-/** Whether a cluster has failed to answer, and may do so later. */
-export function isUnreachable(error: unknown): error is MeridianError {
-  return error instanceof MeridianError && unreachable.has(error.code);
-}
-
 /** Has the cluster that owns a path do some work on a store. All such work may be repeated. */
 export function sendWork(
   { others, clock, member }: PlatformContext,

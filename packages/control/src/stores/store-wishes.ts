@@ -6,6 +6,7 @@ import {
   type IRestoreStoreRequest,
   type IStore,
   type IStoreWish,
+  isUnreachable,
   MeridianError,
 } from "@meridian/wire";
 import { prefixesBelow } from "@meridian/zones";
@@ -15,7 +16,7 @@ import { type TableEdit, theNode } from "../platform/tables.ts";
 import { DoorsAsked } from "./node-doors.ts";
 import { creation, type Surroundings } from "./store-creation.ts";
 import { named, undone, unrestored, withRecords } from "./store-edits.ts";
-import { askHome, isUnreachable } from "./store-messages.ts";
+import { askHome } from "./store-messages.ts";
 import { formerPort, withSettings } from "./store-settings.ts";
 
 /**

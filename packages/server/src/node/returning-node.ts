@@ -4,7 +4,7 @@ import { GroupOperator } from "@meridian/admin";
 import { AdmissionError, configurationCodec } from "@meridian/replica";
 import { levelIdentity, retireLevelStorage } from "@meridian/storage";
 import { openChannel, type RenewedTls } from "@meridian/transport";
-import { type IMembership, MeridianError } from "@meridian/wire";
+import { type IMembership, MeridianError, unreachableCodes } from "@meridian/wire";
 import { baseName } from "@meridian/wire/member-name";
 
 import type { NodeConfig } from "../config/node-config.ts";
@@ -231,9 +231,9 @@ async function membershipAtLeader(operator: GroupOperator): Promise<IMembership>
 /** Whether an error is transient, such as unreachable peers, no leader or a pending change. */
 function isPassing(error: unknown): boolean {
   if (!(error instanceof MeridianError)) return false;
-  const { code, hint } = error;
-  if (["REGION_UNAVAILABLE", "GLOBAL_UNAVAILABLE", "NOT_LEADER", "DEADLINE"].includes(code)) {
-    return true;
-  }
-  return ["CHANGE_EARLY", "OVERLOADED", "UNKNOWN"].includes(code) || hint === "loses-quorum";
+  return (
+    unreachableCodes.includes(error.code) ||
+    error.code === "CHANGE_EARLY" ||
+    error.hint === "loses-quorum"
+  );
 }
