@@ -1,5 +1,6 @@
 import { type Destination, type Directory, ownerOf } from "@meridian/routing";
 import { zonesPath } from "@meridian/zones";
+import { whyPaused } from "../routing/route-errors.ts";
 import { MovedSessions, type PathHome } from "../sessions/moved-sessions.ts";
 import type { ClusterSession, UnreleasedSession } from "../sessions/session.ts";
 import type { PipelineContext } from "./pipeline-context.ts";
@@ -115,10 +116,7 @@ export class Pipelines {
 
   /** Describes the move for which a path's writes and strict reads wait, if there is one. */
   whyPaused(path: string): string | undefined {
-    const { prefix, movingTo } = this.#directory().zones.policyOf(path);
-    if (movingTo === undefined) return undefined;
-    const needs = `both homes and the zone table in ${this.homeOf(zonesPath)}`;
-    return `${prefix} is moving to ${movingTo || "a home"}, which needs ${needs}`;
+    return whyPaused(this.#directory(), path);
   }
 
   /** Whether a takeover has ended the ephemeral node that has this path and fencing token. */

@@ -1,5 +1,6 @@
 import { type Directory, ownerOf, type Step } from "@meridian/routing";
 import { MeridianError, type MeridianErrorCode, unreachableCodes } from "@meridian/wire";
+import { zonesPath } from "@meridian/zones";
 
 /** Errors after which the next routing step may succeed. */
 export const passedOn: ReadonlySet<MeridianErrorCode> = new Set<MeridianErrorCode>([
@@ -51,13 +52,22 @@ export function unheld(path: string): MeridianError {
 
 /** The error that the caller receives instead of MOVED. */
 export function unowned(directory: Directory, path: string, cause: MeridianError): MeridianError {
-  const policy = directory.zones.policyOf(path);
-  const code = directory.outageOf(ownerOf(policy, directory));
-  const move = policy.movingTo === undefined ? "" : `: ${policy.prefix} is moving`;
+  const code = directory.outageOf(ownerOf(directory.zones.policyOf(path), directory));
+  const paused = whyPaused(directory, path);
+  const move = paused === undefined ? "" : `: ${paused}`;
   const isMoving = cause.retryAfterMs > 0;
   const disagreed = `timed out waiting for the clusters to agree on the owner of ${path}${move}`;
   const message = isMoving
     ? `${cause.description}; the write timed out waiting for the move to finish`
     : disagreed;
   return new MeridianError(code, message, { cause });
+}
+
+/** Describes the move for which a path's writes and strict reads wait, if there is one. */
+export function whyPaused(directory: Directory, path: string): string | undefined {
+  const { prefix, movingTo } = directory.zones.policyOf(path);
+  if (movingTo === undefined) return undefined;
+  const keeper = ownerOf(directory.zones.policyOf(zonesPath), directory);
+  const needs = `both homes and the zone table in ${keeper}`;
+  return `${prefix} is moving to ${movingTo || "a home"}, which needs ${needs}`;
 }
