@@ -2,6 +2,7 @@ import { sleep } from "@meridian/serving";
 import { Delays } from "@meridian/transport";
 import {
   type Applied,
+  areNested,
   compactionIn,
   hasValueIn,
   isWithin,
@@ -11,7 +12,7 @@ import {
 import type { Backend, BackendConnection } from "./backend.ts";
 import { KeptNodes } from "./kept-nodes.ts";
 import { OwnNodes } from "./own-nodes.ts";
-import { type FailoverPolicy, overlap } from "./root-plan.ts";
+import type { FailoverPolicy } from "./root-plan.ts";
 import { Backlog } from "./sync/backlog.ts";
 import { absorb, type ConnectedBackend } from "./sync/connected-backend.ts";
 import { Decider } from "./sync/decider.ts";
@@ -125,7 +126,7 @@ export class BackendLink {
     const { backend, backlog } = this.#context;
     for (const change of transactions.flatMap(({ changes }) => changes)) {
       const compaction = compactionIn(change);
-      if (compaction !== undefined && overlap(compaction.root, backend.top)) {
+      if (compaction !== undefined && areNested(compaction.root, backend.top)) {
         this.#compacted = compaction.index;
         this.wake();
       }

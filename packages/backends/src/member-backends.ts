@@ -1,6 +1,7 @@
 import type { GroupMember } from "@meridian/replica";
 import { inStep, type Log } from "@meridian/serving";
 import type { AdminHandlers, TakenPosition } from "@meridian/transport";
+import { areNested } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 import { RecordReader } from "./authority/authority-record.ts";
 import { Backends } from "./backends.ts";
@@ -8,7 +9,6 @@ import {
   defaultFailover,
   type FailoverPolicy,
   type OwnBackend,
-  overlap,
   ownStore,
   type RootPlan,
   rootPlans,
@@ -120,7 +120,9 @@ export class MemberBackends {
     if (cluster !== place.cluster) return undefined;
     return this.#plans
       .filter(({ root, backends }) => {
-        return tree.ownership(root).zone === zone || backends.some(({ top }) => overlap(path, top));
+        return (
+          tree.ownership(root).zone === zone || backends.some(({ top }) => areNested(path, top))
+        );
       })
       .map((plan) => new RecordReader(plan).read(tree).authority)
       .find((authority) => authority !== ownStore);

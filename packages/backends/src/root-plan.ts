@@ -1,4 +1,4 @@
-import { isWithin, tablesPath } from "@meridian/tree";
+import { areNested, isWithin, tablesPath } from "@meridian/tree";
 import type { Backend } from "./backend.ts";
 
 /** Name of the region's own log in a list of stores. */
@@ -56,7 +56,7 @@ export function rootPlans(list: readonly OwnBackend[]): readonly RootPlan[] {
     if (system === ownStore) continue;
     const { root, top } = system;
     const same = groups.filter((group) => group.root === root);
-    const group = same.find(({ backends }) => backends.some((it) => overlap(it.top, top)));
+    const group = same.find(({ backends }) => backends.some((it) => areNested(it.top, top)));
     if (group !== undefined) group.backends.push(system);
     else groups.push({ name: same.length === 0 ? root : top, root, backends: [system] });
   }
@@ -74,7 +74,7 @@ export function rootPlans(list: readonly OwnBackend[]): readonly RootPlan[] {
 
 /** Takes `/meridian` out of a backend's scope: its clients' writes cannot be refused. */
 function withoutRecords(backend: Backend): Backend {
-  if (!overlap(backend.top, tablesPath)) return backend;
+  if (!areNested(backend.top, tablesPath)) return backend;
   const {
     name,
     root,
@@ -100,9 +100,4 @@ function withoutRecords(backend: Backend): Backend {
     leaseMs: (timeoutMs) => backend.leaseMs(timeoutMs),
     connect: (listener) => backend.connect(listener),
   };
-}
-
-/** Whether one of two paths is at or below the other. */
-export function overlap(one: string, other: string): boolean {
-  return isWithin(one, other) || isWithin(other, one);
 }

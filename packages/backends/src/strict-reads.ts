@@ -1,7 +1,7 @@
 import { type Clock, encodeCommand, type OfferedWrite, type ServingNode } from "@meridian/serving";
-import { isWithin, type Lacking, type Tree } from "@meridian/tree";
+import { areNested, isWithin, type Lacking, type Tree } from "@meridian/tree";
 import { RecordReader } from "./authority/authority-record.ts";
-import { overlap, ownStore, type RootPlan } from "./root-plan.ts";
+import { ownStore, type RootPlan } from "./root-plan.ts";
 
 /** The parts of a member that strict reads use. */
 export interface ReadingMember {
@@ -65,7 +65,7 @@ export class StrictReads {
       // store.
       const { top = "" } =
         plan.backends.find(({ name }) => name === authority) ?? plan.backends[0] ?? {};
-      const isMet = paths.some((path) => isWithin(path, plan.root) && overlap(path, top));
+      const isMet = paths.some((path) => isWithin(path, plan.root) && areNested(path, top));
       return isMet && tree.ownership(plan.root).cluster === this.#member.cluster ? [top] : [];
     });
   }

@@ -150,6 +150,7 @@ export type { CopyProgress } from "./remote/copies.ts";
 export { faultOfVoters, type GroupVoter } from "./groups/group-voters.ts";
 export { Holding, selectedBy, type ZoneSelection } from "./groups/holding.ts";
 export {
+  areNested,
   accessPath,
   defaultReplicate,
   type EdgeConsumer,

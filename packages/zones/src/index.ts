@@ -45,6 +45,7 @@ export {
 export { noSuchRegion } from "./no-such-region.ts";
 export { globalCluster, type Ownership, type ZonePolicy } from "./ownership.ts";
 export {
+  areNested,
   comparePaths,
   firstPathBounds,
   isWithin,

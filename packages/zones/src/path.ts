@@ -77,6 +77,11 @@ export function joinPath(parent: string, name: string): string {
   return parent === "/" ? `/${name}` : `${parent}/${name}`;
 }
 
+/** Whether one of two paths is at or below the other. Unlike `overlap`, it knows no templates. */
+export function areNested(one: string, other: string): boolean {
+  return isWithin(one, other) || isWithin(other, one);
+}
+
 /** Whether `path` is `prefix` or is below it. */
 export function isWithin(path: string, prefix: string): boolean {
   if (prefix === "/" || path.length <= prefix.length) return prefix === "/" || path === prefix;

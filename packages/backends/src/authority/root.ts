@@ -1,5 +1,5 @@
 import { type Log, sleep } from "@meridian/serving";
-import type { Applied, Zone } from "@meridian/tree";
+import { type Applied, areNested, type Zone } from "@meridian/tree";
 import {
   type Encodable,
   type IBackendAge,
@@ -11,7 +11,7 @@ import type { Gate } from "../gate/gate.ts";
 import type { Offer } from "../gate/offer.ts";
 import { listedMax } from "../kept-nodes.ts";
 import type { RegionLog } from "../region-log.ts";
-import { type FailoverPolicy, overlap, ownStore, type RootPlan } from "../root-plan.ts";
+import { type FailoverPolicy, ownStore, type RootPlan } from "../root-plan.ts";
 import type { LinkedRoot } from "../sync/link-context.ts";
 import { type AuthorityRecord, nextEpoch, RecordReader, recording } from "./authority-record.ts";
 import { LeaseKeeper } from "./lease-keeper.ts";
@@ -117,7 +117,7 @@ export class Root implements LinkedRoot {
     const backends = this.isChanging ? this.plan.backends : authority ? [authority] : [];
     const isMet = backends.some((backend) => {
       const isHeld = (path: string): boolean => path === backend.top || backend.holds(path);
-      return paths.some(isHeld) || ranges.some((range) => overlap(range, backend.top));
+      return paths.some(isHeld) || ranges.some((range) => areNested(range, backend.top));
     });
     return isMet && this.#isHome;
   }

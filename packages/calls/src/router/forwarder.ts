@@ -33,7 +33,7 @@ interface Line {
 
 /** The means by which a node's router reaches other clusters. */
 export interface RouterWays {
-  readonly others: Pick<OtherClusters, "call" | "membersOf" | "view">;
+  readonly others: Pick<OtherClusters, "call" | "view">;
   readonly topology: () => readonly TopologyNode[];
   /**
    * Clients' calls get connections of their own, so that they cannot crowd out the node's. Calls of

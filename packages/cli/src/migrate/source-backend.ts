@@ -1,7 +1,7 @@
 import type { Meridian } from "@meridian/client";
 import { type ImportSource, parseRecordedSource, parseSource } from "@meridian/connectors/address";
 import { hasCode } from "@meridian/input";
-import { isWithin } from "@meridian/tree";
+import { areNested } from "@meridian/tree";
 
 import { backendsIn, type RegionBackend } from "../backends/switch.ts";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
@@ -76,7 +76,7 @@ async function backendsMet(
 ): Promise<readonly RegionBackend[]> {
   const source = parseSource(address);
   return (await visibleBackends(choice)).filter(({ name, root, region: home }) => {
-    const isThere = path === undefined ? home === region : overlaps(path, root);
+    const isThere = path === undefined ? home === region : areNested(path, root);
     return isThere && sharesData(source, parseRecordedSource(name));
   });
 }
@@ -88,14 +88,10 @@ function isSame({ name, root }: RegionBackend, { address, path = root }: AskedMo
 function sharesData(one: ImportSource, other: ImportSource): boolean {
   const servers = new Set(one.servers.map(nameOf));
   if (one.kind !== other.kind || !other.servers.some((it) => servers.has(nameOf(it)))) return false;
-  if (one.kind === "zookeeper") return overlaps(one.part || "/", other.part || "/");
+  if (one.kind === "zookeeper") return areNested(one.part || "/", other.part || "/");
   return one.part.startsWith(other.part) || other.part.startsWith(one.part);
 }
 
 function nameOf({ host, port }: ImportSource["servers"][number]): string {
   return `${host.toLowerCase().replace(/^localhost$/, "127.0.0.1")}:${port}`;
-}
-
-function overlaps(one: string, other: string): boolean {
-  return isWithin(one, other) || isWithin(other, one);
 }

@@ -1,6 +1,13 @@
-import { faultOfStore, isPrivate, type Restore, type StoreRecord, type Tree } from "@meridian/tree";
+import {
+  areNested,
+  faultOfStore,
+  isPrivate,
+  type Restore,
+  type StoreRecord,
+  type Tree,
+} from "@meridian/tree";
 import { type IStore, MeridianError } from "@meridian/wire";
-import { isWithin, noSuchRegion, prefixesBelow, type ZoneChange } from "@meridian/zones";
+import { noSuchRegion, prefixesBelow, type ZoneChange } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
 import type { TableEdit } from "../platform/tables.ts";
 import type { NodeDoors } from "./node-doors.ts";
@@ -39,7 +46,7 @@ export function creation(around: Surroundings, wish: IStore, restore?: Restore):
   const fault = faultOfStore(store, others) ?? faultOfPlace(around, store);
   if (fault !== undefined) throw refused(fault);
   const hadZone = tree.ownership(root).zone.prefix === root;
-  const hasPast = tree.stat(root) !== undefined || table.some((it) => overlap(it.root, root));
+  const hasPast = tree.stat(root) !== undefined || table.some((it) => areNested(it.root, root));
   const begun = { quotaBytes, hadZone, hasPast, revives, isPortChosen: wish.port === 0 && !isFree };
   const [now, later] = hadZone ? ["", { strictReads: wish.strictReads }] : [wish.strictReads, {}];
   const record = {
@@ -71,7 +78,7 @@ function revivedBy(
     throw new MeridianError("NODE_EXISTS", `store ${name} ${now}`);
   }
   const met = records.filter(
-    (it) => it.state === "removed" && (it.name === name || overlap(it.root, root)),
+    (it) => it.state === "removed" && (it.name === name || areNested(it.root, root)),
   );
   const other = met.find((it) => !mayRevive || it.root !== root || it.protocol !== protocol);
   if (other === undefined) return met[0];
@@ -95,7 +102,7 @@ function faultOfPlace({ tree, nodes }: Surroundings, store: StoreRecord): string
   for (const { node, doors } of nodes) {
     const door = doors?.doors.find((it) => {
       const isSame = it.root === root && it.system === protocol;
-      return it.store === "" && !isSame && overlap(root, it.root);
+      return it.store === "" && !isSame && areNested(root, it.root);
     });
     if (door)
       return `${root} overlaps ${door.root}, the root of the ${door.system} door of ${node}`;
@@ -114,8 +121,4 @@ function zoneOf({ tree, groups }: Surroundings, root: string, wish: IStore): Zon
   }
   if (tree.ownership(root).cluster !== undefined) return reads;
   throw refused(`${root} is in an eventual zone, which has no home: name a home or another root`);
-}
-
-function overlap(one: string, other: string): boolean {
-  return isWithin(one, other) || isWithin(other, one);
 }

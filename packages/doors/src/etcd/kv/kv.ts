@@ -22,7 +22,7 @@ import { refuse, type Store } from "../store/store.ts";
 import { hasLeft, ownIdentities, type WriteCall } from "../store/write.ts";
 import { makeRoomForDeleted, returningDeletes, returnsRange } from "./deleted-values.ts";
 import { changesBy, deletionOf } from "./deletion.ts";
-import { checkOrder, checkRange, overlap, rangeOfRequest, readRange } from "./range.ts";
+import { checkOrder, checkRange, intersection, rangeOfRequest, readRange } from "./range.ts";
 import { leasesOf, putOf } from "./request.ts";
 import {
   branchOf,
@@ -98,7 +98,7 @@ export class KeyValueService {
     const parts: DeleteRangeResponse[] = [];
     // Delete in the other home clusters first, because they are more likely to reject the request.
     for (const { cluster, range: theirs } of foreign) {
-      const keys = readNow(this.#store, overlap(range, theirs))
+      const keys = readNow(this.#store, intersection(range, theirs))
         .map(({ key }) => key)
         .filter((key) => moved.zones.clusterOf(this.#store.pathOf(key)) === cluster);
       // oxlint-disable-next-line no-await-in-loop -- stop at the first refusal

@@ -87,7 +87,7 @@ export function rangeOfRequest({
 }
 
 /** The intersection of two overlapping ranges. */
-export function overlap(one: KeyRange, other: KeyRange): KeyRange {
+export function intersection(one: KeyRange, other: KeyRange): KeyRange {
   const ends = [one.to, other.to].filter((to) => to !== undefined).toSorted();
   return { from: one.from > other.from ? one.from : other.from, to: ends[0] };
 }
