@@ -29,3 +29,12 @@ export function jsonObject(fields: readonly (readonly [string, string])[]): stri
   const sorted = fields.toSorted(([a], [b]) => (a < b ? -1 : 1));
   return `{${sorted.map(([key, text]) => `${JSON.stringify(key)}:${text}`).join(",")}}`;
 }
+
+/** Parses JSON text. Returns undefined if it is malformed. */
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,5 +1,5 @@
 export { lineageOf, signed } from "./authors.ts";
-export { canonicalJson } from "./canonical-json.ts";
+export { canonicalJson, parseJson } from "./canonical-json.ts";
 export {
   adoptValue,
   choosesValue,
@@ -30,5 +30,5 @@ export {
 export { compareStamps, compareTimes, type HybridTime, type Stamp } from "./stamp.ts";
 export { mergeLate } from "./three-way.ts";
 export { partsOf, wholeNumber } from "./typed-data.ts";
-export { utf8Bytes, utf8Text } from "./utf8.ts";
+export { isSameBytes, latin1Text, utf8Bytes, utf8Text } from "./utf8.ts";
 export { compareVectors, mergeVectors, type VersionVector } from "./version-vector.ts";

@@ -1,7 +1,7 @@
 import type { ConflictPolicy } from "./conflict-policy.ts";
 import { partsOf, wholeNumber } from "./typed-data.ts";
 import { jsonObject } from "./canonical-json.ts";
-import { utf8Bytes } from "./utf8.ts";
+import { isSameBytes, utf8Bytes } from "./utf8.ts";
 
 /** The inputs of a three-way merge: a late write, its base value and the current value. */
 export interface Divergence {
@@ -41,7 +41,7 @@ export function mergeLate(conflict: ConflictPolicy, late: Divergence): LateMerge
       return mergeParts(conflict, late);
     case "lww":
       // The base is still current, as when an earlier write from the same region was merged.
-      if (isEqual(base, other)) return { data: own };
+      if (isSameBytes(base, other)) return { data: own };
       return ownMs > otherMs ? { data: own, replaced: other } : undefined;
     case "fww":
     case "siblings":
@@ -94,8 +94,4 @@ function joined([from, to, now]: readonly [Parts, Parts, Parts], isLater: boolea
 
 function bytesOf(fields: Parts): Uint8Array {
   return utf8Bytes(jsonObject([...fields].map(([key, text]) => [JSON.parse(key) as string, text])));
-}
-
-function isEqual(a: Uint8Array, b: Uint8Array): boolean {
-  return a.byteLength === b.byteLength && a.every((byte, place) => byte === b[place]);
 }

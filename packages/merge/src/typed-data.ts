@@ -1,4 +1,4 @@
-import { canonicalJson, UnfitJson } from "./canonical-json.ts";
+import { canonicalJson, parseJson, UnfitJson } from "./canonical-json.ts";
 import { utf8Text } from "./utf8.ts";
 
 /** Parses a counter's data, or returns undefined if it is invalid. Empty data is 0. */
@@ -19,12 +19,7 @@ export function partsOf(
     conflict === "set"
       ? 'a set must be a JSON array like ["a","b"]'
       : 'a map must be a JSON object like {"a":1}';
-  let value: unknown;
-  try {
-    value = JSON.parse(utf8Text(data));
-  } catch {
-    return `${wanted}, found ${excerpt(data)}`;
-  }
+  const value = parseJson(utf8Text(data));
   const isFit = conflict === "set" ? Array.isArray(value) : isRecord(value);
   if (!isFit) return `${wanted}, found ${excerpt(data)}`;
   try {

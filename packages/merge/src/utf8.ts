@@ -4,7 +4,7 @@ const runMax = 4_096;
 /** Decodes UTF-8, or returns "" if it is invalid. Uses only ECMAScript built-ins. */
 export function utf8Text(bytes: Uint8Array): string {
   // Fast path for ASCII, the common case.
-  if (bytes.every((byte) => byte < 0x80)) return asciiText(bytes);
+  if (bytes.every((byte) => byte < 0x80)) return latin1Text(bytes);
   let encoded = "";
   for (const byte of bytes) encoded += `%${byte.toString(16).padStart(2, "0")}`;
   try {
@@ -29,10 +29,16 @@ function binaryOf(text: string): string {
   });
 }
 
-function asciiText(bytes: Uint8Array): string {
+/** Decodes bytes to a string with one code unit per byte. */
+export function latin1Text(bytes: Uint8Array): string {
   let text = "";
   for (let at = 0; at < bytes.length; at += runMax) {
     text += String.fromCharCode(...bytes.subarray(at, at + runMax));
   }
   return text;
+}
+
+/** Whether two arrays have the same bytes. */
+export function isSameBytes(a: Uint8Array, b: Uint8Array): boolean {
+  return a.byteLength === b.byteLength && a.every((byte, place) => byte === b[place]);
 }

@@ -35,7 +35,7 @@ export {
   permission,
   permits,
 } from "./nodes/access-list.ts";
-export { nullData } from "@meridian/merge";
+export { nullData, parseJson } from "@meridian/merge";
 export type { Change, Position, Stamp, Transaction } from "./change.ts";
 export { skipsWrites } from "./change.ts";
 export { skippedPaths } from "./remote/skipped-writes.ts";

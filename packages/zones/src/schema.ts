@@ -1,4 +1,4 @@
-import { conflictPolicies, isConflictPolicy } from "@meridian/merge";
+import { conflictPolicies, isConflictPolicy, parseJson } from "@meridian/merge";
 import { acksKeys, parseAcks } from "./acks.ts";
 import { edgeKeys, parseEdge } from "./edge-policy.ts";
 import { moveKeys, parseMoves } from "./home-move.ts";
@@ -16,12 +16,8 @@ const zonesMax = 1_000;
 
 /** Parses a zone table from JSON text, or describes what is wrong with it. */
 export function parseZones(text: string): ZoneTable | string {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return "the zone table must be JSON";
-  }
+  const value = parseJson(text);
+  if (value === undefined) return "the zone table must be JSON";
   if (!Array.isArray(value)) return "the zone table must be a JSON array of zones";
   if (value.length > zonesMax) return `the zone table may hold at most ${zonesMax} zones`;
   const zones = new Map<string, Zone>();

@@ -1,3 +1,4 @@
+import { parseJson } from "@meridian/tree";
 import type { BackupStore } from "../store/store.ts";
 import { intactStart } from "./intact-start.ts";
 import {
@@ -165,10 +166,6 @@ async function read(
 }
 
 function parse(content: Buffer | undefined): Manifest | undefined {
-  try {
-    const manifest = JSON.parse(String(content)) as Manifest;
-    return manifest.format === 1 && Array.isArray(manifest.segments) ? manifest : undefined;
-  } catch {
-    return undefined;
-  }
+  const manifest = parseJson(String(content)) as Manifest | null | undefined;
+  return manifest?.format === 1 && Array.isArray(manifest.segments) ? manifest : undefined;
 }

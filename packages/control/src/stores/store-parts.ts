@@ -7,6 +7,7 @@ import {
   dataBytesMax,
   impliedSequence,
   isDoorRecord,
+  parseJson,
   revisionMax,
   type StoreRecord,
   switchMark,
@@ -86,12 +87,8 @@ function faultOfName({ protocol }: StoreRecord, { path, data }: IStoreNode): str
 }
 
 function areAccounts(text: string): boolean {
-  try {
-    const { users, roles, secret } = JSON.parse(text) as Record<string, unknown>;
-    return users instanceof Object && roles instanceof Object && typeof secret === "string";
-  } catch {
-    return false;
-  }
+  const { users, roles, secret } = (parseJson(text) ?? {}) as Record<string, unknown>;
+  return users instanceof Object && roles instanceof Object && typeof secret === "string";
 }
 
 function faultOfNode({ mode, ttlMs, stat }: Change, isRoot: boolean): string | undefined {

@@ -1,5 +1,6 @@
 import { type Configuration, membersOf, type NodeId } from "@meridian/consensus";
 import type { TopologyNode } from "@meridian/serving";
+import { parseJson } from "@meridian/tree";
 
 /**
  * Describes a member that was added at runtime. The note is part of the configuration, so that
@@ -71,7 +72,7 @@ export function withRemovals(
   const removals = new Map<NodeId, number>();
   const others: [NodeId, string][] = [];
   for (const [node, text] of Object.entries(configuration.notes ?? {})) {
-    const content = parsed(text);
+    const content = parseJson(text);
     if (isRemoval(content)) removals.set(node, content.removed);
     else if (!nodes.includes(node)) others.push([node, text]);
   }
@@ -86,16 +87,9 @@ export function withRemovals(
 }
 
 function contentOf(notes: Configuration["notes"], node: NodeId): unknown {
-  return notes !== undefined && Object.hasOwn(notes, node) ? parsed(notes[node] ?? "") : undefined;
-}
-
-/** Parses a note. An unparsable note is assumed to come from a newer release and is ignored. */
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  return notes !== undefined && Object.hasOwn(notes, node)
+    ? parseJson(notes[node] ?? "")
+    : undefined;
 }
 
 function isRemoval(content: unknown): content is Removal {

@@ -1,3 +1,4 @@
+import { parseJson } from "@meridian/merge";
 import { isWithin, quote, validatePrefix } from "@meridian/zones";
 
 /** Path of the platform's system tables. Every write at or below it requires the `admin` verb. */
@@ -70,12 +71,8 @@ const name = /^[a-z0-9][a-z0-9._-]{0,62}$/;
 
 /** Parses access rules from JSON text, or describes what is wrong with it. */
 export function parseAccess(text: string): AccessTable | string {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return "the access rules must be JSON";
-  }
+  const value = parseJson(text);
+  if (value === undefined) return "the access rules must be JSON";
   const fields = fieldsOf(value, "the table", tableKeys);
   if (typeof fields === "string") return fields;
   if (fields.get("version") !== 1) return "version must be 1";

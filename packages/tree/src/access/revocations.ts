@@ -1,4 +1,4 @@
-import { utf8Text } from "@meridian/merge";
+import { parseJson, utf8Text } from "@meridian/merge";
 import { isWithin, quote } from "@meridian/zones";
 import type { Failure } from "../failure.ts";
 import { isAdministrator } from "./access-rules.ts";
@@ -30,12 +30,8 @@ const serialForm = /^serial:(?:0|[1-9a-f][0-9a-f]{0,63})$/;
 
 /** Parses the data of the deny list, or describes what is wrong with it. */
 export function parseRevocations(data: Uint8Array): readonly Revocation[] | string {
-  let value: unknown;
-  try {
-    value = JSON.parse(utf8Text(data));
-  } catch {
-    return "the list of revocations must be JSON";
-  }
+  const value = parseJson(utf8Text(data));
+  if (value === undefined) return "the list of revocations must be JSON";
   if (!Array.isArray(value)) return "the revocations must be a list";
   for (const [place, entry] of value.entries()) {
     const fault = faultOfEntry(entry);

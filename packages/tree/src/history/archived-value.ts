@@ -1,4 +1,4 @@
-import type { ReplicatedValue, Version } from "@meridian/merge";
+import { latin1Text, type ReplicatedValue, type Version } from "@meridian/merge";
 
 /** A replicated value in JSON-compatible form. Data is a string with one character per byte. */
 export interface ArchivedValue extends Omit<ReplicatedValue, "seen" | "versions" | "deletions"> {
@@ -9,9 +9,6 @@ export interface ArchivedValue extends Omit<ReplicatedValue, "seen" | "versions"
 
 type ArchivedVersion = Omit<Version, "data"> & { readonly data: string };
 
-/** Maximum number of characters converted at a time. */
-const runMax = 4_096;
-
 /** Converts a replicated value to JSON-compatible form. */
 export function archivedValue({
   seen,
@@ -19,7 +16,7 @@ export function archivedValue({
   deletions,
   ...rest
 }: ReplicatedValue): ArchivedValue {
-  const archived = (version: Version) => ({ ...version, data: textOf(version.data) });
+  const archived = (version: Version) => ({ ...version, data: latin1Text(version.data) });
   const lists = {
     versions: versions.map(archived),
     ...(deletions && { deletions: deletions.map(archived) }),
@@ -53,12 +50,4 @@ export function sizeOfValue(value: ReplicatedValue): number {
     bytes += 128 + key.length + text.length + data.byteLength;
   }
   return bytes;
-}
-
-function textOf(data: Uint8Array): string {
-  let text = "";
-  for (let at = 0; at < data.length; at += runMax) {
-    text += String.fromCharCode(...data.subarray(at, at + runMax));
-  }
-  return text;
 }

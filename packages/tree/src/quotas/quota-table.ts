@@ -1,3 +1,4 @@
+import { parseJson } from "@meridian/merge";
 import { quote, validatePrefix } from "@meridian/zones";
 
 const quotasMax = 1_000;
@@ -14,12 +15,8 @@ export interface Quota {
 /** Parses quotas from JSON text, or describes what is wrong with it. Empty text means no quotas. */
 export function parseQuotas(text: string): readonly Quota[] | string {
   if (text === "") return [];
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return "the quota table must be JSON";
-  }
+  const value = parseJson(text);
+  if (value === undefined) return "the quota table must be JSON";
   if (!Array.isArray(value)) return "the quota table must be a JSON array";
   if (value.length > quotasMax) return `the table may hold at most ${quotasMax} quotas`;
   const quotas = new Map<string, Quota>();

@@ -1,3 +1,4 @@
+import { isSameBytes } from "@meridian/merge";
 import type { Operation } from "../command.ts";
 import type { Draft } from "../nodes/draft.ts";
 import { failed } from "../failure.ts";
@@ -43,7 +44,7 @@ export function openSession(
     if (state.tends(store)) recordGrant(state, draft, store, operation);
     return { ...state.finishOwn(draft), isOpened: true };
   }
-  if (!sameBytes(known.secret, secret)) {
+  if (!isSameBytes(known.secret, secret)) {
     return refused(index, `session ${session} already exists with a different secret`);
   }
   return unchanged(index);
@@ -156,10 +157,6 @@ function deleteOwned(state: State, draft: Draft, session: number, max: number): 
   });
   for (const node of going) clearValue(state, draft, node);
   return isAll;
-}
-
-function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
-  return a.byteLength === b.byteLength && a.every((byte, place) => byte === b[place]);
 }
 
 /** The response to a retried write whose original response is no longer kept. */

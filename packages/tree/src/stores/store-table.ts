@@ -1,3 +1,4 @@
+import { parseJson } from "@meridian/merge";
 import { isWithin, quote, tablesPath, validatePrefix } from "@meridian/zones";
 import { type StoreRecord, storeStates } from "./store-record.ts";
 
@@ -32,12 +33,8 @@ const keys = new Set(["name", "protocol", "root", "port", "allow", "state", ...O
 
 /** Parses the table of stores, or describes what is wrong with it. */
 export function parseStores(text: string): readonly StoreRecord[] | string {
-  let table: unknown;
-  try {
-    table = JSON.parse(text);
-  } catch {
-    return "the table of stores must be JSON";
-  }
+  const table = parseJson(text);
+  if (table === undefined) return "the table of stores must be JSON";
   if (!Array.isArray(table)) return "the table of stores must be a JSON array";
   const stores: StoreRecord[] = [];
   const present: StoreRecord[] = [];

@@ -1,5 +1,5 @@
 import type { NodeStore } from "../nodes/node-store.ts";
-import { utf8Text } from "@meridian/merge";
+import { parseJson, utf8Text } from "@meridian/merge";
 
 /**
  * Path of the node that lists, as JSON, the regions that were away for too long. It is in a strict
@@ -35,12 +35,7 @@ const states: readonly unknown[] = ["away", "returning", "back"];
 
 /** Parses the absence list. Invalid entries are skipped and have no effect. */
 export function parseAbsences(text: string): readonly Absence[] {
-  let list: unknown;
-  try {
-    list = JSON.parse(text);
-  } catch {
-    return [];
-  }
+  const list = parseJson(text);
   return Array.isArray(list) ? list.flatMap(absenceOf) : [];
 }
 

@@ -3,6 +3,7 @@ import {
   concurrentValues,
   type ConflictRule,
   type Dot,
+  isSameBytes,
   keepsSiblings,
   lostValues,
   type ReplicatedValue,
@@ -54,7 +55,7 @@ export function lossOf(lost: Register, won: Register): Loss | undefined {
   const { path, data, stamp, vector, isDeleted } = lost;
   const count = vector?.get(stamp.region) ?? 0;
   if ((won.vector?.get(stamp.region) ?? 0) >= count) return undefined;
-  if (isDeleted === won.isDeleted && isEqual(won.data, data)) return undefined;
+  if (isDeleted === won.isDeleted && isSameBytes(won.data, data)) return undefined;
   const reason = won.isDeleted ? "deletion" : "later write";
   const id = lossId(path, stamp.region, count);
   return {
@@ -97,7 +98,7 @@ export function lossesBy(
   if (values.length < 2) return [];
   const [won] = after.versions;
   return values
-    .filter(({ data }) => won === undefined || !isEqual(data, won.data))
+    .filter(({ data }) => won === undefined || !isSameBytes(data, won.data))
     .map((lost) => lossFrom(path, lost, won ?? { ...lost, ...after.latest }, "resolved"));
 }
 
@@ -111,8 +112,4 @@ function lossFrom(path: string, lost: Version, won: Version, reason: LossReason)
     reason,
     lostTo: { ms: won.ms, counter: won.counter, region: won.region },
   };
-}
-
-function isEqual(a: Uint8Array, b: Uint8Array): boolean {
-  return a.byteLength === b.byteLength && a.every((byte, place) => byte === b[place]);
 }

@@ -1,4 +1,4 @@
-import { utf8Text } from "@meridian/merge";
+import { parseJson, utf8Text } from "@meridian/merge";
 import type { GroupVoter } from "../groups/group-voters.ts";
 
 /** Path of the node that lists, as JSON, the groups and the added or removed regions. */
@@ -42,12 +42,7 @@ const states: readonly unknown[] = ["added", "leaving", "removed"];
 
 /** Parses the region list. Invalid entries are skipped and have no effect. */
 export function parseRegions(data: Uint8Array | undefined): readonly RegionEntry[] {
-  let list: unknown;
-  try {
-    list = data && JSON.parse(utf8Text(data));
-  } catch {
-    return [];
-  }
+  const list = data && parseJson(utf8Text(data));
   return Array.isArray(list) ? list.flatMap(entryOf) : [];
 }
 

@@ -1,3 +1,4 @@
+import { parseJson } from "@meridian/merge";
 import { MeridianError } from "@meridian/wire";
 
 /** An entity's location, stored in its node in the directory. */
@@ -20,12 +21,8 @@ export type Place = Pick<HomeEntry, "home" | "key">;
 
 /** Parses a directory entry. */
 export function parseEntry(path: string, text: string): HomeEntry {
-  try {
-    const entry = JSON.parse(text) as Partial<HomeEntry> | null;
-    if (typeof entry?.home === "string" && typeof entry.key === "string") return entry as HomeEntry;
-  } catch {
-    // The error below is more specific.
-  }
+  const entry = parseJson(text) as Partial<HomeEntry> | null | undefined;
+  if (typeof entry?.home === "string" && typeof entry.key === "string") return entry as HomeEntry;
   const message = `${path} has no home entry: it was not created by homes()`;
   throw new MeridianError("UNSUPPORTED", message);
 }

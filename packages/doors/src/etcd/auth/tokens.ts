@@ -1,5 +1,6 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
 import type { Holding } from "@meridian/transport";
+import { parseJson } from "@meridian/tree";
 import type { Caller } from "../server/call.ts";
 import type { Accounts } from "./accounts.ts";
 
@@ -78,12 +79,8 @@ function isSame(one: string, other: string): boolean {
 
 /** The fields of an unverified claim; empty if the claim is malformed. */
 function fieldsOf(claim: string): readonly unknown[] {
-  try {
-    const fields: unknown = JSON.parse(Buffer.from(claim, "base64url").toString());
-    return Array.isArray(fields) ? fields : [];
-  } catch {
-    return [];
-  }
+  const fields = parseJson(Buffer.from(claim, "base64url").toString());
+  return Array.isArray(fields) ? fields : [];
 }
 
 /** Signs a claim with the user's salted hash, which changes even if a password is reused. */
