@@ -1,6 +1,6 @@
 import type { Meridian } from "@meridian/client";
 import { hasDoors, parseStores, type StoreRecord, storesPath } from "@meridian/tree";
-import { MeridianError } from "@meridian/wire";
+import { unlessMissing } from "@meridian/wire";
 
 /** The stores that have doors. The nearest copy of their table outlasts an outage of its owner. */
 export async function storeRecords(
@@ -11,8 +11,4 @@ export async function storeRecords(
   const table = parseStores((await read.catch(unlessMissing))?.text ?? "[]");
   if (typeof table !== "string") return table.filter(hasDoors);
   throw new MeridianError("UNSUPPORTED", `${table}: upgrade this program`);
-}
-
-function unlessMissing(error: unknown): void {
-  if (!(error instanceof MeridianError) || error.code !== "NO_NODE") throw error;
 }

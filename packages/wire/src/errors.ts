@@ -92,6 +92,16 @@ export function isRetryable(code: MeridianErrorCode): boolean {
   return TRAITS[code].retryable;
 }
 
+/** A handler for `catch` that turns NO_NODE into undefined, and throws any other error. */
+export function unlessMissing(error: unknown): undefined {
+  if (!hasCode(error, "NO_NODE")) throw error;
+}
+
+/** The same for NODE_EXISTS. */
+export function unlessExists(error: unknown): undefined {
+  if (!hasCode(error, "NODE_EXISTS")) throw error;
+}
+
 /** The codes of a cluster that has failed to answer. A write may have been applied all the same. */
 export const unreachableCodes: readonly MeridianErrorCode[] = [
   "NOT_LEADER",

@@ -17,6 +17,8 @@ export {
   type MeridianErrorOptions,
   orderHint,
   templateHint,
+  unlessExists,
+  unlessMissing,
   unreachableCodes,
 } from "./errors.ts";
 export {

@@ -1,5 +1,5 @@
 import type { Meridian } from "@meridian/client";
-import { Consistency, CreateMode, type MeridianError } from "@meridian/wire";
+import { Consistency, CreateMode, type MeridianError, unlessExists } from "@meridian/wire";
 
 import type { Send } from "../load/closed-loop.ts";
 import { inParallel } from "../load/parallel.ts";
@@ -67,11 +67,6 @@ export async function createKeys(clients: readonly Meridian[], plan: MeridianPla
     };
     for (let slot = 0; slot < outstanding; slot += 1) next();
   });
-}
-
-/** Rethrows every error but NODE_EXISTS. */
-export function unlessExists(error: MeridianError): void {
-  if (error.code !== "NODE_EXISTS") throw error;
 }
 
 /** Ensures that each connection is open and has identified its server before measuring starts. */

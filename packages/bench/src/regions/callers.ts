@@ -1,8 +1,8 @@
 import { randomInt } from "node:crypto";
 
 import { connect } from "@meridian/client";
+import { unlessExists } from "@meridian/wire";
 
-import { unlessExists } from "../meridian/senders.ts";
 import { EtcdClient } from "../peers/etcd-client.ts";
 import { watch } from "../peers/etcd-fan-out.ts";
 import * as etcd from "../peers/etcd-messages.ts";

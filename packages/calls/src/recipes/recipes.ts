@@ -24,6 +24,7 @@ import {
   MeridianError,
   RecipesService,
   SessionStep,
+  unlessMissing,
 } from "@meridian/wire";
 import type { RouterWays } from "../router/forwarder.ts";
 import { Contender } from "./contender.ts";
@@ -215,13 +216,8 @@ function leader(call: RecipeCall, request: ILeaderRequest): Promise<Encodable<IL
       return call.changed([node], queue.position);
     }
     if (first === undefined) return {};
-    try {
-      const { response } = await call.read({ get: { path: node } });
-      return { node, data: response.node?.data, fencingToken };
-    } catch (error) {
-      if (hasCode(error, "NO_NODE")) return undefined;
-      throw error;
-    }
+    const read = await call.read({ get: { path: node } }).catch(unlessMissing);
+    return read && { node, data: read.response.node?.data, fencingToken };
   });
 }
 

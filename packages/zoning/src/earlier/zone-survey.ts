@@ -1,5 +1,5 @@
 import { unfitData } from "@meridian/merge";
-import { hasCode, type OperationOptions } from "@meridian/wire";
+import { type OperationOptions, unlessMissing } from "@meridian/wire";
 import {
   conflictOf,
   covers,
@@ -105,13 +105,9 @@ async function dataOf(
   path: string,
   options: Reading,
 ): Promise<Uint8Array | undefined> {
-  try {
-    const { data, stat } = await client.get(path, options);
-    return data.byteLength > 0 || stat.ephemeralOwner !== 0 ? data : undefined;
-  } catch (error) {
-    if (hasCode(error, "NO_NODE")) return undefined;
-    throw error;
-  }
+  const node = await client.get(path, options).catch(unlessMissing);
+  if (node === undefined) return undefined;
+  return node.data.byteLength > 0 || node.stat.ephemeralOwner !== 0 ? node.data : undefined;
 }
 
 async function childrenOf(
@@ -119,10 +115,6 @@ async function childrenOf(
   path: string,
   options: Reading,
 ): Promise<readonly { readonly name: string; readonly data: Uint8Array | undefined }[]> {
-  try {
-    return (await client.children(path, { ...options, withData: true })).children;
-  } catch (error) {
-    if (hasCode(error, "NO_NODE")) return [];
-    throw error;
-  }
+  const list = await client.children(path, { ...options, withData: true }).catch(unlessMissing);
+  return list?.children ?? [];
 }

@@ -1,4 +1,4 @@
-import { hasCode, invalidArgument, MeridianError } from "@meridian/wire";
+import { hasCode, invalidArgument, MeridianError, unlessMissing } from "@meridian/wire";
 import { listed, readable } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
 import { checkOptions } from "../../option-check.ts";
@@ -88,13 +88,8 @@ export class Discovery extends Recipe<RenewingContext> {
 
   /** Lists the names of the services that have, or once had, instances. */
   async services(options: ReadOptions = {}): Promise<Listed<string>> {
-    try {
-      const list = await this.client.children(this.path, options);
-      return listed(list, list.names);
-    } catch (error) {
-      if (hasCode(error, "NO_NODE")) return [];
-      throw error;
-    }
+    const list = await this.client.children(this.path, options).catch(unlessMissing);
+    return list === undefined ? [] : listed(list, list.names);
   }
 
   /** The healthy instances of a service, sorted by id. */

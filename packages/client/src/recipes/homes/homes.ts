@@ -1,4 +1,4 @@
-import { hasCode, MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError, unlessMissing } from "@meridian/wire";
 import { failUnsent } from "../../connection/request-error.ts";
 import { listed, readable } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
@@ -95,12 +95,7 @@ export class Homes implements HomeDirectory {
 
   /** Returns an entity's home region, or undefined if the entity does not exist. */
   async find(id: string, options: OperationOptions = {}): Promise<string | undefined> {
-    try {
-      return (await this.entryOf(this.at(id).id, "near", options)).home;
-    } catch (error) {
-      if (hasCode(error, "NO_NODE")) return undefined;
-      throw error;
-    }
+    return (await this.entryOf(this.at(id).id, "near", options).catch(unlessMissing))?.home;
   }
 
   /**
@@ -240,11 +235,7 @@ export class Homes implements HomeDirectory {
   ): Promise<Error | undefined> {
     const { client } = this.#context;
     const old = whereabouts(this.path, id, from);
-    try {
-      await client.delete(old.open, options);
-    } catch (error) {
-      if (!hasCode(error, "NO_NODE")) throw error;
-    }
+    await client.delete(old.open, options).catch(unlessMissing);
     try {
       await transfer(this.#context, old, whereabouts(this.path, id, to), options);
       return undefined;

@@ -1,4 +1,4 @@
-import { hasCode, MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError, unlessExists } from "@meridian/wire";
 import { listed } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
 import { withText } from "../../operations/text.ts";
@@ -190,11 +190,9 @@ export class Semaphore extends Recipe {
   }
 
   async #found(signal: AbortSignal | undefined): Promise<void> {
-    try {
-      await this.client.create(this.path, `${this.permits}`, { parents: true, signal });
-    } catch (error) {
-      if (!hasCode(error, "NODE_EXISTS")) throw error;
-    }
+    await this.client
+      .create(this.path, `${this.permits}`, { parents: true, signal })
+      .catch(unlessExists);
   }
 }
 

@@ -5,6 +5,7 @@ import type { Stat } from "../../operations/receipt.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import type { CreateModeName } from "../../options.ts";
+import { endingWith } from "../../runtime.ts";
 import type {
   RecipeClient,
   RecipeContext,
@@ -162,7 +163,7 @@ export class PersistentNode implements AsyncDisposable {
     const stored = this.#whenStored(this.#generation);
     stored.catch(() => undefined); // The caller may have canceled the wait.
     this.#rouse.abort();
-    await Promise.race([stored, aborted(limit.signal)]).catch((cause: unknown) => {
+    await endingWith(limit.signal, stored).catch((cause: unknown) => {
       if (!limit.isOver) throw cause;
       const message =
         `${this.#base}: timed out after ${options.deadlineMs} ms, but the data will still be ` +
@@ -397,14 +398,6 @@ export class PersistentNode implements AsyncDisposable {
       this.#waiters.push({ generation, resolve, reject });
     });
   }
-}
-
-function aborted(signal: AbortSignal): Promise<never> {
-  return new Promise((_, reject) => {
-    const fail = (): void => reject(signal.reason as Error);
-    if (signal.aborted) fail();
-    else signal.addEventListener("abort", fail, { once: true });
-  });
 }
 
 function split<T>(all: readonly T[], isFirst: (one: T) => boolean): readonly [T[], T[]] {

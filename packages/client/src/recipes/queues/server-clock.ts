@@ -1,4 +1,4 @@
-import { hasCode } from "@meridian/wire";
+import { unlessExists, unlessMissing } from "@meridian/wire";
 import { failUnsent } from "../../connection/request-error.ts";
 import type { RenewingSessions } from "../recipe-context.ts";
 
@@ -75,16 +75,10 @@ export class ServerClock {
   async #write(signal: AbortSignal): Promise<number> {
     const { client } = this.#renewing.context;
     for (;;) {
-      try {
-        return (await client.set(this.#path, "", { signal })).stat.mtimeMs;
-      } catch (error) {
-        if (!hasCode(error, "NO_NODE")) throw error;
-      }
-      try {
-        return (await client.create(this.#path, "", { parents: true, signal })).stat.mtimeMs;
-      } catch (error) {
-        if (!hasCode(error, "NODE_EXISTS")) throw error;
-      }
+      const written =
+        (await client.set(this.#path, "", { signal }).catch(unlessMissing)) ??
+        (await client.create(this.#path, "", { parents: true, signal }).catch(unlessExists));
+      if (written !== undefined) return written.stat.mtimeMs;
     }
   }
 }

@@ -1,4 +1,4 @@
-import { hasCode, type IListLosses, type ILostValue, MeridianError } from "@meridian/wire";
+import { type IListLosses, type ILostValue, MeridianError, unlessMissing } from "@meridian/wire";
 import { lossesDraft } from "../../operations/draft.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
@@ -113,9 +113,7 @@ export class DivergenceJournal {
     const { path, data } = loss;
     if (loss.isDeletion) {
       const { deadlineMs, signal } = next();
-      await client.delete(path, { deadlineMs, signal }).catch((error: unknown) => {
-        if (!hasCode(error, "NO_NODE")) throw error;
-      });
+      await client.delete(path, { deadlineMs, signal }).catch(unlessMissing);
       return loss;
     }
     const text = new TextDecoder().decode(data);

@@ -1,5 +1,5 @@
 import type { ReadConsistency } from "@meridian/routing";
-import { hasCode, MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError, unlessMissing } from "@meridian/wire";
 import { isInGroup } from "@meridian/zones";
 import { childrenDraft, existsDraft, getDraft } from "../../operations/draft.ts";
 import type { DraftRequest } from "../../operations/request.ts";
@@ -144,12 +144,8 @@ export class SubtreeLoader {
 
   async #readPage(path: string, after: string): Promise<ChildList | undefined> {
     const page = { withStats: true, withData: true, limit: pageMax, after };
-    try {
-      return childPage(await this.#read(path, () => childrenDraft(path, page)), true);
-    } catch (error) {
-      if (hasCode(error, "NO_NODE")) return undefined;
-      throw error;
-    }
+    const answer = await this.#read(path, () => childrenDraft(path, page)).catch(unlessMissing);
+    return answer && childPage(answer, true);
   }
 
   async #read(path: string, draft: () => DraftRequest): Promise<Answer> {

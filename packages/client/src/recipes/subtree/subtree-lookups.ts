@@ -1,5 +1,5 @@
 import type { ReadConsistency } from "@meridian/routing";
-import { hasCode } from "@meridian/wire";
+import { unlessMissing } from "@meridian/wire";
 import { getDraft } from "../../operations/draft.ts";
 import { nodeValue, type NodeValue } from "../../operations/result.ts";
 import type { RecipeContext } from "../recipe-context.ts";
@@ -85,12 +85,7 @@ export class SubtreeLookups {
     const { consistency, signal } = this.#options;
     this.#options.observe();
     const reading = { path, consistency, maxStalenessMs: undefined, signal };
-    try {
-      const { router } = this.#context;
-      return nodeValue(await router.read({ ...reading, draft: () => getDraft(path) }));
-    } catch (error) {
-      if (hasCode(error, "NO_NODE")) return undefined;
-      throw error;
-    }
+    const read = this.#context.router.read({ ...reading, draft: () => getDraft(path) });
+    return await read.then(nodeValue, unlessMissing);
   }
 }

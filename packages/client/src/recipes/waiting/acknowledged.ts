@@ -1,4 +1,4 @@
-import { hasCode } from "@meridian/wire";
+import { hasCode, unlessExists, unlessMissing } from "@meridian/wire";
 import type { RecipeContext } from "../recipe-context.ts";
 
 /**
@@ -17,12 +17,7 @@ export async function ensureAbsent(
 ): Promise<void> {
   const { client } = context;
   for (;;) {
-    try {
-      await client.delete(path, { signal });
-      return;
-    } catch (error) {
-      if (!hasCode(error, "NO_NODE")) throw error;
-    }
+    if (await client.delete(path, { signal }).then(() => true, unlessMissing)) return;
     if (!needsAcks(context, path)) return;
     try {
       await client.multi(
@@ -49,18 +44,8 @@ export async function ensurePresent(
 ): Promise<void> {
   const { client } = context;
   for (;;) {
-    try {
-      await client.create(path, "", { parents: true, signal });
-      return;
-    } catch (error) {
-      if (!hasCode(error, "NODE_EXISTS")) throw error;
-    }
+    if (await client.create(path, "", { parents: true, signal }).catch(unlessExists)) return;
     if (!needsAcks(context, path)) return;
-    try {
-      await client.set(path, "", { signal });
-      return;
-    } catch (error) {
-      if (!hasCode(error, "NO_NODE")) throw error;
-    }
+    if (await client.set(path, "", { signal }).catch(unlessMissing)) return;
   }
 }

@@ -1,4 +1,4 @@
-import { hasCode } from "@meridian/wire";
+import { unlessMissing } from "@meridian/wire";
 import type { NodeValue } from "../../operations/result.ts";
 import type { OperationOptions, Pinned } from "../../routing/router.ts";
 import type { RecipeContext } from "../recipe-context.ts";
@@ -19,7 +19,7 @@ export function findOwnNode(
   path: string,
   options: OperationOptions & Pinned,
 ): Promise<NodeValue | undefined> {
-  return readOwnNode(context, path, options).catch(ifAbsent);
+  return readOwnNode(context, path, options).catch(unlessMissing);
 }
 
 /** Options for a read that waits only for what the client has seen of the pinned region itself. */
@@ -47,12 +47,10 @@ export async function findBase(
 ): Promise<NodeValue | undefined> {
   const { client, router } = context;
   const origins = mayBeOlder ? [] : undefined;
-  const near = await client.get(path, { consistency: "regional", origins, signal }).catch(ifAbsent);
+  const near = await client
+    .get(path, { consistency: "regional", origins, signal })
+    .catch(unlessMissing);
   // After a partition, the home lacks the region's writes until they have settled.
   if (!isContended || router.isStandingIn(path) || near?.receipt.provisional === true) return near;
   return await findOwnNode(context, path, { signal });
-}
-
-function ifAbsent(error: unknown): undefined {
-  if (!hasCode(error, "NO_NODE")) throw error;
 }
