@@ -1,32 +1,27 @@
 import {
   ChangeFeed,
   ChangeFollower,
-  type Clock,
   decodeChange,
   decodeTransaction,
   type FollowedParts,
   Freshness,
   inStep,
-  type Log,
-  type LoopDelay,
-  type OperationMeter,
-  type RecordAct,
   loopFields,
-  type ServingNode,
   mayPass,
   mirrorsOf,
+  type NodeFacilities,
+  type OpenFollow,
   OtherClusters,
   ownAgeMs,
-  type OpenFollow,
+  type Pipeline,
   type Place,
   prepareDigest,
+  type ServingNode,
   type SessionLimits,
   SessionService,
   type TopologyNode,
   topologyResponse,
   topologyWith,
-  type Traces,
-  type Pipeline,
 } from "@meridian/serving";
 import type { Channel, Services } from "@meridian/transport";
 import { type Position, Tree } from "@meridian/tree";
@@ -43,31 +38,15 @@ import {
 import { type ChosenParts, hasPath, PartChoice } from "./parts/part-choice.ts";
 
 /** Options for `EdgeObserver`. */
-export interface EdgeObserverOptions {
+export interface EdgeObserverOptions extends NodeFacilities {
   readonly node: string;
   readonly region: string;
   /** Regional clusters to follow, nearest first. */
   readonly upstreams: readonly string[];
-  readonly topology: readonly TopologyNode[];
   /** Returns the shared connection to an address. */
   readonly operate: (address: string) => Channel;
-  /** Whether the channels of `operate` can take detours. */
-  readonly hasDetours?: boolean;
   readonly follow: (address: string) => OpenFollow;
-  readonly clock: Clock;
   readonly random: () => number;
-  readonly log: Log;
-  readonly version: string;
-  /** Resident memory of the process. */
-  readonly memoryBytes: () => number;
-  /** Delay of the event loop, for the status page. */
-  readonly loopDelay?: () => LoopDelay;
-  /** Counts client operations. */
-  readonly meter?: OperationMeter | undefined;
-  /** Records traces. */
-  readonly traces?: Traces | undefined;
-  /** Records client actions and refusals in the audit trail. */
-  readonly record?: RecordAct | undefined;
   readonly limits: SessionLimits;
   /** Called with each new mirror, before any client is served from it. */
   readonly onCopy?: (tree: Tree) => void;

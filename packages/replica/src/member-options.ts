@@ -4,16 +4,7 @@ import type { Channel, PeerHandler, PeerTransport } from "@meridian/transport";
 import type { Operation, Tree } from "@meridian/tree";
 import type { IMeetResponse } from "@meridian/wire";
 import type { AdmissionOptions } from "./recovery/admission.ts";
-import type {
-  Clock,
-  Log,
-  LoopDelay,
-  OperationMeter,
-  Place,
-  RecordAct,
-  TopologyNode,
-  Traces,
-} from "@meridian/serving";
+import type { NodeFacilities, Place, TopologyNode } from "@meridian/serving";
 import type { MemoryBudget } from "./health/capacity.ts";
 import type { ReplicaTiming } from "./replica-options.ts";
 import type { MemberLimits } from "./member-limits.ts";
@@ -26,7 +17,8 @@ type Founding = Extract<Operation, { kind: "bootstrap" }>;
  * The dependencies of a group member. The storage belongs to the caller, which closes it after
  * `stop`.
  */
-export interface GroupMemberOptions extends Pick<AdmissionOptions, "rejoins" | "onSuperseded"> {
+export interface GroupMemberOptions
+  extends NodeFacilities, Pick<AdmissionOptions, "rejoins" | "onSuperseded"> {
   readonly place: Place;
   readonly incarnation: number;
   readonly role: TopologyNode["role"];
@@ -45,30 +37,14 @@ export interface GroupMemberOptions extends Pick<AdmissionOptions, "rejoins" | "
     noted: (node: string) => string | undefined,
     reported: (node: string) => string | undefined,
   ) => PeerTransport;
-  readonly topology: readonly TopologyNode[];
-  readonly clock: Clock;
   readonly random: Random;
-  readonly log: Log;
   readonly fatal: (error: Error) => void;
   /** Called with every response to this member's `meet` requests. */
   readonly onMet?: (answer: IMeetResponse) => void;
-  readonly version: string;
-  /** Resident memory of the process, for the status page. */
-  readonly memoryBytes: () => number;
   /** Tree sizes at which writes that add data are refused. Unlimited by default. */
   readonly memoryBudget?: MemoryBudget | undefined;
-  /** Delay of the event loop, for the status page. */
-  readonly loopDelay?: () => LoopDelay;
-  /** Counts client operations. */
-  readonly meter?: OperationMeter | undefined;
-  /** Records traces. */
-  readonly traces?: Traces | undefined;
-  /** Records client actions and refusals. */
-  readonly record?: RecordAct | undefined;
   /** Returns the shared connection to an address. If unset, no other cluster is ever called. */
   readonly operate?: (address: string) => Channel;
-  /** Whether the channels of `operate` can take detours. */
-  readonly hasDetours?: boolean;
   readonly limits: MemberLimits;
   readonly tier?: MemberTier;
   /**

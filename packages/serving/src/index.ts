@@ -110,3 +110,4 @@ export {
   type Sites,
   sitesOf,
 } from "./writes/zone-sites.ts";
+export type { NodeFacilities } from "./node-facilities.ts";

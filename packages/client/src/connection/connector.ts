@@ -1,29 +1,20 @@
 import type { Place } from "@meridian/routing";
 import { type Contact, retries, Retry } from "@meridian/transport";
-import {
-  type IHello,
-  type IResponse,
-  type IWatchEvents,
-  type IWelcome,
-  MeridianError,
-  Tier,
-} from "@meridian/wire";
+import { type IHello, type IWelcome, MeridianError, Tier } from "@meridian/wire";
 import type { Runtime } from "../runtime.ts";
 import type { ChannelPool } from "./channel.ts";
 import { type CircuitBreaker, forgetMs } from "./circuit-breaker.ts";
 import { Attempts } from "./attempts.ts";
-import { NodeStream } from "./node-stream.ts";
+import { NodeStream, type NodeStreamEvents } from "./node-stream.ts";
 
 /** Callbacks to the owner of a connector. */
-interface ConnectorEvents {
+interface ConnectorEvents extends Omit<
+  NodeStreamEvents,
+  "onDown" | "onZones" | "onMoveAsked" | "onLeader"
+> {
   /** Returns the hello for the next stream. */
   hello(): IHello;
   pingIntervalMs(): number;
-  /** See `NodeStreamEvents.restMs`. */
-  restMs(): number;
-  waitedMs(): number;
-  expiresAtMs(): number;
-  acknowledged(): number;
   /** Whether a stream is needed now or soon. */
   isWanted(): boolean;
   /**
@@ -32,11 +23,8 @@ interface ConnectorEvents {
   isIdle(): boolean;
   /** Whether writes made up a significant share of the requests since the last call. */
   hasWritten(): boolean;
-  onWelcome(stream: NodeStream, welcome: IWelcome): void;
   /** Called when the node at `address` announces a zone table version. */
   onZones(version: number, address: string): void;
-  onResponse(stream: NodeStream, response: IResponse): void;
-  onWatchEvents(stream: NodeStream, events: IWatchEvents): void;
   /**
    * Called when the stream has ended, so requests in flight must be resent. If there is no error,
    * the connector replaced the stream deliberately.

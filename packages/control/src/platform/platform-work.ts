@@ -1,16 +1,11 @@
 import {
   type AuditedCaller,
-  type Clock,
   encodeRefusal,
   inStep,
   isPassing,
-  type Log,
-  type OtherClusters,
   type Pipeline,
   type Refusal,
   refuseVerb,
-  type ServingNode,
-  type TopologyNode,
 } from "@meridian/serving";
 import type { StoreHandlers } from "@meridian/transport";
 import { zonesPath } from "@meridian/tree";
@@ -27,13 +22,8 @@ import { GroupChanges } from "./group-changes.ts";
 import { MoveCopies } from "./move-copies.ts";
 
 /** The dependencies of `PlatformWork`. */
-export interface PlatformWorkOptions {
-  readonly member: ServingNode;
+export interface PlatformWorkOptions extends Omit<PlatformContext, "tables" | "asking"> {
   readonly pipeline: Pipeline;
-  readonly clock: Clock;
-  readonly log: Log;
-  readonly topology: () => readonly TopologyNode[];
-  readonly others: OtherClusters;
 }
 
 const lookPeriodMs = 500;

@@ -35,28 +35,52 @@ export interface NodeDocument {
   readonly region: string;
   readonly role: Role;
   readonly group?: string | undefined;
+  /** The node's group, unless that is the global tier. */
   readonly memberOf?: string | undefined;
+  /** Returns the lead to the primary after it has been current for `dwellMs`. Off by default. */
   readonly failback?: { readonly dwellMs: number } | undefined;
   readonly listen: string;
+  /** Address to listen on if the address in `listen` is not assigned to this machine. */
   readonly listenFallback?: string | undefined;
   readonly advertise?: string | undefined;
   readonly data?: string | undefined;
+  /** Members of the node's own Raft group, including the node itself; empty for an edge. */
   readonly cluster: readonly Member[];
+  /** Seed members of the global tier. */
   readonly global: readonly Member[];
+  /** Seed members of the other groups, by name. */
   readonly groups?: Readonly<Record<string, readonly Member[]>> | undefined;
+  /** Seed members of the regional clusters, with the regions in order of preference. */
   readonly regions: Readonly<Record<string, readonly Member[]>>;
+  /** Edges that clients may be directed to. */
   readonly edges: readonly Member[];
   readonly zones?: readonly ZoneConfig[] | undefined;
+  /**
+   * How a leader ensures that a strict read is not stale: by contacting a quorum (the default), or
+   * by a lease, which assumes bounded clock drift. A lease needs the setting on the leader and on
+   * a quorum of voters.
+   */
   readonly reads?: "quorum" | "lease" | undefined;
+  /**
+   * The action to take if a known member has lost its data: `stop` (the default), or `rejoin` its
+   * cluster automatically as a new member.
+   */
   readonly dataLoss?: "stop" | "rejoin" | undefined;
   readonly doors: DoorsConfig;
+  /** The stores that the node creates, if it leads the cluster that has their table. */
   readonly stores?: Readonly<Record<string, StoreConfig>> | undefined;
+  /** External systems that store parts of the region's tree, in order of preference. */
   readonly backend?: readonly BackendConfig[] | undefined;
   readonly backendPolicy?: BackendPolicy | undefined;
+  /** The node's certificates. "off" confirms that plaintext is intended. */
   readonly tls?: NodeTls | "off" | undefined;
+  /** Key file for encryption at rest. If undefined, data is stored unencrypted. */
   readonly encryption?: { readonly keys: string } | undefined;
+  /** Token authentication settings. If undefined, the node accepts no tokens. */
   readonly tokens?: TokenSettings | undefined;
+  /** HTTP listener for `/metrics`, `/livez` and `/readyz`; disabled if undefined. */
   readonly metrics?: MetricsConfig | undefined;
+  /** Trace destination and sampling rate; tracing is disabled if undefined. */
   readonly traces?: TraceSettings | undefined;
   readonly timeouts: Timeouts;
   readonly limits: Limits;

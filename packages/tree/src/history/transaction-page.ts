@@ -1,4 +1,4 @@
-import { nullData, type ReplicatedValue } from "@meridian/merge";
+import { nullData } from "@meridian/merge";
 import { type ArchivedValue, archivedValue, restoredValue } from "./archived-value.ts";
 import type { Change, Position, Stamp, Transaction } from "../change.ts";
 import type { ArchivedPage, PageArchive } from "./page-archive.ts";
@@ -6,7 +6,7 @@ import { PathFilter } from "../nodes/path-filter.ts";
 import type { AccessList } from "../nodes/access-list.ts";
 import type { CreateMode, FormerZxids, Revisions, Stat } from "../nodes/stat.ts";
 import { type StoredValue, withStored } from "../nodes/stored-value.ts";
-import { nothing } from "../nodes/znode.ts";
+import { nothing, type Traits } from "../nodes/znode.ts";
 
 /** Transactions that follow an index. */
 export interface HistoryPart {
@@ -50,15 +50,8 @@ const modes: readonly CreateMode[] = [
  * Rarely used fields of a change. They apply to eventual zones, nodes with an access control list,
  * ephemeral nodes and keys that have moved, and parents that have skipped sequence numbers.
  */
-interface MergeTraits {
-  readonly stamp: Stamp | undefined;
+interface MergeTraits extends Omit<Traits, "mode" | "ttlMs" | "aversion" | "owner"> {
   readonly origin: string | undefined;
-  readonly vector: ReadonlyMap<string, number> | undefined;
-  readonly merged: ReplicatedValue | undefined;
-  readonly acl: AccessList | undefined;
-  readonly fencingToken: number | undefined;
-  readonly revisions: Revisions | undefined;
-  readonly former: FormerZxids | undefined;
   readonly sequenceOffset: number;
 }
 

@@ -146,11 +146,8 @@ export const createRequest: Shape<CreateRequest> = record({
   flags: int,
 });
 
-interface CreateTtlRequest {
-  readonly path: string;
-  readonly data: Uint8Array | undefined;
-  readonly acl: readonly Access[];
-  readonly flags: number;
+/** The arguments of `createTTL`, which include those of every other create. */
+export interface CreateTtlRequest extends CreateRequest {
   readonly ttlMs: number;
 }
 
@@ -221,7 +218,8 @@ interface AddWatchRequest {
 /** Arguments of `addWatch`. `mode` is ZooKeeper's `AddWatchMode`. */
 export const addWatchRequest: Shape<AddWatchRequest> = record({ path: neededText, mode: int });
 
-interface SetWatchesRequest {
+/** The one-time watches that a client sets again, and the last zxid that it has seen. */
+export interface SetWatchesRequest {
   readonly relativeZxid: number;
   readonly data: readonly string[];
   readonly exist: readonly string[];

@@ -10,8 +10,9 @@ import { errorCode } from "../protocol/error-code.ts";
 import {
   addWatchRequest,
   errorOnly,
-  nothing,
   lastingWatches,
+  nothing,
+  type SetWatchesRequest,
   setWatchesRequest,
   watchesRequest,
 } from "../protocol/record.ts";
@@ -103,13 +104,6 @@ export function setWatches2(from: JuteReader, translator: Translator): Plan {
 
 const ok = done(nothing, {});
 
-interface Once {
-  readonly relativeZxid: number;
-  readonly data: readonly string[];
-  readonly exist: readonly string[];
-  readonly child: readonly string[];
-}
-
 interface Lasting {
   readonly persistent: readonly string[];
   readonly recursive: readonly string[];
@@ -134,7 +128,7 @@ const namedBytes = 96;
  * that read is denied. A limit that refuses a watch ends the connection, since an event would
  * report a change that has not happened.
  */
-function resume(translator: Translator, once: Once, lasting: Lasting): Plan {
+function resume(translator: Translator, once: SetWatchesRequest, lasting: Lasting): Plan {
   const { paths, watches, arrivalOf, indexOf } = translator;
   const seen = indexOf(once.relativeZxid);
   const lists = { ...once, ...lasting };

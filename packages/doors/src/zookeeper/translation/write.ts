@@ -9,10 +9,10 @@ import {
 import type { JuteReader } from "../jute/reader.ts";
 import { errorCode } from "../protocol/error-code.ts";
 import {
-  type Access,
   created,
   createRequest,
   createTtlRequest,
+  type CreateTtlRequest,
   nothing,
   pathOnly,
   pathVersion,
@@ -154,16 +154,8 @@ export function replyCreated(node: INode | undefined, { paths }: Translator): Re
   return done(created, { path: paths.toClient(node?.path ?? ""), stat: statOf(node?.stat) });
 }
 
-interface CreateArguments {
-  readonly path: string;
-  readonly data: Uint8Array | undefined;
-  readonly acl: readonly Access[];
-  readonly flags: number;
-  readonly ttlMs: number;
-}
-
 function wantedOf(
-  { path, data, acl, flags, ttlMs }: CreateArguments,
+  { path, data, acl, flags, ttlMs }: CreateTtlRequest,
   { paths, system, identities }: Translator,
 ): Wanted {
   const mode = modes[flags];
