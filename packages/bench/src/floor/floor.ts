@@ -1,7 +1,7 @@
 import { join } from "node:path";
 
 import { NodeLoader } from "../node-loader.ts";
-import { PeerServer } from "../peers/peer-server.ts";
+import { PeerServer, started } from "../peers/peer-server.ts";
 import { programPath } from "../programs.ts";
 import { type Place, type Starter, type System, Unmeasured, votersAt } from "../system.ts";
 import { until } from "../waiting.ts";
@@ -23,18 +23,13 @@ export const floorStarter: Starter = {
   },
   async start(place) {
     const system = new FloorSystem(place);
-    try {
+    return await started("the floor", system, async () => {
       // The leader connects to its followers only once, so it starts last.
       for (const server of system.servers.toReversed()) {
         server.start();
         await system.untilWritable(place.signal);
       }
-      return system;
-    } catch (error) {
-      const words = system.servers.map(({ lastWords }) => lastWords).join("\n");
-      await system[Symbol.asyncDispose]();
-      throw new Error(`the floor failed to start:\n${words}`, { cause: error });
-    }
+    });
   },
 };
 

@@ -12,7 +12,7 @@ import { etcdArguments, etcdPorts } from "./etcd-settings.ts";
 import { GrpcConnection } from "./grpc-connection.ts";
 import { leaderFirst } from "./leader-first.ts";
 import { until } from "../waiting.ts";
-import { PeerServer } from "./peer-server.ts";
+import { PeerServer, started } from "./peer-server.ts";
 
 const readyMs = 30_000;
 const answerMs = 2_000;
@@ -31,15 +31,10 @@ export const etcdStarter: Starter = {
 /** Starts a cluster and waits until it accepts writes. Cleans up on failure. */
 export async function startEtcd(place: Place): Promise<System> {
   const system = new EtcdSystem(place);
-  try {
+  return await started("etcd", system, () => {
     for (const server of system.servers) server.start();
-    await system.untilWritable(place.signal);
-    return system;
-  } catch (error) {
-    const words = system.servers.map(({ lastWords }) => lastWords).join("\n");
-    await system[Symbol.asyncDispose]();
-    throw new Error(`etcd failed to start:\n${words}`, { cause: error });
-  }
+    return system.untilWritable(place.signal);
+  });
 }
 
 class EtcdSystem implements System {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 
 import { OwnProcess } from "../own-process.ts";
-import type { ServerProcess } from "../system.ts";
+import type { ServerProcess, System } from "../system.ts";
 
 /** A util-linux program that makes the kernel kill a server when its parent dies. */
 const guard = "/usr/bin/setpriv";
@@ -71,5 +71,21 @@ export class PeerServer implements ServerProcess {
 
   kill(): Promise<void> {
     return this.#process.kill();
+  }
+}
+
+/** Returns a system once `start` has run. On failure, stops it and quotes its servers' logs. */
+export async function started(
+  title: string,
+  system: Omit<System, "servers"> & { readonly servers: readonly PeerServer[] },
+  start: () => Promise<void>,
+): Promise<System> {
+  try {
+    await start();
+    return system;
+  } catch (error) {
+    const words = system.servers.map(({ lastWords }) => lastWords).join("\n");
+    await system[Symbol.asyncDispose]();
+    throw new Error(`${title} failed to start:\n${words}`, { cause: error });
   }
 }

@@ -8,6 +8,7 @@ import type { LoadEvents, LoadResult, Workload } from "../workload.ts";
 import { askZookeeper, stateOf, type ZookeeperState } from "./four-letter-word.ts";
 import { leaderFirst } from "./leader-first.ts";
 import { until } from "../waiting.ts";
+import { started } from "./peer-server.ts";
 import { ZookeeperLoader } from "./zookeeper-loader.ts";
 import { findZookeeper, java } from "./zookeeper-programs.ts";
 import { ZookeeperServer } from "./zookeeper-server.ts";
@@ -44,15 +45,10 @@ export const zookeeperStarter: Starter = {
 /** Starts a cluster and waits until it accepts writes. Cleans up on failure. */
 export async function startZookeeper(place: Place): Promise<System> {
   const system = new ZookeeperSystem(place);
-  try {
+  return await started("ZooKeeper", system, () => {
     for (const server of system.servers) server.start();
-    await system.untilWritable(place.signal);
-    return system;
-  } catch (error) {
-    const words = system.lastWords;
-    await system[Symbol.asyncDispose]();
-    throw new Error(`ZooKeeper failed to start:\n${words}`, { cause: error });
-  }
+    return system.untilWritable(place.signal);
+  });
 }
 
 class ZookeeperSystem implements System {
@@ -81,11 +77,6 @@ class ZookeeperSystem implements System {
         cores: solo?.serverCores,
       });
     });
-  }
-
-  /** The last lines that the servers printed. */
-  get lastWords(): string {
-    return this.servers.map(({ lastWords }) => lastWords).join("\n");
   }
 
   async leader(): Promise<ServerProcess | undefined> {

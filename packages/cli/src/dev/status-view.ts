@@ -1,6 +1,7 @@
 import type { NodeState } from "@meridian/devnet";
 import type { IInspectResponse } from "@meridian/wire";
 import colors from "picocolors";
+import { padded } from "../output/table.ts";
 
 import { ports } from "./welcome.ts";
 
@@ -29,20 +30,13 @@ export function statusView(
     ...(down.length > 0 ? [colors.red(`down: ${short(down)}`)] : []),
     ...(cuts.length > 0 ? [colors.red(`cut: ${short(cuts)}`)] : []),
     ...(alone.length > 0 ? [colors.red(`cut off: ${short(alone)}`)] : []),
-    colors.bold(lineOf(head)),
+    colors.bold(padded(head, widths)),
     ...regions.map(rowBy("region")),
     ...(groups.length > 0 ? [colors.bold("GROUP"), ...groups.map(rowBy("memberOf"))] : []),
   ];
 }
 
 const widths = [10, 5, 18, 9, 8, 20];
-
-function lineOf(cells: readonly string[]): string {
-  return cells
-    .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-    .join("  ")
-    .trimEnd();
-}
 
 /** Renders a row from the regional cluster among some nodes, or else from all of them. */
 function rowOf(name: string, all: readonly NodeState[]): string {
@@ -55,14 +49,17 @@ function rowOf(name: string, all: readonly NodeState[]): string {
   const oldestMs = Math.max(0, ...mirrors.map(({ stalenessMs }) => stalenessMs));
   // Witnesses serve no clients.
   const serving = all.filter(({ node }) => node.role !== "witness");
-  const line = lineOf([
-    name,
-    `${up}/${all.length}`,
-    leading === undefined ? "not known" : leading.leader || "none",
-    String(leading?.appliedIndex ?? "-"),
-    mirrors.length === 0 ? "-" : ageOf(oldestMs),
-    ports(serving.map(({ node }) => node.address)),
-  ]);
+  const line = padded(
+    [
+      name,
+      `${up}/${all.length}`,
+      leading === undefined ? "not known" : leading.leader || "none",
+      String(leading?.appliedIndex ?? "-"),
+      mirrors.length === 0 ? "-" : ageOf(oldestMs),
+      ports(serving.map(({ node }) => node.address)),
+    ],
+    widths,
+  );
   return up === all.length ? line : colors.red(line);
 }
 

@@ -15,7 +15,8 @@ export function table(head: readonly string[], rows: readonly (readonly unknown[
   return lines.map((cells) => `${padded(cells, widths)}\n`).join("");
 }
 
-function padded(cells: readonly string[], widths: readonly number[]): string {
+/** Renders one row, with its cells padded to the widths of their columns. */
+export function padded(cells: readonly string[], widths: readonly number[]): string {
   return cells
     .map((cell, column) => cell.padEnd(widths[column] ?? 0))
     .join("  ")

@@ -1,3 +1,4 @@
+import { parentOf } from "@meridian/zones";
 import type { Position } from "../causality/position.ts";
 
 /** The part of an open watch that is needed to order reads and events. */
@@ -62,8 +63,4 @@ export class OpenWatches {
       if (place === "/") return found;
     }
   }
-}
-
-function parentOf(path: string): string {
-  return path.slice(0, path.lastIndexOf("/")) || "/";
 }

@@ -1,11 +1,7 @@
 import { type AuditedCaller, topologyWith } from "@meridian/serving";
 import { faultOfRegion, type RegionEntry, zonesPath } from "@meridian/tree";
-import {
-  type Encodable,
-  type IChangeRegion,
-  type IRegionChange,
-  MeridianError,
-} from "@meridian/wire";
+import type { Encodable, IChangeRegion, IRegionChange } from "@meridian/wire";
+import { refused } from "./move-refusal.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import { listWith, refuseObstacles, refuseSilent, RegionRemoval } from "./region-removal.ts";
 import { silentMs } from "./regions-asked.ts";
@@ -159,8 +155,4 @@ function faultOfMembers(
     taken.add(node);
   }
   return undefined;
-}
-
-function refused(message: string): MeridianError {
-  return new MeridianError("BAD_ARGUMENTS", message);
 }

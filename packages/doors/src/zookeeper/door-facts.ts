@@ -1,6 +1,5 @@
-import { readdirSync } from "node:fs";
 import type { Socket } from "node:net";
-import { openFilesMax, ownerOfSocket } from "@meridian/transport";
+import { openFiles, openFilesMax, ownerOfSocket } from "@meridian/transport";
 import type { IStoreFacts } from "@meridian/wire";
 import { ClientIdentities } from "./client-identities.ts";
 import type { ZookeeperConnection } from "./connection.ts";
@@ -99,7 +98,7 @@ export class DoorFacts {
         global_sessions: store.sessions,
       }),
       uptime: status.uptimeMs,
-      open_file_descriptor_count: openFiles(),
+      open_file_descriptor_count: openFiles() ?? 0,
       max_file_descriptor_count: openFilesMax(),
       ...(followers !== undefined && {
         // ZooKeeper renamed this figure in 3.6. Under both names it includes observers.
@@ -196,13 +195,4 @@ export function isServing({ state }: NodeState): boolean {
 /** ZooKeeper's name for the node's role. */
 export function modeOf({ state }: NodeState): string {
   return state === "learner" ? "observer" : state;
-}
-
-/** Number of files and sockets that this process has open; 0 if the OS does not report it. */
-function openFiles(): number {
-  try {
-    return readdirSync("/proc/self/fd").length;
-  } catch {
-    return 0;
-  }
 }

@@ -5,14 +5,7 @@ import { readDocument } from "@meridian/input/document";
 
 import { placeholderWarnings } from "./placeholders.ts";
 import { mayBeEmpty, memberLists, nodeConfigSchema, type NodeDocument } from "./schema.ts";
-import type {
-  BackendConfig,
-  DoorsConfig,
-  LogLevel,
-  Member,
-  NodeTls,
-  ZoneConfig,
-} from "./settings.ts";
+import type { BackendConfig, DoorsConfig, NodeTls, ZoneConfig } from "./settings.ts";
 import { tokensBelow } from "./token-schema.ts";
 
 export type { DoorConfig, DoorsConfig, LogLevel, Member, ZoneConfig } from "./settings.ts";

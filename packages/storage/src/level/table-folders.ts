@@ -1,6 +1,6 @@
 import { readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { syncDirectory } from "./files.ts";
+import { ifThere, syncDirectory } from "./files.ts";
 import { toStorageError } from "./level-error.ts";
 import { LevelTable } from "./table.ts";
 import type { NextTable } from "../medium.ts";
@@ -70,7 +70,7 @@ export class TableFolders {
   async #adopt(): Promise<void> {
     const former = join(this.#directory, formerFolder);
     await syncDirectory(this.#directory);
-    await rename(this.#pathOf(this.#current), former).catch(unlessMissing);
+    await ifThere(rename(this.#pathOf(this.#current), former));
     this.#current += 1;
     await syncDirectory(this.#directory);
     await remove(former);
@@ -82,12 +82,7 @@ export class TableFolders {
 }
 
 async function namesIn(directory: string): Promise<readonly string[]> {
-  return (await readdir(directory).catch(unlessMissing)) ?? [];
-}
-
-function unlessMissing(error: NodeJS.ErrnoException): undefined {
-  if (error.code !== "ENOENT") throw error;
-  return undefined;
+  return (await ifThere(readdir(directory))) ?? [];
 }
 
 function remove(path: string): Promise<void> {

@@ -11,11 +11,14 @@ import {
   type IPeerHello,
   type ISnapshotInstalled,
 } from "@meridian/wire";
-import type {
-  PeerConnection,
-  PeerConnectionEvents,
-  PeerConnector,
-  SnapshotConnection,
+import {
+  noConnection,
+  noSnapshotConnection,
+  type PeerConnection,
+  type PeerConnectionEvents,
+  type PeerConnector,
+  type SnapshotConnection,
+  UNKNOWN_ADDRESS,
 } from "../peers/peer-connector.ts";
 import type { Neighbours } from "../peers/neighbours.ts";
 import type { PeerLimits } from "../peers/peer-link.ts";
@@ -43,8 +46,6 @@ export const PEER_CONNECTING: PeerConnecting = {
   keepaliveMs: 2000,
   keepaliveTimeoutMs: 2000,
 };
-
-const UNKNOWN_ADDRESS = "its address is unknown";
 
 /** Opens a separate connection for every stream, so that a snapshot cannot delay heartbeats. */
 export class GrpcPeerConnector implements PeerConnector {
@@ -90,7 +91,7 @@ export class GrpcPeerConnector implements PeerConnector {
         onSent: (bytes) => this.#onSent(hello.to, bytes),
       });
     setImmediate(() => events.failed(new Error(UNKNOWN_ADDRESS)));
-    return { bufferedBytes: 0, send: () => undefined, close: () => undefined };
+    return noConnection;
   }
 
   async call(to: string, path: string, request: Buffer, deadlineMs: number): Promise<Buffer> {
@@ -129,15 +130,7 @@ export class GrpcPeerConnector implements PeerConnector {
 
   openSnapshot(hello: IPeerHello): SnapshotConnection {
     const client = this.#client(hello.to);
-    if (client === undefined) {
-      const answer = Promise.reject(new Error(UNKNOWN_ADDRESS));
-      return {
-        answer,
-        send: () => Promise.resolve(),
-        end: () => undefined,
-        close: () => undefined,
-      };
-    }
+    if (client === undefined) return noSnapshotConnection();
     const { call, answer } = callOf(client);
     new ClientLife(this.#limits, WINDOW_BYTES).begun(call);
     const writer = new ByteWriter(call);

@@ -31,13 +31,7 @@ export interface PeerTransportOptions extends Pick<
 export function createPeerTransport(options: PeerTransportOptions): PeerTransport {
   const limits = { ...PEER_LIMITS, ...PEER_CONNECTING, ...options.limits };
   return new LinkedPeerTransport({
-    identity: options.identity,
-    birthOf: (peer) => options.birthOf?.(peer),
-    platform: () => options.platform?.(),
-    onPeerDown: (peer, isGone) => options.onPeerDown(peer, isGone),
-    onDismissed: (peer) => options.onDismissed?.(peer),
-    onSuperseded: (peer) => options.onSuperseded?.(peer),
-    onFailure: (peer, error) => options.onFailure?.(peer, error),
+    ...options,
     limits,
     connector: new GrpcPeerConnector(
       (node) => options.resolve(node),

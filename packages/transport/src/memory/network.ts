@@ -108,13 +108,7 @@ export class MemoryNetwork {
     };
     const connector = new MemoryPeerConnector(dialTo, this.#clock);
     return new LinkedPeerTransport({
-      identity: options.identity,
-      birthOf: (peer) => options.birthOf?.(peer),
-      platform: () => options.platform?.(),
-      onPeerDown: (peer, isGone) => options.onPeerDown(peer, isGone),
-      onDismissed: (peer) => options.onDismissed?.(peer),
-      onSuperseded: (peer) => options.onSuperseded?.(peer),
-      onFailure: (peer, error) => options.onFailure?.(peer, error),
+      ...options,
       limits: { ...PEER_LIMITS, ...options.limits },
       connector,
       clock: this.#clock,

@@ -8,16 +8,17 @@ import {
   type ISnapshotInstalled,
 } from "@meridian/wire";
 import type { TransportClock } from "../clock.ts";
-import type {
-  PeerConnection,
-  PeerConnectionEvents,
-  PeerConnector,
-  SnapshotConnection,
+import {
+  noConnection,
+  noSnapshotConnection,
+  type PeerConnection,
+  type PeerConnectionEvents,
+  type PeerConnector,
+  type SnapshotConnection,
+  UNKNOWN_ADDRESS,
 } from "../peers/peer-connector.ts";
 import { MemoryChannelConnector } from "./channel-connector.ts";
 import { type Dial, noServerHint } from "./opening.ts";
-
-const UNKNOWN_ADDRESS = "its address is unknown";
 
 /** Connects a member to its peers in the same process. */
 export class MemoryPeerConnector implements PeerConnector {
@@ -33,7 +34,7 @@ export class MemoryPeerConnector implements PeerConnector {
     const dial = this.#dialTo(hello.to);
     if (dial === undefined) {
       this.#clock.after(0, () => events.failed(new Error(UNKNOWN_ADDRESS)));
-      return { bufferedBytes: 0, send: () => undefined, close: () => undefined };
+      return noConnection;
     }
     const { path } = isPulse ? PeerService.pulse : PeerService.connect;
     const { client } = dial({ path, accepted: () => events.opened() });
@@ -66,15 +67,7 @@ export class MemoryPeerConnector implements PeerConnector {
 
   openSnapshot(hello: IPeerHello): SnapshotConnection {
     const dial = this.#dialTo(hello.to);
-    if (dial === undefined) {
-      const answer = Promise.reject(new Error(UNKNOWN_ADDRESS));
-      return {
-        answer,
-        send: () => Promise.resolve(),
-        end: () => undefined,
-        close: () => undefined,
-      };
-    }
+    if (dial === undefined) return noSnapshotConnection();
     let next: () => void = () => undefined;
     const { path } = PeerService.installSnapshot;
     const { client } = dial({ path, consumed: () => next() });

@@ -67,3 +67,19 @@ export interface PeerConnector {
    */
   call(to: string, path: string, request: Buffer, deadlineMs: number): Promise<Buffer>;
 }
+
+/** Why no connection to a peer was attempted. */
+export const UNKNOWN_ADDRESS = "its address is unknown";
+
+/** Stands in for the connection to a peer whose address is unknown. */
+export const noConnection: PeerConnection = {
+  bufferedBytes: 0,
+  send: () => undefined,
+  close: () => undefined,
+};
+
+/** The same for a snapshot. Its answer rejects. */
+export function noSnapshotConnection(): SnapshotConnection {
+  const answer = Promise.reject(new Error(UNKNOWN_ADDRESS));
+  return { answer, send: () => Promise.resolve(), end: () => undefined, close: () => undefined };
+}

@@ -1,8 +1,9 @@
+import { nameOf } from "@meridian/zones";
 import { checkOptions, noOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import type { Runtime } from "../../runtime.ts";
 import type { CachedSubtree } from "../subtree/cached-subtree.ts";
-import { type CachedNode, nameOf } from "../subtree/subtree-table.ts";
+import type { CachedNode } from "../subtree/subtree-table.ts";
 import { decodeInstance, type PickStrategy, type ServiceInstance } from "./service-instance.ts";
 
 /** A change to the instances of a service. */

@@ -1,4 +1,5 @@
 import { hasCode, invalidArgument, type MeridianError } from "@meridian/wire";
+import { nameOf } from "@meridian/zones";
 import { listed, readable } from "../../operations/child-list.ts";
 import type { Listed } from "../../operations/result.ts";
 import type { Stat } from "../../operations/receipt.ts";
@@ -9,7 +10,7 @@ import type { ReadOptions } from "../../options.ts";
 import type { RenewingContext } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
 import { CachedSubtree, type CachedSubtreeOptions } from "../subtree/cached-subtree.ts";
-import { type CachedNode, nameOf, parentOf } from "../subtree/subtree-table.ts";
+import { type CachedNode, parentOf } from "../subtree/subtree-table.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
 import { firstCreation } from "./first-creation.ts";
 import { PersistentNode } from "./persistent-node.ts";

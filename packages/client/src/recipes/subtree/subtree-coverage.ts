@@ -1,5 +1,6 @@
+import { nameOf } from "@meridian/zones";
 import type { Position } from "../../causality/position.ts";
-import { nameOf, parentOf } from "./subtree-table.ts";
+import { parentOf } from "./subtree-table.ts";
 
 interface Page {
   /** The last name on the page, or undefined for the last page. */

@@ -1,6 +1,6 @@
 import type { ReadConsistency } from "@meridian/routing";
 import { hasCode, MeridianError, unlessMissing } from "@meridian/wire";
-import { isInGroup } from "@meridian/zones";
+import { isInGroup, joinPath } from "@meridian/zones";
 import { childrenDraft, existsDraft, getDraft } from "../../operations/draft.ts";
 import type { DraftRequest } from "../../operations/request.ts";
 import {
@@ -11,10 +11,9 @@ import {
   nodeValue,
 } from "../../operations/result.ts";
 import type { RecipeContext } from "../recipe-context.ts";
-import { Backoff } from "../waiting/backoff.ts";
-import { mayPass } from "../waiting/retry.ts";
+import { untilDone } from "../waiting/retry.ts";
 import { SubtreeCoverage } from "./subtree-coverage.ts";
-import { childOf, SubtreeTable } from "./subtree-table.ts";
+import { SubtreeTable } from "./subtree-table.ts";
 
 /** Maximum number of children per page. */
 const pageMax = 1_000;
@@ -107,7 +106,7 @@ export class SubtreeLoader {
       if (page === undefined) return;
       for (const child of page.children) {
         if (child.stat === undefined) continue;
-        const own = childOf(path, child.name);
+        const own = joinPath(path, child.name);
         if (child.data?.byteLength !== child.stat.dataLength) throw hidden(own);
         if (child.withheld === "MOVED" || this.#isElsewhere(own, path)) {
           await this.#loadRoot(own);
@@ -153,20 +152,13 @@ export class SubtreeLoader {
     const { consistency: asked, signal } = this.#options;
     const isUnordered = asked === "strict" && router.policyOf(path).consistency === "eventual";
     const consistency = isUnordered ? "regional" : asked;
-    const backoff = new Backoff(runtime);
-    for (;;) {
-      signal.throwIfAborted();
+    return await untilDone(this.#context, signal, async () => {
       const sentAtMs = runtime.nowMs();
-      try {
-        const reading = { path, consistency, maxStalenessMs: undefined, signal, draft };
-        const answer = await router.read(reading);
-        this.#asOfMs = Math.min(this.#asOfMs, sentAtMs - answer.response.stalenessMs);
-        return answer;
-      } catch (error) {
-        if (!mayPass(error)) throw error;
-        await backoff.wait(error, signal);
-      }
-    }
+      const reading = { path, consistency, maxStalenessMs: undefined, signal, draft };
+      const answer = await router.read(reading);
+      this.#asOfMs = Math.min(this.#asOfMs, sentAtMs - answer.response.stalenessMs);
+      return answer;
+    });
   }
 
   #assertBounds(): void {

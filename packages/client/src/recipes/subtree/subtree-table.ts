@@ -1,3 +1,4 @@
+import { nameOf } from "@meridian/zones";
 import type { Stat } from "../../operations/receipt.ts";
 import { textOf } from "../../operations/text.ts";
 
@@ -119,16 +120,6 @@ export function parentOf(path: string): string {
   if (path === "/") return "";
   const slash = path.lastIndexOf("/");
   return slash <= 0 ? "/" : path.slice(0, slash);
-}
-
-/** Last component of a path. */
-export function nameOf(path: string): string {
-  return path.slice(path.lastIndexOf("/") + 1);
-}
-
-/** Path of a child. */
-export function childOf(path: string, name: string): string {
-  return path === "/" ? `/${name}` : `${path}/${name}`;
 }
 
 function sizeOf({ path, data }: CachedNode): number {

@@ -1,6 +1,7 @@
-import { createHmac, timingSafeEqual } from "node:crypto";
+import { createHmac } from "node:crypto";
 import type { Holding } from "@meridian/transport";
 import { parseJson } from "@meridian/tree";
+import { isSameSecret } from "../../same-secret.ts";
 import type { Caller } from "../server/call.ts";
 import type { Accounts } from "./accounts.ts";
 
@@ -37,7 +38,7 @@ export class Tokens {
     const [user, untilMs] = fieldsOf(claim);
     if (typeof user !== "string" || typeof untilMs !== "number") return undefined;
     const signature = signatureOf(claim, user, accounts);
-    if (accounts.users[user] === undefined || !isSame(given, signature)) return undefined;
+    if (accounts.users[user] === undefined || !isSameSecret(given, signature)) return undefined;
     const nowMs = this.#wallMs();
     const endMs = Math.max(untilMs, this.#renewed.get(signature) ?? 0);
     if (endMs > nowMs) {
@@ -69,12 +70,6 @@ export class Tokens {
     }
     this.#renewed.set(signature, nowMs + lifeMs);
   }
-}
-
-function isSame(one: string, other: string): boolean {
-  const given = Buffer.from(one);
-  const right = Buffer.from(other);
-  return given.byteLength === right.byteLength && timingSafeEqual(given, right);
 }
 
 /** The fields of an unverified claim; empty if the claim is malformed. */

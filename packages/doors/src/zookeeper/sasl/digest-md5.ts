@@ -1,4 +1,5 @@
-import { createHash, timingSafeEqual } from "node:crypto";
+import { createHash } from "node:crypto";
+import { isSameSecret } from "../../same-secret.ts";
 
 /** The name that ZooKeeper clients use for the server, regardless of its address. */
 const realm = "zk-sasl-md5";
@@ -46,7 +47,7 @@ export function verify(
     const session = `${hexOf(parts.join(":"))}:${nonce}:00000001:${cnonce}:auth`;
     const proofOf = (method: string): string =>
       hexOf(`${session}:${hexOf(`${method}:${digestUri}`)}`);
-    if (!isSame(proofOf("AUTHENTICATE"), proof) || password === undefined) continue;
+    if (!isSameSecret(proofOf("AUTHENTICATE"), proof) || password === undefined) continue;
     return { kind: "proved", user, token: Buffer.from(`rspauth=${proofOf("")}`) };
   }
   return refused(password === undefined ? `unknown user ${name}` : `wrong password for ${name}`);
@@ -97,10 +98,4 @@ function secretsOf(user: string, password: string): readonly Buffer[] {
 
 function hexOf(bytes: string): string {
   return createHash("md5").update(bytes, "latin1").digest("hex");
-}
-
-function isSame(expected: string, given: string): boolean {
-  const one = Buffer.from(expected);
-  const other = Buffer.from(given);
-  return one.byteLength === other.byteLength && timingSafeEqual(one, other);
 }
