@@ -284,6 +284,23 @@ test("a new watch does not begin before a move that its client has seen", async 
   expect(told).toEqual(["three"]);
 });
 
+test("a watch that begins before its path has got a zone of its own leaves no gap", async () => {
+  const { stage, told, watch, cut, first, writer } = await shop();
+  const path = "/shop/gifts";
+  first.close();
+  cut(["global", old]);
+  await stage.done(writer.create(path, "one"));
+  await stage.done(writer.delete(path));
+  await stage.done(writer.zones.put(path, { consistency: "regional", home: next }));
+  await stage.done(writer.create(`${path}/n`, "two", { parents: true }));
+  await stage.done(stage.client(late).client.get(`${path}/n`, { consistency: "strict" }));
+  await stage.done(watch(late, undefined, path).ready);
+  await stage.done(writer.set(`${path}/n`, "three"));
+  cut(["global", old], false);
+  await stage.scene.run(15_000);
+  expect(told).toEqual(["one", "two", "three"]);
+});
+
 test("the table's own cluster skips no write of a moving zone that it mirrors", async () => {
   const stage = new Stage(1, { globalVoters: 1, regionalVoters: 1 });
   await stage.start([{ prefix: "/store", consistency: "strict" }]);
