@@ -6,6 +6,7 @@ import {
   type ILostValue,
   type IResponse,
   type ISibling,
+  MeridianError,
   ReplicatedValue,
 } from "@meridian/wire";
 import { type Reader, recordHiddenBy } from "../access/visibility.ts";
@@ -29,12 +30,19 @@ export function stateOf(tree: Tree, path: string): Pick<Encodable<IResponse>, "s
   return value === undefined ? {} : { state: ReplicatedValue.encode(encodeValue(value)) };
 }
 
-/** A page of the divergence journal, newest first, limited to what the caller may see. */
+/**
+ * A page of the divergence journal, newest first, limited to what the caller may see. Refuses with
+ * COMPACTED if the entry that the page should follow is gone.
+ */
 export function listLosses(tree: Tree, request: IListLosses, reader: Reader): Encodable<IResponse> {
   const { path, id, after } = request;
   const limit = Math.min(request.limit === 0 ? lossesMax : request.limit, lossesMax);
   const all = [...tree.losses()].toReversed();
   const from = after === "" ? 0 : all.findIndex((loss) => loss.id === after) + 1;
+  if (after !== "" && from === 0) {
+    const message = "the journal no longer has the last entry of the previous page: list it again";
+    return { error: new MeridianError("COMPACTED", message).toWire() };
+  }
   const losses: Encodable<ILostValue>[] = [];
   const omitted: string[] = [];
   let bytes = 0;
