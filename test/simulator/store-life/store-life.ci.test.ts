@@ -2,7 +2,7 @@
 import type { StoreContent } from "@meridian/admin";
 import { storesPath, zonesPath } from "@meridian/tree";
 import { CreateMode } from "@meridian/wire";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { a, b, c } from "../zones/staged.ts";
 import { busyPort, storeStage } from "./store-stage.ts";
 
@@ -96,7 +96,7 @@ test("content that a store cannot hold leaves neither a store nor a zone", async
   await expect(attempt({ path: "/%!compacted" })).rejects.toThrow("own records");
   await expect(attempt({ lease: "9" })).rejects.toThrow("was not sent");
   await expect(attempt({ data: Buffer.alloc(20_000) })).rejects.toThrow("raise its quota");
-  await expect(create("s", { port: busyPort })).rejects.toThrow("port is in use");
+  await expect(create("s", { port: busyPort })).rejects.toThrow(`port ${busyPort} is in use`);
   expect(await list()).toEqual([]);
   expect(treeOf("global").ownership(root).zone.prefix).not.toBe(root);
   expect(await attempt({})).toMatchObject({ port: 2_000, state: "serving", quotaBytes: 30_000 });
@@ -246,4 +246,12 @@ test("leases stop at the quota", async () => {
     for (let count = 0; count < 20; count += 1) await leases.grant({ TTL: 60 }, call);
   };
   await expect(done(grantMany())).rejects.toThrow("space exceeded");
+});
+
+test("a home that refuses a store's new record is reported as a fault", async () => {
+  const { create, set, treeOf } = await storeStage();
+  await create("s");
+  vi.spyOn(treeOf(a).stores, "at").mockReturnValue(undefined);
+  const { faults } = await set("s", { quotaBytes: 50_000 });
+  expect(faults).toContain(`${a}: the store at ${root} has changed meanwhile`);
 });

@@ -161,17 +161,17 @@ export class StoreCall {
   /** Describes a store once its home has the record too, and so takes writes under its quota. */
   async #ready(record: StoreRecord): Promise<View> {
     const step = { action: "prepare", id: record.id, tableVersion: this.#tableVersion } as const;
-    const lags = await askHome(this.#context, record, step).then(
+    const causes = await askHome(this.#context, record, step).then(
       () => [],
       (error: unknown) => {
         if (!(error instanceof MeridianError)) throw error;
-        return isUnreachable(error) ? [error.description] : [];
+        return [error.description];
       },
     );
     const view = await this.#again(() => this.#view(record));
     return {
       ...view,
-      faults: [...(view.faults ?? []), ...lags.map((it) => `${view.home}: ${it}`)],
+      faults: [...(view.faults ?? []), ...causes.map((it) => `${view.home}: ${it}`)],
     };
   }
 
