@@ -29,7 +29,7 @@ export type { ConnectionAccount } from "./ports/connection-account.ts";
 export { connectionAccount, guardPort, httpPortRules, inTurnOf } from "./ports/guarded-port.ts";
 export { type Reader, ReadGate } from "./ports/read-gate.ts";
 export { readerOf } from "./grpc/internals.ts";
-export { openFilesMax } from "./ports/open-files.ts";
+export { openFiles, openFilesMax } from "./ports/open-files.ts";
 export {
   type Identity,
   identityOfNames,
@@ -42,7 +42,7 @@ export { runForwarded } from "./forwarded-call.ts";
 export { overloadOf } from "./grpc/charges/call-charge.ts";
 export { InputAccount, type UnfinishedMessage } from "./input-account.ts";
 export { SERVER_LIMITS, type ServerLimits } from "./limits.ts";
-export { ListenError } from "./listen-error.ts";
+export { ListenError, portInUse } from "./listen-error.ts";
 export { Neighbours } from "./peers/neighbours.ts";
 export { Packer, unpack } from "./peers/packing.ts";
 export type {

@@ -8,10 +8,18 @@ export class ListenError extends Error {
   readonly port: number;
 
   constructor(code: string, address: string, port: number, options?: ErrorOptions) {
-    const why = code === "EADDRINUSE" ? `port ${port} is in use` : `cannot listen: ${code}`;
+    const why = code === "EADDRINUSE" ? portInUse(port) : `cannot listen: ${code}`;
     super(`[${code}] ${why} (${address})`, options);
     this.code = code;
     this.address = address;
     this.port = port;
   }
+}
+
+/**
+ * The reason that a node gives for a busy port. The text is part of the protocol: the creation of a
+ * store reads it from nodes of any release, and then tries another port.
+ */
+export function portInUse(port: number): string {
+  return `port ${port} is in use`;
 }

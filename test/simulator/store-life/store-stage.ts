@@ -3,6 +3,7 @@ import { servicesAt } from "@meridian/doors/harness";
 import { sleep } from "@meridian/serving";
 import { hasDoors } from "@meridian/tree";
 import type { Part } from "@meridian/replica/harness";
+import { portInUse } from "@meridian/transport";
 import type { IRestoreStoreResponse, IStore, IStoresResponse } from "@meridian/wire";
 import { a, b, staged } from "../zones/staged.ts";
 
@@ -17,7 +18,7 @@ function withDoors(part: Part): Part {
         ...record,
         store: record.name,
         address: `door:${record.port}`,
-        reason: "its port is in use",
+        reason: portInUse(record.port),
       };
     });
     const closed = all.filter(({ port }) => port === busyPort);

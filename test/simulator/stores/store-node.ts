@@ -3,7 +3,7 @@ import type { GroupMemberOptions } from "@meridian/replica";
 import type { Scene } from "@meridian/replica/harness";
 import { unlistClosedDoors } from "@meridian/server/harness";
 import { inStep } from "@meridian/serving";
-import type { Services, StoreHandlers } from "@meridian/transport";
+import { portInUse, type Services, type StoreHandlers } from "@meridian/transport";
 import { hasDoors, type StoreRecord } from "@meridian/tree";
 import { DoorNode } from "../doors/door-node.ts";
 
@@ -63,7 +63,7 @@ export class StoreNode extends DoorNode {
     });
     const closed = this.#wanted
       .filter(({ port }) => port === ports.lastPort)
-      .map(({ name, version }) => ({ store: name, version, reason: "the port is in use" }));
+      .map(({ name, version, port }) => ({ store: name, version, reason: portInUse(port) }));
     return { ...ports, doors, closed };
   }
 

@@ -1,3 +1,4 @@
+import { portInUse } from "@meridian/transport";
 import {
   contentIdOf,
   type Creation,
@@ -114,7 +115,7 @@ export class StoreReconciler {
     const { root, port, creation: { quotaBytes = 0, revives, strictReads } = {} } = record;
     const asked = new DoorsAsked(this.#context);
     const refusals = await asked.refusalsOf(record);
-    if (record.creation?.isPortChosen && refusals.some((it) => it.endsWith("is in use"))) {
+    if (record.creation?.isPortChosen && refusals.some((it) => it.endsWith(portInUse(port)))) {
       const nodes = await asked.all();
       const other = portAfter(port, this.#context.member.tree.stores.table, nodes);
       const version = (record.version ?? 0) + 1;

@@ -1,7 +1,7 @@
 import { parseAddress } from "@meridian/input";
 import { formatAddress } from "@meridian/transport/address";
 import { alarmOf, inStep } from "@meridian/serving";
-import { identityOfPem, identityUri, type RenewedTls } from "@meridian/transport";
+import { identityOfPem, identityUri, portInUse, type RenewedTls } from "@meridian/transport";
 import { hasDoors, type StoreRecord } from "@meridian/tree";
 import type { Encodable, IClosedDoor } from "@meridian/wire";
 
@@ -154,7 +154,7 @@ export class StoreDoors {
     } catch (error) {
       closeFiles(files, old.files);
       const { code, message } = error as NodeJS.ErrnoException;
-      const fault = code === "EADDRINUSE" ? `port ${port} is in use` : message;
+      const fault = code === "EADDRINUSE" ? portInUse(port) : message;
       const text = `cannot ${old.open ? "change" : "open"} the door of a store`;
       if (old.fault !== fault) node.log.error({ store, error: fault }, text);
       if (old.open && settingsOf(old.record) !== settingsOf(record))
