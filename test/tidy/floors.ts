@@ -20,7 +20,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   zoning: ["merge", "routing", "wire", "zones"],
   client: ["merge", "routing", "transport", "wire", "zones", "zoning"],
   edge: ["serving", "transport", "tree", "wire"],
-  doors: ["routing", "serving", "transport", "tree", "wire"],
+  doors: ["metrics", "routing", "serving", "transport", "tree", "wire"],
   control: ["merge", "serving", "transport", "tree", "wire", "zones"],
   admin: ["client", "tree", "wire"],
   backup: ["client", "input", "merge", "transport", "tree", "wire"],

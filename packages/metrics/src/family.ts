@@ -1,3 +1,4 @@
+import type { Timings } from "@meridian/serving";
 import type { Metric } from "prom-client";
 
 /** One measured value. `suffix` selects a histogram series: `_bucket`, `_sum` or `_count`. */
@@ -13,6 +14,8 @@ export interface Family {
   readonly help: string;
   readonly type: "counter" | "gauge" | "histogram";
   readonly samples: readonly Sample[];
+  /** Whether the name and the type are shown even without a sample. */
+  readonly isAlwaysListed?: boolean;
 }
 
 /** The exposition formats that a scraper may request. */
@@ -32,9 +35,24 @@ export async function expose(
       : (Registry.PROMETHEUS_CONTENT_TYPE as never),
   );
   for (const family of families) {
-    if (family.samples.length > 0) registry.registerMetric(metricOf(family));
+    if (family.samples.length > 0 || family.isAlwaysListed)
+      registry.registerMetric(metricOf(family));
   }
   return { contentType: registry.contentType, text: await registry.metrics() };
+}
+
+/** The series of a histogram of durations. */
+export function histogramOf(timings: Timings, labels: Sample["labels"] = {}): readonly Sample[] {
+  const { buckets, seconds, count } = timings.read();
+  return [
+    ...buckets.map(({ le, count: value }): Sample => ({
+      labels: { ...labels, le },
+      value,
+      suffix: "_bucket",
+    })),
+    { labels, value: seconds, suffix: "_sum" },
+    { labels, value: count, suffix: "_count" },
+  ];
 }
 
 /** Adapts a family for the registry. The registry renames counters, so `get` rereads the name. */

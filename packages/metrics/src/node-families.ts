@@ -7,7 +7,7 @@ import {
 } from "@meridian/serving";
 import { errorCodeName, type Encodable, type IStatusResponse } from "@meridian/wire";
 import { transferPrices } from "./cost/transfer-prices.ts";
-import type { Family, Sample } from "./family.ts";
+import { type Family, histogramOf, type Sample } from "./family.ts";
 import { type StoreFigures, storeFamilies } from "./store-families.ts";
 
 /** The status that a node reports. */
@@ -463,19 +463,6 @@ function limitFamilies({ connections, droppedLogLines = 0 }: ProcessFacts): read
       type: "counter",
       samples: [{ value: droppedLogLines }],
     },
-  ];
-}
-
-function histogramOf(timings: Timings): readonly Sample[] {
-  const { buckets, seconds, count } = timings.read();
-  return [
-    ...buckets.map(({ le, count: value }): Sample => ({
-      labels: { le },
-      value,
-      suffix: "_bucket",
-    })),
-    { value: seconds, suffix: "_sum" },
-    { value: count, suffix: "_count" },
   ];
 }
 

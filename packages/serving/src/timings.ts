@@ -23,12 +23,4 @@ export class Timings {
     const count = this.#count;
     return { buckets: [...bounded, { le: "+Inf", count }], seconds: this.#sumMs / 1_000, count };
   }
-
-  /** The series in Prometheus's text format. `labels` is empty, or ends with a comma. */
-  lines(name: string, labels: string = ""): string {
-    const { buckets, seconds, count } = this.read();
-    const rows = buckets.map((it) => `${name}_bucket{${labels}le="${it.le}"} ${it.count}\n`);
-    const own = labels === "" ? "" : `{${labels.slice(0, -1)}}`;
-    return `${rows.join("")}${name}_sum${own} ${seconds}\n${name}_count${own} ${count}\n`;
-  }
 }

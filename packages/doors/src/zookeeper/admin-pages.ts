@@ -2,7 +2,9 @@ import http from "node:http";
 import http2 from "node:http2";
 import type { Socket } from "node:net";
 import { hostname } from "node:os";
+import type { Family } from "@meridian/metrics/family";
 import type { Clock } from "@meridian/serving";
+import { metricsPage, single } from "../metrics-page.ts";
 import { type DoorFacts, isServing, modeOf, type NodeState, versionOf } from "./door-facts.ts";
 import type { Inspector, Pace } from "./inspections.ts";
 
@@ -192,9 +194,10 @@ export class AdminPages {
     }
     if (path === "/metrics") {
       const metrics = Object.entries(this.#facts.metrics(await this.#facts.place.status()));
-      const numbers = metrics.filter(([, value]) => typeof value === "number");
-      const lines = numbers.map(([name, value]) => `# TYPE ${name} gauge\n${name} ${value}\n`);
-      return { status: 200, type: "text/plain; version=0.0.4", text: lines.join("") };
+      const gauges = metrics.flatMap(([name, value]): Family[] => {
+        return typeof value === "number" ? [{ ...single(name, name, value), type: "gauge" }] : [];
+      });
+      return await metricsPage(gauges);
     }
     if (!/^\/commands\/?$/.test(path))
       return { status: 404, type: "text/plain", text: "not found\n" };

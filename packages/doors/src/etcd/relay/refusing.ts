@@ -1,3 +1,4 @@
+import { metricsPage, single } from "../../metrics-page.ts";
 import { loadMethods } from "../protocol/protocol.ts";
 import type { Handlers, StreamHandler, UnaryHandler } from "../server/call.ts";
 import type { PortBounds } from "../server/client-connection.ts";
@@ -31,7 +32,7 @@ export function refusedPages(reason: () => Error): Pages {
     alarms: () => [],
     catchUp: () => Promise.reject(reason()),
   });
-  const text = "# TYPE etcd_server_has_leader gauge\netcd_server_has_leader 0\n";
-  const metrics = () => ({ status: 200, type: "text/plain; version=0.0.4", text });
+  const metrics = () =>
+    metricsPage([single("etcd_server_has_leader", "Whether a leader exists.", 0)]);
   return { "/version": versionPage, "/metrics": metrics, ...probes };
 }

@@ -1,4 +1,5 @@
 import type { EventEmitter } from "node:events";
+import { type Family, histogramOf } from "@meridian/metrics/family";
 import { type Clock, Timings } from "@meridian/serving";
 import type { Method } from "../protocol/protocol.ts";
 
@@ -44,27 +45,28 @@ export class CallMeter {
     });
   }
 
-  /** The series in Prometheus's text format. */
-  lines(): string {
+  /** The metrics of the calls so far. */
+  families(): readonly Family[] {
     this.isRead = true;
-    const handled = "grpc_server_handled_total";
-    const seconds = "grpc_server_handling_seconds";
     const all = [...this.#methods].map(([method, it]) => ({ labels: labelsOf(method), ...it }));
-    const counts = all.flatMap(({ labels, byCode }) => {
-      return [...byCode].map(([code, count]) => {
-        return `${handled}{${labels}grpc_code="${codeNames[code]}"} ${count}\n`;
-      });
+    const starts = all.map(({ labels, started }) => ({ labels, value: started }));
+    const ends = all.flatMap(({ labels, byCode }) => {
+      return [...byCode].map(([code, value]) => ({
+        labels: { ...labels, grpc_code: String(codeNames[code]) },
+        value,
+      }));
     });
-    const times = all.map(({ labels, timings }) => timings.lines(seconds, labels));
-    const started = "grpc_server_started_total";
+    const times = all.flatMap(({ labels, timings }) => histogramOf(timings, labels));
     return [
-      `# TYPE ${started} counter\n`,
-      ...all.map((it) => `${started}{${it.labels.slice(0, -1)}} ${it.started}\n`),
-      `# TYPE ${handled} counter\n`,
-      ...counts,
-      `# TYPE ${seconds} histogram\n`,
-      ...times,
-    ].join("");
+      { name: "grpc_server_started_total", help: "Calls begun.", type: "counter", samples: starts },
+      { name: "grpc_server_handled_total", help: "Calls ended.", type: "counter", samples: ends },
+      {
+        name: "grpc_server_handling_seconds",
+        help: "Call time.",
+        type: "histogram",
+        samples: times,
+      },
+    ];
   }
 
   #of(method: Method): Handled {
@@ -79,9 +81,9 @@ export class CallMeter {
   }
 }
 
-function labelsOf({ path, isResponseStream }: Method): string {
-  const [, service, name = ""] = path.split("/");
+function labelsOf({ path, isResponseStream }: Method): Readonly<Record<string, string>> {
+  const [, service = "", name = ""] = path.split("/");
   const stream = ["Watch", "LeaseKeepAlive"].includes(name) ? "bidi_stream" : "server_stream";
   const type = isResponseStream ? stream : "unary";
-  return `grpc_type="${type}",grpc_service="${service}",grpc_method="${name}",`;
+  return { grpc_type: type, grpc_service: service, grpc_method: name };
 }

@@ -1,3 +1,5 @@
+import { type Family, histogramOf } from "@meridian/metrics/family";
+import { metricsPage, single } from "../../metrics-page.ts";
 import { clusterVersion, serverVersion } from "../cluster/version.ts";
 import { bigintOf } from "../protocol/integers.ts";
 import type { Store } from "../store/store.ts";
@@ -18,11 +20,7 @@ export function pagesOf(store: Store, connections: () => number): Pages {
   const { node } = store;
   return {
     "/version": versionPage,
-    "/metrics": () => ({
-      status: 200,
-      type: "text/plain; version=0.0.4",
-      text: metricsOf(store, connections),
-    }),
+    "/metrics": () => metricsPage(metricsOf(store, connections)),
     ...probePagesOf({
       hasLeader: () => node.ready,
       hasData: () => node.isReadable,
@@ -37,7 +35,7 @@ export function pagesOf(store: Store, connections: () => number): Pages {
 }
 
 /** The store and its member under etcd's names. The node's own metrics page has the rest. */
-function metricsOf(store: Store, connections: () => number): string {
+function metricsOf(store: Store, connections: () => number): readonly Family[] {
   const { node, space, failedWrites } = store;
   store.isScraped = true;
   store.noteLeader();
@@ -64,34 +62,32 @@ function metricsOf(store: Store, connections: () => number): string {
     ["etcd_network_client_connections", "Number of client connections.", connections()],
     ["process_resident_memory_bytes", "Resident memory of the node.", process.memoryUsage.rss()],
   ];
-  const lines = rows.map(([name, help, value]) => {
-    const type = name.endsWith("_total") ? "counter" : "gauge";
-    if (value === undefined) return "";
-    return `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${name} ${value}\n`;
-  });
-  const sync = "etcd_disk_wal_fsync_duration_seconds";
-  const syncs = `# TYPE ${sync} histogram\n${node.syncs.lines(sync)}`;
-  return [...lines, syncs, ...peerLinesOf(store)].join("");
+  const name = "etcd_disk_wal_fsync_duration_seconds";
+  const samples = histogramOf(node.syncs);
+  const syncs = { name, help: "Time of a sync of the log.", type: "histogram", samples } as const;
+  return [...rows.map((row) => single(...row)), syncs, ...peerMetricsOf(store)];
 }
 
 const peerCounters = [
-  ["etcd_network_peer_sent_failures_total", "To", "failures"],
-  ["etcd_network_peer_sent_bytes_total", "To", "sentBytes"],
-  ["etcd_network_peer_received_bytes_total", "From", "receivedBytes"],
+  ["etcd_network_peer_sent_failures_total", "Failures to reach a member.", "To", "failures"],
+  ["etcd_network_peer_sent_bytes_total", "Bytes sent to a member.", "To", "sentBytes"],
+  ["etcd_network_peer_received_bytes_total", "Bytes from a member.", "From", "receivedBytes"],
 ] as const;
 
 /** The series for each other member, which is named by its id in hexadecimal. */
-function peerLinesOf(store: Store): readonly string[] {
+function peerMetricsOf(store: Store): readonly Family[] {
   const peers = [...store.node.peers()].map(([name, counts]) => {
     return { id: BigInt.asUintN(64, bigintOf(store.memberIdOf(name))).toString(16), counts };
   });
-  const seconds = "etcd_network_peer_round_trip_time_seconds";
-  return [
-    ...peerCounters.flatMap(([name, label, key]) => [
-      `# TYPE ${name} counter\n`,
-      ...peers.map(({ id, counts }) => `${name}{${label}="${id}"} ${counts[key]}\n`),
-    ]),
-    `# TYPE ${seconds} histogram\n`,
-    ...peers.map(({ id, counts }) => counts.roundTrips.lines(seconds, `To="${id}",`)),
-  ];
+  const counters = peerCounters.map(([name, help, label, key]): Family => {
+    const samples = peers.map(({ id, counts }) => ({
+      labels: { [label]: id },
+      value: counts[key],
+    }));
+    return { name, help, type: "counter", samples, isAlwaysListed: true };
+  });
+  const name = "etcd_network_peer_round_trip_time_seconds";
+  const samples = peers.flatMap(({ id, counts }) => histogramOf(counts.roundTrips, { To: id }));
+  const help = "Round-trip time to a member.";
+  return [...counters, { name, help, type: "histogram", samples, isAlwaysListed: true }];
 }

@@ -1,5 +1,6 @@
 import { ReadGate } from "@meridian/transport";
 import type { Duplex } from "node:stream";
+import { metricsPage } from "../../metrics-page.ts";
 import { loadMethods } from "../protocol/protocol.ts";
 import type { Handlers } from "./call.ts";
 import { CallMeter } from "./call-meter.ts";
@@ -49,7 +50,8 @@ function withCalls(pages: Pages, meter: CallMeter, traffic: TrafficMeter): Pages
   if (page === undefined) return pages;
   const metrics: typeof page = async (query) => {
     const answer = await page(query);
-    return { ...answer, text: answer.text + meter.lines() + traffic.lines() };
+    const own = await metricsPage([...meter.families(), ...traffic.families()]);
+    return { ...answer, text: answer.text + own.text };
   };
   return { ...pages, "/metrics": metrics };
 }

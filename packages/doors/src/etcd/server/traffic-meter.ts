@@ -1,5 +1,7 @@
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import type { Family } from "@meridian/metrics/family";
+import { single } from "../../metrics-page.ts";
 
 /** A connection that another node relays has no counters. */
 type Connection = Duplex & Partial<Pick<Socket, "bytesRead" | "bytesWritten">>;
@@ -18,14 +20,13 @@ export class TrafficMeter {
     });
   }
 
-  /** The series in Prometheus's text format. */
-  lines(): string {
+  /** The metrics of the bytes so far. */
+  families(): readonly Family[] {
     for (const connection of this.#open.keys()) this.#collect(connection);
-    const series = Object.entries(this.#total).map(([direction, bytes]) => {
+    return Object.entries(this.#total).map(([direction, bytes]) => {
       const name = `etcd_network_client_grpc_${direction}_bytes_total`;
-      return `# TYPE ${name} counter\n${name} ${bytes}\n`;
+      return single(name, `Bytes ${direction} on the connections of clients.`, bytes);
     });
-    return series.join("");
   }
 
   #collect(connection: Connection): void {
