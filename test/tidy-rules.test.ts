@@ -324,8 +324,8 @@ test.each([
 });
 
 test("an exception to the rule on liveness covers one mechanism, and must be used", () => {
-  const path = "packages/replica/src/recovery/file-care.ts";
-  const unused = expect.stringContaining("file-care has no backoff");
+  const path = "packages/replica/src/recovery/admission.ts";
+  const unused = expect.stringContaining("admission has no backoff");
   expect(livenessBreaches(source(path, "pauseMs *= 2; channel.members();"))).toHaveLength(1);
   expect(unusedEntryBreaches([source(path, "pauseMs *= 2;")])).not.toContainEqual(unused);
   expect(unusedEntryBreaches([source(path, "")])).toContainEqual(unused);

@@ -1,6 +1,6 @@
 import type { Meridian } from "@meridian/client";
 import { hasDoors, parseStores, type StoreRecord, storesPath } from "@meridian/tree";
-import { unlessMissing } from "@meridian/wire";
+import { MeridianError, unlessMissing } from "@meridian/wire";
 
 /** The stores that have doors. The nearest copy of their table outlasts an outage of its owner. */
 export async function storeRecords(

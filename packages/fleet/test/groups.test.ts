@@ -93,10 +93,16 @@ test("an upgrade takes one group at a time, and its leader last", () => {
 test("the loss of a region is judged by each zone's own group", () => {
   expect(loseRegion(platform, "eu-central")).toMatchObject({
     leader: "us-east",
-    leaders: new Map([["europe", "us-west"], ["jobs", "us-west"]]),
+    leaders: new Map([
+      ["europe", "us-west"],
+      ["jobs", "us-west"],
+    ]),
     critical: ["us-east", "us-west"],
   });
-  expect(printedZones(platform, "eu-central")).toMatchObject([{ downtimeMs: 2_800, loss: "none" }, { downtimeMs: 0 }]);
+  expect(printedZones(platform, "eu-central")).toMatchObject([
+    { downtimeMs: 2_800, loss: "none" },
+    { downtimeMs: 0 },
+  ]);
   const held = { ...platform, groups: { europe: { heldBy: "primary" } } };
   expect(printedZones(held, "eu-central")[0]?.remedy).toMatch(/release --cluster europe$/);
 });

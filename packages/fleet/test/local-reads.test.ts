@@ -43,5 +43,7 @@ test("a region without a cluster cannot read", () => {
 
 test("a voter of another group at the witness's site saves no round trip", () => {
   const other = { region: "us-west", role: "global-voter", group: "primary", memberOf: "jobs" };
-  expect(localReadCosts([...nodes, other], "real", now, ["us-west"])).toEqual(localReadCosts(nodes, "real", now, ["us-west"]));
+  expect(localReadCosts([...nodes, other], "real", now, ["us-west"])).toEqual(
+    localReadCosts(nodes, "real", now, ["us-west"]),
+  );
 });

@@ -67,7 +67,7 @@ test("a second loss stops strict writes, and takes the last ones with it", () =>
   const isDown = (region: string) => region === "b";
   const nodes = platform.nodes.map((node) => ({ ...node, isDown: isDown(node.region) }));
   const { leader, critical } = loseRegion({ ...platform, nodes }, "a");
-const told = printedZones({ ...platform, nodes }, "a");
+  const told = printedZones({ ...platform, nodes }, "a");
   expect([leader, critical]).toEqual([undefined, []]);
   expect(told[0]).toMatchObject({ downtimeMs: null, loss: "last", lossMs: 50, remedy: "" });
   const without = printedZones({ ...platform, nodes }, "c")[0];
@@ -158,7 +158,8 @@ test("a takeover that leaves too few regions for a zone's acks is not the whole 
     return printedZones({ ...platform, zones: asking }, "a")[0]?.advice;
   };
   expect(adviceFor(1)).toBe("");
-  for (const acks of [2, "all"] as const) expect(adviceFor(acks)).toMatch(/after the move, .* --acks/);
+  for (const acks of [2, "all"] as const)
+    expect(adviceFor(acks)).toMatch(/after the move, .* --acks/);
   const orders = printedZones(without("c"), "a").find(({ prefix }) => prefix === "/orders");
   expect(orders?.advice).toContain("the move is refused without c");
 });

@@ -92,7 +92,10 @@ async function foretold(lost: string): Promise<RegionLoss> {
   });
   for (const { region, stops = [] } of ready) expect(stops).toEqual(region === "b" ? [] : [region]);
   return await until("a plan that assumes nothing about nodes and doors", 20_000, async () => {
-    type Plan = { losses: { zones: ZoneLossJson[] }[] } & Record<"problems" | "unknown" | "assumptions", string[]>;
+    type Plan = { losses: { zones: ZoneLossJson[] }[] } & Record<
+      "problems" | "unknown" | "assumptions",
+      string[]
+    >;
     const { losses, problems, unknown, assumptions } = await json<Plan>("plan", "lose", lost);
     expect([
       ...problems,

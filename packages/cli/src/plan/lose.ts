@@ -1,4 +1,17 @@
-import { brokenGoals, type FoundPlatform, type Goals, loseRegion, lossText, pauseText, platformOfFile, type RegionLoss, repairText, runningPlatform, zoneLossJson, zonesOf } from "@meridian/fleet/loss";
+import {
+  brokenGoals,
+  type FoundPlatform,
+  type Goals,
+  loseRegion,
+  lossText,
+  pauseText,
+  platformOfFile,
+  type RegionLoss,
+  repairText,
+  runningPlatform,
+  zoneLossJson,
+  zonesOf,
+} from "@meridian/fleet/loss";
 import { counted } from "@meridian/input";
 
 import type { Output } from "../command/options.ts";

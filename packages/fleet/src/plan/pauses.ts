@@ -17,7 +17,12 @@ export type Pause =
   /** Lost regions that acknowledged the zone's writes, or served its strict reads. */
   | { readonly kind: "lost-ackers" | "lost-readers"; readonly regions: readonly string[] }
   /** An etcd store has stayed at a former home, and waits for that group. */
-  | { readonly kind: "store"; readonly root: string; readonly cluster: string; readonly cause: GroupPause };
+  | {
+      readonly kind: "store";
+      readonly root: string;
+      readonly cluster: string;
+      readonly cause: GroupPause;
+    };
 
 /** What an operator can do about a pause: a command that restores writes, or else advice. */
 export function repairOf(pause: Pause): { readonly command?: string; readonly advice?: string } {

@@ -58,7 +58,11 @@ export function platformOfFile(file: string, wan: string): FoundPlatform {
     },
   };
   return {
-    platform: withDeclaredStores(platform, fleet, configured.map((it) => it.config)),
+    platform: withDeclaredStores(
+      platform,
+      fleet,
+      configured.map((it) => it.config),
+    ),
     assumptions: [`mirrors lag by one round trip: ${times.source}`],
     problems: [],
     unknown: [],

@@ -11,7 +11,11 @@ import { type PlacedPlatform, type PlacedZone, zonesOf } from "./platform-model.
 const deadlineMs = 2_000;
 
 /** Adds the zones and the doors of the stores that a fleet file declares. */
-export function withDeclaredStores(platform: PlacedPlatform, fleet: Fleet, configs: readonly NodeConfig[]): PlacedPlatform {
+export function withDeclaredStores(
+  platform: PlacedPlatform,
+  fleet: Fleet,
+  configs: readonly NodeConfig[],
+): PlacedPlatform {
   const wishes = configs.flatMap(({ stores }) => storeWishes(stores));
   const declared = new Map(wishes.map((wish) => [wish.name, wish]));
   const named = zonesOf(platform).map(({ zone }) => zone);

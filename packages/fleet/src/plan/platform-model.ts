@@ -102,4 +102,3 @@ export function clustersOf(nodes: readonly PlacedNode[]): readonly string[] {
     ...new Set(nodes.flatMap(({ role, region }) => (role === "regional-voter" ? region : []))),
   ];
 }
-

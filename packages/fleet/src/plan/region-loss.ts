@@ -6,9 +6,7 @@ import { groupNames, type PlacedPlatform, type PlacedZone, zonesOf } from "./pla
 import { type Loss, Survivors } from "./survivors.ts";
 
 /** The longest time without writes. Without a bound, it lasts until a repair or a recovery. */
-export type Downtime =
-  | { readonly kind: "bounded"; readonly ms: number }
-  | { readonly kind: "unbounded" };
+type Downtime = { readonly kind: "bounded"; readonly ms: number } | { readonly kind: "unbounded" };
 
 /** The effect of a region's loss on a zone. */
 export interface ZoneLoss {

@@ -2,7 +2,13 @@ import { Quorum, type VoterGroup } from "@meridian/consensus";
 
 import { failoverMs } from "./failover-time.ts";
 import type { GroupPause } from "./pauses.ts";
-import { clustersOf, groupIn, type PlacedNode, type PlacedPlatform, type PlacedZone } from "./platform-model.ts";
+import {
+  clustersOf,
+  groupIn,
+  type PlacedNode,
+  type PlacedPlatform,
+  type PlacedZone,
+} from "./platform-model.ts";
 
 /** Which acknowledged writes are lost if a region's disks are never recovered. */
 export type Loss =

@@ -134,7 +134,11 @@ function present(
 }
 
 /** The regions for which `isDirect` holds in a group, or else in the global tier. */
-function directRegions(nodes: readonly PlannedNode[], group: string | undefined, leader: string): readonly string[] {
+function directRegions(
+  nodes: readonly PlannedNode[],
+  group: string | undefined,
+  leader: string,
+): readonly string[] {
   const voters = nodes.filter((it) => it.memberOf === group && voterRoles.includes(it.role));
   const regions = [...new Set(voters.map(({ region }) => region))];
   return regions.filter((region) => isDirect(voters, leader, region));

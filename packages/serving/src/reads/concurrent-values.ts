@@ -38,15 +38,15 @@ export function listLosses(tree: Tree, request: IListLosses, reader: Reader): En
   const { path, id, after } = request;
   const limit = Math.min(request.limit === 0 ? lossesMax : request.limit, lossesMax);
   const all = [...tree.losses()].toReversed();
-  const from = after === "" ? 0 : all.findIndex((loss) => loss.id === after) + 1;
-  if (after !== "" && from === 0) {
+  const rest = lossesAfter(all, after);
+  if (rest === undefined) {
     const message = "the journal no longer has the last entry of the previous page: list it again";
     return { error: new MeridianError("COMPACTED", message).toWire() };
   }
   const losses: Encodable<ILostValue>[] = [];
   const omitted: string[] = [];
   let bytes = 0;
-  for (const loss of all.slice(from)) {
+  for (const loss of rest) {
     if ((id !== "" && loss.id !== id) || (path !== "" && !isWithin(loss.path, path))) continue;
     const cause = recordHiddenBy(tree, reader, loss);
     if (cause === "residency") omitted[0] = cause;
@@ -59,6 +59,12 @@ export function listLosses(tree: Tree, request: IListLosses, reader: Reader): En
   if (all.some(({ followsDropped }) => followsDropped) && losses[0]?.id !== id)
     omitted.push("dropped");
   return { losses: { losses, more: false, omitted } };
+}
+
+/** The entries that follow a cursor; undefined if it names none. */
+function lossesAfter(all: readonly Loss[], cursor: string): readonly Loss[] | undefined {
+  const at = all.findIndex(({ id }) => id === cursor);
+  return at < 0 && cursor !== "" ? undefined : all.slice(at + 1);
 }
 
 function encodeLoss({

@@ -1,8 +1,8 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { openChannel, serve } from "../src/index.ts";
-import { machineNames } from "../src/names/machine-names.ts";
-import { type LookUp, NameBook } from "../src/names/name-book.ts";
-import { echo } from "./networks.ts";
+import { openChannel, serve } from "../../src/index.ts";
+import { machineNames } from "../../src/names/machine-names.ts";
+import { type LookUp, NameBook } from "../../src/names/name-book.ts";
+import { echo } from "../networks.ts";
 
 const silent: LookUp = () => new Promise(() => undefined);
 const failing: LookUp = () => Promise.reject(Object.assign(new Error(), { code: "ENOTFOUND" }));
