@@ -12,10 +12,10 @@ import {
 import { expect, onTestFinished, test, vi } from "vitest";
 import { loadMethods } from "../src/etcd/protocol/protocol.ts";
 import { FrameReader } from "../src/etcd/server/frames.ts";
-import { OwnNode } from "../src/node/own-node.ts";
 import { ZookeeperDoor } from "../src/zookeeper/door.ts";
 import { RawClient } from "./etcd/support/client.ts";
 import { openDoors } from "./etcd/support/live-door.ts";
+import { ExecutingNode } from "./support/executing-node.ts";
 import { livePlatform } from "./support/live-platform.ts";
 import { PlainClient } from "./support/plain-client.ts";
 
@@ -39,7 +39,7 @@ async function started() {
   onTestFinished(() => live.close());
   const [member, door] = [live.members[0]!, live.doors[0]!.address];
   const [coordination, { admission }] = [member.sessions.handlers(), member.sessions.pipeline];
-  const node = new OwnNode(coordination);
+  const node = new ExecutingNode(coordination);
   const server = await serve({ listen: "127.0.0.1:0", coordination, limits: { graceMs: 20 } });
   onTestFinished(() => server.close());
   const [etcd, channel] = [new RawClient(door), openChannel(server.address)];

@@ -2,9 +2,9 @@
 import { accessPath, quotasPath, systemRecords, zonesPath } from "@meridian/tree";
 import { CreateMode, type Encodable, type IRequest } from "@meridian/wire";
 import { expect, onTestFinished, test } from "vitest";
-import { OwnNode } from "../src/node/own-node.ts";
 import { errorCode } from "../src/zookeeper/protocol/error-code.ts";
 import { RawClient } from "./etcd/support/client.ts";
+import { ExecutingNode } from "./support/executing-node.ts";
 import { type LivePlatform, livePlatform } from "./support/live-platform.ts";
 import { PlainClient } from "./support/plain-client.ts";
 
@@ -16,7 +16,7 @@ const [oops, empty] = [Buffer.from("oops"), Buffer.from("[]")];
 const noRules = '{"version":1,"roles":{},"bindings":[]}';
 
 function plainCalls(platform: LivePlatform) {
-  const node = new OwnNode(platform.group("global").leader!.sessions.handlers());
+  const node = new ExecutingNode(platform.group("global").leader!.sessions.handlers());
   const ask = (request: Encodable<IRequest>) =>
     node.execute(request).then(() => "accepted", String);
   const write = (path: string) =>

@@ -1,12 +1,10 @@
-import type { CallOptions, FrameHandler, FrameStream } from "@meridian/transport";
+import type { FrameHandler, FrameStream } from "@meridian/transport";
 import {
   type Encodable,
   errorCodeName,
   fillResponse,
   type IClientFrame,
   type IError,
-  type IExecuteResponse,
-  type IRequest,
   type IResponse,
   type IServerFrame,
   MeridianError,
@@ -49,11 +47,6 @@ export interface NodeAccess {
    * Opens a stream for a session, or for reads and watches only. The first frame carries the hello.
    */
   session(handler: FrameHandler<IServerFrame>, visitor: Visitor): NodeStream;
-  /**
-   * Executes one operation without a session. Writes are not retried.
-   * @throws {MeridianError} if the node rejects the operation or the call fails.
-   */
-  execute(request: Encodable<IRequest>, options?: CallOptions): Promise<IExecuteResponse>;
 }
 
 /** Receives the response to a request. A long list of children arrives in several parts. */

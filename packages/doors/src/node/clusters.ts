@@ -46,7 +46,7 @@ export interface PlatformView {
 }
 
 /** A node that hosts sessions. */
-export interface SessionNode extends Pick<NodeAccess, "session"> {
+export interface SessionNode extends NodeAccess {
   /** Watches a stream to the node. */
   readonly attend?: ClusterMember["attend"] | undefined;
   /** Whether writes under `leader` would take a shorter way if the session were opened now. */

@@ -1,9 +1,9 @@
 import { Consistency } from "@meridian/wire";
 import { chosenSessionOf } from "@meridian/serving";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { OwnNode } from "../../src/node/own-node.ts";
 import { opcode } from "../../src/zookeeper/protocol/opcode.ts";
 import { addWatchRequest } from "../../src/zookeeper/protocol/record.ts";
+import { ExecutingNode } from "../support/executing-node.ts";
 import { eventually, type LivePlatform, livePlatform, move } from "../support/live-platform.ts";
 import { PlainClient } from "../support/plain-client.ts";
 import { RawClient } from "./support/client.ts";
@@ -28,7 +28,7 @@ interface Message {
 
 /** Writes to a cluster until its log is `ahead` entries ahead of the other cluster's. */
 async function outrun(platform: LivePlatform, cluster: string, ahead: number): Promise<void> {
-  const own = new OwnNode(platform.group(cluster).leader!.sessions.handlers());
+  const own = new ExecutingNode(platform.group(cluster).leader!.sessions.handlers());
   // These writes must not be mirrored, or the other region's log would grow too.
   const remove = { delete: { path: `/regions/${cluster}/none`, version: -1 } };
   const last = platform.tree(cluster === "us" ? "eu" : "us").appliedIndex + ahead;
@@ -122,7 +122,7 @@ test("watches of both doors end where a copy of the home skips writes", async ()
 
   const [near, home] = [platform.group("us").names, platform.group("eu").names];
   platform.scene.link(near, home, { cut: true });
-  const own = new OwnNode(platform.group("eu").leader!.sessions.handlers());
+  const own = new ExecutingNode(platform.group("eu").leader!.sessions.handlers());
   const set = { set: { path: `${zone.prefix}/k`, data: Buffer.from("x"), version: -1 } };
   await Promise.all([own.execute(set), own.execute(set)]);
   await own.execute({ multi: { operations: tooLargeToMirror } });
@@ -153,7 +153,7 @@ test.each([
 
     const [near, home] = [platform.group("us").names, platform.group("eu").names];
     platform.scene.link(near, home, { cut: true });
-    const own = new OwnNode(platform.group("eu").leader!.sessions.handlers());
+    const own = new ExecutingNode(platform.group("eu").leader!.sessions.handlers());
     await own.execute({ multi: { operations: tooLargeToMirror } });
     await own.execute({ create: { path: root + name, parents: true } });
     for (const path of new Set([root + name, `${root}/z/${name.split("/")[2]}`])) {
@@ -190,7 +190,7 @@ test("a lease is renewed at the home of its keys, and never confirmed without it
 test("an old home that has missed the end of a move serves no replaced value", async () => {
   const { platform, client, put, get } = await started();
   const { scene, group } = platform;
-  const nodeOf = (cluster: string) => new OwnNode(group(cluster).leader!.sessions.handlers());
+  const nodeOf = (cluster: string) => new ExecutingNode(group(cluster).leader!.sessions.handlers());
   const cut = (other: string, cut: boolean) =>
     scene.link(group("us").names, group(other).names, { cut });
   const path = `${zone.prefix}/k`;
@@ -248,7 +248,7 @@ test("two writes of a key at another home never share a revision", async () => {
   const watch = client.exchange("Watch/Watch");
   watch.send({ create_request: { key } });
   await eventually(() => watch.messages.length > 0);
-  const home = new OwnNode(group("eu").leader!.sessions.handlers());
+  const home = new ExecutingNode(group("eu").leader!.sessions.handlers());
   const set = { path: `${zone.prefix}/k`, data: Buffer.from("x"), version: -1 };
   scene.link(group("us").names, group("eu").names, { cut: true });
   await Promise.all(Array.from({ length: 10 }, () => home.execute({ set })));

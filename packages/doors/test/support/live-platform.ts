@@ -8,9 +8,9 @@ import { expect, onTestFinished } from "vitest";
 import { EtcdDoor } from "../../src/etcd/door.ts";
 import type { PlatformView } from "../../src/node/clusters.ts";
 import { mirrorTest } from "../../src/node/mirror-test.ts";
-import { OwnNode } from "../../src/node/own-node.ts";
 import { ZookeeperDoor } from "../../src/zookeeper/door.ts";
 import { nodeOf } from "../etcd/support/door-node.ts";
+import { ExecutingNode } from "./executing-node.ts";
 import { run } from "./live-zookeeper.ts";
 
 /** The global tier and the regions `us` and `eu`, running in this process in real time. */
@@ -85,7 +85,7 @@ export async function livePlatform(globalVoters = 1): Promise<LivePlatform> {
     async door(cluster, root, place = 0) {
       const member = group(cluster).members[place]!;
       const door = await ZookeeperDoor.open({
-        node: new OwnNode(member.sessions.handlers(), member.place.region),
+        node: new ExecutingNode(member.sessions.handlers(), member.place.region),
         platform: viewOf(member, groups, root, scene),
         admission: member.sessions.pipeline.admission,
         host: "127.0.0.1",
@@ -106,7 +106,7 @@ export async function livePlatform(globalVoters = 1): Promise<LivePlatform> {
       const named = new Set(zones.map((zone) => (zone as { prefix: string }).prefix));
       const others = usualZones.filter(({ prefix }) => !named.has(prefix));
       const data = Buffer.from(JSON.stringify([...others, ...zones]));
-      const keeper = new OwnNode(group("global").leader!.sessions.handlers());
+      const keeper = new ExecutingNode(group("global").leader!.sessions.handlers());
       await keeper.execute({ set: { path: zonesPath, data, version: -1 } });
       const { version } = tree("global").zones();
       await eventually(() => ["us", "eu"].every((name) => tree(name).zones().version === version));

@@ -2,8 +2,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { storeFacts } from "@meridian/control";
 import { Scene } from "@meridian/replica/harness";
 import type { Tree } from "@meridian/tree";
-import { OwnNode } from "../../src/node/own-node.ts";
 import { ZookeeperDoor, type ZookeeperDoorOptions } from "../../src/zookeeper/door.ts";
+import { ExecutingNode } from "./executing-node.ts";
 
 /** The doors of an in-process cluster, for use with real clients. Its clock runs in real time. */
 export interface LiveDoors {
@@ -13,7 +13,7 @@ export interface LiveDoors {
   /** The first member's tree. */
   readonly tree: Tree;
   /** The first member, for requests in Meridian's native protocol. */
-  readonly node: OwnNode;
+  readonly node: ExecutingNode;
   /** Number of watches at the first member. */
   watches(): number;
   /** Creates a node with JSON data, anywhere in the tree. */
@@ -49,7 +49,7 @@ export async function openZookeeperDoors(
       if (coordination === undefined) throw new Error("a voter serves clients");
       const state = { version: "0", state: "leader", uptimeMs: 0, followers: [] };
       return ZookeeperDoor.open({
-        node: new OwnNode(coordination),
+        node: new ExecutingNode(coordination),
         admission: member.sessions.pipeline.admission,
         host: "127.0.0.1",
         port: 0,
@@ -69,10 +69,10 @@ export async function openZookeeperDoors(
   return {
     doors,
     watches: () => first.sessions.watches.size,
-    node: new OwnNode(first.sessions.handlers()),
+    node: new ExecutingNode(first.sessions.handlers()),
     create: (path, value) => {
       const create = { path, data: Buffer.from(JSON.stringify(value)) };
-      return new OwnNode(first.sessions.handlers()).execute({ create, ownWork: true });
+      return new ExecutingNode(first.sessions.handlers()).execute({ create, ownWork: true });
     },
     crash: (place) => group.crash(names[place] ?? "", 0),
     boot: (place) => group.boot(names[place] ?? ""),

@@ -1,24 +1,25 @@
-import { OwnNode, type Visitor } from "@meridian/doors";
+import type { Visitor } from "@meridian/doors";
 import { Scene } from "@meridian/replica/harness";
 import type { IResponse, IServerFrame } from "@meridian/wire";
+import { ExecutingNode } from "./executing-node.ts";
 
 /** Root path of the only cluster's region. */
 export const home = "/regions/us-west";
 
 /** Starts a single-member cluster on virtual time, and returns a handle for calling that member. */
-export async function startedNode(): Promise<{ scene: Scene; node: OwnNode }> {
+export async function startedNode(): Promise<{ scene: Scene; node: ExecutingNode }> {
   const plan = { cluster: "us-west", voters: 1 };
   const scene = new Scene(1, [plan]);
   const group = await scene.group(plan);
   const leader = await group.led();
   const { coordination } = group.life(leader.place.node).part.services();
   if (coordination === undefined) throw new Error("a voter serves clients");
-  return { scene, node: new OwnNode(coordination) };
+  return { scene, node: new ExecutingNode(coordination) };
 }
 
 /** Opens a stream that records everything it receives. */
 export function opened(
-  node: OwnNode,
+  node: ExecutingNode,
   identities: readonly string[] = [],
   visitor: Visitor = { address: "127.0.0.1:1", identities },
 ) {

@@ -1,6 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { OwnNode } from "../../src/node/own-node.ts";
 import { errorCode } from "../../src/zookeeper/protocol/error-code.ts";
 import { opcode } from "../../src/zookeeper/protocol/opcode.ts";
 import {
@@ -10,6 +9,7 @@ import {
   pathOnly,
   pathVersion,
 } from "../../src/zookeeper/protocol/record.ts";
+import { ExecutingNode } from "../support/executing-node.ts";
 import { eventually, type LivePlatform, livePlatform, move } from "../support/live-platform.ts";
 import { PlainClient } from "../support/plain-client.ts";
 
@@ -341,7 +341,7 @@ test("`listquota` is refused for a path with a quota, and finds none elsewhere",
   const { platform, client } = await started("/regions/us", []);
   const table = ["/regions/us", "/regions/us/a"].map((path) => ({ path, nodesMax: 9 }));
   const create = { path: "/meridian/quotas", data: Buffer.from(JSON.stringify(table)) };
-  await new OwnNode(platform.group("global").leader!.sessions.handlers()).execute({ create });
+  await new ExecutingNode(platform.group("global").leader!.sessions.handlers()).execute({ create });
   await eventually(() => platform.tree("us").quotas().length > 0);
   const reads = ["", "/a", "/b"].map((it) => client.get(`/zookeeper/quota${it}/zookeeper_limits`));
   const { unimplemented, noNode } = errorCode;
