@@ -1,6 +1,6 @@
 export { backupFor } from "./archive/choice.ts";
 export { deleteBackup } from "./archive/deletion.ts";
-export type { Lack, Manifest, NodeRecord, Segment, Transaction } from "./archive/format.ts";
+export type { Lack, Manifest, NodeRecord } from "./archive/format.ts";
 export {
   beginsMs,
   type Damage,

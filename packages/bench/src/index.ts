@@ -1,4 +1,4 @@
-export { compare, type Comparison } from "./comparison/comparison.ts";
+export { compare } from "./comparison/comparison.ts";
 export { etcdProgram, findEtcd } from "./peers/etcd-program.ts";
 export { askZookeeper, stateOf as zookeeperStateOf } from "./peers/four-letter-word.ts";
 export { PeerServer } from "./peers/peer-server.ts";
@@ -54,5 +54,5 @@ export { rows } from "./rows.ts";
 export { runLoad, type LoadProgress, type LoadRunResult } from "./run/load-run.ts";
 export { type Mix, parseMix } from "./run/mix.ts";
 export { startersOf } from "./starters.ts";
-export type { Starter, SystemName } from "./system.ts";
+export type { Starter } from "./system.ts";
 export { builtRouter, PacketNetwork, whyNoPacketNetwork } from "./wan/packet-network.ts";

@@ -1,3 +1,3 @@
 export { defaultRetention, type Retention } from "./absence/attendance.ts";
-export { PartitionMonitor, partitionStates, partitionThresholds } from "./partition-monitor.ts";
+export { PartitionMonitor, partitionThresholds } from "./partition-monitor.ts";
 export { RegionalMember } from "./regional-member.ts";

@@ -15,7 +15,6 @@ export {
 } from "./recovery/member-data.ts";
 export { Replica } from "./replica.ts";
 export type { Arbiter, ReplicaTiming } from "./replica-options.ts";
-export { restoreTree } from "./snapshots/restore-tree.ts";
 export { viewOf } from "./cluster-view.ts";
 export type { MemoryBudget } from "./health/capacity.ts";
 export { readSurvivor, soleVoter, type Survivor } from "./recovery/survivor.ts";

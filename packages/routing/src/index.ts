@@ -2,7 +2,6 @@ export { Directory, type Place, type Sites, type TopologySnapshot } from "./dire
 export {
   type Allowance,
   type Attempt,
-  type KnownClusters,
   mayResend,
   type MoveRefusal,
   type NextStep,
@@ -27,7 +26,6 @@ export {
   settlingMsMax,
   type Step,
   streamedBy,
-  type Vantage,
   watchSteps,
   wholeSteps,
   withChildOrigins,

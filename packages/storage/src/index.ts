@@ -23,8 +23,7 @@ export {
 export { isSetAside } from "./member/retirement.ts";
 export type { Refounding } from "./member/refounding.ts";
 export type { StorageNotice, StorageOptions } from "./options.ts";
-export type { ConfigurationCodec } from "./snapshot/snapshot-description.ts";
-export type { Crash, CrashOutcome, DiskPart } from "./memory/damage.ts";
+export type { CrashOutcome, DiskPart } from "./memory/damage.ts";
 export type { DiskOperation } from "./memory/medium.ts";
 export { MemoryDisk } from "./memory/disk.ts";
 export {

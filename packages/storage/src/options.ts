@@ -1,4 +1,4 @@
-import type { ConfigurationCodec } from "./snapshot/snapshot-description.ts";
+import type { ConfigurationCodec } from "@meridian/consensus";
 import type { Cipher } from "./sealing/cipher.ts";
 import type { Identity } from "./storage.ts";
 

@@ -1,5 +1,12 @@
-import type { Configuration, Entry, HardState, Random, SnapshotMark } from "@meridian/consensus";
-import type { ConfigurationCodec, Storage, StorageError, Write } from "../src/index.ts";
+import type {
+  Configuration,
+  ConfigurationCodec,
+  Entry,
+  HardState,
+  Random,
+  SnapshotMark,
+} from "@meridian/consensus";
+import type { Storage, StorageError, Write } from "../src/index.ts";
 
 export const identity = { cluster: "c1", node: "n1", incarnation: 1 } as const;
 

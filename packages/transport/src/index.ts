@@ -3,9 +3,9 @@ export type { TransportClock } from "./clock.ts";
 export { machineNames } from "./names/machine-names.ts";
 export { openChannel, type ChannelOptions } from "./grpc/channel.ts";
 export type { ClientTls, RenewedTls, Tls } from "./grpc/credentials/certificates.ts";
-export { afterDelay, machineClock } from "./clock.ts";
+export { afterDelay } from "./clock.ts";
 export { renewedCertificates } from "./grpc/credentials/renewed-certificates.ts";
-export { type Keepalive, WINDOW_BYTES } from "./grpc/client-options.ts";
+export { WINDOW_BYTES } from "./grpc/client-options.ts";
 export { createPeerTransport } from "./grpc/peer-transport.ts";
 export { DoorPort } from "./grpc/admission/door-port.ts";
 export {
@@ -72,7 +72,6 @@ export type {
   ForwardedHandlers,
   WatchStream,
   EventHandlers,
-  Eventually,
   Executed,
   PeerIdentity,
   PeerMember,
@@ -82,13 +81,7 @@ export type {
 } from "./service.ts";
 export { saysDeparted, saysSuperseded } from "./peers/foreign-peer.ts";
 export { OpenRequests } from "./streams/open-requests.ts";
-export type {
-  AcceptedStream,
-  Acceptor,
-  Caller,
-  FrameHandler,
-  FrameStream,
-} from "./streams/stream.ts";
+export type { AcceptedStream, Caller, FrameHandler, FrameStream } from "./streams/stream.ts";
 export {
   type AdmissionControl,
   freeHolding,

@@ -99,7 +99,6 @@ export type { TreeLimits } from "./state.ts";
 export type { CreateMode, Stat } from "./nodes/stat.ts";
 export type { HistoryEntry } from "./history/transaction-page.ts";
 export { Tree, type TreeRestorer } from "./tree.ts";
-export type { Listed } from "./values/reader.ts";
 export { type ValueChange, valueChangesOf } from "./values/value-change.ts";
 export { type Key, keyAt, isDoorRecord, pathOf } from "./keys/key-path.ts";
 export {
@@ -168,9 +167,7 @@ export {
   joinPath,
   mayCopy,
   mayHold,
-  type Moved,
   moveKeys,
-  type Moving,
   nameOf,
   otherHolders,
   type Ownership,

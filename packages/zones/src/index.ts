@@ -39,7 +39,6 @@ export {
   expandPrefix,
   overlap,
   regionTemplate,
-  ZoneMatcher,
   zoneOf,
 } from "./matcher.ts";
 export { noSuchRegion } from "./no-such-region.ts";

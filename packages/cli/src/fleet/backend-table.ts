@@ -1,7 +1,7 @@
 import type { BackendRoot, RootStore } from "@meridian/admin";
-import { visible } from "@meridian/input";
 
 import { type Column, fittingTable } from "../output/fitting-table.ts";
+import { wrapped } from "../plan/paragraphs.ts";
 
 type Row = BackendRoot & RootStore;
 
@@ -20,8 +20,8 @@ export function backendTable(roots: readonly BackendRoot[], width: number | unde
   const longest = Math.max(...rows.map(({ name }) => name.length));
   const nameColumns = Math.max(nameColumnsMin, longest - excess);
   const text = excess > 0 ? fittingTable(columnsOf(nameColumns), rows, width) : whole;
-  const notes = roots.flatMap(notesOf).flatMap((note) => wrapped(visible(note), width));
-  return text + notes.map((line) => `${line}\n`).join("");
+  const notes = roots.flatMap(notesOf).map((note) => wrapped(note, width, "  "));
+  return text + notes.join("");
 }
 
 function columnsOf(nameColumns: number): readonly Column<Row>[] {
@@ -48,17 +48,4 @@ function shortened(name: string, columns: number): string {
   if (name.length <= columns) return name;
   const tail = Math.floor(columns / 3);
   return `${name.slice(0, columns - tail - 1)}…${name.slice(-tail)}`;
-}
-
-/** Wraps a sentence at word boundaries, and indents the continuation lines. */
-function wrapped(sentence: string, width = Infinity): readonly string[] {
-  const [first = "", ...words] = sentence.split(" ");
-  const lines: string[] = [];
-  let line = first;
-  for (const word of words) {
-    const fits = line.length + 1 + word.length <= width;
-    if (!fits) lines.push(line);
-    line = fits ? `${line} ${word}` : `  ${word}`;
-  }
-  return [...lines, line];
 }

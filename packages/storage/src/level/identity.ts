@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
+import type { ConfigurationCodec } from "@meridian/consensus";
 import { DirectoryFiles } from "./files.ts";
 import { readMember } from "../member/member.ts";
-import type { ConfigurationCodec } from "../snapshot/snapshot-description.ts";
 import type { Identity } from "../storage.ts";
 
 /**

@@ -1,8 +1,7 @@
-import type { NodeId } from "@meridian/consensus";
+import type { ConfigurationCodec, NodeId } from "@meridian/consensus";
 import { readChecked, writeChecked } from "./checked-lines.ts";
 import type { Files } from "../medium.ts";
 import type { StorageOptions } from "../options.ts";
-import type { ConfigurationCodec } from "../snapshot/snapshot-description.ts";
 import type { Identity, MemberRecord } from "../storage.ts";
 import { asUnrepairable, laterFormat, StorageError } from "../storage-error.ts";
 

@@ -1,3 +1,4 @@
+import type { ConfigurationCodec } from "@meridian/consensus";
 import { acquaintancesKey, snapshotKey } from "../keys.ts";
 import type { StoredLog } from "../log/stored-log.ts";
 import { readWatermark, watermarkFile } from "../log/watermark.ts";
@@ -6,7 +7,7 @@ import { acquaintancesFile } from "../member/acquaintances.ts";
 import { readChecked } from "../member/checked-lines.ts";
 import { type Member, memberCopyFile, memberFile } from "../member/member.ts";
 import type { Pages } from "../pages/pages.ts";
-import { type ConfigurationCodec, decodeDescription } from "../snapshot/snapshot-description.ts";
+import { decodeDescription } from "../snapshot/snapshot-description.ts";
 import type { DurableState } from "../state.ts";
 import { StorageError } from "../storage-error.ts";
 import { checkIdentity, readState } from "./recovery.ts";

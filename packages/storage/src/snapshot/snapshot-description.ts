@@ -1,13 +1,7 @@
 import { crc32 } from "node:zlib";
-import type { Configuration, SnapshotMark } from "@meridian/consensus";
+import type { ConfigurationCodec, SnapshotMark } from "@meridian/consensus";
 import type { SnapshotFile } from "./snapshot-file.ts";
 import { StorageError } from "../storage-error.ts";
-
-/** Encodes and decodes the configuration in a snapshot mark. */
-export interface ConfigurationCodec {
-  encode(configuration: Configuration): Uint8Array;
-  decode(data: Uint8Array): Configuration;
-}
 
 /** The current snapshot: its mark and its file. A witness has no file. */
 export interface SnapshotDescription {

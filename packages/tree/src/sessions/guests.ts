@@ -1,3 +1,5 @@
+import { isSameBytes } from "@meridian/merge";
+
 /** The parts of a session that tell its kind. */
 interface Session {
   readonly id: number;
@@ -80,9 +82,7 @@ export function secretAbroad({ secret }: Pick<Session, "secret">): Uint8Array {
 
 /** Whether two secrets prove ownership of the same session, or of a copy of it. */
 export function isSameSecret(one: Uint8Array, other: Uint8Array): boolean {
-  const a = secretAbroad({ secret: one });
-  const b = secretAbroad({ secret: other });
-  return a.byteLength === b.byteLength && a.every((byte, place) => byte === b[place]);
+  return isSameBytes(secretAbroad({ secret: one }), secretAbroad({ secret: other }));
 }
 
 function markOf(secret: Uint8Array): string {

@@ -234,7 +234,8 @@ export const setWatchesRequest: Shape<SetWatchesRequest> = record({
   child: vector(text),
 });
 
-interface LastingWatches {
+/** The persistent watches that a client sets again. */
+export interface LastingWatches {
   readonly persistent: readonly string[];
   readonly recursive: readonly string[];
 }

@@ -11,6 +11,7 @@ import {
   addWatchRequest,
   errorOnly,
   lastingWatches,
+  type LastingWatches,
   nothing,
   type SetWatchesRequest,
   setWatchesRequest,
@@ -104,11 +105,6 @@ export function setWatches2(from: JuteReader, translator: Translator): Plan {
 
 const ok = done(nothing, {});
 
-interface Lasting {
-  readonly persistent: readonly string[];
-  readonly recursive: readonly string[];
-}
-
 /** A watch that a client resends after reconnecting, and the list in which it was sent. */
 interface Named {
   readonly list: "data" | "exist" | "child" | "persistent" | "recursive";
@@ -128,7 +124,7 @@ const namedBytes = 96;
  * that read is denied. A limit that refuses a watch ends the connection, since an event would
  * report a change that has not happened.
  */
-function resume(translator: Translator, once: SetWatchesRequest, lasting: Lasting): Plan {
+function resume(translator: Translator, once: SetWatchesRequest, lasting: LastingWatches): Plan {
   const { paths, watches, arrivalOf, indexOf } = translator;
   const seen = indexOf(once.relativeZxid);
   const lists = { ...once, ...lasting };
