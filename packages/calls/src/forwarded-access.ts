@@ -47,7 +47,11 @@ export function forwardedAccess(
     const directory = new Directory(topology, region, () => 0);
     const ask = askingAs(caller, forwarder, view, ways);
     const at = (path: string, request: Encodable<IRequest>, options: OperationOptions) =>
-      ask(ownerOf(directory.zones.policyOf(path), directory), request, options);
+      ask(ownerOf(directory.zones.policyOf(path), directory), request, options).catch((error) => {
+        // This node may not have the newest zone table.
+        if (!hasCode(error, "MOVED") || !directory.has(error.hint)) throw error;
+        return ask(error.hint, request, options);
+      });
     const strictly = { consistency: Consistency.STRICT };
     return {
       client: treeBy(at),

@@ -1,4 +1,4 @@
-import { withDetours, withRecipes, withRouting } from "@meridian/calls";
+import { type forwardedAccess, withDetours, withRecipes, withRouting } from "@meridian/calls";
 import {
   EtcdDoor,
   mirrorTest,
@@ -30,6 +30,8 @@ export const roots = { etcd: "/global/etcd", zookeeper: "/global" };
 /** A member with a router and doors, wired as in a server, but without ports. */
 export class DoorNode implements Part {
   readonly member: GroupMember;
+  /** The means by which the node forwards calls. */
+  readonly links: Parameters<typeof forwardedAccess>[1];
   readonly #scene: Scene;
   readonly #tier: Part;
   readonly #services: Services;
@@ -54,6 +56,7 @@ export class DoorNode implements Part {
     this.member = this.#tier.member;
     const { others, sessions, clock } = this.member;
     const ways = { others, clock, topology: () => this.member.topology, lineTo: this.#lineTo };
+    this.links = { ...ways, randomBytes: this.#randomBytes };
     const routed = withRouting(this.#tier.services(), sessions, ways);
     // The network in memory carries no recipes, so the node routes each of their steps.
     const means = { node: sessions.member, clock, log: given.log };

@@ -1,0 +1,86 @@
+/** A node changes zones for a caller of the admin API, by forwarded calls and without an SDK. */
+import { forwardedAccess } from "@meridian/calls";
+import type { GroupMemberOptions } from "@meridian/replica";
+import { type GroupPlan, Scene } from "@meridian/replica/harness";
+import { Zones } from "@meridian/zoning";
+import { expect, test, vi } from "vitest";
+import { DoorNode } from "./door-node.ts";
+import { execute } from "./znode-work.ts";
+
+const groups = [
+  { name: "primary", region: "east", voters: 1 },
+  { name: "secondary", region: "europe", voters: 1 },
+  { name: "third", region: "central", voters: 1, witness: true },
+];
+const plans: readonly GroupPlan[] = [
+  { cluster: "global", voters: 0, groups },
+  { cluster: "east", voters: 1 },
+  { cluster: "europe", voters: 1 },
+];
+
+async function platform() {
+  const scene = new Scene(1, plans);
+  const make = (options: GroupMemberOptions) => new DoorNode(scene, options, () => undefined);
+  const nodes: DoorNode[] = [];
+  for (const plan of plans) {
+    const group = await scene.group(plan, { make });
+    nodes.push(...group.names.map((name) => group.life(name).part as DoorNode));
+  }
+  await scene.run(3_000);
+  const [leader, follower, witness, east, europe] = nodes;
+  const named = { leader: leader!, follower: follower!, witness: witness!, europe: europe! };
+  const done = <T>(work: Promise<T>): Promise<T> => scene.clock.settled(work);
+  const zonesAt = async ({ member, links }: DoorNode): Promise<Zones> => {
+    const caller = { address: "client:1", signal: new AbortController().signal };
+    return new Zones(await done(forwardedAccess(member.sessions, links)(caller)));
+  };
+  return { scene, nodes, ...named, east: east!, done, zonesAt };
+}
+
+test.each(["leader", "follower", "witness", "europe"] as const)(
+  "a zone is made, moved and removed at the node %s",
+  async (name) => {
+    const { done, zonesAt, east, ...nodes } = await platform();
+    const zones = await zonesAt(nodes[name]);
+    await done(zones.put("/z", { consistency: "regional", home: "east" }));
+    await done(execute(east, { create: { path: "/z/a" } }));
+    expect(await done(zones.move("/z", "europe"))).toMatchObject({ from: "east", to: "europe" });
+    expect(await done(zones.show("/z/a"))).toMatchObject({ home: "europe" });
+    await expect(done(zones.move("/z", "mars"))).rejects.toMatchObject({ code: "BAD_ARGUMENTS" });
+    await expect(done(zones.remove("/y"))).rejects.toMatchObject({ code: "NO_NODE" });
+    await done(zones.put("/y", { consistency: "eventual" }));
+    await done(zones.remove("/y"));
+    expect(await done(zones.show("/y"))).toBeUndefined();
+  },
+);
+
+test("the calling node has the new zone table when it answers", async () => {
+  const { scene, nodes, europe, done, zonesAt } = await platform();
+  const others = nodes.filter((it) => it !== europe).map(({ member }) => member.place.node);
+  scene.link([europe.member.place.node], others, { delayMs: 80 });
+  await done((await zonesAt(europe)).put("/z", { consistency: "eventual" }));
+  expect(europe.member.tree.ownership("/z").zone.prefix).toBe("/z");
+});
+
+test("until an upgrade is finalized, the node checks the data and hands paths over", async () => {
+  const { nodes, east, europe, done, zonesAt } = await platform();
+  for (const { member } of nodes)
+    vi.spyOn(member, "lacking", "get").mockReturnValue(new Set(["handovers"]));
+  const zones = await zonesAt(europe);
+  await done(zones.put("/z", { consistency: "regional", home: "europe" }));
+  const { effects } = await done(zones.put("/z", { home: "east" }));
+  expect(effects.join()).not.toContain("fencing tokens");
+  await done(execute(east, { create: { path: "/z/a" } }));
+  const { nodes: count, misfits } = await done(zones.plan("/z", { home: "europe" }));
+  expect([count, misfits.map(({ path }) => path)]).toEqual([1, ["/z/a"]]);
+});
+
+test("a cut-off node refuses a move within seconds, and does not call it unknown", async () => {
+  const { scene, europe, done, zonesAt } = await platform();
+  scene.isolate(europe.member.place.node);
+  await scene.run(10_000);
+  const sinceMs = scene.clock.nowMs();
+  const moved = (await zonesAt(europe)).move("/regions/east", "europe");
+  await expect(done(moved)).rejects.toMatchObject({ code: "GLOBAL_UNAVAILABLE" });
+  expect(scene.clock.nowMs() - sinceMs).toBeLessThan(5_000);
+});
