@@ -14,8 +14,8 @@ import {
   storesPath,
   type Verb,
 } from "@meridian/tree";
-
 import { MeridianError } from "@meridian/wire";
+
 import { editTable, readTable, type TableCallOptions, type TableClient } from "./table-node.ts";
 
 /** A client that reads and writes the access rules. */

@@ -1,7 +1,7 @@
 import type { NodeValue } from "@meridian/client";
 import { parseRevocations, type Revocation, revocationsPath } from "@meridian/tree";
-
 import { MeridianError } from "@meridian/wire";
+
 import { editTable, readTable, type TableCallOptions, type TableClient } from "./table-node.ts";
 
 /**

@@ -32,3 +32,4 @@ export { openStore } from "./store/open-store.ts";
 export { newKey, parseKey, parseKeys } from "./store/keys.ts";
 export { SealedError, sealedStore } from "./store/sealed-store.ts";
 export type { BackupStore, StoreOptions } from "./store/store.ts";
+export { type BackupRun, type FinishedBackup, runBackup } from "./run/run.ts";

@@ -4,6 +4,7 @@ import { OperatorError } from "@meridian/input";
 export type MigrationErrorCode =
   | "IO" // The source cannot be read.
   | "CONFLICT" // The target holds other data, or belongs to another migration.
+  | "REGION_UNAVAILABLE" // No region with a backend has a leader.
   | "TAKEN_OVER" // Another process has taken over this migration.
   | "INTERRUPTED";
 

@@ -1,8 +1,8 @@
 import { fleetHealth, isGroup } from "@meridian/admin";
-import type { Backend, BackendConnection, BackendNode } from "@meridian/backends";
-import { capabilitiesOf, systemAt } from "@meridian/connectors";
+import { surveySystem, systemAt } from "@meridian/connectors";
 import type { SourceOptions } from "@meridian/connectors/address";
 import { counted } from "@meridian/input";
+import { backendsOf, type RegionBackend } from "@meridian/migrate/backends";
 import { flagsOf } from "@meridian/migrate/omissions";
 
 import type { Output } from "../command/options.ts";
@@ -12,7 +12,6 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { lookAtFleet } from "../fleet/fleet.ts";
 import { fittingTable, terminalWidth, type Column } from "../output/fitting-table.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { backendsOf, type RegionBackend } from "./switch.ts";
 
 const columns: readonly Column<RegionBackend>[] = [
   { head: "REGION", cell: ({ region }) => region },
@@ -24,7 +23,6 @@ const columns: readonly Column<RegionBackend>[] = [
   { head: "WAITING", cell: ({ waiting }) => waiting, expendable: 3 },
   { head: "DIFFERENT", cell: ({ kept }) => kept.length, expendable: 4 },
 ];
-const pings = 5;
 
 /**
  * `meridian backends check`: shows the state of each backend. Exits with code 8 (partial) if any
@@ -75,7 +73,7 @@ export async function checkBackend(
   output: Output,
 ): Promise<ExitCode> {
   const system = systemAt(address, "/", () => Promise.resolve(options));
-  const found = await survey(system).catch((cause: unknown) => {
+  const found = await surveySystem(system).catch((cause: unknown) => {
     const message = `${address}: ${(cause as Error).message}`;
     throw new CommandError(exitCodes.unavailable, "IO", message, { cause });
   });
@@ -92,38 +90,4 @@ export async function checkBackend(
   ];
   await print(rows.map(([name = "", text]) => `${name.padEnd(18)}${text}\n`).join(""));
   return exitCodes.ok;
-}
-
-async function survey(system: Backend) {
-  let lose: (error: Error) => void = () => undefined;
-  const lost = new Promise<never>((_, reject) => (lose = reject));
-  lost.catch(() => undefined);
-  const onLost = (error: Error): void => lose(error);
-  const connection = await system.connect({ onChanged: () => undefined, onLost });
-  try {
-    const found = await Promise.race([lost, look(system, connection)]);
-    const { nodesMax, dataBytesMax } = system;
-    return { ...found, nodesMax, dataBytesMax, capabilities: capabilitiesOf(system) };
-  } finally {
-    connection.close();
-  }
-}
-
-async function look(system: Backend, connection: BackendConnection) {
-  const isHeld = ({ path }: BackendNode): boolean => system.holds(path);
-  const times: number[] = [];
-  let region: string | undefined;
-  for (let time = 0; time < pings; time += 1) {
-    const sinceMs = performance.now();
-    region = (await connection.readNote())?.note.cluster;
-    times.push(performance.now() - sinceMs);
-  }
-  let nodes = 0;
-  try {
-    for await (const portion of connection.readAll()) nodes += portion.filter(isHeld).length;
-  } catch (error) {
-    // The region creates a missing chroot itself.
-    if (!(error as Error).message.startsWith("there is no node")) throw error;
-  }
-  return { answerMs: Number(Math.min(...times).toFixed(1)), nodes, region };
 }

@@ -1,11 +1,10 @@
 import type { FleetStatus } from "@meridian/admin";
-import type { Lack, Manifest } from "@meridian/backup";
+import { type BackupRun, type FinishedBackup, type Manifest, runBackup } from "@meridian/backup";
 import type { Meridian } from "@meridian/client";
-import { durationText, hasCode, makeDirectory } from "@meridian/input";
+import { makeDirectory } from "@meridian/input";
 
 import { readCertificates } from "../connection/certificates.ts";
 import { findContext, readContexts } from "../context/contexts.ts";
-import { passes } from "../data/interruption.ts";
 import type { DataOptions } from "../data/options.ts";
 import { type SessionOptions, withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
@@ -14,8 +13,6 @@ import { failureOf } from "../failure/report.ts";
 import { lookAtFleet } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { jsonOf, noteLeaderless } from "./backup.ts";
-import { OldMirrors } from "./old-mirrors.ts";
-import { Restarts } from "./restarts.ts";
 import { openLocation, regionMark } from "./source.ts";
 
 /** Options for `backup create`. */
@@ -37,17 +34,6 @@ interface Run {
   readonly fleet: FleetStatus;
   readonly signal: AbortSignal;
 }
-
-/** A finished backup and the zones that are missing from it. */
-interface Made {
-  readonly manifest: Manifest;
-  readonly lacks: readonly Lack[];
-}
-
-/** Default interval between the snapshots of a continuous backup. */
-const renewMsDefault = 86_400_000;
-/** A silent cluster is reported after longer than an election takes, and then once a period. */
-const silence = { firstMs: 5_000, periodMs: 60_000 };
 
 /**
  * `meridian backup create`: takes a snapshot and, with `--follow`, records every later change.
@@ -75,7 +61,7 @@ export async function create(choice: CreateChoice): Promise<ExitCode> {
     note("the nodes encrypt their data, but this backup is NOT encrypted; pass --key FILE");
   }
   if (isOfAll) return await createAll(choice, run);
-  const made = await createThroughForks(choice, run);
+  const made = await backUp(choice, run);
   if (output === "json") await printJson(madeJson(made));
   else await print(`${made.manifest.id}\n`);
   return isComplete(made) ? exitCodes.ok : exitCodes.partial;
@@ -91,7 +77,7 @@ async function createAll(choice: CreateChoice, run: Run): Promise<ExitCode> {
     parts.map(async ({ cluster, own }) => {
       try {
         if (choice.follow !== true) checkAnswers(run.fleet, cluster);
-        return { cluster, to: own.to, made: await createThroughForks(own, run, cluster) };
+        return { cluster, to: own.to, made: await backUp(own, run, cluster) };
       } catch (error) {
         const { message } = failureOf(error);
         note(`the backup lacks ${cluster}: ${message}`);
@@ -142,110 +128,31 @@ function checkAnswers({ nodes }: FleetStatus, cluster: string): void {
   );
 }
 
-/** Like `createOne`, but `--follow` starts anew when its cluster was restored or recovered. */
-async function createThroughForks(
-  choice: CreateChoice & SessionOptions,
-  run: Run,
-  cluster?: string,
-): Promise<Made> {
-  const restarts = new Restarts({
-    nowMs: () => performance.now(),
-    pause: (forMs) => passes(forMs, run.signal),
-    note: (text) => note(cluster === undefined ? text : `${cluster}: ${text}`),
-  });
-  for (let { fleet } = run; ; fleet = await lookAtFleet(choice)) {
-    try {
-      return await createOne(choice, { ...run, fleet }, restarts, cluster);
-    } catch (error) {
-      if (choice.follow !== true || !hasCode(error, "FORKED")) throw error;
-      await restarts.after("the cluster has abandoned its history");
-      if (run.signal.aborted) throw error;
-    }
-  }
-}
-
-/** Backs up the caller's region, or one cluster's part, and reports what is missing. */
-async function createOne(
+/** Backs up the caller's region, or one cluster's part. */
+async function backUp(
   choice: CreateChoice & SessionOptions,
   { fleet, signal }: Run,
-  restarts: Restarts,
   cluster?: string,
-): Promise<Made> {
-  const { clusters } = fleet;
-  const { to, path, follow = false, renew: renewMs = renewMsDefault } = choice;
-  const { createBackup, lackInWords, lacksOf, uncovered } = await import("@meridian/backup");
-  const store = await openLocation(to, choice.key, {
+): Promise<FinishedBackup> {
+  const store = await openLocation(choice.to, choice.key, {
     silenceMs: choice.timeout,
-    persistsUntil: follow ? signal : undefined,
+    persistsUntil: choice.follow && signal,
     onRetry: (reason) => note(`${reason}; retrying`),
   });
-  const say = onceEach(cluster === undefined ? "" : `${cluster}: `);
-  const sayLacks = (manifest: Manifest, all: readonly Lack[]): readonly Lack[] => {
-    // A group that was added after this command started has no part.
-    const unknown = all.filter(({ cause, home }) => cause === "group" && !(home in clusters));
-    const lacks = [...new Set([...uncovered(manifest, all), ...unknown])];
-    const region = choice.region ?? manifest.region;
-    for (const lack of lacks) say(`${manifest.id} lacks ${lackInWords(lack, region)}`);
-    return lacks;
-  };
-  const manifest = await withMeridian(choice, async (meridian) => {
-    await checkThere(meridian, choice);
-    if (!to.startsWith("s3://")) makeDirectory(to);
-    const region = cluster ?? meridian.region;
-    // Unless it is one cluster's part, the backup has the global tier's data too.
-    const sources = [clusters[region], clusters[cluster ?? "global"]];
-    const mirrors = cluster === undefined ? new OldMirrors(region) : undefined;
-    mirrors?.begin(fleet);
-    return await createBackup(meridian, store, {
-      path,
-      region,
-      cluster,
-      isPart: cluster === undefined ? undefined : true,
-      // A continuous backup receives any missing changes once a leader is elected.
-      isLeaderless: !follow && sources.some((it) => it?.leader === "") ? true : undefined,
-      incarnations: Object.fromEntries(
-        Object.values(clusters).map(({ name, incarnation }) => [name, incarnation]),
-      ),
-      findStores: path === "/" ? undefined : () => storesBelow(meridian, path),
-      follow,
-      renewMs,
-      signal,
-      nowMs: () => Date.now(),
-      onProgress: (made) => {
-        if (!made.isWhole || !follow) return;
-        const state =
-          sayLacks(made, made.lacks ?? []).length === 0 ? "is complete" : "contains all other data";
-        say(`${made.id} ${state}; recording changes until interrupted`);
-      },
-      onRenewalFailed: ({ message }) =>
-        note(`cannot take a new snapshot; continuing the current backup: ${message}`),
-      onAges: (ages) => mirrors?.take(ages),
-      onGap: ({ message }) => restarts.after(message),
-      silenceMsMax: follow ? undefined : choice.timeout,
-      onSilence: (silentMs) => noteSilence(region, silentMs),
+  const withClient: BackupRun["withClient"] = async (work) => {
+    const manifest = await withMeridian(choice, async (meridian) => {
+      await checkThere(meridian, choice);
+      if (!choice.to.startsWith("s3://")) makeDirectory(choice.to);
+      return await work(meridian);
     });
-  });
-  noteLeaderless(manifest);
-  if (!manifest.isWhole) say("interrupted during the snapshot: the backup is incomplete");
-  else if (manifest.lacks === undefined && path !== "/") {
-    say("the node runs an older release that does not report omitted zones");
-  }
-  return { manifest, lacks: sayLacks(manifest, await lacksOf(store, manifest)) };
-}
-
-function noteSilence(cluster: string, silentMs: number): void {
-  if (silentMs !== silence.firstMs && silentMs % silence.periodMs !== 0) return;
-  note(`${cluster} has not responded for ${durationText(silentMs)}; still trying`);
-}
-
-/** Returns a function that prints a note, unless it repeats one of the last 1,000 notes. */
-function onceEach(prefix: string): (text: string) => void {
-  const said = new Set<string>();
-  return (text) => {
-    if (!said.has(text)) note(prefix + text);
-    if (said.size >= 1_000) said.clear();
-    said.add(text);
+    noteLeaderless(manifest);
+    return manifest;
   };
+  const look = () => lookAtFleet(choice);
+  return await runBackup(
+    { ...choice, cluster, signal, store, look, withClient, storesBelow, note },
+    fleet,
+  );
 }
 
 /**
@@ -265,11 +172,11 @@ async function checkThere(
   note(`${message} yet`);
 }
 
-function isComplete({ manifest, lacks }: Made): boolean {
+function isComplete({ manifest, lacks }: FinishedBackup): boolean {
   return manifest.isWhole && lacks.length === 0;
 }
 
-function madeJson({ manifest, lacks }: Made): object {
+function madeJson({ manifest, lacks }: FinishedBackup): object {
   return { ...jsonOf(manifest), lacks, leftOut: lacks.map(({ path }) => path) };
 }
 

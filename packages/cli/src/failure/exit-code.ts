@@ -79,6 +79,7 @@ const libraryExitCodes: Readonly<Record<string, Readonly<Record<string, ExitCode
   MigrationError: {
     IO: exitCodes.unavailable,
     CONFLICT: exitCodes.conflict,
+    REGION_UNAVAILABLE: exitCodes.unavailable,
     TAKEN_OVER: exitCodes.conflict,
     INTERRUPTED: exitCodes.failure,
   } satisfies Record<MigrationErrorCode, ExitCode>,

@@ -1,11 +1,12 @@
 import { parseSource, type SourceOptions } from "@meridian/connectors/address";
 import { importSource } from "@meridian/migrate";
+import { backendOf } from "@meridian/migrate/backends";
 
+import { accessTo } from "../connection/fleet-access.ts";
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { backendOf } from "../migrate/source-backend.ts";
 import { targetOf } from "../migrate/store-root.ts";
 import { note, print, printJson } from "../output/print.ts";
 
@@ -34,7 +35,7 @@ export async function importData(
   }
   const target = await targetOf(address, path, options);
   const result = await withMeridian(options, async (meridian) => {
-    const backend = await backendOf(meridian, { address, path: target }, options);
+    const backend = await backendOf(meridian, { address, path: target }, accessTo(options));
     if (backend !== undefined) {
       return { from: address, to: backend.root, ...nothing, backendOf: backend.region };
     }

@@ -1,11 +1,11 @@
 import type { Meridian } from "@meridian/client";
 import { countNodes, type Move } from "@meridian/migrate";
+import { type RegionBackend, stateNow } from "@meridian/migrate/backends";
 
-import type { RegionBackend } from "../backends/switch.ts";
+import { accessTo } from "../connection/fleet-access.ts";
 import { passes } from "../data/interruption.ts";
 import type { DataOptions } from "../data/options.ts";
 import { printJson } from "../output/print.ts";
-import { stateNow } from "./source-backend.ts";
 import type { StatusLine } from "./status-line.ts";
 
 /** Options for reporting the state of a backend. */
@@ -37,7 +37,7 @@ export async function followBackend(
   let currentMs = Date.now();
   let tellAtMs = 0;
   while (!signal.aborted) {
-    const now = await stateNow(backend, options);
+    const now = await stateNow(backend, accessTo(options));
     known = now ?? known;
     const text = now === undefined ? `the leader of ${region} is not responding` : textOf(now);
     if (text !== told) line.note(text);

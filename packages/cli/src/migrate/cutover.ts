@@ -2,18 +2,17 @@ import { createInterface } from "node:readline/promises";
 
 import { parseSource, type SourceOptions } from "@meridian/connectors/address";
 import { counted } from "@meridian/input";
-import { Cutover, moveOf } from "@meridian/migrate";
+import { Cutover, cutOverBackend, moveOf, raiseRevisions } from "@meridian/migrate";
+import { backendOf } from "@meridian/migrate/backends";
 
+import { accessTo } from "../connection/fleet-access.ts";
 import { interruption } from "../data/interruption.ts";
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { cutOverBackend } from "./backend-cutover.ts";
 import { doorsFor } from "./doors-for.ts";
-import { raiseRevisions } from "./raise-revisions.ts";
-import { backendOf } from "./source-backend.ts";
 import { StatusLine } from "./status-line.ts";
 
 /** Options for `meridian migrate cutover`. */
@@ -46,15 +45,15 @@ export async function cutover(
    */
   let notRaised: string | undefined;
   const result = await withMeridian(options, async (meridian) => {
-    const backend = await backendOf(meridian, { address, path }, options);
+    const backend = await backendOf(meridian, { address, path }, accessTo(options));
     const move = moveOf(meridian, address, backend?.root ?? path, options, line.showRead);
     const raise = async (cluster: string, above: number): Promise<void> => {
-      const reason = await raiseRevisions(options, cluster, above);
+      const reason = await raiseRevisions(accessTo(options), cluster, above);
       notRaised = reason && `doors may report revisions below the source's ${above}: ${reason}`;
     };
     const done = await (backend === undefined
       ? new Cutover(meridian, move, { ...steps, raiseRevisions: raise }).run()
-      : cutOverBackend(meridian, move, backend, { ...options, ...steps }));
+      : cutOverBackend(meridian, move, backend, { ...steps, access: accessTo(options) }));
     line.clear();
     if (notRaised !== undefined) note(`${notRaised}; do not use them as fencing tokens`);
     if (done.abandoned > 0) {
@@ -103,6 +102,7 @@ function stepsOf(address: string, options: CutoverOptions, line: StatusLine, sig
       else line.note(`${address} is still in use, ${waiting}: ${text}`);
       isWaitTold = true;
     },
+    onWaiting: (reason: string) => line.show(reason),
     onComparing: (nodes: number) => line.show(`comparing ${nodes} znodes`),
     onLateWrite: (at: string | undefined) => line.note(`${address} is still changing: ${at}`),
     onAway: (reason: string) => line.note(`${reason}; retrying`),

@@ -1,14 +1,15 @@
 import type { SourceOptions } from "@meridian/connectors/address";
 import { counted, durationText } from "@meridian/input";
 import { followSource, moveOf } from "@meridian/migrate";
+import { backendOf } from "@meridian/migrate/backends";
 
+import { accessTo } from "../connection/fleet-access.ts";
 import { interruption } from "../data/interruption.ts";
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { printJson } from "../output/print.ts";
 import { followBackend } from "./backend-follow.ts";
-import { backendOf } from "./source-backend.ts";
 import { StatusLine } from "./status-line.ts";
 
 /** Options for `meridian migrate follow`. */
@@ -34,7 +35,7 @@ export async function follow(
   using line = new StatusLine(!isJson && process.stderr.isTTY);
   let kept = 0;
   await withMeridian(options, async (meridian) => {
-    const backend = await backendOf(meridian, { address, path }, options);
+    const backend = await backendOf(meridian, { address, path }, accessTo(options));
     const move = moveOf(meridian, address, backend?.root ?? path, options, line.showRead);
     if (backend !== undefined) {
       const report = { options, line, signal: stop.signal, tellMs };

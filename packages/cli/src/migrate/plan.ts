@@ -3,6 +3,7 @@ import type { SourceOptions } from "@meridian/connectors/address";
 import { leastMemory } from "@meridian/fleet/growth";
 import { counted } from "@meridian/input";
 import { memoryOf, moveOf, overQuota, type Survey, survey } from "@meridian/migrate";
+import { wholeBackendOf } from "@meridian/migrate/backends";
 
 import { channelOpener } from "../connection/certificates.ts";
 import { accessTo } from "../connection/fleet-access.ts";
@@ -13,7 +14,6 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { knownNodes } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { wholeBackendOf } from "./source-backend.ts";
 import { StatusLine } from "./status-line.ts";
 
 /** Options for `meridian migrate plan`. */
@@ -34,7 +34,7 @@ export async function plan(
   using line = new StatusLine(options.output === "text" && process.stderr.isTTY);
   const [found, quotas] = await Promise.all([
     withMeridian(options, async (meridian) => {
-      const backend = await wholeBackendOf(meridian, { address, path }, options);
+      const backend = await wholeBackendOf(meridian, { address, path }, accessTo(options));
       const move = moveOf(meridian, address, backend?.root ?? path, options, line.showRead);
       const counts = await survey(meridian, move, backend !== undefined);
       const surveyed = { to: move.to, ...counts, backendOf: backend?.region };

@@ -1,15 +1,15 @@
 import { durationText } from "@meridian/input";
+import { ownStore, type RegionBackend, visibleBackends } from "@meridian/migrate/backends";
 import { type MoveState, readRecord, stateOf } from "@meridian/migrate/record";
 import { isWithin } from "@meridian/tree";
 
-import type { RegionBackend } from "../backends/switch.ts";
+import { accessTo } from "../connection/fleet-access.ts";
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { ownStore, visibleBackends } from "./source-backend.ts";
 
 /** `meridian migrate status`: shows the migrations into a region or path. */
 export async function status(path: string | undefined, options: DataOptions): Promise<ExitCode> {
@@ -19,7 +19,7 @@ export async function status(path: string | undefined, options: DataOptions): Pr
     }
     const region = `/regions/${meridian.region}`;
     const targets = path === undefined ? [region, `${region}/etcd`] : [path];
-    const all = await visibleBackends(options);
+    const all = await visibleBackends(accessTo(options));
     const backends = all.filter(({ region: home, root }) => {
       return path === undefined ? home === meridian.region : root === path;
     });

@@ -1,12 +1,13 @@
 import type { SourceOptions } from "@meridian/connectors/address";
 import { compare, moveOf } from "@meridian/migrate";
+import { wholeBackendOf } from "@meridian/migrate/backends";
 
+import { accessTo } from "../connection/fleet-access.ts";
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
-import { wholeBackendOf } from "./source-backend.ts";
 import { StatusLine } from "./status-line.ts";
 
 /** Options for `meridian migrate verify`. */
@@ -23,7 +24,7 @@ export async function verify(
   using line = new StatusLine(options.output === "text" && process.stderr.isTTY);
   const stop = new AbortController();
   const { to, nodes, differences } = await withMeridian(options, async (meridian) => {
-    const backend = await wholeBackendOf(meridian, { address, path }, options);
+    const backend = await wholeBackendOf(meridian, { address, path }, accessTo(options));
     const move = moveOf(meridian, address, backend?.root ?? path, options, line.showRead);
     return { to: move.to, ...(await compare(meridian, move, stop.signal, backend !== undefined)) };
   });

@@ -1,11 +1,8 @@
 import type { Meridian } from "@meridian/client";
 import { type ImportSource, parseRecordedSource, parseSource } from "@meridian/connectors/address";
-import { hasCode } from "@meridian/input";
+import { hasCode, InputError } from "@meridian/input";
 import { areNested } from "@meridian/tree";
-
-import { backendsIn, type RegionBackend } from "../backends/switch.ts";
-import type { PlatformChoice } from "../connection/whereabouts.ts";
-import { usageError } from "../failure/command-error.ts";
+import { backendsOf, type NodesAccess, type RegionBackend } from "./authority.ts";
 
 /** The store name that denotes a region's own log. */
 export const ownStore = "meridian";
@@ -20,19 +17,19 @@ export interface AskedMove {
 /**
  * Returns the matching backend if a region already mounts the source at the target. In that case,
  * data copied through the client would be written back to the source.
- * @throws {CommandError} if the migration does not cover exactly the whole backend.
+ * @throws {InputError} if the migration does not cover exactly the whole backend.
  */
 export async function backendOf(
   meridian: Pick<Meridian, "region">,
   asked: AskedMove,
-  choice: PlatformChoice,
+  access: NodesAccess,
 ): Promise<RegionBackend | undefined> {
-  const met = await backendsMet(meridian, asked, choice);
+  const met = await backendsMet(meridian, asked, access);
   const same = met.find((backend) => isSame(backend, asked));
   const [first] = met;
   if (same !== undefined || first === undefined) return same;
   const { name, region, root } = first;
-  throw usageError(
+  throw new InputError(
     `${region} mounts its backend ${name} at ${root}; specify that address and path`,
   );
 }
@@ -41,18 +38,18 @@ export async function backendOf(
 export async function wholeBackendOf(
   meridian: Pick<Meridian, "region">,
   asked: AskedMove,
-  choice: PlatformChoice,
+  access: NodesAccess,
 ): Promise<RegionBackend | undefined> {
-  return (await backendsMet(meridian, asked, choice)).find((backend) => isSame(backend, asked));
+  return (await backendsMet(meridian, asked, access)).find((backend) => isSame(backend, asked));
 }
 
 /**
  * Lists the backends visible to the caller. The list is empty if the caller can reach only the
  * client port or has only the client role.
  */
-export async function visibleBackends(choice: PlatformChoice): Promise<readonly RegionBackend[]> {
+export async function visibleBackends(access: NodesAccess): Promise<readonly RegionBackend[]> {
   try {
-    return await backendsIn(choice);
+    return backendsOf(await access.look());
   } catch (error) {
     if (["PERMISSION_DENIED", "REGION_UNAVAILABLE"].some((code) => hasCode(error, code))) return [];
     throw error;
@@ -62,9 +59,9 @@ export async function visibleBackends(choice: PlatformChoice): Promise<readonly 
 /** Returns the current state of a backend, or undefined if its region has no leader. */
 export async function stateNow(
   { name, region, root }: RegionBackend,
-  choice: PlatformChoice,
+  access: NodesAccess,
 ): Promise<RegionBackend | undefined> {
-  const all = await visibleBackends(choice);
+  const all = await visibleBackends(access);
   return all.find((row) => row.name === name && row.region === region && row.root === root);
 }
 
@@ -72,10 +69,10 @@ export async function stateNow(
 async function backendsMet(
   { region }: Pick<Meridian, "region">,
   { address, path }: AskedMove,
-  choice: PlatformChoice,
+  access: NodesAccess,
 ): Promise<readonly RegionBackend[]> {
   const source = parseSource(address);
-  return (await visibleBackends(choice)).filter(({ name, root, region: home }) => {
+  return (await visibleBackends(access)).filter(({ name, root, region: home }) => {
     const isThere = path === undefined ? home === region : areNested(path, root);
     return isThere && sharesData(source, parseRecordedSource(name));
   });

@@ -1,34 +1,32 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Meridian } from "@meridian/client";
-import { counted } from "@meridian/input";
-import {
-  countNodes,
-  type CutOver,
-  holdersMsMax,
-  MigrationError,
-  type Move,
-} from "@meridian/migrate";
+import { counted, InputError } from "@meridian/input";
 
-import { handOver, type RegionBackend } from "../backends/switch.ts";
-import type { DataOptions } from "../data/options.ts";
-import { usageError } from "../failure/command-error.ts";
+import { countNodes } from "../comparison.ts";
+import type { CutOver } from "../cutover.ts";
+import { holdersMsMax } from "../holders.ts";
+import { MigrationError } from "../migration-error.ts";
+import type { Move } from "../move.ts";
+import { handOver, type NodesAccess, type RegionBackend } from "./authority.ts";
 import { ownStore, stateNow } from "./source-backend.ts";
 
 /** Options for a cutover from a backend. */
-export interface BackendCutoverOptions extends DataOptions {
-  readonly abandonSessions?: true;
+export interface BackendCutoverOptions {
+  readonly access: NodesAccess;
+  readonly abandonsSessions: boolean;
   readonly signal: AbortSignal;
   /** Resolves when the direct clients of the backend have stopped. */
   readonly writersStopped: (() => Promise<void>) | undefined;
   onHolders(text: string, leftMs: number): void;
+  readonly onWaiting: (reason: string) => void;
 }
 
 const pollMs = 250;
 
 /**
  * Cuts over from a backend by making the region itself the authority in a planned switch.
- * @throws {CommandError} CONFLICT if the backend's own clients hold leases or sessions there.
+ * @throws {MigrationError} CONFLICT if the backend's own clients hold leases or sessions there.
  */
 export async function cutOverBackend(
   meridian: Meridian,
@@ -36,10 +34,10 @@ export async function cutOverBackend(
   backend: RegionBackend,
   options: BackendCutoverOptions,
 ): Promise<CutOver> {
-  const { name, region, root } = backend;
-  if (options.abandonSessions === true) {
+  const { name, region } = backend;
+  if (options.abandonsSessions) {
     const remedy = "move its clients to a door and omit --abandon-sessions";
-    throw usageError(
+    throw new InputError(
       `${name} is a backend of ${region}, so its sessions cannot be abandoned: ${remedy}`,
     );
   }
@@ -50,7 +48,7 @@ export async function cutOverBackend(
     throw new MigrationError("INTERRUPTED", "interrupted: the cutover was not performed");
   }
   const beganMs = Date.now();
-  const { omissions } = await handOver(ownStore, { ...options, region, root });
+  const { omissions } = await handOver(options.access, ownStore, backend, options.onWaiting);
   return { nodes, pauseMs: Date.now() - beganMs, abandoned: 0, omissions };
 }
 
@@ -61,7 +59,7 @@ export async function cutOverBackend(
 async function awaitHolders(backend: RegionBackend, options: BackendCutoverOptions): Promise<void> {
   const untilMs = Date.now() + holdersMsMax;
   for (; Date.now() < untilMs && !options.signal.aborted; await sleep(pollMs)) {
-    const { holders = 0, authority } = (await stateNow(backend, options)) ?? {};
+    const { holders = 0, authority } = (await stateNow(backend, options.access)) ?? {};
     if (holders === 0 || authority === ownStore) return;
     options.onHolders(
       `${counted(holders, "client")} with a lease or session`,

@@ -1,11 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { hasCode } from "@meridian/input";
+import { diagnose, hasCode } from "@meridian/input";
 import { unreachableCodes } from "@meridian/wire";
-
-import type { PlatformChoice } from "../connection/whereabouts.ts";
-import { failureOf } from "../failure/report.ts";
-import { lookAtFleet, withChannel } from "../fleet/fleet.ts";
+import type { NodesAccess } from "./authority.ts";
 
 /** Timeout for a cluster to elect a leader. */
 const askMsMax = 20_000;
@@ -16,23 +13,23 @@ const retryMs = 200;
  * Returns undefined on success, or else the reason for the failure.
  */
 export async function raiseRevisions(
-  choice: PlatformChoice,
+  access: NodesAccess,
   cluster: string,
   above: number,
 ): Promise<string | undefined> {
   for (const untilMs = Date.now() + askMsMax; ; await sleep(retryMs)) {
     try {
-      const { clusters, nodes } = await lookAtFleet(choice);
+      const { clusters, nodes } = await access.look();
       const leader = nodes.find(({ node }) => node === clusters[cluster]?.leader);
       if (leader === undefined && Date.now() > untilMs) return `${cluster} has no leader`;
       if (leader === undefined) continue;
-      await withChannel(leader.address, (channel) => {
+      await access.withChannel(leader.address, (channel) => {
         return channel.raiseRevisions({ above }, { deadlineMs: askMsMax });
       });
       return undefined;
     } catch (error) {
       const isPassing = unreachableCodes.some((code) => hasCode(error, code));
-      if (!isPassing || Date.now() > untilMs) return failureOf(error).message;
+      if (!isPassing || Date.now() > untilMs) return diagnose(error).message;
     }
   }
 }

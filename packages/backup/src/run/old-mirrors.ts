@@ -1,16 +1,16 @@
 import type { FleetStatus } from "@meridian/admin";
 
-import { note } from "../output/print.ts";
-
 /** A mirror is reported once it is older than a failover of its origin would make it. */
 const ageMsMax = 10_000;
 
 /** Tells when a backup is taken from mirrors that lag, once for each time that one falls behind. */
 export class OldMirrors {
   readonly #region: string;
+  readonly #note: (text: string) => void;
   readonly #old = new Set<string>();
 
-  constructor(region: string) {
+  constructor(region: string, note: (text: string) => void) {
+    this.#note = note;
     this.#region = region;
   }
 
@@ -27,7 +27,7 @@ export class OldMirrors {
       else if (!this.#old.has(origin)) {
         this.#old.add(origin);
         const cause = `its mirror in ${this.#region} may be over ${ageMsMax / 1_000} s old`;
-        note(
+        this.#note(
           `the backup may lack the latest writes of ${origin}: ${cause}; see \`meridian status\``,
         );
       }
