@@ -309,7 +309,7 @@ test.each([
   ["channel.members();", 1],
   ["new Liveness({ probe: () => channel.members() }); retry.later(again);", 0],
 ])("a user of the view with `%s` has %i breaches", (text, count) => {
-  const user = `import { Vigil } from "@meridian/transport"; ${text}`;
+  const user = `import { Watchdog } from "@meridian/transport"; ${text}`;
   expect(livenessBreaches(source("packages/client/src/a.ts", user))).toHaveLength(count);
 });
 

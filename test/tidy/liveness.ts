@@ -14,7 +14,7 @@ const view = "transport/src/liveness/";
 
 /** A file that has one of these names, or that doubts a cluster, uses the view. */
 const viewNames =
-  /^(?:Contact|Liveness|Picker|Retry|Suspicion|Vigil|firstAnswer|retryOf|standingOf|vigil)$/;
+  /^(?:Contact|Liveness|Picker|Retry|Suspicion|Watchdog|firstAnswer|retryOf|standingOf|watchdog)$/;
 
 /** Users of the view that are handed its answers, and so have none of its names. */
 const indirectUsers: ReadonlySet<string> = new Set([
@@ -52,7 +52,7 @@ export function livenessBreaches(source: Source): Breach[] {
   return mechanismsIn(source)
     .filter(({ what }) => exceptions[what][file] === undefined)
     .map(({ what, line }) =>
-      breach(source.path, line, `a ${what} of its own: use Liveness, Vigil or Retry`),
+      breach(source.path, line, `a ${what} of its own: use Liveness, Watchdog or Retry`),
     );
 }
 

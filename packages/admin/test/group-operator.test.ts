@@ -152,7 +152,7 @@ test("a change of another caller under way is reported, not waited for", async (
   expect(asked).toEqual(["b"]);
 });
 
-test("a leader that has just begun is asked again, a learner waited for where wished", async () => {
+test("a leader that has just begun is asked again, a learner waited for on request", async () => {
   const { told, answers, operator, asked } = fake({ waits: true });
   told["a"] = healthy;
   const behind = refusal("CHANGE_EARLY", "learner-behind");

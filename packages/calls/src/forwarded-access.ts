@@ -15,11 +15,11 @@ import {
 } from "@meridian/wire";
 import type { PlatformAccess, Reading } from "@meridian/zoning";
 import { listChildren } from "./recipes/listing.ts";
-import { codeOf, cover, Forwarder, isUnavailable, type RouterWays } from "./router/forwarder.ts";
+import { codeOf, cover, Forwarder, isUnavailable, type RouterLinks } from "./router/forwarder.ts";
 import { NodeView } from "./router/node-view.ts";
 import { levelNumbers } from "./router/operation.ts";
 
-type Ways = RouterWays & Pick<PlatformAccess["runtime"], "randomBytes">;
+type Links = RouterLinks & Pick<PlatformAccess["runtime"], "randomBytes">;
 
 /** The deadline of each request, if the caller has none. */
 const requestMs = 15_000;
@@ -32,20 +32,20 @@ const tableRead = { exists: { path: zonesPath }, consistency: Consistency.REGION
 /** Returns a function by which a node reaches the platform with the rights of a caller. */
 export function forwardedAccess(
   { calls, member }: SessionService,
-  ways: Ways,
+  links: Links,
 ): (caller: Caller) => Promise<PlatformAccess> {
-  const { clock, others, randomBytes } = ways;
-  const view = new NodeView(member, ways.topology);
-  const forwarder = new Forwarder(calls, view, ways);
+  const { clock, others, randomBytes } = links;
+  const view = new NodeView(member, links.topology);
+  const forwarder = new Forwarder(calls, view, links);
   return async (caller) => {
     const { region, cluster: own } = member.place;
     const bounds = { deadlineAtMs: clock.nowMs() + patienceMs, isRepeatable: true, isRead: true };
     // A witness has no tree, so it asks a voter for the zones.
     const topology = view.knowsZones
-      ? topologyResponse(ways.topology(), member.tree)
+      ? topologyResponse(links.topology(), member.tree)
       : await others.call(own, ({ channel }, limits) => channel.topology(limits), bounds);
     const directory = new Directory(topology, region, () => 0);
-    const ask = askingAs(caller, forwarder, view, ways);
+    const ask = askingAs(caller, forwarder, view, links);
     const at = (path: string, request: Encodable<IRequest>, options: OperationOptions) =>
       ask(ownerOf(directory.zones.policyOf(path), directory), request, options).catch((error) => {
         // This node may not have the newest zone table.
@@ -77,7 +77,7 @@ export function forwardedAccess(
 }
 
 /** Returns a function that has a cluster carry out a request, after the caller's earlier ones. */
-function askingAs(caller: Caller, forwarder: Forwarder, view: NodeView, { clock, others }: Ways) {
+function askingAs(caller: Caller, forwarder: Forwarder, view: NodeView, { clock, others }: Links) {
   const { identities = [], address, traceparent = "", deadlineMs: givenMs = requestMs } = caller;
   const { region } = view.node.place;
   const principal = { way: "unary", identities, address, region, account: undefined } as const;

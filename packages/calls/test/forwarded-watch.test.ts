@@ -32,15 +32,15 @@ function opened() {
     member = handler;
     return { send() {}, close: (error: Error) => handler.onClose(error) };
   };
-  const ways = {
+  const links = {
     clock: systemClock,
     others: {
       call: (_: string, attempt: (...all: object[]) => unknown) =>
         attempt({ whenUnfit: () => () => {} }, new AbortController()),
     },
-    lineTo: () => ({ channel: { forwardWatch }, release() {} }),
+    connectionTo: () => ({ channel: { forwardWatch }, release() {} }),
   };
-  const watch = new ForwardedWatch(route as never, view as never, ways as never);
+  const watch = new ForwardedWatch(route as never, view as never, links as never);
   const deliver = (): number => (member?.onFrame(WatchResponse.decode(empty)), heldBytes);
   watch.open(Watch.decode(empty));
   const end = (error: Error) => member?.onClose(error);

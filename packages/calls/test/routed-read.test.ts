@@ -53,8 +53,8 @@ async function askedFor(consistency: number, owners: Record<string, string>) {
   const request = { consistency, after: [] };
   const operation = { request, deadlineAtMs: 5_000, isGone: () => false };
   const pass = { operation, path: "/a", policy: directory.zones.policyOf("/a"), view, sinceMs: 0 };
-  const ways = { seen: new PositionMap(), forwarder: { ask }, clock: { nowMs: () => 0 } };
-  await readOnce({ ...pass, ...ways } as never, false);
+  const links = { seen: new PositionMap(), forwarder: { ask }, clock: { nowMs: () => 0 } };
+  await readOnce({ ...pass, ...links } as never, false);
   return asked.join(" ");
 }
 

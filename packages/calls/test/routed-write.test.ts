@@ -47,10 +47,10 @@ async function routed(path: string, refusals: Refused[], end?: "leaves" | "expir
     happen();
   };
   const others = { view: { retry: () => ({ ceilingMs: 25, wait }) } };
-  const ways = { clock: { nowMs: () => nowMs }, others };
+  const links = { clock: { nowMs: () => nowMs }, others };
   const request = Request.decode(Request.encode({ set: { path, version: -1 } }));
   const operation = { request, principal: { region: "us" }, deadlineAtMs: 5_000 };
-  const router = new Router(view, forwarder as never, ways as never);
+  const router = new Router(view, forwarder as never, links as never);
   const { response } = await router.route(operation as never, { signal: left.signal } as never);
   return { asked, code: response.error?.code };
 }

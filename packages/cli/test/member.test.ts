@@ -177,7 +177,7 @@ test("a refusal is printed with its code, and the shell gets 5", async () => {
   });
 });
 
-test("a learner that is behind is waited for where wished, and else it is a refusal", async () => {
+test("a learner that is behind is waited for on request, and else it is a refusal", async () => {
   let answers = 0;
   const cluster = await clusterOf(regional, () => {
     answers += 1;

@@ -280,7 +280,7 @@ export class EdgeObserver implements ServingNode {
     return new ChangeFollower({
       consumer: node,
       region,
-      producers: this.others.waysOf(this.#followed),
+      producers: this.others.endpointsOf(this.#followed),
       follow,
       view: this.others.view,
       clock,
@@ -446,7 +446,7 @@ export class EdgeObserver implements ServingNode {
   #lookBack(nearest: string): void {
     const { view } = this.others;
     view.doubt(nearest, undefined, true);
-    if (view.waysTo(nearest).some((it) => it.isFit && !it.isDetour)) this.#move(nearest);
+    if (view.contactsOf(nearest).some((it) => it.isFit && !it.isDetour)) this.#move(nearest);
   }
 
   /**

@@ -60,8 +60,8 @@ test.each([
   [{ root: "/a" }, {}, "no command changes that"],
   [{}, { state: "removed" }, "its state is removed"],
   [{ quota: "1kB" }, { state: "creating" }, "still being created"],
-])("a store with %j in the file and %j in force gets: %s", async (wish, store, remedy) => {
-  const all = await found({ stores: { app: { ...app, ...wish } } }, having(store));
+])("a store with %j in the file and %j in force gets: %s", async (desired, store, remedy) => {
+  const all = await found({ stores: { app: { ...app, ...desired } } }, having(store));
   expect(all).toEqual({ unapplied: saying(remedy) });
   expect(JSON.stringify(all)).not.toContain("secret");
 });

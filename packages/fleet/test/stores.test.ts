@@ -1,4 +1,4 @@
-import { storeWishes } from "@meridian/server/config";
+import { desiredStores } from "@meridian/server/config";
 import { expect, test } from "vitest";
 
 import { impossibleStores, nodeConfig, parseFleet } from "../src/deployment/fleet.ts";
@@ -82,7 +82,7 @@ test.each([
 ])("%j means what the flags mean", (app, meant) => {
   const fleet = fleetOf(app, { doors: { ports, certificates } });
   expect(impossibleStores(fleet)).toBeUndefined();
-  expect(storeWishes(nodeConfig(fleet, "eu-1").stores)[1]).toMatchObject(meant);
+  expect(desiredStores(nodeConfig(fleet, "eu-1").stores)[1]).toMatchObject(meant);
 });
 
 test.each([

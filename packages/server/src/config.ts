@@ -20,5 +20,5 @@ export { timingOf } from "./config/timing.ts";
 export { allowsPort, portRange } from "./config/port-range.ts";
 export { settingDigests } from "./config/setting-digests.ts";
 export { storeFaults } from "./config/store-rules.ts";
-export { storeWishes } from "./config/store-wish.ts";
+export { desiredStores } from "./config/desired-store.ts";
 export { storesMax } from "@meridian/tree";

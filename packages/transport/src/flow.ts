@@ -42,10 +42,10 @@ export interface Flow {
    */
   run(cost: number, work: () => void, priority?: "heartbeat" | "request"): boolean;
   /**
-   * Reserves memory for a large message. If the ticket is not granted immediately, the port stops
+   * Reserves memory for a large message. If that is not granted immediately, the port stops
    * reading the message until `onGranted` is called, in a later turn.
    */
-  reserve(bytes: number, onGranted: () => void): Ticket;
+  reserve(bytes: number, onGranted: () => void): Reservation;
   /**
    * Opens the memory for the answers of one call or stream, which the port must release. `cut` must
    * drop them and end the call. It is called if the client does not read while other answers wait.
@@ -62,12 +62,12 @@ export interface Flow {
    * undefined, without running it, if the node refuses it or `signal` aborts first.
    */
   hash<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T | undefined>;
-  /** Releases all tickets of the flow. */
+  /** Releases all reservations of the flow. */
   close(): void;
 }
 
 /** A memory reservation for one large message, held from its first bytes until it is answered. */
-export interface Ticket {
+export interface Reservation {
   readonly isGranted: boolean;
   /** Records that another part of the message has arrived. */
   moved(): void;
@@ -97,7 +97,12 @@ export interface AnswerMemory {
 }
 
 const ignore = (): void => undefined;
-const freeTicket: Ticket = { isGranted: true, moved: ignore, arrived: ignore, release: ignore };
+const freeReservation: Reservation = {
+  isGranted: true,
+  moved: ignore,
+  arrived: ignore,
+  release: ignore,
+};
 
 const freeMemory: AnswerMemory = {
   heapBytesMax: Infinity,
@@ -124,7 +129,7 @@ const freeFlow: Flow = {
     work();
     return true;
   },
-  reserve: () => freeTicket,
+  reserve: () => freeReservation,
   answer: () => freeMemory,
   hold: () => freeHolding,
   hash: (_signal, work) => work(),

@@ -92,7 +92,7 @@ export {
   largeAnswerBytes,
   largeMessageBytes,
   requestCost,
-  type Ticket,
+  type Reservation,
 } from "./flow.ts";
 export { admitBody, holdInput, isInputHeld } from "./grpc/input/held-input.ts";
 export { checkInvariant, crash, invariant } from "./invariant.ts";
@@ -114,11 +114,11 @@ export type { Detours } from "./detours/detours.ts";
 export { Suspensions } from "./suspensions.ts";
 export { ListeningClock } from "./liveness/listening-clock.ts";
 export { patienceMsMin, Suspicion } from "./liveness/suspicion.ts";
-export { isOutdone, Picker } from "./liveness/picker.ts";
-export { type Contact, isSilence, type Report, type Way } from "./liveness/contact.ts";
+export { isSuperseded, Picker } from "./liveness/picker.ts";
+export { type Contact, isSilence, type Report, type Endpoint } from "./liveness/contact.ts";
 export { silentMs } from "./liveness/inquiry.ts";
 export { Liveness } from "./liveness/liveness.ts";
 export { Delays } from "./liveness/delays.ts";
 export { retries, Retry } from "./liveness/retry.ts";
-export { Vigil, type VigilOptions } from "./liveness/vigil.ts";
+export { Watchdog, type WatchdogOptions } from "./liveness/watchdog.ts";
 export { firstAnswer } from "./liveness/first-answer.ts";

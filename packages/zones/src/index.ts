@@ -26,10 +26,10 @@ export {
   contenderPrefixes,
   isWriter,
   kazooMark,
-  linesOf,
+  subqueuesOf,
   LockQueue,
   type QueueChild,
-  type QueueLine,
+  type Subqueue,
   rankIn,
 } from "./lock-queue.ts";
 export {

@@ -27,7 +27,7 @@ export const contenderPrefixes = {
 } as const;
 
 /** The ordered subsets of a queue. A contender may stand in several. */
-export type QueueLine = "numbered" | "unnumbered" | "writers" | "kazoo" | "curator";
+export type Subqueue = "numbered" | "unnumbered" | "writers" | "kazoo" | "curator";
 
 const numberedName = /(?:-\d{10,}|__(?:r?lock|READ|WRIT)__\d{10})$/;
 /** A contender of etcd's lock recipe, or the key of a Consul lock. */
@@ -39,23 +39,24 @@ const rankDigits = 20;
 /**
  * The rule by which contenders take turns at a lock or an election, for the SDK and the servers.
  *
- * Apart from `turns`, it looks only at the ends of each line and at the contender ahead of a place.
+ * Apart from `turns`, it reads only the ends of each subqueue and the contender ahead of a place.
  * A tree answers with just those, and a server of an earlier release with all children. Both lists
  * give the same results.
  */
 export class LockQueue<Child extends QueueChild> {
-  readonly #lines = new Map<QueueLine, { readonly rank: string; readonly child: Child }[]>();
+  readonly #subqueues = new Map<Subqueue, { readonly rank: string; readonly child: Child }[]>();
 
   constructor(children: readonly Child[]) {
     for (const child of children) {
       // A list does not show which znodes are sealed.
-      for (const line of linesOf(child, true)) {
-        const entries = this.#lines.get(line) ?? [];
-        entries.push({ rank: rankIn(line, child), child });
-        this.#lines.set(line, entries);
+      for (const subqueue of subqueuesOf(child, true)) {
+        const entries = this.#subqueues.get(subqueue) ?? [];
+        entries.push({ rank: rankIn(subqueue, child), child });
+        this.#subqueues.set(subqueue, entries);
       }
     }
-    for (const entries of this.#lines.values()) entries.sort((a, b) => (a.rank < b.rank ? -1 : 1));
+    for (const entries of this.#subqueues.values())
+      entries.sort((a, b) => (a.rank < b.rank ? -1 : 1));
   }
 
   /** The contender whose turn it is, of any recipe. */
@@ -94,9 +95,9 @@ export class LockQueue<Child extends QueueChild> {
 
   /** The listed contenders of all recipes, in the order of their turns. */
   turns(): readonly Child[] {
-    const others = this.#lines.get("unnumbered") ?? [];
+    const others = this.#subqueues.get("unnumbered") ?? [];
     let next = 0;
-    const merged = (this.#lines.get("numbered") ?? []).flatMap((entry) => {
+    const merged = (this.#subqueues.get("numbered") ?? []).flatMap((entry) => {
       const first = next;
       const rank = rankIn("unnumbered", entry.child);
       while ((others[next]?.rank ?? rank) < rank) next += 1;
@@ -105,35 +106,35 @@ export class LockQueue<Child extends QueueChild> {
     return [...merged, ...others.slice(next)].map(({ child }) => child);
   }
 
-  #ahead(line: QueueLine, place?: Child): readonly Child[] {
-    const entries = this.#lines.get(line);
+  #ahead(subqueue: Subqueue, place?: Child): readonly Child[] {
+    const entries = this.#subqueues.get(subqueue);
     if (entries === undefined) return [];
-    const own = place && rankIn(line, place);
+    const own = place && rankIn(subqueue, place);
     return entries.filter(({ rank }) => own === undefined || rank < own).map(({ child }) => child);
   }
 }
 
 /**
- * The lines in which a child stands. Only a znode with an owner contends: `jobs/run-1700000000` may
+ * The subqueues of a child. Only a znode with an owner contends: `jobs/run-1700000000` may
  * be the path of another lock.
  *
  * A sealed znode stands for one that a backend does not let Meridian read, so its owner is unknown.
  * It contends unless it has had children, which no ephemeral znode of ZooKeeper has.
  */
-export function linesOf(child: QueueChild, mayBeSealed: boolean): readonly QueueLine[] {
+export function subqueuesOf(child: QueueChild, mayBeSealed: boolean): readonly Subqueue[] {
   const { name, stat } = child;
   const isOwned = (stat?.ephemeralOwner ?? 0) !== 0;
   if (!numberedName.test(name)) return isOwned && unnumberedName.test(name) ? ["unnumbered"] : [];
   if (!isOwned && (!mayBeSealed || (stat?.cversion ?? 0) > 0)) return [];
-  const lines: QueueLine[] = isWriter(child) ? ["numbered", "writers"] : ["numbered"];
-  if (kazooName.test(name)) lines.push("kazoo");
-  if (curatorName.test(name)) lines.push("curator");
-  return lines;
+  const subqueues: Subqueue[] = isWriter(child) ? ["numbered", "writers"] : ["numbered"];
+  if (kazooName.test(name)) subqueues.push("kazoo");
+  if (curatorName.test(name)) subqueues.push("curator");
+  return subqueues;
 }
 
-/** A string by which a contender sorts in a line, whether or not it stands there. */
-export function rankIn(line: QueueLine, { name, stat }: QueueChild): string {
-  if (line !== "unnumbered") return `${padded(arrivalNumber(name))}${name}`;
+/** A string by which a contender sorts in a subqueue, whether or not it stands there. */
+export function rankIn(subqueue: Subqueue, { name, stat }: QueueChild): string {
+  if (subqueue !== "unnumbered") return `${padded(arrivalNumber(name))}${name}`;
   // A znode that has come with its zone is older than all others, although its `czxid` is from
   // another log: it has kept its fencing token.
   const { fencingToken = 0, czxid = Number.MAX_SAFE_INTEGER } = stat ?? {};

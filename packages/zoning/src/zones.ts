@@ -160,8 +160,8 @@ export class Zones {
     options: OperationOptions,
   ): Promise<ZonePlan> {
     return await this.#onLatest(options, async (file) => {
-      const wish = this.#plan(file.zones, prefix, change);
-      const plan = await this.#write(file, wish, options).catch((error: unknown) => {
+      const desired = this.#plan(file.zones, prefix, change);
+      const plan = await this.#write(file, desired, options).catch((error: unknown) => {
         throw aboutZone(prefix, error);
       });
       // Until a region learns of a residency rule, it forwards the zone's writes to all regions.
@@ -206,13 +206,13 @@ export class Zones {
   /** Judges a plan, and returns it with the entry that sets it off. */
   async #firstStep(
     file: ZoneFile,
-    wish: ZonePlan,
+    desired: ZonePlan,
     options: OperationOptions,
   ): Promise<{ readonly plan: ZonePlan; readonly entry: ZoneSettings | undefined }> {
-    const plan = await this.#judged(file, wish, options);
-    const entry = swapping(wish);
-    if (plan.misfits.length === 0 || entry === undefined) return { plan, entry: wish.after };
-    const { misfits } = await this.#judged(file, { ...wish, after: entry }, options);
+    const plan = await this.#judged(file, desired, options);
+    const entry = swapping(desired);
+    if (plan.misfits.length === 0 || entry === undefined) return { plan, entry: desired.after };
+    const { misfits } = await this.#judged(file, { ...desired, after: entry }, options);
     return { plan: { ...plan, misfits }, entry };
   }
 

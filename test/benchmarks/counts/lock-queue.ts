@@ -34,9 +34,9 @@ for (let n = 0; n < (way === "the SDK" ? connections : 1); n += 1) {
   clients.push(await stage.client(`c${n}`, member.place.node));
 }
 const { others, sessions, clock } = member;
-const lineTo = (): never => fail("there is no other node");
-const ways = { others, clock, topology: () => member.topology, lineTo };
-const routed = withRouting(member.services(), sessions, ways);
+const connectionTo = (): never => fail("there is no other node");
+const links = { others, clock, topology: () => member.topology, connectionTo };
+const routed = withRouting(member.services(), sessions, links);
 const means = { node: member, clock, randomBytes, log: console };
 const { address } = await serve({ ...withRecipes(routed, means), listen: "127.0.0.1:0" });
 const plain = new RecipeClient(...Array<string>(connections).fill(address));

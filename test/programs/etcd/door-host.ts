@@ -120,7 +120,7 @@ class DoorCluster {
     const door = await EtcdDoor.open({
       ...nodeOf(group.member(node)),
       root: isFar ? "/global/etcd" : "/regions/us-west/etcd",
-      lineTo: (address) => {
+      connectionTo: (address) => {
         const channel = this.#scene.network.openChannel(node, address);
         return { channel, release: () => channel.close() };
       },

@@ -55,15 +55,20 @@ export class DoorNode implements Part {
         : new RegionalMember(options);
     this.member = this.#tier.member;
     const { others, sessions, clock } = this.member;
-    const ways = { others, clock, topology: () => this.member.topology, lineTo: this.#lineTo };
-    this.links = { ...ways, randomBytes: this.#randomBytes };
-    const routed = withRouting(this.#tier.services(), sessions, ways);
+    const links = {
+      others,
+      clock,
+      topology: () => this.member.topology,
+      connectionTo: this.#connectionTo,
+    };
+    this.links = { ...links, randomBytes: this.#randomBytes };
+    const routed = withRouting(this.#tier.services(), sessions, links);
     // The network in memory carries no recipes, so the node routes each of their steps.
     const means = { node: sessions.member, clock, log: given.log };
     const served = withRecipes(routed, { ...means, randomBytes: this.#randomBytes });
     const host = given.role.endsWith("voter") ? new RelayHost(this.#etcdNode) : undefined;
     this.#services = {
-      ...withDetours(served, sessions.member, ways),
+      ...withDetours(served, sessions.member, links),
       ...(host && { relay: (stream) => host.accept(stream) }),
     };
   }
@@ -85,7 +90,7 @@ export class DoorNode implements Part {
       ...parts,
       url: `http://${node}`,
       group: () => "global",
-      lineTo: this.#lineTo,
+      connectionTo: this.#connectionTo,
       mirror: (share) => new MirrorMember(parts, "global", share),
     }).handlers;
   }
@@ -93,7 +98,7 @@ export class DoorNode implements Part {
   /** Opens the door of a recorded store, which follows the store's moves. */
   openEtcdStore(root: string, storeId: string, port: number): EtcdDoor {
     const place = { root, host: this.member.place.node, port, storeId };
-    return EtcdDoor.unbound({ ...this.#etcdNode, ...place, lineTo: this.#lineTo });
+    return EtcdDoor.unbound({ ...this.#etcdNode, ...place, connectionTo: this.#connectionTo });
   }
 
   openZookeeper(
@@ -102,12 +107,12 @@ export class DoorNode implements Part {
     storeId?: string,
   ): ZookeeperDoor {
     const [{ member }, { random }] = [this, this.#scene];
-    const ways = { lineTo: this.#lineTo, isMirrored: mirrorTest(member, root) };
+    const links = { connectionTo: this.#connectionTo, isMirrored: mirrorTest(member, root) };
     return ZookeeperDoor.unbound({
       root,
       storeId,
       node: new OwnNode(this.#services.coordination!, member.place.region),
-      platform: platformOf(root, member, silentLog as never, ways),
+      platform: platformOf(root, member, silentLog as never, links),
       status: () => Promise.reject(new Error("no client sends a four-letter command")),
       runtime: { clock: member.clock, random },
       secretBytes: this.#randomBytes,
@@ -124,7 +129,7 @@ export class DoorNode implements Part {
   readonly #randomBytes = (length: number): Uint8Array =>
     Uint8Array.from({ length }, () => this.#scene.random() * 256);
 
-  readonly #lineTo = (address: string) => {
+  readonly #connectionTo = (address: string) => {
     this.#onLine(address);
     return { channel: this.#channel(this.member.place.node, address), release: () => undefined };
   };

@@ -83,7 +83,8 @@ const bugs: readonly Omit<Plant, "scenario">[] = [
     file: "packages/serving/src/clusters/write-tickets.ts",
     find: "return { ...report.ticket, number:",
     replace:
-      "return arguments[0].way.node !== report.leader ? undefined : { ...report.ticket, number:",
+      "return arguments[0].endpoint.node !== report.leader ? undefined : " +
+      "{ ...report.ticket, number:",
     seedsMax: 100,
   },
   {

@@ -49,7 +49,7 @@ export const storePlants: readonly Plant[] = [
   {
     name: "store-record-dropped-first",
     what: "a deletion drops the record while the data is still there",
-    file: `${serving}/store-wishes.ts`,
+    file: `${serving}/desired-states.ts`,
     find: 'deleteData ? "deleting" : "removed"',
     replace: 'deleteData ? "deleted" : "removed"',
   },

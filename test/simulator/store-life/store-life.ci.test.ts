@@ -205,9 +205,9 @@ test.for(["key", "%!members"])("a private store does not adopt a planted %s", as
   const { create, client, done } = await storeStage();
   await done(client.zones.put("/stores", { consistency: "strict" }));
   await done(client.create(`${root}/${name}`, "planted", { parents: true }));
-  const wish = { home: "", allow: ["web"] };
-  await expect(create("s", wish)).rejects.toThrow("serve it with --root /stores/s");
-  expect(await create("s", { ...wish, root })).toMatchObject({ hadData: name === "key" });
+  const desired = { home: "", allow: ["web"] };
+  await expect(create("s", desired)).rejects.toThrow("serve it with --root /stores/s");
+  expect(await create("s", { ...desired, root })).toMatchObject({ hadData: name === "key" });
 });
 
 test("a lost home's late writes reach no store that follows a deleted one", async () => {

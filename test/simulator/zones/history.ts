@@ -43,7 +43,7 @@ export interface Round extends Span {
 }
 
 /** What an operator asks for. */
-export type Wish = { readonly prefix: string } & (
+export type Intent = { readonly prefix: string } & (
   | { readonly way: "put"; readonly settings: ZoneChange }
   | { readonly way: "remove" }
   | { readonly way: "move"; readonly to: string }
@@ -61,8 +61,8 @@ export interface Ending {
   readonly message?: string;
 }
 
-/** A wish and its outcome. */
-export type Change = Wish & Ending & { readonly hasDied?: boolean };
+/** An intent and its outcome. */
+export type Change = Intent & Ending & { readonly hasDied?: boolean };
 
 /** A node, as an answer showed it. */
 export interface Seen {

@@ -6,7 +6,7 @@ import { type Counts, Findings, type Trace } from "../scenario.ts";
 import { Stage, writerRegions } from "../writers/stage.ts";
 import { audit, searchDisks } from "./audit.ts";
 import { Backups, restored } from "./backups.ts";
-import type { Change, Round, Table, Wish } from "./history.ts";
+import type { Change, Round, Table, Intent } from "./history.ts";
 import type { Finding } from "./judge/finding.ts";
 import { findingsOf } from "./judge/judge.ts";
 import { drawLayout, type Layout } from "./layout.ts";
@@ -14,7 +14,7 @@ import { operate } from "./operator.ts";
 import { zoneAt } from "./policy.ts";
 import { Recorder } from "./recorder.ts";
 import { Tenant } from "./tenant.ts";
-import type { drawWishes } from "./wishes.ts";
+import type { drawIntents } from "./intents.ts";
 
 /** How long a fault still excuses errors after its end. A circuit breaker remembers 10 s. */
 const recoveryMs = 12_000;
@@ -47,11 +47,11 @@ export class Run {
   }
 
   /** @throws {Findings} if the judge has any. */
-  async run(wishesOf: typeof drawWishes): Promise<Counts> {
+  async run(intentsOf: typeof drawIntents): Promise<Counts> {
     const { history, counter } = this.#recorder;
     const halts: Finding[] = [];
     try {
-      await this.#play(wishesOf);
+      await this.#play(intentsOf);
     } catch (error) {
       const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
       halts.push({ kind: "halt", atMs: this.#recorder.nowMs, text });
@@ -65,7 +65,7 @@ export class Run {
     );
   }
 
-  async #play(wishesOf: typeof drawWishes): Promise<void> {
+  async #play(intentsOf: typeof drawIntents): Promise<void> {
     const [stage, layout, recorder] = [this.#stage, this.#layout, this.#recorder];
     await stage.start(layout.zones);
     this.#spreadOut();
@@ -77,7 +77,7 @@ export class Run {
       if (layout.isBackedUpEarly) await backups.start(layout.clusters);
     });
     for (let count = 0; count < layout.rounds; count += 1) {
-      await this.#round((round) => this.#work(round, wishesOf(this.#draw, layout, this.#table)));
+      await this.#round((round) => this.#work(round, intentsOf(this.#draw, layout, this.#table)));
     }
     await this.#round(async () => {
       await stage.done(Promise.all(this.#tenants.map((tenant) => tenant.close())));
@@ -115,28 +115,28 @@ export class Run {
   }
 
   /** The tenants work while operators make their changes, and perhaps faults strike. */
-  async #work(round: Round, wishes: readonly Wish[]): Promise<void> {
+  async #work(round: Round, intents: readonly Intent[]): Promise<void> {
     const [stage, draw] = [this.#stage, this.#draw];
-    const [lost] = wishes.flatMap((wish) => (wish.way === "takeover" ? wish.lost : []));
-    const start = await this.#connectOperators(wishes, lost);
+    const [lost] = intents.flatMap((intent) => (intent.way === "takeover" ? intent.lost : []));
+    const start = await this.#connectOperators(intents, lost);
     this.#isWorking = true;
     const work = Promise.all(this.#tenants.map((tenant) => tenant.work(() => this.#pace())));
     this.#hurry();
     await stage.scene.run(300);
-    const isRestore = wishes.some(({ way }) => way === "restore");
+    const isRestore = intents.some(({ way }) => way === "restore");
     const hasFault =
       lost === undefined && !isRestore && this.#layout.hasFaults && draw([false, true]);
     const isFaultFirst = draw([false, true]);
     if (lost !== undefined) await this.#lose(round, lost);
     if (hasFault) {
-      if (isFaultFirst) this.#strike(round, wishes);
+      if (isFaultFirst) this.#strike(round, intents);
       await stage.scene.run(draw([0, 100, 1_000]));
     }
     const changes = start();
     if (isRestore) await restored(stage, changes);
     if (hasFault) {
       await stage.scene.run(draw([0, 10, 30, 100, 300]));
-      if (!isFaultFirst || draw([false, true])) this.#strike(round, wishes);
+      if (!isFaultFirst || draw([false, true])) this.#strike(round, intents);
       await stage.scene.run(draw([500, 2_000, 4_000, 8_000]));
       await this.#recover(round);
     }
@@ -154,22 +154,22 @@ export class Run {
     await stage.done(work);
   }
 
-  /** Connects an operator for each wish. The returned function sets them off. */
+  /** Connects an operator for each intent. The returned function sets them off. */
   async #connectOperators(
-    wishes: readonly Wish[],
+    intents: readonly Intent[],
     lost: string | undefined,
   ): Promise<() => Promise<readonly Change[]>> {
     const [recorder, draw] = [this.#recorder, this.#draw];
     const starts: (() => Promise<Change>)[] = [];
-    if (wishes.length > 1) recorder.counter.count("two at once");
-    for (const [place, wish] of wishes.entries()) {
+    if (intents.length > 1) recorder.counter.count("two at once");
+    for (const [place, intent] of intents.entries()) {
       const role = `operator-${recorder.history.rounds.length - 1}.${place}`;
       const process = await this.#stage.connect(
         draw(writerRegions.filter((it) => it !== lost)),
         role,
       );
       const delayMs = draw([0, 0, 1, 3, 8]) * (this.#layout.distanceMs + 3);
-      starts.push(() => operate(recorder, process, wish, delayMs).finally(() => this.#hurry()));
+      starts.push(() => operate(recorder, process, intent, delayMs).finally(() => this.#hurry()));
     }
     return () => {
       this.#hurry();
@@ -177,10 +177,10 @@ export class Run {
     };
   }
 
-  /** Starts a fault, more often at the homes that the wishes concern. */
-  #strike(round: Round, wishes: readonly Wish[]): void {
+  /** Starts a fault, more often at the homes that the intents concern. */
+  #strike(round: Round, intents: readonly Intent[]): void {
     const { clusters } = this.#layout;
-    const homes = wishes
+    const homes = intents
       .flatMap((it) => [zoneAt(this.#table, it.prefix).home ?? "", it.way === "move" ? it.to : ""])
       .filter((home) => clusters.includes(home));
     const fault = this.#draw(faults.filter((it) => it !== "nothing"));

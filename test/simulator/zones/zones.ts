@@ -1,6 +1,6 @@
 import type { Scenario } from "../scenario.ts";
 import { Run } from "./run.ts";
-import { drawWishes } from "./wishes.ts";
+import { drawIntents } from "./intents.ts";
 
 const workload = {
   "call: set": 0.9,
@@ -16,7 +16,7 @@ const workload = {
 export const zones: Scenario = {
   name: "zones",
   description: "zones change in every way, judged by a model of one tree without homes",
-  run: async (seed, trace) => await new Run(seed, trace).run(drawWishes),
+  run: async (seed, trace) => await new Run(seed, trace).run(drawIntents),
   // A platform that refused every change would keep the law.
   required: {
     ...workload,

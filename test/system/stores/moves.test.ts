@@ -57,19 +57,19 @@ test("the package etcd3 goes on with a quiet watch after each move", async () =>
 }, 240_000);
 
 test("of two that create one store at once, the winner gets its own home and quota", async () => {
-  const wishes = [
+  const rivals = [
     { home: "eu", quotaBytes: 5_000_000 },
     { home: "us", quotaBytes: 6_000_000 },
   ];
   const channel = openChannel(platform.endpoints[0] ?? "");
   const results = await Promise.allSettled(
-    wishes.map((wish) => {
-      const store = { name: "twice", protocol: "etcd", ...wish };
+    rivals.map((desired) => {
+      const store = { name: "twice", protocol: "etcd", ...desired };
       return channel.admin("createStore", { store }, { deadlineMs: 60_000 });
     }),
   );
   channel.close();
-  const won = wishes.filter((_, at) => results[at]?.status === "fulfilled");
+  const won = rivals.filter((_, at) => results[at]?.status === "fulfilled");
   const { stores } = JSON.parse(await platform.must("store", "ls", "-o", "json")) as {
     stores: { name: string }[];
   };

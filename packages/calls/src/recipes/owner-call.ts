@@ -2,7 +2,7 @@ import { mayPass, type ServingNode, silentMs } from "@meridian/serving";
 import type { Caller } from "@meridian/transport";
 import { validatePath } from "@meridian/tree";
 import { type Encodable, type Method, MeridianError } from "@meridian/wire";
-import { isUnavailable, type RouterWays } from "../router/forwarder.ts";
+import { isUnavailable, type RouterLinks } from "../router/forwarder.ts";
 import type { RecipeCall } from "./recipe-call.ts";
 
 /** Time allowed for the owner's answer. No call waits there for another client. */
@@ -11,11 +11,11 @@ const answerMs = 10_000;
 /** Hands a whole call to the owner of its path, so that its steps cross no distance. */
 export class OwnerCalls {
   readonly #node: ServingNode;
-  readonly #ways: RouterWays;
+  readonly #links: RouterLinks;
 
-  constructor(node: ServingNode, ways: RouterWays) {
+  constructor(node: ServingNode, links: RouterLinks) {
     this.#node = node;
-    this.#ways = ways;
+    this.#links = links;
   }
 
   /** Makes the call at the path's owner. Returns no promise if no other cluster can take it. */
@@ -52,18 +52,18 @@ export class OwnerCalls {
     message: Encodable<In>,
     caller: Caller,
   ): Promise<Out | undefined> {
-    const { others, lineTo, clock } = this.#ways;
+    const { others, connectionTo, clock } = this.#links;
     const deadlineAtMs = clock.nowMs() + Math.min(answerMs, caller.deadlineMs ?? answerMs);
     const bounds = { deadlineAtMs, signal: caller.signal, isRepeatable: false, hasFallback: true };
     try {
       const answer = await others.call(
         cluster,
         ({ address }, limits) => {
-          const line = lineTo(address);
-          return line.channel
+          const connection = connectionTo(address);
+          return connection.channel
             .passOn(cluster, caller)
             .call(path, request.encode(message), { ...limits, once: true })
-            .finally(() => line.release());
+            .finally(() => connection.release());
         },
         bounds,
       );

@@ -26,7 +26,7 @@ import {
   SessionStep,
   unlessMissing,
 } from "@meridian/wire";
-import type { RouterWays } from "../router/forwarder.ts";
+import type { RouterLinks } from "../router/forwarder.ts";
 import { Contender } from "./contender.ts";
 import { add, getCounter } from "./counters.ts";
 import { OwnerCalls } from "./owner-call.ts";
@@ -39,7 +39,7 @@ export interface RecipeMeans {
   readonly node: ServingNode | undefined;
   readonly clock: Clock;
   /** The ways to other clusters. Without them, every step of a call is routed by itself. */
-  readonly ways?: RouterWays;
+  readonly links?: RouterLinks;
   /** Returns bytes that cannot be guessed. */
   readonly randomBytes: (count: number) => Uint8Array;
   readonly log: Pick<Log, "warn">;
@@ -78,7 +78,7 @@ export function withRecipes(services: Services, means: RecipeMeans): Services {
       return handle(call, request);
     }, isVital);
   };
-  const owners = means.ways && new OwnerCalls(node, means.ways);
+  const owners = means.links && new OwnerCalls(node, means.links);
   const locking = queued((call, request: ILockRequest) => {
     checkQueue(node.tree, request.path);
     return lock(call, request, owners?.take(RecipesService.lock, call, request), { node, log });

@@ -1,12 +1,12 @@
 import { mayPass, type ServingNode } from "@meridian/serving";
 import type { Detours, Services } from "@meridian/transport";
-import type { RouterWays } from "./forwarder.ts";
+import type { RouterLinks } from "./forwarder.ts";
 
 /** Lets a node carry detours, and tells the SDK which regions it may use for them. */
 export function withDetours(
   services: Services,
   node: ServingNode | undefined,
-  { others, lineTo, topology }: RouterWays,
+  { others, connectionTo, topology }: RouterLinks,
 ): Services {
   const { admin } = services;
   if (node === undefined || admin === undefined) return services;
@@ -18,8 +18,8 @@ export function withDetours(
       return others.call(
         cluster,
         ({ address }, limits) => {
-          const line = lineTo(address);
-          return use(line.channel, limits.signal).finally(() => line.release());
+          const connection = connectionTo(address);
+          return use(connection.channel, limits.signal).finally(() => connection.release());
         },
         bounds,
       );

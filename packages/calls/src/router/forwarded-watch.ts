@@ -22,7 +22,7 @@ import {
   isUnavailable,
   isUnimplemented,
   olderMember,
-  type RouterWays,
+  type RouterLinks,
 } from "./forwarder.ts";
 import type { NodeView } from "./node-view.ts";
 
@@ -56,7 +56,7 @@ const unread: Refusal = {
 export class ForwardedWatch implements LoneWatch {
   readonly #route: WatchRoute;
   readonly #view: NodeView;
-  readonly #ways: RouterWays;
+  readonly #links: RouterLinks;
   readonly #over = new AbortController();
   /** Counts the events that the caller has not read. Undefined while they have been few. */
   #memory: AnswerMemory | undefined;
@@ -66,10 +66,10 @@ export class ForwardedWatch implements LoneWatch {
   /** The last cluster with a member whose release takes no forwarded calls. */
   #older: string | undefined;
 
-  constructor(route: WatchRoute, view: NodeView, ways: RouterWays) {
+  constructor(route: WatchRoute, view: NodeView, links: RouterLinks) {
     this.#route = route;
     this.#view = view;
-    this.#ways = ways;
+    this.#links = links;
     this.#watch = route.flow.hold("watches", () => this.#finish(overloadOf(this.#watch)));
     this.#output = route.flow.hold("output", () => this.close(unread));
   }
@@ -132,7 +132,7 @@ export class ForwardedWatch implements LoneWatch {
 
   /** Opens the watch at the first cluster that serves it. */
   async #find(watch: IWatch): Promise<void> {
-    const { others, clock } = this.#ways;
+    const { others, clock } = this.#links;
     const { clusters, path } = this.#route;
     let failure = new MeridianError("REGION_UNAVAILABLE", `no known region holds ${path}`);
     let moved: Refusal | undefined;
@@ -161,10 +161,10 @@ export class ForwardedWatch implements LoneWatch {
   /** Resolves with a member's first message, from which on that member serves the watch. */
   #attach(member: Serving, watch: IWatch, abandoned: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
-      const line = this.#ways.lineTo(member.address);
+      const connection = this.#links.connectionTo(member.address);
       let stopLooks: (() => void) | undefined;
       const cancel = (): void => frames.close(new MeridianError("DEADLINE", "the watch has ended"));
-      const frames = line.channel.forwardWatch({
+      const frames = connection.channel.forwardWatch({
         onFrame: (frame) => {
           if (abandoned.aborted) return;
           stopLooks ??= member.whenUnfit((hasSpare) => {
@@ -175,7 +175,7 @@ export class ForwardedWatch implements LoneWatch {
         },
         onPart: () => member.heard(),
         onClose: (error) => {
-          line.release();
+          connection.release();
           this.#over.signal.removeEventListener("abort", cancel);
           if (stopLooks === undefined) {
             if (isUnimplemented(error)) this.#older = member.cluster;

@@ -26,20 +26,20 @@ import {
 import type { NodeView } from "./node-view.ts";
 
 /** A connection with room for one more stream, until it is released. */
-interface Line {
+interface Connection {
   readonly channel: Pick<Channel, "forward" | "forwardWatch" | "passOn">;
   release(): void;
 }
 
 /** The means by which a node's router reaches other clusters. */
-export interface RouterWays {
+export interface RouterLinks {
   readonly others: Pick<OtherClusters, "call" | "view">;
   readonly topology: () => readonly TopologyNode[];
   /**
    * Clients' calls get connections of their own, so that they cannot crowd out the node's. Calls of
    * different lanes never wait for each other.
    */
-  readonly lineTo: (address: string, lane?: "renewals") => Line;
+  readonly connectionTo: (address: string, lane?: "renewals") => Connection;
   readonly clock: Clock;
 }
 
@@ -69,14 +69,14 @@ export class Forwarder {
   openCount = 0;
   readonly #calls: SessionService["calls"];
   readonly #view: NodeView;
-  readonly #ways: RouterWays;
+  readonly #links: RouterLinks;
   readonly #startedAtMs: number;
 
-  constructor(calls: SessionService["calls"], view: NodeView, ways: RouterWays) {
+  constructor(calls: SessionService["calls"], view: NodeView, links: RouterLinks) {
     this.#calls = calls;
     this.#view = view;
-    this.#ways = ways;
-    this.#startedAtMs = ways.clock.nowMs();
+    this.#links = links;
+    this.#startedAtMs = links.clock.nowMs();
   }
 
   /** Asks a cluster or, without one, this node. Every failure is an error in the response. */
@@ -104,11 +104,17 @@ export class Forwarder {
     let sent = 0;
     const attempt: Attempt<Reply> = async (member, { ticket, ...limits }) => {
       if (!isRead && isUnwanted(operation, ticket)) return { ...this.refused(left), isFinal: true };
-      const line = this.#ways.lineTo(member.address, request.sessionCall && "renewals");
+      const connection = this.#links.connectionTo(
+        member.address,
+        request.sessionCall && "renewals",
+      );
       this.openCount += 1;
       sent += 1;
       try {
-        const { response, servedBy = {} } = await line.channel.forward({ ...call, ticket }, limits);
+        const { response, servedBy = {} } = await connection.channel.forward(
+          { ...call, ticket },
+          limits,
+        );
         const reply = {
           response: response ?? {},
           servedBy,
@@ -122,11 +128,11 @@ export class Forwarder {
         throw isUnimplemented(error) ? olderMember(member) : error;
       } finally {
         this.openCount -= 1;
-        line.release();
+        connection.release();
       }
     };
     try {
-      return await this.#ways.others.call(cluster, attempt, bounds);
+      return await this.#links.others.call(cluster, attempt, bounds);
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
       const refused = this.refused(isRead ? error : inDoubt(error));
@@ -139,7 +145,7 @@ export class Forwarder {
   /** Whether this node follows a cluster's log, and has had no news of it for long. */
   #isSilent(cluster: string): boolean {
     const { node } = this.#view;
-    const uptimeMs = this.#ways.clock.nowMs() - this.#startedAtMs;
+    const uptimeMs = this.#links.clock.nowMs() - this.#startedAtMs;
     return node.place.tier !== "global" && Math.min(node.ageMs(cluster), uptimeMs) >= silentMs;
   }
 

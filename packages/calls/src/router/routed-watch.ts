@@ -11,7 +11,7 @@ import type {
 import { validatePath } from "@meridian/tree";
 import { Consistency, type IPosition, type IWatch, MeridianError } from "@meridian/wire";
 import { ForwardedWatch } from "./forwarded-watch.ts";
-import type { RouterWays } from "./forwarder.ts";
+import type { RouterLinks } from "./forwarder.ts";
 import type { NodeView } from "./node-view.ts";
 import { checkLevel } from "./operation.ts";
 import { followingMoves, type Later, orAtOwner } from "./reopened-watch.ts";
@@ -23,7 +23,7 @@ const reopeningBytes = 128 * 1024;
 export function routedWatch(
   sessions: SessionService,
   view: NodeView,
-  ways: RouterWays,
+  links: RouterLinks,
 ): CoordinationHandlers["watch"] {
   const serve: CoordinationHandlers["watch"] = (given, out, caller, options) => {
     const { consistency = 0, token = "", after = [], region = "" } = options ?? {};
@@ -54,12 +54,12 @@ export function routedWatch(
             return new ForwardedWatch(
               { path, clusters, principal, stream, flow, onEnd },
               view,
-              ways,
+              links,
             );
           },
         });
       },
-      inTurnOf(caller, ways),
+      inTurnOf(caller, links),
     );
   };
   return (watch, out, caller, options) => {
@@ -71,13 +71,13 @@ export function routedWatch(
     return orAtOwner(
       out,
       (stream, isAtOwner) => serve(watch, stream, caller, isAtOwner ? strict : options),
-      inTurnOf(caller, ways),
+      inTurnOf(caller, links),
     );
   };
 }
 
 /** The loss of one member may end thousands of watches, which must not all open again at once. */
-function inTurnOf(caller: Caller, { clock }: RouterWays): Later {
+function inTurnOf(caller: Caller, { clock }: RouterLinks): Later {
   return (work) => {
     let isCancelled = false;
     const run = (): void => (isCancelled ? undefined : work());

@@ -30,7 +30,7 @@ import {
   type Forwarder,
   isUnavailable,
   type Reply,
-  type RouterWays,
+  type RouterLinks,
 } from "./forwarder.ts";
 import type { NodeView } from "./node-view.ts";
 import { type Subject, subjectOf } from "./operation.ts";
@@ -55,7 +55,7 @@ export class Router {
   readonly #clock: Clock;
   readonly #liveness: Liveness;
 
-  constructor(view: NodeView, forwarder: Forwarder, { clock, others }: RouterWays) {
+  constructor(view: NodeView, forwarder: Forwarder, { clock, others }: RouterLinks) {
     this.#liveness = others.view;
     this.#view = view;
     this.#forwarder = forwarder;

@@ -1,6 +1,6 @@
 import type { SessionService } from "@meridian/serving";
 import type { CoordinationHandlers, Services } from "@meridian/transport";
-import { Forwarder, type RouterWays } from "./forwarder.ts";
+import { Forwarder, type RouterLinks } from "./forwarder.ts";
 import { NodeView } from "./node-view.ts";
 import { forwardedWatches, routedWatch } from "./routed-watch.ts";
 import { Router } from "./router.ts";
@@ -9,13 +9,13 @@ import { Router } from "./router.ts";
 export function withRouting(
   services: Services,
   sessions: SessionService | undefined,
-  ways: RouterWays,
+  links: RouterLinks,
 ): Services {
   if (services.coordination === undefined || sessions === undefined) return services;
   const { calls } = sessions;
-  const view = new NodeView(sessions.member, ways.topology);
-  const forwarder = new Forwarder(calls, view, ways);
-  const { route } = new Router(view, forwarder, ways);
+  const view = new NodeView(sessions.member, links.topology);
+  const forwarder = new Forwarder(calls, view, links);
+  const { route } = new Router(view, forwarder, links);
   const coordination: CoordinationHandlers = {
     ...services.coordination,
     execute(request, caller, options) {
@@ -23,7 +23,7 @@ export function withRouting(
       const isAddressed = request.ownWork || caller.door !== undefined;
       return calls.answer(request, caller, options, isAddressed ? undefined : route);
     },
-    watch: routedWatch(sessions, view, ways),
+    watch: routedWatch(sessions, view, links),
     forwardedCount: () => forwarder.openCount,
     forwarded: {
       execute: (call, sender) => calls.answerForwarded(call, sender),

@@ -15,7 +15,7 @@ import {
   jsonOf,
   tellCreated,
   tellFaults,
-  wishOf,
+  desiredStore,
 } from "./stores.ts";
 
 /** The store that gets the content. */
@@ -80,7 +80,10 @@ export async function create(
     if ((source.store?.allow ?? source.store?.ownTls) && !(options.allow ?? options.ownTls))
       note(`unlike its source, store ${name} admits every certificate: see --allow`);
     if (dryRun) return await tellPlan(source, undefined, options);
-    return await tellCreated(await send(name, source, wishOf(name, options), options), options);
+    return await tellCreated(
+      await send(name, source, desiredStore(name, options), options),
+      options,
+    );
   });
 }
 

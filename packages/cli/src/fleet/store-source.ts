@@ -28,7 +28,7 @@ export interface SourceOptions extends DataOptions {
   readonly dryRun?: true;
 }
 
-/** Content, with the store, the backup and the time that it is of, as far as it has them. */
+/** A store's content and, if known, its source store, backup and time. */
 export interface Source extends Content {
   readonly store?: KnownStore;
   readonly backup?: string;

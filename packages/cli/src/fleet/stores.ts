@@ -36,7 +36,7 @@ const timeoutMs = { usual: 30_000, deleting: 600_000 };
 export async function create(name: string, options: CreateOptions): Promise<ExitCode> {
   const store = (await callStores(
     "createStore",
-    { store: wishOf(name, options) },
+    { store: desiredStore(name, options) },
     options,
   )) as IStore;
   if (store.hadData) note(`store ${name} serves the data that ${store.root} had already`);
@@ -44,7 +44,7 @@ export async function create(name: string, options: CreateOptions): Promise<Exit
 }
 
 /** The store that the flags of `store create` describe. */
-export function wishOf(name: string, options: CreateOptions): Encodable<IStore> {
+export function desiredStore(name: string, options: CreateOptions): Encodable<IStore> {
   const { protocol, home, root } = options;
   return { name, protocol, home, root, ...settingsOf(options) };
 }

@@ -1,5 +1,5 @@
 import type { Place } from "@meridian/routing";
-import { checkInvariant, type FrameStream, Vigil } from "@meridian/transport";
+import { checkInvariant, type FrameStream, Watchdog } from "@meridian/transport";
 import {
   type Encodable,
   type IBookmark,
@@ -82,7 +82,7 @@ interface Connection {
   readonly pooled: PooledChannel;
   readonly from: Position;
   readonly openedAtMs: number;
-  readonly vigil: Vigil;
+  readonly watchdog: Watchdog;
   heardAtMs: number;
   stream: FrameStream<Encodable<IFollowFrame>> | undefined;
 }
@@ -164,15 +164,15 @@ export class Follower {
     const wanted = events.from();
     const from = wanted ?? { cluster, incarnation: 0, index: 0 };
     const times = { openedAtMs: nowMs, heardAtMs: nowMs };
-    const vigil = new Vigil(pool.view, pool.view.contactOf(place), {
+    const watchdog = new Watchdog(pool.view, pool.view.contactOf(place), {
       paceMs: askPeriodMs,
       limitMs: () => silenceMaxMs,
       unhinderedMs: () =>
         runtime.nowMs() - pooled.transfers.heldUpUntilMs(connection.heardAtMs, pooled.heardAtMs),
       onSilent: () => this.#onSilent(connection),
     });
-    vigil.expect();
-    const connection: Connection = { vigil, place, pooled, from, ...times, stream: undefined };
+    watchdog.expect();
+    const connection: Connection = { watchdog, place, pooled, from, ...times, stream: undefined };
     this.#connection = connection;
     const stream = pooled.channel.follow({
       onFrame: (frame) => {
@@ -180,7 +180,7 @@ export class Follower {
       },
       onPart: () => {
         connection.heardAtMs = runtime.nowMs();
-        vigil.heard();
+        watchdog.heard();
         this.#quietPeriods = 0;
         // A large change delays the other streams on this connection.
         pooled.transfers.moved(connection.heardAtMs);
@@ -204,7 +204,7 @@ export class Follower {
   #onFrame(connection: Connection, frame: IChangeFrame): void {
     const nowMs = this.#options.runtime.nowMs();
     connection.heardAtMs = nowMs;
-    connection.vigil.heard();
+    connection.watchdog.heard();
     connection.pooled.heardAtMs = nowMs;
     if (frame.opened !== undefined) this.#onOpened(connection, frame.opened);
     if (this.#connection !== connection) return;
@@ -332,7 +332,7 @@ export class Follower {
   #drop(): void {
     const connection = this.#connection;
     this.#connection = undefined;
-    connection?.vigil.stop();
+    connection?.watchdog.stop();
     connection?.stream?.close(new MeridianError("DEADLINE", "the reader switched to another node"));
   }
 }

@@ -24,7 +24,7 @@ export class Attempts {
   next(all: readonly Place[], node?: string): Place | undefined {
     const untried = this.refusals.untried(all);
     const contacts = (untried.length > 0 ? untried : all).map((it) => this.#view.contactOf(it));
-    return this.picker.ranked(contacts, { node })[0]?.way;
+    return this.picker.ranked(contacts, { node })[0]?.endpoint;
   }
 
   /** Records that one of `all` was unreachable, stopped responding or refused the client. */

@@ -1,4 +1,4 @@
-import { type FrameHandler, type FrameStream, Liveness, type Way } from "@meridian/transport";
+import { type FrameHandler, type FrameStream, Liveness, type Endpoint } from "@meridian/transport";
 import type {
   Encodable,
   IChangeFrame,
@@ -61,16 +61,20 @@ export class ChannelPool {
   readonly #open: OpenChannel;
   readonly #channels = new Map<string, PooledChannel>();
 
-  /** `waysTo` returns the members of a cluster, and the detours to it. */
-  constructor(open: OpenChannel, runtime: Runtime, waysTo: (cluster: string) => readonly Way[]) {
+  /** `contactsOf` returns the members of a cluster, and the detours to it. */
+  constructor(
+    open: OpenChannel,
+    runtime: Runtime,
+    contactsOf: (cluster: string) => readonly Endpoint[],
+  ) {
     this.#open = open;
     this.#runtime = runtime;
     this.view = new Liveness({
       clock: runtime,
       random: () => runtime.random(),
       tickMs: 100,
-      membersOf: (cluster) => waysTo(cluster).filter(({ role }) => role !== "detour"),
-      detoursTo: (cluster) => waysTo(cluster).filter(({ role }) => role === "detour"),
+      membersOf: (cluster) => contactsOf(cluster).filter(({ role }) => role !== "detour"),
+      detoursTo: (cluster) => contactsOf(cluster).filter(({ role }) => role === "detour"),
       probe: ({ address }, known, deadlineMs) =>
         this.call(address, async (channel) => {
           if (channel.members) return (await channel.members({ deadlineMs }, known)).membership;

@@ -204,7 +204,7 @@ export class Connector {
     const candidates = this.#options.candidates();
     const leader = this.#contactOf(pool.view.leaderOf(candidates[0]?.cluster ?? ""));
     const isSought = this.#options.followsLeader && leader?.isAnswering && events.restMs() === 0;
-    const node = this.#preferred ?? (isSought ? this.#fastest(leader.way.node) : undefined);
+    const node = this.#preferred ?? (isSought ? this.#fastest(leader.endpoint.node) : undefined);
     const place = this.#attempts.next(candidates, node);
     if (place === undefined) {
       void this.#options.refreshTopology();
@@ -268,7 +268,7 @@ export class Connector {
   /** Moves to a member, or first probes it. Returns whether the move has begun. */
   #approach(stream: NodeStream, member: Contact): boolean {
     const hasFailed = this.#attempts.picker.hasFailed(member) || member.isSuspected;
-    if (member.way.node === stream.leader && !hasFailed && stream.place.role !== "detour")
+    if (member.endpoint.node === stream.leader && !hasFailed && stream.place.role !== "detour")
       return this.#moveTo(stream.leader);
     this.#moveOnceHeard(stream, member);
     return false;
@@ -281,12 +281,12 @@ export class Connector {
   #fastest(leader: string, present?: Place): string {
     const { picker } = this.#attempts;
     const near = this.#nearVoters(leader).filter((it) => !it.isUnfit && !it.isLagging);
-    if (present && near.some(({ way }) => way.node === present.node)) return present.node;
+    if (present && near.some(({ endpoint }) => endpoint.node === present.node)) return present.node;
     // From the leader, a voter that has failed gets another chance once it answers probes.
     const tried = near.filter(
       (it) => present?.node === leader || it.isFit || !picker.hasFailed(it),
     );
-    return picker.ranked(tried)[0]?.way.node ?? leader;
+    return picker.ranked(tried)[0]?.endpoint.node ?? leader;
   }
 
   /** The group's voters in the caller's region, if the leader is in another. */
@@ -302,7 +302,7 @@ export class Connector {
   /** Leaves a working stream only for a member that answers. Its link may still be cut. */
   #moveOnceHeard(stream: NodeStream, member: Contact): void {
     const { view } = this.#options.pool;
-    const { node, cluster } = member.way;
+    const { node, cluster } = member.endpoint;
     view.doubt(cluster, member);
     this.#unlisten = view.listen(() => {
       if (this.#isMoving || this.#isClosed) return;
@@ -365,10 +365,10 @@ export class Connector {
     const { pool, events } = this.#options;
     const wasWelcome = stream.welcome !== undefined;
     this.#drop();
-    this.#hasStalled ||= stream.hasStalled && !stream.isOutdone;
+    this.#hasStalled ||= stream.hasStalled && !stream.isSuperseded;
     this.#attempts.failed(stream.place, this.#options.candidates(), error);
     // A short session leaves its node before the probes have found the leader.
-    const isEarly = stream.isOutdone && pool.view.leaderOf(stream.place.cluster) === undefined;
+    const isEarly = stream.isSuperseded && pool.view.leaderOf(stream.place.cluster) === undefined;
     this.#preferred = isEarly ? stream.leader || undefined : undefined;
     if (error.code !== "MOVED" && error.hint !== "") this.#preferred = error.hint;
     // A leaderless node ignores sessions but serves other streams, so its connection is healthy. In

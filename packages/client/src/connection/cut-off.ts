@@ -19,7 +19,7 @@ export function isCutOff(pool: ChannelPool, directory: Directory, nowMs: number)
   view.doubt(globalCluster);
   if (view.standingOf(globalCluster) === "led") return false;
   view.doubt(directory.region);
-  const own = view.waysTo(directory.region).find(({ isAnswering }) => isAnswering);
+  const own = view.contactsOf(directory.region).find(({ isAnswering }) => isAnswering);
   const { isolatedMs = 0, heardRegions = [] } = own?.report ?? {};
   const isFar = (region: string) => ![directory.region, directory.callerRegion].includes(region);
   const isRecent = isolatedMs < lastingMs;
@@ -36,5 +36,7 @@ export function isCutOff(pool: ChannelPool, directory: Directory, nowMs: number)
     return leader !== "" || (leaderlessMs > 0 && leaderlessMs < lastingMs);
   });
   if (answering.length > 0) return !isRecent && !isElecting;
-  return far.every((it) => it.isSuspected && nowMs - pool.to(it.way.address).heardAtMs >= silentMs);
+  return far.every(
+    (it) => it.isSuspected && nowMs - pool.to(it.endpoint.address).heardAtMs >= silentMs,
+  );
 }

@@ -17,7 +17,7 @@ export class Goodbye {
   constructor(runtime: Runtime, view: Liveness, cluster: string, leastMs: number = closeMs) {
     const sinceMs = runtime.nowMs();
     const giveUp = (): void => {
-      if (!view.waysTo(cluster).some(({ isAnswering }) => isAnswering)) this.end();
+      if (!view.contactsOf(cluster).some(({ isAnswering }) => isAnswering)) this.end();
     };
     const stops = [
       runtime.after(leastMs, giveUp),

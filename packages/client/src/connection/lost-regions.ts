@@ -40,7 +40,7 @@ export class LostRegions {
   lose(region: string): void {
     this.#lost.set(
       region,
-      this.#view.waysTo(region).map(({ report }) => report),
+      this.#view.contactsOf(region).map(({ report }) => report),
     );
     for (const listener of this.#listeners) listener();
   }
@@ -68,7 +68,7 @@ export class LostRegions {
     const view = this.#view;
     const before = this.#lost.get(region);
     const spares = this.#spares.get(region) ?? [];
-    const ways = view.waysTo(region);
+    const ways = view.contactsOf(region);
     if (ways.some(({ isFit, report }) => isFit && !before?.includes(report)))
       return void this.#lost.delete(region);
     if (before !== undefined || !ways.some((it) => it.isUnfit || it.isSilent("overdue"))) return;

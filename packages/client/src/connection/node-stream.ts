@@ -1,5 +1,5 @@
 import type { Place } from "@meridian/routing";
-import { type FrameStream, type Liveness, Vigil } from "@meridian/transport";
+import { type FrameStream, type Liveness, Watchdog } from "@meridian/transport";
 import {
   type Encodable,
   type IClientFrame,
@@ -33,7 +33,7 @@ export interface NodeStreamEvents {
   onLeader(stream: NodeStream): void;
   /** Returns the interval between heartbeats if the client is idle, and otherwise 0. */
   restMs(): number;
-  /** See `VigilOptions.waitedMs`. */
+  /** See `WatchdogOptions.waitedMs`. */
   waitedMs(): number;
   /** Returns when the client gives its session up; Infinity if it has none. */
   expiresAtMs(): number;
@@ -111,7 +111,7 @@ export class NodeStream {
   /** Whether the node failed to respond in time. */
   hasStalled = false;
   /** Whether it was left early, because another member does better. */
-  isOutdone = false;
+  isSuperseded = false;
   /** Everything sent up to this time has reached the server. -Infinity if nothing is confirmed. */
   confirmedAtMs: number = -Infinity;
 
@@ -134,7 +134,7 @@ export class NodeStream {
   pingIntervalMs: number;
   #hello: IHello | undefined;
   readonly #heartbeats: Heartbeats;
-  readonly #vigil: Vigil;
+  readonly #watchdog: Watchdog;
   #requests: DraftRequest[] = [];
   #lastId = 0;
   #flushing = false;
@@ -157,14 +157,14 @@ export class NodeStream {
     this.#askedAtMs = this.openedAtMs;
     const { runtime, view, place, pooled, hello, events } = options;
     this.#heartbeats = new Heartbeats(runtime, this, hello.sessionId !== 0, () => events.restMs());
-    this.#vigil = new Vigil(view, view.contactOf(place), {
+    this.#watchdog = new Watchdog(view, view.contactOf(place), {
       limitMs: () => this.#limitMs(),
       waitedMs: () => events.waitedMs(),
       answerWithinMs: () => events.expiresAtMs() - Math.max(this.#askedAtMs, this.heardAtMs),
       isIdle: () => events.restMs() > this.pingIntervalMs,
       unhinderedMs: () =>
         runtime.nowMs() - pooled.transfers.heldUpUntilMs(this.#askedAtMs, pooled.heardAtMs),
-      onSilent: (isOutdone) => this.#giveUp(isOutdone),
+      onSilent: (isSuperseded) => this.#giveUp(isSuperseded),
     });
   }
 
@@ -223,7 +223,7 @@ export class NodeStream {
     if (this.#down) return;
     this.#flush();
     const acknowledged = this.#events.acknowledged();
-    this.#vigil.expect();
+    this.#watchdog.expect();
     this.#call?.send({ hello: undefined, requests: [], acknowledged, goodbye: true });
   }
 
@@ -277,7 +277,7 @@ export class NodeStream {
     const sentAtMs = this.#runtime.nowMs();
     this.#frames.push({ lastId, sentAtMs, endBytes });
     if (this.#askedAtMs < this.heardAtMs) this.#askedAtMs = sentAtMs;
-    if (this.#vigil.expect()) this.#quietMs = sentAtMs - this.heardAtMs;
+    if (this.#watchdog.expect()) this.#quietMs = sentAtMs - this.heardAtMs;
     if (!this.#isSending && endBytes - this.#arrivedBytes >= transferBytesMin) {
       this.#isSending = true;
       this.pooled.transfers.begin(this);
@@ -307,7 +307,7 @@ export class NodeStream {
     if (this.#down) return;
     this.heardAtMs = this.#runtime.nowMs();
     this.#quietMs = 0;
-    this.#vigil.heard();
+    this.#watchdog.heard();
     this.pooled.transfers.moved(this.heardAtMs);
   }
 
@@ -322,9 +322,9 @@ export class NodeStream {
     if (frame.renewal !== undefined) this.#onRenewal(frame.renewal);
     if (frame.leader) this.#onLeader(frame.leader);
     this.#onContent(frame);
-    this.#vigil.heard(this.#frames.length > 1 || this.confirmedAtMs < this.sentAtMs);
+    this.#watchdog.heard(this.#frames.length > 1 || this.confirmedAtMs < this.sentAtMs);
     if (this.confirmedAtMs > confirmedAtMs)
-      this.#vigil.contact.suspicion.measured(this.heardAtMs - this.confirmedAtMs);
+      this.#watchdog.contact.suspicion.measured(this.heardAtMs - this.confirmedAtMs);
     if (frame.moveTo && !this.#down) this.#events.onMoveAsked(this, frame.moveTo);
     if (frame.farewell === undefined || this.#down) return;
     this.wasDismissed = true;
@@ -355,7 +355,7 @@ export class NodeStream {
 
   #onLeader(leader: string): void {
     this.leader = leader;
-    this.#vigil.contact.named(leader);
+    this.#watchdog.contact.named(leader);
     if (!this.#down) this.#events.onLeader(this);
   }
 
@@ -367,7 +367,7 @@ export class NodeStream {
   #onWelcome(welcome: IWelcome): void {
     this.welcome = welcome;
     this.leader = welcome.leader;
-    this.#vigil.contact.named(welcome.leader);
+    this.#watchdog.contact.named(welcome.leader);
     this.servedBy = servedByOf(welcome);
     this.#confirm(0);
     if (welcome.zonesVersion > 0) this.#onZones(welcome.zonesVersion);
@@ -420,7 +420,7 @@ export class NodeStream {
   #end(): void {
     this.#down = true;
     this.#heartbeats.stop();
-    this.#vigil.stop();
+    this.#watchdog.stop();
     this.pooled.transfers.end(this, this.heardAtMs);
   }
 
@@ -443,10 +443,10 @@ export class NodeStream {
     return 2.25 * pingIntervalMs - Math.min(pingIntervalMs, this.#quietMs);
   }
 
-  #giveUp(isOutdone: boolean): void {
+  #giveUp(isSuperseded: boolean): void {
     const why = this.welcome === undefined ? "is not responding" : "stopped responding";
     this.hasStalled = true;
-    this.isOutdone = isOutdone;
+    this.isSuperseded = isSuperseded;
     this.fail(new MeridianError("REGION_UNAVAILABLE", `${describe(this.place)} ${why}`));
   }
 }

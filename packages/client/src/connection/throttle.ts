@@ -9,7 +9,7 @@ import { SendWindow } from "./send-window.ts";
 /** Shortest pause after a refusal. */
 export const holdMinMs: number = 20;
 /** The pauses after refusals in a row. They double, so that an overloaded cluster recovers soon. */
-const holds = { minMs: 2 * holdMinMs, maxMs: 500, growth: 2, spreadsWish: true };
+const holds = { minMs: 2 * holdMinMs, maxMs: 500, growth: 2, spreadsAsked: true };
 /** A request that would wait longer than this for an overloaded cluster is refused. */
 export const heldMaxMs: number = 500;
 

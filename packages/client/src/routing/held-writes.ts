@@ -22,7 +22,7 @@ export type Attempted =
   | { readonly kind: "held"; readonly cause: MeridianError };
 
 /** The callbacks that a write queue needs to send its writes. */
-export interface LineOptions<Write extends HeldWrite> {
+export interface QueueOptions<Write extends HeldWrite> {
   readonly runtime: Runtime;
   /** The owner that a server last reported, or undefined if there is none yet. */
   readonly owner: string | undefined;
@@ -63,8 +63,8 @@ const namedPauseMaxMs = 200;
  * owner is unexpected or in dispute. Only the first write is retried, so that hundreds of waiting
  * writes cost no more than one. Once it completes, the others follow.
  */
-export class WriteLine<Write extends HeldWrite> {
-  readonly #options: LineOptions<Write>;
+export class HeldQueue<Write extends HeldWrite> {
+  readonly #options: QueueOptions<Write>;
   /** Each waiting write, with the function that ends its wait. */
   #waiting: { readonly write: Write; readonly leave: () => void }[] = [];
   #cause: MeridianError;
@@ -78,7 +78,7 @@ export class WriteLine<Write extends HeldWrite> {
   #hasNews = false;
   #endPause: () => void = () => undefined;
 
-  constructor(options: LineOptions<Write>, cause: MeridianError) {
+  constructor(options: QueueOptions<Write>, cause: MeridianError) {
     this.#options = options;
     this.#cause = cause;
     void this.#run();

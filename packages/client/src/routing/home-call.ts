@@ -11,7 +11,7 @@ export interface AskedAtHome extends CallBounds {
   readonly refusal: () => MeridianError;
 }
 
-/** A call that waits in a `ProvisionalLine`, so that it overtakes no provisional write. */
+/** A call that waits in a `ProvisionalQueue`, so that it overtakes no provisional write. */
 export class HomeCall {
   /** When the call began to wait. */
   readonly sinceMs: number;

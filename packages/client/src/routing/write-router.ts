@@ -8,13 +8,13 @@ import type { EventualWrite, Failover } from "./failover.ts";
 import type { Attempted } from "./held-writes.ts";
 import type { AskedAtHome } from "./home-call.ts";
 import { allowanceOf, stepAfterMove } from "./moves.ts";
-import { ProvisionalLine } from "./provisional-line.ts";
+import { ProvisionalQueue } from "./provisional-queue.ts";
 import type { EitherWrite } from "./provisional-write.ts";
 import { isUnavailable, reasonOf, unanswered, unowned } from "./route-errors.ts";
 import type { RouterContext } from "./router-context.ts";
 import { submitUntil } from "./submission.ts";
 import type { UnsettledWrites } from "./unsettled-writes.ts";
-import { type ZonedWrite, ZoneLines } from "./zone-lines.ts";
+import { type ZonedWrite, ZoneQueues } from "./zone-queues.ts";
 
 /** A write as its caller has asked for it. */
 interface AskedWrite extends Pick<EventualWrite, "path" | "options" | "deadlineAtMs"> {
@@ -45,9 +45,9 @@ export class WriteRouter {
   readonly #router: Owners;
   readonly #unsettled: UnsettledWrites;
   readonly #failover: Failover;
-  readonly #lines: ZoneLines<Write>;
+  readonly #queues: ZoneQueues<Write>;
   /** By home. */
-  readonly #provisional = new Map<string, ProvisionalLine>();
+  readonly #provisional = new Map<string, ProvisionalQueue>();
   /** Number of writes so far. */
   #writes = 0;
 
@@ -62,7 +62,7 @@ export class WriteRouter {
     this.#router = router;
     this.#failover = failover;
     const { runtime, limits } = context;
-    this.#lines = new ZoneLines<Write>({
+    this.#queues = new ZoneQueues<Write>({
       runtime,
       limits,
       prefixOf: (path) => this.#zoneOf(path).prefix,
@@ -81,7 +81,7 @@ export class WriteRouter {
     this.follow(owner, { deadlineAtMs, signal: options.signal, send, reject });
   }
 
-  /** See `ProvisionalLine.isBusy`. */
+  /** See `ProvisionalQueue.isBusy`. */
   isBusy(owner: string): boolean {
     return this.#provisional.get(owner)?.isBusy === true;
   }
@@ -102,26 +102,26 @@ export class WriteRouter {
     const isEventual = policy.consistency === "eventual";
     const cluster = isEventual ? this.#failover.clusterOf(policy, asked.request) : owner;
     const write = this.#newWrite(policy, asked);
-    if (this.#lines.take(write, policy.prefix, cluster)) return;
+    if (this.#queues.take(write, policy.prefix, cluster)) return;
     if (!isEventual || this.#failover.isReady(policy, write, cluster)) {
       this.#writeAt(cluster, policy, write, true);
-    } else this.#lines.hold(write, notReady(cluster), cluster);
+    } else this.#queues.hold(write, notReady(cluster), cluster);
   }
 
-  /** See `ProvisionalLine.isStandingIn`. */
+  /** See `ProvisionalQueue.isStandingIn`. */
   isStandingIn(owner: string): boolean {
     return this.#provisional.get(owner)?.isStandingIn === true;
   }
 
   /** Stops the timers. The pipelines must be closed, so that held calls fail. */
   close(): void {
-    for (const line of this.#provisional.values()) line.close();
+    for (const queue of this.#provisional.values()) queue.close();
     this.retry();
   }
 
   /** Retries the writes that are waiting for an owner. */
   retry(): void {
-    this.#lines.retry();
+    this.#queues.retry();
   }
 
   /** Unlike `Router.policyOf`, does not throw if the zone was closed after the write began. */
@@ -147,9 +147,9 @@ export class WriteRouter {
       if (receiptId !== "") this.#noteProvisional(asked, receiptId);
       asked.resolve(answer);
     };
-    const line = this.#provisional.get(owner) ?? new ProvisionalLine(this.#context);
-    this.#provisional.set(owner, line);
-    line.add({ ...asked, origins: asked.options.origins ?? [owner], resolve, sendHome });
+    const queue = this.#provisional.get(owner) ?? new ProvisionalQueue(this.#context);
+    this.#provisional.set(owner, queue);
+    queue.add({ ...asked, origins: asked.options.origins ?? [owner], resolve, sendHome });
   }
 
   #noteProvisional({ request }: AskedWrite, id: string): void {
@@ -179,7 +179,7 @@ export class WriteRouter {
     if (either?.isOnOffer === true) return this.#holdBack(write);
     if (either !== undefined) request.identity = either.leavesFor(owner);
     const settle: Settle = (error, response, stream) => {
-      this.#lines.answered(write);
+      this.#queues.answered(write);
       if (error === undefined && response !== undefined && stream !== undefined) {
         write.resolve({ response, stream, owner });
       } else if (error?.code === "MOVED") this.#redirect(owner, write, error, isAlone, trail);
@@ -187,7 +187,7 @@ export class WriteRouter {
     };
     const isEventual = policy.consistency === "eventual";
     if (isEventual) this.#failover.watch(policy, owner);
-    this.#lines.sent(write);
+    this.#queues.sent(write);
     const isExact = options.deadlineMs !== undefined || this.#context.isDeadlineChosen;
     submitUntil(options.signal, this.#context.pipelines.session(owner), {
       request,
@@ -204,7 +204,7 @@ export class WriteRouter {
   /** Holds a write that is on offer. Its region would not know to ask a further cluster. */
   #holdBack(write: Write): void {
     const cause = new MeridianError("MOVED", `${write.path} has moved`);
-    if (write.onUnowned === undefined) this.#lines.hold(write, cause, undefined);
+    if (write.onUnowned === undefined) this.#queues.hold(write, cause, undefined);
     else write.onUnowned(cause);
   }
 
@@ -218,7 +218,7 @@ export class WriteRouter {
   ): void {
     const step = stepAfterMove(error, { cluster, trail }, write, this.#context);
     if (write.onUnowned === undefined) {
-      this.#lines.hold(write, error, step.kind === "go" ? step.cluster : undefined);
+      this.#queues.hold(write, error, step.kind === "go" ? step.cluster : undefined);
     } else if (step.kind === "go" && isAlone) {
       // Copy the request, because the original is owned by the stream that it was sent on.
       const again = { ...write, request: { ...write.request } };
@@ -236,10 +236,10 @@ export class WriteRouter {
     const isOpen = mayResend(allowanceOf(write, this.#context.runtime));
     const canWait =
       error.code === "OVERLOADED"
-        ? this.#lines.canWait(write)
+        ? this.#queues.canWait(write)
         : hasSpare && isOpen && isUnavailable(error);
     if (canWait && write.onUnowned !== undefined) write.onUnowned(error);
-    else if (canWait) this.#lines.hold(write, error, undefined);
+    else if (canWait) this.#queues.hold(write, error, undefined);
     else if (isEventual && this.#context.health.hasLost) {
       void this.#failover
         .explain(policy, write, owner, error)

@@ -2,7 +2,7 @@ import { MeridianError } from "@meridian/wire";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { PositionMap } from "../../src/causality/position.ts";
 import type { Settle } from "../../src/connection/pending-request.ts";
-import { ProvisionalLine } from "../../src/routing/provisional-line.ts";
+import { ProvisionalQueue } from "../../src/routing/provisional-queue.ts";
 import type { RouterContext } from "../../src/routing/router-context.ts";
 
 test("a write pauses between attempts when owner and region both fail at once", async () => {
@@ -29,7 +29,7 @@ test("a write pauses between attempts when owner and region both fail at once", 
   const ends: unknown[] = [];
   const end = (outcome: unknown) => ends.push([outcome, Date.now()]);
   const write = { request: {} as never, origins: [], options: {}, deadlineAtMs: 5_000, sendHome };
-  new ProvisionalLine(context).add({ ...write, resolve: end, reject: end });
+  new ProvisionalQueue(context).add({ ...write, resolve: end, reject: end });
   await vi.runAllTimersAsync();
   expect(ends).toMatchObject([[{ code: "GLOBAL_UNAVAILABLE" }, 5_000]]);
 });
@@ -46,7 +46,7 @@ test("writes beyond the client's limit are refused while the region has not answ
   const end = (outcome: unknown) => ends.push(outcome);
   const sendHome = () => expect.unreachable();
   const write = { request: {} as never, origins: [], options: {}, deadlineAtMs: 5_000, sendHome };
-  const line = new ProvisionalLine(context);
-  for (const _ of [1, 2, 3]) line.add({ ...write, resolve: end, reject: end });
+  const queue = new ProvisionalQueue(context);
+  for (const _ of [1, 2, 3]) queue.add({ ...write, resolve: end, reject: end });
   expect(ends).toMatchObject([{ code: "OVERLOADED" }]);
 });

@@ -30,7 +30,7 @@ const reportMs = 1_000;
 /** Fraction of a caller's deadline that a wait may use. The rest is for the response. */
 const waitShare = 0.8;
 
-/** An operator's call about stores, at any member. It states a wish, and follows the record. */
+/** An operator's call about stores, at any member. It requests a state, and follows the record. */
 export class StoreCall {
   readonly #context: PlatformContext;
   readonly #signal: AbortSignal;
@@ -68,7 +68,7 @@ export class StoreCall {
     const hasDoorField = doorFields.some((field) => fields.includes(field));
     const before = hasDoorField ? await this.#view(old) : undefined;
     const apply = async (values: View) => {
-      await this.#wish({ id: old.id, set: { store: values, fields } });
+      await this.#request({ id: old.id, set: { store: values, fields } });
       const record = named(await this.#again(() => this.#table()), store.name);
       return { record, refusals: await this.#doors.refusalsOf(record) };
     };
@@ -113,7 +113,7 @@ export class StoreCall {
     if (part !== undefined) {
       if (record.restore?.id !== id) throw cancelled(record);
       await this.#askHome(record, { action: "fill", id, part });
-    } else if (record.state !== "deleted") await this.#wish({ id: record.id, restore });
+    } else if (record.state !== "deleted") await this.#request({ id: record.id, restore });
     if (cancel !== undefined) await this.#follow(record.id, ({ state }) => state !== "deleting");
     return {};
   }
@@ -128,7 +128,7 @@ export class StoreCall {
 
   async #beginNew(restore: IRestoreStoreRequest): Promise<object> {
     const id = storeIdOf(restore.id);
-    await this.#wish({ id, restore });
+    await this.#request({ id, restore });
     const isDecided = ({ state, creation }: StoreRecord): boolean =>
       creation === undefined || (state === "creating" && creation.found !== undefined);
     created(restore.name, await this.#follow(id, isDecided));
@@ -142,7 +142,7 @@ export class StoreCall {
     const { clock, member } = this.#context;
     const { id, name } = restore;
     if (old.restore?.id === id && old.restore.isCommitted !== true)
-      await this.#wish({ id: old.id, restore });
+      await this.#request({ id: old.id, restore });
     const isOver = (it: StoreRecord): boolean => it.restore?.id !== id && !it.creation;
     const reportAtMs = Math.min(clock.nowMs() + reportMs, this.#untilMs);
     const record = await this.#follow(old.id, (it) => isOver(it) || clock.nowMs() >= reportAtMs);
@@ -187,13 +187,13 @@ export class StoreCall {
     return askHome(this.#context, record, { ...step, tableVersion: this.#tableVersion });
   }
 
-  #wish(wish: Encodable<IStoreWish>): Promise<unknown> {
-    return this.#again(() => sendWork(this.#context, storesPath, { wish }));
+  #request(desired: Encodable<IStoreWish>): Promise<unknown> {
+    return this.#again(() => sendWork(this.#context, storesPath, { wish: desired }));
   }
 
-  /** Like `#wish`, but with `hasFallback`, returns false until an upgrade is finalized. */
-  #isRecorded(wish: Encodable<IStoreWish>, hasFallback: boolean): Promise<boolean> {
-    return this.#wish(wish).then(Boolean, (error: unknown) => {
+  /** Like `#request`, but with `hasFallback`, returns false until an upgrade is finalized. */
+  #isRecorded(desired: Encodable<IStoreWish>, hasFallback: boolean): Promise<boolean> {
+    return this.#request(desired).then(Boolean, (error: unknown) => {
       if (hasFallback && error instanceof MeridianError && error.code === "UNSUPPORTED")
         return false;
       throw error;
@@ -216,7 +216,7 @@ export class StoreCall {
     }
   }
 
-  /** Repeats work that follows a wish. Its failure must not pass for a refusal of the wish. */
+  /** Repeats work that follows a request. Its failure must not pass for a refusal of the request. */
   async #again<T>(work: () => Promise<T>): Promise<T> {
     for (; ; await sleep(this.#context.clock, retryMs)) {
       try {

@@ -8,7 +8,7 @@ import { StoreCall } from "./store-call.ts";
 import { storeFacts } from "./store-facts.ts";
 import { StoreHome } from "./store-home.ts";
 import type { StoreReconciler } from "./store-reconciler.ts";
-import { StoreWishes } from "./store-wishes.ts";
+import { DesiredStates } from "./desired-states.ts";
 
 /** The Admin service's methods for stores. */
 export function storeHandlers(
@@ -16,7 +16,7 @@ export function storeHandlers(
   writes: Writes,
   reconciler: StoreReconciler,
 ): StoreHandlers {
-  const wishes = new StoreWishes(context);
+  const states = new DesiredStates(context);
   const home = new StoreHome(context, writes);
   const call = (caller: Caller): StoreCall => new StoreCall(context, caller);
   return {
@@ -34,10 +34,10 @@ export function storeHandlers(
         return storeFacts(tree, request);
       throw new MeridianError("NOT_LEADER", `${place.node} does not serve ${request.root} now`);
     },
-    async work({ wish, step }) {
+    async work({ wish: desired, step }) {
       if (step !== undefined) return await home.take(step);
-      if (wish === undefined) throw refused("a wish or a step is required");
-      await wishes.record(wish);
+      if (desired === undefined) throw refused("`wish` or `step` is required");
+      await states.record(desired);
       reconciler.look();
       return {};
     },

@@ -132,8 +132,8 @@ function faultOfSize(tree: Tree, record: StoreRecord, part: ContentPart): string
   const { name, root, creation } = record;
   const { bytes: earlier = 0, nodeCount = 0 } = tree.stores.incoming.get(root) ?? {};
   const bytes = part.nodes.reduce((sum, it) => sum + it.path.length + it.data.byteLength, earlier);
-  const wished = { path: root, bytesMax: creation?.quotaBytes || undefined, nodesMax: undefined };
-  for (const { path, bytesMax = Infinity, nodesMax = Infinity } of [wished, ...tree.quotas()]) {
+  const desired = { path: root, bytesMax: creation?.quotaBytes || undefined, nodesMax: undefined };
+  for (const { path, bytesMax = Infinity, nodesMax = Infinity } of [desired, ...tree.quotas()]) {
     const isOver = bytes > bytesMax || nodeCount + part.nodes.length > nodesMax;
     if (!isOver || !isWithin(root, path)) continue;
     const limit = bytes > bytesMax ? `${bytesMax} bytes` : `${nodesMax} znodes`;

@@ -45,7 +45,7 @@ export class StoreReconciler {
     this.#context = context;
   }
 
-  /** Runs periodically on the leader, and on the member that has recorded a wish. */
+  /** Runs periodically on the leader, and on the member that has recorded a desired state. */
   look(): void {
     const due = this.#context.member.tree.stores.records.filter(isInTransition).map(({ id }) => id);
     for (const id of this.#attempts.keys()) if (!due.includes(id)) this.#attempts.delete(id);

@@ -77,7 +77,7 @@ export async function serveDashboard(options: DashboardOptions): Promise<Dashboa
   const page = addressOf(options, (server.address() as AddressInfo).port);
   return {
     url: login === undefined ? page : `${page}?secret=${login.secret}`,
-    newSingleUseUrl: () => (login === undefined ? page : `${page}?secret=${login.newTicket()}`),
+    newSingleUseUrl: () => (login === undefined ? page : `${page}?secret=${login.newPasscode()}`),
     close,
   };
 }

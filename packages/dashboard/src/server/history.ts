@@ -28,7 +28,7 @@ export type Figure =
   | "globalAgeMs";
 
 /** The metrics of one region or node, with one value per timestamp. Null marks a gap. */
-interface Line extends Readonly<Record<Figure, readonly (number | null)[]>> {
+interface Series extends Readonly<Record<Figure, readonly (number | null)[]>> {
   readonly name: string;
   /** For each timestamp, whether some nodes did not respond, so that the values leave them out. */
   readonly isPartial: readonly boolean[];
@@ -39,7 +39,7 @@ export interface Charted {
   readonly fromMs: number;
   readonly toMs: number;
   readonly atMs: readonly number[];
-  readonly lines: readonly Line[];
+  readonly lines: readonly Series[];
 }
 
 /** Selects one node or the nodes of one region. With neither, there is one line per region. */
@@ -181,7 +181,7 @@ function total(counted: readonly { readonly count: number }[]): number {
 }
 
 /** Combines the samples at each timestamp: rates are summed, and gauges use the worst node. */
-function lineOf(name: string, atMs: readonly number[], group: readonly Sample[][]): Line {
+function lineOf(name: string, atMs: readonly number[], group: readonly Sample[][]): Series {
   const combined = (figure: keyof Sample & Figure, combine: (...values: number[]) => number) =>
     group.map((samples) => {
       const values = samples.flatMap((sample) => sample[figure] ?? []);

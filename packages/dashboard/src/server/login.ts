@@ -16,7 +16,7 @@ export class Login {
   readonly #own: TokenVisit;
   readonly #tokens: TokenVisits | undefined;
   /** Digests of the single-use secrets. */
-  readonly #tickets = new Set<string>();
+  readonly #passcodes = new Set<string>();
 
   /** Without `tokens`, only the secret is accepted for login. */
   constructor(own: Visit, tokens: TokenVisits | undefined) {
@@ -30,10 +30,10 @@ export class Login {
   }
 
   /** Returns a single-use secret that logs in one browser. */
-  newTicket(): string {
-    const ticket = newSecret();
-    this.#tickets.add(digestOf(ticket));
-    return ticket;
+  newPasscode(): string {
+    const passcode = newSecret();
+    this.#passcodes.add(digestOf(passcode));
+    return passcode;
   }
 
   /**
@@ -55,7 +55,7 @@ export class Login {
    * @throws {HttpRefusal} 401 for a wrong secret.
    */
   enterByAddress(exchange: Exchange, secret: string): void {
-    if (!this.#isSecret(secret) && !this.#tickets.delete(digestOf(secret))) {
+    if (!this.#isSecret(secret) && !this.#passcodes.delete(digestOf(secret))) {
       throw new HttpRefusal(
         401,
         "this login address is no longer valid; " +

@@ -1,7 +1,7 @@
 import type { PortSecurity } from "@meridian/transport";
 import { formatAddress } from "@meridian/transport/address";
 import { admissionOf } from "../store-admission.ts";
-import type { LineShare } from "./forwarding/call-line.ts";
+import type { TunnelShare } from "./forwarding/call-tunnel.ts";
 import { type ForwardingOptions, ForwardingService } from "./forwarding/forwarding-service.ts";
 import { MirrorMember } from "./mirror/mirror-member.ts";
 import { RegionalRevisions } from "./relay/regional-revisions.ts";
@@ -37,7 +37,7 @@ export interface EtcdDoorOptions extends Pick<EtcdNode, "node" | "pipeline" | "r
   /** The door's TLS certificates. If omitted, the door serves plaintext. */
   readonly security?: PortSecurity | undefined;
   /** Opens the connections to the group that owns a strict root. */
-  readonly lineTo: ForwardingOptions["lineTo"];
+  readonly connectionTo: ForwardingOptions["connectionTo"];
   /** Called with the reason when no member of that group takes the door's calls. */
   readonly onRelayFailure?: ForwardingOptions["onFailure"];
 }
@@ -57,15 +57,15 @@ export class EtcdDoor {
   readonly #port: Port;
   readonly #regional: RegionalRevisions;
   /** The service or relay that handles connections. Set once the door is listening. */
-  #way: EtcdService | ForwardingService | Relay | undefined;
-  /** Holds the connections of a recorded store, which outlast `#way`. */
+  #service: EtcdService | ForwardingService | Relay | undefined;
+  /** Holds the connections of a recorded store, which outlast `#service`. */
   #switching: SwitchingService | undefined;
-  /** What `#way` was chosen by. */
+  /** The inputs of the last routing decision; it is made again when one changes. */
   #basis: readonly unknown[] = [];
   /** Whether the door serves a far root itself, until its `RegionalRevisions` are handed over. */
   #isHandingOver = false;
   readonly #isOpen = new AbortController();
-  /** The removed members that have already been reported to `#way`. */
+  /** The removed members that have already been reported to `#service`. */
   #departed: readonly string[] | undefined;
   readonly #lingering = new Set<() => void>();
   #address = "";
@@ -118,11 +118,11 @@ export class EtcdDoor {
     this.#port.secure(security);
     this.#address = advertise ?? formatAddress(host, listened);
     const before = this.#url;
-    const way = this.#way;
+    const service = this.#service;
     this.#url = `${security?.tls === undefined ? "http" : "https"}://${this.#address}`;
     if (this.#url === before) return;
-    if (way instanceof EtcdService) way.register(this.#options.node.place.node, this.#url);
-    else way?.advertise(this.#url);
+    if (service instanceof EtcdService) service.register(this.#options.node.place.node, this.#url);
+    else service?.advertise(this.#url);
   }
 
   /** The host:port that clients connect to. */
@@ -132,7 +132,7 @@ export class EtcdDoor {
 
   /** The connected clients. Requests and watches of relayed clients are not visible to the door. */
   clients(): readonly (ClientUse & { readonly address: string; readonly connectedMs: number })[] {
-    const uses = this.#way instanceof Relay ? undefined : this.#way?.uses();
+    const uses = this.#service instanceof Relay ? undefined : this.#service?.uses();
     return this.#port.clients().map((client) => {
       return { ...client, requests: 0, watches: 0, ...uses?.get(client.address) };
     });
@@ -141,51 +141,51 @@ export class EtcdDoor {
   /** Closes all client connections. */
   close(): Promise<void> {
     this.#isOpen.abort();
-    this.#endWays();
+    this.#endServices();
     this.#closed ??= this.#port.close();
     return this.#closed;
   }
 
-  #endWays(): void {
-    this.#way?.close();
+  #endServices(): void {
+    this.#service?.close();
     this.#switching?.close();
     for (const finish of this.#lingering) finish();
     this.#port.disconnect();
-    this.#way = undefined;
+    this.#service = undefined;
     this.#switching = undefined;
     this.#basis = [];
   }
 
   #adopt(connection: Connection): void {
-    if (this.#way === undefined) connection.stream.destroy();
-    else (this.#switching ?? this.#way).adopt(connection);
+    if (this.#service === undefined) connection.stream.destroy();
+    else (this.#switching ?? this.#service).adopt(connection);
   }
 
   /** Reacts to zone and membership changes. */
   #follow(): void {
     const { node, storeId } = this.#options;
-    if (node.tree.stores.refuseDoor(storeId) !== undefined) return this.#endWays();
-    this.#chooseWay();
+    if (node.tree.stores.refuseDoor(storeId) !== undefined) return this.#endServices();
+    this.#chooseService();
     const { departed } = node;
     if (departed === this.#departed) return;
     this.#departed = departed;
-    this.#way?.unregister(departed);
+    this.#service?.unregister(departed);
   }
 
   /** Serves locally or at another cluster, depending on the root's zone. */
-  #chooseWay(): void {
+  #chooseService(): void {
     const { node, root, storeId } = this.#options;
     const { tree, lacking } = node;
-    const way = this.#way;
-    const isSpent = way instanceof EtcdService && way.hasLeft && !tree.stores.hasLeft(root);
+    const service = this.#service;
+    const isSpent = service instanceof EtcdService && service.hasLeft && !tree.stores.hasLeft(root);
     if (!isSpent && this.#basis[0] === tree.zonesInForce && this.#basis[1] === lacking) return;
     const home = this.#relayedTo();
     const isFinal = storeId !== undefined && !this.#isHandingOver;
     this.#basis = isFinal ? [tree.zonesInForce, lacking] : [];
     const Far = lacking.has("handovers") ? Relay : ForwardingService;
-    const isRight = way instanceof (home === undefined ? EtcdService : Far) && !isSpent;
+    const isRight = service instanceof (home === undefined ? EtcdService : Far) && !isSpent;
     if (this.#closed !== undefined) return;
-    if (isRight) return way instanceof ForwardingService ? way.followHome() : undefined;
+    if (isRight) return service instanceof ForwardingService ? service.followHome() : undefined;
     this.#switchTo(home === undefined ? this.#own() : this.#far(Far, home));
   }
 
@@ -202,14 +202,14 @@ export class EtcdDoor {
   }
 
   /** Only the clients of a recorded store keep their connections. */
-  #switchTo(way: EtcdService | ForwardingService | Relay): void {
+  #switchTo(service: EtcdService | ForwardingService | Relay): void {
     const { root, pipeline, storeId, clock } = this.#options;
-    const old = this.#way;
+    const old = this.#service;
     const switching = this.#switching;
-    this.#way = way;
+    this.#service = service;
     this.#departed = undefined;
-    const isKept = storeId !== undefined && !(way instanceof Relay);
-    // The old way ends after this turn, in which it hands its watches over.
+    const isKept = storeId !== undefined && !(service instanceof Relay);
+    // The old service ends after this turn, in which it hands its watches over.
     const end = (): void => {
       old?.close();
       if (!isKept || switching === undefined) this.#port.disconnect();
@@ -222,8 +222,8 @@ export class EtcdDoor {
     if (!isKept) return void (this.#switching = undefined);
     const admission = admissionOf(pipeline.admission, root);
     const bounds = { clock, admission, isFar: true };
-    if (switching === undefined) this.#switching = new SwitchingService(way, bounds);
-    else switching.switchTo(way);
+    if (switching === undefined) this.#switching = new SwitchingService(service, bounds);
+    else switching.switchTo(service);
   }
 
   /** Calls `end` after a delay, or when the door closes. */
@@ -244,12 +244,12 @@ export class EtcdDoor {
   }
 
   #far(Far: typeof Relay | typeof ForwardingService, store: string): Relay | ForwardingService {
-    const { node, root, lineTo, onRelayFailure: onFailure } = this.#options;
+    const { node, root, connectionTo, onRelayFailure: onFailure } = this.#options;
     const events = { onFailure, onUnsupported: () => this.#regional.keep() };
     const group = (): string => node.tree.holding.storeOf(root) ?? store;
     const parts = { ...this.#node, ...this.#settings };
-    const mirror = (share: LineShare) =>
+    const mirror = (share: TunnelShare) =>
       new MirrorMember({ ...parts, url: () => this.#url }, group(), share);
-    return new Far({ ...parts, url: this.#url, group, lineTo, mirror, ...events });
+    return new Far({ ...parts, url: this.#url, group, connectionTo, mirror, ...events });
   }
 }

@@ -5,8 +5,8 @@ import type { PortBounds } from "./server/client-connection.ts";
 import type { Pages } from "./server/gateway.ts";
 import { type Connection, Protocols } from "./server/protocols.ts";
 
-/** What serves a store's calls: the door's own node, or its lines to another cluster. */
-export interface Way {
+/** What serves a store's calls: the door's own node, or its tunnels to another cluster. */
+export interface StoreService {
   readonly handlers: Handlers;
   readonly pages: Pages;
   /** Begins to count the use of a connection. */
@@ -22,33 +22,36 @@ export class SwitchingService {
   readonly #protocols: Protocols;
   readonly #connections = new Set<Connection>();
   readonly #closed = new AbortController();
-  #way: Way;
+  #service: StoreService;
 
-  constructor(way: Way, bounds: PortBounds) {
-    this.#way = way;
+  constructor(service: StoreService, bounds: PortBounds) {
+    this.#service = service;
     const unary = new Map<string, UnaryHandler>();
     const streams = new Map<string, StreamHandler>();
-    for (const path of way.handlers.unary.keys())
+    for (const path of service.handlers.unary.keys())
       unary.set(path, (request, caller) => this.#call(path, request, caller));
-    for (const path of way.handlers.streams.keys())
-      streams.set(path, (call) => this.#way.handlers.streams.get(path)?.(call));
-    const pages = Object.entries(way.pages).map(([path, first]) => {
-      return [path, (query: URLSearchParams) => (this.#way.pages[path] ?? first)(query)] as const;
+    for (const path of service.handlers.streams.keys())
+      streams.set(path, (call) => this.#service.handlers.streams.get(path)?.(call));
+    const pages = Object.entries(service.pages).map(([path, first]) => {
+      return [
+        path,
+        (query: URLSearchParams) => (this.#service.pages[path] ?? first)(query),
+      ] as const;
     });
     this.handlers = withTurns({ unary, streams }, bounds.clock, this.#closed.signal);
     this.#protocols = new Protocols(this.handlers, Object.fromEntries(pages), bounds);
   }
 
-  switchTo(way: Way): void {
-    this.#way = way;
-    for (const connection of this.#connections) way.track(connection);
+  switchTo(service: StoreService): void {
+    this.#service = service;
+    for (const connection of this.#connections) service.track(connection);
   }
 
   adopt(connection: Connection): void {
     if (connection.stream.destroyed) return;
     this.#connections.add(connection);
     connection.stream.once("close", () => this.#connections.delete(connection));
-    this.#way.track(connection);
+    this.#service.track(connection);
     this.#protocols.adopt(connection);
   }
 
@@ -58,11 +61,11 @@ export class SwitchingService {
   }
 
   #call(path: string, request: never, caller: Caller): unknown {
-    const way = this.#way;
-    const answer = way.handlers.unary.get(path)?.(request, caller);
+    const service = this.#service;
+    const answer = service.handlers.unary.get(path)?.(request, caller);
     if (!(answer instanceof Promise)) return answer;
     return answer.catch((error: unknown) => {
-      if (!isMoved(error) || this.#way === way || caller.isGone()) throw error;
+      if (!isMoved(error) || this.#service === service || caller.isGone()) throw error;
       return this.#call(path, request, caller);
     });
   }

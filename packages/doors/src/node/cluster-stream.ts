@@ -1,4 +1,10 @@
-import { invariant, isWrite, largeMessageBytes, type Retry, type Vigil } from "@meridian/transport";
+import {
+  invariant,
+  isWrite,
+  largeMessageBytes,
+  type Retry,
+  type Watchdog,
+} from "@meridian/transport";
 import type { Jumps } from "@meridian/tree";
 import {
   type Encodable,
@@ -14,7 +20,7 @@ import {
 } from "@meridian/wire";
 import { retryOf, type Runtime } from "../runtime.ts";
 import { nameOf, type NodeStream, type Settle, type Visitor } from "./access.ts";
-import type { SessionNode, Way } from "./clusters.ts";
+import type { SessionNode, Dialer } from "./clusters.ts";
 import { OlderNode } from "./older-node.ts";
 
 /** Callbacks for a session's events in one cluster. */
@@ -37,7 +43,7 @@ export interface StreamEvents {
 
 /** Options for opening a stream. */
 export interface StreamOptions extends Runtime {
-  readonly way: Way;
+  readonly dial: Dialer;
   /** Timeout for a welcome or the end of the session, or undefined for no timeout. */
   readonly responseTimeoutMs: number | undefined;
   readonly visitor: Visitor;
@@ -46,7 +52,7 @@ export interface StreamOptions extends Runtime {
   readonly nextId: () => number;
   /** Whether another member may take the stream over. Its watches would be lost. */
   readonly mayResume?: (() => boolean) | undefined;
-  /** Whether the stream begins on a connection of its own. See `Way`. */
+  /** Whether the stream begins on a connection of its own. See `Dialer`. */
   readonly isAlone?: boolean;
 }
 
@@ -58,7 +64,7 @@ interface Member {
   /** Lets the round go on with the next member. Has no effect after `stay`. */
   readonly pass: () => void;
   stream?: NodeStream;
-  vigil?: Vigil | undefined;
+  watchdog?: Watchdog | undefined;
 }
 
 /**
@@ -174,9 +180,9 @@ export class ClusterStream {
   }
 
   /** Schedules the checks of the way to a remote member. */
-  #checkWay({ node, vigil }: Member): void {
+  #checkWay({ node, watchdog }: Member): void {
     if (node.isRoundabout === undefined) return;
-    if (this.#open.size > 0) vigil?.expect();
+    if (this.#open.size > 0) watchdog?.expect();
     // The best member may have been unfit when the session chose, as it is during an election.
     if (this.#writes.length > 0 && !this.#next.follow.isPending) this.#followLater(false);
   }
@@ -192,7 +198,7 @@ export class ClusterStream {
     this.flush();
     const { kind, member } = this.#state;
     if (kind !== "attached") return;
-    if (member.node.isRoundabout !== undefined) member.vigil?.expect();
+    if (member.node.isRoundabout !== undefined) member.watchdog?.expect();
     member.stream?.send({ goodbye: true });
   }
 
@@ -206,7 +212,7 @@ export class ClusterStream {
     this.#open.clear();
     this.#events = { welcome: nothing, events: nothing, failed: done, ended: done };
     this.#ending = this.#endingOf(true);
-    this.#state.member?.vigil?.expect();
+    this.#state.member?.watchdog?.expect();
     this.goodbye();
   }
 
@@ -225,7 +231,7 @@ export class ClusterStream {
     invariant(next.kind !== "attached" || next.member === member, "only a greeted member attaches");
     this.#state = next;
     if (member === undefined || member === next.member) return;
-    member.vigil?.stop();
+    member.watchdog?.stop();
     member.stream?.close();
     member.pass();
   }
@@ -240,7 +246,7 @@ export class ClusterStream {
     if (this.#state.kind === "closed") return;
     this.#unawaited = undefined;
     this.#options
-      .way((node, signal) => this.#greet(node, hello, signal), this.#isAlone)
+      .dial((node, signal) => this.#greet(node, hello, signal), this.#isAlone)
       .catch((error: unknown) => {
         if (!(error instanceof MeridianError)) this.#fail(error);
         else if (this.#options.clock.nowMs() - sinceMs >= this.#patienceMs)
@@ -301,11 +307,11 @@ export class ClusterStream {
         onFrame: (frame: IServerFrame) => {
           if (this.#state.member === member) this.#take(member, frame);
         },
-        onPart: () => member.vigil?.heard(),
+        onPart: () => member.watchdog?.heard(),
         onClose: (error: Error | undefined) => this.#lose(member, reasonOf(error)),
       };
-      member.vigil = this.#attend(node, leave);
-      member.vigil?.expect();
+      member.watchdog = this.#attend(node, leave);
+      member.watchdog?.expect();
       member.stream = node.session(handler, visitor);
       this.#identities = visitor.identities?.length ?? 0;
       member.stream.send({ hello });
@@ -323,7 +329,7 @@ export class ClusterStream {
     else this.#end(reason);
   }
 
-  #attend(node: SessionNode, onSilent: () => void): Vigil | undefined {
+  #attend(node: SessionNode, onSilent: () => void): Watchdog | undefined {
     const { responseTimeoutMs = Infinity, hello } = this.#options;
     if (node.isRoundabout === undefined && responseTimeoutMs === Infinity) return undefined;
     const isAttached = (): boolean => this.#state.kind === "attached";
@@ -362,7 +368,7 @@ export class ClusterStream {
       const isFar = member.node.isRoundabout !== undefined;
       const owes = this.#open.size > 0 || this.#ending !== undefined;
       if (this.#state.kind === "attached" && !this.#ending?.isClientGone)
-        member.vigil?.heard(isFar && owes);
+        member.watchdog?.heard(isFar && owes);
       if (member.stream?.drained === undefined) this.#options.visitor.onForwarded?.();
     } catch (error) {
       this.#fail(error);

@@ -38,7 +38,7 @@ export interface PlatformView {
   /** Watches a stream to the door's own node. */
   readonly attend?: ClusterMember["attend"];
   /** Takes room for a stream on a connection. With `isAlone`, it shares that with no other. */
-  lineTo(
+  connectionTo(
     address: string,
     lane: string,
     isAlone?: boolean,
@@ -60,7 +60,7 @@ export interface SessionNode extends NodeAccess {
  * NOT_LEADER to get the next one; `signal` aborts if its member has turned silent. With `isAlone`,
  * the stream gets a connection of its own, so that no other session waits behind its values.
  */
-export type Way = (
+export type Dialer = (
   open: (node: SessionNode, signal?: AbortSignal) => Promise<void>,
   isAlone: boolean,
 ) => Promise<void>;
@@ -79,7 +79,7 @@ const alone: PlatformView = {
   arrivalOf: () => 0,
   isMirrored: () => false,
   numberingOf: () => undefined,
-  lineTo: () => crash("a lone node knows no address"),
+  connectionTo: () => crash("a lone node knows no address"),
   others: {
     call: () => Promise.reject(new MeridianError("NOT_LEADER", "no other cluster is known")),
     membersOf: () => [],
@@ -193,21 +193,21 @@ export class Clusters {
   }
 
   /** The way to a cluster. For the door's own cluster, it leads straight to the door's node. */
-  wayTo(cluster: string): Way {
+  dialerFor(cluster: string): Dialer {
     if (cluster === this.own) return (open) => open(this.#own);
-    return wayTo(this.#platform, cluster, `sessions ${this.root}`);
+    return dialerFor(this.#platform, cluster, `sessions ${this.root}`);
   }
 }
 
 /**
- * The way to another cluster. Without `lineTo`, streams share the node's own connections. With it,
+ * Dials another cluster. Without `connectionTo`, streams share the node's own connections. With it,
  * each store has its `lane`, so that a member which pauses a flood pauses no other store.
  */
-export function wayTo(
-  from: Pick<PlatformView, "others" | "region"> & Partial<Pick<PlatformView, "lineTo">>,
+export function dialerFor(
+  from: Pick<PlatformView, "others" | "region"> & Partial<Pick<PlatformView, "connectionTo">>,
   cluster: string,
   lane: string = "sessions",
-): Way {
+): Dialer {
   // A hello can be repeated, and each stream bounds its own wait.
   const options = { deadlineAtMs: Infinity, isRepeatable: true };
   const isClusterReachable = (): boolean =>
@@ -216,15 +216,15 @@ export function wayTo(
     const attempt: Attempt<void> = (member, { signal }) => {
       const { address, channel, region } = member;
       const shared = { channel, release: () => undefined };
-      const line = () => from.lineTo?.(address, lane, isAlone) ?? shared;
-      const attend: ClusterMember["attend"] = (vigil) => member.attend(vigil);
+      const connection = () => from.connectionTo?.(address, lane, isAlone) ?? shared;
+      const attend: ClusterMember["attend"] = (watchdog) => member.attend(watchdog);
       const isRoundabout = (leader: string): boolean => {
         const [best] = from.others.membersOf(cluster);
         if (best?.isFit !== true || best.node === member.node) return false;
         return best.node === leader || (best.region === from.region && region !== from.region);
       };
       const node = {
-        ...visited(line, from.region, cluster),
+        ...visited(connection, from.region, cluster),
         attend,
         isRoundabout,
         isClusterReachable,
@@ -239,14 +239,14 @@ export function wayTo(
  * Wraps a remote member so that sessions have the client's permissions, not the node's full access.
  */
 function visited(
-  lineTo: () => ReturnType<PlatformView["lineTo"]>,
+  connectionTo: () => ReturnType<PlatformView["connectionTo"]>,
   region: string,
   cluster: string,
 ): SessionNode {
   return {
     session(handler, { identities = [], admit }) {
-      const line = lineTo();
-      const stream = line.channel.session({
+      const connection = connectionTo();
+      const stream = connection.channel.session({
         onFrame: (frame) => handler.onFrame(frame),
         onPart: (bytes) => handler.onPart?.(bytes),
         admit(byteLength, deliver) {
@@ -255,7 +255,7 @@ function visited(
             stream.close(new MeridianError("OVERLOADED", "large answers fill the door's memory"));
         },
         onClose(error) {
-          line.release();
+          connection.release();
           handler.onClose(error);
         },
       });

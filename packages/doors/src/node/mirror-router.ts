@@ -35,7 +35,7 @@ export interface MirrorOptions {
   readonly onLost: () => void;
 }
 
-interface Errand {
+interface OpenRequest {
   readonly request: Encodable<IRequest>;
   readonly settle: Settle;
   /** Set on a sync that the mirror has left to the home. */
@@ -65,8 +65,8 @@ export class MirrorRouter {
   mayOwn = false;
   readonly #options: MirrorOptions;
   #stream: ClusterStream | undefined;
-  #waiting: Errand[] = [];
-  readonly #atMirror = new Set<Errand>();
+  #waiting: OpenRequest[] = [];
+  readonly #atMirror = new Set<OpenRequest>();
   #atHome = 0;
   /** The home's responses that wait for the mirror, each with the index that it needs. */
   #held: { readonly index: number; readonly deliver: () => void }[] = [];
@@ -107,7 +107,7 @@ export class MirrorRouter {
   /** Sends the requests that are ready. */
   flush(): void {
     if (this.#isOver) return;
-    const stuck = this.#waiting.findIndex((errand) => !this.#send(errand));
+    const stuck = this.#waiting.findIndex((entry) => !this.#send(entry));
     this.#waiting = stuck < 0 ? [] : this.#waiting.slice(stuck);
     this.#stream?.flush();
     this.#options.home.flush();
@@ -134,10 +134,10 @@ export class MirrorRouter {
     this.#stream?.close();
   }
 
-  #send(errand: Errand): boolean {
-    const { request } = errand;
+  #send(entry: OpenRequest): boolean {
+    const { request } = entry;
     if (this.#isSyncing || this.#isMoving) return false;
-    if (request.sync !== undefined && this.#maySync(errand)) return this.#sync(errand);
+    if (request.sync !== undefined && this.#maySync(entry)) return this.#sync(entry);
     const setsWatch = (request.thenWatch ?? request.watch) !== undefined;
     // A read behind writes is answered sooner at the home, where it need not wait for them.
     const isBetterHere = this.#atHome === 0 || setsWatch || this.#watchesAt === "mirror";
@@ -145,33 +145,33 @@ export class MirrorRouter {
     if (stream === undefined ? this.#atMirror.size > 0 : this.#atHome > 0) return false;
     if (stream === undefined) {
       if (setsWatch) this.#watchesAt = "home";
-      this.#sendHome(errand);
+      this.#sendHome(entry);
       return true;
     }
-    this.#atMirror.add(errand);
+    this.#atMirror.add(entry);
     const seen = Math.max(this.#seen, this.#options.door.seen);
     const wait = seen > this.#reached && { after: this.#after(seen), deadlineMs: waitMs };
-    stream.submit({ ...request, ...wait }, (response) => this.#fromMirror(errand, response, seen));
+    stream.submit({ ...request, ...wait }, (response) => this.#fromMirror(entry, response, seen));
     return true;
   }
 
-  #maySync({ needsHome }: Errand): boolean {
+  #maySync({ needsHome }: OpenRequest): boolean {
     if (needsHome === true || this.#atHome > 0) return false;
     return this.#options.isReadLocally?.() === true && this.#mirror() !== undefined;
   }
 
   /** Has the mirror confirm that it is current. ZooKeeper's sync covers all paths. */
-  #sync(errand: Errand): boolean {
+  #sync(entry: OpenRequest): boolean {
     if (this.#atMirror.size > 0) return false;
     this.#isSyncing = true;
-    this.#atMirror.add(errand);
+    this.#atMirror.add(entry);
     const sync = { sync: { path: this.#options.root }, acceptsMirror: true, deadlineMs: waitMs };
     this.#stream?.submit(sync, (response) => {
       if (this.#isMoving) return;
       this.#isSyncing = false;
-      if (response.error === undefined) return this.#fromMirror(errand, response, 0);
-      this.#atMirror.delete(errand);
-      this.#waiting.unshift({ ...errand, needsHome: true });
+      if (response.error === undefined) return this.#fromMirror(entry, response, 0);
+      this.#atMirror.delete(entry);
+      this.#waiting.unshift({ ...entry, needsHome: true });
       this.#flushSoon();
     });
     return true;
@@ -194,7 +194,7 @@ export class MirrorRouter {
     return [{ cluster, incarnation, index }];
   }
 
-  #sendHome({ request, settle }: Errand): void {
+  #sendHome({ request, settle }: OpenRequest): void {
     // The mirror, or another session's member, may be ahead of this session's member.
     const { door } = this.#options;
     const known = Math.max(this.#reached, door.seen);
@@ -233,9 +233,9 @@ export class MirrorRouter {
     this.#stream?.flush();
   }
 
-  #fromMirror(errand: Errand, response: IResponse, awaited: number): void {
+  #fromMirror(entry: OpenRequest, response: IResponse, awaited: number): void {
     if (this.#isMoving || isUnfit(response)) return this.#onUnfit();
-    const { request, settle } = errand;
+    const { request, settle } = entry;
     const cursor = this.#cursorOf(response);
     if (cursor > 0) this.#reached = Math.max(this.#reached, awaited, cursor);
     if ((request.thenWatch ?? request.watch) && !response.error) {
@@ -243,7 +243,7 @@ export class MirrorRouter {
       this.#watches.add(request);
     }
     this.#hasParts = response.children?.more === true;
-    if (!this.#hasParts) this.#atMirror.delete(errand);
+    if (!this.#hasParts) this.#atMirror.delete(entry);
     settle({ ...response, index: cursor, positions: [] });
     if (this.#atMirror.size === 0 && this.#waiting.length > 0) this.#flushSoon();
   }

@@ -28,7 +28,7 @@ export interface RouterOptions extends Runtime {
 }
 
 /** A request that is awaiting its response. */
-interface Errand {
+interface OpenRequest {
   readonly request: Encodable<IRequest>;
   readonly settle: Settle;
   readonly order: number;
@@ -59,13 +59,13 @@ const mirrorMaxMs = 1_000;
  */
 export class RequestRouter {
   readonly #options: RouterOptions;
-  #waiting: Errand[] = [];
+  #waiting: OpenRequest[] = [];
   /** Index of the first request in `#waiting` that is still queued. */
   #first = 0;
-  readonly #sent = new Set<Errand>();
+  readonly #sent = new Set<OpenRequest>();
   #lane = { cluster: "", isWrite: false };
   /** Requests to resend once the lane is empty. */
-  #returned: Errand[] = [];
+  #returned: OpenRequest[] = [];
   /** Submission order of the first write in `#returned`. */
   #returnedFrom = Infinity;
   /** The least pause before they are resent; undefined if they need none. */
@@ -132,18 +132,18 @@ export class RequestRouter {
    */
   giveUp(cluster: string): boolean {
     const sent = this.#lane.cluster === cluster ? [...this.#sent] : [];
-    if (this.#watched.has(cluster) || sent.some((errand) => errand.isWrite)) return false;
-    for (const errand of sent) this.#sent.delete(errand);
-    for (const errand of [...this.#waiting, ...this.#returned]) {
-      const [next, ...spare] = errand.cluster === cluster ? (errand.spare ?? []) : [];
+    if (this.#watched.has(cluster) || sent.some((entry) => entry.isWrite)) return false;
+    for (const entry of sent) this.#sent.delete(entry);
+    for (const entry of [...this.#waiting, ...this.#returned]) {
+      const [next, ...spare] = entry.cluster === cluster ? (entry.spare ?? []) : [];
       if (next !== undefined) {
-        errand.cluster = next;
-        errand.spare = spare;
+        entry.cluster = next;
+        entry.spare = spare;
         this.#substitute = next;
       }
     }
-    const failed = new Set(this.#waiting.filter((errand) => this.#clusterOf(errand) === cluster));
-    this.#waiting = this.#waiting.filter((errand) => !failed.has(errand));
+    const failed = new Set(this.#waiting.filter((entry) => this.#clusterOf(entry) === cluster));
+    this.#waiting = this.#waiting.filter((entry) => !failed.has(entry));
     const refusal = unserved(`${cluster} is unreachable`);
     for (const { settle } of [...sent, ...failed]) settle(refusal);
     this.flush();
@@ -156,59 +156,59 @@ export class RequestRouter {
     this.#retry.cancel();
   }
 
-  #clusterOf({ cluster, request }: Errand): string {
+  #clusterOf({ cluster, request }: OpenRequest): string {
     if (cluster !== undefined) return cluster;
     const path = ownedPathOf(request);
     return (path && this.#options.clusters.ownerOf(path)) || this.#options.home;
   }
 
   #sendNext(): boolean {
-    const errand = this.#waiting[this.#first];
-    if (errand === undefined || this.#isCatchingUp) return false;
+    const entry = this.#waiting[this.#first];
+    if (entry === undefined || this.#isCatchingUp) return false;
     const { home, branches } = this.#options;
-    const cluster = this.#clusterOf(errand);
+    const cluster = this.#clusterOf(entry);
     // A read in another cluster waits for that cluster's quorum, so a write could overtake it.
-    const isWriting = cluster !== home && errand.isWrite;
+    const isWriting = cluster !== home && entry.isWrite;
     if (cluster !== this.#lane.cluster || isWriting !== this.#lane.isWrite) {
       if (this.#sent.size > 0) return false;
       this.#lane = { cluster, isWrite: isWriting };
     }
-    const { request } = errand;
+    const { request } = entry;
     const stream = cluster === home ? this.#options.stream : branches.to(cluster, owns(request));
     if (stream === undefined) return false;
-    this.#sent.add(errand);
-    this.#send(errand, cluster, stream);
+    this.#sent.add(entry);
+    this.#send(entry, cluster, stream);
     return true;
   }
 
-  #send(errand: Errand, cluster: string, stream: ClusterStream): void {
-    if (errand.isWrite && errand.spare !== undefined && cluster === this.#substitute) {
+  #send(entry: OpenRequest, cluster: string, stream: ClusterStream): void {
+    if (entry.isWrite && entry.spare !== undefined && cluster === this.#substitute) {
       if (this.#written.size === 0) this.#caughtUp = cluster;
-      if (this.#caughtUp !== cluster) return this.#catchUp(errand, cluster, stream);
+      if (this.#caughtUp !== cluster) return this.#catchUp(entry, cluster, stream);
     }
-    const sent = errand.isWrite ? errand.request : this.#readAt(cluster, errand);
-    stream.submit(sent, (response) => this.#answer(errand, cluster, stream, response));
+    const sent = entry.isWrite ? entry.request : this.#readAt(cluster, entry);
+    stream.submit(sent, (response) => this.#answer(entry, cluster, stream, response));
   }
 
   /**
    * Holds a write until a substitute has the client's earlier ones. Otherwise the client could
    * create a node in one region, and be told by the next that there is none to delete.
    */
-  #catchUp(errand: Errand, cluster: string, stream: ClusterStream): void {
-    const exists = { path: ownedPathOf(errand.request) };
+  #catchUp(entry: OpenRequest, cluster: string, stream: ClusterStream): void {
+    const exists = { path: ownedPathOf(entry.request) };
     const after = [...this.#written.values()];
     const wait = { exists, after, consistency: Consistency.EVENTUAL, deadlineMs: mirrorMaxMs };
     this.#isCatchingUp = true;
     stream.submit(wait, ({ error }) => {
       this.#isCatchingUp = false;
-      if (error !== undefined) return this.#finish(errand, unserved(error.message));
+      if (error !== undefined) return this.#finish(entry, unserved(error.message));
       this.#caughtUp = cluster;
-      this.#return(errand);
+      this.#return(entry);
     });
   }
 
   /** Ensures that a read reflects all of the client's earlier writes. */
-  #readAt(cluster: string, { request, spare }: Errand): Encodable<IRequest> {
+  #readAt(cluster: string, { request, spare }: OpenRequest): Encodable<IRequest> {
     const { home, branches } = this.#options;
     const { seen } = branches;
     // A region that stands in for a group, to watch a template's children, lists from its mirror.
@@ -218,23 +218,23 @@ export class RequestRouter {
     return { ...read, after: [...(request.after ?? []), ...seen] };
   }
 
-  #answer(errand: Errand, cluster: string, stream: ClusterStream, response: IResponse): void {
-    const { request, order, settle } = errand;
+  #answer(entry: OpenRequest, cluster: string, stream: ClusterStream, response: IResponse): void {
+    const { request, order, settle } = entry;
     const { error, children } = response;
     const isPart = children?.more === true;
     const isHome = cluster === this.#options.home;
     const hasWatch = (request.thenWatch ?? request.watch) !== undefined && !error;
-    if (!errand.isWrite && order > this.#returnedFrom) {
+    if (!entry.isWrite && order > this.#returnedFrom) {
       // The read has overtaken a write.
-      if (!isPart) this.#repeat(errand, hasWatch ? stream : undefined);
+      if (!isPart) this.#repeat(entry, hasWatch ? stream : undefined);
       return;
     }
     if (hasWatch && !isHome) this.#watched.add(cluster);
     if (isPart) return settle(isHome ? response : { ...response, index: 0, changedIndex: 0 });
     if (error !== undefined && pointsElsewhere(error, cluster))
-      return this.#follow(errand, cluster, error);
-    if (isHome) this.#finish(errand, response);
-    else this.#comeHome(errand, cluster, response);
+      return this.#follow(entry, cluster, error);
+    if (isHome) this.#finish(entry, response);
+    else this.#comeHome(entry, cluster, response);
   }
 
   /**
@@ -242,23 +242,23 @@ export class RequestRouter {
    * to the client. A write waits for the home cluster's mirror, so that the client can read it
    * after reconnecting.
    */
-  #comeHome(errand: Errand, cluster: string, response: IResponse): void {
+  #comeHome(entry: OpenRequest, cluster: string, response: IResponse): void {
     const { stream, branches } = this.#options;
     const code = nameOf(response.error);
-    if (!errand.isWrite && (code === "REGION_UNAVAILABLE" || code === "GLOBAL_UNAVAILABLE")) {
-      return this.#finish(errand, unserved(`${cluster} has no quorum`));
+    if (!entry.isWrite && (code === "REGION_UNAVAILABLE" || code === "GLOBAL_UNAVAILABLE")) {
+      return this.#finish(entry, unserved(`${cluster} has no quorum`));
     }
     const position = branches.see(cluster, response.index);
-    const path = ownedPathOf(errand.request);
-    if (code !== undefined || !errand.isWrite || path === undefined) {
-      return this.#finish(errand, { ...response, index: 0, changedIndex: 0 });
+    const path = ownedPathOf(entry.request);
+    if (code !== undefined || !entry.isWrite || path === undefined) {
+      return this.#finish(entry, { ...response, index: 0, changedIndex: 0 });
     }
-    if (errand.spare !== undefined) this.#written.set(cluster, position);
+    if (entry.spare !== undefined) this.#written.set(cluster, position);
     const exists = { path: response.node?.path || path };
     const after = [position];
     const wait = { exists, after, consistency: Consistency.EVENTUAL, deadlineMs: mirrorMaxMs };
     stream.submit(wait, ({ index, changedIndex }) =>
-      this.#finish(errand, { ...response, index, changedIndex }),
+      this.#finish(entry, { ...response, index, changedIndex }),
     );
     stream.flush();
   }
@@ -266,51 +266,51 @@ export class RequestRouter {
   /**
    * Resends a request to the cluster named in the error, or after a delay if the zone is moving.
    */
-  #follow(errand: Errand, cluster: string, { hint, retryAfterMs }: IError): void {
+  #follow(entry: OpenRequest, cluster: string, { hint, retryAfterMs }: IError): void {
     const { clusters, clock } = this.#options;
-    const owners = new Set(pathsOf(errand.request).map((path) => clusters.ownerOf(path)));
+    const owners = new Set(pathsOf(entry.request).map((path) => clusters.ownerOf(path)));
     // Another cluster may mirror all paths of a read.
-    if (hint !== "" && owners.size > 1 && (errand.isWrite || errand.moved !== undefined)) {
+    if (hint !== "" && owners.size > 1 && (entry.isWrite || entry.moved !== undefined)) {
       const message = "the paths of a transaction belong to several clusters";
-      return this.#finish(errand, refusalOf("UNSUPPORTED", message));
+      return this.#finish(entry, refusalOf("UNSUPPORTED", message));
     }
-    const isOwned = errand.isWrite && !owners.has(undefined);
-    const refusal = { hint: hint || (isOwned ? "" : this.#anyRegion(errand)), retryAfterMs };
+    const isOwned = entry.isWrite && !owners.has(undefined);
+    const refusal = { hint: hint || (isOwned ? "" : this.#anyRegion(entry)), retryAfterMs };
     // ZooKeeper's requests have no deadline.
     const allowance = { nowMs: clock.nowMs(), deadlineAtMs: Infinity, hasLeft: this.#isOver };
-    const { sinceMs = allowance.nowMs, trail } = errand.moved ?? {};
+    const { sinceMs = allowance.nowMs, trail } = entry.moved ?? {};
     const step = nextStep(refusal, { ...allowance, cluster, trail, sinceMs, patience }, clusters);
     if (step.kind === "fail") {
-      return this.#finish(errand, unserved("the zone of the path is still moving"));
+      return this.#finish(entry, unserved("the zone of the path is still moving"));
     }
-    errand.cluster = step.cluster;
-    errand.moved = { sinceMs, trail: step.trail };
+    entry.cluster = step.cluster;
+    entry.moved = { sinceMs, trail: step.trail };
     if (step.kind === "wait") this.#pauseMs = retryAfterMs;
-    if (errand.isWrite) this.#returnedFrom = Math.min(this.#returnedFrom, errand.order);
-    this.#return(errand);
+    if (entry.isWrite) this.#returnedFrom = Math.min(this.#returnedFrom, entry.order);
+    this.#return(entry);
   }
 
   /** Chooses the region for a path without an owner, and notes the others. */
-  #anyRegion(errand: Errand): string {
+  #anyRegion(entry: OpenRequest): string {
     const { clusters } = this.#options;
-    const { get, exists, children, watch } = errand.request;
-    const [path = clusters.root] = pathsOf(errand.request);
+    const { get, exists, children, watch } = entry.request;
+    const [path = clusters.root] = pathsOf(entry.request);
     const [first = clusters.own, ...spare] = clusters
       .regionsFor((get ?? exists ?? children ?? watch)?.path ?? path)
       .toSorted((a, b) => Number(b === this.#substitute) - Number(a === this.#substitute));
-    errand.spare = spare;
+    entry.spare = spare;
     return first;
   }
 
   /** Discards the response to a read, and any watch that the read set on a stream. */
-  #repeat(errand: Errand, watching: ClusterStream | undefined): void {
-    watching?.submit({ unwatch: { watch: errand.request.id ?? 0 } }, () => undefined);
-    this.#return(errand);
+  #repeat(entry: OpenRequest, watching: ClusterStream | undefined): void {
+    watching?.submit({ unwatch: { watch: entry.request.id ?? 0 } }, () => undefined);
+    this.#return(entry);
   }
 
-  #return(errand: Errand): void {
-    this.#sent.delete(errand);
-    this.#returned.push(errand);
+  #return(entry: OpenRequest): void {
+    this.#sent.delete(entry);
+    this.#returned.push(entry);
     if (this.#sent.size === 0) this.flush();
   }
 
@@ -328,10 +328,10 @@ export class RequestRouter {
     this.#pauseMs = undefined;
   }
 
-  #finish(errand: Errand, response: IResponse): void {
-    this.#sent.delete(errand);
+  #finish(entry: OpenRequest, response: IResponse): void {
+    this.#sent.delete(entry);
     this.#retry.reset();
-    errand.settle(response);
+    entry.settle(response);
     if (this.#sent.size === 0 && this.#waiting.length + this.#returned.length > 0) this.flush();
   }
 }

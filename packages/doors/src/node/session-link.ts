@@ -18,7 +18,7 @@ import { MirrorRouter } from "./mirror-router.ts";
 import { RequestRouter } from "./request-router.ts";
 
 /** State shared by all sessions of a door. */
-export interface SessionWays extends Runtime {
+export interface DoorContext extends Runtime {
   readonly clusters: Clusters;
   readonly absent: AbsentClusters;
   /** The id in the table of stores, unless the door is in a node's file. */
@@ -49,7 +49,7 @@ const mirrorLost = new MeridianError(
  * cluster that it uses. If the home session or a branch with ephemeral nodes ends, all of them end.
  */
 export class SessionLink {
-  readonly #ways: SessionWays;
+  readonly #context: DoorContext;
   readonly #visitor: Visitor;
   readonly #hello: Encodable<IHello>;
   readonly #events: LinkEvents;
@@ -65,9 +65,14 @@ export class SessionLink {
   #lastId = 0;
   #isOver = false;
 
-  constructor(ways: SessionWays, visitor: Visitor, hello: Encodable<IHello>, events: LinkEvents) {
-    const { clusters } = ways;
-    this.#ways = ways;
+  constructor(
+    context: DoorContext,
+    visitor: Visitor,
+    hello: Encodable<IHello>,
+    events: LinkEvents,
+  ) {
+    const { clusters } = context;
+    this.#context = context;
     this.#visitor = visitor;
     this.#hello = { ...hello, awaitsAttachment: true, knowsGroups: true, store: clusters.root };
     this.#events = events;
@@ -84,13 +89,13 @@ export class SessionLink {
     const { jumps, welcome } = this.#stream;
     if (this.#mirror === undefined) return jumps;
     // The mirror may be ahead of the session's member.
-    const known = this.#ways.clusters.numberingOf(this.#home, welcome?.incarnation ?? 0)?.jumps;
+    const known = this.#context.clusters.numberingOf(this.#home, welcome?.incarnation ?? 0)?.jumps;
     return known !== undefined && known.length > jumps.length ? known : jumps;
   }
 
   /** Whether the session has moved with its store, so that `jumps` no longer fit its znodes. */
   get hasLeft(): boolean {
-    const { clusters } = this.#ways;
+    const { clusters } = this.#context;
     return clusters.hasMovedWhole && clusters.home !== this.#home;
   }
 
@@ -101,7 +106,7 @@ export class SessionLink {
 
   /** Whether a znode's zxids are log indexes of the session's home cluster. */
   isAtHome(path: string): boolean {
-    const { clusters } = this.#ways;
+    const { clusters } = this.#context;
     return clusters.own === "" || clusters.ownerOf(path) === this.#home;
   }
 
@@ -176,7 +181,7 @@ export class SessionLink {
     hello: Encodable<IHello>,
     opening: Opening & Partial<StreamEvents>,
   ): ClusterStream {
-    const { clusters } = this.#ways;
+    const { clusters } = this.#context;
     const shareMs = Math.min(
       Math.max((hello.timeoutMs ?? 0) / 6, responseTimeoutMinMs),
       responseTimeoutMaxMs,
@@ -189,15 +194,15 @@ export class SessionLink {
     const mayResume = isFarHome || isFarBranch ? () => this.#mayResume(cluster) : undefined;
     // Without a mirror, the values that the client reads come from afar too.
     const isAlone = isFarHome && !clusters.isMirrored(cluster);
-    const way = clusters.wayTo(cluster);
+    const dial = clusters.dialerFor(cluster);
     const nextId = () => this.nextId();
     const options = {
-      clock: this.#ways.clock,
-      random: this.#ways.random,
-      way,
+      clock: this.#context.clock,
+      random: this.#context.random,
+      dial,
       responseTimeoutMs,
       visitor: this.#visitor,
-      hello: { ...hello, storeId: this.#ways.storeId, doorRoot: clusters.root },
+      hello: { ...hello, storeId: this.#context.storeId, doorRoot: clusters.root },
       nextId,
       mayResume,
       isAlone,
@@ -214,13 +219,13 @@ export class SessionLink {
   }
 
   #onWelcome(welcome: IWelcome): void {
-    if (this.#hello.create === true && this.#home !== this.#ways.clusters.home) {
+    if (this.#hello.create === true && this.#home !== this.#context.clusters.home) {
       // The zone table arrived during the handshake. The client's next session gets the right home.
       this.#isOver = true;
       this.#stream.leave(() => undefined);
       return this.#events.ended(undefined);
     }
-    const shared = { clock: this.#ways.clock, home: this.#home, stream: this.#stream };
+    const shared = { clock: this.#context.clock, home: this.#home, stream: this.#stream };
     // Branches use the home's number, so a late branch of an earlier connection takes nothing over.
     const numbered = { attachment: welcome.attachment || this.#hello.attachment, takesOver: false };
     const branches = new Branches({
@@ -231,9 +236,9 @@ export class SessionLink {
       onMuted: (isMuted) => this.#events.muted?.(isMuted),
       onLost: (cluster, loss) => this.#onBranchLost(cluster, loss),
     });
-    const { clusters } = this.#ways;
+    const { clusters } = this.#context;
     const retrying = (): void => this.#events.retrying?.();
-    const { random } = this.#ways;
+    const { random } = this.#context;
     const router = new RequestRouter({ ...shared, random, clusters, branches, retrying });
     this.#open = { branches, router };
     if (this.#home !== clusters.own && welcome.sessionId !== 0) {
@@ -264,8 +269,8 @@ export class SessionLink {
     if (this.#isWelcomed) return this.flush();
     if (welcome === undefined || this.#open?.branches.isWhole !== true) return;
     this.#isWelcomed = true;
-    this.#ways.absent.forget(welcome.sessionId);
-    if (welcome.sessionId !== 0 && this.#ways.clusters.lacksRoot) this.#makeRoot();
+    this.#context.absent.forget(welcome.sessionId);
+    if (welcome.sessionId !== 0 && this.#context.clusters.lacksRoot) this.#makeRoot();
     this.#events.welcome(welcome);
     this.flush();
   }
@@ -274,7 +279,7 @@ export class SessionLink {
    * Creates the root, since a client's "/" always exists. If that fails, the next session retries.
    */
   #makeRoot(): void {
-    const { clusters } = this.#ways;
+    const { clusters } = this.#context;
     this.submit({ create: { path: clusters.root, parents: true } }, ({ error }) => {
       clusters.isRootMade ||= error === undefined || nameOf(error) === "NODE_EXISTS";
     });
@@ -313,11 +318,11 @@ export class SessionLink {
     const { welcome, endIndex } = this.#stream;
     // The end of the session has deleted its ephemeral nodes.
     if (welcome && this.#mirror && (this.#mirror.mayOwn || this.#hello.create !== true)) {
-      const door = this.#ways.clusters.seenIn(welcome);
+      const door = this.#context.clusters.seenIn(welcome);
       door.seen = Math.max(door.seen, endIndex);
     }
     // A cluster that no longer owns the root may never recover.
-    const { home, hasMovedWhole } = this.#ways.clusters;
+    const { home, hasMovedWhole } = this.#context.clusters;
     const isLeft = this.#open === undefined && this.#home !== home && !hasMovedWhole;
     if (isLeft && this.#isGivenUp(reason)) return this.#expire(this.#home);
     if (nameOf(reason) === "SESSION_EXPIRED") this.#open?.branches.leave(() => undefined);
@@ -335,7 +340,8 @@ export class SessionLink {
   #isGivenUp(reason: IError | undefined): boolean {
     const { sessionId = 0, timeoutMs = 0 } = this.#stream.welcome ?? this.#hello;
     return (
-      !isFinal(reason) && this.#ways.absent.note(sessionId, timeoutMs, this.#ways.clock.nowMs())
+      !isFinal(reason) &&
+      this.#context.absent.note(sessionId, timeoutMs, this.#context.clock.nowMs())
     );
   }
 

@@ -1,5 +1,5 @@
 import type { Clock } from "@meridian/serving";
-import { invariant, type Ticket } from "@meridian/transport";
+import { invariant, type Reservation } from "@meridian/transport";
 import type { Packet } from "./jute/writer.ts";
 import type { Traffic } from "./traffic.ts";
 
@@ -20,7 +20,7 @@ export interface Place {
   /** Size of the request in bytes. */
   readonly bytes: number;
   /** The memory reserved for a large request. */
-  readonly ticket: Ticket | undefined;
+  readonly reservation: Reservation | undefined;
 }
 
 /**
@@ -60,7 +60,7 @@ export class AnswerQueue {
   }
 
   /** Reserves the next slot for a request of the given size. */
-  open(bytes = 0, ticket?: Ticket): Place {
+  open(bytes = 0, reservation?: Reservation): Place {
     this.#bytes += bytes;
     const place: Place = {
       answer: undefined,
@@ -69,7 +69,7 @@ export class AnswerQueue {
       order: (this.#count += 1),
       openedMs: this.#clock.nowMs(),
       bytes,
-      ticket,
+      reservation,
     };
     this.#places.push(place);
     return place;
@@ -81,7 +81,7 @@ export class AnswerQueue {
    */
   settle(place: Place, answer: readonly Packet[], isWatch: boolean): void {
     place.answer = answer;
-    place.ticket?.release();
+    place.reservation?.release();
     this.#traffic.note(this.#clock.nowMs() - place.openedMs);
     if (isWatch && place.order > (this.#latest?.order ?? 0)) this.#latest = place;
     if (place === this.#places[this.#first]) return this.#send();

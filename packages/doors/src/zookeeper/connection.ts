@@ -9,10 +9,10 @@ import {
   largeMessageBytes,
   ownerOfSocket,
   requestCost,
-  type Ticket,
+  type Reservation,
 } from "@meridian/transport";
 import { ForwardedAnswers } from "./forwarded-answers.ts";
-import type { SessionWays } from "../node/session-link.ts";
+import type { DoorContext } from "../node/session-link.ts";
 import { ClientIdentities } from "./client-identities.ts";
 import { ConnectionCharges, requestBytes } from "./connection-charges.ts";
 import { expired, type Greeting, readGreeting } from "./handshake.ts";
@@ -39,7 +39,7 @@ const greetingMaxMs = 10_000;
 
 /** The parts of a door that a connection depends on. */
 export interface ConnectionOptions {
-  readonly ways: SessionWays;
+  readonly context: DoorContext;
   /** Returns the platform id, or "" if there is none. */
   readonly platformId?: (() => string) | undefined;
   /** See `ZookeeperDoorOptions`. */
@@ -101,7 +101,7 @@ export class ZookeeperConnection implements FlowOwner {
   #isQueued = false;
   #cost = requestCost;
   /** The memory reserved for the next packet, if it is large. */
-  #ticket: Ticket | undefined;
+  #reservation: Reservation | undefined;
   #forwarded: ForwardedAnswers | undefined;
   /** Undefined until the client has asked for a session. */
   #charges: ConnectionCharges | undefined;
@@ -123,7 +123,7 @@ export class ZookeeperConnection implements FlowOwner {
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#socket = socket;
     this.#options = options;
-    this.#clock = options.ways.clock;
+    this.#clock = options.context.clock;
     this.sinceMs = Math.floor(this.#clock.wallMs());
     this.#packets = new PacketReader(options.packetBytesMax);
     this.address = `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;
@@ -224,7 +224,7 @@ export class ZookeeperConnection implements FlowOwner {
       this.#socket.allowHalfOpen = true;
     }
     this.#heardAtMs = this.#clock.nowMs();
-    this.#ticket?.moved();
+    this.#reservation?.moved();
     this.#advance();
   }
 
@@ -312,7 +312,7 @@ export class ZookeeperConnection implements FlowOwner {
     this.#isBegun = true;
     this.#countReceived();
     this.#socket.setTimeout(0);
-    const { clusters } = this.#options.ways;
+    const { clusters } = this.#options.context;
     const mark = clusters.markOf(clusters.home);
     const wallMs = Math.floor(this.#clock.wallMs());
     const { platformId, secretBytes } = this.#options;
@@ -328,7 +328,7 @@ export class ZookeeperConnection implements FlowOwner {
       return this.end("the session belongs to another platform, or its password is invalid");
     }
     const socket = this.#socket;
-    const { ways, paths, system, readers } = this.#options;
+    const { context, paths, system, readers } = this.#options;
     const cut = (reason: string): void => this.#unread.refuse(new Error(reason));
     const charges = (this.#charges = new ConnectionCharges(this.#flow, socket, cut));
     const refusal = charges.enter();
@@ -340,7 +340,7 @@ export class ZookeeperConnection implements FlowOwner {
     );
     this.#logins = identities;
     this.session = new ZookeeperSession({
-      ways,
+      context,
       paths,
       system,
       readers,
@@ -398,9 +398,10 @@ export class ZookeeperConnection implements FlowOwner {
     if (!this.#isOver) charges.setRequests(session.heldBytes);
     if (this.#isOver) return;
     session.flush();
-    if (this.#ticket !== undefined || rest === "waits") session.keepAlive();
+    if (this.#reservation !== undefined || rest === "waits") session.keepAlive();
     this.#hold(rest !== "none");
-    if (rest === "more" && !this.#isFull() && this.#ticket?.isGranted !== false) this.#advance();
+    if (rest === "more" && !this.#isFull() && this.#reservation?.isGranted !== false)
+      this.#advance();
   }
 
   /** Returns whether requests are left, and whether they wait for an open one to be answered. */
@@ -424,21 +425,22 @@ export class ZookeeperConnection implements FlowOwner {
     return charges.hasRoomFor(heldBytes + requestBytes + 2 * nextLength);
   }
 
-  /** Whether the next packet may be read. A large packet requires a memory ticket. */
+  /** Whether the next packet may be read. A large packet requires a memory reservation. */
   #hasMemory(): boolean {
     const { nextLength } = this.#packets;
     if (nextLength < largeMessageBytes) return true;
-    this.#ticket ??= this.#flow.reserve(nextLength, () => this.#advance());
-    return this.#ticket.isGranted;
+    this.#reservation ??= this.#flow.reserve(nextLength, () => this.#advance());
+    return this.#reservation.isGranted;
   }
 
   #start(session: ZookeeperSession, next: Received): void {
-    const ticket = this.#ticket;
-    this.#ticket = undefined;
-    ticket?.arrived();
+    const reservation = this.#reservation;
+    this.#reservation = undefined;
+    reservation?.arrived();
     this.#countReceived();
     this.#cost += requestCost + (next.kind === "packet" ? next.bytes.byteLength : 0);
-    if (next.kind === "packet" || next.length >= 0 || session.isClosing) session.take(next, ticket);
+    if (next.kind === "packet" || next.length >= 0 || session.isClosing)
+      session.take(next, reservation);
     else throw new JuteError(`packet too large: ${next.length} bytes`);
   }
 

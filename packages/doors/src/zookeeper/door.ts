@@ -5,7 +5,7 @@ import { formatAddress } from "@meridian/transport/address";
 import { AbsentClusters } from "../node/absent-clusters.ts";
 import type { NodeAccess } from "../node/access.ts";
 import { Clusters, type PlatformView } from "../node/clusters.ts";
-import type { SessionWays } from "../node/session-link.ts";
+import type { DoorContext } from "../node/session-link.ts";
 import { admissionOf } from "../store-admission.ts";
 import { type Runtime, systemRuntime } from "../runtime.ts";
 import { AdminPages } from "./admin-pages.ts";
@@ -56,7 +56,7 @@ export interface ZookeeperDoorOptions {
   readonly port: number;
   /** Path of the znode that clients see as `/`. */
   readonly root: string;
-  /** See `SessionWays`. */
+  /** See `DoorContext`. */
   readonly storeId?: string | undefined;
   /** See `DoorPlace`. */
   readonly status: (withPaths?: boolean) => Promise<NodeState>;
@@ -89,7 +89,7 @@ export class ZookeeperDoor {
   readonly #paths: RootedPaths;
   readonly #system: SystemNodes;
   readonly #readers: ReadOnlySessions;
-  readonly #ways: SessionWays;
+  readonly #context: DoorContext;
   readonly #traffic = new Traffic();
   readonly #words: FourLetterWords;
   readonly #pages: AdminPages;
@@ -115,7 +115,7 @@ export class ZookeeperDoor {
     const window = options.storeId === undefined ? undefined : new WriteWindow(clock);
     this.#window = () => (window && options.platform?.hasNeighbours?.() ? window : undefined);
     this.#readers = new ReadOnlySessions(clock);
-    this.#ways = {
+    this.#context = {
       clock,
       random,
       clusters,
@@ -140,7 +140,7 @@ export class ZookeeperDoor {
   }
 
   #start(): this {
-    this.#stopZoneChecks = inStep(this.#ways.clock, zoneCheckMs, () => this.#checkZones());
+    this.#stopZoneChecks = inStep(this.#context.clock, zoneCheckMs, () => this.#checkZones());
     return this;
   }
 
@@ -167,7 +167,7 @@ export class ZookeeperDoor {
     return [...this.#connections].flatMap((connection) => {
       const { address, sinceMs, received: requests, session, program } = connection;
       const { sessionId = 0 } = session?.welcome ?? {};
-      const connectedMs = Math.max(0, Math.floor(this.#ways.clock.wallMs()) - sinceMs);
+      const connectedMs = Math.max(0, Math.floor(this.#context.clock.wallMs()) - sinceMs);
       const watches = session?.watches.size ?? 0;
       return [{ address, program, sessionId, connectedMs, requests, watches }];
     });
@@ -188,7 +188,7 @@ export class ZookeeperDoor {
    */
   #checkZones(): void {
     const zones = this.#options.platform?.zones();
-    const { clusters } = this.#ways;
+    const { clusters } = this.#context;
     const isMirrored = clusters.isMirrored(clusters.home);
     if (zones === this.#zones && isMirrored === this.#isMirrored) return;
     this.#zones = zones;
@@ -200,7 +200,7 @@ export class ZookeeperDoor {
   adopt(socket: Socket): void {
     const { log } = this.#options;
     const connection = new ZookeeperConnection(socket, {
-      ways: this.#ways,
+      context: this.#context,
       platformId: this.#options.platformId,
       secretBytes: this.#options.secretBytes,
       paths: this.#paths,

@@ -1,5 +1,5 @@
 import { type Clock, weightOfChanges, type WriteWindow } from "@meridian/serving";
-import type { Ticket } from "@meridian/transport";
+import type { Reservation } from "@meridian/transport";
 import { indexUpTo, shownAt } from "@meridian/tree";
 import {
   Consistency,
@@ -14,7 +14,7 @@ import {
 } from "@meridian/wire";
 import { nameOf, type Visitor } from "../node/access.ts";
 import { isRefused } from "../node/cluster-stream.ts";
-import { SessionLink, type SessionWays } from "../node/session-link.ts";
+import { SessionLink, type DoorContext } from "../node/session-link.ts";
 import { AnswerQueue, type Place } from "./answer-queue.ts";
 import type { ClientIdentities } from "./client-identities.ts";
 import { type ConnectionCharges, requestBytes } from "./connection-charges.ts";
@@ -58,7 +58,7 @@ export interface SessionOutlet {
 
 /** The dependencies of a session. */
 export interface SessionOptions {
-  readonly ways: SessionWays;
+  readonly context: DoorContext;
   readonly paths: RootedPaths;
   readonly system: SystemNodes;
   readonly readers: ReadOnlySessions;
@@ -86,7 +86,7 @@ export class ZookeeperSession implements ReadOnlySession {
   readonly #readers: ReadOnlySessions;
   readonly #clock: Clock;
   readonly #answers: AnswerQueue;
-  readonly #clusters: SessionOptions["ways"]["clusters"];
+  readonly #clusters: SessionOptions["context"]["clusters"];
   readonly #greeting: Greeting;
   readonly #outlet: SessionOutlet;
   readonly #translator: Translator;
@@ -106,7 +106,7 @@ export class ZookeeperSession implements ReadOnlySession {
   #pingedAtMs = -Infinity;
   #isFlushing = false;
   /** Packets held until the session is open, or until the `#fence` request is answered. */
-  #held: (readonly [Received, Ticket | undefined])[] = [];
+  #held: (readonly [Received, Reservation | undefined])[] = [];
   #heldBytes = 0;
   /** The request that later requests must wait for. */
   #fence: Place | undefined;
@@ -114,17 +114,17 @@ export class ZookeeperSession implements ReadOnlySession {
   #closing: { readonly place: Place; readonly xid: number } | undefined;
 
   constructor(options: SessionOptions) {
-    const { ways, paths, system, visitor, identities, greeting, outlet, traffic } = options;
+    const { context, paths, system, visitor, identities, greeting, outlet, traffic } = options;
     this.#readers = options.readers;
-    this.#clock = ways.clock;
-    this.#clusters = ways.clusters;
+    this.#clock = context.clock;
+    this.#clusters = context.clusters;
     this.#greeting = greeting;
     this.#outlet = outlet;
     this.#charges = options.charges;
     this.#window = options.window;
-    this.#answers = new AnswerQueue((packet) => outlet.write(packet), traffic, ways.clock);
+    this.#answers = new AnswerQueue((packet) => outlet.write(packet), traffic, context.clock);
     this.#connect = (hello) =>
-      new SessionLink(ways, visitor, hello, {
+      new SessionLink(context, visitor, hello, {
         welcome: (welcome) => this.#open(welcome),
         events: (events) => this.#tell(events),
         retrying: () => this.#onRetry(),
@@ -138,10 +138,10 @@ export class ZookeeperSession implements ReadOnlySession {
       this.#flushSoon();
     };
     this.watches = new WatchBook(() => this.#link.nextId(), send, options.charges.watches);
-    const arrivalOf = (path: string): number => ways.clusters.arrivalOf(path);
+    const arrivalOf = (path: string): number => context.clusters.arrivalOf(path);
     const indexOf = (zxid: number): number => indexUpTo(this.#link.jumps, zxid);
     const movedStat = (stat: IStat): IStat | undefined =>
-      ways.clusters.hasMovedWhole ? shownStat(this.#link.jumps, stat) : undefined;
+      context.clusters.hasMovedWhole ? shownStat(this.#link.jumps, stat) : undefined;
     const numbers = { arrivalOf, indexOf, movedStat };
     this.#translator = { paths, system, watches: this.watches, identities, ...numbers };
   }
@@ -185,12 +185,12 @@ export class ZookeeperSession implements ReadOnlySession {
   }
 
   /** Handles a client request. Call `flush` after the last request of a turn. */
-  take(request: Received, ticket: Ticket | undefined): void {
-    if (this.isClosing) return ticket?.release();
+  take(request: Received, reservation: Reservation | undefined): void {
+    if (this.isClosing) return reservation?.release();
     this.isClosing = request.kind === "packet" && isClose(request.bytes);
     const mayWait = isPing(request.bytes) && this.#answers.size > 0 && this.#mayAnswerLate;
-    if (!mayWait) return this.#enqueue(request, ticket);
-    ticket?.release();
+    if (!mayWait) return this.#enqueue(request, reservation);
+    reservation?.release();
     this.#pingOutOfTurn(0);
   }
 
@@ -300,20 +300,20 @@ export class ZookeeperSession implements ReadOnlySession {
     const held = this.#held;
     this.#held = [];
     this.#heldBytes = 0;
-    for (const [packet, ticket] of held) this.#enqueue(packet, ticket);
+    for (const [packet, reservation] of held) this.#enqueue(packet, reservation);
     this.#link.flush();
   }
 
-  #enqueue(request: Received, ticket: Ticket | undefined): void {
-    if (this.#isAccepted && this.#fence === undefined) return this.#handle(request, ticket);
-    this.#held.push([request, ticket]);
+  #enqueue(request: Received, reservation: Reservation | undefined): void {
+    if (this.#isAccepted && this.#fence === undefined) return this.#handle(request, reservation);
+    this.#held.push([request, reservation]);
     this.#heldBytes += request.bytes.byteLength;
   }
 
-  #handle({ kind, bytes }: Received, ticket: Ticket | undefined): void {
+  #handle({ kind, bytes }: Received, reservation: Reservation | undefined): void {
     const from = new JuteReader(bytes);
     const { xid: id, type } = requestHeader.read(from);
-    const place = this.#answers.open(bytes.byteLength, ticket);
+    const place = this.#answers.open(bytes.byteLength, reservation);
     if (kind === "too-long") return this.#reply(place, id, { error: errorCode.marshallingError });
     if (type === opcode.closeSession) {
       this.#closing = { place, xid: id };

@@ -3,7 +3,7 @@ import type { Channel } from "@meridian/transport";
 import { type Encodable, type IServerFrame, MeridianError, ServerFrame } from "@meridian/wire";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ClusterStream } from "../../src/node/cluster-stream.ts";
-import { wayTo } from "../../src/node/clusters.ts";
+import { dialerFor } from "../../src/node/clusters.ts";
 
 const nothing = (): void => undefined;
 
@@ -48,7 +48,7 @@ async function opened(region: string, refusers: readonly string[], ignored: numb
     {
       clock: systemClock,
       random: Math.random,
-      way: wayTo({ others, region }, "global"),
+      dial: dialerFor({ others, region }, "global"),
       responseTimeoutMs: 1_000,
       visitor: { address: "127.0.0.1:1", identities: [] },
       hello: { create: true, timeoutMs: 30_000 },

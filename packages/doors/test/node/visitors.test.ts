@@ -1,6 +1,6 @@
 import type { Encodable, IClientFrame } from "@meridian/wire";
 import { expect, test } from "vitest";
-import { type PlatformView, wayTo } from "../../src/node/clusters.ts";
+import { type PlatformView, dialerFor } from "../../src/node/clusters.ts";
 import { opened, startedNode } from "../support/own-node-scene.ts";
 
 const handler = { onFrame: () => undefined, onClose: () => undefined };
@@ -14,7 +14,7 @@ test("a client at a node of another cluster has its own rights there, and a regi
   };
   const member = { channel: { session: () => stream } } as never;
   const others: PlatformView["others"] = { call: (_, attempt) => attempt(member, {} as never) };
-  await wayTo({ others, region: "eu" }, "global")((node) => {
+  await dialerFor({ others, region: "eu" }, "global")((node) => {
     const session = node.session(handler, { address: "10.0.0.1:1", identities: ["ip:10.0.0.1"] });
     session.send({ hello: { sessionId: 7 } });
     session.send({ acknowledged: 1 });

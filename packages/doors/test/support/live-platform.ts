@@ -120,7 +120,7 @@ function openEtcdDoor(groups: Map<string, Group>, cluster: string, root: string)
   return EtcdDoor.open({
     ...nodeOf(member),
     root,
-    lineTo: () => crash("no test forwards calls over this network"),
+    connectionTo: () => crash("no test forwards calls over this network"),
     host: "127.0.0.1",
     port: 0,
     random: Math.random,
@@ -171,7 +171,7 @@ function viewOf(
     numberingOf: (origin, incarnation) =>
       member.tree.authorities.numberings.of(origin, incarnation),
     others: member.others,
-    lineTo(address) {
+    connectionTo(address) {
       const channel = scene.network.openChannel(member.place.node, address);
       return { channel, release: () => channel.close() };
     },

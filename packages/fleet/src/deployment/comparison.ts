@@ -1,7 +1,7 @@
 import {
   type NodeConfig,
   settingDigests,
-  storeWishes,
+  desiredStores,
   unappliedStores,
   unappliedZones,
 } from "@meridian/server/config";
@@ -120,7 +120,7 @@ function compareStores(
   stores: readonly IStore[],
   found: Comparison,
 ): void {
-  const names = new Set(configs.flatMap((it) => storeWishes(it.stores).map(({ name }) => name)));
+  const names = new Set(configs.flatMap((it) => desiredStores(it.stores).map(({ name }) => name)));
   for (const name of names) {
     if (stores.some((it) => it.name === name)) continue;
     found.unapplied.push(`store ${name}: it is not in the platform; see \`meridian events\``);

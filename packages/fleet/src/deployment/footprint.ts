@@ -7,7 +7,7 @@ import {
   portRange,
   storesMax,
   storeTlsFiles,
-  storeWishes,
+  desiredStores,
 } from "@meridian/server/config";
 
 /** A port that a node opens. */
@@ -47,7 +47,7 @@ export function storePortsOf(config: NodeConfig): readonly number[] {
   const [first, last] = portRange(config.doors.ports ?? "") ?? [1, 0];
   const length = Math.min(last - first + 1, storesMax);
   const ports = new Set(Array.from({ length }, (_, at) => first + at));
-  for (const { port } of storeWishes(config.stores))
+  for (const { port } of desiredStores(config.stores))
     if (allowsPort(config.doors, port)) ports.add(port);
   for (const { port } of listenersOf(config)) ports.delete(port);
   return [...ports];
@@ -78,7 +78,7 @@ export function filesOf(config: NodeConfig): readonly InputFile[] {
 function storeFiles({ doors, stores }: NodeConfig): readonly string[] {
   const { certificates: folder } = doors;
   if (folder === undefined) return [];
-  const needy = storeWishes(stores).filter(
+  const needy = desiredStores(stores).filter(
     (it) => (it.ownTls || it.sasl) && allowsPort(doors, it.port),
   );
   const pattern = { name: "STORE", ownTls: true, sasl: true };

@@ -1,6 +1,6 @@
 import { type FleetStatus, storeRecords } from "@meridian/admin";
 import { zoneOf } from "@meridian/client/rules";
-import { allowsPort, type NodeConfig, storeWishes } from "@meridian/server/config";
+import { allowsPort, type NodeConfig, desiredStores } from "@meridian/server/config";
 import { MeridianError } from "@meridian/wire";
 
 import type { FleetAccess } from "../access.ts";
@@ -16,8 +16,8 @@ export function withDeclaredStores(
   fleet: Fleet,
   configs: readonly NodeConfig[],
 ): PlacedPlatform {
-  const wishes = configs.flatMap(({ stores }) => storeWishes(stores));
-  const declared = new Map(wishes.map((wish) => [wish.name, wish]));
+  const allDesired = configs.flatMap(({ stores }) => desiredStores(stores));
+  const declared = new Map(allDesired.map((desired) => [desired.name, desired]));
   const named = zonesOf(platform).map(({ zone }) => zone);
   const zones = new Map(platform.zones.map((zone) => [zone.prefix, zone]));
   const doors = new Map<string, readonly string[]>();

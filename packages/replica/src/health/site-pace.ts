@@ -65,7 +65,8 @@ export class SitePace {
    * Whether the link to a voter's site is as quick as usual. Asking starts the probes that show it.
    */
   isSound(voter: NodeId): boolean {
-    const site = this.#sites.find((links) => links.some(({ way }) => way.node === voter)) ?? [];
+    const site =
+      this.#sites.find((links) => links.some(({ endpoint }) => endpoint.node === voter)) ?? [];
     const [link] = site;
     if (link === undefined || !this.#member.others.view.canProbe) return true;
     this.#probe(link);
@@ -103,7 +104,9 @@ export class SitePace {
         this.#toQuorum((it) => it.usualMs),
         contact.roundMs,
       );
-    const site = this.#sites.find((links) => links.some(({ way }) => way.node === soft.leader));
+    const site = this.#sites.find((links) =>
+      links.some(({ endpoint }) => endpoint.node === soft.leader),
+    );
     return site?.every(({ usualMs }) => isFarAbove(usualMs, contact.roundMs)) ?? false;
   }
 
@@ -122,8 +125,8 @@ export class SitePace {
     const ownMs = this.#toQuorum(delayOf);
     const usualMs = this.#toQuorum((it) => it.usualMs);
     this.quorumMs = ownMs;
-    const rivals = links.filter(({ way, report: { quorumMs = 0 } }) => {
-      return quorumMs > 0 && !replica.configuration.witnesses.includes(way.node);
+    const rivals = links.filter(({ endpoint, report: { quorumMs = 0 } }) => {
+      return quorumMs > 0 && !replica.configuration.witnesses.includes(endpoint.node);
     });
     const farBelow = (ms: number) =>
       rivals.find(({ report }) => isFarAbove(ms, report.quorumMs ?? 0));
@@ -139,7 +142,7 @@ export class SitePace {
     this.#slowestSinceMs = isSlowest ? Math.min(this.#slowestSinceMs, nowMs) : Infinity;
     // The other site's report is outdated by its own last probe, and by the one that fetched it.
     if (!isSlowest || nowMs - this.#slowestSinceMs < 2 * ownMs) return;
-    const other = `${better.way.node} ${better.report.quorumMs} ms`;
+    const other = `${better.endpoint.node} ${better.report.quorumMs} ms`;
     this.finding = `${Math.round(ownMs)} ms (usually ${Math.round(usualMs)} ms; ${other})`;
   }
 
@@ -155,14 +158,14 @@ export class SitePace {
     const times = new Map<NodeId, number>();
     for (const links of this.#sites) {
       const siteMs = Math.min(...links.map(msOf));
-      for (const { way } of links) times.set(way.node, siteMs);
+      for (const { endpoint } of links) times.set(endpoint.node, siteMs);
     }
     const suffices = (ms: number) => quorum.reached((node) => (times.get(node) ?? 0) <= ms);
     return Math.min(...[0, ...times.values()].filter(suffices));
   }
 
   #probe(link: Contact): void {
-    this.#member.others.view.doubt(link.way.cluster, link, true);
+    this.#member.others.view.doubt(link.endpoint.cluster, link, true);
   }
 
   /** A link to each other site, if this member may lead. */
@@ -178,7 +181,7 @@ export class SitePace {
       });
       this.#configuration = of;
       this.#sites = of.groups
-        .map(({ voters }) => links.filter(({ way }) => voters.includes(way.node)))
+        .map(({ voters }) => links.filter(({ endpoint }) => voters.includes(endpoint.node)))
         .filter((site) => site.length > 0);
     }
     // A voter that is down says nothing about its site, so the next one takes its place.

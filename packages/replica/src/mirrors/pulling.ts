@@ -22,7 +22,7 @@ export function startPuller(
   const { replica, clock, others } = member;
   const { region } = member.place;
   const { settlement } = member.sessions;
-  const nodes = others.waysOf(pulled.origin);
+  const nodes = others.endpointsOf(pulled.origin);
   const near = nodes.filter((node) => node.region === region).reverse();
   // A copy that an earlier leader began can be resumed only at the member that keeps it.
   const { id = "" } = replica.tree.copies.all.get(pulled.origin) ?? {};

@@ -12,7 +12,7 @@ import { defaultZones, hasGlobalTier, zonesOwnedBy } from "./default-zones.ts";
 import type { NodeConfig } from "./node-config.ts";
 import { allowsPort } from "./port-range.ts";
 import { clusterOf } from "./role.ts";
-import { type StoreWish, storeWishes } from "./store-wish.ts";
+import { type DesiredStore, desiredStores } from "./desired-store.ts";
 
 /** Why a store in a node's configuration cannot be created. */
 export interface StoreFault {
@@ -29,16 +29,16 @@ export function storeFaults(nodes: readonly NodeConfig[]): readonly StoreFault[]
   const faults = new Map<string, StoreFault>();
   const distinct = new Map(nodes.toReversed().map((it) => [JSON.stringify(it.stores), it]));
   for (const config of distinct.values()) {
-    const wishes = storeWishes(config.stores);
+    const allDesired = desiredStores(config.stores);
     const zones = zonesOf(config);
-    for (const [at, wish] of wishes.entries()) {
-      const { home: _home, quotaBytes: _quota, strictReads: _reads, ...record } = wish;
+    for (const [at, desired] of allDesired.entries()) {
+      const { home: _home, quotaBytes: _quota, strictReads: _reads, ...record } = desired;
       const message =
-        faultOfStore(record, wishes.slice(0, at)) ??
-        faultOfHome(wish, config, zones) ??
-        faultOfRoot(wish, nodes, zones) ??
-        faultOfNodes(wish, nodes, zones);
-      if (message) faults.set(wish.name, { node: config.node, store: wish.name, message });
+        faultOfStore(record, allDesired.slice(0, at)) ??
+        faultOfHome(desired, config, zones) ??
+        faultOfRoot(desired, nodes, zones) ??
+        faultOfNodes(desired, nodes, zones);
+      if (message) faults.set(desired.name, { node: config.node, store: desired.name, message });
     }
   }
   return [...faults.values()];
@@ -51,8 +51,12 @@ function zonesOf(config: NodeConfig): ZoneTable {
   return table;
 }
 
-function faultOfHome(wish: StoreWish, config: NodeConfig, zones: ZoneTable): string | undefined {
-  const { root, home = zones.ownership(root).cluster, strictReads } = wish;
+function faultOfHome(
+  desired: DesiredStore,
+  config: NodeConfig,
+  zones: ZoneTable,
+): string | undefined {
+  const { root, home = zones.ownership(root).cluster, strictReads } = desired;
   if (home === undefined)
     return `${root} is in an eventual zone, which has no home: name a home or another root`;
   const regions = Object.keys(config.regions);
@@ -65,7 +69,7 @@ function faultOfHome(wish: StoreWish, config: NodeConfig, zones: ZoneTable): str
 }
 
 function faultOfRoot(
-  { root, protocol }: StoreWish,
+  { root, protocol }: DesiredStore,
   nodes: readonly NodeConfig[],
   { zones }: ZoneTable,
 ): string | undefined {
@@ -85,24 +89,24 @@ function faultOfRoot(
 }
 
 function faultOfNodes(
-  wish: StoreWish,
+  desired: DesiredStore,
   nodes: readonly NodeConfig[],
   zones: ZoneTable,
 ): string | undefined {
   const { cluster } = zones.ownership(storesPath);
   const creators = nodes.filter((it) => it.role.endsWith("voter") && clusterOf(it) === cluster);
-  if (!creators.some(({ stores = {} }) => Object.hasOwn(stores, wish.name)))
+  if (!creators.some(({ stores = {} }) => Object.hasOwn(stores, desired.name)))
     return `only the voters of ${cluster} create stores: move it to the top of the file`;
-  const hosts = nodes.filter(({ doors }) => allowsPort(doors, wish.port));
-  if (hosts.length > 0) return hosts.map((host) => faultOfDoor(wish, host)).find(Boolean);
+  const hosts = nodes.filter(({ doors }) => allowsPort(doors, desired.port));
+  if (hosts.length > 0) return hosts.map((host) => faultOfDoor(desired, host)).find(Boolean);
   const ranges = [...new Set(nodes.flatMap(({ doors }) => doors.ports ?? []))].join(", ");
   if (ranges === "") return "no node allows ports for stores: set `doors.ports`";
-  return `no node allows port ${wish.port}; \`doors.ports\` allows ${ranges}`;
+  return `no node allows port ${desired.port}; \`doors.ports\` allows ${ranges}`;
 }
 
-function faultOfDoor(wish: StoreWish, config: NodeConfig): string | undefined {
+function faultOfDoor(desired: DesiredStore, config: NodeConfig): string | undefined {
   const { node, tls, doors, metrics, listen } = config;
-  const { port, allow, ownTls, sasl } = wish;
+  const { port, allow, ownTls, sasl } = desired;
   if ((ownTls || sasl) && doors.certificates === undefined)
     return `\`${ownTls ? "ownTls" : "sasl"}\` needs \`doors.certificates\`, which ${node} lacks`;
   if (allow && !ownTls && typeof tls !== "object")

@@ -1,11 +1,11 @@
 import type { NodeConfig } from "./node-config.ts";
 import type { ZoneConfig } from "./settings.ts";
-import { type StoreWish, storeWishes } from "./store-wish.ts";
+import { type DesiredStore, desiredStores } from "./desired-store.ts";
 
 /** A zone, as the table or the protocol has it. */
 type RunningZone = { readonly [Key in keyof ZoneConfig]?: unknown };
 /** A store, as the table or the protocol has it. */
-type RunningStore = { readonly [Key in keyof StoreWish]?: unknown };
+type RunningStore = { readonly [Key in keyof DesiredStore]?: unknown };
 
 /** What each setting of a zone means when it is absent or empty. */
 const zoneDefaults: Readonly<Record<Exclude<keyof ZoneConfig, "prefix">, string>> = {
@@ -41,7 +41,7 @@ export function unappliedZones(
 /** A setting of a store: its value when absent or empty, and the flags that give it a value. */
 interface StoreSetting {
   readonly usual: string;
-  readonly flags?: (wanted: string, wish: StoreWish) => string;
+  readonly flags?: (wanted: string, desired: DesiredStore) => string;
 }
 
 const storeSettings: Readonly<Record<string, StoreSetting>> = {
@@ -80,25 +80,25 @@ export function unappliedStores(
   { stores }: Pick<NodeConfig, "stores">,
   running: readonly RunningStore[],
 ): readonly string[] {
-  return storeWishes(stores).flatMap((wish) => {
-    const there = running.find(({ name }) => name === wish.name);
-    return there ? unappliedOf(wish, there).map((text) => `store ${wish.name}: ${text}`) : [];
+  return desiredStores(stores).flatMap((desired) => {
+    const there = running.find(({ name }) => name === desired.name);
+    return there ? unappliedOf(desired, there).map((text) => `store ${desired.name}: ${text}`) : [];
   });
 }
 
-function unappliedOf(wish: StoreWish, there: RunningStore): readonly string[] {
-  const { name } = wish;
+function unappliedOf(desired: DesiredStore, there: RunningStore): readonly string[] {
+  const { name } = desired;
   const { state } = there;
   if (state === "creating") return ["it is still being created"];
   if (state === "removed" || state === "deleting")
     return [`its state is ${state}, and nodes that run with this file create it again`];
   const defaults = Object.entries(storeSettings).map(([key, { usual }]) => [key, usual] as const);
   const all = compare(
-    { ...wish, home: wish.home ?? there.home },
+    { ...desired, home: desired.home ?? there.home },
     there,
     Object.fromEntries(defaults),
   );
-  const flagsOf = ({ key, wanted }: Mismatch) => storeSettings[key]?.flags?.(wanted, wish);
+  const flagsOf = ({ key, wanted }: Mismatch) => storeSettings[key]?.flags?.(wanted, desired);
   const told = (some: readonly Mismatch[], remedy: string): readonly string[] =>
     some.length === 0 ? [] : [[...some.map(inWords), remedy].join("; ")];
   const settable = all.filter(flagsOf);
@@ -106,7 +106,7 @@ function unappliedOf(wish: StoreWish, there: RunningStore): readonly string[] {
   const fixed = all.filter((it) => !settable.includes(it) && !moved.includes(it));
   return [
     ...told(fixed, "no command changes that: correct the file, or create another store"),
-    ...told(moved, `run \`meridian store move ${name} --to ${wish.home}\``),
+    ...told(moved, `run \`meridian store move ${name} --to ${desired.home}\``),
     // One command sets them all, since some are valid only together.
     ...told(settable, `run \`meridian store set ${name} ${settable.map(flagsOf).join(" ")}\``),
   ];

@@ -4,7 +4,7 @@ import type { StoreHandlers } from "@meridian/transport";
 import { storesPath } from "@meridian/tree";
 import { Store } from "@meridian/wire";
 
-import { storeWishes } from "../config/store-wish.ts";
+import { desiredStores } from "../config/desired-store.ts";
 import type { StoreConfig } from "../config/stores-schema.ts";
 import type { Log } from "../observability/log.ts";
 
@@ -25,8 +25,8 @@ export function createDeclaredStores(
   const caller = { address: "", identities: ["super:node"], signal: stopped.signal, deadlineMs };
   /** The last error of each store, so that it is logged once. */
   const faults = new Map<string, string>();
-  const stores = storeWishes(declared).map((wish) =>
-    Store.decode(Store.encode({ ...wish, root: declared[wish.name]?.root })),
+  const stores = desiredStores(declared).map((desired) =>
+    Store.decode(Store.encode({ ...desired, root: declared[desired.name]?.root })),
   );
   let isBusy = false;
   const isDue = (name: string): boolean => {

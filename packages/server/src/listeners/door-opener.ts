@@ -17,7 +17,7 @@ export interface DoorNode {
   readonly member: GroupMember;
   /** The node's certificates, which its doors also present, and a callback for rejected callers. */
   readonly security: Pick<PortSecurity, "tls" | "onRefusal">;
-  readonly lineTo: Channels["lineTo"];
+  readonly connectionTo: Channels["connectionTo"];
   /** Returns the platform id, or "" if there is none. */
   readonly platformId: () => string;
   readonly log: Log;
@@ -78,13 +78,13 @@ export async function changeDoor(
 }
 
 async function openEtcd(
-  { member, pipeline, lineTo, security, log }: DoorNode,
+  { member, pipeline, connectionTo, security, log }: DoorNode,
   { storeId, root, host, port, advertise, progressMs }: DoorPlan,
 ): Promise<OpenDoor["door"]> {
   // Load lazily to save memory: most nodes have no doors.
   const { EtcdDoor } = await import("@meridian/doors");
   const place = { host, port, root, advertise, progressMs, storeId };
-  const ways = { node: viewOf(member), pipeline, lineTo, security };
+  const ways = { node: viewOf(member), pipeline, connectionTo, security };
   const onRelayFailure = (error: Error): void =>
     log.warn({ root, error: String(error) }, "no voter accepts the etcd door's connections");
   const world = { random: Math.random, clock: member.clock };
@@ -92,7 +92,7 @@ async function openEtcd(
 }
 
 async function openZookeeper(
-  { services, member, pipeline, lineTo, platformId, security, log }: DoorNode,
+  { services, member, pipeline, connectionTo, platformId, security, log }: DoorNode,
   { store, storeId, root, host, port, accounts }: DoorPlan,
 ): Promise<OpenDoor["door"]> {
   const { mirrorTest, OwnNode, ZookeeperDoor } = await import("@meridian/doors");
@@ -100,7 +100,7 @@ async function openZookeeper(
   if (coordination === undefined) throw new Error("this node serves no clients");
   return await ZookeeperDoor.open({
     node: new OwnNode(coordination, member.place.region),
-    platform: platformOf(root, member, log, { lineTo, isMirrored: mirrorTest(member, root) }),
+    platform: platformOf(root, member, log, { connectionTo, isMirrored: mirrorTest(member, root) }),
     host,
     port,
     root,

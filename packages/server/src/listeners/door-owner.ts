@@ -1,7 +1,7 @@
 import type { PlatformView } from "@meridian/doors";
 import type { GroupMember } from "@meridian/replica";
 import type { OtherClusters } from "@meridian/serving";
-import { Vigil } from "@meridian/transport";
+import { Watchdog } from "@meridian/transport";
 import { globalCluster } from "@meridian/tree";
 
 import type { Log } from "../observability/log.ts";
@@ -11,7 +11,7 @@ export function platformOf(
   root: string,
   member: GroupMember,
   log: Log,
-  ways: Pick<PlatformView, "lineTo" | "isMirrored">,
+  ways: Pick<PlatformView, "connectionTo" | "isMirrored">,
 ): PlatformView {
   const { cluster: own, region } = member.place;
   const ownerOf = (path: string): string | undefined => {
@@ -48,7 +48,7 @@ export function platformOf(
     arrivalOf: (path) => member.tree.handovers.arrivalOf(path),
     numberingOf: (origin, incarnation) =>
       member.tree.authorities.numberings.of(origin, incarnation),
-    attend: (options) => new Vigil(view, self, { ...options, isIdle: () => true }),
+    attend: (options) => new Watchdog(view, self, { ...options, isIdle: () => true }),
     others: { call, membersOf: (cluster) => member.others.membersOf(cluster) },
   };
 }

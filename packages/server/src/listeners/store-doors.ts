@@ -198,8 +198,8 @@ function securityOf(
   tls: RenewedTls | undefined,
 ): NonNullable<DoorPlan["security"]> {
   if ((allow.length > 0 || noClientCerts) && (own ?? tls) === undefined) {
-    const wish = noClientCerts ? "has TLS without client" : "allows only some";
-    throw new Error(`the store ${wish} certificates, but this node has no \`tls\``);
+    const demand = noClientCerts ? "has TLS without client" : "allows only some";
+    throw new Error(`the store ${demand} certificates, but this node has no \`tls\``);
   }
   // The store's authority may sign any name, also that of a node.
   const node = tls && identityOfPem(tls.current.certificate, tls);

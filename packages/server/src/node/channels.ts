@@ -7,12 +7,12 @@ import { PeerTraffic } from "../observability/usage.ts";
 export const neighbours: Neighbours = new Neighbours();
 
 /** Maximum number of clients' streams on one connection. A node of format 4 accepts 1,000. */
-const lineStreamsMax = 500;
+const streamsMax = 500;
 /** Number of connections to one node beyond which the lone streams of a lane share theirs. */
-const loneLinesMax = 64;
+const loneConnectionsMax = 64;
 
 /** A connection for the streams of clients, and `suspicionsOf` its address when it was opened. */
-interface Line {
+interface Connection {
   readonly channel: Channel;
   readonly suspicions: number;
   /** The lane of its streams. An idle connection for lone streams may go to another. */
@@ -23,7 +23,7 @@ interface Line {
 /** A node's connections to other nodes: one for each address, shared by all streams and calls. */
 export class Channels {
   readonly #channels = new Map<string, Channel>();
-  readonly #lines = new Map<string, Set<Line>>();
+  readonly #connections = new Map<string, Set<Connection>>();
   /** The transport for messages to members of the node's own cluster. */
   readonly traffic: PeerTraffic = new PeerTraffic();
   /** Returns the node's platform id, or "". Nodes of another platform reject these channels. */
@@ -53,39 +53,40 @@ export class Channels {
    * A connection takes no new stream once its node has been suspected. After a cut, TCP may wait
    * for many seconds, or the node may have dropped it, and a write on it would have no known fate.
    */
-  readonly lineTo = (
+  readonly connectionTo = (
     address: string,
     lane = "",
     isAlone = false,
   ): { readonly channel: Channel; release(): void; isStale?(): boolean } => {
     const key = `${isAlone ? "alone" : lane} ${address}`;
-    const all = this.#lines.get(key) ?? new Set();
-    this.#lines.set(key, all);
-    const isStale = (it: Line): boolean => it.suspicions !== this.suspicionsOf(address);
-    const retire = (it: Line): void => {
+    const all = this.#connections.get(key) ?? new Set();
+    this.#connections.set(key, all);
+    const isStale = (it: Connection): boolean => it.suspicions !== this.suspicionsOf(address);
+    const retire = (it: Connection): void => {
       if (it.streams === 0 && isStale(it) && all.delete(it)) it.channel.close();
     };
     all.forEach(retire);
-    const lines = [...all].filter((it) => !isStale(it));
-    const own = lines.filter((it) => it.lane === lane || it.streams === 0);
-    const fewest = Math.min(...own.map(({ streams }) => streams), lineStreamsMax - 1);
-    const shared = lines.length < loneLinesMax ? 1 : fewest + 1;
-    const free = own.find(({ streams }) => streams < (isAlone ? shared : lineStreamsMax));
+    const connections = [...all].filter((it) => !isStale(it));
+    const own = connections.filter((it) => it.lane === lane || it.streams === 0);
+    const fewest = Math.min(...own.map(({ streams }) => streams), streamsMax - 1);
+    const shared = connections.length < loneConnectionsMax ? 1 : fewest + 1;
+    const free = own.find(({ streams }) => streams < (isAlone ? shared : streamsMax));
     const suspicions = this.suspicionsOf(address);
-    const line = free ?? { channel: this.#open(address), lane, streams: 0, suspicions };
-    all.add(line);
-    line.lane = lane;
-    line.streams += 1;
+    const connection = free ?? { channel: this.#open(address), lane, streams: 0, suspicions };
+    all.add(connection);
+    connection.lane = lane;
+    connection.streams += 1;
     const release = (): void => {
-      line.streams -= 1;
-      retire(line);
+      connection.streams -= 1;
+      retire(connection);
     };
-    return { channel: line.channel, release, isStale: () => isStale(line) };
+    return { channel: connection.channel, release, isStale: () => isStale(connection) };
   };
 
   close(): void {
     for (const channel of this.#channels.values()) channel.close();
-    for (const lines of this.#lines.values()) for (const { channel } of lines) channel.close();
+    for (const connections of this.#connections.values())
+      for (const { channel } of connections) channel.close();
   }
 
   #open(address: string): Channel {

@@ -110,8 +110,8 @@ export async function startServer(
 
   disposers.defer(() => relayed?.close());
   disposers.defer(() => doors.close());
-  const ways = { security: { tls, onRefusal }, lineTo: channels.lineTo, log };
-  if (member && hasData) await doors.open({ ...ways, services, pipeline, member, platformId });
+  const links = { security: { tls, onRefusal }, connectionTo: channels.connectionTo, log };
+  if (member && hasData) await doors.open({ ...links, services, pipeline, member, platformId });
 
   let isRetired = false;
   const isReady = (): boolean => tier.ready && !isRetired && doors.stores?.hasOpened !== false;
@@ -186,13 +186,14 @@ function servicesOf(
   disposers.defer(() => others.close());
   channels.suspicionsOf = (address) => others.view.suspicionsOf(address);
   // A node closes a connection with too many resets, so the doors' clients must not share it.
-  const lineTo = (address: string, lane = "") => channels.lineTo(address, `native ${lane}`);
-  const ways = { others, topology, lineTo, clock: systemClock };
-  let services = withRouting(tier.services(), sessions, ways);
+  const connectionTo = (address: string, lane = "") =>
+    channels.connectionTo(address, `native ${lane}`);
+  const links = { others, topology, connectionTo, clock: systemClock };
+  let services = withRouting(tier.services(), sessions, links);
   const means = { node: sessions.member, clock: systemClock, randomBytes };
-  services = withRecipes(services, { ...means, ways, log: context.log });
-  services = withDetours(services, means.node, ways);
-  services = withZones(services, forwardedAccess(sessions, { ...ways, randomBytes }));
+  services = withRecipes(services, { ...means, links, log: context.log });
+  services = withDetours(services, means.node, links);
+  services = withZones(services, forwardedAccess(sessions, { ...links, randomBytes }));
   const declared = config.stores;
   const stores = services.admin?.stores;
   if (declared && member && stores)

@@ -8,7 +8,7 @@ import {
   type Payer,
   requestCost,
   type ResourceUse,
-  type Ticket,
+  type Reservation,
 } from "@meridian/transport";
 import type { Clock } from "../clock.ts";
 import type { AdmissionLimits } from "./admission-limits.ts";
@@ -19,7 +19,7 @@ import { isOfNode, payerOf } from "./payer.ts";
 import { TimeShares } from "./time-shares.ts";
 import { priorities, type QueueCounts, WorkQueues } from "./work-queues.ts";
 
-/** Maximum interval at which waiting flows are notified and tickets expire. */
+/** Maximum interval at which waiting flows are notified and reservations expire. */
 const tickMs = 100;
 /** After a longer wait, a slice grows by half of the excess, and by at most this much. */
 const starvedMs = 100;
@@ -93,7 +93,7 @@ export class AdmissionController implements AdmissionControl {
   }
 
   flow(owner: FlowOwner): Flow {
-    let tickets: Set<Ticket> | undefined;
+    let reservations: Set<Reservation> | undefined;
     let payer: Payer | undefined;
     const own = (): Payer => (payer ??= payerOf(owner));
     return {
@@ -102,10 +102,10 @@ export class AdmissionController implements AdmissionControl {
       hash: (signal, work) => this.#logins.run(own(), signal, work),
       run: (cost, work, priority = "request") => this.#run(owner, cost, work, priority),
       reserve: (bytes, onGranted) =>
-        this.#reserve(owner, bytes, onGranted, (tickets ??= new Set())),
+        this.#reserve(owner, bytes, onGranted, (reservations ??= new Set())),
       answer: (cut) => this.#answers.open(owner, cut),
       close() {
-        for (const ticket of tickets ?? []) ticket.release();
+        for (const reservation of reservations ?? []) reservation.release();
       },
     };
   }
@@ -226,7 +226,12 @@ export class AdmissionController implements AdmissionControl {
     this.#window.restoreUploadTime();
   }
 
-  #reserve(owner: FlowOwner, bytes: number, onGranted: () => void, open: Set<Ticket>): Ticket {
+  #reserve(
+    owner: FlowOwner,
+    bytes: number,
+    onGranted: () => void,
+    open: Set<Reservation>,
+  ): Reservation {
     const window = this.#window;
     let grant: Grant | undefined;
     let isWhole = false;
@@ -234,31 +239,33 @@ export class AdmissionController implements AdmissionControl {
       if (grant !== undefined) window.release(grant);
       grant = window.grant(bytes, isWhole);
     };
-    const ticket = {
+    const reservation = {
       isGranted: this.#queues.peek("memory") === undefined && window.hasRoomFor(bytes),
       moved(): void {
         if (grant !== undefined && !isWhole) window.moved(grant);
       },
       arrived(): void {
         isWhole = true;
-        if (ticket.isGranted && open.has(ticket)) count();
+        if (reservation.isGranted && open.has(reservation)) count();
       },
       release: (): void => {
-        if (!open.delete(ticket)) return;
+        if (!open.delete(reservation)) return;
         cancel?.();
         if (grant !== undefined) window.release(grant);
         if (this.#queues.peek("memory") !== undefined) this.#schedule();
       },
     };
     const start = (): void => {
-      ticket.isGranted = true;
+      reservation.isGranted = true;
       count();
       onGranted();
     };
-    const cancel = ticket.isGranted ? undefined : this.#queues.add("memory", owner, bytes, start);
-    open.add(ticket);
-    if (ticket.isGranted) count();
+    const cancel = reservation.isGranted
+      ? undefined
+      : this.#queues.add("memory", owner, bytes, start);
+    open.add(reservation);
+    if (reservation.isGranted) count();
     else this.#schedule();
-    return ticket;
+    return reservation;
   }
 }

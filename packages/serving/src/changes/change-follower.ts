@@ -8,8 +8,8 @@ import {
   type Retry,
   silentMs,
   unpack,
-  Vigil,
-  type Way,
+  Watchdog,
+  type Endpoint,
 } from "@meridian/transport";
 import type { Numbering, Position, ZoneSelection } from "@meridian/tree";
 import {
@@ -80,7 +80,7 @@ export interface FollowOptions {
   /** See `OpenChanges.needs_whole`; queried on every connect. Defaults to false. */
   readonly needsWhole?: () => boolean;
   /** Members of one cluster. The first is tried first, and after that the view decides. */
-  readonly producers: readonly Way[];
+  readonly producers: readonly Endpoint[];
   readonly follow: (address: string) => OpenFollow;
   readonly view: Liveness;
   /** Returns the position to resume from; index 0 requests a snapshot. Called on every connect. */
@@ -165,7 +165,7 @@ export class ChangeFollower {
   readonly #openers = new Map<Contact, OpenFollow>();
   #stream: FrameStream<Encodable<IFollowFrame>> | undefined;
   /** Watches the present or the last producer. */
-  #vigil: Vigil | undefined;
+  #watchdog: Watchdog | undefined;
   /** The producer's leader: "" if that is in its region, undefined while its data is outdated. */
   #leader: string | undefined;
   #openedAtMs = 0;
@@ -213,7 +213,7 @@ export class ChangeFollower {
 
   /** The round-trip time to the producer in milliseconds, and the bytes received from it. */
   get traffic(): LinkTraffic {
-    const roundTripMs = Math.ceil(this.#vigil?.contact.suspicion.roundTripMs ?? 0);
+    const roundTripMs = Math.ceil(this.#watchdog?.contact.suspicion.roundTripMs ?? 0);
     return { roundTripMs, receivedBytes: this.#receivedBytes };
   }
 
@@ -248,7 +248,7 @@ export class ChangeFollower {
 
   /** Reconnects to the same producer at once, because the consumer wants other zones. */
   reopen(): void {
-    this.#switchTo(this.#vigil?.contact, "the zones have changed");
+    this.#switchTo(this.#watchdog?.contact, "the zones have changed");
   }
 
   #switchTo(producer: Contact | undefined, reason: string): void {
@@ -260,11 +260,14 @@ export class ChangeFollower {
     this.#connect(producer);
   }
 
-  #best({ way: { cluster } }: Contact): Contact | undefined {
+  #best({ endpoint: { cluster } }: Contact): Contact | undefined {
     const { view, producers, region } = this.#options;
-    const ways = new Set([...producers.map((it) => view.contactOf(it)), ...view.waysTo(cluster)]);
+    const ways = new Set([
+      ...producers.map((it) => view.contactOf(it)),
+      ...view.contactsOf(cluster),
+    ]);
     const named = this.#leader || view.leaderOf(cluster);
-    const leader = [...ways].find(({ way }) => way.node === named)?.way;
+    const leader = [...ways].find(({ endpoint }) => endpoint.node === named)?.endpoint;
     // In this region, a follower serves as well as the leader, and spares it.
     const node = leader?.region === region ? undefined : leader?.node;
     return this.#picker.ranked([...ways], { region, node })[0];
@@ -274,13 +277,13 @@ export class ChangeFollower {
   #nearer(present: Contact): Contact | undefined {
     const { view, clock, region, producers } = this.#options;
     const isAtLeader = this.#leader === "" && producers.every((it) => it.region !== region);
-    const isDirect = !present.isDetour && (isAtLeader || present.way.region === region);
+    const isDirect = !present.isDetour && (isAtLeader || present.endpoint.region === region);
     const mayBeElecting = clock.nowMs() - this.#contactAtMs < silentMs;
     if (this.#leader === undefined ? mayBeElecting : isDirect) return undefined;
     const best = this.#best(present);
-    view.doubt(present.way.cluster, best);
+    view.doubt(present.endpoint.cluster, best);
     if (best?.isFit !== true || best === present) return undefined;
-    const isNearer = best.way.node === this.#leader || best.way.region === region;
+    const isNearer = best.endpoint.node === this.#leader || best.endpoint.region === region;
     return isNearer || present.isDetour || this.#leader === undefined ? best : undefined;
   }
 
@@ -300,7 +303,7 @@ export class ChangeFollower {
     this.#opened = false;
     this.#cancel();
     this.#retry.cancel();
-    this.#vigil?.stop();
+    this.#watchdog?.stop();
     stream?.close(new Error("stopped"));
   }
 
@@ -309,7 +312,7 @@ export class ChangeFollower {
     invariant(this.#stream === undefined, "a follower has one change stream at a time");
     const { clock, consumer, region, ownOnly, parts, onDemand, from } = this.#options;
     if (producer === undefined) return;
-    const open = this.#openers.get(producer) ?? this.#options.follow(producer.way.address);
+    const open = this.#openers.get(producer) ?? this.#options.follow(producer.endpoint.address);
     this.#openers.set(producer, open);
     this.#attend(producer);
     this.#heardAtMs = clock.nowMs();
@@ -322,7 +325,7 @@ export class ChangeFollower {
         if (this.#stream !== stream) return;
         this.#contactAtMs = clock.nowMs();
         this.#heardAtMs = this.#contactAtMs;
-        this.#vigil?.heard();
+        this.#watchdog?.heard();
       },
       onClose: (error) => {
         if (this.#stream === stream) this.#lost(error);
@@ -361,18 +364,18 @@ export class ChangeFollower {
   }
 
   #attend(producer: Contact): void {
-    this.#vigil = new Vigil(this.#options.view, producer, {
+    this.#watchdog = new Watchdog(this.#options.view, producer, {
       paceMs,
       limitMs: () => silenceMaxMs,
       // Another producer would have to begin the copy again.
       isIdle: () => this.#opened && this.#copy !== "",
       onSilent: () => this.#drop("the producer stopped responding"),
     });
-    this.#vigil.expect();
+    this.#watchdog.expect();
   }
 
   #onFrame(frame: IChangeFrame): void {
-    this.#vigil?.heard();
+    this.#watchdog?.heard();
     const { clock, onHeard } = this.#options;
     this.#heardAtMs = clock.nowMs();
     if (frame.opened !== undefined) this.#onOpened(frame.opened);
@@ -458,7 +461,7 @@ export class ChangeFollower {
     const { echoMs = 0, heldMs = 0 } = bookmark ?? {};
     if (echoMs === 0) return;
     const ms = Math.max(0, this.#heardAtMs - echoMs - heldMs);
-    this.#vigil?.contact.suspicion.measured(ms);
+    this.#watchdog?.contact.suspicion.measured(ms);
   }
 
   /**
@@ -484,7 +487,7 @@ export class ChangeFollower {
     this.#forked = outcome === OpenOutcome.FORKED;
     this.#openedAtMs = clock.nowMs();
     if (this.#opened) this.#retry.reset();
-    if (this.#opened && this.#vigil) this.#picker.served(this.#vigil.contact);
+    if (this.#opened && this.#watchdog) this.#picker.served(this.#watchdog.contact);
     log.info({ consumer, outcome, position }, "change stream opened");
     if (this.#opened) this.#options.parts?.onPopular(popular);
   }
@@ -506,10 +509,10 @@ export class ChangeFollower {
 
   #ask(): void {
     const nowMs = this.#options.clock.nowMs();
-    if (this.#stream === undefined || this.#vigil === undefined) return;
+    if (this.#stream === undefined || this.#watchdog === undefined) return;
     // A copy or a backlog is not begun again for the sake of a shorter way.
     const isBusy = this.#opened && (this.#copy !== "" || this.#frames.length > 0);
-    const better = isBusy ? undefined : this.#nearer(this.#vigil.contact);
+    const better = isBusy ? undefined : this.#nearer(this.#watchdog.contact);
     if (better !== undefined) return this.#switchTo(better, "another producer is nearer");
     const sentAtMs = Math.max(1, Math.floor(nowMs));
     const reads = this.#options.parts?.report() ?? [];
@@ -526,17 +529,17 @@ export class ChangeFollower {
   #detach(reason: string | undefined): void {
     const { log, consumer } = this.#options;
     if (this.#opened) log.info({ consumer, reason }, "change stream lost");
-    this.#vigil?.stop();
+    this.#watchdog?.stop();
     this.#stream = this.#leader = undefined;
     this.#frames = [];
     this.#opened = false;
   }
 
   #lost(error: Error | undefined): void {
-    const present = this.#vigil?.contact;
+    const present = this.#watchdog?.contact;
     invariant(!!this.#stream && !!present, "a lost change stream starts one reconnect");
     const { clock, view } = this.#options;
-    if (!this.#opened) view.doubt(present.way.cluster);
+    if (!this.#opened) view.doubt(present.endpoint.cluster);
     this.#detach(error?.message);
     this.#picker.failed(present);
     const isLoyal = this.#copy !== "" && clock.nowMs() - this.#copiedAtMs <= loyalMs;

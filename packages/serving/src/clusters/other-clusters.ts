@@ -2,14 +2,14 @@ import {
   type Channel,
   type Contact,
   crash,
-  isOutdone,
+  isSuperseded,
   isSilence,
   Liveness,
   Picker,
   silentMs,
-  Vigil,
-  type VigilOptions,
-  type Way,
+  Watchdog,
+  type WatchdogOptions,
+  type Endpoint,
 } from "@meridian/transport";
 import { globalCluster, secretAbroad, type Session } from "@meridian/tree";
 import {
@@ -57,7 +57,7 @@ export interface ClusterMember {
   /** Records that data has arrived from the member. */
   heard(): void;
   /** Watches a stream to the member. */
-  attend(options: VigilOptions): Vigil;
+  attend(options: WatchdogOptions): Watchdog;
   /**
    * Probes the member until the returned function is called. Calls `leave` when another way is
    * better, or when no election explains that this one is unfit.
@@ -143,7 +143,7 @@ export class OtherClusters {
       clock,
       random,
       tickMs,
-      membersOf: (cluster) => (channelTo ? this.waysOf(cluster) : []),
+      membersOf: (cluster) => (channelTo ? this.endpointsOf(cluster) : []),
       detoursTo: (cluster) => this.#detoursTo(cluster),
       probe:
         channelTo &&
@@ -155,7 +155,7 @@ export class OtherClusters {
   }
 
   /** The members that hold a cluster's tree, in the topology's order. */
-  waysOf(cluster: string): readonly Way[] {
+  endpointsOf(cluster: string): readonly Endpoint[] {
     const { topology, region } = this.#options;
     return topology()
       .filter((it) => it.cluster === cluster && it.role !== "witness" && it.role !== "edge")
@@ -213,7 +213,7 @@ export class OtherClusters {
       // oxlint-disable-next-line no-await-in-loop -- members are tried one at a time
       const member = await this.#next(cluster, tried, options);
       if (member === undefined) throw doubt ?? unavailable(cluster, this.#options.topology(), last);
-      tried.add(member.way.node);
+      tried.add(member.endpoint.node);
       const ticket = this.#ticketFor(member, options);
       try {
         // oxlint-disable-next-line no-await-in-loop -- members are tried one at a time
@@ -257,7 +257,7 @@ export class OtherClusters {
     // A detour may take the second call to a member of an earlier release, which would apply it.
     const bounds = { deadlineAtMs: untilMs, signal, isRepeatable: true, isDirect: true };
     try {
-      return await this.call(holder.way.cluster, ask, { ...bounds, asksAbout: ticket });
+      return await this.call(holder.endpoint.cluster, ask, { ...bounds, asksAbout: ticket });
     } catch (cause) {
       this.#abandoned.add(holder, ticket);
       // No refusal of these questions may pass for a refusal of the write.
@@ -267,11 +267,12 @@ export class OtherClusters {
 
   /** The leader of a ticket's term, if it answers and no member has reported a later term. */
   #leaderFor(cluster: string, { term, incarnation }: IWriteTicket): Contact | undefined {
-    const ways = this.view.waysTo(cluster);
-    if (ways.some(({ isAnswering, report }) => isAnswering && (report.term ?? 0) > term)) return;
-    return ways.find(({ way, isFit, report: { leader, ticket } }) => {
+    const contacts = this.view.contactsOf(cluster);
+    if (contacts.some(({ isAnswering, report }) => isAnswering && (report.term ?? 0) > term))
+      return;
+    return contacts.find(({ endpoint, isFit, report: { leader, ticket } }) => {
       const isOwn = ticket !== undefined && ticket.term === term;
-      return isFit && leader === way.node && isOwn && ticket.incarnation === incarnation;
+      return isFit && leader === endpoint.node && isOwn && ticket.incarnation === incarnation;
     });
   }
 
@@ -282,12 +283,12 @@ export class OtherClusters {
     ticket: IWriteTicket | undefined,
   ): Contact | undefined {
     const leader = ticket && this.#leaderFor(cluster, ticket);
-    return leader && !tried.has(leader.way.node) ? leader : undefined;
+    return leader && !tried.has(leader.endpoint.node) ? leader : undefined;
   }
 
   /** Asks the leader to void a ticket that is stuck at a follower. False if it cannot be asked. */
   #tryVoid(holder: Contact, ticket: IWriteTicket): boolean {
-    const leader = this.#leaderFor(holder.way.cluster, ticket);
+    const leader = this.#leaderFor(holder.endpoint.cluster, ticket);
     if (leader === undefined || leader === holder) return false;
     // The caller has been told that the outcome is unknown, which holds whatever the answer is.
     const asked = wasApplied(this.#memberAt(leader).channel, ticket, { deadlineMs: silentMs });
@@ -360,7 +361,7 @@ export class OtherClusters {
     const [first] = ranked;
     if (first?.isNew === true && !first.isSuspected) {
       // The answer of the leader, or of a member in this region, is worth waiting for.
-      const { node, region, cluster } = first.way;
+      const { node, region, cluster } = first.endpoint;
       const isWorth = node === this.view.leaderOf(cluster) || region === this.#options.region;
       if (isWorth) this.view.recheck(first);
       if (isWorth && first.probe !== undefined) return undefined;
@@ -388,7 +389,7 @@ export class OtherClusters {
       const stop = view.listen(() => {
         if (clock.nowMs() - sinceMs >= delayedMs) view.doubt(cluster, member, options.isDirect);
         if (clock.nowMs() >= deadlineAtMs) {
-          abandon(new MeridianError("DEADLINE", `${member.way.node} did not respond in time`));
+          abandon(new MeridianError("DEADLINE", `${member.endpoint.node} did not respond in time`));
         } else if (this.#isHopeless(member, clock.nowMs() - sinceMs, options)) {
           abandon(unknown(member, undefined));
         }
@@ -414,12 +415,13 @@ export class OtherClusters {
   /** A call that cannot move on gives its member time to find the leader and learn its fate. */
   #isHopeless(member: Contact, waitedMs: number, options: Attempted): boolean {
     const { isRepeatable, hasFallback, tried, ticket, asksAbout } = options;
-    const { cluster } = member.way;
-    if (this.view.isClosed || member.isSilent("lost") || member.outdoneMs >= silentMs) return true;
-    const isFailing = member.isSuspected || isOutdone(member, Infinity);
+    const { cluster } = member.endpoint;
+    if (this.view.isClosed || member.isSilent("lost") || member.supersededMs >= silentMs)
+      return true;
+    const isFailing = member.isSuspected || isSuperseded(member, Infinity);
     if (ticket !== undefined && isFailing && this.#leaderFor(cluster, ticket)) return true;
     if (ticket !== undefined || hasFallback === true)
-      return member.isBehind && isOutdone(member, waitedMs);
+      return member.isBehind && isSuperseded(member, waitedMs);
     if (this.#leaderToAsk(cluster, tried, asksAbout) !== undefined) return true;
     return isRepeatable && isFailing && this.#ranked(cluster, tried, options).some(isReady);
   }
@@ -433,11 +435,13 @@ export class OtherClusters {
     if (leader !== undefined) return [leader];
     const node = isLocal === true ? undefined : this.view.leaderOf(cluster);
     return this.#picker
-      .ranked(this.view.waysTo(cluster), { region: this.#options.region, node })
-      .filter(({ way, isDetour }) => !tried.has(way.node) && !(isDetour && isDirect === true));
+      .ranked(this.view.contactsOf(cluster), { region: this.#options.region, node })
+      .filter(
+        ({ endpoint, isDetour }) => !tried.has(endpoint.node) && !(isDetour && isDirect === true),
+      );
   }
 
-  #detoursTo(cluster: string): readonly Way[] {
+  #detoursTo(cluster: string): readonly Endpoint[] {
     const { topology, region, mayPass } = this.#options;
     return viasTo(cluster, region, topology(), (via) => !!mayPass?.(cluster, via)).map((via) => {
       const node = `${cluster} by way of ${via.node}`;
@@ -447,8 +451,8 @@ export class OtherClusters {
   }
 
   #memberAt(contact: Contact): ClusterMember {
-    const { way, isSuspected, isFit, suspicion } = contact;
-    const { node, region, address } = way;
+    const { endpoint, isSuspected, isFit, suspicion } = contact;
+    const { node, region, address } = endpoint;
     return {
       node,
       region,
@@ -458,19 +462,19 @@ export class OtherClusters {
       roundTripMs: suspicion.roundTripMs,
       channel: this.#options.channelTo?.(address) ?? crash("a node without channels knows none"),
       heard: () => contact.heard(),
-      attend: (options) => new Vigil(this.view, contact, options),
+      attend: (options) => new Watchdog(this.view, contact, options),
       whenUnfit: (leave) => this.view.listen(() => this.#examine(contact, leave)),
     };
   }
 
   #examine(contact: Contact, leave: (hasSpare: boolean) => void): void {
     const { view } = this;
-    const { cluster } = contact.way;
+    const { cluster } = contact.endpoint;
     view.use(cluster);
     view.doubt(cluster, contact);
     const isNeedless =
-      !view.waysTo(cluster).includes(contact) && view.standingOf(cluster) === "led";
-    if (isNeedless || contact.isSilent("overdue", contact.outdoneMs)) leave(true);
+      !view.contactsOf(cluster).includes(contact) && view.standingOf(cluster) === "led";
+    if (isNeedless || contact.isSilent("overdue", contact.supersededMs)) leave(true);
     else if (contact.silentMs >= silentMs || contact.leaderlessMs >= 2 * silentMs) leave(false);
   }
 }
@@ -513,7 +517,7 @@ function unavailable(
   return new MeridianError(code, `no member of ${cluster} can serve the request: ${why}`, options);
 }
 
-function unknown({ way: { node } }: Contact, cause: MeridianError | undefined): MeridianError {
+function unknown({ endpoint: { node } }: Contact, cause: MeridianError | undefined): MeridianError {
   const message = `${node} stopped responding or lost its leader, and may have applied the request`;
   return new MeridianError("UNKNOWN", message, { cause });
 }

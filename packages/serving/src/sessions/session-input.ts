@@ -5,7 +5,7 @@ import {
   invariant,
   largeMessageBytes,
   requestCost,
-  type Ticket,
+  type Reservation,
 } from "@meridian/transport";
 import type { IClientFrame, IRequest } from "@meridian/wire";
 import type { Clock } from "../clock.ts";
@@ -34,7 +34,7 @@ export interface InputOwner {
 interface WaitingFrame {
   readonly frame: IClientFrame;
   readonly bytes: number;
-  readonly ticket: Ticket | undefined;
+  readonly reservation: Reservation | undefined;
   readonly batch: RequestBatch;
   started: number;
 }
@@ -47,7 +47,7 @@ const stepRequests = 16;
 const waitingMax = 1_024;
 const waitingBytesMax = 1024 * 1024;
 /**
- * Maximum bytes queued without a memory ticket. HTTP/2 flow control allows this much anyway, and
+ * Maximum bytes queued without a reservation. HTTP/2 flow control allows this much anyway, and
  * heartbeats may be queued behind these bytes.
  */
 const ungrantedBytesMax = 64 * 1024;
@@ -66,9 +66,9 @@ export class SessionInput {
   /** The memory of the queued frames, as they are decoded. */
   #heldBytes = 0;
   #holding: Holding | undefined;
-  /** The memory ticket of the frame being received, and the most recent ticket of any frame. */
-  #upload: Ticket | undefined;
-  #latest: Ticket | undefined;
+  /** The reservation of the frame being received, and the most recent one of any frame. */
+  #upload: Reservation | undefined;
+  #latest: Reservation | undefined;
   #uploadBytes = 0;
   #isOpen = false;
   #isQueued = false;
@@ -124,25 +124,31 @@ export class SessionInput {
 
   /** Accepts a complete frame. */
   add(frame: IClientFrame, bytes: number): void {
-    const ticket = this.#upload ?? this.#reserve(bytes);
+    const reservation = this.#upload ?? this.#reserve(bytes);
     this.#upload = undefined;
     this.#uploadBytes = 0;
-    ticket?.arrived();
+    reservation?.arrived();
     let parts = frame.requests.length;
     if (bytes > partBytes) parts += partsOf(frame);
     const heldBytes = bytes + parts * partBytes;
     this.#heldBytes += heldBytes;
-    if (this.#isOpen && ticket === undefined && isHeartbeat(frame)) {
+    if (this.#isOpen && reservation === undefined && isHeartbeat(frame)) {
       this.#addHeartbeat(frame, heldBytes);
     } else {
-      this.#frames.push({ frame, bytes, ticket, batch: { bytes: heldBytes, open: 0 }, started: 0 });
+      this.#frames.push({
+        frame,
+        bytes,
+        reservation,
+        batch: { bytes: heldBytes, open: 0 },
+        started: 0,
+      });
       this.#size += 1 + frame.requests.length;
       this.#bytes += bytes;
     }
     this.#advance();
   }
 
-  #reserve(bytes: number): Ticket | undefined {
+  #reserve(bytes: number): Reservation | undefined {
     if (bytes < largeMessageBytes) return undefined;
     this.#latest = this.#flow.reserve(bytes, () => this.#advance());
     return this.#latest;
@@ -162,7 +168,7 @@ export class SessionInput {
   #advance(): void {
     const first = this.#frames[0];
     const mayStart = this.#isOpen && !this.#isQueued && !this.#isLookingAhead;
-    if (mayStart && first && first.ticket?.isGranted !== false) {
+    if (mayStart && first && first.reservation?.isGranted !== false) {
       const { frame, bytes, started } = first;
       const count = Math.min(stepRequests, frame.requests.length - started);
       this.#isQueued = true;
@@ -184,7 +190,7 @@ export class SessionInput {
   readonly #step = (): void => {
     const first = this.#frames[0];
     if (first === undefined) return;
-    const { frame, ticket, batch, started } = first;
+    const { frame, reservation, batch, started } = first;
     const requests = frame.requests.slice(started, started + stepRequests);
     first.started += requests.length;
     this.#size -= requests.length;
@@ -197,7 +203,7 @@ export class SessionInput {
     }
     invariant(this.#size >= 0 && this.#bytes >= 0, "a request starts once");
     this.#owner.start(frame, requests, isEnd, batch);
-    if (isEnd && ticket !== undefined) this.#owner.afterWrites(() => ticket.release());
+    if (isEnd && reservation !== undefined) this.#owner.afterWrites(() => reservation.release());
     this.#isQueued = false;
     this.#advance();
   };

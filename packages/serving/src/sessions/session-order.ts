@@ -6,27 +6,27 @@ import { invariant } from "@meridian/transport";
  * read may reflect writes that were issued after it.
  */
 export class SessionOrder {
-  /** Ticket of the oldest incomplete write, or of the next write if all have completed. */
+  /** Ordinal of the oldest incomplete write, or of the next write if all have completed. */
   #firstOpen = 1;
   /** Later writes that have already completed. */
   readonly #ended = new Set<number>();
   #held: { readonly behind: number; readonly run: () => void }[] = [];
-  #lastTicket = 0;
+  #lastOrdinal = 0;
 
-  /** Registers a write and returns its ticket for `end`. */
+  /** Registers a write and returns its ordinal for `end`. */
   begin(): number {
-    this.#lastTicket += 1;
-    return this.#lastTicket;
+    this.#lastOrdinal += 1;
+    return this.#lastOrdinal;
   }
 
   /**
    * Marks a write as complete, and runs the reads that were waiting for it. Call this once per
-   * ticket.
+   * ordinal.
    */
-  end(ticket: number): void {
-    invariant(this.#isOpen(ticket), "a write that has begun gets one answer");
-    if (ticket > this.#firstOpen) this.#ended.add(ticket);
-    if (ticket !== this.#firstOpen) return;
+  end(ordinal: number): void {
+    invariant(this.#isOpen(ordinal), "a write that has begun gets one answer");
+    if (ordinal > this.#firstOpen) this.#ended.add(ordinal);
+    if (ordinal !== this.#firstOpen) return;
     this.#firstOpen += 1;
     while (this.#ended.size > 0 && this.#ended.delete(this.#firstOpen)) this.#firstOpen += 1;
     if (this.#held.length === 0) return;
@@ -38,13 +38,13 @@ export class SessionOrder {
 
   /** Whether all writes so far have completed. */
   get isSettled(): boolean {
-    return this.#firstOpen > this.#lastTicket;
+    return this.#firstOpen > this.#lastOrdinal;
   }
 
   /** Calls `run` once all writes so far have completed, or immediately if they already have. */
   afterWrites(run: () => void): void {
     if (this.isSettled) run();
-    else this.#held.push({ behind: this.#lastTicket, run });
+    else this.#held.push({ behind: this.#lastOrdinal, run });
   }
 
   /** Drops all waiting reads. */
@@ -52,8 +52,8 @@ export class SessionOrder {
     this.#held = [];
   }
 
-  #isOpen(ticket: number): boolean {
-    if (ticket < this.#firstOpen || ticket > this.#lastTicket) return false;
-    return ticket === this.#firstOpen || !this.#ended.has(ticket);
+  #isOpen(ordinal: number): boolean {
+    if (ordinal < this.#firstOpen || ordinal > this.#lastOrdinal) return false;
+    return ordinal === this.#firstOpen || !this.#ended.has(ordinal);
   }
 }

@@ -172,9 +172,9 @@ export class SessionWrites {
       identity: request.identity,
       operation: (refusal ?? full) ? this.#logged(operation, refusal, full) : operation,
     };
-    const ticket = this.#order.begin();
-    if (this.#gate.concerns(command)) this.#offer(call, command, ticket, isNew);
-    else this.#submit(call, command, ticket);
+    const ordinal = this.#order.begin();
+    if (this.#gate.concerns(command)) this.#offer(call, command, ordinal, isNew);
+    else this.#submit(call, command, ordinal);
   }
 
   /** Refuses a write behind unacknowledged ones, if their remembered results fill the tree. */
@@ -239,20 +239,20 @@ export class SessionWrites {
   }
 
   /** Submits a write once the gate admits it. */
-  #offer(call: MeridianCall, command: Command, ticket: number, isNew: boolean): void {
+  #offer(call: MeridianCall, command: Command, ordinal: number, isNew: boolean): void {
     this.#gate.offer({
       command,
       mayRefuse: () => isNew && this.#submitted === 0,
       pass: (passed, onEnd) => {
-        if (!this.#submit(call, passed, ticket, onEnd)) onEnd?.();
+        if (!this.#submit(call, passed, ordinal, onEnd)) onEnd?.();
       },
       postpone: () => {
         this.noteRefused(call.request);
-        this.#end(call, ticket, this.#node.writes.responseOf({ kind: "unavailable" }, 0));
+        this.#end(call, ordinal, this.#node.writes.responseOf({ kind: "unavailable" }, 0));
       },
       refuse: (refused) => {
         this.letOthersPass(call.request);
-        this.#end(call, ticket, encodeResult(refused));
+        this.#end(call, ordinal, encodeResult(refused));
       },
     });
   }
@@ -300,7 +300,7 @@ export class SessionWrites {
   }
 
   /** Returns whether the write was taken. If so, `onEnd` is called after its outcome. */
-  #submit(call: MeridianCall, command: Command, ticket: number, onEnd?: () => void): boolean {
+  #submit(call: MeridianCall, command: Command, ordinal: number, onEnd?: () => void): boolean {
     if (this.#closed) return false;
     const { request, traceparent } = call;
     const { member, reads } = this.#node;
@@ -309,7 +309,7 @@ export class SessionWrites {
     const bytes = encodeCommand(member.tree.standInFor(command, lacking) ?? command, lacking);
     const refused = this.#refuseOvertaking(request) ?? refuseSize(bytes);
     if (refused !== undefined) {
-      this.#end(call, ticket, { error: encodeRefusal(refused) });
+      this.#end(call, ordinal, { error: encodeRefusal(refused) });
       return false;
     }
     const missing = request.provisional ? reads.positions.missing(request.after) : undefined;
@@ -324,7 +324,7 @@ export class SessionWrites {
       charge: (this.#charge ??= this.#node.writes.chargeOf(this.#stream.client)),
       deadlineAtMs: reads.deadlineAtMs(request, defaultDeadlineMs),
       done: (outcome) => {
-        this.#onOutcome(call, command, ticket, outcome, missing);
+        this.#onOutcome(call, command, ordinal, outcome, missing);
         onEnd?.();
       },
     });
@@ -334,7 +334,7 @@ export class SessionWrites {
       return true;
     }
     this.noteRefused(request);
-    this.#end(call, ticket, { error: encodeRefusal(queueFull(member)) });
+    this.#end(call, ordinal, { error: encodeRefusal(queueFull(member)) });
     return false;
   }
 
@@ -342,7 +342,7 @@ export class SessionWrites {
   #onOutcome(
     call: MeridianCall,
     command: Command,
-    ticket: number,
+    ordinal: number,
     outcome: WriteOutcome,
     missing: IPosition | undefined,
   ): void {
@@ -355,11 +355,11 @@ export class SessionWrites {
     if (!isDone) this.noteRefused(request);
     const logged = this.#node.writes.responseOf(outcome, request.id);
     const response = missing === undefined ? logged : withoutDenial(logged, missing);
-    if (response.error?.code !== ErrorCode.MOVED) return this.#end(call, ticket, response);
+    if (response.error?.code !== ErrorCode.MOVED) return this.#end(call, ordinal, response);
     this.#noteMoved(command.operation, request.sequence);
     // A logged refusal names no owner, and the client's own table may be out of date.
     const hint = response.error.hint || this.#ownerOf(call, command.operation);
-    this.#end(call, ticket, { ...response, error: { ...response.error, hint } });
+    this.#end(call, ordinal, { ...response, error: { ...response.error, hint } });
   }
 
   /** The cluster to which this node would now redirect a write, or "" if there is none. */
@@ -368,8 +368,8 @@ export class SessionWrites {
     return refusal?.code === "MOVED" ? (refusal.hint ?? "") : "";
   }
 
-  #end(call: MeridianCall, ticket: number, response: Encodable<IResponse>): void {
+  #end(call: MeridianCall, ordinal: number, response: Encodable<IResponse>): void {
     this.#settle(call, response);
-    this.#order.end(ticket);
+    this.#order.end(ordinal);
   }
 }

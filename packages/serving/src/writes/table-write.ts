@@ -72,16 +72,16 @@ export function stamped(data: Uint8Array, { placements }: ZoneTable): Uint8Array
   return utf8Bytes(tableText(entriesOf(text), { ...placements, epoch: placements.epoch + 1 }));
 }
 
-/** Applies the step from `base` to `wished` to a later table. */
+/** Applies the step from `base` to `desired` to a later table. */
 export function rebased(
   base: readonly ZoneEntry[],
-  wished: readonly ZoneEntry[],
+  desired: readonly ZoneEntry[],
   present: readonly ZoneEntry[],
 ): readonly ZoneEntry[] {
   const byPrefix = (entries: readonly ZoneEntry[]) => new Map(entries.map((it) => [it.prefix, it]));
   const before = byPrefix(base);
   const now = byPrefix(present);
-  const next = byPrefix(wished);
+  const next = byPrefix(desired);
   for (const prefix of new Set([...before.keys(), ...now.keys()])) {
     const entry = now.get(prefix);
     if (JSON.stringify(entry) === JSON.stringify(before.get(prefix))) continue;

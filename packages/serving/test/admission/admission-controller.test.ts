@@ -1,4 +1,4 @@
-import type { Flow, Ticket } from "@meridian/transport";
+import type { Flow, Reservation } from "@meridian/transport";
 import { expect, test } from "vitest";
 import { AdmissionController } from "../../src/admission/admission-controller.ts";
 import {
@@ -36,7 +36,7 @@ function node(limits: GivenAdmissionLimits = {}) {
     };
     return on.run(cost, run, priority);
   };
-  const reserve = (on: Flow, name: string, bytes = megabyte): Ticket =>
+  const reserve = (on: Flow, name: string, bytes = megabyte): Reservation =>
     on.reserve(bytes, () => done.push(name));
   const order = (): string => done.join("").replaceAll("|", "");
   return { time, done, controller, flow, work, reserve, order };
@@ -150,14 +150,14 @@ test("a flood of heartbeats stops no request", async () => {
 test("large messages are read while there is memory, the smallest share first", async () => {
   const { time, flow, reserve, order } = node({ inFlightBytes: 4.1 * megabyte });
   const flood = flow("a:1");
-  const tickets = times(10, (at) => reserve(flood, String(at)));
-  expect(tickets.filter(({ isGranted }) => isGranted)).toHaveLength(4);
+  const reservations = times(10, (at) => reserve(flood, String(at)));
+  expect(reservations.filter(({ isGranted }) => isGranted)).toHaveLength(4);
   reserve(flow("b:1"), "o", 20_000);
   await time.run(1);
   expect(order()).toBe("o");
-  tickets[5]?.release();
-  tickets[0]?.release();
-  tickets[1]?.release();
+  reservations[5]?.release();
+  reservations[0]?.release();
+  reservations[1]?.release();
   await time.run(1);
   expect(order()).toBe("o46");
 });
@@ -185,19 +185,19 @@ test.each([
 
 test("two hundred senders that have stopped hold the queue for seconds", async () => {
   const { time, flow, reserve } = node();
-  const tickets = times(200, (at) => reserve(flow(`a:${at}`), ""));
-  await time.until("all were tried", () => tickets.every(({ isGranted }) => isGranted));
+  const reservations = times(200, (at) => reserve(flow(`a:${at}`), ""));
+  await time.until("all were tried", () => reservations.every(({ isGranted }) => isGranted));
   expect(time.nowMs()).toBeLessThan(2_500);
 });
 
 test.each([50, 200, 400])("senders %i ms away keep their time for an upload", async (tripMs) => {
   const { time, flow, reserve } = node();
-  const tickets = times(200, (at) => reserve(flow(`a:${at}`), ""));
+  const reservations = times(200, (at) => reserve(flow(`a:${at}`), ""));
   for (let passedMs = 0; passedMs < 2_000; passedMs += tripMs) {
     await time.run(tripMs);
-    for (const ticket of tickets) ticket.moved();
+    for (const reservation of reservations) reservation.moved();
   }
-  expect(tickets.filter(({ isGranted }) => isGranted).length).toBeLessThanOrEqual(24);
+  expect(reservations.filter(({ isGranted }) => isGranted).length).toBeLessThanOrEqual(24);
 });
 
 test("a flow hears that it waits, and leaves nothing behind when it closes", async () => {

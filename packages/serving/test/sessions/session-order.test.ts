@@ -38,7 +38,7 @@ test("a second answer to a write, or an answer to none, breaks an invariant", ()
   const [first, , third] = [order.begin(), order.begin(), order.begin()];
   order.end(first);
   order.end(third);
-  for (const ticket of [first, third, third + 1]) {
-    expect(() => order.end(ticket)).toThrow("broken invariant");
+  for (const ordinal of [first, third, third + 1]) {
+    expect(() => order.end(ordinal)).toThrow("broken invariant");
   }
 });

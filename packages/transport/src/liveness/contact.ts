@@ -3,7 +3,7 @@ import type { TransportClock } from "../clock.ts";
 import { Suspicion } from "./suspicion.ts";
 
 /** A node that serves a cluster or, with the role "detour", passes its calls on. */
-export interface Way {
+export interface Endpoint {
   readonly node: string;
   readonly region: string;
   readonly cluster: string;
@@ -26,7 +26,7 @@ export const stallMs = 100;
 
 /** What a process knows about one way. It has no timer, and sends nothing. */
 export class Contact {
-  way: Way;
+  endpoint: Endpoint;
   readonly suspicion: Suspicion = new Suspicion();
   /** The member's last word. */
   report: Report = {};
@@ -53,8 +53,12 @@ export class Contact {
   #leaderlessSinceMs = Infinity;
 
   /** Silence and probes are measured in `time`, which is a `ListeningClock`. */
-  constructor(way: Way, clock: Pick<TransportClock, "nowMs">, time: Pick<TransportClock, "nowMs">) {
-    this.way = way;
+  constructor(
+    endpoint: Endpoint,
+    clock: Pick<TransportClock, "nowMs">,
+    time: Pick<TransportClock, "nowMs">,
+  ) {
+    this.endpoint = endpoint;
     this.#clock = clock;
     this.#time = time;
   }
@@ -72,7 +76,7 @@ export class Contact {
   }
 
   get isDetour(): boolean {
-    return this.way.role === "detour";
+    return this.endpoint.role === "detour";
   }
 
   /** Whether no probe has ended since the probes began. */
@@ -113,7 +117,7 @@ export class Contact {
   }
 
   /** How long the member has been unfit while another was fit; negative if it is not. */
-  get outdoneMs(): number {
+  get supersededMs(): number {
     const { rival } = this;
     return rival?.contact.isFit && this.isUnfit ? this.#time.nowMs() - rival.sinceMs : -Infinity;
   }

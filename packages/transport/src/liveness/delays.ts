@@ -5,10 +5,10 @@ export interface RetryBounds {
   /** The factor by which each delay exceeds the one before. Defaults to 1.5. */
   readonly growth?: number;
   /**
-   * Whether a server's wish is lengthened by up to half. An overloaded server asks all its callers
+   * Whether a server's delay is lengthened by up to half. An overloaded server asks all its callers
    * for the same delay.
    */
-  readonly spreadsWish?: boolean;
+  readonly spreadsAsked?: boolean;
 }
 
 /**
@@ -32,11 +32,11 @@ export class Delays {
     return Math.min(maxMs, minMs * growth ** this.attempts);
   }
 
-  /** Draws the next delay. `askedMs` is a server's wish. */
+  /** Draws the next delay. `askedMs` is a server's delay. */
   nextMs(askedMs: number = 0): number {
     const part = 0.5 + (this.#chance?.random() ?? 1) / 2;
-    const wishMs = this.#bounds.spreadsWish === true ? askedMs * (0.5 + part) : askedMs;
-    const delayMs = Math.max(wishMs, this.ceilingMs * part);
+    const leastMs = this.#bounds.spreadsAsked === true ? askedMs * (0.5 + part) : askedMs;
+    const delayMs = Math.max(leastMs, this.ceilingMs * part);
     this.attempts += 1;
     return delayMs;
   }

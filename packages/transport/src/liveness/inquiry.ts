@@ -24,22 +24,22 @@ export class Inquiry {
   /** The report that names the leader of the highest term, of the members that answer. */
   latest: Report | undefined;
 
-  get ways(): readonly Contact[] {
+  get contacts(): readonly Contact[] {
     return this.detours.length === 0 ? this.members : [...this.members, ...this.detours];
   }
 
   /** Updates the leader. `answered` has just ended a probe. Returns whether the leader is new. */
   review(nowMs: number, answered?: Contact): boolean {
-    const { latest: before, ways } = this;
-    const [latest] = ways
+    const { latest: before, contacts } = this;
+    const [latest] = contacts
       .flatMap(({ isAnswering, report }) => (isAnswering && report.leader ? report : []))
       .sort((a, b) => order(b, a));
     this.latest = latest;
-    const all = [...ways, ...this.subjects.keys()];
+    const all = [...contacts, ...this.subjects.keys()];
     for (const contact of all) contact.isBehind = latest !== undefined && isBehind(contact, latest);
     for (const contact of all) {
-      if (contact.outdoneMs >= 0) continue;
-      const isRival = answered?.isFit === true && contact.isUnfit && ways.includes(answered);
+      if (contact.supersededMs >= 0) continue;
+      const isRival = answered?.isFit === true && contact.isUnfit && contacts.includes(answered);
       contact.rival = isRival ? { contact: answered, sinceMs: nowMs } : undefined;
     }
     return latest !== undefined && (latest.leader !== before?.leader || order(latest, before) > 0);
@@ -54,14 +54,16 @@ export class Inquiry {
     const subjects = [...this.subjects.keys()];
     const detours = this.detours.filter(({ isUnfit }) => !isUnfit);
     const isUsed = nowMs < this.untilMs.sites;
-    const leader = this.members.filter(({ way }) => isUsed && way.node === this.latest?.leader);
+    const leader = this.members.filter(
+      ({ endpoint }) => isUsed && endpoint.node === this.latest?.leader,
+    );
     const isSettled = subjects.length > 0 && subjects.every((it) => isPrompt(it) && !it.isUnfit);
     // A member that has been asked is asked on, or its last answer would grow old.
     const asked = this.members.filter((it) => !it.isNew || it.probe || subjects.includes(it));
     const added: Contact[] = [];
     for (const member of isSettled && !isUsed ? [] : this.members) {
-      const site = asked.filter(({ way }) => way.region === member.way.region);
-      const isFirst = !added.some(({ way }) => way.region === member.way.region);
+      const site = asked.filter(({ endpoint }) => endpoint.region === member.endpoint.region);
+      const isFirst = !added.some(({ endpoint }) => endpoint.region === member.endpoint.region);
       // After two failures, the rest of the site is asked together.
       if (!site.includes(member) && !site.some(isPrompt) && (isFirst || site.length > 1))
         added.push(member);
@@ -80,10 +82,10 @@ export class Inquiry {
 }
 
 /** The state of a cluster by the given ways. */
-export function standingOf(ways: readonly Contact[]): Standing {
-  if (ways.some(({ isFit }) => isFit)) return "led";
-  if (ways.length === 0 || !ways.every(({ isUnfit }) => isUnfit)) return "unknown";
-  const answering = ways.filter(({ isAnswering, isDetour }) => isAnswering && !isDetour);
+export function standingOf(contacts: readonly Contact[]): Standing {
+  if (contacts.some(({ isFit }) => isFit)) return "led";
+  if (contacts.length === 0 || !contacts.every(({ isUnfit }) => isUnfit)) return "unknown";
+  const answering = contacts.filter(({ isAnswering, isDetour }) => isAnswering && !isDetour);
   if (answering.length === 0) return "silent";
   return answering.every(({ leaderlessMs }) => leaderlessMs >= silentMs) ? "no-quorum" : "electing";
 }
@@ -94,8 +96,8 @@ function isPrompt(contact: Contact): boolean {
   return contact.silentMs < promptMs + (contact.suspicion.roundTripMs ?? 0);
 }
 
-function isBehind({ report, way }: Contact, latest: Report): boolean {
-  return ![report.leader, way.node].includes(latest.leader) && order(latest, report) > 0;
+function isBehind({ report, endpoint }: Contact, latest: Report): boolean {
+  return ![report.leader, endpoint.node].includes(latest.leader) && order(latest, report) > 0;
 }
 
 function order(one: Report, other: Report = {}): number {

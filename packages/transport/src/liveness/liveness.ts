@@ -1,6 +1,6 @@
 import { type IMembersRequest, MeridianError } from "@meridian/wire";
 import type { TransportClock } from "../clock.ts";
-import { Contact, isSilence, type Report, stallMs, type Way } from "./contact.ts";
+import { Contact, isSilence, type Report, stallMs, type Endpoint } from "./contact.ts";
 import { Inquiry, type Standing, standingOf } from "./inquiry.ts";
 import { ListeningClock } from "./listening-clock.ts";
 import { Retry } from "./retry.ts";
@@ -13,11 +13,15 @@ export interface LivenessOptions {
   /** The interval at which silence is examined. News never waits for it. */
   readonly tickMs: number;
   /** Returns the members that serve a cluster. */
-  readonly membersOf: (cluster: string) => readonly Way[];
-  readonly detoursTo: (cluster: string) => readonly Way[];
+  readonly membersOf: (cluster: string) => readonly Endpoint[];
+  readonly detoursTo: (cluster: string) => readonly Endpoint[];
   /** Asks a member about its cluster. Without it, the view knows only what its users tell it. */
   readonly probe:
-    | ((way: Way, known: IMembersRequest, deadlineMs: number) => Promise<Report | undefined>)
+    | ((
+        endpoint: Endpoint,
+        known: IMembersRequest,
+        deadlineMs: number,
+      ) => Promise<Report | undefined>)
     | undefined;
 }
 
@@ -74,18 +78,19 @@ export class Liveness {
   }
 
   /** What is known about a way. */
-  contactOf(way: Way): Contact {
-    const key = `${way.cluster} ${way.address}`;
-    const contact = this.#contacts.get(key) ?? new Contact(way, this.#options.clock, this.time);
+  contactOf(endpoint: Endpoint): Contact {
+    const key = `${endpoint.cluster} ${endpoint.address}`;
+    const contact =
+      this.#contacts.get(key) ?? new Contact(endpoint, this.#options.clock, this.time);
     this.#contacts.set(key, contact);
-    contact.way = way;
+    contact.endpoint = endpoint;
     return contact;
   }
 
   /** The members of a cluster and, while they are cut off, the detours. See `Picker`. */
-  waysTo(cluster: string): readonly Contact[] {
-    const ways = this.#inquiries.get(cluster)?.ways ?? [];
-    return ways.length > 0 ? ways : this.#membersOf(cluster);
+  contactsOf(cluster: string): readonly Contact[] {
+    const contacts = this.#inquiries.get(cluster)?.contacts ?? [];
+    return contacts.length > 0 ? contacts : this.#membersOf(cluster);
   }
 
   /** The leader of the highest term that the probes have found. */
@@ -94,7 +99,7 @@ export class Liveness {
   }
 
   standingOf(cluster: string): Standing {
-    return standingOf(this.#inquiries.get(cluster)?.ways ?? []);
+    return standingOf(this.#inquiries.get(cluster)?.contacts ?? []);
   }
 
   /** Whether all members are silent, or have had no leader for longer than an election takes. */
@@ -187,7 +192,7 @@ export class Liveness {
   }
 
   #membersOf(cluster: string): readonly Contact[] {
-    return this.#options.membersOf(cluster).map((way) => this.contactOf(way));
+    return this.#options.membersOf(cluster).map((endpoint) => this.contactOf(endpoint));
   }
 
   #inquire(cluster: string, forMs: number, isDirect: boolean): Inquiry | undefined {
@@ -207,17 +212,18 @@ export class Liveness {
   #advance(cluster: string, inquiry: Inquiry): void {
     const nowMs = this.time.nowMs();
     const isCut = this.isOutOfReach(cluster);
-    const ways = isCut && nowMs < inquiry.untilMs.detours ? this.#options.detoursTo(cluster) : [];
+    const detours =
+      isCut && nowMs < inquiry.untilMs.detours ? this.#options.detoursTo(cluster) : [];
     const before = inquiry.detours;
-    inquiry.detours = ways.map((way) => this.contactOf(way));
+    inquiry.detours = detours.map((endpoint) => this.contactOf(endpoint));
     for (const detour of before) if (!inquiry.detours.includes(detour)) detour.forget();
     for (const contact of inquiry.wanted(nowMs)) this.#probe(contact);
   }
 
   #probe(contact: Contact): void {
-    const { way, report } = contact;
+    const { endpoint, report } = contact;
     if (contact.probe !== undefined || this.time.nowMs() < contact.restsUntilMs) return;
-    if (!this.#inquiries.has(way.cluster)) return;
+    if (!this.#inquiries.has(endpoint.cluster)) return;
     const waitMs = contact.isAnswering ? this.#periodMs : 0;
     contact.asked(waitMs);
     const { probe } = contact;
@@ -225,7 +231,7 @@ export class Liveness {
       if (contact.probe === probe) this.#end(contact, answer);
     };
     const known = { term: report.term ?? 0, hasLeader: Boolean(report.leader), waitMs };
-    this.#options.probe?.(way, known, waitMs + probeDeadlineMs).then(end, (error: unknown) => {
+    this.#options.probe?.(endpoint, known, waitMs + probeDeadlineMs).then(end, (error: unknown) => {
       if (!(error instanceof MeridianError) || isSilence(error)) return end(undefined);
       // A refusal is a sign of life, and the request that follows gets to report its reason.
       end(contact.isDetour ? { leader: "" } : {});
@@ -233,15 +239,15 @@ export class Liveness {
   }
 
   #end(contact: Contact, report: Report | undefined): void {
-    const { way, probe, isAnswering, report: before } = contact;
-    const inquiry = this.#inquiries.get(way.cluster);
+    const { endpoint, probe, isAnswering, report: before } = contact;
+    const inquiry = this.#inquiries.get(endpoint.cluster);
     const isSame = isAnswering && report?.leader === before.leader && report?.term === before.term;
     contact.answered(report);
     const restMs = this.#restMs(report, isSame);
     contact.restsUntilMs = (probe?.sinceMs ?? 0) + restMs;
     if (inquiry === undefined) return;
     const hasNewLeader = inquiry.review(this.time.nowMs(), contact);
-    this.#advance(way.cluster, inquiry);
+    this.#advance(endpoint.cluster, inquiry);
     if (!isSame) this.#wake(this.#listeners);
     if (hasNewLeader) this.#wake(this.#retries);
   }
@@ -284,7 +290,7 @@ export class Liveness {
   #sweep(cluster: string, inquiry: Inquiry): void {
     const nowMs = this.time.nowMs();
     const { subjects } = inquiry;
-    const before = [...inquiry.ways, ...subjects.keys()];
+    const before = [...inquiry.contacts, ...subjects.keys()];
     if (nowMs >= inquiry.untilMs.some) {
       this.#inquiries.delete(cluster);
       return before.forEach((contact) => contact.forget());
@@ -292,9 +298,9 @@ export class Liveness {
     inquiry.members = this.#membersOf(cluster);
     for (const [subject, untilMs] of subjects) if (nowMs >= untilMs) subjects.delete(subject);
     for (const contact of before) {
-      const { address } = contact.way;
+      const { address } = contact.endpoint;
       if (contact.isSuspected) this.#suspicions.set(address, this.suspicionsOf(address) + 1);
-      if (!subjects.has(contact) && !inquiry.ways.includes(contact)) contact.forget();
+      if (!subjects.has(contact) && !inquiry.contacts.includes(contact)) contact.forget();
       // A caller's own channel need not enforce deadlines.
       if (nowMs > (contact.probe?.dueAtMs ?? nowMs) + probeDeadlineMs)
         this.#end(contact, undefined);

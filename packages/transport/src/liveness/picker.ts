@@ -2,7 +2,7 @@ import type { TransportClock } from "../clock.ts";
 import type { Contact } from "./contact.ts";
 
 /** What makes one healthy way better than another. Among equals, the given order decides. */
-export interface Wish {
+export interface Preference {
   /** The caller's region. If given, its members come first, and then the nearer ones. */
   readonly region?: string | undefined;
   /** The node to prefer, normally the leader. */
@@ -46,16 +46,17 @@ export class Picker {
   }
 
   /** Returns the ways, best first. Of two that have failed, the earlier gets the next chance. */
-  ranked(contacts: readonly Contact[], { region, node }: Wish = {}): readonly Contact[] {
+  ranked(contacts: readonly Contact[], { region, node }: Preference = {}): readonly Contact[] {
     const troubled = contacts.filter((it) => this.isShunned(it) || it.isSuspected);
     const keyed = contacts.map((contact) => {
-      const { way, isDetour, suspicion } = contact;
-      const isWished = way.node === node;
+      const { endpoint, isDetour, suspicion } = contact;
+      const isPreferred = endpoint.node === node;
       const failure = this.#failureOf(contact);
       // When a region is lost, its five voters must not be tried one by one.
-      const isTainted = !isWished && troubled.some((it) => it.way.region === way.region);
+      const isTainted =
+        !isPreferred && troubled.some((it) => it.endpoint.region === endpoint.region);
       const harm = harmOf(contact, failure > 0, isTainted);
-      const place = isDetour ? 4 : (way.region === region ? 0 : 2) + Number(!isWished);
+      const place = isDetour ? 4 : (endpoint.region === region ? 0 : 2) + Number(!isPreferred);
       const ms = region === undefined ? 0 : (suspicion.roundTripMs ?? Number.MAX_VALUE);
       return { contact, harm: harm + failure, place, ms };
     });
@@ -84,20 +85,21 @@ function harmOf(contact: Contact, hasFailed: boolean, isTainted: boolean): numbe
 
 /** Whether a member has lacked a leader for longer than the news of one takes. */
 function isAstray(contact: Contact): boolean {
-  const { outdoneMs, leaderlessMs } = contact;
-  return contact.isSilent("overdue", outdoneMs) || contact.isSilent("lost", leaderlessMs);
+  const { supersededMs, leaderlessMs } = contact;
+  return contact.isSilent("overdue", supersededMs) || contact.isSilent("lost", leaderlessMs);
 }
 
 /** Whether a new leader is known, and this member has led or fallen silent before it. */
 function isDeposed(contact: Contact): boolean {
-  const { isBehind, report, way } = contact;
-  return isBehind && (report.leader === way.node || contact.isSilent("overdue"));
+  const { isBehind, report, endpoint } = contact;
+  return isBehind && (report.leader === endpoint.node || contact.isSilent("overdue"));
 }
 
 /** Whether a call or stream that has heard nothing for `silentMs` does better at another member. */
-export function isOutdone(contact: Contact, silentMs: number): boolean {
+export function isSuperseded(contact: Contact, silentMs: number): boolean {
   if (!contact.isSilent("overdue", silentMs)) return false;
   if (isDeposed(contact)) return true;
-  if (contact.isSuspected) return contact.outdoneMs >= 0 && contact.isSilent("suspected", silentMs);
-  return contact.isSilent("overdue", contact.outdoneMs);
+  if (contact.isSuspected)
+    return contact.supersededMs >= 0 && contact.isSilent("suspected", silentMs);
+  return contact.isSilent("overdue", contact.supersededMs);
 }

@@ -24,7 +24,7 @@ async function contended(
   limits: object = {},
   base = admitAll,
 ) {
-  const asked = { runs: 0, tickets: 0 };
+  const asked = { runs: 0, reservations: 0 };
   let turn = Promise.resolve();
   const admission: AdmissionControl = {
     flow: (owner) => ({
@@ -35,7 +35,7 @@ async function contended(
         return false;
       },
       reserve(_bytes, onGranted) {
-        asked.tickets += 1;
+        asked.reservations += 1;
         const before = turn;
         let release = (): void => undefined;
         const released = new Promise<void>((resolve) => (release = resolve));
@@ -108,13 +108,13 @@ test("unread large answers leave their connection room for new calls", async () 
   expect((await Promise.all(all)).filter(([{ "grpc-status": code }]) => code !== "0")).toEqual([]);
 });
 
-test("large calls need a ticket also when their client has earned a wide window", async () => {
+test("large calls need a reservation also when their client has earned a wide window", async () => {
   const { asked, channel } = await contended({});
   for (const at of upTo(3)) await channel.execute({ set: { path: "/a", data: valueOf(at) } });
-  expect(asked.tickets).toBe(3);
+  expect(asked.reservations).toBe(3);
 });
 
-test("a large call needs a ticket also when its prefix arrives in pieces", async () => {
+test("a large call needs a reservation also when its prefix arrives in pieces", async () => {
   const { asked, address } = await contended({});
   const session = http2.connect(`http://${address}`).on("error", () => undefined);
   const { path, request } = CoordinationService.set;
@@ -124,7 +124,7 @@ test("a large call needs a ticket also when its prefix arrives in pieces", async
   await new Promise((written) => stream.write(message.subarray(0, 3), written));
   const [answer] = await once(stream.end(message.subarray(3)), "response");
   expect(answer["grpc-message"]).toBeUndefined();
-  expect(asked.tickets).toBe(1);
+  expect(asked.reservations).toBe(1);
 });
 
 test("a client with a wide window may start large calls on all its streams", async () => {
@@ -134,7 +134,7 @@ test("a client with a wide window may start large calls on all its streams", asy
   await Promise.all(
     upTo(streamsAtFirst).map(() => channel.execute({ set }, { deadlineMs: 120_000 })),
   );
-  expect(asked.tickets).toBe(1 + streamsAtFirst);
+  expect(asked.reservations).toBe(1 + streamsAtFirst);
 });
 
 test("a client with a wide window may send large frames in many held sessions", async () => {

@@ -1,4 +1,4 @@
-import { Liveness, Picker, type Report, Suspicion, Vigil } from "@meridian/transport";
+import { Liveness, Picker, type Report, Suspicion, Watchdog } from "@meridian/transport";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { afterDelay } from "../../src/clock.ts";
 
@@ -46,16 +46,16 @@ function scene() {
   contact.named("a1");
   contact.suspicion.measured(1);
   const onSilent = vi.fn<() => void>();
-  const vigil = new Vigil(view, contact, { onSilent });
-  return { view, picker: new Picker(clock), silent, probed, timers, tell, vigil, onSilent };
+  const watchdog = new Watchdog(view, contact, { onSilent });
+  return { view, picker: new Picker(clock), silent, probed, timers, tell, watchdog, onSilent };
 }
 
 test("a stream that gets its answers causes no probe, and leaves no timer", async () => {
-  const { vigil, probed, timers } = scene();
+  const { watchdog, probed, timers } = scene();
   for (let call = 0; call < 20; call += 1) {
-    vigil.expect();
+    watchdog.expect();
     await run(150);
-    vigil.heard(false);
+    watchdog.heard(false);
   }
   await run(200);
   expect([probed.size, timers.size]).toEqual([0, 0]);
@@ -74,17 +74,17 @@ test("a suspicion is remembered after its member has returned", async () => {
 });
 
 test("a slow answer has only its own member probed, and is waited for", async () => {
-  const { vigil, probed, onSilent } = scene();
-  vigil.expect();
+  const { watchdog, probed, onSilent } = scene();
+  watchdog.expect();
   await run(20_000);
   expect([[...probed], onSilent.mock.calls]).toEqual([["a1"], []]);
 });
 
 test("the news of a leader ends a silent stream and a delay at once", async () => {
-  const { view, vigil, silent, probed, tell, onSilent } = scene();
+  const { view, watchdog, silent, probed, tell, onSilent } = scene();
   const retried = vi.fn<() => void>();
   silent.add("a1").add("a2");
-  vigil.expect();
+  watchdog.expect();
   await run(650);
   view.retry().later(retried, 10_000);
   expect([[...probed], onSilent.mock.calls]).toEqual([["a1", "a2", "b1"], []]);
@@ -107,8 +107,8 @@ test("after a failure another region is tried before the neighbours", async () =
   const { view, picker } = scene();
   const order: string[] = [];
   for (let attempt = 0; attempt < 5; attempt += 1) {
-    const [next] = picker.ranked(view.waysTo("global"));
-    order.push(next!.way.node);
+    const [next] = picker.ranked(view.contactsOf("global"));
+    order.push(next!.endpoint.node);
     picker.failed(next!);
     await run(1);
   }
@@ -117,13 +117,13 @@ test("after a failure another region is tried before the neighbours", async () =
 
 test("the leader is tried first, unless it has just failed", async () => {
   const { view, picker } = scene();
-  const next = () => picker.ranked(view.waysTo("global"), { node: "b2" })[0]!;
-  expect(next().way.node).toBe("b2");
+  const next = () => picker.ranked(view.contactsOf("global"), { node: "b2" })[0]!;
+  expect(next().endpoint.node).toBe("b2");
   picker.failed(next());
-  expect(next().way.node).toBe("a1");
+  expect(next().endpoint.node).toBe("a1");
   picker.served(next());
   await run(6_000);
-  expect(next().way.node).toBe("b2");
+  expect(next().endpoint.node).toBe("b2");
 });
 
 test("patience follows the round trip and the delays, but not an outage", () => {
@@ -138,7 +138,7 @@ test("patience follows the round trip and the delays, but not an outage", () => 
 
 test("a process that stalls probes less often, and takes its stalls for no distance", async () => {
   const { view } = scene();
-  const [contact] = view.waysTo("global");
+  const [contact] = view.contactsOf("global");
   view.use("global");
   await run(1_200);
   const { samplesMs } = contact!;
@@ -153,9 +153,9 @@ test("a process that stalls probes less often, and takes its stalls for no dista
 test("a stream leaves a deposed leader that answers only its heartbeats", async () => {
   const { view, silent, tell, onSilent } = scene();
   const [contact, sinceMs] = [view.contactOf(wayTo("a1")), Date.now()];
-  const vigil = new Vigil(view, contact, { onSilent, waitedMs: () => Date.now() - sinceMs });
-  vigil.expect();
-  vigil.heard(false);
+  const watchdog = new Watchdog(view, contact, { onSilent, waitedMs: () => Date.now() - sinceMs });
+  watchdog.expect();
+  watchdog.heard(false);
   await run(400);
   silent.add("a1");
   await tell({ term: 2, leader: "b1" });

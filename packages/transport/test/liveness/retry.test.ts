@@ -13,7 +13,7 @@ test.each([
   expect(delaysMs.map(() => retry.nextMs())).toEqual(delaysMs);
 });
 
-test("a server's wish outweighs the bound, and is spread only on request", () => {
+test("a server's delay outweighs the bound, and is spread only on request", () => {
   expect(new Retry(world, bounds).nextMs(1_000)).toBe(1_000);
-  expect(new Retry(world, { ...bounds, spreadsWish: true }).nextMs(1_000)).toBe(1_500);
+  expect(new Retry(world, { ...bounds, spreadsAsked: true }).nextMs(1_000)).toBe(1_500);
 });

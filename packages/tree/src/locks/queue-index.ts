@@ -1,11 +1,11 @@
-import { linesOf, nameOf, type QueueChild, type QueueLine, rankIn } from "@meridian/zones";
+import { subqueuesOf, nameOf, type QueueChild, type Subqueue, rankIn } from "@meridian/zones";
 import { Siblings } from "../nodes/siblings.ts";
 import type { Znode } from "../nodes/znode.ts";
 
-/** A contender in one line. Its rank is called `path` because `Siblings` sorts by that. */
+/** A contender in one subqueue. Its rank is called `path` because `Siblings` sorts by that. */
 interface Entry {
   readonly path: string;
-  readonly line: QueueLine;
+  readonly subqueue: Subqueue;
   readonly name: string;
 }
 
@@ -16,7 +16,7 @@ const entryBytes = 200;
 /** Ranks begin with a digit. */
 const lastRank = "~";
 
-/** The contenders among one znode's children, in the order of each line. */
+/** The contenders among one znode's children, in the order of each subqueue. */
 export class QueueIndex {
   /** Estimated heap. */
   bytes: number = indexBytes;
@@ -26,7 +26,7 @@ export class QueueIndex {
   changes = 0;
   readonly #children: Siblings<Znode>;
   readonly #bytesMax: number;
-  readonly #lines = new Map<QueueLine, Siblings<Entry>>();
+  readonly #subqueues = new Map<Subqueue, Siblings<Entry>>();
   readonly #entries = new Map<string, readonly Entry[]>();
   readonly #changed: string[] = [];
 
@@ -53,7 +53,7 @@ export class QueueIndex {
       this.changes -= 1;
       this.bytes -= bytesOf(path);
       for (const entry of this.#entries.get(path) ?? []) {
-        this.#lines.get(entry.line)?.remove(entry);
+        this.#subqueues.get(entry.subqueue)?.remove(entry);
         this.bytes -= bytesOf(entry.path);
       }
       this.#entries.delete(path);
@@ -62,12 +62,12 @@ export class QueueIndex {
     }
   }
 
-  /** The names of some places, of the contenders just ahead of them, and of each line's ends. */
+  /** Names some places, the contenders just ahead of them, and each subqueue's ends. */
   around(places: readonly Znode[]): readonly string[] {
     const own = places.filter(({ path }) => this.#entries.has(path)).map(childOf);
     const names = new Set(own.map(({ name }) => name));
-    for (const [line, entries] of this.#lines) {
-      const ranks = [lastRank, ...own.map((place) => rankIn(line, place))];
+    for (const [subqueue, entries] of this.#subqueues) {
+      const ranks = [lastRank, ...own.map((place) => rankIn(subqueue, place))];
       for (const entry of [entries.first, ...ranks.map((rank) => entries.before(rank))]) {
         if (entry !== undefined) names.add(entry.name);
       }
@@ -76,19 +76,23 @@ export class QueueIndex {
   }
 
   #add(node: Znode): void {
-    const lines = linesOfNode(node);
-    if (lines.length === 0) return;
+    const subqueues = linesOfNode(node);
+    if (subqueues.length === 0) return;
     const child = childOf(node);
-    const entries = lines.map((line) => ({ path: rankIn(line, child), line, name: child.name }));
+    const entries = subqueues.map((subqueue) => ({
+      path: rankIn(subqueue, child),
+      subqueue,
+      name: child.name,
+    }));
     this.#entries.set(node.path, entries);
     for (const entry of entries) {
-      const line = this.#lines.get(entry.line) ?? new Siblings<Entry>();
-      line.add(entry);
-      this.#lines.set(entry.line, line);
+      const subqueue = this.#subqueues.get(entry.subqueue) ?? new Siblings<Entry>();
+      subqueue.add(entry);
+      this.#subqueues.set(entry.subqueue, subqueue);
       this.bytes += bytesOf(entry.path);
     }
     if (this.bytes <= this.#bytesMax) return;
-    this.#lines.clear();
+    this.#subqueues.clear();
     this.#entries.clear();
     this.isWhole = false;
     this.bytes = indexBytes;
@@ -96,10 +100,10 @@ export class QueueIndex {
   }
 }
 
-/** The lines in which a znode stands. It is sealed if its access control list permits nothing. */
-export function linesOfNode(node: Znode): readonly QueueLine[] {
+/** The subqueues of a znode. It is sealed if its access control list permits nothing. */
+export function linesOfNode(node: Znode): readonly Subqueue[] {
   const isSealed = node.acl?.every(({ permissions }) => permissions === 0) === true;
-  return node.owner === undefined && !isSealed ? [] : linesOf(childOf(node), isSealed);
+  return node.owner === undefined && !isSealed ? [] : subqueuesOf(childOf(node), isSealed);
 }
 
 function childOf(node: Znode): QueueChild {

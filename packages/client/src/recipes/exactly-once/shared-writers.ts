@@ -8,11 +8,11 @@ export interface WriterContext extends RenewingContext {
 }
 
 /** Maximum number of writers of each kind. */
-const linesMax = 1_000;
+const writersMax = 1_000;
 const writerBytes = 8;
 
 /** A writer that can be dropped while it is unused. */
-interface Line {
+interface Entry {
   readonly isIdle: boolean;
 }
 
@@ -51,13 +51,13 @@ export class SharedWriters {
   }
 }
 
-function remembered<T extends Line>(lines: Map<string, T>, key: string, make: () => T): T {
-  const known = lines.get(key);
+function remembered<T extends Entry>(entries: Map<string, T>, key: string, make: () => T): T {
+  const known = entries.get(key);
   if (known !== undefined) return known;
-  if (lines.size >= linesMax) {
-    for (const [each, line] of lines) if (line.isIdle) lines.delete(each);
+  if (entries.size >= writersMax) {
+    for (const [each, entry] of entries) if (entry.isIdle) entries.delete(each);
   }
-  const line = make();
-  lines.set(key, line);
-  return line;
+  const entry = make();
+  entries.set(key, entry);
+  return entry;
 }

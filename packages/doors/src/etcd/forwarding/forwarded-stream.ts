@@ -1,11 +1,11 @@
 import type { ClusterMember } from "@meridian/serving";
-import { largeAnswerBytes, type Vigil } from "@meridian/transport";
+import { largeAnswerBytes, type Watchdog } from "@meridian/transport";
 import { type Encodable, type IRelayedCaller, MeridianError } from "@meridian/wire";
 import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 import { Backlog, unsentBytesOf } from "../server/backlog.ts";
 import { Encoded, keepOnly, lengthOf, memoryOf, type StreamCall } from "../server/call.ts";
-import type { CallLine } from "./call-line.ts";
-import type { Errand, OwnerLines } from "./owner-lines.ts";
+import type { CallTunnel } from "./call-tunnel.ts";
+import type { Delivery, OwnerTunnels } from "./owner-tunnels.ts";
 import type { Resumption, StreamEnds } from "./resumption.ts";
 import type { SharedMessage } from "./shared-message.ts";
 
@@ -20,9 +20,9 @@ export class ForwardedStream implements StreamEnds {
   readonly #caller: Encodable<IRelayedCaller>;
   readonly #resumption: Resumption;
   readonly #over = new AbortController();
-  #served: { readonly line: CallLine; readonly call: number } | undefined;
+  #served: { readonly tunnel: CallTunnel; readonly call: number } | undefined;
   /** Watches the member, if the stream is urgent. */
-  #vigil: Vigil | undefined;
+  #watchdog: Watchdog | undefined;
   #hasEnded = false;
   #isBlocked = false;
   /** Bytes received for which the member has no credit yet. */
@@ -30,7 +30,7 @@ export class ForwardedStream implements StreamEnds {
   /** Bytes received since the client stopped reading, and the shared messages beside them. */
   #unreadBytes = 0;
   readonly #unread = new Set<SharedMessage>();
-  /** The requests since the line was last seen to be free, and their size. */
+  /** The requests since the tunnel was last seen to be free, and their size. */
   readonly #unsent: Backlog;
   #unsentBytes = 0;
 
@@ -46,7 +46,7 @@ export class ForwardedStream implements StreamEnds {
   }
 
   /** Serves the stream until it ends, at the mirror for as long as that can. */
-  async run(lines: OwnerLines, mirror: Errand["mirror"]): Promise<void> {
+  async run(tunnels: OwnerTunnels, mirror: Delivery["mirror"]): Promise<void> {
     const call = this.#call;
     const resumption = this.#resumption;
     resumption.attach(this);
@@ -56,7 +56,7 @@ export class ForwardedStream implements StreamEnds {
       },
       onEnd: () => {
         this.#hasEnded = true;
-        this.#served?.line.send({ call: this.#served.call, isEnd: true });
+        this.#served?.tunnel.send({ call: this.#served.call, isEnd: true });
       },
       onDrain: () => {
         this.#isBlocked = false;
@@ -72,8 +72,10 @@ export class ForwardedStream implements StreamEnds {
     const { requiresLeader } = call.caller;
     const kind = { lane: resumption.lane, isRepeatable: true, isStream: true, mirror };
     try {
-      const errand = { ...kind, requiresLeader, signal: this.#over.signal };
-      await lines.run(errand, (line, signal, _, member) => this.#serve(line, signal, member));
+      const delivery = { ...kind, requiresLeader, signal: this.#over.signal };
+      await tunnels.run(delivery, (tunnel, signal, _, member) =>
+        this.#serve(tunnel, signal, member),
+      );
       call.end();
     } catch (error) {
       call.end(error as Error);
@@ -85,14 +87,14 @@ export class ForwardedStream implements StreamEnds {
 
   toMember(message: Uint8Array): void {
     if (this.#served === undefined) return;
-    const { line, call } = this.#served;
+    const { tunnel, call } = this.#served;
     if (this.#isCongested()) {
       const bytes = unsentBytesOf(0) + message.byteLength;
       if (!this.#unsent.add(bytes)) return this.#refuse();
       this.#unsentBytes += bytes;
     }
-    line.send({ call, message, hasMessage: true });
-    this.#vigil?.expect();
+    tunnel.send({ call, message, hasMessage: true });
+    this.#watchdog?.expect();
   }
 
   toClient(parts: readonly Buffer[]): void {
@@ -113,12 +115,12 @@ export class ForwardedStream implements StreamEnds {
     const isHolding = this.#unreadBytes >= largeAnswerBytes;
     if (isHolding && !memoryOf(caller).ask(this.#unreadBytes)) return caller.cut();
     if (this.#isBlocked || this.#takenBytes < creditBytesMin) return;
-    this.#served?.line.send({ call: this.#served.call, takenBytes: this.#takenBytes });
+    this.#served?.tunnel.send({ call: this.#served.call, takenBytes: this.#takenBytes });
     this.#takenBytes = 0;
   }
 
-  isOn(line: object): boolean {
-    return this.#served?.line === line;
+  isOn(tunnel: object): boolean {
+    return this.#served?.tunnel === tunnel;
   }
 
   end(error: Error): void {
@@ -135,16 +137,16 @@ export class ForwardedStream implements StreamEnds {
     this.end(refusal("tooManyRequests"));
   }
 
-  /** Ends the charge for earlier requests, unless the line is congested. */
+  /** Ends the charge for earlier requests, unless the tunnel is congested. */
   #isCongested(): boolean {
-    if ((this.#served?.line.bufferedBytes ?? 0) > congestedBytes) return true;
+    if ((this.#served?.tunnel.bufferedBytes ?? 0) > congestedBytes) return true;
     this.#unsent.remove(this.#unsentBytes);
     this.#unsentBytes = 0;
     return false;
   }
 
   #serve(
-    line: CallLine,
+    tunnel: CallTunnel,
     signal: AbortSignal,
     member?: Pick<ClusterMember, "attend">,
   ): Promise<void> {
@@ -154,7 +156,7 @@ export class ForwardedStream implements StreamEnds {
     return new Promise((resolve, reject) => {
       const onEnd = (error: Error | undefined): void => {
         signal.removeEventListener("abort", cancel);
-        vigil?.stop();
+        watchdog?.stop();
         if (this.#served === served) this.#served = undefined;
         if (error === undefined) return resolve();
         const isPassing = error instanceof EtcdError && error.code === StatusCode.UNAVAILABLE;
@@ -162,21 +164,21 @@ export class ForwardedStream implements StreamEnds {
       };
       const onMessage = (parts: readonly Buffer[]): void => {
         this.#resumption.onResponse(parts);
-        vigil?.heard(urgency?.isOwed);
+        watchdog?.heard(urgency?.isOwed);
         this.received(lengthOf(parts));
       };
-      const served = { line, call: line.begin(this.#caller, { onMessage, onEnd }) };
+      const served = { tunnel, call: tunnel.begin(this.#caller, { onMessage, onEnd }) };
       this.#served = served;
       this.#takenBytes = 0;
-      const leave = (reason: Error): void => (line.cancel(served.call), onEnd(reason));
+      const leave = (reason: Error): void => (tunnel.cancel(served.call), onEnd(reason));
       const cancel = (): void => leave(signal.reason as Error);
       const onSilent = (): void => leave(new MeridianError("NOT_LEADER", "no answer came in time"));
-      const vigil =
+      const watchdog =
         urgency && member?.attend({ answerWithinMs: () => urgency.answerWithinMs, onSilent });
-      this.#vigil = vigil;
+      this.#watchdog = watchdog;
       signal.addEventListener("abort", cancel);
       for (const request of requests) this.toMember(request);
-      if (this.#hasEnded) line.send({ call: served.call, isEnd: true });
+      if (this.#hasEnded) tunnel.send({ call: served.call, isEnd: true });
     });
   }
 }

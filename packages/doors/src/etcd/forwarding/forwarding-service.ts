@@ -25,9 +25,9 @@ import type { PortBounds } from "../server/client-connection.ts";
 import type { Page, PageAnswer, Pages } from "../server/gateway.ts";
 import { type Connection, Protocols } from "../server/protocols.ts";
 import type { ClientUse, EtcdNode } from "../service.ts";
-import type { LineShare } from "./call-line.ts";
+import type { TunnelShare } from "./call-tunnel.ts";
 import { ForwardedStream } from "./forwarded-stream.ts";
-import { type Errand, OwnerLines, type OwnerOptions } from "./owner-lines.ts";
+import { type Delivery, OwnerTunnels, type OwnerOptions } from "./owner-tunnels.ts";
 import { Renewals, Single } from "./resumption.ts";
 import { ResumedWatches, SharedWatches } from "./resumed-watches.ts";
 import { zoneRoots } from "../moved/foreign-zones.ts";
@@ -36,7 +36,7 @@ import { zoneRoots } from "../moved/foreign-zones.ts";
 export type ForwardingOptions = OwnerOptions &
   Pick<EtcdNode, "pipeline"> & {
     /** Lets the region's mirror serve what it can. */
-    readonly mirror?: (share: LineShare) => MirrorMember;
+    readonly mirror?: (share: TunnelShare) => MirrorMember;
   };
 
 const pageMs = 3_000;
@@ -49,7 +49,7 @@ const statusPath = "/etcdserverpb.Maintenance/Status";
 export class ForwardingService {
   readonly handlers: Handlers;
   readonly pages: Pages;
-  readonly #lines: OwnerLines;
+  readonly #tunnels: OwnerTunnels;
   readonly #options: ForwardingOptions;
   #mirror: MirrorMember | undefined;
   readonly #settlement: Settlement;
@@ -67,7 +67,7 @@ export class ForwardingService {
     this.#clock = options.clock;
     setMaxListeners(0, this.#closed.signal);
     this.#isOneZone = oneZoneTest(options);
-    this.#lines = new OwnerLines(options, this.#watches);
+    this.#tunnels = new OwnerTunnels(options, this.#watches);
     this.#settlement = options.pipeline.settlement;
     this.#mirror = options.mirror?.(this.#watches);
     const unary = new Map<string, UnaryHandler>();
@@ -85,7 +85,7 @@ export class ForwardingService {
     this.#bounds = { clock: options.clock, admission, isFar: true };
     this.handlers = withTurns({ unary, streams }, options.clock, this.#closed.signal);
     this.pages = Object.fromEntries(pages);
-    void this.#lines.announce([]);
+    void this.#tunnels.announce([]);
   }
 
   adopt(connection: Connection): void {
@@ -108,14 +108,14 @@ export class ForwardingService {
     this.#mirror = this.#options.mirror?.(this.#watches);
   }
 
-  /** See `OwnerLines.advertise`. */
+  /** See `OwnerTunnels.advertise`. */
   advertise(url: string): void {
-    this.#lines.advertise(url);
+    this.#tunnels.advertise(url);
   }
 
   /** Requests that the doors of removed members be deleted from the member list. */
   unregister(departed: readonly string[]): void {
-    if (departed.length > 0) void this.#lines.announce(departed);
+    if (departed.length > 0) void this.#tunnels.announce(departed);
   }
 
   /** Usage statistics for each open connection, by client address. */
@@ -130,7 +130,7 @@ export class ForwardingService {
 
   close(): void {
     this.#closed.abort();
-    this.#lines.close();
+    this.#tunnels.close();
     this.#mirror?.close();
     this.#protocols?.close();
   }
@@ -145,9 +145,9 @@ export class ForwardingService {
     const bytes = encode(type, message);
     const { effect, proof, resend, isLasting, outlivesCaller } = ruleOf(name, message);
     const mirror = isForMirror(path, message)
-      ? (isAlone: boolean) => this.#mirror?.lineOf("calls", isAlone && !requiresLeader)
+      ? (isAlone: boolean) => this.#mirror?.tunnelOf("calls", isAlone && !requiresLeader)
       : this.#leased(path, message);
-    const errand = {
+    const delivery = {
       lane: bytes.byteLength < largeMessageBytes ? "calls" : "values",
       isRepeatable: resend === "freely",
       isLocal: proof === "none" || proof === "position",
@@ -159,15 +159,15 @@ export class ForwardingService {
       deadlineAtMs: outlivesCaller ? Infinity : caller.deadlineAtMs,
       mirror,
     } as const;
-    const parts = await this.#ask(errand, callerOf(path, caller), bytes, caller);
+    const parts = await this.#ask(delivery, callerOf(path, caller), bytes, caller);
     return kept(caller, parts, effect === "none");
   }
 
   /** The way to the mirror for a linearizable read, in a zone with local strict reads. */
-  #leased(path: string, message: object): Errand["mirror"] {
+  #leased(path: string, message: object): Delivery["mirror"] {
     const mirror = this.#mirror;
     if (!this.#settlement.isInUse || mirror?.isReadLocally !== true) return undefined;
-    return isForMirror(path, message, true) ? () => mirror.leasedLine() : undefined;
+    return isForMirror(path, message, true) ? () => mirror.leasedTunnel() : undefined;
   }
 
   /** A member's status or, as at an etcd that is cut off, the door's own without a leader. */
@@ -183,32 +183,33 @@ export class ForwardingService {
   }
 
   #ask(
-    errand: Errand & { readonly outlivesCaller?: true | undefined },
+    delivery: Delivery & { readonly outlivesCaller?: true | undefined },
     caller: Encodable<IRelayedCaller>,
     request: Uint8Array,
     client?: Caller,
   ): Promise<readonly Buffer[]> {
     const earlyUntilMs = this.#clock.nowMs() + silentMs;
-    return this.#lines.run(errand, (line, signal, ticket) => {
+    return this.#tunnels.run(delivery, (tunnel, signal, ticket) => {
       // An attempt with an applied ticket only fetches an outcome.
       if (client?.isGone() === true && ticket?.isApplied !== true)
         return Promise.reject(refusal("timeout"));
       const timeoutMs = this.#leftMs(client);
       // A call that outlives its caller is not cancelled, but its member must not send the write.
-      const left = errand.outlivesCaller && ticket?.isApplied !== true ? client?.signal : undefined;
+      const left =
+        delivery.outlivesCaller && ticket?.isApplied !== true ? client?.signal : undefined;
       return new Promise((resolve, reject) => {
-        const cancel = (): void => (line.cancel(call), reject(signal.reason as Error));
-        const tellLeft = (): void => line.send({ call, hasLeft: true });
+        const cancel = (): void => (tunnel.cancel(call), reject(signal.reason as Error));
+        const tellLeft = (): void => tunnel.send({ call, hasLeft: true });
         const onEnd = (error?: Error): void => {
           signal.removeEventListener("abort", cancel);
           left?.removeEventListener("abort", tellLeft);
           if (error === undefined) return;
           // A member that stops gives its calls up early, and another can complete them.
-          const mayMove = (ticket ?? errand.isRepeatable) && this.#clock.nowMs() < earlyUntilMs;
+          const mayMove = (ticket ?? delivery.isRepeatable) && this.#clock.nowMs() < earlyUntilMs;
           const isGivenUp = mayMove && error.message === refusal("timeout").message;
           reject(isGivenUp ? new MeridianError("UNKNOWN", error.message) : error);
         };
-        const call = line.begin(
+        const call = tunnel.begin(
           { ...caller, ticket, timeoutMs },
           { onMessage: resolve, onEnd },
           request,
@@ -239,7 +240,7 @@ export class ForwardingService {
         (name === "Lease/LeaseKeepAlive" ? new Renewals(method, caller.flow) : new Single(method));
       if (watches !== undefined) streams?.add(watches);
       void new ForwardedStream(call, callerOf(method.path, caller), resumption)
-        .run(this.#lines, watches && (() => this.#mirror?.lineOf("watches", false)))
+        .run(this.#tunnels, watches && (() => this.#mirror?.tunnelOf("watches", false)))
         .finally(() => watches && streams?.delete(watches));
     };
   }
@@ -250,9 +251,9 @@ export class ForwardingService {
       const late = new AbortController();
       const stopTimer = this.#clock.after(pageMs, () => late.abort());
       const kind = { lane: "calls", isRepeatable: true, isLocal: true } as const;
-      const errand = { ...kind, requiresLeader: true, signal: late.signal };
+      const delivery = { ...kind, requiresLeader: true, signal: late.signal };
       try {
-        const parts = await this.#ask(errand, { path }, Buffer.from(query.toString()));
+        const parts = await this.#ask(delivery, { path }, Buffer.from(query.toString()));
         return JSON.parse(Buffer.concat(parts).toString()) as PageAnswer;
       } catch (error) {
         if (error instanceof EtcdError) return await own(query);

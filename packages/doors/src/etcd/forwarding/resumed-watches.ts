@@ -12,8 +12,8 @@ import type {
 import type { Method } from "../protocol/protocol.ts";
 import { refusal } from "../protocol/status.ts";
 import { EndedWatches } from "../watch/ended-watches.ts";
-import type { LineShare } from "./call-line.ts";
-import type { Lane } from "./owner-lines.ts";
+import type { TunnelShare } from "./call-tunnel.ts";
+import type { Lane } from "./owner-tunnels.ts";
 import type { Resumption, StreamEnds } from "./resumption.ts";
 import { SharedMessage } from "./shared-message.ts";
 
@@ -37,13 +37,13 @@ const watchBytes = 400;
 const refreshMs = 30_000;
 
 /** The watches of all streams of a door. A member sends one response for all that it concerns. */
-export class SharedWatches implements LineShare {
+export class SharedWatches implements TunnelShare {
   revision = 0;
   term = 0;
   readonly byNumber: Map<number, Watch> = new Map();
   lastNumber = 0;
 
-  onShared(line: object, parts: readonly Buffer[], numbers: Iterable<number>): void {
+  onShared(tunnel: object, parts: readonly Buffer[], numbers: Iterable<number>): void {
     const body = Buffer.concat(parts);
     const all = [...numbers];
     const isShared = all.length > 1 && body.length >= largeMessageBytes;
@@ -53,7 +53,7 @@ export class SharedWatches implements LineShare {
       const watch = this.byNumber.get(number);
       if (watch === undefined) continue;
       response ??= watch.stream.decode(body);
-      watch.stream.onShared(line, watch, response, body, shared);
+      watch.stream.onShared(tunnel, watch, response, body, shared);
     }
   }
 }
@@ -118,13 +118,13 @@ export class ResumedWatches implements Resumption {
 
   /** Handles a response for one watch. `body` lacks only the watch's id. */
   onShared(
-    line: object,
+    tunnel: object,
     watch: Watch,
     response: WatchResponse,
     body: Buffer,
     shared?: SharedMessage,
   ): void {
-    if (this.#ends?.isOn(line) !== true) return;
+    if (this.#ends?.isOn(tunnel) !== true) return;
     const { header, created, canceled, fragment = false, events = [] } = response;
     const isRepeated = created === true && watch.isCreated;
     this.#header = header;

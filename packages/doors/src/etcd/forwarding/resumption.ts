@@ -5,7 +5,7 @@ import { type Int64, numberOf } from "../protocol/integers.ts";
 import type { Method } from "../protocol/protocol.ts";
 import { refusal } from "../protocol/status.ts";
 import { Backlog } from "../server/backlog.ts";
-import type { Lane } from "./owner-lines.ts";
+import type { Lane } from "./owner-tunnels.ts";
 import type { SharedMessage } from "./shared-message.ts";
 
 /** The two sides of a forwarded stream. */
@@ -15,8 +15,8 @@ export interface StreamEnds {
   toClient(parts: readonly Buffer[]): void;
   /** Reports that the member has sent this many bytes for the stream, alone or `shared`. */
   received(bytes: number, shared?: SharedMessage): void;
-  /** Whether a line is the one that serves the stream now. */
-  isOn(line: object): boolean;
+  /** Whether a tunnel is the one that serves the stream now. */
+  isOn(tunnel: object): boolean;
   end(error: Error): void;
 }
 
@@ -38,7 +38,7 @@ export interface Resumption {
 /** What a member owes on a stream, and how soon. */
 export interface Urgency {
   readonly isOwed: boolean;
-  /** See `VigilOptions.answerWithinMs`. */
+  /** See `WatchdogOptions.answerWithinMs`. */
   readonly answerWithinMs: number;
 }
 

@@ -1,9 +1,9 @@
 import { sealedEntriesMax, storeMark } from "@meridian/tree";
 import { mirrorTest } from "../../node/mirror-test.ts";
 import { admissionOf } from "../../store-admission.ts";
-import { CallLine, type LineShare } from "../forwarding/call-line.ts";
-import { HostedLine } from "../forwarding/hosted-line.ts";
-import { type Lane, leaderlessMs } from "../forwarding/owner-lines.ts";
+import { CallTunnel, type TunnelShare } from "../forwarding/call-tunnel.ts";
+import { HostedTunnel } from "../forwarding/hosted-tunnel.ts";
+import { type Lane, leaderlessMs } from "../forwarding/owner-tunnels.ts";
 import { hasMovedBelow } from "../moved/foreign-zones.ts";
 import type { Header, WatchResponse } from "../protocol/messages.ts";
 import { loadMethods } from "../protocol/protocol.ts";
@@ -26,18 +26,18 @@ const watchPath = "/etcdserverpb.Watch/Watch";
  * own: whatever it cannot serve ends with an error, and the door then asks a real member.
  *
  * Suppose a put through this door got revision 9. The next read waits until the mirror has reached
- * 9, as on any line, so the door's revisions never fall.
+ * 9, as on any tunnel, so the door's revisions never fall.
  */
 export class MirrorMember {
   /** The cluster whose log it mirrors. */
   readonly owner: string;
   readonly #options: MirrorOptions;
-  readonly #share: LineShare;
+  readonly #share: TunnelShare;
   readonly #store: MirrorStore;
   readonly #service: EtcdService;
   readonly #isMirrored: (ageMaxMs: number) => boolean;
   readonly #methods = loadMethods();
-  readonly #lines = new Map<Lane, CallLine>();
+  readonly #tunnels = new Map<Lane, CallTunnel>();
   #zones: unknown;
   /** See `#findPositionMin`. */
   #positionMin = 0;
@@ -48,7 +48,7 @@ export class MirrorMember {
   /** A revision that the mirror did not reach in time. It takes no calls until it has. */
   #missed = 0;
 
-  constructor(options: MirrorOptions, owner: string, share: LineShare) {
+  constructor(options: MirrorOptions, owner: string, share: TunnelShare) {
     const { node, root } = options;
     const isMirrored = mirrorTest(node, root);
     this.owner = owner;
@@ -62,18 +62,18 @@ export class MirrorMember {
   }
 
   /**
-   * The line of a lane; undefined if the mirror takes no calls now. With `isAlone`, no member
+   * The tunnel of a lane; undefined if the mirror takes no calls now. With `isAlone`, no member
    * answers, and any age will do, as at a member of etcd that is cut off.
    */
-  lineOf(lane: Lane, isAlone: boolean): CallLine | undefined {
+  tunnelOf(lane: Lane, isAlone: boolean): CallTunnel | undefined {
     // Only a member of its home can hand a watch over when a store moves.
     const { tree, root } = this.#store;
     if (lane === "watches" && tree.stores.at(root) !== undefined) return;
     // The first member to answer tells the door which revision its clients may have seen.
     const isFit = this.#isYoung && this.#share.term > 0 && this.#isMirrored(leaderlessMs);
     if (!(isAlone ? this.#isWhole : isFit) || this.#service.revision < this.#missed) return;
-    if (this.#lines.get(lane)?.isOver !== false) this.#lines.set(lane, this.#open());
-    return this.#lines.get(lane);
+    if (this.#tunnels.get(lane)?.isOver !== false) this.#tunnels.set(lane, this.#open());
+    return this.#tunnels.get(lane);
   }
 
   /** Whether the store's zone has local strict reads. */
@@ -81,13 +81,13 @@ export class MirrorMember {
     return this.#zone !== undefined;
   }
 
-  /** Like `lineOf`, for a linearizable read. */
-  leasedLine(): CallLine | undefined {
-    const line = this.#store.isLeased ? this.lineOf("calls", false) : undefined;
+  /** Like `tunnelOf`, for a linearizable read. */
+  leasedTunnel(): CallTunnel | undefined {
+    const tunnel = this.#store.isLeased ? this.tunnelOf("calls", false) : undefined;
     const { reads } = this.#store.pipeline.settlement;
-    if (line === undefined) reads.forwarded += 1;
+    if (tunnel === undefined) reads.forwarded += 1;
     else reads[settledIn(this.#store) === undefined ? "local" : "waited"] += 1;
-    return line;
+    return tunnel;
   }
 
   /** Without the zone's last write, the mirror's revision would be ahead of the owner's. */
@@ -153,12 +153,12 @@ export class MirrorMember {
     this.#isWhole = this.#isYoung || (isKnown && this.#isMirrored(Infinity));
     if (this.#isYoung) return revisions.note();
     revisions.forget();
-    for (const [lane, line] of this.#lines) {
-      if (!line.isOver && (lane === "watches" || !this.#isWhole)) line.close();
+    for (const [lane, tunnel] of this.#tunnels) {
+      if (!tunnel.isOver && (lane === "watches" || !this.#isWhole)) tunnel.close();
     }
   }
 
-  #open(): CallLine {
+  #open(): CallTunnel {
     const { node, pipeline } = this.#options;
     const own = this.#service;
     const { unary, streams } = own.handlers;
@@ -174,7 +174,7 @@ export class MirrorMember {
       reach: async (revision: number): Promise<boolean> => {
         if (await own.reach(revision)) return true;
         this.#missed = revision;
-        line.close();
+        tunnel.close();
         return false;
       },
     };
@@ -182,9 +182,9 @@ export class MirrorMember {
     const admission = admissionOf(pipeline.admission, this.#options.root);
     const { clock } = this.#options;
     const parts = { ...member, clock, service, methods: this.#methods, admission };
-    const wire = ownWire((frames) => new HostedLine(frames, parts));
-    const line = new CallLine(wire, member, {}, this.#share, clock);
-    return line;
+    const wire = ownWire((frames) => new HostedTunnel(frames, parts));
+    const tunnel = new CallTunnel(wire, member, {}, this.#share, clock);
+    return tunnel;
   }
 }
 

@@ -1,6 +1,6 @@
 import type { FrameHandler, FrameStream } from "@meridian/transport";
 import { type Encodable, fillRelayFrame, type IRelayFrame } from "@meridian/wire";
-import type { Wire } from "../forwarding/call-line.ts";
+import type { Wire } from "../forwarding/call-tunnel.ts";
 
 type Frames = FrameStream<Encodable<IRelayFrame>>;
 

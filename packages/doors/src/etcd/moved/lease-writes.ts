@@ -3,7 +3,7 @@ import { type Clock, type ClusterView, keptAbroad } from "@meridian/serving";
 import type { Session } from "@meridian/tree";
 import { type Encodable, type IRequest, type IResponse, MeridianError } from "@meridian/wire";
 import { ClusterStream, isFinal } from "../../node/cluster-stream.ts";
-import { wayTo } from "../../node/clusters.ts";
+import { dialerFor } from "../../node/clusters.ts";
 
 /** A response from another cluster. */
 export interface HomeAnswer {
@@ -63,14 +63,14 @@ export class LeaseWrites {
     limits: WriteLimits,
   ): Promise<HomeAnswer> {
     const waitMs = homeMsWithin(limits, this.#clock);
-    const way = wayTo({ others: this.#node.others, region: this.#node.place.region }, cluster);
+    const dial = dialerFor({ others: this.#node.others, region: this.#node.place.region }, cluster);
     const hello = { ...keptAbroad(session), create: true, knowsGroups: true };
     let lastId = 0;
     const nextId = (): number => (lastId += 1);
     const options = {
       clock: this.#clock,
       random: this.#node.others.random,
-      way,
+      dial,
       visitor,
       hello,
       nextId,

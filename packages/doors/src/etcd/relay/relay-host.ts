@@ -8,7 +8,7 @@ import {
   MeridianError,
 } from "@meridian/wire";
 import { admissionOf } from "../../store-admission.ts";
-import { HostedLine } from "../forwarding/hosted-line.ts";
+import { HostedTunnel } from "../forwarding/hosted-tunnel.ts";
 import { loadMemberMethods } from "../protocol/protocol.ts";
 import { type EtcdNode, EtcdService } from "../service.ts";
 import { RelayedBytes } from "./relayed-bytes.ts";
@@ -28,9 +28,9 @@ export class RelayHost {
   readonly #options: EtcdNode;
   readonly #services = new Map<string, EtcdService>();
   readonly #open = new Map<Frames, { opening: IRelayOpening; service: EtcdService }>();
-  readonly #lines = new Set<HostedLine>();
+  readonly #tunnels = new Set<HostedTunnel>();
   readonly #methods = loadMemberMethods();
-  #onNoLines: (() => void) | undefined;
+  #onNoTunnels: (() => void) | undefined;
   /**
    * Connections that failed the last check. Their streams are ended with a reason before they
    * close.
@@ -56,8 +56,8 @@ export class RelayHost {
       onClose: (error) => {
         this.#open.delete(frames);
         handler?.onClose(error);
-        if (handler instanceof HostedLine) this.#lines.delete(handler);
-        if (this.#lines.size === 0) this.#onNoLines?.();
+        if (handler instanceof HostedTunnel) this.#tunnels.delete(handler);
+        if (this.#tunnels.size === 0) this.#onNoTunnels?.();
       },
     };
   }
@@ -69,11 +69,11 @@ export class RelayHost {
 
   /** Sends the doors to other members, and waits until their open calls are answered. */
   async leave(): Promise<void> {
-    if (this.#lines.size === 0) return;
-    for (const line of this.#lines) line.leave();
+    if (this.#tunnels.size === 0) return;
+    for (const tunnel of this.#tunnels) tunnel.leave();
     await new Promise<void>((resolve) => {
       const stopTimer = this.#options.clock.after(leavingMs, resolve);
-      this.#onNoLines = () => (stopTimer(), resolve());
+      this.#onNoTunnels = () => (stopTimer(), resolve());
     });
   }
 
@@ -101,9 +101,9 @@ export class RelayHost {
       const { pipeline, clock } = this.#options;
       const admission = admissionOf(pipeline.admission, opening.root);
       const parts = { service, methods: this.#methods, admission, node, clock };
-      const line = new HostedLine(frames, parts);
-      this.#lines.add(line);
-      return line;
+      const tunnel = new HostedTunnel(frames, parts);
+      this.#tunnels.add(tunnel);
+      return tunnel;
     }
     frames.send({});
     const stream = new RelayedBytes(frames);

@@ -129,10 +129,10 @@ export class Relay {
     opening: Encodable<IRelayOpening>,
     signal: AbortSignal,
   ): Promise<RelayedBytes> {
-    const line = this.#options.lineTo(address, "calls");
+    const connection = this.#options.connectionTo(address, "calls");
     return new Promise((resolve, reject) => {
       let bytes: RelayedBytes | undefined;
-      const frames = line.channel.relay({
+      const frames = connection.channel.relay({
         onFrame: (frame) => {
           if (bytes !== undefined) return bytes.receive(frame);
           stopTimer();
@@ -140,7 +140,7 @@ export class Relay {
           resolve(bytes);
         },
         onClose: (error) => {
-          line.release();
+          connection.release();
           stopTimer();
           if (bytes === undefined) return reject(error ?? late(address));
           bytes.lose(error);

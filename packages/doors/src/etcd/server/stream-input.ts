@@ -24,7 +24,7 @@ export class StreamInput {
   #waiting = 0;
   #isRefused = false;
 
-  /** A forwarded stream has no source: it shares its line, which must not pause. */
+  /** A forwarded stream has no source: it shares its tunnel, which must not pause. */
   constructor(
     call: Pick<StreamCall<never, unknown>, "caller" | "end">,
     method: Method,

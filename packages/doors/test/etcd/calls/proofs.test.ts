@@ -1,7 +1,7 @@
 import { admitAll } from "@meridian/transport";
 import { expect, test } from "vitest";
-import { CallLine } from "../../../src/etcd/forwarding/call-line.ts";
-import { HostedLine } from "../../../src/etcd/forwarding/hosted-line.ts";
+import { CallTunnel } from "../../../src/etcd/forwarding/call-tunnel.ts";
+import { HostedTunnel } from "../../../src/etcd/forwarding/hosted-tunnel.ts";
 import { ownWire } from "../../../src/etcd/mirror/own-wire.ts";
 import { loadMemberMethods, loadMethods } from "../../../src/etcd/protocol/protocol.ts";
 import { rules, type StreamName, type UnaryName } from "../../../src/etcd/protocol/rules.ts";
@@ -134,22 +134,22 @@ test("a leader that wakes up deposed does not count a renewal itself", async () 
 
 type Sites = Awaited<ReturnType<typeof threeSites>>;
 
-/** A line to the follower, from a door whose clients have seen `revision`. */
+/** A tunnel to the follower, from a door whose clients have seen `revision`. */
 function lineAfter(sites: Sites, revision: number) {
   const { clock } = sites.tier.member(sites.names[1]!);
   const methods = loadMemberMethods();
   const parts = { clock, service: sites.services[1]!, methods, admission: admitAll, node: "door" };
-  const wire = ownWire((frames) => new HostedLine(frames, parts));
+  const wire = ownWire((frames) => new HostedTunnel(frames, parts));
   const share = { revision, term: 0, onShared: () => 0 };
-  return { line: new CallLine(wire, parts, {}, share, clock), share };
+  return { tunnel: new CallTunnel(wire, parts, {}, share, clock), share };
 }
 
 async function readAfter(sites: Sites, revision: number) {
-  const { line } = lineAfter(sites, revision);
+  const { tunnel } = lineAfter(sites, revision);
   const { path, request } = loadMethods().get("/etcdserverpb.KV/Range")!;
   const message = request.encode({ key, serializable: true }).finish();
   const outcome = new Promise((resolve) => {
-    line.begin({ path }, { onMessage: () => resolve("served"), onEnd: resolve }, message);
+    tunnel.begin({ path }, { onMessage: () => resolve("served"), onEnd: resolve }, message);
   });
   return await sites.settled(outcome);
 }
@@ -170,14 +170,14 @@ test("a member that lacks a revision which the door has seen sends the call back
 test("a put that is cancelled while its member catches up is not sent", async () => {
   const sites = await threeSites(5);
   const { scene, leader, settled } = sites;
-  const { line, share } = lineAfter(sites, sites.services[1]!.revision + 1);
+  const { tunnel, share } = lineAfter(sites, sites.services[1]!.revision + 1);
   const { path, request } = loadMethods().get("/etcdserverpb.KV/Put")!;
   const sink = { onMessage: () => undefined, onEnd: () => undefined };
-  const call = line.begin({ path }, sink, request.encode({ key }).finish());
+  const call = tunnel.begin({ path }, sink, request.encode({ key }).finish());
   await scene.run(50);
   // The door has heard of a further revision by the time its client leaves.
   share.revision += 100;
-  line.cancel(call);
+  tunnel.cancel(call);
   await scene.run(50);
   await settled(leader.call("KV/Put", { key: Buffer.from("other") }));
   await scene.run(1_000);
@@ -193,13 +193,13 @@ test.for([
   await settled(leader.call("Lease/LeaseGrant", { ID: 1, TTL: 600 }));
   if (lack === 0) scene.isolate(sites.names[1]!);
   await scene.run(5_000);
-  const { line } = lineAfter(sites, sites.services[1]!.revision + lack);
+  const { tunnel } = lineAfter(sites, sites.services[1]!.revision + lack);
   const { path, request } = loadMemberMethods().get("/meridian.door.Turns/Enqueue")!;
   const ends: unknown[] = [];
   const sink = { onMessage: () => undefined, onEnd: (error: unknown) => ends.push(error) };
-  const call = line.begin({ path }, sink, request.encode({ name: key, lease: 1 }).finish());
+  const call = tunnel.begin({ path }, sink, request.encode({ name: key, lease: 1 }).finish());
   await scene.run(50);
-  line.send({ call, hasLeft: true });
+  tunnel.send({ call, hasLeft: true });
   await scene.run(50);
   sites.connect();
   await settled(leader.call("KV/Put", { key: Buffer.from("other") }));

@@ -2,7 +2,7 @@ import type { GroupMember } from "@meridian/replica";
 import { OtherClusters, systemClock } from "@meridian/serving";
 import { openChannel, serve } from "@meridian/transport";
 import type { EtcdDoorOptions } from "../../../src/etcd/door.ts";
-import type { LineShare } from "../../../src/etcd/forwarding/call-line.ts";
+import type { TunnelShare } from "../../../src/etcd/forwarding/call-tunnel.ts";
 import { ForwardingService } from "../../../src/etcd/forwarding/forwarding-service.ts";
 import { MirrorMember } from "../../../src/etcd/mirror/mirror-member.ts";
 import { RelayHost } from "../../../src/etcd/relay/relay-host.ts";
@@ -42,7 +42,7 @@ export async function openFarDoor(members: readonly GroupMember[], options: FarO
   const channels = new Map(servers.map(({ address }) => [address, openChannel(address)]));
   const channelTo = (address: string) => channels.get(address)!;
   const received = { bytes: 0 };
-  const lineTo = (address: string) => {
+  const connectionTo = (address: string) => {
     const relay: ReturnType<typeof channelTo>["relay"] = (handler) => {
       const onFrame: typeof handler.onFrame = (frame, bytes = 0) => {
         received.bytes += bytes;
@@ -75,9 +75,9 @@ export async function openFarDoor(members: readonly GroupMember[], options: FarO
     group: () => "global",
     progressMs,
     url: `${security ? "https" : "http"}://${address}`,
-    lineTo,
+    connectionTo,
     ...(mirror && {
-      mirror: (share: LineShare) => {
+      mirror: (share: TunnelShare) => {
         const own = { ...nodeOf(mirror), ...parts, clock: mirror.clock, random: Math.random };
         return new MirrorMember({ ...own, root, progressMs }, "global", share);
       },

@@ -43,7 +43,7 @@ export async function openDoors(
     return EtcdDoor.open({
       ...nodeOf(member),
       root,
-      lineTo: () => crash("the member owns the root"),
+      connectionTo: () => crash("the member owns the root"),
       ...place,
       security,
       random: Math.random,

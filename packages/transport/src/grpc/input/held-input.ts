@@ -26,10 +26,10 @@ export function isInputHeld(stream: Readable): boolean {
  */
 export function admitBody(flow: Flow, body: Readable, bytes: number, response: EventEmitter): void {
   const read = (): void => holdInput(body, false);
-  const ticket = flow.reserve(bytes, read);
-  holdInput(body, !ticket.isGranted);
+  const reservation = flow.reserve(bytes, read);
+  holdInput(body, !reservation.isGranted);
   // Node.js closes a client-cancelled stream only after it has been read to the end.
   body.once("aborted", read);
-  body.on("data", () => ticket.moved()).once("end", () => ticket.arrived());
-  response.once("close", () => ticket.release());
+  body.on("data", () => reservation.moved()).once("end", () => reservation.arrived());
+  response.once("close", () => reservation.release());
 }

@@ -22,7 +22,7 @@ import { decodeRequest } from "../server/request-fields.ts";
 import { StreamInput } from "../server/stream-input.ts";
 import { inTurns } from "../server/turns.ts";
 import type { EtcdService } from "../service.ts";
-import { LineOutbox } from "./line-outbox.ts";
+import { TunnelOutbox } from "./tunnel-outbox.ts";
 
 /** What a member needs to serve a door's calls. */
 export interface HostParts {
@@ -64,11 +64,11 @@ const streamWindowBytes = 2 * 1024 * 1024;
 /** Interval at which a door hears that a long frame is arriving. */
 const noticeMs = 500;
 
-/** A member's end of a `CallLine`. */
-export class HostedLine {
+/** A member's end of a `CallTunnel`. */
+export class HostedTunnel {
   readonly #parts: HostParts;
   readonly #frames: FrameStream<Encodable<IRelayFrame>>;
-  readonly #outbox: LineOutbox;
+  readonly #outbox: TunnelOutbox;
   readonly #calls = new Map<number, Hosted>();
   /** The streams that were told to pause. */
   readonly #paused = new Set<Hosted>();
@@ -84,7 +84,7 @@ export class HostedLine {
   constructor(frames: FrameStream<Encodable<IRelayFrame>>, parts: HostParts) {
     this.#parts = parts;
     this.#frames = frames;
-    this.#outbox = new LineOutbox(frames, parts.service, parts.clock, () => this.#resume());
+    this.#outbox = new TunnelOutbox(frames, parts.service, parts.clock, () => this.#resume());
     frames.send({ takesCalls: true, revision: parts.service.revision, term: parts.service.term });
   }
 
@@ -133,7 +133,7 @@ export class HostedLine {
     this.#outbox.clear();
   }
 
-  /** Answers the open unary calls, and sends all others back. The door then closes the line. */
+  /** Answers the open unary calls, and sends all others back. The door then closes the tunnel. */
   leave(): void {
     this.#isLeaving = true;
     this.#frames.send({ isLeaving: true });

@@ -35,8 +35,8 @@ const aheadBytesMax = 512 * 1024;
 const queuedBytesMax = 4 * 1024 * 1024;
 const watchesPerResponseMax = 100_000;
 
-/** The responses of one line. Long answers yield to all others, and watches share equal events. */
-export class LineOutbox {
+/** The responses of a tunnel. Long answers yield to all others, and watches share equal events. */
+export class TunnelOutbox {
   readonly #clock: Clock;
   readonly #frames: FrameStream<Encodable<IRelayFrame>>;
   readonly #state: Pick<IRelayFrame, "revision" | "term">;
@@ -112,7 +112,7 @@ export class LineOutbox {
     if (!this.isFull) this.#onRoom();
   }
 
-  /** Drops everything, for a line that has closed. */
+  /** Drops everything, for a tunnel that has closed. */
   clear(): void {
     for (const queue of Object.values(this.#queues)) {
       for (const { onSent } of queue) onSent?.();

@@ -25,34 +25,34 @@ export interface CallSink {
   onMessage(parts: readonly Buffer[]): void;
   /**
    * An `EtcdError` is the member's answer. A `MeridianError` is NOT_LEADER if the call had no
-   * effect, and UNKNOWN if the line was lost.
+   * effect, and UNKNOWN if the tunnel was lost.
    */
   onEnd(error: EtcdError | MeridianError | undefined): void;
 }
 
-/** What the lines of a door share. */
-export interface LineShare {
+/** What the tunnels of a door share. */
+export interface TunnelShare {
   /** The highest revision and term that any member has reported. */
   revision: number;
   term: number;
   /** Receives a response for the watches with these ids. */
-  onShared(line: CallLine, parts: readonly Buffer[], watches: Iterable<number>): void;
+  onShared(tunnel: CallTunnel, parts: readonly Buffer[], watches: Iterable<number>): void;
 }
 
-/** Timeout for a member to accept a line. */
+/** Timeout for a member to accept a tunnel. */
 const acceptMs = 2_000;
 /** Size beyond which the next request begins another frame. */
 const frameBytesMax = 256 * 1024;
 
 /** A door's stream to one member. It carries the calls of many clients, each with a number. */
-export class CallLine {
-  /** Resolves once the member has accepted the line. Rejects with a `MeridianError`. */
+export class CallTunnel {
+  /** Resolves once the member has accepted the tunnel. Rejects with a `MeridianError`. */
   readonly accepted: Promise<void>;
-  /** Whether the line takes no further calls. */
+  /** Whether the tunnel takes no further calls. */
   isOver = false;
   readonly #frames: FrameStream<Encodable<IRelayFrame>>;
   readonly #wire: Wire;
-  readonly #share: LineShare;
+  readonly #share: TunnelShare;
   readonly #clock: Clock;
   readonly #calls = new Map<number, CallSink>();
   /** The first parts of long messages, by call. */
@@ -65,7 +65,7 @@ export class CallLine {
     wire: Wire,
     member: Pick<ClusterMember, "node"> & Partial<Pick<ClusterMember, "attend">>,
     opening: Encodable<IRelayOpening>,
-    share: LineShare,
+    share: TunnelShare,
     clock: Clock,
   ) {
     this.#wire = wire;
@@ -73,25 +73,25 @@ export class CallLine {
     this.#clock = clock;
     let settle: (refusal?: Error) => void = () => undefined;
     this.accepted = new Promise((resolve, reject) => {
-      settle = (refusal) => (vigil?.stop(), refusal ? reject(refusal) : resolve());
+      settle = (refusal) => (watchdog?.stop(), refusal ? reject(refusal) : resolve());
     });
     const refuse = (why: string): void => {
       this.#frames.close(new MeridianError("NOT_LEADER", `${member.node} ${why}`));
     };
     const onSilent = (): void => refuse("did not accept the door's calls in time");
-    const vigil = member.attend?.({ limitMs: () => acceptMs, onSilent });
-    vigil?.expect();
+    const watchdog = member.attend?.({ limitMs: () => acceptMs, onSilent });
+    watchdog?.expect();
     let isAccepted = false;
     this.#frames = wire.channel.relay({
       onFrame: (frame) => {
-        vigil?.heard();
+        watchdog?.heard();
         if (!isAccepted && !frame.takesCalls)
           return refuse("runs an earlier release: finish the upgrade");
         if (!isAccepted) settle();
         isAccepted = true;
         this.#take(frame);
       },
-      onPart: () => vigil?.heard(),
+      onPart: () => watchdog?.heard(),
       onClose: (error) => {
         const lost = new MeridianError("UNKNOWN", `the stream to ${member.node} has ended`);
         this.isOver = true;

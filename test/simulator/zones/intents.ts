@@ -1,15 +1,15 @@
 import type { ZoneChange, ZoneSettings } from "@meridian/client";
 import { type Draw, drawReplicate } from "../groups/shape.ts";
 import { writerRegions } from "../writers/stage.ts";
-import type { Table, Wish } from "./history.ts";
+import type { Table, Intent } from "./history.ts";
 import type { Layout } from "./layout.ts";
 import { homeIn, policyOf, zoneAt } from "./policy.ts";
 
 /** Draws the changes of a round. Most are plausible, but the platform must refuse some. */
-export function drawWishes(draw: Draw, layout: Layout, table: Table): readonly Wish[] {
+export function drawIntents(draw: Draw, layout: Layout, table: Table): readonly Intent[] {
   const prefix = draw(layout.prefixes);
   const { home = "", prefix: own } = zoneAt(table, prefix);
-  const rivals = draw([false, false, true]) ? [drawWish(draw, layout, table)] : [];
+  const rivals = draw([false, false, true]) ? [drawIntent(draw, layout, table)] : [];
   if (
     layout.hasFaults &&
     writerRegions.includes(home) &&
@@ -19,10 +19,10 @@ export function drawWishes(draw: Draw, layout: Layout, table: Table): readonly W
     return [{ way: "takeover", prefix, lost: home }, ...rivals];
   }
   if (draw([...Array(16).keys()]) === 0) return [{ way: "restore", prefix: "/" }];
-  return [drawWish(draw, layout, table), ...rivals];
+  return [drawIntent(draw, layout, table), ...rivals];
 }
 
-function drawWish(draw: Draw, { prefixes, clusters }: Layout, table: Table): Wish {
+function drawIntent(draw: Draw, { prefixes, clusters }: Layout, table: Table): Intent {
   const prefix = draw(prefixes);
   const zone = policyOf(zoneAt(table, prefix));
   const isListed = table.some((it) => it.prefix === prefix);

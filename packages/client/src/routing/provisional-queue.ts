@@ -24,7 +24,7 @@ const settlingMs = 2_000;
  * The client's other calls to that home keep their place among them. Otherwise the release of a
  * lock would overtake the write that it protects, and a strict read would miss that write.
  */
-export class ProvisionalLine {
+export class ProvisionalQueue {
   readonly #context: RouterContext;
   readonly #open = new Set<EitherWrite>();
   readonly #calls = new Set<HomeCall>();

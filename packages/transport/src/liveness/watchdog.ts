@@ -1,9 +1,9 @@
-import { isOutdone } from "./picker.ts";
+import { isSuperseded } from "./picker.ts";
 import type { Contact } from "./contact.ts";
 import type { Liveness } from "./liveness.ts";
 
 /** How a stream is watched. */
-export interface VigilOptions {
+export interface WatchdogOptions {
   /** Returns the silence after which the stream is given up, whatever the probes say. */
   readonly limitMs?: () => number;
   /** The interval at which the member sends unasked, which counts as no silence. */
@@ -24,8 +24,8 @@ export interface VigilOptions {
    * or else the client loses its session or its lease.
    */
   readonly answerWithinMs?: () => number;
-  /** Called once. `isOutdone` means that another member will do better. */
-  readonly onSilent: (isOutdone: boolean) => void;
+  /** Called once. `isSuperseded` means that another member will do better. */
+  readonly onSilent: (isSuperseded: boolean) => void;
 }
 
 /** The part of a link's patience after which probes begin, so that their answers come in time. */
@@ -46,17 +46,17 @@ const answerRoundTrips = 2;
  * have an answer within 1 s. The voter gets half of that, and the leader the rest. If the leader is
  * so far that the move takes longer, the voter gets less, but never less than a healthy one needs.
  */
-export class Vigil {
+export class Watchdog {
   readonly contact: Contact;
   readonly #view: Liveness;
-  readonly #options: VigilOptions;
+  readonly #options: WatchdogOptions;
   readonly #startedAtMs: number;
   #sinceMs = Infinity;
   #unlisten: (() => void) | undefined;
   #cancelLook: (() => void) | undefined;
   #isOver = false;
 
-  constructor(view: Liveness, contact: Contact, options: VigilOptions) {
+  constructor(view: Liveness, contact: Contact, options: WatchdogOptions) {
     this.#view = view;
     this.contact = contact;
     this.#options = options;
@@ -117,7 +117,7 @@ export class Vigil {
     const shareMs = shareOf(withinMs, Math.max(...roundTripsMs));
     // A member that answers probes is only slow, and its cluster would gain nothing from a move.
     const muteMs = Math.min(silentMs, this.#view.time.nowMs() - contact.answeredAtMs);
-    if (muteMs >= doubtShare * shareMs) this.#view.doubt(contact.way.cluster, contact);
+    if (muteMs >= doubtShare * shareMs) this.#view.doubt(contact.endpoint.cluster, contact);
     if (muteMs < shareMs) {
       this.#cancelLook?.();
       this.#cancelLook = this.#view.lookAfter(Math.ceil(shareMs - muteMs), () => {
@@ -131,21 +131,23 @@ export class Vigil {
 
   /** The leader that the member has named, if that is another member, and not known to be unfit. */
   #otherLeader(): Contact | undefined {
-    const { way, report, isDetour } = this.contact;
-    if (report.leader === way.node || way.role === "edge" || isDetour) return undefined;
-    const leader = this.#view.waysTo(way.cluster).find((it) => it.way.node === report.leader);
+    const { endpoint, report, isDetour } = this.contact;
+    if (report.leader === endpoint.node || endpoint.role === "edge" || isDetour) return undefined;
+    const leader = this.#view
+      .contactsOf(endpoint.cluster)
+      .find((it) => it.endpoint.node === report.leader);
     return leader?.isUnfit === false ? leader : undefined;
   }
 
-  /** Returns whether the member is outdone. An edge is no member, and has no leader to tell of. */
+  /** Whether the member is superseded. An edge is no member, and has no leader to tell of. */
   #doubt(silentMs: number): boolean {
     const { contact } = this;
     // A link of unknown length gets time for its handshakes.
     const degree = contact.suspicion.roundTripMs === undefined ? "suspected" : "overdue";
-    if (contact.way.role === "edge") return false;
+    if (contact.endpoint.role === "edge") return false;
     if (contact.isSilent(degree, silentMs / doubtShare))
-      this.#view.doubt(contact.way.cluster, contact);
-    if (!isOutdone(contact, silentMs)) return false;
+      this.#view.doubt(contact.endpoint.cluster, contact);
+    if (!isSuperseded(contact, silentMs)) return false;
     // A member that is busy with another store's large command comes back.
     return contact.isBehind || silentMs >= costlyMs || this.#options.isCostly?.() !== true;
   }

@@ -20,10 +20,10 @@ import { askHome } from "./store-messages.ts";
 import { formerPort, withSettings } from "./store-settings.ts";
 
 /**
- * Records what operators want of stores, in the cluster that has the tables. Each wish is one
+ * Records the desired states of stores, in the cluster that has the tables. Each change is one
  * write, and may be stated twice. `StoreReconciler` does the rest.
  */
-export class StoreWishes {
+export class DesiredStates {
   readonly #context: PlatformContext;
 
   constructor(context: PlatformContext) {
@@ -48,14 +48,14 @@ export class StoreWishes {
     }
   }
 
-  async #create(wish: IStore, restore?: StoreRecord["restore"]): Promise<void> {
+  async #create(desired: IStore, restore?: StoreRecord["restore"]): Promise<void> {
     const around: Omit<Surroundings, "tree"> = {
       nodes: await new DoorsAsked(this.#context).all(),
       groups: [...sitesOf(this.#context.topology(), []).groups.keys()],
     };
     await this.#edit((tree) => {
-      if (tree.stores.table.some(({ id }) => id === wish.id)) return undefined;
-      return creation({ ...around, tree }, wish, restore);
+      if (tree.stores.table.some(({ id }) => id === desired.id)) return undefined;
+      return creation({ ...around, tree }, desired, restore);
     });
   }
 

@@ -4,16 +4,16 @@ import type { StoreDraft } from "@meridian/tree";
 import type { StoreConfig } from "./stores-schema.ts";
 
 /** A store of a file, with the fields of the admin API. */
-export interface StoreWish extends StoreDraft {
+export interface DesiredStore extends StoreDraft {
   readonly home?: string | undefined;
   readonly quotaBytes?: number | undefined;
   readonly strictReads?: "local" | "owner" | undefined;
 }
 
 /** Converts a file's `stores`. Nothing else interprets their keys. */
-export function storeWishes(
+export function desiredStores(
   stores: Readonly<Record<string, StoreConfig>> = {},
-): readonly StoreWish[] {
+): readonly DesiredStore[] {
   return Object.entries(stores).map(([name, store]) => {
     const { root = `/stores/${name}`, quota, allow, clientCerts, watchProgress, ...rest } = store;
     const { maxShare = "none", maxConnections = "none", maxWatches = "none", ...same } = rest;

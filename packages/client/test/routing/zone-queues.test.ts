@@ -1,6 +1,6 @@
 import { type IRequest, MeridianError } from "@meridian/wire";
 import { expect, test } from "vitest";
-import { type ZonedWrite, ZoneLines } from "../../src/routing/zone-lines.ts";
+import { type ZonedWrite, ZoneQueues } from "../../src/routing/zone-queues.ts";
 import { refused } from "../fakes/fake-cluster.ts";
 import { FakeFleet } from "../fakes/fake-fleet.ts";
 import { codeOf } from "../fakes/scene.ts";
@@ -80,7 +80,7 @@ test("a waiting write is refused when its zone closes to the client's region", a
 function recordingLines() {
   const { runtime } = new FakeFleet();
   const attempted: number[] = [];
-  const lines = new ZoneLines<ZonedWrite>({
+  const queues = new ZoneQueues<ZonedWrite>({
     runtime,
     limits: { outstandingMax: 100, outstandingBytesMax: 100 },
     prefixOf: () => "/z",
@@ -94,36 +94,36 @@ function recordingLines() {
     reject() {},
   };
   const write = (order: number): ZonedWrite => ({ order, path: "/z/a", bytes: 1, ...ends });
-  return { runtime, attempted, lines, write };
+  return { runtime, attempted, queues, write };
 }
 
 test("a write waits for earlier ones, however late the old home answers", async () => {
-  const { runtime, attempted, lines, write } = recordingLines();
-  expect(lines.take(write(1), "/z", "a")).toBe(false);
-  lines.sent(write(1));
-  expect(lines.take(write(2), "/z", "b")).toBe(true);
+  const { runtime, attempted, queues, write } = recordingLines();
+  expect(queues.take(write(1), "/z", "a")).toBe(false);
+  queues.sent(write(1));
+  expect(queues.take(write(2), "/z", "b")).toBe(true);
   await runtime.run(5_000);
-  lines.answered(write(1));
-  lines.hold(write(1), new MeridianError("MOVED", "moved"), "b");
+  queues.answered(write(1));
+  queues.hold(write(1), new MeridianError("MOVED", "moved"), "b");
   await runtime.run(100);
   expect(attempted).toEqual([1]);
 });
 
 test("the first write to a new home goes alone, since that home may yet refuse it", async () => {
-  const { runtime, attempted, lines, write } = recordingLines();
-  expect(lines.take(write(1), "/z", "a")).toBe(false);
-  expect([2, 3].map((order) => lines.take(write(order), "/z", "b"))).toEqual([true, true]);
+  const { runtime, attempted, queues, write } = recordingLines();
+  expect(queues.take(write(1), "/z", "a")).toBe(false);
+  expect([2, 3].map((order) => queues.take(write(order), "/z", "b"))).toEqual([true, true]);
   await runtime.run(100);
   expect(attempted).toEqual([2]);
 });
 
 test("a write that is refused after its deadline does not go to the new home", async () => {
-  const { runtime, attempted, lines, write } = recordingLines();
+  const { runtime, attempted, queues, write } = recordingLines();
   const cause = new MeridianError("MOVED", "moved");
   const causes: MeridianError[] = [];
   const giveUp = (error: MeridianError): void => void causes.push(error);
-  lines.hold({ ...write(1), deadlineAtMs: runtime.nowMs(), giveUp }, cause, "b");
-  lines.hold(write(2), cause, "b");
+  queues.hold({ ...write(1), deadlineAtMs: runtime.nowMs(), giveUp }, cause, "b");
+  queues.hold(write(2), cause, "b");
   await runtime.run(100);
   expect(attempted).toEqual([2]);
   expect(causes).toEqual([cause]);

@@ -9,7 +9,7 @@ import {
 } from "@meridian/wire";
 import { EtcdError, errorOfRefusal, moved, refusal, StatusCode } from "../protocol/status.ts";
 import type { EtcdNode, EtcdSettings } from "../service.ts";
-import { CallLine, type LineShare, type Wire } from "./call-line.ts";
+import { CallTunnel, type TunnelShare, type Wire } from "./call-tunnel.ts";
 
 /** The kinds of traffic that must not wait for each other. Each has its own connection. */
 export type Lane = "renewals" | "calls" | "values" | "watches";
@@ -21,13 +21,13 @@ export interface OwnerOptions extends Pick<EtcdNode, "clock">, EtcdSettings {
   readonly url: string;
   /** Returns the group that serves the store. */
   readonly group: () => string;
-  readonly lineTo: (address: string, lane: string) => Wire;
+  readonly connectionTo: (address: string, lane: string) => Wire;
   /** Called when no member takes calls. Not called again until a member has taken one. */
   readonly onFailure?: ((reason: Error) => void) | undefined;
 }
 
 /** How one call may be sent. */
-export interface Errand {
+export interface Delivery {
   readonly lane: Lane;
   /** Whether the call may be sent again although a member may have served it. */
   readonly isRepeatable: boolean;
@@ -40,8 +40,8 @@ export interface Errand {
   readonly isLasting?: boolean;
   /** The caller's deadline, on the clock's monotonic time. By default, there is none. */
   readonly deadlineAtMs?: number | undefined;
-  /** Returns a line to the region's mirror, which is tried first. See `MirrorMember.lineOf`. */
-  readonly mirror?: ((isAlone: boolean) => CallLine | undefined) | undefined;
+  /** Returns a tunnel to the region's mirror, which is tried first. See `MirrorMember.tunnelOf`. */
+  readonly mirror?: ((isAlone: boolean) => CallTunnel | undefined) | undefined;
   /** Whether the client wants an error instead of waiting out a long election. */
   readonly requiresLeader: boolean;
   readonly signal: AbortSignal;
@@ -49,7 +49,7 @@ export interface Errand {
 
 /** One attempt at a call. `member` is undefined at a mirror. */
 type Use<T> = (
-  line: CallLine,
+  tunnel: CallTunnel,
   signal: AbortSignal,
   ticket?: IWriteTicket,
   member?: Pick<ClusterMember, "attend">,
@@ -62,33 +62,33 @@ const patienceMs = 7_000;
 /** A stream or lasting call that a member keeps for this long was served, and not turned away. */
 const servedMs = 1_000;
 
-/** A door's lines to the members of its store's group. The node chooses the member. */
-export class OwnerLines {
+/** A door's tunnels to the members of its store's group. The node chooses the member. */
+export class OwnerTunnels {
   #options: OwnerOptions;
-  readonly #share: LineShare;
-  readonly #lines = new Map<string, CallLine>();
+  readonly #share: TunnelShare;
+  readonly #tunnels = new Map<string, CallTunnel>();
   /** The first and the latest time at which no member took a call, since one last did. */
   #outage: { readonly sinceMs: number; atMs: number; isTold: boolean } | undefined;
-  /** Whether no member has taken a line since the last round over all of them failed. */
+  /** Whether no member has taken a tunnel since the last round over all of them failed. */
   #isAlone = false;
   readonly #closed = new AbortController();
 
-  constructor(options: OwnerOptions, share: LineShare) {
+  constructor(options: OwnerOptions, share: TunnelShare) {
     this.#options = options;
     this.#share = share;
     setMaxListeners(0, this.#closed.signal);
   }
 
   /**
-   * Runs `use` on a line to the best member, and again while it rejects in a way that permits
+   * Runs `use` on a tunnel to the best member, and again while it rejects in a way that permits
    * that; see `CallSink.onEnd`. Its signal aborts when the attempt is abandoned.
    * @throws {EtcdError}
    */
-  async run<T>(errand: Errand, use: Use<T>): Promise<T> {
+  async run<T>(delivery: Delivery, use: Use<T>): Promise<T> {
     const { node, group, clock } = this.#options;
-    const { lane, isRepeatable, signal, deadlineAtMs = Infinity } = errand;
-    const bounds = { ...errand, deadlineAtMs };
-    const isLasting = errand.isStream === true || errand.isLasting === true;
+    const { lane, isRepeatable, signal, deadlineAtMs = Infinity } = delivery;
+    const bounds = { ...delivery, deadlineAtMs };
+    const isLasting = delivery.isStream === true || delivery.isLasting === true;
     let reason: Error | undefined;
     let retry: Retry | undefined;
     let sinceMs = clock.nowMs();
@@ -106,18 +106,18 @@ export class OwnerLines {
       }
     };
     const attempt: Attempt<T> = async (member, limits) => {
-      const line = this.#lineTo(member, lane);
-      await line.accepted.catch((error: Error) => Promise.reject(passedBy((reason = error))));
-      if (line.isOver || limits.signal.aborted) throw passedBy(new Error("the line has ended"));
-      this.#refuseWhenOver(errand);
-      const answer = await serve(line, limits.signal, limits.ticket, member);
-      if (errand.isLocal !== true) this.#outage = undefined;
+      const tunnel = this.#tunnelTo(member, lane);
+      await tunnel.accepted.catch((error: Error) => Promise.reject(passedBy((reason = error))));
+      if (tunnel.isOver || limits.signal.aborted) throw passedBy(new Error("the tunnel has ended"));
+      this.#refuseWhenOver(delivery);
+      const answer = await serve(tunnel, limits.signal, limits.ticket, member);
+      if (delivery.isLocal !== true) this.#outage = undefined;
       return answer;
     };
     for (;;) {
-      this.#refuseWhenOver(errand);
+      this.#refuseWhenOver(delivery);
       this.#refuseAtHome();
-      const mirror = errand.mirror?.(this.#isAlone);
+      const mirror = delivery.mirror?.(this.#isAlone);
       // oxlint-disable-next-line no-await-in-loop -- as below
       const served = mirror && (await serve(mirror, signal).then((value) => ({ value }), passOn));
       if (served !== undefined) return served.value;
@@ -126,13 +126,13 @@ export class OwnerLines {
         return await node.others.call(group(), attempt, bounds);
       } catch (error) {
         if (!(error instanceof MeridianError)) throw error;
-        this.#refuseWhenOver(errand);
+        this.#refuseWhenOver(delivery);
         if (!isRepeatable) refuseInDoubt(error);
         this.#refuseAtHome();
         if (!this.#isAlone) void this.announce([], true);
         // oxlint-disable-next-line no-await-in-loop -- as above
         await (retry ??= node.others.view.retry()).wait();
-        this.#refuseWhenLate(errand, sinceMs, reason ?? error);
+        this.#refuseWhenLate(delivery, sinceMs, reason ?? error);
       }
     }
   }
@@ -146,9 +146,9 @@ export class OwnerLines {
     const retry = node.others.view.retry();
     const { signal } = this.#closed;
     const attempt = async (member: ClusterMember): Promise<void> => {
-      const line = this.#open(member, "calls", { departed });
-      await line.accepted.catch((error: Error) => Promise.reject(passedBy(error)));
-      line.close();
+      const tunnel = this.#open(member, "calls", { departed });
+      await tunnel.accepted.catch((error: Error) => Promise.reject(passedBy(error)));
+      tunnel.close();
     };
     const bounds = { deadlineAtMs: Infinity, isRepeatable: true, signal };
     const again = () => ((this.#isAlone = true), retry.wait().then(() => false));
@@ -169,11 +169,11 @@ export class OwnerLines {
 
   close(): void {
     this.#closed.abort();
-    for (const line of this.#lines.values()) line.close();
+    for (const tunnel of this.#tunnels.values()) tunnel.close();
   }
 
   /** @throws {EtcdError} once the door has closed, the caller has left, or its deadline passed. */
-  #refuseWhenOver({ signal, deadlineAtMs }: Errand): void {
+  #refuseWhenOver({ signal, deadlineAtMs }: Delivery): void {
     if (this.#closed.signal.aborted || signal.aborted) throw refusal("stopped");
     if (deadlineAtMs === undefined) return;
     if (this.#options.clock.nowMs() >= deadlineAtMs) throw refusal("timeout");
@@ -185,7 +185,7 @@ export class OwnerLines {
   }
 
   /** @throws {EtcdError} if a call that has waited since `sinceMs` must not wait any longer. */
-  #refuseWhenLate({ requiresLeader, isStream }: Errand, sinceMs: number, reason: Error): void {
+  #refuseWhenLate({ requiresLeader, isStream }: Delivery, sinceMs: number, reason: Error): void {
     const { clock, onFailure } = this.#options;
     const nowMs = clock.nowMs();
     const isGoingOn = this.#outage !== undefined && nowMs - this.#outage.atMs < leaderlessMs;
@@ -218,23 +218,23 @@ export class OwnerLines {
     return node.place.tier !== "global" && node.ageMs(group()) > leaderlessMs && !this.#hasLeader();
   }
 
-  #lineTo(member: ClusterMember, lane: Lane): CallLine {
+  #tunnelTo(member: ClusterMember, lane: Lane): CallTunnel {
     const key = `${lane} ${member.address}`;
-    const known = this.#lines.get(key);
+    const known = this.#tunnels.get(key);
     known?.retireIfStale();
     if (known?.isOver === false) return known;
-    const line = this.#open(member, lane, {});
-    this.#lines.set(key, line);
-    return line;
+    const tunnel = this.#open(member, lane, {});
+    this.#tunnels.set(key, tunnel);
+    return tunnel;
   }
 
-  #open(member: ClusterMember, lane: Lane, more: Encodable<IRelayOpening>): CallLine {
-    const { root, storeId, progressMs, url, node, lineTo } = this.#options;
+  #open(member: ClusterMember, lane: Lane, more: Encodable<IRelayOpening>): CallTunnel {
+    const { root, storeId, progressMs, url, node, connectionTo } = this.#options;
     if (this.#closed.signal.aborted) throw refusal("stopped");
     const { node: name, region } = node.place;
     const opening = { ...more, root, storeId, progressMs, url, node: name, region };
-    return new CallLine(
-      lineTo(member.address, lane),
+    return new CallTunnel(
+      connectionTo(member.address, lane),
       member,
       opening,
       this.#share,
@@ -254,7 +254,7 @@ function passOn(error: unknown): undefined {
   if (!(error instanceof EtcdError || error instanceof MeridianError)) throw error;
 }
 
-/** The error for a member that took no line. Another may, unless residency is the reason. */
+/** The error for a member that took no tunnel. Another may, unless residency is the reason. */
 function passedBy(error: Error): Error {
   if (error instanceof MeridianError && error.code === "RESIDENCY_DENIED")
     return errorOfRefusal({ code: error.code, message: error.description });

@@ -3,10 +3,10 @@ import { NodeClock, VirtualClock } from "@meridian/serving/harness";
 import { MeridianError } from "@meridian/wire";
 import { expect, test } from "vitest";
 import {
-  type Errand,
-  OwnerLines,
+  type Delivery,
+  OwnerTunnels,
   type OwnerOptions,
-} from "../../src/etcd/forwarding/owner-lines.ts";
+} from "../../src/etcd/forwarding/owner-tunnels.ts";
 import { SharedWatches } from "../../src/etcd/forwarding/resumed-watches.ts";
 import { retryOf, systemRuntime } from "../../src/runtime.ts";
 
@@ -26,15 +26,15 @@ test.each([
     group: () => "eu",
     clock: { ...systemClock, nowMs: () => (nowMs += 2_000) },
   };
-  const lines = new OwnerLines(options as unknown as OwnerOptions, new SharedWatches());
+  const tunnels = new OwnerTunnels(options as unknown as OwnerOptions, new SharedWatches());
   const { signal } = new AbortController();
-  const errand = { isRepeatable: true, isStream: true, requiresLeader: true, signal };
-  const served = lines.run({ ...errand, lane: "watches" }, () => Promise.resolve());
-  await expect(served.finally(() => lines.close())).rejects.toThrow(text);
+  const delivery = { isRepeatable: true, isStream: true, requiresLeader: true, signal };
+  const served = tunnels.run({ ...delivery, lane: "watches" }, () => Promise.resolve());
+  await expect(served.finally(() => tunnels.close())).rejects.toThrow(text);
 });
 
 /** Lines to one member, which accepts them. `deadlinesMs` collects the deadlines of the calls. */
-function linesOn(clock: NodeClock, deadlinesMs: number[] = []): OwnerLines {
+function linesOn(clock: NodeClock, deadlinesMs: number[] = []): OwnerTunnels {
   const relay = ({ onFrame }: { onFrame: (frame: object) => void }) => {
     queueMicrotask(() => onFrame({ takesCalls: true, responses: [], revision: 0, term: 0 }));
     return { send: () => undefined, close: () => undefined };
@@ -47,20 +47,20 @@ function linesOn(clock: NodeClock, deadlinesMs: number[] = []): OwnerLines {
     view: { retry: () => retryOf({ clock, random: () => 0.5 }) },
   };
   const node = { place: { cluster: "global", tier: "global" }, others };
-  const options = { node, group: () => "eu", clock, lineTo: () => ({ channel: { relay } }) };
-  return new OwnerLines(options as unknown as OwnerOptions, new SharedWatches());
+  const options = { node, group: () => "eu", clock, connectionTo: () => ({ channel: { relay } }) };
+  return new OwnerTunnels(options as unknown as OwnerOptions, new SharedWatches());
 }
 
 /** Runs a call whose attempts each fail after `attemptMs`, but for the fourth. */
-async function runFailing(more: Partial<Errand>, attemptMs: number) {
+async function runFailing(more: Partial<Delivery>, attemptMs: number) {
   const time = new VirtualClock();
   const clock = new NodeClock(time, 0);
   const deadlinesMs: number[] = [];
-  const lines = linesOn(clock, deadlinesMs);
+  const tunnels = linesOn(clock, deadlinesMs);
   const { signal } = new AbortController();
-  const errand = { lane: "calls", isRepeatable: true, requiresLeader: false, signal } as const;
+  const delivery = { lane: "calls", isRepeatable: true, requiresLeader: false, signal } as const;
   let attempts = 0;
-  const served = lines.run({ ...errand, ...more }, async () => {
+  const served = tunnels.run({ ...delivery, ...more }, async () => {
     await sleep(clock, attemptMs);
     attempts += 1;
     if (attempts < 4) throw new MeridianError("NOT_LEADER", "the leader has changed");
@@ -88,12 +88,12 @@ test.each([
 test("short outages with a served call between them do not add up", async () => {
   const time = new VirtualClock();
   const clock = new NodeClock(time, 0);
-  const lines = linesOn(clock);
+  const tunnels = linesOn(clock);
   const { signal } = new AbortController();
-  const errand = { lane: "calls", isRepeatable: true, requiresLeader: true, signal } as const;
+  const delivery = { lane: "calls", isRepeatable: true, requiresLeader: true, signal } as const;
   for (let outage = 0; outage < 3; outage += 1) {
     const untilMs = clock.nowMs() + 500;
-    const served = lines.run(errand, async () => {
+    const served = tunnels.run(delivery, async () => {
       if (clock.nowMs() < untilMs) throw new MeridianError("NOT_LEADER", "the store has moved");
       return await Promise.resolve("served");
     });
@@ -118,11 +118,11 @@ test.for([
     };
     const node = { place: { cluster: "eu", tier: "regional" }, others, ageMs: () => 4_000 };
     const options = { node, group: () => "global", clock };
-    const lines = new OwnerLines(options as unknown as OwnerOptions, new SharedWatches());
+    const tunnels = new OwnerTunnels(options as unknown as OwnerOptions, new SharedWatches());
     const { signal } = new AbortController();
-    const errand = { lane: "calls", isRepeatable: true, requiresLeader: true, signal } as const;
-    const served = lines.run(errand, () => Promise.resolve("unused"));
+    const delivery = { lane: "calls", isRepeatable: true, requiresLeader: true, signal } as const;
+    const served = tunnels.run(delivery, () => Promise.resolve("unused"));
     expect(await time.settled(served.catch(({ message }: Error) => message))).toBe(end);
-    lines.close();
+    tunnels.close();
   },
 );

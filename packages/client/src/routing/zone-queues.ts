@@ -2,7 +2,7 @@ import { mayResend } from "@meridian/routing";
 import { MeridianError } from "@meridian/wire";
 import type { ConnectionLimits } from "../connection/pipeline-context.ts";
 import type { Runtime } from "../runtime.ts";
-import { type HeldWrite, type LineOptions, WriteLine } from "./held-writes.ts";
+import { type HeldWrite, type QueueOptions, HeldQueue } from "./held-writes.ts";
 import { allowanceOf } from "./moves.ts";
 import { SentWrites } from "./sent-writes.ts";
 
@@ -13,15 +13,15 @@ export interface ZonedWrite extends HeldWrite {
 }
 
 /** The parts of the router that the write queues depend on. */
-export interface ZoneLinesOptions<Write extends ZonedWrite> {
+export interface ZoneQueuesOptions<Write extends ZonedWrite> {
   readonly runtime: Runtime;
   /** Limits on the waiting writes. */
   readonly limits: Pick<ConnectionLimits, "outstandingMax" | "outstandingBytesMax">;
   /** Prefix of a path's zone, according to the client's current zone table. */
   readonly prefixOf: (path: string) => string;
   readonly refreshTopology: () => void;
-  /** See `LineOptions`. */
-  readonly attempt: LineOptions<Write>["attempt"];
+  /** See `QueueOptions`. */
+  readonly attempt: QueueOptions<Write>["attempt"];
 }
 
 /**
@@ -31,20 +31,20 @@ export interface ZoneLinesOptions<Write extends ZonedWrite> {
 const catchUpMs = 10_000;
 
 /** A client's writes that are waiting for the owner of their zone, in one queue per zone. */
-export class ZoneLines<Write extends ZonedWrite> {
-  readonly #options: ZoneLinesOptions<Write>;
+export class ZoneQueues<Write extends ZonedWrite> {
+  readonly #options: ZoneQueuesOptions<Write>;
   /**
    * The queues, each keyed by a path in its zone, since the zone may have been unknown when the
    * queue was created.
    */
-  readonly #lines = new Map<string, WriteLine<Write>>();
-  /** When each queue closed, keyed like `#lines`. */
+  readonly #queues = new Map<string, HeldQueue<Write>>();
+  /** When each queue closed, keyed like `#queues`. */
   readonly #ended = new Map<string, number>();
   /** Last known owner of each zone that this client has written to, keyed by prefix. */
   readonly #owners = new Map<string, string>();
   readonly #sent = new SentWrites();
 
-  constructor(options: ZoneLinesOptions<Write>) {
+  constructor(options: ZoneQueuesOptions<Write>) {
     this.#options = options;
   }
 
@@ -53,10 +53,10 @@ export class ZoneLines<Write extends ZonedWrite> {
    * the write if too many are waiting. Returns false if the write can be sent.
    */
   take(write: Write, prefix: string, owner: string): boolean {
-    const line = this.#lineOf(prefix) ?? this.#lineAfterMove(write.path, prefix, owner);
-    if (line === undefined) return false;
+    const queue = this.#queueOf(prefix) ?? this.#queueAfterMove(write.path, prefix, owner);
+    if (queue === undefined) return false;
     const refusal = this.#refuse(write);
-    if (refusal === undefined) line.add(write);
+    if (refusal === undefined) queue.add(write);
     else write.reject(refusal);
     return true;
   }
@@ -76,8 +76,8 @@ export class ZoneLines<Write extends ZonedWrite> {
    * sent directly to the new owner, would overtake it.
    */
   hold(write: Write, cause: MeridianError, owner: string | undefined): void {
-    const line = this.#lineOf(this.#options.prefixOf(write.path));
-    (line ?? this.#newLine(write.path, cause, owner)).add(write);
+    const queue = this.#queueOf(this.#options.prefixOf(write.path));
+    (queue ?? this.#newLine(write.path, cause, owner)).add(write);
   }
 
   /** Whether a write that was rejected as overloaded can wait in the queue. */
@@ -89,31 +89,31 @@ export class ZoneLines<Write extends ZonedWrite> {
     }
     const { prefixOf } = this.#options;
     const prefix = prefixOf(write.path);
-    if (this.#lineOf(prefix) !== undefined) return true;
+    if (this.#queueOf(prefix) !== undefined) return true;
     return [...this.#ended.keys()].some((known) => prefixOf(known) === prefix);
   }
 
   /** Retries the waiting writes immediately, because the zones have changed. */
   retry(): void {
-    for (const line of this.#lines.values()) line.retry();
+    for (const queue of this.#queues.values()) queue.retry();
   }
 
   #refuse({ bytes }: Write): MeridianError | undefined {
     const { outstandingMax, outstandingBytesMax } = this.#options.limits;
     let count = 0;
     let held = bytes;
-    for (const line of this.#lines.values()) {
-      count += line.count;
-      held += line.bytes;
+    for (const queue of this.#queues.values()) {
+      count += queue.count;
+      held += queue.bytes;
     }
     if (count < outstandingMax && held <= outstandingBytesMax) return undefined;
     const message = `${count} writes are already waiting for zone moves`;
     return new MeridianError("OVERLOADED", message, { retryAfterMs: 100 });
   }
 
-  #lineOf(prefix: string): WriteLine<Write> | undefined {
+  #queueOf(prefix: string): HeldQueue<Write> | undefined {
     const { prefixOf } = this.#options;
-    for (const [path, line] of this.#lines) if (prefixOf(path) === prefix) return line;
+    for (const [path, queue] of this.#queues) if (prefixOf(path) === prefix) return queue;
     return undefined;
   }
 
@@ -121,7 +121,7 @@ export class ZoneLines<Write extends ZonedWrite> {
    * Creates a queue for a zone with a new owner. Writes to the previous one may be in flight, and
    * the new one may learn of the move between two writes, refusing only the earlier one.
    */
-  #lineAfterMove(path: string, prefix: string, owner: string): WriteLine<Write> | undefined {
+  #queueAfterMove(path: string, prefix: string, owner: string): HeldQueue<Write> | undefined {
     const before = this.#owners.get(prefix);
     if (before === owner) return undefined;
     this.#owners.set(prefix, owner);
@@ -132,7 +132,7 @@ export class ZoneLines<Write extends ZonedWrite> {
     return this.#newLine(path, cause, owner);
   }
 
-  #newLine(path: string, cause: MeridianError, owner: string | undefined): WriteLine<Write> {
+  #newLine(path: string, cause: MeridianError, owner: string | undefined): HeldQueue<Write> {
     const { runtime, attempt, prefixOf, refreshTopology } = this.#options;
     const options = {
       owner,
@@ -141,13 +141,13 @@ export class ZoneLines<Write extends ZonedWrite> {
       attempt,
       hold: (write: Write, again: MeridianError) => this.hold(write, again, undefined),
       onEnd: () => {
-        this.#lines.delete(path);
+        this.#queues.delete(path);
         this.#ended.set(path, runtime.nowMs());
       },
     };
-    const line = new WriteLine<Write>(options, cause);
-    this.#lines.set(path, line);
+    const queue = new HeldQueue<Write>(options, cause);
+    this.#queues.set(path, queue);
     refreshTopology();
-    return line;
+    return queue;
   }
 }
