@@ -15,7 +15,7 @@ import {
 } from "./tidy/floors.ts";
 import { crowdBreaches, readmeBreaches, topLevelBreaches } from "./tidy/layout.ts";
 import { livenessBreaches, unusedEntryBreaches } from "./tidy/liveness.ts";
-import { declarationBreaches, pathBreaches } from "./tidy/names.ts";
+import { declarationBreaches, pathBreaches, twinBreaches } from "./tidy/names.ts";
 import { packingBreaches } from "./tidy/packing.ts";
 import { injectionBreaches, purityBreaches } from "./tidy/purity.ts";
 import { sizeBreaches } from "./tidy/sizes.ts";
@@ -63,6 +63,14 @@ test.each([
   ["migrate", "import { connect } from '@meridian/client';", 0],
 ])("the SDK stays out of servers: %s, %s", (name, text, count) => {
   expect(sdkBreaches(source(`packages/${name}/src/a.ts`, text))).toHaveLength(count);
+});
+
+test("a class name occurs once, whether it is exported or not", () => {
+  const one = source("packages/a/src/a.ts", "export class Router {}\nexport class Queue {}");
+  const other = source("packages/b/src/b.ts", "interface Queue {}\nclass Router {}");
+  expect(twinBreaches([one, other])).toEqual([
+    "packages/b/src/b.ts:2: packages/a/src/a.ts has a class Router too",
+  ]);
 });
 
 test("a test imports what it likes, but by name", () => {

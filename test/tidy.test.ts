@@ -17,7 +17,7 @@ import {
 } from "./tidy/floors.ts";
 import { crowdBreaches, readmeBreaches, topLevelBreaches } from "./tidy/layout.ts";
 import { livenessBreaches, unusedEntryBreaches } from "./tidy/liveness.ts";
-import { declarationBreaches, pathBreaches } from "./tidy/names.ts";
+import { declarationBreaches, pathBreaches, twinBreaches } from "./tidy/names.ts";
 import { packingBreaches } from "./tidy/packing.ts";
 import { injectionBreaches, purityBreaches } from "./tidy/purity.ts";
 import { type Breach, entries, files, read } from "./tidy/repository.ts";
@@ -141,6 +141,10 @@ test("the life of a write links each name to the file that declares it", () => {
 test("names are kebab-case nouns that mean something", () => {
   holds(paths.filter((path) => !isGenerated(path)).flatMap(pathBreaches));
   holds(written.filter(isShipped).flatMap(declarationBreaches));
+});
+
+test("no two classes of the product have the same name", () => {
+  holds(twinBreaches(written.filter(isExported)));
 });
 
 test("every export has a docstring", () => {

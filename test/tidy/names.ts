@@ -25,6 +25,21 @@ export function declarationBreaches(source: Source): Breach[] {
   });
 }
 
+/** Finds classes whose name another class of `sources` has too, in whatever package. */
+export function twinBreaches(sources: readonly Source[]): Breach[] {
+  const first = new Map<string, string>();
+  return sources.flatMap((source) =>
+    source.nodes.flatMap(({ node }) => {
+      const name = node.type === "ClassDeclaration" ? nameOf(node.id) : undefined;
+      if (name === undefined) return [];
+      const other = first.get(name);
+      first.set(name, other ?? source.path);
+      if (other === undefined) return [];
+      return [breach(source.path, source.lineOf(node.start), `${other} has a class ${name} too`)];
+    }),
+  );
+}
+
 function badDeclaration(node: Node): string | undefined {
   if (types.has(node.type) && "id" in node) {
     const name = nameOf(node.id as Node | null) ?? "";

@@ -1,6 +1,6 @@
 import { type IMembership, type IStandForElectionResponse, MeridianError } from "@meridian/wire";
 
-/** Options for `Election`. */
+/** Options for `ElectionRequest`. */
 export interface ElectionOptions {
   readonly cluster: string;
   /** Fetches the membership as seen by each reachable member. */
@@ -22,7 +22,7 @@ const standMs = 15_000;
  * witnesses last. If only a witness has the tail of the log, the witness leads briefly, replicates
  * the tail and steps down, so that a voter with data can win.
  */
-export class Election {
+export class ElectionRequest {
   readonly #options: ElectionOptions;
   #missedAtMs: number | undefined;
   #elected = "";

@@ -9,7 +9,7 @@ import {
   MeridianError,
   refuseEmptyNames,
 } from "@meridian/wire";
-import { Election } from "./election.ts";
+import { ElectionRequest } from "./election.ts";
 
 interface CallOptions {
   readonly deadlineMs: number;
@@ -133,7 +133,7 @@ export class GroupOperator {
    */
   async release(): Promise<Release> {
     const { cluster, nowMs, deadlineMs } = this.#options;
-    const election = new Election({
+    const election = new ElectionRequest({
       cluster,
       nowMs,
       graceMs: Math.min(leaderlessMs, deadlineMs * leaderlessPart),
@@ -153,7 +153,7 @@ export class GroupOperator {
    */
   async #atLeader<T>(
     call: (channel: OperatorChannel, options: CallOptions) => Promise<T>,
-    election?: Election,
+    election?: ElectionRequest,
   ): Promise<T> {
     const { nowMs, pause, deadlineMs } = this.#options;
     const untilMs = nowMs() + deadlineMs;

@@ -13,7 +13,7 @@ import type { Backend, BackendConnection } from "./backend.ts";
 import { KeptNodes } from "./kept-nodes.ts";
 import { OwnNodes } from "./own-nodes.ts";
 import type { FailoverPolicy } from "./root-plan.ts";
-import { Backlog } from "./sync/backlog.ts";
+import { PathBacklog } from "./sync/backlog.ts";
 import { absorb, type ConnectedBackend } from "./sync/connected-backend.ts";
 import { Decider } from "./sync/decider.ts";
 import { claim, FencedBackend } from "./sync/fenced-backend.ts";
@@ -90,7 +90,7 @@ export class BackendLink {
     this.#mayConnect = mayConnect;
     this.#context = {
       ...options,
-      backlog: new Backlog(),
+      backlog: new PathBacklog(),
       memory: { number: 0, lost: 0, isOffering: false },
       guard,
       timed: (request) => this.health.time(guard(request)),

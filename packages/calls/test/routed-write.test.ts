@@ -2,7 +2,7 @@ import { Directory } from "@meridian/routing";
 import { ErrorCode, errorCodeNumber, type MeridianErrorCode, Request } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { NodeView } from "../src/router/node-view.ts";
-import { Router } from "../src/router/router.ts";
+import { CallRouter } from "../src/router/router.ts";
 
 interface Refused {
   readonly code: MeridianErrorCode;
@@ -50,7 +50,7 @@ async function routed(path: string, refusals: Refused[], end?: "leaves" | "expir
   const links = { clock: { nowMs: () => nowMs }, others };
   const request = Request.decode(Request.encode({ set: { path, version: -1 } }));
   const operation = { request, principal: { region: "us" }, deadlineAtMs: 5_000 };
-  const router = new Router(view, forwarder as never, links as never);
+  const router = new CallRouter(view, forwarder as never, links as never);
   const { response } = await router.route(operation as never, { signal: left.signal } as never);
   return { asked, code: response.error?.code };
 }

@@ -14,7 +14,7 @@ import {
 import { expect, test } from "vitest";
 
 import { followSystem, type SourceEvent } from "../src/index.ts";
-import { xidAfter, ZookeeperConnection } from "../src/zookeeper/connection.ts";
+import { xidAfter, ZookeeperSocket } from "../src/zookeeper/connection.ts";
 
 /** A proxy for a door that lacks recursive watches, like a ZooKeeper server before 3.6. */
 async function openOldServer(door: string) {
@@ -55,7 +55,7 @@ test.each(["present", "old"])(
     const old = await openOldServer(live.addresses);
     const [host = "", port] = live.addresses.split(":");
     const door = { host, port: Number(port) };
-    const writer = await ZookeeperConnection.open(door);
+    const writer = await ZookeeperSocket.open(door);
     const create = (path: string) => {
       const node = { path, data: Buffer.from(path), acl: anyone, flags: 0 };
       return writer.ask(opcode.create, [createRequest, node], pathOnly);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { History, historyMs, type NodeUsage } from "../src/server/history.ts";
+import { MetricHistory, historyMs, type NodeUsage } from "../src/server/history.ts";
 import { fleetOf } from "./fleet.ts";
 
 const fleet = fleetOf({ names: ["a"], leader: "a" });
@@ -17,8 +17,11 @@ function usage(seconds: number, { slow = 0, diskFreeBytes = 9 } = {}): NodeUsage
 }
 
 /** Builds a history from node counters, keyed by sample time in seconds. */
-function recorded(samples: Record<number, Record<string, NodeUsage>>, status = fleet): History {
-  const history = new History();
+function recorded(
+  samples: Record<number, Record<string, NodeUsage>>,
+  status = fleet,
+): MetricHistory {
+  const history = new MetricHistory();
   for (const [second, usages] of Object.entries(samples)) {
     history.record(status, new Map(Object.entries(usages)), Number(second) * 1_000);
   }
@@ -80,7 +83,7 @@ test("a node of an earlier release has a request rate, but no other rate and no 
 });
 
 test("the history keeps one hour, in order, even if the clock is set back", () => {
-  const history = new History();
+  const history = new MetricHistory();
   for (let atMs = 0; atMs <= 2 * historyMs; atMs += 1_000) {
     if (history.isDue(atMs)) history.record(fleet, new Map(), atMs);
   }

@@ -1,7 +1,7 @@
 import type { FleetEvent } from "@meridian/admin";
 import { expect, test } from "vitest";
 import { aftermath } from "../src/page/aftermath.ts";
-import { Observer } from "../src/server/observer.ts";
+import { FleetPoller } from "../src/server/observer.ts";
 import { viewOf } from "../src/server/view.ts";
 import { worldMap } from "../src/server/world-map.ts";
 import { fleetOf } from "./fleet.ts";
@@ -96,7 +96,7 @@ test("a zone that no other region may hold is lost whole", () => {
 
 test("a view that the next poll cannot confirm is no longer good", async () => {
   const polls = [() => Promise.resolve(fleetOf()), () => Promise.reject(new Error("no node"))];
-  const observer = new Observer({ look: () => polls.shift()!(), nowMs: () => 0 });
+  const observer = new FleetPoller({ look: () => polls.shift()!(), nowMs: () => 0 });
   expect((await observer.look()).view?.level).toBe("good");
   expect(await observer.look()).toMatchObject({ error: "no node", view: { level: "unknown" } });
 });

@@ -4,7 +4,7 @@ import {
   originsOf,
   type Puller,
   type PullingOptions,
-  SessionKeeper,
+  SessionCopies,
   startPuller,
 } from "@meridian/replica";
 import { inStep, type LinkTraffic } from "@meridian/serving";
@@ -20,7 +20,7 @@ export class GroupMirrors {
   readonly #options: PullingOptions;
   readonly #pullers = new Map<string, Puller>();
   /** Set only while this member is the leader. */
-  #sessions: SessionKeeper | undefined;
+  #sessions: SessionCopies | undefined;
   /** The tables that the pullers were chosen by. */
   #tables: readonly unknown[] = [];
   #cancel: (() => void) | undefined;
@@ -61,7 +61,7 @@ export class GroupMirrors {
       this.#pull(originsOf(member).filter((origin) => holding.follows(origin)));
     }
     for (const puller of this.#pullers.values()) puller.onTurnEnd();
-    this.#sessions ??= new SessionKeeper({ member, clock: member.clock, log: this.#options.log });
+    this.#sessions ??= new SessionCopies({ member, clock: member.clock, log: this.#options.log });
     this.#sessions.look();
   }
 

@@ -7,7 +7,7 @@ import {
   originsOf,
   type Puller,
   type PullingOptions,
-  SessionKeeper,
+  SessionCopies,
   startPuller,
 } from "@meridian/replica";
 import { every, inStep, type Pipeline, RemoteTree } from "@meridian/serving";
@@ -81,7 +81,7 @@ export class RegionalMember {
   #forgotten = "";
   /** Settles provisional writes. Set only while this node is the leader. */
   #settler: Settler | undefined;
-  #sessions: SessionKeeper | undefined;
+  #sessions: SessionCopies | undefined;
   #handover: TableHandover | undefined;
   #isAdopting = false;
   #isReturning = false;
@@ -202,7 +202,7 @@ export class RegionalMember {
     const owner = this.#treeOf(globalCluster);
     this.#settler = owner && this.#startSettler();
     const { clock, log } = this.#options;
-    this.#sessions = new SessionKeeper({ member: this.member, clock, log });
+    this.#sessions = new SessionCopies({ member: this.member, clock, log });
     const isKeeper = this.#keeper === this.#options.place.region;
     this.#handover =
       isKeeper && this.#hasGlobalTier ? owner && this.#startHandover(owner) : undefined;

@@ -9,7 +9,7 @@ import {
   type IStatusResponse,
   MeetOutcome,
 } from "@meridian/wire";
-import { Admission } from "./recovery/admission.ts";
+import { BirthCheck } from "./recovery/admission.ts";
 import {
   ChangeFeed,
   type ForkPoint,
@@ -38,7 +38,7 @@ import { forkOf } from "./membership/fork-note.ts";
 import { RecentLeader } from "./leadership/recent-leader.ts";
 import { LeadershipTransfer } from "./leadership/leadership-transfer.ts";
 import { ClusterAbilities } from "./membership/cluster-abilities.ts";
-import { Membership } from "./membership/membership.ts";
+import { RaftMembership } from "./membership/membership.ts";
 import { Relays } from "./peers/relays.ts";
 import { FileCare } from "./recovery/file-care.ts";
 import { FirstCatchUp } from "./recovery/first-catch-up.ts";
@@ -79,14 +79,14 @@ export class GroupMember implements ServingNode {
   /** The leader, if this member has heard from it recently. */
   readonly leaderHeard: RecentLeader;
   readonly #transfer: LeadershipTransfer;
-  readonly #membership: Membership;
+  readonly #membership: RaftMembership;
   readonly #abilities: ClusterAbilities;
   readonly #locations: PeerLocations;
-  /** The last configuration whose members were passed to `Admission`. */
+  /** The last configuration whose members were passed to `BirthCheck`. */
   #acquainted: Configuration | undefined;
   /** Whether this member's removal has been logged. */
   #isFarewellSaid = false;
-  readonly #admission: Admission;
+  readonly #admission: BirthCheck;
   readonly #firstCatchUp: FirstCatchUp;
   readonly #files: FileCare;
   readonly #comparison: Comparison;
@@ -138,7 +138,7 @@ export class GroupMember implements ServingNode {
     const streams = () => this.sessions.streams();
     this.#balance = operate && new ReaderBalance({ ...parts, streams, operate });
     this.#abilities = new ClusterAbilities(this.replica, options.configuration);
-    this.#membership = new Membership(this.replica, {
+    this.#membership = new RaftMembership(this.replica, {
       ...options,
       leader: this.leaderHeard,
       report: () => memberReport(this, this.leaderHeard.node !== undefined),
@@ -177,10 +177,10 @@ export class GroupMember implements ServingNode {
     });
   }
 
-  #makeAdmission(): Admission {
+  #makeAdmission(): BirthCheck {
     const options = this.#options;
     const { place, incarnation } = options;
-    return new Admission({
+    return new BirthCheck({
       ...options,
       node: place.node,
       cluster: place.cluster,
@@ -514,7 +514,7 @@ export class GroupMember implements ServingNode {
   }
 
   /** Refuses a removed member, even if it returns with an empty disk. */
-  async #meet(from: string, birth: string): ReturnType<Admission["answer"]> {
+  async #meet(from: string, birth: string): ReturnType<BirthCheck["answer"]> {
     if (this.replica.hasLeft(from)) return { outcome: MeetOutcome.OTHER_BIRTH };
     const leftOut = this.#membership.leftOut(from);
     const removed = [...new Set([...this.replica.departed, ...leftOut])];
@@ -530,7 +530,7 @@ export class GroupMember implements ServingNode {
     return answer;
   }
 
-  /** Passes the members that joined after the settings were written to `Admission`. */
+  /** Passes the members that joined after the settings were written to `BirthCheck`. */
   #acquaint(): void {
     const { configuration } = this.replica;
     if (configuration === this.#acquainted || !this.#admission.admitted) return;

@@ -20,6 +20,6 @@ export type { MemoryBudget } from "./health/capacity.ts";
 export { readSurvivor, soleVoter, type Survivor } from "./recovery/survivor.ts";
 export type { Puller } from "./mirrors/puller.ts";
 export { agesOf, originsOf, type PullingOptions, startPuller } from "./mirrors/pulling.ts";
-export { SessionKeeper } from "./mirrors/session-keeper.ts";
+export { SessionCopies } from "./mirrors/session-keeper.ts";
 export type { MemberTier } from "./member-tier.ts";
 export { type FailoverTimeouts, failoverTimeouts } from "./leadership/failover-timeouts.ts";

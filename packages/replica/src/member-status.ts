@@ -27,7 +27,7 @@ export interface NodeFacts {
   readonly memoryBytes: number;
   readonly loopDelayP99Us: number;
   readonly loopDelayMaxUs: number;
-  /** See `Admission.waitsFor`. */
+  /** See `BirthCheck.waitsFor`. */
   readonly admission: string;
   readonly strangers: number;
   /** See `FileCare`. */

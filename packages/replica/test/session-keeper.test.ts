@@ -1,7 +1,7 @@
 import type { Session, Tree } from "@meridian/tree";
 import type { Encodable, IRequest } from "@meridian/wire";
 import { expect, test } from "vitest";
-import { SessionKeeper } from "../src/mirrors/session-keeper.ts";
+import { SessionCopies } from "../src/mirrors/session-keeper.ts";
 
 const timeoutMs = 4_000;
 
@@ -27,7 +27,7 @@ function scene() {
     departedSessions: () => new Map(open.size > 0 ? [["eu-west", new Set(open.values())]] : []),
   } as unknown as Tree;
   const silenceMs = (id: number): number => silentMs.get(id) ?? 0;
-  const keeper = new SessionKeeper({
+  const keeper = new SessionCopies({
     member: { tree, others: { execute }, silenceMs, touch: () => {}, forgetSession: () => {} },
     clock: { nowMs: () => nowMs } as never,
     log: { info: () => undefined, warn: () => undefined } as never,

@@ -42,8 +42,8 @@ const timedEvery = 16;
 export class OperationMeter {
   readonly #nowMs: () => number;
   readonly #refusals = new Map<number, number>();
-  readonly #counted = new Map<OperationName, Counter>(
-    operationNames.map((name) => [name, new Counter()]),
+  readonly #counted = new Map<OperationName, OperationCount>(
+    operationNames.map((name) => [name, new OperationCount()]),
   );
   #untilTimed = 0;
 
@@ -90,7 +90,7 @@ export class OperationMeter {
   }
 }
 
-class Counter {
+class OperationCount {
   count = 0;
   seconds = 0;
   readonly buckets: number[] = Array.from({ length: durationBoundsSeconds.length + 1 }, () => 0);

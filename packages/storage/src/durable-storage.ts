@@ -39,7 +39,7 @@ import { isDamage, reasonOf, StorageError } from "./storage-error.ts";
 import type { LargeData } from "./log/large-data.ts";
 import type { LogChange, StoredLog } from "./log/stored-log.ts";
 import { checkWrite } from "./log/write-check.ts";
-import { Turns } from "./turns.ts";
+import { SerialTasks } from "./turns.ts";
 import { Watermark } from "./log/watermark.ts";
 import type { FileOwner, ValueFiles } from "./values/value-files.ts";
 import type { ValueList } from "./values/values.ts";
@@ -65,7 +65,7 @@ export class DurableStorage implements Storage {
   readonly #options: StorageOptions;
   readonly #log: StoredLog;
   readonly #large: LargeData;
-  readonly #turns = new Turns();
+  readonly #turns = new SerialTasks();
   #watermark: Watermark;
   readonly #births: Map<NodeId, string>;
   #member: Member;

@@ -2,7 +2,7 @@
  * Runs tasks sequentially, each after the previous one has settled. If no task is pending, a new
  * one starts immediately, so that its disk operations are already in progress when `take` returns.
  */
-export class Turns {
+export class SerialTasks {
   #last: Promise<void> = Promise.resolve();
   /** Number of tasks that have not settled. */
   #open = 0;

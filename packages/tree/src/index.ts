@@ -120,7 +120,7 @@ export {
   storeMark,
   switchMark,
 } from "./values/versioned-roots.ts";
-export { Siblings } from "./nodes/siblings.ts";
+export { SortedNodes } from "./nodes/siblings.ts";
 export {
   order,
   type Span,

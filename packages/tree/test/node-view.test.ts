@@ -1,7 +1,7 @@
 import { comparePaths } from "@meridian/zones";
 import { expect, test } from "vitest";
 import { NodeStore } from "../src/nodes/node-store.ts";
-import { type NodeView, ViewLostError } from "../src/nodes/node-view.ts";
+import { type ZnodeView, ViewLostError } from "../src/nodes/node-view.ts";
 import { Znode } from "../src/nodes/znode.ts";
 import { seeded } from "./support/random.ts";
 
@@ -14,7 +14,7 @@ function storeOf(count: number, keptMax: number): NodeStore {
   return store;
 }
 
-function read(view: NodeView, recordsMax: number): string[] {
+function read(view: ZnodeView, recordsMax: number): string[] {
   const { records } = view.read({ recordsMax, bytesMax: 1e9, scannedMax: 1e9 }, all);
   return records.map(({ change }) => change.path);
 }

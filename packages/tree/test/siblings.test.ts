@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { Siblings } from "../src/nodes/siblings.ts";
+import { SortedNodes } from "../src/nodes/siblings.ts";
 import { Znode } from "../src/nodes/znode.ts";
 import { pick, seeded } from "./support/random.ts";
 
-function listed(siblings: Siblings, from?: string, limit = Infinity): string[] {
+function listed(siblings: SortedNodes, from?: string, limit = Infinity): string[] {
   const paths: string[] = [];
   siblings.visit(from, ({ path }) => paths.push(path) < limit);
   return paths;
@@ -12,7 +12,7 @@ function listed(siblings: Siblings, from?: string, limit = Infinity): string[] {
 test("children stay in order after any creates and deletes, from any start", () => {
   for (let seed = 1; seed <= 6; seed += 1) {
     const random = seeded(seed);
-    const siblings = new Siblings();
+    const siblings = new SortedNodes();
     const nodes = new Map<string, Znode>();
     const name = (): string => `/${Math.floor(random() * 3_000).toString(36)}`;
     for (let step = 0; step < 6_000; step += 1) {
@@ -45,7 +45,7 @@ test("children stay in order after any creates and deletes, from any start", () 
 
 test("ascending and descending names fill and empty alike", () => {
   for (const order of [1, -1]) {
-    const siblings = new Siblings();
+    const siblings = new SortedNodes();
     const nodes = Array.from({ length: 2_000 }, (_, at) => {
       return new Znode(`/n-${String(at).padStart(10, "0")}`, 1, 1);
     });
@@ -57,7 +57,7 @@ test("ascending and descending names fill and empty alike", () => {
 });
 
 test("a missing node cannot be removed", () => {
-  const siblings = new Siblings();
+  const siblings = new SortedNodes();
   siblings.add(new Znode("/a", 1, 1));
   expect(() => siblings.remove(new Znode("/a", 1, 1))).toThrow("invariant");
   expect(() => siblings.remove(new Znode("/b", 1, 1))).toThrow("invariant");

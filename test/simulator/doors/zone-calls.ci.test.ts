@@ -31,7 +31,11 @@ async function platform() {
   const named = { leader: leader!, follower: follower!, witness: witness!, europe: europe! };
   const done = <T>(work: Promise<T>): Promise<T> => scene.clock.settled(work);
   const zonesAt = async ({ member, links }: DoorNode): Promise<Zones> => {
-    const caller = { address: "client:1", signal: new AbortController().signal };
+    const caller = {
+      address: "client:1",
+      signal: new AbortController().signal,
+      deadlineMs: undefined,
+    };
     return new Zones(await done(forwardedAccess(member.sessions, links)(caller)));
   };
   return { scene, nodes, ...named, east: east!, done, zonesAt };

@@ -16,7 +16,8 @@ export const doorPlants: readonly Plant[] = [
     what: "a write through a follower has no ticket, so it fails when that follower is lost",
     file: "packages/serving/src/clusters/other-clusters.ts",
     find: "return takesTicket === true ? ticketFor(",
-    replace: "return takesTicket === true && member.report.leader === member.way.node ? ticketFor(",
+    replace:
+      "return takesTicket === true && member.report.leader === member.endpoint.node ? ticketFor(",
     scenario: "doors",
     seedsMax: 42,
   },

@@ -1,7 +1,7 @@
 /** Compares what the tools foretell and report with what the clients of stores get. */
 import type { Coverage, FleetHealth } from "@meridian/admin";
 import { connect } from "@meridian/client";
-import type { ZoneLossJson } from "@meridian/fleet/loss";
+import type { RegionLoss, ZoneLossJson } from "@meridian/fleet/loss";
 import type { IStoresResponse } from "@meridian/wire";
 import { afterAll, beforeAll, expect, test } from "vitest";
 

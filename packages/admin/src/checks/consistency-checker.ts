@@ -5,7 +5,7 @@ import { type ClusterCoverage, type Coverage, folderIn, gapsOf, skipped } from "
 import { MirrorCheck } from "./mirror-check.ts";
 import { RegisterCheck } from "./register-check.ts";
 import { noteReplicas } from "./replicas.ts";
-import { type ConsistencyScore, Tally, type Violation } from "./tally.ts";
+import { type ConsistencyScore, CheckTally, type Violation } from "./tally.ts";
 
 /** Options for `ConsistencyChecker`. */
 export interface ConsistencyCheckerOptions {
@@ -25,7 +25,7 @@ export interface ConsistencyCheckerOptions {
  */
 export class ConsistencyChecker {
   readonly #options: ConsistencyCheckerOptions;
-  readonly #tally: Tally;
+  readonly #tally: CheckTally;
   readonly #mirrors: MirrorCheck;
   /** One client per checked region. The first is the writer. */
   readonly #clients: CheckedClient[] = [];
@@ -38,7 +38,7 @@ export class ConsistencyChecker {
 
   constructor(options: ConsistencyCheckerOptions) {
     this.#options = options;
-    this.#tally = new Tally(options.onViolation);
+    this.#tally = new CheckTally(options.onViolation);
     this.#mirrors = new MirrorCheck(this.#tally, options.random);
   }
 

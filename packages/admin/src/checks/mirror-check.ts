@@ -1,6 +1,6 @@
 import type { Stat } from "@meridian/client";
 import type { CheckedClient } from "./checked-client.ts";
-import type { Tally } from "./tally.ts";
+import type { CheckTally } from "./tally.ts";
 
 /** Maximum number of children listed in one step of the walk. */
 const childrenMax = 50;
@@ -35,11 +35,11 @@ interface Difference {
  * In eventual zones, another region serves as the owner.
  */
 export class MirrorCheck {
-  readonly #tally: Tally;
+  readonly #tally: CheckTally;
   readonly #random: () => number;
   #at = "/";
 
-  constructor(tally: Tally, random: () => number) {
+  constructor(tally: CheckTally, random: () => number) {
     this.#tally = tally;
     this.#random = random;
   }

@@ -1,7 +1,7 @@
 import type { CheckedClient } from "./checked-client.ts";
 import { type ClusterCoverage, isFolderOf } from "./coverage.ts";
 import { Register } from "./register.ts";
-import type { Tally } from "./tally.ts";
+import type { CheckTally } from "./tally.ts";
 import { WatchJudge } from "./watch-judge.ts";
 
 /** Options for `RegisterCheck`. */
@@ -42,7 +42,7 @@ export class RegisterCheck {
   readonly #path: string;
   readonly #options: RegisterCheckOptions;
   readonly #register = new Register();
-  readonly #tally: Tally;
+  readonly #tally: CheckTally;
   readonly #judges = new Map<CheckedClient, WatchJudge>();
   readonly #stopping = new AbortController();
   /** Highest value that each client has seen. */
@@ -54,7 +54,7 @@ export class RegisterCheck {
   /** Why an operation has failed since the last acknowledged write. */
   #failure: string | undefined;
 
-  constructor(options: RegisterCheckOptions, tally: Tally) {
+  constructor(options: RegisterCheckOptions, tally: CheckTally) {
     this.folder = options.folder;
     this.#path = `${options.folder}/${options.name}`;
     this.#options = options;

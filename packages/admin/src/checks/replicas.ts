@@ -1,8 +1,8 @@
 import type { FleetStatus } from "../fleet-status.ts";
-import type { Tally } from "./tally.ts";
+import type { CheckTally } from "./tally.ts";
 
 /** Compares the digests of members that have applied the same entries of the same history. */
-export function noteReplicas({ nodes }: FleetStatus, tally: Tally): void {
+export function noteReplicas({ nodes }: FleetStatus, tally: CheckTally): void {
   const groups = new Map<string, { readonly node: string; readonly digest: string }[]>();
   for (const { node, cluster, role, status } of nodes) {
     if (status === undefined || status.digest === "" || role === "edge") continue;

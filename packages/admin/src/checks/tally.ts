@@ -50,7 +50,7 @@ const promises: readonly CheckedPromise[] = [
 ];
 
 /** Counts checks and violations per guarantee. */
-export class Tally {
+export class CheckTally {
   readonly #counts = new Map(promises.map((name) => [name, { checked: 0, violated: 0 }]));
   readonly #onViolation: (violation: Violation) => void;
 

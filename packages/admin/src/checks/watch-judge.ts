@@ -1,5 +1,5 @@
 import type { Register } from "./register.ts";
-import type { Tally } from "./tally.ts";
+import type { CheckTally } from "./tally.ts";
 
 /** Maximum time by which a watch may lag behind a read in the same region. */
 const lateMsMax = 10_000;
@@ -7,7 +7,7 @@ const lateMsMax = 10_000;
 /** Compares the events of a watch on the register with the values that were written. */
 export class WatchJudge {
   readonly #register: Register;
-  readonly #tally: Tally;
+  readonly #tally: CheckTally;
   readonly #region: string;
   #last: number | undefined;
   /**
@@ -16,7 +16,7 @@ export class WatchJudge {
    */
   #due: { readonly value: number; readonly sinceMs: number } | undefined;
 
-  constructor(region: string, register: Register, tally: Tally) {
+  constructor(region: string, register: Register, tally: CheckTally) {
     this.#region = region;
     this.#register = register;
     this.#tally = tally;

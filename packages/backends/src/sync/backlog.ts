@@ -1,5 +1,5 @@
 /** Paths whose latest change has not reached a backend, in the order of those changes. */
-export class Backlog {
+export class PathBacklog {
   /** For each path, a counter that increases with each change. */
   readonly #marks = new Map<string, number>();
   #count = 0;

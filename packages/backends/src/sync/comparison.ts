@@ -1,7 +1,7 @@
 import type { BackendNode } from "../backend.ts";
 import { type KeptNodes, pathFingerprint } from "../kept-nodes.ts";
 import { oversize, type OwnNode, type OwnNodes } from "../own-nodes.ts";
-import type { Backlog } from "./backlog.ts";
+import type { PathBacklog } from "./backlog.ts";
 import type { MergeBase } from "./merge-base.ts";
 
 /**
@@ -14,13 +14,13 @@ export type Verdict = "same" | "ours" | "theirs" | "conflict" | "anew";
 const ownersSide = { meridian: "ours", native: "theirs", none: undefined } as const;
 
 /** Compares the nodes of a backend with the tree, based on the changes since their common state. */
-export class Comparison {
+export class BackendComparison {
   readonly #own: OwnNodes;
   readonly #base: MergeBase;
-  readonly #backlog: Backlog;
+  readonly #backlog: PathBacklog;
   readonly #kept: KeptNodes;
 
-  constructor(own: OwnNodes, base: MergeBase, backlog: Backlog, kept: KeptNodes) {
+  constructor(own: OwnNodes, base: MergeBase, backlog: PathBacklog, kept: KeptNodes) {
     this.#own = own;
     this.#base = base;
     this.#backlog = backlog;

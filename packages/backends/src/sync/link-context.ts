@@ -4,7 +4,7 @@ import type { Backend } from "../backend.ts";
 import type { Gate, GatedRoot } from "../gate/gate.ts";
 import type { RegionLog } from "../region-log.ts";
 import type { RootPlan } from "../root-plan.ts";
-import type { Backlog } from "./backlog.ts";
+import type { PathBacklog } from "./backlog.ts";
 
 /** The view of a root that its backend links need. */
 export interface LinkedRoot extends GatedRoot {
@@ -24,7 +24,7 @@ export interface LinkContext {
   readonly gate: Gate;
   readonly log: Log;
   readonly random: () => number;
-  readonly backlog: Backlog;
+  readonly backlog: PathBacklog;
   /** The state that outlives a connection. */
   readonly memory: {
     /** Sequence number of the last transaction that the backend committed for this leader. */

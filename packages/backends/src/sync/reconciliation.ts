@@ -1,7 +1,7 @@
 import { inTurn } from "@meridian/serving";
 import type { BackendNode } from "../backend.ts";
 import { type MergeBase, mergeBase } from "./merge-base.ts";
-import { Comparison } from "./comparison.ts";
+import { BackendComparison } from "./comparison.ts";
 import type { ConnectedBackend } from "./connected-backend.ts";
 import type { Claim } from "./fenced-backend.ts";
 import { replayMissed, reportGap } from "./missed-changes.ts";
@@ -64,7 +64,7 @@ async function finishLastTransaction(
 class Reconciliation {
   readonly #connected: ConnectedBackend;
   readonly #base: MergeBase;
-  readonly #comparison: Comparison;
+  readonly #comparison: BackendComparison;
   readonly #compared = new Set<string>();
   /** Nodes to import last, so that they enter the tree in creation order. */
   readonly #theirs: BackendNode[] = [];
@@ -82,7 +82,7 @@ class Reconciliation {
     const { own, context, kept } = connected;
     this.#connected = connected;
     this.#base = base;
-    this.#comparison = new Comparison(own, base, context.backlog, kept);
+    this.#comparison = new BackendComparison(own, base, context.backlog, kept);
   }
 
   get count(): number {

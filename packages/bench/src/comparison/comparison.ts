@@ -6,7 +6,7 @@ import { type Entrant, entrantsOf, enters } from "./entrant.ts";
 import { type Machine, machine } from "./machine.ts";
 import { PortBlocks } from "./ports.ts";
 import { SharedClusters } from "./shared-clusters.ts";
-import { Turn, type TurnOptions } from "./turn.ts";
+import { EntrantRun, type TurnOptions } from "./turn.ts";
 
 /** Options for `compare`. */
 export interface ComparisonOptions {
@@ -67,7 +67,7 @@ export async function compare(options: ComparisonOptions): Promise<Comparison> {
   const { rounds, seconds, warmUpSeconds, signal } = options;
   const date = new Date().toISOString();
   const { versions, notes, starters } = await findSystems(options);
-  const drafts = options.rows.map((row) => new Draft(row));
+  const drafts = options.rows.map((row) => new RowDraft(row));
   process.setMaxListeners(Math.max(process.getMaxListeners(), exitListenersMax));
   let interrupted = false;
   try {
@@ -98,7 +98,7 @@ async function findSystems(options: ComparisonOptions) {
 }
 
 async function measureAll(
-  drafts: readonly Draft[],
+  drafts: readonly RowDraft[],
   entrants: readonly Entrant[],
   options: ComparisonOptions,
 ): Promise<void> {
@@ -119,14 +119,14 @@ async function measureAll(
 
 /** If the row needs a quiet time, measures each entrant warm, and then lets all idle together. */
 async function keepQuiet(
-  draft: Draft,
+  draft: RowDraft,
   entrants: readonly Entrant[],
   options: TurnOptions & { readonly quietSeconds: number },
 ): Promise<void> {
   const { row } = draft;
   if (row.beforeQuiet === undefined) return;
   for (const entrant of entrants.filter((each) => enters(each, row))) {
-    await using turn = new Turn(entrant, 1, options);
+    await using turn = new EntrantRun(entrant, 1, options);
     await draft.measureWarm(turn);
   }
   options.say(`all systems idle for ${options.quietSeconds} s`);
@@ -134,7 +134,7 @@ async function keepQuiet(
 }
 
 async function measureGroup(
-  drafts: readonly Draft[],
+  drafts: readonly RowDraft[],
   entrants: readonly Entrant[],
   options: TurnOptions,
 ): Promise<void> {
@@ -144,7 +144,7 @@ async function measureGroup(
       const due = drafts.filter(({ row }) => isDue(row, entrant, round));
       if (due.length === 0) continue;
       options.signal.throwIfAborted();
-      await using turn = new Turn(entrant, round, options);
+      await using turn = new EntrantRun(entrant, round, options);
       for (const draft of due) await draft.measure(turn);
     }
   }
@@ -155,7 +155,7 @@ function isDue(row: Row, entrant: Entrant, round: number): boolean {
 }
 
 /** A row whose measurement is in progress. */
-class Draft implements MeasuredRow {
+class RowDraft implements MeasuredRow {
   readonly row: Row;
   readonly samples: Record<SystemName, Sample[]> = {
     meridian: [],
@@ -179,13 +179,13 @@ class Draft implements MeasuredRow {
     return systemNames.some((name) => this.samples[name].length > 0 || name in this.reasons);
   }
 
-  async measureWarm(turn: Turn): Promise<void> {
+  async measureWarm(turn: EntrantRun): Promise<void> {
     await this.#attempt(turn, async () => {
       this.#warm.set(turn.system, await this.row.beforeQuiet?.(turn));
     });
   }
 
-  async measure(turn: Turn): Promise<void> {
+  async measure(turn: EntrantRun): Promise<void> {
     const { system, round } = turn;
     const { name, unit, beforeQuiet } = this.row;
     // A cluster that failed before the quiet time is gone, and a new one would not have idled.
@@ -198,7 +198,7 @@ class Draft implements MeasuredRow {
   }
 
   /** Runs `work`, and records the reason if it fails. */
-  async #attempt(turn: Turn, work: () => Promise<void>): Promise<void> {
+  async #attempt(turn: EntrantRun, work: () => Promise<void>): Promise<void> {
     const { system, signal } = turn;
     try {
       await work();

@@ -16,7 +16,7 @@ export interface TurnOptions extends SharedClustersOptions {
 }
 
 /** One entrant's run in one round of a row group. Disposal stops the clusters that it owns. */
-export class Turn implements Stage, AsyncDisposable {
+export class EntrantRun implements Stage, AsyncDisposable {
   readonly system: SystemName;
   readonly round: number;
   readonly rounds: number;

@@ -34,7 +34,7 @@ const noWatch = Buffer.alloc(1);
  * reads, writes, locks and watches. The Java client needs two threads per session, which does not
  * scale to ten thousand sessions. Requests reject if the server refuses or the connection ends.
  */
-export class ZookeeperSession {
+export class RawZookeeperSession {
   readonly #socket: Socket;
   readonly #onEvent: () => void;
   readonly #onAnswer = new Map<number, (reply: Buffer | undefined) => void>();
@@ -60,14 +60,18 @@ export class ZookeeperSession {
   }
 
   /** Opens a session at host:port. Calls `onEvent` for each event, and `onLost` when it ends. */
-  static open(address: string, onEvent: () => void, onLost: () => void): Promise<ZookeeperSession> {
+  static open(
+    address: string,
+    onEvent: () => void,
+    onLost: () => void,
+  ): Promise<RawZookeeperSession> {
     const [host = "", port] = address.split(":");
     return new Promise((resolve, reject) => {
       const socket = connect({ host, port: Number(port) });
       socket.once("error", reject);
       socket.once("close", () => reject(new Error(`${address} closed the connection`)));
       socket.once("connect", () => {
-        const session = new ZookeeperSession(socket, onEvent, () => resolve(session));
+        const session = new RawZookeeperSession(socket, onEvent, () => resolve(session));
         socket.once("close", onLost);
       });
     });

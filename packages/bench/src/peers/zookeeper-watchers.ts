@@ -2,7 +2,7 @@ import { driveFanOut } from "../load/fan-out.ts";
 import { inParallel } from "../load/parallel.ts";
 import { servePlans } from "../load/serve.ts";
 import type { Workload } from "../workload.ts";
-import { ZookeeperSession } from "./zookeeper-session.ts";
+import { RawZookeeperSession } from "./zookeeper-session.ts";
 
 /** The task that the watcher loader runs. */
 export interface ZookeeperWatchersPlan {
@@ -16,8 +16,8 @@ export interface ZookeeperWatchersPlan {
 const openingsMax = 300;
 
 servePlans(async ({ addresses, path, workload }: ZookeeperWatchersPlan, { onMeasuring }) => {
-  const open = (index: number, onEvent: () => void): Promise<ZookeeperSession> =>
-    ZookeeperSession.open(addresses[index % addresses.length] ?? "", onEvent, onLost);
+  const open = (index: number, onEvent: () => void): Promise<RawZookeeperSession> =>
+    RawZookeeperSession.open(addresses[index % addresses.length] ?? "", onEvent, onLost);
   const writer = await open(0, () => {});
   const value = Buffer.alloc(workload.valueBytes, "x");
   return await driveFanOut({

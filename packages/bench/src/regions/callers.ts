@@ -6,7 +6,7 @@ import { unlessExists } from "@meridian/wire";
 import { EtcdClient } from "../peers/etcd-client.ts";
 import { watch } from "../peers/etcd-fan-out.ts";
 import * as etcd from "../peers/etcd-messages.ts";
-import { ZookeeperSession } from "../peers/zookeeper-session.ts";
+import { RawZookeeperSession } from "../peers/zookeeper-session.ts";
 import type { Caller, Target } from "./caller.ts";
 import { openJson } from "./json-caller.ts";
 import { openPlain } from "./plain-caller.ts";
@@ -25,13 +25,13 @@ const leaseSeconds = 1_000_000;
 
 async function openZookeeper({ address }: Target): Promise<Caller> {
   let onEvent = (): void => {};
-  let opening: Promise<ZookeeperSession> | undefined;
+  let opening: Promise<RawZookeeperSession> | undefined;
   // A server that loses its leader drops its clients. The next request opens a new session.
-  const session = async (): Promise<ZookeeperSession> => {
+  const session = async (): Promise<RawZookeeperSession> => {
     const forget = (): void => {
       if (opening === own) opening = undefined;
     };
-    const own = (opening ??= ZookeeperSession.open(address, () => onEvent(), forget));
+    const own = (opening ??= RawZookeeperSession.open(address, () => onEvent(), forget));
     own.catch(forget);
     return await own;
   };

@@ -7,7 +7,7 @@ import {
   type IMultiOperation,
   MeridianError,
 } from "@meridian/wire";
-import { type Place, type PlaceNode, Queue, type QueueNode } from "./queue.ts";
+import { type Place, type PlaceNode, LockStanding, type QueueNode } from "./queue.ts";
 import type { RecipeCall } from "./recipe-call.ts";
 import { withdraw } from "./withdrawal.ts";
 
@@ -26,7 +26,7 @@ interface Claim {
  * instead A writes last, it cannot know what B has answered, and removes the place only together
  * with a check that another contender is still ahead.
  */
-export class Contender {
+export class LockCall {
   readonly #call: RecipeCall;
   readonly #request: ILockRequest;
   readonly #session: number;
@@ -63,7 +63,7 @@ export class Contender {
     if (!this.#hasWritten) return;
     const call = this.#call.aftermath();
     await call.repeat(async () => {
-      const queue = await Queue.read(call, this.#request.path, this.#session);
+      const queue = await LockStanding.read(call, this.#request.path, this.#session);
       const places = queue.own;
       const place = places.find((it) => queue.pathOf(it) === this.#claim?.path) ?? places[0];
       if (place === undefined) return true;
@@ -82,10 +82,10 @@ export class Contender {
    */
   async #takeFree(node: QueueNode): Promise<Encodable<ILockResponse> | undefined> {
     const { path } = this.#request;
-    const before = await Queue.peek(this.#call, node, path, this.#session);
+    const before = await LockStanding.peek(this.#call, node, path, this.#session);
     if (before === undefined || before.blockerOf(undefined) !== undefined) return undefined;
     await this.#enter(before.newPath);
-    const queue = await Queue.peek(this.#call, node, path, this.#session);
+    const queue = await LockStanding.peek(this.#call, node, path, this.#session);
     const [place, extra] = queue?.own ?? [];
     if (queue === undefined || place === undefined || extra !== undefined) return undefined;
     const isFirst = queue.pathOf(place) === this.#claim?.path && !queue.blockerOf(place);
@@ -96,7 +96,7 @@ export class Contender {
 
   async #step(): Promise<Encodable<ILockResponse> | undefined> {
     const { path, tryOnly } = this.#request;
-    const queue = await Queue.read(this.#call, path, this.#session);
+    const queue = await LockStanding.read(this.#call, path, this.#session);
     const [place, extra] = queue.own;
     await this.#follow(queue.ownNodes);
     const blocker = queue.blockerOf(place);
@@ -168,7 +168,7 @@ export class Contender {
   }
 
   /** Removes a place if that is safe. Returns false if the queue must be read again. */
-  async #leave(queue: Queue, place: Place, call = this.#call): Promise<boolean> {
+  async #leave(queue: LockStanding, place: Place, call = this.#call): Promise<boolean> {
     const path = queue.pathOf(place);
     const claim = this.#claim?.path === path ? this.#claim : undefined;
     if (claim?.version === 0) return await this.#remove(claim, undefined, call);

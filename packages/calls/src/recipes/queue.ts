@@ -27,7 +27,7 @@ export interface PlaceNode {
 }
 
 /** A session's standing at a lock or an election, as its owner had it at one moment. */
-export class Queue extends LockQueue<Place> {
+export class LockStanding extends LockQueue<Place> {
   /** The session's places. It has several only if two of its calls have raced. */
   readonly own: readonly Place[];
   readonly #path: string;
@@ -43,7 +43,7 @@ export class Queue extends LockQueue<Place> {
   }
 
   /** Reads the queue at a path. An observer has no session. */
-  static async read(call: RecipeCall, path: string, session: number = 0): Promise<Queue> {
+  static async read(call: RecipeCall, path: string, session: number = 0): Promise<LockStanding> {
     for (;;) {
       // oxlint-disable-next-line no-await-in-loop -- the node was created between two reads
       const { children, first } = await listChildren((it) => call.read(it), queryOf(path, session));
@@ -51,7 +51,7 @@ export class Queue extends LockQueue<Place> {
       // oxlint-disable-next-line no-await-in-loop -- as above
       const answer = first ?? (await call.read({ exists: { path } }));
       if (answer.response.exists?.stat === undefined)
-        return new Queue(path, session, children, answer);
+        return new LockStanding(path, session, children, answer);
     }
   }
 
@@ -64,7 +64,7 @@ export class Queue extends LockQueue<Place> {
     node: QueueNode,
     path: string,
     session: number,
-  ): Promise<Queue | undefined> {
+  ): Promise<LockStanding | undefined> {
     const { tree, place, serving } = node;
     const isOwn = (): boolean => node.tree.ownership(path).cluster === place.cluster;
     if (!serving || place.tier === "edge" || validatePath(path) !== undefined) return undefined;
@@ -73,7 +73,7 @@ export class Queue extends LockQueue<Place> {
       const answer = await call.peek({ children: queryOf(path, session) });
       const { children = [], more = false } = answer.response.children ?? {};
       const isWhole = !more && answer.position.cluster === place.cluster && isOwn();
-      return isWhole ? new Queue(path, session, children, answer) : undefined;
+      return isWhole ? new LockStanding(path, session, children, answer) : undefined;
     } catch (error) {
       // A strict read meets the same refusal, unless this node lags.
       if (error instanceof MeridianError) return undefined;

@@ -27,10 +27,10 @@ import {
   unlessMissing,
 } from "@meridian/wire";
 import type { RouterLinks } from "../router/forwarder.ts";
-import { Contender } from "./contender.ts";
+import { LockCall } from "./contender.ts";
 import { add, getCounter } from "./counters.ts";
 import { OwnerCalls } from "./owner-call.ts";
-import { checkQueue, Queue, type QueueNode } from "./queue.ts";
+import { checkQueue, LockStanding, type QueueNode } from "./queue.ts";
 import { RecipeCall } from "./recipe-call.ts";
 import { withdraw } from "./withdrawal.ts";
 
@@ -143,7 +143,7 @@ async function lock(
   atOwner: Promise<ILockResponse | undefined> | undefined,
   { node, log }: Surroundings,
 ): Promise<Encodable<ILockResponse>> {
-  const contender = new Contender(call, request, nameOf(request.session).id);
+  const contender = new LockCall(call, request, nameOf(request.session).id);
   try {
     if (atOwner !== undefined) contender.onPassedOn();
     const answer = await atOwner;
@@ -168,17 +168,17 @@ function unlock(
 ): Promise<object> {
   const { id } = nameOf(session);
   /** No call waits at a place that only one call has written, if that call has returned a token. */
-  const isAnsweredIn = (queue: Queue): boolean => {
+  const isAnsweredIn = (queue: LockStanding): boolean => {
     const [place, extra] = queue.own;
     return place?.stat?.version === 0 && !extra && queue.tokenOf(place) === fencingToken;
   };
   let isFirst = true;
   return call.repeat(async () => {
     // The deletion checks the version, so a state that lags will do for such a place.
-    const seen = isFirst ? await Queue.peek(call, node, path, id) : undefined;
+    const seen = isFirst ? await LockStanding.peek(call, node, path, id) : undefined;
     isFirst = false;
     const queue =
-      seen !== undefined && isAnsweredIn(seen) ? seen : await Queue.read(call, path, id);
+      seen !== undefined && isAnsweredIn(seen) ? seen : await LockStanding.read(call, path, id);
     const places = queue.own;
     if (!places.some((place) => fencingToken === 0 || queue.tokenOf(place) === fencingToken)) {
       await call.read({ sessionCall: { path } }, session);
@@ -206,7 +206,7 @@ function unlock(
 function leader(call: RecipeCall, request: ILeaderRequest): Promise<Encodable<ILeaderResponse>> {
   const { path, wait, knownFencingToken } = request;
   return call.repeat(async () => {
-    const queue = await Queue.read(call, path);
+    const queue = await LockStanding.read(call, path);
     const first = queue.holder;
     const fencingToken = first === undefined ? 0 : queue.tokenOf(first);
     const node = first === undefined ? path : queue.pathOf(first);

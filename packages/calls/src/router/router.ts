@@ -49,7 +49,7 @@ const marginMsMax = 250;
  * Routes a node's unary calls by the rule of `routing`. The node that receives a call asks each
  * cluster itself, and a forwarded call is never forwarded again, so calls cannot travel in a loop.
  */
-export class Router {
+export class CallRouter {
   readonly #view: NodeView;
   readonly #forwarder: Forwarder;
   readonly #clock: Clock;

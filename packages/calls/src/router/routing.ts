@@ -3,7 +3,7 @@ import type { CoordinationHandlers, Services } from "@meridian/transport";
 import { Forwarder, type RouterLinks } from "./forwarder.ts";
 import { NodeView } from "./node-view.ts";
 import { forwardedWatches, routedWatch } from "./routed-watch.ts";
-import { Router } from "./router.ts";
+import { CallRouter } from "./router.ts";
 
 /** Makes a node's unary calls and `Watch` work for every path and level. */
 export function withRouting(
@@ -15,7 +15,7 @@ export function withRouting(
   const { calls } = sessions;
   const view = new NodeView(sessions.member, links.topology);
   const forwarder = new Forwarder(calls, view, links);
-  const { route } = new Router(view, forwarder, links);
+  const { route } = new CallRouter(view, forwarder, links);
   const coordination: CoordinationHandlers = {
     ...services.coordination,
     execute(request, caller, options) {

@@ -102,7 +102,7 @@ export function decodeStreamToken(token: string): StreamPlace {
       token,
     );
   }
-  const reader = new VarintReader(Buffer.from(token, "base64url"));
+  const reader = new TokenReader(Buffer.from(token, "base64url"));
   const version = reader.byte();
   if (version !== CAUSAL && version !== STREAM) throw malformed();
   const positions: Position[] = [];
@@ -136,7 +136,7 @@ function writeVarint(to: number[], value: number): void {
   to.push(rest);
 }
 
-class VarintReader {
+class TokenReader {
   readonly #bytes: Uint8Array;
   #place = 0;
 

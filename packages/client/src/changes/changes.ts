@@ -25,7 +25,7 @@ import {
   TransactionEvent,
 } from "./change-event.ts";
 import { Follower, type Opening } from "./follower.ts";
-import { Progress } from "./progress.ts";
+import { StreamProgress } from "./progress.ts";
 
 /**
  * The metadata that a backup needs in addition to the changes. See `ChangesOptions.onInventory`.
@@ -139,7 +139,7 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
   readonly #follower: Follower;
   readonly #queue = new EventQueue<Queued>(Infinity);
   /** Positions up to which events have been queued. */
-  readonly #progress: Progress;
+  readonly #progress: StreamProgress;
   readonly #onAbort: () => void;
   /** Positions that the client had seen when the stream was created. */
   readonly #seen: readonly Position[];
@@ -163,7 +163,7 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
     this.#isFromNow = from === "now";
     const place = decodeStreamToken(from === "now" || from === "start" ? "" : from);
     this.cluster = clusterOf(place, options.cluster, context.cluster);
-    this.#progress = new Progress(this.cluster);
+    this.#progress = new StreamProgress(this.cluster);
     this.#seen = comparable(context.token.list(), this.cluster);
     const isStream = place.cluster !== undefined;
     const { positions } = place;

@@ -6,7 +6,7 @@ import { type Position, PositionMap } from "../causality/position.ts";
  * transactions in one step. Within such a step, its position alone does not show which of them have
  * been reported.
  */
-export class Progress {
+export class StreamProgress {
   readonly #cluster: string;
   readonly #others = new PositionMap();
   #followed: Position | undefined;

@@ -40,7 +40,7 @@ export interface Submission {
   readonly isForThisNode?: boolean;
   /** Clusters for which the serving replica must have reached the token's position. */
   readonly origins: readonly string[];
-  /** For a request that is meant for the owner of a path, that path; see `Pipeline.recall`. */
+  /** For a request to the owner of a path, that path; see `ClientPipeline.recall`. */
   readonly ownedPath?: string | undefined;
   readonly settle: Settle;
 }

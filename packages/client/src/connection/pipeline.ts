@@ -55,7 +55,7 @@ const lateDeadlineMs = 10_000;
  * A numbered write stays open until a server answers it, even after its caller received UNKNOWN,
  * because the session must have no gaps in its sequence numbers. A no-op then takes its place.
  */
-export class Pipeline {
+export class ClientPipeline {
   readonly name: string;
   readonly #context: PipelineContext;
   readonly #options: PipelineOptions;

@@ -4,7 +4,7 @@ import { whyPaused } from "../routing/route-errors.ts";
 import { MovedSessions, type PathHome } from "../sessions/moved-sessions.ts";
 import type { ClusterSession, UnreleasedSession } from "../sessions/session.ts";
 import type { PipelineContext } from "./pipeline-context.ts";
-import { Pipeline } from "./pipeline.ts";
+import { ClientPipeline } from "./pipeline.ts";
 
 /**
  * All pipelines of a client, opened on first use. There is one with a session for each cluster that
@@ -13,8 +13,8 @@ import { Pipeline } from "./pipeline.ts";
 export class Pipelines {
   readonly #context: PipelineContext;
   readonly #directory: () => Directory;
-  readonly #sessions = new Map<string, Pipeline>();
-  readonly #readers = new Map<string, Pipeline>();
+  readonly #sessions = new Map<string, ClientPipeline>();
+  readonly #readers = new Map<string, ClientPipeline>();
   readonly #moved = new MovedSessions((cluster, moved) => this.#open(cluster, moved));
   readonly #unlisten: () => void;
   #isClosed = false;
@@ -34,7 +34,7 @@ export class Pipelines {
   }
 
   /** Returns the pipeline that holds the session with a cluster. */
-  session(cluster: string): Pipeline {
+  session(cluster: string): ClientPipeline {
     let pipeline = this.#sessions.get(cluster);
     if (pipeline === undefined) {
       pipeline = this.#open(cluster);
@@ -44,8 +44,8 @@ export class Pipelines {
     return pipeline;
   }
 
-  #open(cluster: string, moved?: ClusterSession): Pipeline {
-    return new Pipeline(this.#context, {
+  #open(cluster: string, moved?: ClusterSession): ClientPipeline {
+    return new ClientPipeline(this.#context, {
       name: cluster,
       hasSession: true,
       ...(moved && { moved }),
@@ -104,7 +104,7 @@ export class Pipelines {
    * Returns the pipeline that maintains the given session at a cluster, or undefined if there is
    * none.
    */
-  holder(cluster: string, session: number): Pipeline | undefined {
+  holder(cluster: string, session: number): ClientPipeline | undefined {
     const own = this.#sessions.get(cluster);
     return own?.sessionId === session ? own : this.#moved.get(cluster, session);
   }
@@ -145,7 +145,7 @@ export class Pipelines {
    * Returns the pipeline for reads at a destination. If the client has a session with that cluster,
    * reads are ordered with the session's writes.
    */
-  reader(destination: Destination): Pipeline {
+  reader(destination: Destination): ClientPipeline {
     if (destination.kind === "cluster") {
       const session = this.#sessions.get(destination.cluster);
       if (session?.isUsable === true) return session;
@@ -154,14 +154,14 @@ export class Pipelines {
   }
 
   /** The sessionless pipeline to a destination. */
-  sessionless(destination: Destination): Pipeline {
+  sessionless(destination: Destination): ClientPipeline {
     const cluster = destination.kind === "cluster" ? destination.cluster : "";
     const name = cluster === "" ? destination.kind : cluster;
     // The space distinguishes the key from cluster names, which cannot contain one.
     const key = cluster === "" ? ` ${name}` : name;
     let pipeline = this.#readers.get(key);
     if (pipeline === undefined) {
-      pipeline = new Pipeline(this.#context, {
+      pipeline = new ClientPipeline(this.#context, {
         name,
         hasSession: false,
         // In a distant cluster, going through a follower would only add an extra hop to the leader.
@@ -182,17 +182,17 @@ export class Pipelines {
   }
 
   /** All pipelines with a session. */
-  sessions(): readonly Pipeline[] {
+  sessions(): readonly ClientPipeline[] {
     return [...this.#sessions.values()];
   }
 
   /** All pipelines that carry requests. */
-  all(): readonly Pipeline[] {
+  all(): readonly ClientPipeline[] {
     return [...this.#sessions.values(), ...this.#readers.values()];
   }
 
   /** The pipelines to a cluster that exist already. */
-  at(cluster: string): readonly Pipeline[] {
+  at(cluster: string): readonly ClientPipeline[] {
     return this.all().filter(({ name }) => name === cluster);
   }
 

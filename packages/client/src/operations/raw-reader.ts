@@ -1,6 +1,6 @@
 import type { ClientContext } from "../client-context.ts";
 import type { Settle } from "../connection/pending-request.ts";
-import type { Pipeline } from "../connection/pipeline.ts";
+import type { ClientPipeline } from "../connection/pipeline.ts";
 import { draftRequest } from "./request.ts";
 
 /**
@@ -8,7 +8,7 @@ import { draftRequest } from "./request.ts";
  * the same as for `Meridian`: reads never go back in time, and are retried after a disconnect.
  */
 export class RawReader {
-  readonly #pipeline: Pipeline;
+  readonly #pipeline: ClientPipeline;
   readonly #origins: readonly string[];
   readonly #context: ClientContext;
 
@@ -16,7 +16,7 @@ export class RawReader {
    * Use `Meridian.reader` instead of calling this constructor. `pipeline` is the sessionless
    * pipeline to the cluster.
    */
-  constructor(pipeline: Pipeline, cluster: string, context: ClientContext) {
+  constructor(pipeline: ClientPipeline, cluster: string, context: ClientContext) {
     this.#pipeline = pipeline;
     this.#origins = [cluster];
     this.#context = context;

@@ -1,7 +1,7 @@
 import { isWrite } from "@meridian/transport";
 import type { ClientContext } from "../client-context.ts";
 import type { Settle } from "../connection/pending-request.ts";
-import type { Pipeline } from "../connection/pipeline.ts";
+import type { ClientPipeline } from "../connection/pipeline.ts";
 import {
   createRequest,
   deleteRequest,
@@ -15,11 +15,11 @@ import {
  * deadlines work as in `Meridian`.
  */
 export class RawSession {
-  readonly #pipeline: Pipeline;
+  readonly #pipeline: ClientPipeline;
   readonly #context: ClientContext;
 
   /** Use `Meridian.session` instead of calling this constructor. */
-  constructor(pipeline: Pipeline, context: ClientContext) {
+  constructor(pipeline: ClientPipeline, context: ClientContext) {
     this.#pipeline = pipeline;
     this.#context = context;
   }

@@ -16,7 +16,7 @@ import { Failover } from "./failover.ts";
 import { ReadRunner } from "./read-runner.ts";
 import { isUnavailable, reasonOf } from "./route-errors.ts";
 import type { OperationOptions, Pinned, Reading, RouterContext } from "./router-context.ts";
-import { UnsettledWrites } from "./unsettled-writes.ts";
+import { UncoveredWrites } from "./unsettled-writes.ts";
 import { WriteRouter } from "./write-router.ts";
 import { OpenWrites } from "./open-writes.ts";
 
@@ -27,7 +27,7 @@ export type { OperationOptions, Pinned, Reading } from "./router-context.ts";
  * until one responds.
  */
 export class Router {
-  readonly unsettled: UnsettledWrites = new UnsettledWrites();
+  readonly unsettled: UncoveredWrites = new UncoveredWrites();
   readonly #context: RouterContext;
   readonly #failover: Failover;
   readonly #reads: ReadRunner;

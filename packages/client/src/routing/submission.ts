@@ -1,6 +1,6 @@
 import { MeridianError } from "@meridian/wire";
 import type { Settle, Submission } from "../connection/pending-request.ts";
-import type { Pipeline } from "../connection/pipeline.ts";
+import type { ClientPipeline } from "../connection/pipeline.ts";
 
 /**
  * An abort reason that takes a write back only if it cannot have been applied. Otherwise the write
@@ -15,7 +15,7 @@ export class Withdrawal extends Error {
 /** Submits a request, and abandons it when the signal is aborted. */
 export function submitUntil(
   signal: AbortSignal | undefined,
-  pipeline: Pipeline,
+  pipeline: ClientPipeline,
   submission: Submission,
 ): void {
   if (signal === undefined) {

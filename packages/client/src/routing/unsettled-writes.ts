@@ -10,7 +10,7 @@ export interface Unsettled {
 }
 
 /** The provisional writes that a client's token is not known to cover at their owner. */
-export class UnsettledWrites {
+export class UncoveredWrites {
   readonly #byZone = new Map<string, Unsettled>();
 
   note({ zone, path, id }: Unsettled): void {

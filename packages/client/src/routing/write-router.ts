@@ -13,7 +13,7 @@ import type { EitherWrite } from "./provisional-write.ts";
 import { isUnavailable, reasonOf, unanswered, unowned } from "./route-errors.ts";
 import type { RouterContext } from "./router-context.ts";
 import { submitUntil } from "./submission.ts";
-import type { UnsettledWrites } from "./unsettled-writes.ts";
+import type { UncoveredWrites } from "./unsettled-writes.ts";
 import { type ZonedWrite, ZoneQueues } from "./zone-queues.ts";
 
 /** A write as its caller has asked for it. */
@@ -43,7 +43,7 @@ const extensionMsMax = 60_000;
 export class WriteRouter {
   readonly #context: RouterContext;
   readonly #router: Owners;
-  readonly #unsettled: UnsettledWrites;
+  readonly #unsettled: UncoveredWrites;
   readonly #failover: Failover;
   readonly #queues: ZoneQueues<Write>;
   /** By home. */
@@ -55,7 +55,7 @@ export class WriteRouter {
     context: RouterContext,
     router: Owners,
     failover: Failover,
-    unsettled: UnsettledWrites,
+    unsettled: UncoveredWrites,
   ) {
     this.#unsettled = unsettled;
     this.#context = context;

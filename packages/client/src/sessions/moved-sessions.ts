@@ -1,5 +1,5 @@
 import type { Place } from "@meridian/routing";
-import type { Pipeline } from "../connection/pipeline.ts";
+import type { ClientPipeline } from "../connection/pipeline.ts";
 import type { ClusterSession } from "./session.ts";
 
 /** The cluster that owns a path, and the one to which its zone is moving. */
@@ -9,7 +9,7 @@ export interface PathHome {
 }
 
 interface MovedSession {
-  readonly pipeline: Pipeline;
+  readonly pipeline: ClientPipeline;
   readonly session: ClusterSession;
   /** The session's directories that this cluster currently owns. */
   directories: readonly string[];
@@ -22,20 +22,20 @@ interface MovedSession {
  * nodes alive.
  */
 export class MovedSessions {
-  readonly #open: (cluster: string, session: ClusterSession) => Pipeline;
+  readonly #open: (cluster: string, session: ClusterSession) => ClientPipeline;
   readonly #moved = new Map<string, MovedSession>();
 
   /** `open` creates a pipeline that resumes the session at a cluster. */
-  constructor(open: (cluster: string, session: ClusterSession) => Pipeline) {
+  constructor(open: (cluster: string, session: ClusterSession) => ClientPipeline) {
     this.#open = open;
   }
 
   /** Returns the pipeline of a moved session at a cluster, even if the session has ended. */
-  get(cluster: string, session: number): Pipeline | undefined {
+  get(cluster: string, session: number): ClientPipeline | undefined {
     return this.#moved.get(keyOf(cluster, session))?.pipeline;
   }
 
-  all(): readonly Pipeline[] {
+  all(): readonly ClientPipeline[] {
     return [...this.#moved.values()].map(({ pipeline }) => pipeline);
   }
 
@@ -44,7 +44,7 @@ export class MovedSessions {
    * sessions, and `keeper` is the cluster that stores the zone table.
    */
   follow(
-    own: readonly Pipeline[],
+    own: readonly ClientPipeline[],
     keeper: string,
     homeOf: (path: string) => PathHome,
     membersOf: (cluster: string) => readonly Place[],

@@ -25,7 +25,7 @@ import { type Position, PositionMap } from "../causality/position.ts";
 import { encodeWatchToken, type Overhang } from "../causality/token.ts";
 import { stepMsMax } from "../connection/lag.ts";
 import type { NodeStream } from "../connection/node-stream.ts";
-import type { Pipeline } from "../connection/pipeline.ts";
+import type { ClientPipeline } from "../connection/pipeline.ts";
 import { closed } from "../connection/request-error.ts";
 import { existsDraft, watchDraft } from "../operations/draft.ts";
 import { consistencyNumber, type Stat } from "../operations/receipt.ts";
@@ -153,7 +153,7 @@ export interface WatchContext {
    * @throws {MeridianError} if there is none.
    */
   steps(kind: number, isRunning: boolean): readonly Step[];
-  pipeline(step: Step): Pipeline;
+  pipeline(step: Step): ClientPipeline;
 }
 
 const kinds: Readonly<Record<WatchKindName, number>> = {
@@ -218,7 +218,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   /** The directory under which the steps were last checked. */
   #directory: Directory;
   #step = -1;
-  #pipeline: Pipeline | undefined;
+  #pipeline: ClientPipeline | undefined;
   /** The positions that the node must reach soon, or else the watch starts elsewhere. */
   #awaited: readonly Position[] = [];
   /** The destinations that have lacked the watch's history or zones since it last progressed. */

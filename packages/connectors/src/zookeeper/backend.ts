@@ -18,7 +18,7 @@ import { errorCode, opcode, setAclRequest } from "@meridian/doors/zookeeper-prot
 import { type BackendOptions, dependence } from "../backend-options.ts";
 import { decodeNote, encodeNote, superseded } from "../note.ts";
 import { ServerChoice } from "../source-place.ts";
-import { SessionExpiredError, ZookeeperConnection, ZookeeperError } from "./connection.ts";
+import { SessionExpiredError, ZookeeperSocket, ZookeeperError } from "./connection.ts";
 import { notes, parentOf, ZookeeperPaths } from "./paths.ts";
 import { aclText, ZookeeperReader } from "./reader.ts";
 import {
@@ -64,7 +64,7 @@ export function zookeeperBackend({ name, root, part, servers, place }: BackendOp
     leaseMs: () => sessionMs,
     async connect(listener) {
       const connection = await choice.connect(await place(), (server) =>
-        ZookeeperConnection.open(server),
+        ZookeeperSocket.open(server),
       );
       sessionMs = connection.timeoutMs;
       return new ZookeeperLink(connection, paths, listener);
@@ -80,7 +80,7 @@ class ZookeeperLink implements BackendConnection {
   position = 0;
   readonly #paths: ZookeeperPaths;
   readonly #listener: BackendListener;
-  #connection: ZookeeperConnection;
+  #connection: ZookeeperSocket;
   #reader: ZookeeperReader;
   /** The note's version and the session that it names, or undefined if there is no note. */
   #note: { readonly version: number; readonly session: string | undefined } | undefined;
@@ -90,7 +90,7 @@ class ZookeeperLink implements BackendConnection {
   #isClosed = false;
   #isScanning = false;
 
-  constructor(connection: ZookeeperConnection, paths: ZookeeperPaths, listener: BackendListener) {
+  constructor(connection: ZookeeperSocket, paths: ZookeeperPaths, listener: BackendListener) {
     this.#paths = paths;
     this.#listener = listener;
     this.#connection = connection;
@@ -303,7 +303,7 @@ class ZookeeperLink implements BackendConnection {
   }
 
   async #reconnect(session: string | undefined): Promise<void> {
-    const connection = await ZookeeperConnection.open(this.#connection.place, session);
+    const connection = await ZookeeperSocket.open(this.#connection.place, session);
     if (this.#isClosed) {
       connection.detach();
       throw new Error("the connection was closed");

@@ -44,7 +44,7 @@ export class SessionExpiredError extends Error {
 }
 
 /** A session with a ZooKeeper server. */
-export class ZookeeperConnection implements Disposable {
+export class ZookeeperSocket implements Disposable {
   /** Called with the path of each watch event, before any response that reflects the change. */
   onEvent: (path: string) => void = () => undefined;
   /** Called once when the server or the network ends the connection. */
@@ -77,7 +77,7 @@ export class ZookeeperConnection implements Disposable {
    * Opens a session, or resumes `session`. `auth` is `scheme:proof`, such as `digest:ann:secret`.
    * @throws {Error} if the server is unreachable, or does not accept clients.
    */
-  static async open(place: ServerPlace, session: string = noSession): Promise<ZookeeperConnection> {
+  static async open(place: ServerPlace, session: string = noSession): Promise<ZookeeperSocket> {
     const { host, port, auth, tls } = place;
     const socket = tls === undefined ? connect({ host, port }) : connectTls({ host, port, ...tls });
     return await new Promise((resolve, reject) => {
@@ -85,7 +85,7 @@ export class ZookeeperConnection implements Disposable {
       socket.setTimeout(silenceMs, () => socket.destroy(silent));
       socket.once("error", reject);
       socket.once("connect", () => {
-        const connection = new ZookeeperConnection(place, socket.setKeepAlive(true, silenceMs));
+        const connection = new ZookeeperSocket(place, socket.setKeepAlive(true, silenceMs));
         const fail = (error?: Error): void => {
           const reason = error ?? new Error("the server closed the connection");
           reject(reason);

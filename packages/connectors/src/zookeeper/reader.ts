@@ -12,7 +12,7 @@ import {
 } from "@meridian/doors/zookeeper-protocol";
 
 import { mapSome } from "../backend-options.ts";
-import { isRefusal, type ZookeeperConnection } from "./connection.ts";
+import { isRefusal, type ZookeeperSocket } from "./connection.ts";
 import { type KnownNode, KnownNodes } from "./known-nodes.ts";
 import { isInternal, parentOf, type ZookeeperPaths } from "./paths.ts";
 import { dataResponse, statResponse, type ZookeeperStat } from "./records.ts";
@@ -52,10 +52,10 @@ export class ZookeeperReader {
   readonly changed: Map<string, number> = new Map();
   /** See `BackendConnection`. */
   changedAt = 0;
-  readonly #connection: ZookeeperConnection;
+  readonly #connection: ZookeeperSocket;
   readonly #paths: ZookeeperPaths;
 
-  constructor(connection: ZookeeperConnection, paths: ZookeeperPaths) {
+  constructor(connection: ZookeeperSocket, paths: ZookeeperPaths) {
     this.#connection = connection;
     this.#paths = paths;
     this.known = new KnownNodes(connection.session.slice(0, 16));

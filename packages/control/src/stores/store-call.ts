@@ -216,7 +216,7 @@ export class StoreCall {
     }
   }
 
-  /** Repeats work that follows a request. Its failure must not pass for a refusal of the request. */
+  /** Repeats work that follows a request. Its failure must not look like a refusal. */
   async #again<T>(work: () => Promise<T>): Promise<T> {
     for (; ; await sleep(this.#context.clock, retryMs)) {
       try {

@@ -6,7 +6,7 @@ import { Login } from "./login.ts";
 import type { Platform } from "./platform.ts";
 import { Routes } from "./routes.ts";
 import { type TokenAccess, TokenVisits } from "./token-visits.ts";
-import { Visit, type VisitRules } from "./visit.ts";
+import { VisitorApi, type VisitRules } from "./visit.ts";
 
 /** Options for `serveDashboard`. */
 export interface DashboardOptions extends VisitRules {
@@ -51,7 +51,7 @@ export interface Dashboard {
 /** Serves a platform's dashboard. By default, it polls the fleet only while a page is open. */
 export async function serveDashboard(options: DashboardOptions): Promise<Dashboard> {
   const { host, hosts = [], platform, onFault } = options;
-  const own = new Visit(platform, options.login === undefined ? "none" : "secret", options);
+  const own = new VisitorApi(platform, options.login === undefined ? "none" : "secret", options);
   const access = options.login?.tokens;
   const tokens = access && new TokenVisits(access, options, onFault);
   const login = options.login && new Login(own, tokens);

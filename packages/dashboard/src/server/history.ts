@@ -84,7 +84,7 @@ const expectedCodes = new Set(["NO_NODE", "NODE_EXISTS", "BAD_VERSION", "NOT_EMP
 /**
  * Keeps the last hour of each node's metrics in memory. An unknown value is never shown as zero.
  */
-export class History {
+export class MetricHistory {
   #ticks: readonly Tick[] = [];
   #usages: ReadonlyMap<string, NodeUsage> = new Map();
 

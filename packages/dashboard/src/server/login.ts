@@ -3,7 +3,7 @@ import { TLSSocket } from "node:tls";
 import { type Exchange, HttpRefusal, readBody, requireMethod } from "./exchange.ts";
 import { digestOf, newSecret } from "./secret.ts";
 import type { TokenVisit, TokenVisits } from "./token-visits.ts";
-import type { Visit } from "./visit.ts";
+import type { VisitorApi } from "./visit.ts";
 
 /**
  * Finds the visit that a request belongs to. The dashboard's secret selects the visit with the
@@ -19,7 +19,7 @@ export class Login {
   readonly #passcodes = new Set<string>();
 
   /** Without `tokens`, only the secret is accepted for login. */
-  constructor(own: Visit, tokens: TokenVisits | undefined) {
+  constructor(own: VisitorApi, tokens: TokenVisits | undefined) {
     this.#own = { visit: own, cookie: newSecret() };
     this.#tokens = tokens;
   }
@@ -40,7 +40,7 @@ export class Login {
    * Returns the visit of a request's bearer token or cookie, or undefined if it has neither.
    * @throws {HttpRefusal} 401 for a wrong secret or token; 503 if a token cannot be checked.
    */
-  async visitOf(request: IncomingMessage): Promise<Visit | undefined> {
+  async visitOf(request: IncomingMessage): Promise<VisitorApi | undefined> {
     const [, bearer] = /^bearer +(.+)$/i.exec(request.headers.authorization ?? "") ?? [];
     if (bearer !== undefined) return (await this.#admit(bearer)).visit;
     const cookie = cookieOf(request);

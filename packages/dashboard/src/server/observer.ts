@@ -6,7 +6,7 @@ import type {
   FleetStatus,
   Membership,
 } from "@meridian/admin";
-import { type Charted, History, type NodeUsage, type Scope } from "./history.ts";
+import { type Charted, MetricHistory, type NodeUsage, type Scope } from "./history.ts";
 import { checks } from "./region-health.ts";
 import { outdated, type View, viewOf } from "./view.ts";
 
@@ -67,9 +67,9 @@ const eventsMax = 200;
 const byName = new Intl.Collator("en", { numeric: true });
 
 /** Polls a fleet. Concurrent callers share one poll. */
-export class Observer {
+export class FleetPoller {
   readonly #options: ObserverOptions;
-  readonly #history = new History();
+  readonly #history = new MetricHistory();
   #looking: Promise<Observation> | undefined;
   #checks: Promise<ObservedChecks | undefined> | undefined;
   #running: ObservedChecks | undefined;

@@ -4,7 +4,7 @@ import { type Exchange, HttpRefusal, requireMethod, sendJson } from "./exchange.
 import { loginPage } from "./login-page.ts";
 import type { Login } from "./login.ts";
 import { requireHost, requireOwnOrigin } from "./origin.ts";
-import type { Visit } from "./visit.ts";
+import type { VisitorApi } from "./visit.ts";
 
 /**
  * Content Security Policy: no external resources or framing. The import map needs inline scripts.
@@ -30,11 +30,11 @@ const headers = {
 export class Routes {
   readonly #assets = new Assets();
   readonly #hosts: readonly string[];
-  readonly #own: Visit;
+  readonly #own: VisitorApi;
   readonly #login: Login | undefined;
 
   /** Without `login`, every request belongs to the `own` visit. */
-  constructor(hosts: readonly string[], own: Visit, login: Login | undefined) {
+  constructor(hosts: readonly string[], own: VisitorApi, login: Login | undefined) {
     this.#hosts = hosts;
     this.#own = own;
     this.#login = login;

@@ -1,7 +1,7 @@
 import { HttpRefusal } from "./exchange.ts";
 import type { Platform } from "./platform.ts";
 import { digestOf, newSecret } from "./secret.ts";
-import { Visit, type VisitRules } from "./visit.ts";
+import { VisitorApi, type VisitRules } from "./visit.ts";
 
 /** Access to the platform with a visitor's own token. */
 export interface TokenAccess {
@@ -15,7 +15,7 @@ export interface TokenAccess {
 
 /** The visit of a token's owner. */
 export interface TokenVisit {
-  readonly visit: Visit;
+  readonly visit: VisitorApi;
   /** Identifies the token to a browser, which never stores the token itself. */
   readonly cookie: string;
 }
@@ -119,7 +119,7 @@ export class TokenVisits {
         `the limit of ${visitsMax} logged-in bearer tokens has been reached`,
       );
     }
-    const visit = new Visit(this.#access.platformOf(token), "token", this.#rules);
+    const visit = new VisitorApi(this.#access.platformOf(token), "token", this.#rules);
     const nowMs = performance.now();
     const entry = { visit, token, cookie: newSecret(), usedAtMs: nowMs, acceptedAtMs: nowMs };
     this.#byToken.set(digestOf(token), entry);

@@ -2,7 +2,7 @@ import type { ServerResponse } from "node:http";
 import { gzipSync } from "node:zlib";
 import { type Exchange, HttpRefusal, readJson, requireMethod, sendJson } from "./exchange.ts";
 import { historyMs, samplePeriodMs } from "./history.ts";
-import { Observer } from "./observer.ts";
+import { FleetPoller } from "./observer.ts";
 import type { Action, Platform } from "./platform.ts";
 import { worldMap } from "./world-map.ts";
 
@@ -40,11 +40,11 @@ const watchersMax = 64;
  * Serves `/api` and `/v1` to the visitors who share one set of credentials. Visits share nothing,
  * so a visitor never sees data that was fetched with another visitor's credentials.
  */
-export class Visit {
+export class VisitorApi {
   readonly #platform: Platform;
   readonly #login: LoginKind;
   readonly #rules: VisitRules;
-  readonly #observer: Observer;
+  readonly #observer: FleetPoller;
   readonly #watchers = new Set<ServerResponse>();
   #timer: NodeJS.Timeout | undefined;
   #rest: NodeJS.Timeout | undefined;
@@ -55,7 +55,7 @@ export class Visit {
     this.#platform = platform;
     this.#login = login;
     this.#rules = rules;
-    this.#observer = new Observer(platform);
+    this.#observer = new FleetPoller(platform);
   }
 
   /** Whether a page is open. */

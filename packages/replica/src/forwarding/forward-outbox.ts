@@ -1,6 +1,6 @@
 import { type Forward, type ForwardAnswer, invariant } from "@meridian/transport";
 import { firstEpochOf, termOfEpoch } from "./forward-inbox.ts";
-import type { PendingWrite, WriteQueue } from "./write-queue.ts";
+import type { AcceptedWrite, WriteQueue } from "./write-queue.ts";
 
 /** Maximum number of forwards in flight, and maximum size of each. */
 const windowMax = 64;
@@ -24,7 +24,7 @@ const answerMaxMs = 60_000;
 
 interface Sent {
   readonly number: number;
-  readonly writes: readonly PendingWrite[];
+  readonly writes: readonly AcceptedWrite[];
   /** Size of the commands. */
   readonly bytes: number;
 }

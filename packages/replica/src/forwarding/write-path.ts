@@ -14,7 +14,7 @@ import type { TracedEntries } from "../traced-entries.ts";
 import type { Turns } from "../turns.ts";
 import type { TicketBook } from "./ticket-book.ts";
 import { VoidedTickets } from "./voided-tickets.ts";
-import { PendingWrite, type WriteQueue } from "./write-queue.ts";
+import { AcceptedWrite, type WriteQueue } from "./write-queue.ts";
 
 /** See `Replica`. */
 interface Member {
@@ -104,7 +104,7 @@ export class WritePath {
     const isValid =
       !ticket || (ticket.term === this.ticket?.term && ticket.incarnation === incarnation);
     if (!isValid) write.done({ kind: "unavailable" });
-    return !isValid || this.#parts.queue.add(new PendingWrite(write));
+    return !isValid || this.#parts.queue.add(new AcceptedWrite(write));
   }
 
   /**

@@ -4,7 +4,7 @@ import type { Applied, Command } from "@meridian/tree";
 import { DrainRate } from "./drain-rate.ts";
 
 /** A write that has been accepted but not yet applied. */
-export class PendingWrite {
+export class AcceptedWrite {
   readonly session: number;
   readonly sequence: number;
   readonly attachment: number;
@@ -91,11 +91,11 @@ const spareMax = 64;
  */
 interface Issued {
   readonly attachment: number;
-  readonly writes: OpenRequests<PendingWrite>;
+  readonly writes: OpenRequests<AcceptedWrite>;
 }
 
 /** Writes that are not sent, because a caller has left. */
-type Dropped = Set<PendingWrite>;
+type Dropped = Set<AcceptedWrite>;
 
 /**
  * Writes that this node has accepted from its clients but not yet applied, in arrival order. The
@@ -112,11 +112,11 @@ type Dropped = Set<PendingWrite>;
 export class WriteQueue {
   /** The latest term whose leader has made that promise. */
   boundTerm: number = -1;
-  readonly #doubted = new Set<PendingWrite>();
+  readonly #doubted = new Set<AcceptedWrite>();
   readonly #limits: Required<WriteQueueLimits>;
   readonly #nowMs: () => number;
   readonly #rate: DrainRate;
-  #order: PendingWrite[] = [];
+  #order: AcceptedWrite[] = [];
   /** Index in `#order` up to which writes have been sent to the current leader. */
   #sentUpTo = 0;
   #settledCount = 0;
@@ -130,7 +130,7 @@ export class WriteQueue {
    * Empty request tables kept for reuse, because a new table would have to grow with each burst of
    * writes.
    */
-  readonly #spare: OpenRequests<PendingWrite>[] = [];
+  readonly #spare: OpenRequests<AcceptedWrite>[] = [];
 
   /** `nowMs` is a monotonic clock. */
   constructor(limits: WriteQueueLimits, nowMs: () => number) {
@@ -140,12 +140,12 @@ export class WriteQueue {
   }
 
   /** Trace contexts of the writes, in order; undefined if no write has ever been traced. */
-  traceparentsOf(writes: readonly PendingWrite[]): readonly string[] | undefined {
+  traceparentsOf(writes: readonly AcceptedWrite[]): readonly string[] | undefined {
     return this.#hasRecorded ? writes.map(({ traceparent }) => traceparent) : undefined;
   }
 
   /** The pending writes that their callers could not send again. */
-  get unrepeatable(): readonly PendingWrite[] {
+  get unrepeatable(): readonly AcceptedWrite[] {
     return this.#order.filter(({ settled, repeatable }) => !settled && !repeatable);
   }
 
@@ -186,7 +186,7 @@ export class WriteQueue {
    * Adds a write. Returns false if the queue is full. A retry of a pending write receives that
    * write's result, and the first attempt completes with an unknown outcome.
    */
-  add(write: PendingWrite): boolean {
+  add(write: AcceptedWrite): boolean {
     const { attachment } = write;
     let issued = this.#sessions.get(write.session);
     if (issued !== undefined && issued.attachment > attachment) {
@@ -222,8 +222,8 @@ export class WriteQueue {
    * Returns the next unsent writes and marks them as sent for `term`. Returns at most `bytesMax`
    * bytes, but at least one write. Ends those whose callers have left.
    */
-  takeUnsent(bytesMax: number, term: number): readonly PendingWrite[] {
-    const taken: PendingWrite[] = [];
+  takeUnsent(bytesMax: number, term: number): readonly AcceptedWrite[] {
+    const taken: AcceptedWrite[] = [];
     let dropped: Dropped | undefined;
     let bytes = 0;
     while (this.#sentUpTo < this.#order.length) {
@@ -247,7 +247,7 @@ export class WriteQueue {
   }
 
   /** Marks writes that the leader refused, and all later ones, for resending. */
-  rewind(refused: readonly PendingWrite[]): void {
+  rewind(refused: readonly AcceptedWrite[]): void {
     const first = refused.find((write) => !write.settled);
     const sentUpTo = this.#sentUpTo;
     if (first !== undefined) this.#sentUpTo = this.#order.indexOf(first);
@@ -273,7 +273,7 @@ export class WriteQueue {
    * Marks writes that a leader may have accepted. Those that must not be applied twice wait for
    * their fate, or complete with an unknown outcome if the log cannot show it.
    */
-  doubt(writes: readonly PendingWrite[]): void {
+  doubt(writes: readonly AcceptedWrite[]): void {
     for (const write of writes) {
       if (write.settled || !write.sent || write.repeatable || this.#doubted.has(write)) continue;
       if (write.term === this.boundTerm) {
@@ -297,7 +297,7 @@ export class WriteQueue {
       write.doubtedAtMs = undefined;
     }
     // They go to the end, because a rewind relies on the order in which writes were sent.
-    const isKept = (write: PendingWrite): boolean => !lost.has(write);
+    const isKept = (write: AcceptedWrite): boolean => !lost.has(write);
     this.#sentUpTo = this.#order.slice(0, this.#sentUpTo).filter(isKept).length;
     this.#order = [...this.#order.filter(isKept), ...lost];
     const nowMs = this.#nowMs();
@@ -351,7 +351,7 @@ export class WriteQueue {
    * lends more to small users. The platform's own writes, which open and close sessions,
    * are admitted beyond that, so that idle clients do not lose their sessions under overload.
    */
-  #hasRoomFor(write: PendingWrite, issued: Issued | undefined): boolean {
+  #hasRoomFor(write: AcceptedWrite, issued: Issued | undefined): boolean {
     const { writesMax, writeBytesMax, waitMaxMs } = this.#limits;
     const { size } = this;
     const { session, charge, bytes } = write;
@@ -372,7 +372,7 @@ export class WriteQueue {
   }
 
   /** Whether a write beyond `narrow` is refused. The ledger judges a client's. */
-  #isTooWide({ session, repeatable, charge }: PendingWrite): boolean {
+  #isTooWide({ session, repeatable, charge }: AcceptedWrite): boolean {
     if (session === 0 && repeatable) return false;
     return this.#isReclaiming || (charge === undefined && this.size > 0);
   }
@@ -391,7 +391,7 @@ export class WriteQueue {
   }
 
   /** Adds a write and, as in `expire`, the later ones of its session. */
-  #withDropped(write: PendingWrite, dropped: Dropped): Dropped {
+  #withDropped(write: AcceptedWrite, dropped: Dropped): Dropped {
     if (dropped.has(write)) return dropped;
     dropped.add(write);
     if (write.session === 0) return dropped;
@@ -401,7 +401,7 @@ export class WriteQueue {
   }
 
   /** Ends writes that are not in doubt. Only a repeatable one may have a copy under way. */
-  #drop(writes: Iterable<PendingWrite>): void {
+  #drop(writes: Iterable<AcceptedWrite>): void {
     for (const write of writes) {
       // An earlier write's callback may have settled this write.
       if (write.settled) continue;
@@ -409,7 +409,7 @@ export class WriteQueue {
     }
   }
 
-  #settle(write: PendingWrite, outcome: WriteOutcome): void {
+  #settle(write: AcceptedWrite, outcome: WriteOutcome): void {
     invariant(!write.settled, "a write is answered once");
     write.settled = true;
     if (write.doubtedAtMs !== undefined) this.#doubted.delete(write);

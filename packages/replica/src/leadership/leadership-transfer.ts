@@ -5,7 +5,7 @@ import type {
   ITransferLeadershipResponse,
 } from "@meridian/wire";
 import { type Clock, every, sleep } from "@meridian/serving";
-import type { Membership } from "../membership/membership.ts";
+import type { RaftMembership } from "../membership/membership.ts";
 import type { Replica } from "../replica.ts";
 
 /** Time after which a transfer is aborted, and the group continues as before. */
@@ -21,14 +21,14 @@ const pollMs = 20;
 /** Performs planned leadership transfers at an operator's request. */
 export class LeadershipTransfer {
   readonly #replica: Replica;
-  readonly #membership: Membership;
+  readonly #membership: RaftMembership;
   readonly #node: string;
   readonly #clock: Clock;
   #stopped = false;
 
   constructor(
     replica: Replica,
-    membership: Membership,
+    membership: RaftMembership,
     options: { readonly place: { readonly node: string }; readonly clock: Clock },
   ) {
     this.#replica = replica;

@@ -66,7 +66,7 @@ export type Plan =
  * Turns a change into the configuration to propose. Parts that are already in effect are skipped.
  */
 export function planChange(change: MembershipChange, surroundings: Surroundings): Plan {
-  const draft = new Draft(surroundings);
+  const draft = new MembershipDraft(surroundings);
   try {
     for (const member of change.add) draft.add(member);
     for (const { node, group } of change.promote) draft.promote(node, group);
@@ -92,7 +92,7 @@ class Refused extends Error {
 }
 
 /** A mutable copy of the membership, to which the parts of a change are applied. */
-class Draft {
+class MembershipDraft {
   readonly #surroundings: Surroundings;
   readonly #voters: Map<string, { readonly weight: number; voters: readonly NodeId[] }>;
   readonly #removed: NodeId[] = [];

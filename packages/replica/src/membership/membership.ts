@@ -30,7 +30,7 @@ import { changeOf } from "./membership-request.ts";
 import { checkStrictResidency } from "./strict-residency.ts";
 import type { Replica } from "../replica.ts";
 
-/** The dependencies of `Membership`. */
+/** The dependencies of `RaftMembership`. */
 export interface MembershipOptions {
   /** Plans the change that finalizes an upgrade. */
   readonly finalization: (configuration: Configuration) => Plan;
@@ -64,7 +64,7 @@ const retryAfterMs = 500;
  * completes once the change is committed and any joint configuration has been left. Requests are
  * idempotent, so a caller that lost the response can retry.
  */
-export class Membership implements MembershipHandlers {
+export class RaftMembership implements MembershipHandlers {
   readonly #replica: Replica;
   readonly #options: MembershipOptions;
   /** Whether the log or the snapshot contains the group's configuration. */

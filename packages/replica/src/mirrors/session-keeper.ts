@@ -2,7 +2,7 @@ import { type Clock, keptAbroad, type Log } from "@meridian/serving";
 import type { Session, Zone } from "@meridian/tree";
 import { type KeepingMember, StoreSessions } from "./store-sessions.ts";
 
-/** The dependencies of `SessionKeeper`. */
+/** The dependencies of `SessionCopies`. */
 export interface SessionKeeperOptions {
   readonly member: KeepingMember & {
     /** Time since the last message from a session's client. */
@@ -37,7 +37,7 @@ interface Abroad {
  * only one cluster, so its session stays at A as a guest of B: A keeps the copy alive, and closes
  * it when the client closes the session. If a client dies, B expires the copy like any session.
  */
-export class SessionKeeper {
+export class SessionCopies {
   readonly #options: SessionKeeperOptions;
   readonly #abroad = new Map<string, Abroad>();
   readonly #stores: StoreSessions;

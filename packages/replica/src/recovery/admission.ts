@@ -5,7 +5,7 @@ import { generationOf } from "@meridian/wire/member-name";
 import { Delays, saysDeparted, saysSuperseded } from "@meridian/transport";
 import type { Clock, Log } from "@meridian/serving";
 
-/** The dependencies of `Admission`. */
+/** The dependencies of `BirthCheck`. */
 export interface AdmissionOptions {
   readonly node: NodeId;
   readonly cluster: string;
@@ -74,7 +74,7 @@ export class AdmissionError extends Error {
  * Empty members can be that majority: if six of nine are wiped, each has five welcomes. So until a
  * voter with committed entries welcomes it, a member also awaits every voter that it can reach.
  */
-export class Admission {
+export class BirthCheck {
   readonly #options: AdmissionOptions;
   /** The peers, in the order in which they are contacted. */
   #others: NodeId[];

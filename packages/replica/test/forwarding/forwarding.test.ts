@@ -3,7 +3,7 @@ import type { Forward, ForwardAnswer } from "@meridian/transport";
 import { expect, test } from "vitest";
 import { ForwardInbox, type Intake } from "../../src/forwarding/forward-inbox.ts";
 import { ForwardOutbox } from "../../src/forwarding/forward-outbox.ts";
-import { PendingWrite, WriteQueue } from "../../src/forwarding/write-queue.ts";
+import { AcceptedWrite, WriteQueue } from "../../src/forwarding/write-queue.ts";
 
 const term = 3;
 
@@ -31,7 +31,7 @@ class Pair {
     const done = (outcome: WriteOutcome): unknown => this.outcomes.set(number, outcome);
     const repeatable = session !== 0;
     const offered = { session, sequence: number, bytes, deadlineAtMs, repeatable, done };
-    this.queue.add(new PendingWrite(offered));
+    this.queue.add(new AcceptedWrite(offered));
   }
 
   /** Returns all the forwards that the member is ready to send. */

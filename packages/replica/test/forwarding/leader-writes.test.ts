@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Intake } from "../../src/forwarding/forward-inbox.ts";
 import { LeaderWrites } from "../../src/forwarding/leader-writes.ts";
-import { PendingWrite, WriteQueue } from "../../src/forwarding/write-queue.ts";
+import { AcceptedWrite, WriteQueue } from "../../src/forwarding/write-queue.ts";
 
 /** Sets up a leader's log, and records the entries that it appends for its own clients. */
 function leader({ isGathering = true } = {}) {
@@ -16,7 +16,7 @@ function leader({ isGathering = true } = {}) {
     write: (bytes = 10): void => {
       sequence += 1;
       const write = { session: 1, sequence, bytes: new Uint8Array(bytes), repeatable: true };
-      queue.add(new PendingWrite({ ...write, deadlineAtMs: 1e3, done: () => undefined }));
+      queue.add(new AcceptedWrite({ ...write, deadlineAtMs: 1e3, done: () => undefined }));
     },
     turn: (term = 1, intake: Intake = "accepted"): boolean =>
       own.propose(term, log, (commands) => {

@@ -2,13 +2,13 @@ import type { WriteOutcome } from "@meridian/serving";
 import { Ledger } from "@meridian/transport";
 import type { Applied, Command } from "@meridian/tree";
 import { expect, test } from "vitest";
-import { type PendingWrite, WriteQueue } from "../../src/forwarding/write-queue.ts";
+import { type AcceptedWrite, WriteQueue } from "../../src/forwarding/write-queue.ts";
 
 const limits = { writesMax: 10, writeBytesMax: 1_000 };
 
-function write(session: number, sequence: number, change: Partial<PendingWrite> = {}) {
+function write(session: number, sequence: number, change: Partial<AcceptedWrite> = {}) {
   const outcomes: WriteOutcome[] = [];
-  const pending: PendingWrite = {
+  const pending: AcceptedWrite = {
     session,
     sequence,
     attachment: 0,
@@ -39,7 +39,7 @@ function applied(queue: WriteQueue, session: number, sequence: number): void {
 /** Returns a function that makes the writes of a store's caller, which share one ledger. */
 function tenants() {
   const ledger = new Ledger({ nowMs: () => 0, defer: () => undefined });
-  const of = (store: string, caller = "host"): Pick<PendingWrite, "charge"> => ({
+  const of = (store: string, caller = "host"): Pick<AcceptedWrite, "charge"> => ({
     charge(capacity) {
       ledger.provide("writes", () => capacity);
       return ledger.hold(() => ({ store, caller }), "writes");
@@ -48,7 +48,7 @@ function tenants() {
   return Object.assign(of, { ledger });
 }
 
-const sequences = (writes: readonly PendingWrite[]): readonly number[] =>
+const sequences = (writes: readonly AcceptedWrite[]): readonly number[] =>
   writes.map(({ sequence }) => sequence);
 
 test("each write is answered once, however often its command is applied", () => {
@@ -260,7 +260,7 @@ test.each([
 });
 
 /** A write without a session that was sent for term 7, and that term 8 shows to be lost. */
-function lostWrite(change: Partial<PendingWrite>, nowMs = 0) {
+function lostWrite(change: Partial<AcceptedWrite>, nowMs = 0) {
   const queue = new WriteQueue(limits, () => nowMs);
   const { pending, outcomes } = write(0, 1, { repeatable: false, ...change });
   queue.boundTerm = 7;

@@ -3,7 +3,7 @@ import { majority } from "@meridian/consensus";
 import { silentLog } from "@meridian/serving";
 import { MeetOutcome } from "@meridian/wire";
 import { expect, test } from "vitest";
-import { Admission } from "../../src/recovery/admission.ts";
+import { BirthCheck } from "../../src/recovery/admission.ts";
 import { AdmissionError, GroupMember } from "../../src/index.ts";
 import { codeOf, NodeClock, Scene, SessionClient } from "../harness/index.ts";
 import {
@@ -213,7 +213,7 @@ test("a member that lost its data cannot admit others", async () => {
   const births = new Map([["b", "b/1"]]);
   const warned: object[] = [];
   let answers = 0;
-  const admission = new Admission({
+  const admission = new BirthCheck({
     node: "a",
     cluster: "us-west",
     storage: {

@@ -3,7 +3,7 @@ import { mkdir, open, readdir, readFile, rename, rm, writeFile } from "node:fs/p
 import { join } from "node:path";
 import { ifThere } from "../level/files.ts";
 import type { Cipher } from "../sealing/cipher.ts";
-import { Turns } from "../turns.ts";
+import { SerialTasks } from "../turns.ts";
 import {
   type EarlierPages,
   type EarlierSource,
@@ -36,7 +36,7 @@ export const filesMax = 16;
 /** The pages and notes in which releases up to format 5 keep old revisions across a restart. */
 export class EarlierFiles {
   readonly #options: Options;
-  readonly #turns = new Turns();
+  readonly #turns = new SerialTasks();
 
   constructor(options: Options) {
     this.#options = options;

@@ -9,7 +9,7 @@ import {
 import { isDamage, StorageError } from "../storage-error.ts";
 import { type FiledValue, type ValueFile, valueFilePrefix } from "./filed-value.ts";
 import { ValueCensus } from "./value-census.ts";
-import { ValueReader } from "./value-reader.ts";
+import { ValueFileReader } from "./value-reader.ts";
 import { decodeTable, encodeTable, type ValueTable } from "./value-table.ts";
 import { batchBytes, ValueWriter, type WriterGround } from "./value-writer.ts";
 import type { ListOptions, StoredValue, Values } from "./values.ts";
@@ -38,7 +38,7 @@ export class ValueFiles implements Values {
   owner!: FileOwner;
   readonly #medium: Medium;
   readonly #ground: WriterGround;
-  readonly #reader: ValueReader;
+  readonly #reader: ValueFileReader;
   readonly #writer: ValueWriter;
   /** The ID of the key for new files, or "". */
   readonly #key: string;
@@ -56,7 +56,7 @@ export class ValueFiles implements Values {
   #isClosed = false;
 
   private constructor(medium: Medium, cipher: Cipher | undefined) {
-    const reader = new ValueReader(medium.files, cipher);
+    const reader = new ValueFileReader(medium.files, cipher);
     const key = cipher?.ids[0] ?? "";
     this.#medium = medium;
     this.#reader = reader;

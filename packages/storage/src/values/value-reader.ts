@@ -2,7 +2,7 @@ import { crc32 } from "node:zlib";
 import type { Files } from "../medium.ts";
 import { type Cipher, sealedExtraBytes } from "../sealing/cipher.ts";
 import { isDamage, StorageError } from "../storage-error.ts";
-import { Turns } from "../turns.ts";
+import { SerialTasks } from "../turns.ts";
 import { type FiledValue, sealedPlaceOf } from "./filed-value.ts";
 
 /** Memory for values that are read again and again. The kernel caches all others. */
@@ -13,7 +13,7 @@ const seenMax = 4_096;
 const sharedBytesMin = 64 * 1024;
 
 /** Reads values from their files and checks them. */
-export class ValueReader {
+export class ValueFileReader {
   /** The first values that were found damaged, with the errors. */
   readonly lost: Map<FiledValue, StorageError> = new Map();
   readonly #files: Files;
@@ -24,7 +24,7 @@ export class ValueReader {
   readonly #seen = new Set<FiledValue>();
   readonly #shared = new WeakMap<FiledValue, WeakRef<Uint8Array>>();
   /** Reads take one thread of the pool, so that the log's writes find another. */
-  readonly #turns = new Turns();
+  readonly #turns = new SerialTasks();
 
   constructor(files: Files, cipher: Cipher | undefined) {
     this.#files = files;

@@ -2,7 +2,7 @@ import { crc32 } from "node:zlib";
 import type { Files, OpenFile } from "../medium.ts";
 import type { Cipher } from "../sealing/cipher.ts";
 import { reasonOf, StorageError } from "../storage-error.ts";
-import { Turns } from "../turns.ts";
+import { SerialTasks } from "../turns.ts";
 import { FiledValue, sealedPlaceOf, type ValueFile } from "./filed-value.ts";
 import { storedBytesOf } from "./value-reader.ts";
 import type { StoredValue } from "./values.ts";
@@ -40,7 +40,7 @@ export class ValueWriter {
   waitingBytes = 0;
   writtenBytes = 0;
   readonly #ground: WriterGround;
-  readonly #turns = new Turns();
+  readonly #turns = new SerialTasks();
   readonly #waiting: Waiting[] = [];
   /** The files since the last `cut`. The last one takes the next value. */
   readonly #files: ValueFile[] = [];

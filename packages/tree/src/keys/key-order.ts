@@ -1,5 +1,5 @@
 import { joinPath, nameOf } from "@meridian/zones";
-import { Siblings } from "../nodes/siblings.ts";
+import { SortedNodes } from "../nodes/siblings.ts";
 import type { Znode } from "../nodes/znode.ts";
 import { partOfName } from "./key-path.ts";
 
@@ -9,7 +9,7 @@ export interface Depth {
   readonly isRest: boolean;
 }
 
-/** A child, keyed by its key segment. The field is called `path` because `Siblings` sorts by it. */
+/** A child, keyed by its key segment. The field is `path` because `SortedNodes` sorts by it. */
 interface Segment {
   readonly path: string;
   readonly node: Znode;
@@ -20,7 +20,7 @@ interface Segment {
  * segment.
  */
 interface Order extends Depth {
-  readonly segments: Siblings<Segment> | undefined;
+  readonly segments: SortedNodes<Segment> | undefined;
 }
 
 /**
@@ -35,7 +35,7 @@ const keptChildrenMin = 32;
  * that reading a page of binary keys takes time proportional to the page size.
  */
 export class KeyOrder {
-  #orders: WeakMap<Siblings<Znode>, Order> | undefined;
+  #orders: WeakMap<SortedNodes<Znode>, Order> | undefined;
 
   /**
    * Visits the children starting at a segment. If `visit` returns false, stops and returns false.
@@ -56,7 +56,7 @@ export class KeyOrder {
   }
 
   /** Updates the order. Call this after adding a node to its parent. */
-  add(children: Siblings<Znode>, node: Znode): void {
+  add(children: SortedNodes<Znode>, node: Znode): void {
     const order = this.#orders?.get(children);
     const part = order && partOf(node, order);
     if (order === undefined || part === undefined) return;
@@ -65,14 +65,14 @@ export class KeyOrder {
   }
 
   /** Updates the order. Call this when removing a node from its parent. */
-  remove(children: Siblings<Znode>, node: Znode): void {
+  remove(children: SortedNodes<Znode>, node: Znode): void {
     const order = this.#orders?.get(children);
     const part = order?.segments && partOf(node, order);
     const segment = part === undefined ? undefined : order?.segments?.get(part);
     if (segment !== undefined) order?.segments?.remove(segment);
   }
 
-  #orderOf(children: Siblings<Znode>, depth: Depth): Order {
+  #orderOf(children: SortedNodes<Znode>, depth: Depth): Order {
     const { isTop, isRest } = depth;
     const known = this.#orders?.get(children);
     if (known?.isTop === isTop && known.isRest === isRest) return known;
@@ -86,8 +86,8 @@ export class KeyOrder {
   }
 }
 
-function segmentsOf(children: Siblings<Znode>, depth: Depth): Siblings<Segment> {
-  const segments = new Siblings<Segment>();
+function segmentsOf(children: SortedNodes<Znode>, depth: Depth): SortedNodes<Segment> {
+  const segments = new SortedNodes<Segment>();
   children.visit(undefined, (node) => {
     const part = partOf(node, depth);
     if (part !== undefined) segments.add({ path: part, node });

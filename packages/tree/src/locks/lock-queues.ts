@@ -1,5 +1,5 @@
 import { joinPath } from "@meridian/zones";
-import type { Siblings } from "../nodes/siblings.ts";
+import type { SortedNodes } from "../nodes/siblings.ts";
 import type { Znode } from "../nodes/znode.ts";
 import { linesOfNode, QueueIndex } from "./queue-index.ts";
 
@@ -24,7 +24,7 @@ export class LockQueues {
   bytes = 0;
   readonly #nodes: Nodes;
   /** The least recently read comes first. */
-  readonly #indexes = new Map<Siblings<Znode>, QueueIndex>();
+  readonly #indexes = new Map<SortedNodes<Znode>, QueueIndex>();
 
   constructor(nodes: Nodes) {
     this.#nodes = nodes;
@@ -68,7 +68,7 @@ export class LockQueues {
     if (index.changes >= children.size) this.#take(children);
   }
 
-  #take(children: Siblings<Znode>): QueueIndex | undefined {
+  #take(children: SortedNodes<Znode>): QueueIndex | undefined {
     const index = this.#indexes.get(children);
     this.#indexes.delete(children);
     this.bytes -= index?.bytes ?? 0;

@@ -1,8 +1,8 @@
 import { subqueuesOf, nameOf, type QueueChild, type Subqueue, rankIn } from "@meridian/zones";
-import { Siblings } from "../nodes/siblings.ts";
+import { SortedNodes } from "../nodes/siblings.ts";
 import type { Znode } from "../nodes/znode.ts";
 
-/** A contender in one subqueue. Its rank is called `path` because `Siblings` sorts by that. */
+/** A contender in one subqueue. Its rank is called `path` because `SortedNodes` sorts by that. */
 interface Entry {
   readonly path: string;
   readonly subqueue: Subqueue;
@@ -24,13 +24,13 @@ export class QueueIndex {
   isWhole = true;
   /** Number of changes to children that the index does not reflect. */
   changes = 0;
-  readonly #children: Siblings<Znode>;
+  readonly #children: SortedNodes<Znode>;
   readonly #bytesMax: number;
-  readonly #subqueues = new Map<Subqueue, Siblings<Entry>>();
+  readonly #subqueues = new Map<Subqueue, SortedNodes<Entry>>();
   readonly #entries = new Map<string, readonly Entry[]>();
   readonly #changed: string[] = [];
 
-  constructor(children: Siblings<Znode>, bytesMax: number) {
+  constructor(children: SortedNodes<Znode>, bytesMax: number) {
     this.#children = children;
     this.#bytesMax = bytesMax;
     children.visit(undefined, (node) => {
@@ -86,7 +86,7 @@ export class QueueIndex {
     }));
     this.#entries.set(node.path, entries);
     for (const entry of entries) {
-      const subqueue = this.#subqueues.get(entry.subqueue) ?? new Siblings<Entry>();
+      const subqueue = this.#subqueues.get(entry.subqueue) ?? new SortedNodes<Entry>();
       subqueue.add(entry);
       this.#subqueues.set(entry.subqueue, subqueue);
       this.bytes += bytesOf(entry.path);

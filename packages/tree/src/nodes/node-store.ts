@@ -10,10 +10,10 @@ import { LockQueues } from "../locks/lock-queues.ts";
 import { type FrozenSum, NodeDigest } from "./node-digest.ts";
 import { NodeMap } from "./node-map.ts";
 import type { NodeTally } from "./node-tally.ts";
-import { NodeView } from "./node-view.ts";
+import { ZnodeView } from "./node-view.ts";
 import type { PlainNode } from "./plain-node.ts";
 import { QuotaMeter } from "../quotas/quota-meter.ts";
-import { Siblings } from "./siblings.ts";
+import { SortedNodes } from "./siblings.ts";
 import { SlabFiller } from "./slab-filler.ts";
 import {
   readStored,
@@ -36,7 +36,7 @@ const viewKeptMax = 500_000;
 
 const slashCode = 0x2f;
 
-const noNodes: Siblings<Znode> = new Siblings<Znode>();
+const noNodes: SortedNodes<Znode> = new SortedNodes<Znode>();
 
 /** Stores the nodes by path, along with all derived state: order, digest, owners and views. */
 export class NodeStore {
@@ -70,9 +70,9 @@ export class NodeStore {
   /**
    * Ephemeral nodes by session ID. Includes those of all clusters, since a path's owner may change.
    */
-  readonly #owned = new Map<number, Siblings<Znode>>();
+  readonly #owned = new Map<number, SortedNodes<Znode>>();
   /** The nodes whose access control list restricts some caller. */
-  readonly #guarded = new Siblings<Znode>();
+  readonly #guarded = new SortedNodes<Znode>();
   readonly #views: ViewTable;
   /**
    * Number of views opened so far. A view reads a node directly if the node was last modified
@@ -309,7 +309,7 @@ export class NodeStore {
    * result includes nodes mirrored from other clusters, where the same ID refers to a different
    * session.
    */
-  ownedBy(owner: number): Pick<Siblings<Znode>, "size" | "visit"> {
+  ownedBy(owner: number): Pick<SortedNodes<Znode>, "size" | "visit"> {
     return this.#owned.get(owner) ?? noNodes;
   }
 
@@ -337,9 +337,9 @@ export class NodeStore {
    * Returns a point-in-time view of all nodes. It can be read in slices while the tree continues to
    * change.
    */
-  view(): NodeView {
+  view(): ZnodeView {
     this.#moment += 1;
-    const view = new NodeView(this, this.#moment, (read) => this.#views.noteRead(read));
+    const view = new ZnodeView(this, this.#moment, (read) => this.#views.noteRead(read));
     this.#views.noteRead(view);
     return view;
   }
@@ -384,7 +384,7 @@ export class NodeStore {
       invariant(parent !== undefined, "a node that is inserted has a parent");
       node.parent = parent;
       if (isSwitchMark(node)) this.switching.add(parent.path);
-      parent.children ??= new Siblings<Znode>();
+      parent.children ??= new SortedNodes<Znode>();
       parent.children.add(node);
       this.keyOrder.add(parent.children, node);
       if (this.queues.bytes) this.queues.note(node);
@@ -444,7 +444,7 @@ export class NodeStore {
   }
 
   #own(node: Znode, owner: number): void {
-    const nodes = this.#owned.get(owner) ?? new Siblings<Znode>();
+    const nodes = this.#owned.get(owner) ?? new SortedNodes<Znode>();
     nodes.add(node);
     this.#owned.set(owner, nodes);
   }

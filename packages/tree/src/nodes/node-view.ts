@@ -56,14 +56,14 @@ export interface NodeSlice {
  * node is changed or deleted before the view has read it, the view keeps a copy of its old state,
  * at most one per node.
  */
-export class NodeView {
+export class ZnodeView {
   /**
    * The logical time at which the view was opened. Nodes modified since then no longer have the
    * state that the view must show.
    */
   readonly moment: number;
   readonly #nodes: NodeWalk;
-  readonly #noteRead: (view: NodeView) => void;
+  readonly #noteRead: (view: ZnodeView) => void;
   readonly #kept: NodeRecord[] = [];
   /** The stored data of the copies, which a newer snapshot would let go. */
   readonly #held: StoredValue[] = [];
@@ -73,7 +73,7 @@ export class NodeView {
   #lost = false;
 
   /** Creates a view. It calls `noteRead` on each read, to signal that it is still in use. */
-  constructor(nodes: NodeWalk, moment: number, noteRead: (view: NodeView) => void) {
+  constructor(nodes: NodeWalk, moment: number, noteRead: (view: ZnodeView) => void) {
     this.#nodes = nodes;
     this.moment = moment;
     this.#noteRead = noteRead;

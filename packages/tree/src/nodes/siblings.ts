@@ -11,7 +11,7 @@ const chunkMax = 256;
  * node, removing one or finding a page takes two binary searches, regardless of size. Siblings
  * share their parent's path, so this is also name order.
  */
-export class Siblings<N extends { readonly path: string }> {
+export class SortedNodes<N extends { readonly path: string }> {
   readonly #chunks: N[][] = [];
   #size = 0;
 

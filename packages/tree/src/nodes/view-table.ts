@@ -1,10 +1,10 @@
-import type { NodeView } from "./node-view.ts";
+import type { ZnodeView } from "./node-view.ts";
 import type { Znode } from "./znode.ts";
 
 /** Tracks the open views. Under memory pressure, the least recently read views are invalidated. */
 export class ViewTable {
   /** The views, ordered from least to most recently read. */
-  readonly #views = new Set<NodeView>();
+  readonly #views = new Set<ZnodeView>();
   readonly #keptMax: number;
   #keptSinceCount = 0;
 
@@ -17,7 +17,7 @@ export class ViewTable {
   }
 
   /** Records that a view is still being read. */
-  noteRead(view: NodeView): void {
+  noteRead(view: ZnodeView): void {
     this.#views.delete(view);
     this.#views.add(view);
   }

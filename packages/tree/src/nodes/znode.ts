@@ -3,7 +3,7 @@ import type { Change, Stamp } from "../change.ts";
 import type { AccessList } from "./access-list.ts";
 import type { Slab } from "./data-slabs.ts";
 import { impliedSequence, withSequence } from "./sequence-numbers.ts";
-import type { Siblings } from "./siblings.ts";
+import type { SortedNodes } from "./siblings.ts";
 import type { CreateMode, FormerZxids, Revisions, Stat } from "./stat.ts";
 import { readStored, type StoredValue, withStored } from "./stored-value.ts";
 
@@ -49,7 +49,7 @@ const plain: Traits = {
 
 /** Fields of nodes that have children, or once had them. */
 interface Offspring {
-  children: Siblings<Znode> | undefined;
+  children: SortedNodes<Znode> | undefined;
   cversion: number;
   nextSequence: number;
 }
@@ -327,11 +327,11 @@ export class Znode {
     this.#traits = { ...kept, former: undefined, stamp, vector, merged: undefined };
   }
 
-  get children(): Siblings<Znode> | undefined {
+  get children(): SortedNodes<Znode> | undefined {
     return this.#offspring?.children;
   }
 
-  set children(children: Siblings<Znode> | undefined) {
+  set children(children: SortedNodes<Znode> | undefined) {
     if (children !== this.children) Znode.#offspringOf(this).children = children;
   }
 

@@ -1,6 +1,6 @@
 import { type EdgeConsumer, isWithin, mayCopy, mayHold, zonesPath } from "@meridian/zones";
 import type { Change } from "../change.ts";
-import type { NodeView } from "../nodes/node-view.ts";
+import type { ZnodeView } from "../nodes/node-view.ts";
 import type { State } from "../state.ts";
 import { selectedBy, type ZoneSelection } from "../groups/holding.ts";
 
@@ -63,7 +63,7 @@ export function seedRanges(
 }
 
 function* ranges(
-  view: NodeView,
+  view: ZnodeView,
   head: readonly Change[],
   tombstones: readonly Change[],
   passes: Passes,

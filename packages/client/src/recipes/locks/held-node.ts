@@ -1,7 +1,7 @@
 import { hasCode, MeridianError, tokenOf } from "@meridian/wire";
 import type { Position } from "../../causality/position.ts";
 import { encodeToken } from "../../causality/token.ts";
-import type { Pipeline } from "../../connection/pipeline.ts";
+import type { ClientPipeline } from "../../connection/pipeline.ts";
 import { closed } from "../../connection/request-error.ts";
 import type { Receipt, Stat } from "../../operations/receipt.ts";
 import type { SessionEvent } from "../../options.ts";
@@ -171,7 +171,7 @@ export class HeldNode {
    * The pipeline that maintains the node's session at its current cluster. The node and the session
    * move with their zone.
    */
-  get #holder(): Pipeline | undefined {
+  get #holder(): ClientPipeline | undefined {
     const { pipelines } = this.#context;
     const home = pipelines.homeOf(this.path);
     const moved = home === this.#cluster ? undefined : pipelines.holder(home, this.#session);

@@ -1,5 +1,5 @@
 import { hasCode, MeridianError } from "@meridian/wire";
-import type { Pipeline } from "../../connection/pipeline.ts";
+import type { ClientPipeline } from "../../connection/pipeline.ts";
 import { dataBytes } from "../../operations/draft.ts";
 import type { Stat } from "../../operations/receipt.ts";
 import { checkOptions } from "../../option-check.ts";
@@ -201,7 +201,7 @@ export class PersistentNode implements AsyncDisposable {
   }
 
   /** The session pipeline for the cluster that currently owns the path. */
-  get #pipeline(): Pipeline {
+  get #pipeline(): ClientPipeline {
     const { pipelines } = this.#context;
     return pipelines.session(pipelines.homeOf(this.#base));
   }

@@ -5,7 +5,7 @@ import type { RenewingSessions } from "../recipe-context.ts";
 const waitMaxMs = 30_000;
 
 /** Waits until there may be an item to take, because an item was added or released. */
-export class Arrivals implements AsyncDisposable {
+export class ItemArrivals implements AsyncDisposable {
   readonly #renewing: RenewingSessions;
   readonly #folder: string;
   readonly #watch: Watch;

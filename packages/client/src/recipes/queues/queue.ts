@@ -11,7 +11,7 @@ import type { RenewingSessions } from "../recipe-context.ts";
 import { Recipe } from "../recipe.ts";
 import { untilDone } from "../waiting/retry.ts";
 import { WaitLimit, type WaitOptions } from "../waiting/wait-limit.ts";
-import { Arrivals } from "./arrivals.ts";
+import { ItemArrivals } from "./arrivals.ts";
 import { type Grabbed, QueueClaims } from "./claims.ts";
 import type { QueueItem } from "./queue-item.ts";
 import { ServerClock } from "./server-clock.ts";
@@ -224,7 +224,7 @@ abstract class ItemQueue extends Recipe<WriterContext> {
     signal: AbortSignal,
   ): Promise<readonly QueueItem[]> {
     const stop = AbortSignal.any([signal, own.lost]);
-    await using arrivals = new Arrivals(this.renewing, this.folder, stop);
+    await using arrivals = new ItemArrivals(this.renewing, this.folder, stop);
     await arrivals.ready;
     for (;;) {
       const { items, nextDueMs } = await this.#grab(max, stop);

@@ -70,7 +70,7 @@ function checkOperations(
 }
 
 /** Keys that a branch puts, and ranges that it deletes. */
-class Writes {
+class BranchWrites {
   readonly puts: Set<Key> = new Set();
   readonly deletes: KeyRange[] = [];
 
@@ -87,8 +87,8 @@ class Writes {
   }
 }
 
-function checkWrites(operations: readonly RequestOperation[]): Writes {
-  const writes = new Writes();
+function checkWrites(operations: readonly RequestOperation[]): BranchWrites {
+  const writes = new BranchWrites();
   for (const { request_delete_range: remove } of operations) {
     if (!remove) continue;
     const from = keyOf(remove.key);

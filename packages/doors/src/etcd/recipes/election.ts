@@ -6,7 +6,7 @@ import { type Int64, numberOf } from "../protocol/integers.ts";
 import { EtcdError, StatusCode } from "../protocol/status.ts";
 import { admitted, type StreamCall } from "../server/call.ts";
 import type { Store } from "../store/store.ts";
-import { Observer } from "./observer.ts";
+import { LeaderObserver } from "./observer.ts";
 import { TurnQueue } from "./turn-queue.ts";
 
 interface LeaderKey {
@@ -67,7 +67,7 @@ export class ElectionService {
   /** Streams each new leader and each proclaimed value. */
   observe(call: StreamCall<{ readonly name: Uint8Array }, object>): void {
     const closed = new AbortController();
-    let observer: Observer | undefined;
+    let observer: LeaderObserver | undefined;
     call.listen({
       onMessage: ({ name }) => {
         if (observer !== undefined) return;
@@ -87,10 +87,10 @@ export class ElectionService {
     });
   }
 
-  #observerOf(name: Uint8Array, call: StreamCall<unknown, object>): Observer {
+  #observerOf(name: Uint8Array, call: StreamCall<unknown, object>): LeaderObserver {
     const calls = this.#calls;
     const asked = calls.serve("v3electionpb.Election/Observe", { name }, call.caller, (it) => it);
-    return new Observer(this.#store, this.#queue(name, asked), call, calls.permitOf(asked));
+    return new LeaderObserver(this.#store, this.#queue(name, asked), call, calls.permitOf(asked));
   }
 
   #queue(name: Uint8Array, call: EtcdCall): TurnQueue {

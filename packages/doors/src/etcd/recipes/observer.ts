@@ -16,7 +16,7 @@ import type { TurnQueue } from "./turn-queue.ts";
  * Sends a client every leader of an election and every value that a leader proclaims. It reads them
  * from the history, so a slow client misses nothing and needs no buffer.
  */
-export class Observer {
+export class LeaderObserver {
   readonly #store: Store;
   readonly #queue: TurnQueue;
   readonly #call: StreamCall<unknown, object>;

@@ -76,7 +76,7 @@ interface Call {
   readonly unread: UnreadInput;
   readonly connection: ClientConnection;
   readonly charge: OpenCall;
-  readonly caller: GrpcCaller;
+  readonly caller: EtcdCaller;
 }
 
 /** Serves gRPC on HTTP/2 connections. */
@@ -189,9 +189,9 @@ export class GrpcServer {
     stream: http2.ServerHttp2Stream,
     head: http2.IncomingHttpHeaders,
     connection: ClientConnection,
-  ): GrpcCaller | undefined {
+  ): EtcdCaller | undefined {
     try {
-      return new GrpcCaller(stream, head, connection, this.#bounds.clock);
+      return new EtcdCaller(stream, head, connection, this.#bounds.clock);
     } catch (error) {
       fail(stream, error);
       return undefined;
@@ -502,7 +502,7 @@ function encoded(message: string): string {
 }
 
 /** The caller of a gRPC request. Most calls never read any of these fields. */
-class GrpcCaller extends CallEnd implements Caller {
+class EtcdCaller extends CallEnd implements Caller {
   readonly way = "etcd-grpc";
   readonly flow: Flow;
   readonly address: string;

@@ -7,7 +7,7 @@ import {
   type KeyRange,
   leasedIn,
   pathOf,
-  Siblings,
+  SortedNodes,
   type Transaction,
   type Tree,
   type Value,
@@ -19,7 +19,7 @@ import { type Entry, type KeyPlace, readNow, refuseTorn } from "./present-keys.t
 
 /** A key that has changed since the revision being read. */
 interface Former {
-  /** The key. The field is named `path` because `Siblings` sorts by it. */
+  /** The key. The field is named `path` because `SortedNodes` sorts by it. */
   readonly path: Key;
   /**
    * The key's value at the revision being read: undefined if absent, the value itself, or the index
@@ -59,7 +59,7 @@ export class PastKeys {
   readonly range: KeyRange;
   readonly #place: KeyPlace;
   readonly #directory: string;
-  readonly #formers = new Siblings<Former>();
+  readonly #formers = new SortedNodes<Former>();
   /** The index up to which changes are recorded in `#formers`. */
   #through: number;
   /** Number of keys from a given key onward, as counted for the last page. */

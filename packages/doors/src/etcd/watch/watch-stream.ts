@@ -21,7 +21,7 @@ import type { Store } from "../store/store.ts";
 import { EndedWatches } from "./ended-watches.ts";
 import type { CatchUpPace } from "./catch-up-pace.ts";
 import type { KeyEvent } from "./events.ts";
-import { Watch } from "./watch.ts";
+import { DoorWatch } from "./watch.ts";
 import type { WatchIndex } from "./watch-index.ts";
 
 /** Approximate maximum bytes of events in one response, for a watch that requests fragments. */
@@ -39,7 +39,7 @@ const codeNames = new Map<number, string>([
 ]);
 
 /** A watch with its stream. */
-export type OpenWatch = Watch<WatchStream>;
+export type OpenWatch = DoorWatch<WatchStream>;
 
 /** A response before its header is added and its watch id is encoded. */
 type Reply = Omit<WatchResponse, "header" | "watch_id"> & { readonly watch_id: bigint };
@@ -312,13 +312,13 @@ export class WatchStream implements CallerStream {
 
   #create(request: WatchCreateRequest): void {
     const id = this.#idFor(bigintOf(request.watch_id));
-    const start = Watch.startOf(request);
+    const start = DoorWatch.startOf(request);
     const now = this.#feed.next;
     // Entries that have already been applied precede this watch, even if their events are still
     // unsent.
     const { revision, revisions } = this.#store;
     const before = start > 0 ? Math.min(revisions.upTo(start - 1), revision) : revision;
-    const watch = new Watch<WatchStream>(this, id ?? -1n, request, before + 1);
+    const watch = new DoorWatch<WatchStream>(this, id ?? -1n, request, before + 1);
     try {
       if (start < 0) throw refusal("compacted");
       this.#calls.serve("Watch/Create", request, this.#call.caller, (call) => {

@@ -11,7 +11,7 @@ const noDelete = 1;
 const watchBytes = 800;
 
 /** A single watch on a stream. */
-export class Watch<Stream> {
+export class DoorWatch<Stream> {
   readonly stream: Stream;
   readonly id: bigint;
   readonly from: Key;
@@ -43,7 +43,7 @@ export class Watch<Stream> {
     const end = keyOf(rangeEnd);
     this.to = end === "" ? `${this.from}\0` : end === "\0" ? undefined : end;
     this.next = next;
-    this.start = Watch.startOf(request);
+    this.start = DoorWatch.startOf(request);
     this.wantsProgress = request.progress_notify === true;
     this.wantsFragments = request.fragment === true;
     this.wantsBefore = request.prev_kv === true;
