@@ -38,7 +38,7 @@ export {
   type PermitHolder,
 } from "./recipes/locks/semaphore.ts";
 export type { WaitOptions } from "./recipes/waiting/wait-limit.ts";
-export { Counter } from "./recipes/counters/counter.ts";
+export { Counter, type CounterUpdate } from "./recipes/counters/counter.ts";
 export {
   Discovery,
   type FindOptions,
@@ -157,7 +157,6 @@ export { decodeToken, encodeToken } from "./causality/token.ts";
 export { Watch, WatchEvent, type WatchKindName, type WatchOptions } from "./watch/watch.ts";
 export { fencingToken, MeridianError, type MeridianErrorCode } from "@meridian/wire";
 export { countOf } from "./recipes/counters/counter-state.ts";
-export type { CounterUpdate } from "./recipes/counters/counter.ts";
 export type { Update, UpdateOptions, WithReceipt } from "./recipes/shared-values/update.ts";
 export type { RecipeClient } from "./recipes/recipe-context.ts";
 export type { MovedHome, ZoneChange, ZoneSettings } from "@meridian/zones";

@@ -1,5 +1,5 @@
-import type { ConfigurationCodec } from "./configuration/configuration.ts";
 import {
+  type ConfigurationCodec,
   configurationProblem,
   isHeldBack,
   isJoint,
@@ -9,24 +9,19 @@ import { ConfigurationHistory } from "./configuration/configuration-history.ts";
 import { Delivery } from "./replication/delivery.ts";
 import { Durability } from "./log/durability.ts";
 import type { Configuration, NodeId } from "./log/entry.ts";
-import type { Lease } from "./election/lease.ts";
-import { leaseOf } from "./election/lease.ts";
+import { type Lease, leaseOf } from "./election/lease.ts";
 import type { Message } from "./messages/message.ts";
 import { invariant } from "./invariant.ts";
-import type { Limits, RaftOptions, Timing } from "./options.ts";
-import { defaultLimits } from "./options.ts";
+import { defaultLimits, type Limits, type RaftOptions, type Timing } from "./options.ts";
 import type { Progress } from "./replication/progress.ts";
 import { Quorum } from "./configuration/quorum.ts";
 import type { Random } from "./random.ts";
 import type { ReadState } from "./ready.ts";
-import type { ReadRounds } from "./reads/reads.ts";
-import { ForwardedReads } from "./reads/reads.ts";
-import type { Recovery } from "./recovery-goal.ts";
-import { beginRecovery } from "./recovery-goal.ts";
+import { ForwardedReads, type ReadRounds } from "./reads/reads.ts";
+import { beginRecovery, type Recovery } from "./recovery-goal.ts";
 import { ReplicatedLog } from "./log/replicated-log.ts";
 import type { SiteState } from "./sites/site-state.ts";
-import type { Trace } from "./trace.ts";
-import { traceAdopted, traceSent } from "./trace.ts";
+import { type Trace, traceAdopted, traceSent } from "./trace.ts";
 import type { Uncommitted } from "./log/uncommitted.ts";
 import type { Votes } from "./election/votes.ts";
 

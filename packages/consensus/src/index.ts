@@ -1,5 +1,5 @@
-export type { ConfigurationCodec } from "./configuration/configuration.ts";
 export {
+  type ConfigurationCodec,
   configurationProblem,
   isJoint,
   leaveJoint,
@@ -18,8 +18,7 @@ export type {
   VoterGroup,
 } from "./log/entry.ts";
 export type { Message } from "./messages/message.ts";
-export type { Limits, RaftOptions, Timing } from "./options.ts";
-export { defaultLimits } from "./options.ts";
+export { defaultLimits, type Limits, type RaftOptions, type Timing } from "./options.ts";
 export type { Proposal } from "./proposal.ts";
 export { Quorum } from "./configuration/quorum.ts";
 export { Raft } from "./raft.ts";

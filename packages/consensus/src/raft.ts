@@ -25,8 +25,7 @@ import { confirmedMs, isPromised, onPromise, tellTime } from "./election/lease-p
 import type { Message } from "./messages/message.ts";
 import type { RaftOptions } from "./options.ts";
 import { takePersist } from "./log/persisting.ts";
-import type { Proposal } from "./proposal.ts";
-import { propose, proposeConfiguration } from "./proposal.ts";
+import { type Proposal, propose, proposeConfiguration } from "./proposal.ts";
 import {
   expireReads,
   onReadConfirmed,
@@ -46,15 +45,14 @@ import { becomeFollower, follow, restartElectionTimer } from "./role.ts";
 import { onDurable } from "./sites/site-commits.ts";
 import { onSiteRead } from "./sites/site-reads.ts";
 import { acknowledgedIndex, expireSubscriptions, onSubscribe, subscribe } from "./sites/sites.ts";
-import type { Status } from "./status.ts";
-import { softChanged, softStateOf, statusOf } from "./status.ts";
+import { softChanged, softStateOf, type Status, statusOf } from "./status.ts";
 import { traceOwnAppend, traceReceived, traceState } from "./trace.ts";
-import type { TransferAnswer } from "./election/transfer.ts";
 import {
   onTransferProgress,
   repeatUrge,
   startTransfer,
   tickTransfer,
+  type TransferAnswer,
 } from "./election/transfer.ts";
 
 /**

@@ -1,5 +1,4 @@
-import type { ConfigurationCodec } from "./configuration/configuration.ts";
-import { leaveJoint, votersOf } from "./configuration/configuration.ts";
+import { type ConfigurationCodec, leaveJoint, votersOf } from "./configuration/configuration.ts";
 import type { Configuration, Entry, NodeId } from "./log/entry.ts";
 import type { Message } from "./messages/message.ts";
 

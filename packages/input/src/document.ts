@@ -1,6 +1,5 @@
 import type { Document, Node, Pair } from "yaml";
-import type { $ZodIssue, $ZodIssueInvalidType, $ZodType } from "zod/v4/core";
-import { safeParse } from "zod/v4/core";
+import { type $ZodIssue, type $ZodIssueInvalidType, type $ZodType, safeParse } from "zod/v4/core";
 
 import { ambiguousNumber } from "./text/integer.ts";
 import { nearest } from "./text/nearest.ts";

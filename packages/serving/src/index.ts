@@ -52,7 +52,7 @@ export { addressFor, isGroupMember, type TopologyNode, topologyWith } from "./to
 export type { TracedChange, Traces, TraceSpan, TraceStep } from "./traces/traces.ts";
 export { defaultDeadlineMs, type UnnumberedOutcome, Writes } from "./writes/writes.ts";
 export type { AdmissionCounts } from "./admission/admission-controller.ts";
-export type { GivenAdmissionLimits } from "./admission/admission-limits.ts";
+export { admissionLimits, type GivenAdmissionLimits } from "./admission/admission-limits.ts";
 export { type Call, type Principal, type Protocol, type WayIn, waysIn } from "./pipeline/call.ts";
 export type { ClusterView } from "./pipeline/cluster-view.ts";
 export type { Pipeline } from "./pipeline/pipeline.ts";
@@ -74,7 +74,6 @@ export type { Route, Routed, UnaryOperation } from "./calls/unary-calls.ts";
 export type { LoneWatch } from "./watches/standalone-watch.ts";
 export { type Alarm, type AlarmKind, alarmKinds, alarmOf } from "./alarm.ts";
 export { isPassing, noLeader, notAdmitted } from "./redirect.ts";
-export { admissionLimits } from "./admission/admission-limits.ts";
 export {
   type SessionName,
   sessionNamed,

@@ -10,21 +10,18 @@ import { acquaintancesFile, acquaintancesMax, encodeBirths } from "./member/acqu
 import { encodeChecked } from "./member/checked-lines.ts";
 import { acquaintancesKey, identityKey, recordKey, snapshotKey, stateKey } from "./keys.ts";
 import type { Medium, Table, TableOperation } from "./medium.ts";
-import type { Member } from "./member/member.ts";
-import { writeMember } from "./member/member.ts";
+import { type Member, writeMember } from "./member/member.ts";
 import type { StorageOptions } from "./options.ts";
 import type { PackedRecords } from "./log/packed-records.ts";
 import type { Pages } from "./pages/pages.ts";
 import { copyLog } from "./recovery/log-copy.ts";
 import type { Recovered } from "./recovery/recovery.ts";
 import { readBytesMin, verifyPages, verifyRecords, verifyState } from "./recovery/verification.ts";
-import type { SnapshotDescription } from "./snapshot/snapshot-description.ts";
-import { encodeDescription } from "./snapshot/snapshot-description.ts";
+import { encodeDescription, type SnapshotDescription } from "./snapshot/snapshot-description.ts";
 import { damagedPlace } from "./member/retirement.ts";
 import { readSnapshotFile, type SnapshotFile } from "./snapshot/snapshot-file.ts";
 import { SnapshotShelf, type WrittenSnapshot } from "./snapshot/snapshot-shelf.ts";
-import type { DurableState, LogExtent } from "./state.ts";
-import { encodeState } from "./state.ts";
+import { type DurableState, encodeState, type LogExtent } from "./state.ts";
 import type {
   Acquaintance,
   FreshSnapshot,

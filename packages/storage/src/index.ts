@@ -13,8 +13,8 @@ export { Cipher, type SealingKey } from "./sealing/cipher.ts";
 export { FreeSpace } from "./space/free-space.ts";
 export { PackedRecords } from "./log/packed-records.ts";
 export { levelIdentity } from "./level/identity.ts";
-export type { LevelStorageOptions } from "./level/level-storage.ts";
 export {
+  type LevelStorageOptions,
   openLevelStorage,
   rebuildLevelStorage,
   refoundLevelStorage,
@@ -22,7 +22,7 @@ export {
 } from "./level/level-storage.ts";
 export { isSetAside } from "./member/retirement.ts";
 export type { Refounding } from "./member/refounding.ts";
-export type { StorageNotice, StorageOptions } from "./options.ts";
+export { pageBytesDefault, type StorageNotice, type StorageOptions } from "./options.ts";
 export type { CrashOutcome, DiskPart } from "./memory/damage.ts";
 export type { DiskOperation } from "./memory/medium.ts";
 export { MemoryDisk } from "./memory/disk.ts";
@@ -32,5 +32,4 @@ export {
   refoundMemoryStorage,
   retireMemoryStorage,
 } from "./memory/memory-storage.ts";
-export { pageBytesDefault } from "./options.ts";
 export type { StoredValue, ValueList, Values } from "./values/values.ts";

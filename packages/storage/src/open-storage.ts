@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
-import type { Births } from "./member/acquaintances.ts";
 import {
   acquaintancesFile,
+  type Births,
   encodeBirths,
   hasMet,
   keepAcquaintances,
@@ -13,11 +13,9 @@ import type { Medium, Table } from "./medium.ts";
 import type { FoundMember, Member } from "./member/member.ts";
 import { checkIdentity, firstMember, memberFile, writeMember } from "./member/member.ts";
 import type { StorageOptions } from "./options.ts";
-import type { Recovered } from "./recovery/recovery.ts";
-import { oldMember, readState, recover } from "./recovery/recovery.ts";
+import { oldMember, readState, recover, type Recovered } from "./recovery/recovery.ts";
 import { findMember, isDataFile } from "./member/retirement.ts";
-import type { DurableState } from "./state.ts";
-import { emptyExtent, encodeState } from "./state.ts";
+import { type DurableState, emptyExtent, encodeState } from "./state.ts";
 import { asUnrepairable, StorageError } from "./storage-error.ts";
 import { readWatermark, Watermark } from "./log/watermark.ts";
 

@@ -1,9 +1,8 @@
 export type { CallOptions, Channel, PlatformCalls } from "./channel.ts";
-export type { TransportClock } from "./clock.ts";
+export { afterDelay, type TransportClock } from "./clock.ts";
 export { machineNames } from "./names/machine-names.ts";
 export { openChannel, type ChannelOptions } from "./grpc/channel.ts";
 export type { ClientTls, RenewedTls, Tls } from "./grpc/credentials/certificates.ts";
-export { afterDelay } from "./clock.ts";
 export { renewedCertificates } from "./grpc/credentials/renewed-certificates.ts";
 export { WINDOW_BYTES } from "./grpc/client-options.ts";
 export { createPeerTransport } from "./grpc/peer-transport.ts";
@@ -65,19 +64,20 @@ export type { LinkState } from "./memory/pipe.ts";
 export { decodeConfiguration, encodeConfiguration } from "./peers/peer-codec.ts";
 export type {
   AdminHandlers,
-  MembershipHandlers,
-  StoreHandlers,
-  ZoneHandlers,
   CoordinationHandlers,
-  ForwardedHandlers,
-  WatchStream,
   EventHandlers,
   Executed,
+  ForwardedHandlers,
+  MembershipHandlers,
   PeerIdentity,
   PeerMember,
   PlatformHandlers,
+  RecipeHandlers,
   Services,
+  StoreHandlers,
   WatchHandler,
+  WatchStream,
+  ZoneHandlers,
 } from "./service.ts";
 export { saysDeparted, saysSuperseded } from "./peers/foreign-peer.ts";
 export { OpenRequests } from "./streams/open-requests.ts";
@@ -107,7 +107,6 @@ export type { CallRule } from "./calls/call-rule.ts";
 export { methodRules } from "./calls/method-rules.ts";
 export { isWrite, type RequestKind, requestRules, ruleOfRequest } from "./calls/request-rules.ts";
 export { answerCall } from "./calls/coordination-calls.ts";
-export type { RecipeHandlers } from "./service.ts";
 export { secureContextOf } from "./grpc/credentials/secure-context.ts";
 export { PATIENT_CONNECT_MS } from "./grpc/connecting.ts";
 export type { Detours } from "./detours/detours.ts";

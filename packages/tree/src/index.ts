@@ -36,8 +36,7 @@ export {
   permits,
 } from "./nodes/access-list.ts";
 export { nullData, parseJson } from "@meridian/merge";
-export type { Change, Position, Stamp, Transaction } from "./change.ts";
-export { skipsWrites } from "./change.ts";
+export { type Change, type Position, skipsWrites, type Stamp, type Transaction } from "./change.ts";
 export { skippedPaths } from "./remote/skipped-writes.ts";
 export type {
   Command,

@@ -1,4 +1,5 @@
 import { quote } from "./path.ts";
+import type { MovedHome } from "./settings.ts";
 
 /**
  * An in-progress move of a zone to another home. The old home accepts no writes to the zone until
@@ -26,32 +27,11 @@ export interface Moving {
 }
 
 /** The record of the move that brought a zone to its current home. */
-export interface Moved {
-  /** The previous home. */
-  readonly from: string;
-  /** The position in the old home's history that the new home had reached when it took over. */
-  readonly incarnation: number;
-  readonly index: number;
-  /** Index that the new home's log had reached before its first write in the zone. */
-  readonly since: number;
+export interface Moved extends MovedHome {
   /** The incarnation of the new home in which `since` counts. Defaults to 1. */
   readonly sinceIncarnation?: number;
-  /**
-   * The offset added to the new home's indexes for fencing tokens, which must not decrease across a
-   * move.
-   */
-  readonly fence: number;
-  /** The offset that the old home added to its own indexes. Defaults to 0. */
-  readonly fenceBefore?: number;
   /** Digest of the zone when the old home stopped. Absent if that home was lost. */
   readonly digest?: string;
-  /**
-   * Whether the old home was lost. Its writes after `index` are recorded in its journal when it
-   * returns.
-   */
-  readonly isLost?: boolean;
-  /** The `id` of the move, which lets a retried request detect that the move is complete. */
-  readonly id?: string;
   /**
    * Set if a store has moved with the zone: a revision of the old home at or after its last write.
    * Doors report earlier ones as compacted.

@@ -10,7 +10,7 @@ export interface MovedHome {
   readonly index: number;
   /** Log index that the current home had reached before its first write in the zone. */
   readonly since: number;
-  /** Offset added to the current home's indexes to form fencing tokens. */
+  /** Offset added to the current home's indexes, so that fencing tokens do not decrease. */
   readonly fence: number;
   /** The old home's fencing token offset, if it had one. */
   readonly fenceBefore?: number;

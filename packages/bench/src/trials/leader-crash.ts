@@ -1,6 +1,5 @@
 import { rehearseBatches } from "../rehearsal.ts";
-import type { Row, Stage } from "../row.ts";
-import { standardKeys, standardValueBytes } from "../row.ts";
+import { type Row, type Stage, standardKeys, standardValueBytes } from "../row.ts";
 import { byBound, byMargins, type Goal } from "../rows/goal.ts";
 import { type ServerProcess, type System, serviceNames } from "../system.ts";
 import { heldNodes } from "./held-nodes.ts";

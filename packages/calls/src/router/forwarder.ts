@@ -28,7 +28,7 @@ import type { NodeView } from "./node-view.ts";
 /** A connection with room for one more stream, until it is released. */
 interface Connection {
   readonly channel: Pick<Channel, "forward" | "forwardWatch" | "passOn">;
-  release(): void;
+  readonly release: () => void;
 }
 
 /** The means by which a node's router reaches other clusters. */
@@ -100,21 +100,16 @@ export class Forwarder {
     const isSilent = (): boolean => this.#isSilent(cluster);
     const kind = kindOf(request, sending);
     const bounds = { deadlineAtMs, signal: sending.signal(), ...kind, isSilent };
+    const lane = request.sessionCall && "renewals";
     let isOlder = false;
     let sent = 0;
     const attempt: Attempt<Reply> = async (member, { ticket, ...limits }) => {
       if (!isRead && isUnwanted(operation, ticket)) return { ...this.refused(left), isFinal: true };
-      const connection = this.#links.connectionTo(
-        member.address,
-        request.sessionCall && "renewals",
-      );
+      const { channel, release } = this.#links.connectionTo(member.address, lane);
       this.openCount += 1;
       sent += 1;
       try {
-        const { response, servedBy = {} } = await connection.channel.forward(
-          { ...call, ticket },
-          limits,
-        );
+        const { response, servedBy = {} } = await channel.forward({ ...call, ticket }, limits);
         const reply = {
           response: response ?? {},
           servedBy,
@@ -128,7 +123,7 @@ export class Forwarder {
         throw isUnimplemented(error) ? olderMember(member) : error;
       } finally {
         this.openCount -= 1;
-        connection.release();
+        release();
       }
     };
     try {

@@ -80,10 +80,8 @@ export async function create(
     if ((source.store?.allow ?? source.store?.ownTls) && !(options.allow ?? options.ownTls))
       note(`unlike its source, store ${name} admits every certificate: see --allow`);
     if (dryRun) return await tellPlan(source, undefined, options);
-    return await tellCreated(
-      await send(name, source, desiredStore(name, options), options),
-      options,
-    );
+    const created = await send(name, source, desiredStore(name, options), options);
+    return await tellCreated(created, options);
   });
 }
 

@@ -48,14 +48,14 @@ export class DesiredStates {
     }
   }
 
-  async #create(desired: IStore, restore?: StoreRecord["restore"]): Promise<void> {
+  async #create(spec: IStore, restore?: StoreRecord["restore"]): Promise<void> {
     const around: Omit<Surroundings, "tree"> = {
       nodes: await new DoorsAsked(this.#context).all(),
       groups: [...sitesOf(this.#context.topology(), []).groups.keys()],
     };
     await this.#edit((tree) => {
-      if (tree.stores.table.some(({ id }) => id === desired.id)) return undefined;
-      return creation({ ...around, tree }, desired, restore);
+      if (tree.stores.table.some(({ id }) => id === spec.id)) return undefined;
+      return creation({ ...around, tree }, spec, restore);
     });
   }
 

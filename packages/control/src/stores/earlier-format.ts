@@ -42,11 +42,11 @@ export class EarlierFormat {
     return doorFields.every((field) => keys.includes(field) || !store[field]);
   }
 
-  async create(desired: IStore): Promise<StoreRecord> {
+  async create(spec: IStore): Promise<StoreRecord> {
     const nodes = await this.#doors.all();
     const groups = [...sitesOf(this.#context.topology(), []).groups.keys()];
-    const plan = (tree: Tree): TableEdit => creation({ tree, nodes, groups }, desired);
-    const recordIn = (edit: TableEdit) => named(edit[storesPath] as StoreRecord[], desired.name);
+    const plan = (tree: Tree): TableEdit => creation({ tree, nodes, groups }, spec);
+    const recordIn = (edit: TableEdit) => named(edit[storesPath] as StoreRecord[], spec.name);
     const { root, protocol, creation: begun } = recordIn(await this.#edit(zonesPath, plan));
     // This node must know the new home.
     await this.#edit(zonesPath, () => ({}));
@@ -58,10 +58,10 @@ export class EarlierFormat {
     if (refusals.length > 0) {
       await this.remove(record, false);
       if (!begun?.hadZone) await this.#edit(zonesPath, (tree) => withZone(tree, root, undefined));
-      throw refused(`store ${desired.name} was not created, because of ${refusals.join("; ")}`);
+      throw refused(`store ${spec.name} was not created, because of ${refusals.join("; ")}`);
     }
-    if (desired.quotaBytes > 0)
-      await this.#edit(quotasPath, (tree) => withQuota(tree, root, desired.quotaBytes));
+    if (spec.quotaBytes > 0)
+      await this.#edit(quotasPath, (tree) => withQuota(tree, root, spec.quotaBytes));
     return record;
   }
 

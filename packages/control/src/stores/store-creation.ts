@@ -29,49 +29,41 @@ const recordsMax = 3_000;
  * Records a new store together with its zone. With `restore`, it waits for content.
  * @throws {MeridianError} NODE_EXISTS for its name; BAD_ARGUMENTS with any other cause.
  */
-export function creation(around: Surroundings, desired: IStore, restore?: Restore): TableEdit {
+export function creation(around: Surroundings, spec: IStore, restore?: Restore): TableEdit {
   const { tree, nodes } = around;
   const { table, records } = tree.stores;
-  const { id, name, quotaBytes } = desired;
-  const root = desired.root || `/stores/${name}`;
-  const protocol = desired.protocol as "etcd" | "zookeeper";
+  const { id, name, quotaBytes } = spec;
+  const root = spec.root || `/stores/${name}`;
+  const protocol = spec.protocol as "etcd" | "zookeeper";
   const revives = revivedBy(records, { name, root, protocol }, restore === undefined);
   const others = records.filter((it) => it !== revives);
   const isFree = revives?.name === name && others.every(({ port }) => port !== revives.port);
-  const port = choosePort(desired.port || (isFree ? revives.port : 0), table, nodes);
+  const port = choosePort(spec.port || (isFree ? revives.port : 0), table, nodes);
   // A door of an earlier store of this name must not pass for one of the new store.
   const version = 1 + Math.max(0, ...table.map((it) => (it.name === name && it.version) || 0));
-  const settings = { ...settingsOver(revives, desired), port, version };
+  const settings = { ...settingsOver(revives, spec), port, version };
   const store = { id, name, protocol, root, ...settings, state: "creating" } as const;
   const fault = faultOfStore(store, others) ?? faultOfPlace(around, store);
   if (fault !== undefined) throw refused(fault);
   const hadZone = tree.ownership(root).zone.prefix === root;
   const hasPast = tree.stat(root) !== undefined || table.some((it) => areNested(it.root, root));
-  const begun = {
-    quotaBytes,
-    hadZone,
-    hasPast,
-    revives,
-    isPortChosen: desired.port === 0 && !isFree,
-  };
-  const [now, later] = hadZone
-    ? ["", { strictReads: desired.strictReads }]
-    : [desired.strictReads, {}];
+  const begun = { quotaBytes, hadZone, hasPast, revives, isPortChosen: spec.port === 0 && !isFree };
+  const [now, later] = hadZone ? ["", { strictReads: spec.strictReads }] : [spec.strictReads, {}];
   const record = {
     ...store,
-    creation: { ...begun, ...later, needsEmptyRoot: needsEmptyRoot(store, desired, revives) },
+    creation: { ...begun, ...later, needsEmptyRoot: needsEmptyRoot(store, spec, revives) },
     restore,
     restored: revives?.restored,
   };
   return {
     ...withRecords(tree, revives?.id ?? id, record),
-    ...withZone(tree, root, zoneOf(around, root, { ...desired, strictReads: now })),
+    ...withZone(tree, root, zoneOf(around, root, { ...spec, strictReads: now })),
   };
 }
 
 /** Any tenant may have written to a root before it became private, so an admin must name it. */
-function needsEmptyRoot(store: StoreRecord, desired: IStore, revives?: StoreRecord): boolean {
-  return isPrivate(store) && desired.root === "" && revives === undefined;
+function needsEmptyRoot(store: StoreRecord, spec: IStore, revives?: StoreRecord): boolean {
+  return isPrivate(store) && spec.root === "" && revives === undefined;
 }
 
 /** The removed store whose data a new one serves, because it has the same root. */
@@ -118,8 +110,8 @@ function faultOfPlace({ tree, nodes }: Surroundings, store: StoreRecord): string
   return undefined;
 }
 
-function zoneOf({ tree, groups }: Surroundings, root: string, desired: IStore): ZoneChange {
-  const { home, strictReads } = desired;
+function zoneOf({ tree, groups }: Surroundings, root: string, spec: IStore): ZoneChange {
+  const { home, strictReads } = spec;
   const reads = (strictReads === "" ? {} : { strictReads }) as ZoneChange;
   if (tree.regions.includes(home)) return { ...reads, consistency: "regional", home };
   if (groups.includes(home)) return { ...reads, consistency: "strict", home };

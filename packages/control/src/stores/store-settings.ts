@@ -34,9 +34,9 @@ export function fieldsIn(names: readonly string[]): readonly string[] {
 }
 
 /** Some settings of a request, as a record has them. */
-function settingsIn(desired: IStore, fields: readonly string[]): Partial<DoorSettings> {
+function settingsIn(spec: IStore, fields: readonly string[]): Partial<DoorSettings> {
   const valueOf = (field: keyof DoorSettings): unknown =>
-    field === "allow" && desired.allow.length === 0 ? undefined : desired[field] || undefined;
+    field === "allow" && spec.allow.length === 0 ? undefined : spec[field] || undefined;
   const chosen = doorFields.filter((field) => fields.includes(field));
   return Object.fromEntries(chosen.map((field) => [field, valueOf(field)]));
 }
@@ -44,9 +44,9 @@ function settingsIn(desired: IStore, fields: readonly string[]): Partial<DoorSet
 /** A removed store returns with the settings that a request leaves out, so it stays as private. */
 export function settingsOver(
   removed: StoreRecord | undefined,
-  desired: IStore,
+  spec: IStore,
 ): Partial<DoorSettings> {
-  const given = settingsIn(desired, doorFields);
+  const given = settingsIn(spec, doorFields);
   const kept = { ...removed, ...(given.allow && { noClientCerts: undefined }) };
   return Object.fromEntries(doorFields.map((field) => [field, given[field] ?? kept[field]]));
 }
@@ -55,25 +55,23 @@ export function settingsOver(
 export function withSettings(
   { tree, nodes }: { readonly tree: Tree; readonly nodes: readonly NodeDoors[] },
   old: StoreRecord,
-  desired: IStore,
+  spec: IStore,
   fields: readonly string[],
 ): TableEdit {
   const { id, name, root, state, version = 0 } = old;
   if (state !== "serving" && state !== "restoring")
     throw refused(`store ${name} is ${state}, and cannot be changed`);
-  const port = fields.includes("port")
-    ? choosePort(desired.port, tree.stores.table, nodes)
-    : old.port;
-  const record = { ...old, ...settingsIn(desired, fields), port, version: version + 1 };
+  const port = fields.includes("port") ? choosePort(spec.port, tree.stores.table, nodes) : old.port;
+  const record = { ...old, ...settingsIn(spec, fields), port, version: version + 1 };
   const fault = faultOfStore(
     record,
     tree.stores.records.filter((it) => it !== old),
   );
   if (fault !== undefined) throw refused(fault);
-  const reads = { strictReads: desired.strictReads || "owner" } as ZoneChange;
+  const reads = { strictReads: spec.strictReads || "owner" } as ZoneChange;
   return {
     ...withRecords(tree, id, record, ...formerPort(old, port)),
-    ...(fields.includes("quotaBytes") && withQuota(tree, root, desired.quotaBytes)),
+    ...(fields.includes("quotaBytes") && withQuota(tree, root, spec.quotaBytes)),
     ...(fields.includes("strictReads") && withZone(tree, root, reads)),
   };
 }

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { inStep, WriteWindow } from "@meridian/serving";
+import { inStep, type Log, WriteWindow } from "@meridian/serving";
 import { type AdmissionControl, DoorPort, type PortSecurity } from "@meridian/transport";
 import { formatAddress } from "@meridian/transport/address";
 import { AbsentClusters } from "../node/absent-clusters.ts";
@@ -20,12 +20,6 @@ import { SystemNodes } from "./system-nodes.ts";
 
 /** ZooKeeper's default for `jute.maxbuffer`, plus room for a request header. */
 const packetBytesMax = 1024 * 1024 + 64 * 1024;
-
-/** The logger of a door. */
-interface DoorLog {
-  info(fields: object, message: string): void;
-  error(fields: object, message: string): void;
-}
 
 /** A client of a door. */
 export interface DoorClientView {
@@ -64,7 +58,7 @@ export interface ZookeeperDoorOptions {
   readonly mayInspect?: ((identities: readonly string[]) => boolean) | undefined;
   /** SASL users and superusers. By default, there are none. */
   readonly accounts?: ZookeeperAccounts | undefined;
-  readonly log: DoorLog;
+  readonly log: Pick<Log, "info" | "error">;
   /** Defaults to the machine's time and randomness. */
   readonly runtime?: Runtime | undefined;
   /** Draws the passwords of sessions. Defaults to the machine's secure generator. */

@@ -1,8 +1,8 @@
-import { MeridianError } from "@meridian/wire";
-import type {
-  Encodable,
-  ITransferLeadershipRequest,
-  ITransferLeadershipResponse,
+import {
+  type Encodable,
+  type ITransferLeadershipRequest,
+  type ITransferLeadershipResponse,
+  MeridianError,
 } from "@meridian/wire";
 import { type Clock, every, sleep } from "@meridian/serving";
 import type { RaftMembership } from "../membership/membership.ts";

@@ -29,16 +29,16 @@ export function storeFaults(nodes: readonly NodeConfig[]): readonly StoreFault[]
   const faults = new Map<string, StoreFault>();
   const distinct = new Map(nodes.toReversed().map((it) => [JSON.stringify(it.stores), it]));
   for (const config of distinct.values()) {
-    const allDesired = desiredStores(config.stores);
+    const specs = desiredStores(config.stores);
     const zones = zonesOf(config);
-    for (const [at, desired] of allDesired.entries()) {
-      const { home: _home, quotaBytes: _quota, strictReads: _reads, ...record } = desired;
+    for (const [at, spec] of specs.entries()) {
+      const { home: _home, quotaBytes: _quota, strictReads: _reads, ...record } = spec;
       const message =
-        faultOfStore(record, allDesired.slice(0, at)) ??
-        faultOfHome(desired, config, zones) ??
-        faultOfRoot(desired, nodes, zones) ??
-        faultOfNodes(desired, nodes, zones);
-      if (message) faults.set(desired.name, { node: config.node, store: desired.name, message });
+        faultOfStore(record, specs.slice(0, at)) ??
+        faultOfHome(spec, config, zones) ??
+        faultOfRoot(spec, nodes, zones) ??
+        faultOfNodes(spec, nodes, zones);
+      if (message) faults.set(spec.name, { node: config.node, store: spec.name, message });
     }
   }
   return [...faults.values()];
@@ -51,12 +51,8 @@ function zonesOf(config: NodeConfig): ZoneTable {
   return table;
 }
 
-function faultOfHome(
-  desired: DesiredStore,
-  config: NodeConfig,
-  zones: ZoneTable,
-): string | undefined {
-  const { root, home = zones.ownership(root).cluster, strictReads } = desired;
+function faultOfHome(spec: DesiredStore, config: NodeConfig, zones: ZoneTable): string | undefined {
+  const { root, home = zones.ownership(root).cluster, strictReads } = spec;
   if (home === undefined)
     return `${root} is in an eventual zone, which has no home: name a home or another root`;
   const regions = Object.keys(config.regions);
@@ -89,24 +85,24 @@ function faultOfRoot(
 }
 
 function faultOfNodes(
-  desired: DesiredStore,
+  spec: DesiredStore,
   nodes: readonly NodeConfig[],
   zones: ZoneTable,
 ): string | undefined {
   const { cluster } = zones.ownership(storesPath);
   const creators = nodes.filter((it) => it.role.endsWith("voter") && clusterOf(it) === cluster);
-  if (!creators.some(({ stores = {} }) => Object.hasOwn(stores, desired.name)))
+  if (!creators.some(({ stores = {} }) => Object.hasOwn(stores, spec.name)))
     return `only the voters of ${cluster} create stores: move it to the top of the file`;
-  const hosts = nodes.filter(({ doors }) => allowsPort(doors, desired.port));
-  if (hosts.length > 0) return hosts.map((host) => faultOfDoor(desired, host)).find(Boolean);
+  const hosts = nodes.filter(({ doors }) => allowsPort(doors, spec.port));
+  if (hosts.length > 0) return hosts.map((host) => faultOfDoor(spec, host)).find(Boolean);
   const ranges = [...new Set(nodes.flatMap(({ doors }) => doors.ports ?? []))].join(", ");
   if (ranges === "") return "no node allows ports for stores: set `doors.ports`";
-  return `no node allows port ${desired.port}; \`doors.ports\` allows ${ranges}`;
+  return `no node allows port ${spec.port}; \`doors.ports\` allows ${ranges}`;
 }
 
-function faultOfDoor(desired: DesiredStore, config: NodeConfig): string | undefined {
+function faultOfDoor(spec: DesiredStore, config: NodeConfig): string | undefined {
   const { node, tls, doors, metrics, listen } = config;
-  const { port, allow, ownTls, sasl } = desired;
+  const { port, allow, ownTls, sasl } = spec;
   if ((ownTls || sasl) && doors.certificates === undefined)
     return `\`${ownTls ? "ownTls" : "sasl"}\` needs \`doors.certificates\`, which ${node} lacks`;
   if (allow && !ownTls && typeof tls !== "object")

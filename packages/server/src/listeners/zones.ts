@@ -10,13 +10,6 @@ import {
 import type { ZoneChange, ZoneSettings } from "@meridian/zones";
 import { Groups, type PlatformAccess, Regions, type ZonePlan, Zones } from "@meridian/zoning";
 
-/** The operations on zones and clusters, with the rights of one caller. */
-interface Client {
-  readonly zones: Zones;
-  readonly groups: Groups;
-  readonly regions: Regions;
-}
-
 /** Extends a node's services to list, change and move zones, and to add and remove regions. */
 export function withZones(
   services: Services,
@@ -24,50 +17,38 @@ export function withZones(
 ): Services {
   const { admin } = services;
   if (admin === undefined) return services;
-  const acting = async <T>(caller: Caller, work: (client: Client) => Promise<T>): Promise<T> => {
-    const access = await accessFor(caller);
-    return await work({
-      zones: new Zones(access),
-      groups: new Groups(access),
-      regions: new Regions(access),
-    });
+  const zonesFor = async (caller: Caller) => new Zones(await accessFor(caller));
+  const handlers: ZoneHandlers = {
+    async list({ path }, caller) {
+      const zones = await zonesFor(caller);
+      const found = path === "" ? await zones.list() : [await zones.show(path)];
+      return { zones: found.flatMap((zone) => (zone === undefined ? [] : [encodeZone(zone)])) };
+    },
+    async plan({ zone, remove }, caller) {
+      const { prefix, change } = changeOf(zone);
+      return encodePlan(await (await zonesFor(caller)).plan(prefix, remove ? undefined : change));
+    },
+    async put({ zone }, caller) {
+      const { prefix, change } = changeOf(zone);
+      return encodePlan(await (await zonesFor(caller)).put(prefix, change));
+    },
+    remove: async ({ prefix }, caller) =>
+      encodePlan(await (await zonesFor(caller)).remove(changeOf({ prefix }).prefix)),
+    move: async (request, caller) => move(await zonesFor(caller), request),
+    addGroup: async ({ group, voters }, caller) =>
+      new Groups(await accessFor(caller)).add(group, voters),
+    removeGroup: async ({ group, ...options }, caller) =>
+      new Groups(await accessFor(caller)).remove(group, options),
+    addRegion: async ({ region, members }, caller) =>
+      new Regions(await accessFor(caller)).add(region, members),
+    removeRegion: async ({ region, ...options }, caller) =>
+      new Regions(await accessFor(caller)).remove(region, options),
   };
-  const zones: ZoneHandlers = {
-    list: ({ path }, caller) =>
-      acting(caller, async (client) => {
-        const all = await client.zones.list();
-        const found = path === "" ? all : [await client.zones.show(path)];
-        return { zones: found.flatMap((zone) => (zone === undefined ? [] : [encodeZone(zone)])) };
-      }),
-    plan: ({ zone, remove }, caller) =>
-      acting(caller, async (client) => {
-        const { prefix, change } = changeOf(zone);
-        return encodePlan(await client.zones.plan(prefix, remove ? undefined : change));
-      }),
-    put: ({ zone }, caller) =>
-      acting(caller, async (client) => {
-        const { prefix, change } = changeOf(zone);
-        return encodePlan(await client.zones.put(prefix, change));
-      }),
-    remove: ({ prefix }, caller) =>
-      acting(caller, async (client) => {
-        return encodePlan(await client.zones.remove(changeOf({ prefix }).prefix));
-      }),
-    move: (request, caller) => acting(caller, (client) => move(client, request)),
-    addGroup: ({ group, voters }, caller) =>
-      acting(caller, (client) => client.groups.add(group, voters)),
-    removeGroup: ({ group, ...options }, caller) =>
-      acting(caller, (client) => client.groups.remove(group, options)),
-    addRegion: ({ region, members }, caller) =>
-      acting(caller, (client) => client.regions.add(region, members)),
-    removeRegion: ({ region, ...options }, caller) =>
-      acting(caller, (client) => client.regions.remove(region, options)),
-  };
-  return { ...services, admin: { ...admin, zones } };
+  return { ...services, admin: { ...admin, zones: handlers } };
 }
 
 async function move(
-  { zones }: Client,
+  zones: Zones,
   { prefix, to, lost, dryRun, detach }: IMoveZoneRequest,
 ): Promise<Encodable<IZoneMove>> {
   if (lost) {

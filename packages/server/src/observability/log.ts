@@ -1,17 +1,15 @@
 import { openSync, writeSync } from "node:fs";
 
 import { line as inLine } from "@meridian/input";
+import type { Log as ServingLog } from "@meridian/serving";
 import { pino } from "pino";
 
 import type { LogLevel } from "../config/node-config.ts";
 import { LogBuffer, type LogOutlet } from "./log-buffer.ts";
 
 /** A node's structured logger. Each method takes fields, then a constant message. */
-export interface Log {
+export interface Log extends ServingLog {
   debug(fields: object, message: string): void;
-  info(fields: object, message: string): void;
-  warn(fields: object, message: string): void;
-  error(fields: object, message: string): void;
 }
 
 /**

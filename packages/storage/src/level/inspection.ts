@@ -4,8 +4,7 @@ import { join } from "node:path";
 import { tableDamage } from "./blocks.ts";
 import { toReadError } from "./level-error.ts";
 import { readJournal } from "./journal.ts";
-import type { LiveFiles } from "./manifest.ts";
-import { liveFiles } from "./manifest.ts";
+import { type LiveFiles, liveFiles } from "./manifest.ts";
 import type { StorageNotice } from "../options.ts";
 import { isDamage, StorageError } from "../storage-error.ts";
 

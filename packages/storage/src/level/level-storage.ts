@@ -12,8 +12,7 @@ import { pageBytesDefault, type StorageNotice, type StorageOptions } from "../op
 import { OwnerNote } from "../member/owner-note.ts";
 import { PageFiles } from "../pages/page-files.ts";
 import { rebuildStorage } from "../recovery/rebuilding.ts";
-import type { Refounding } from "../member/refounding.ts";
-import { refoundStorage } from "../member/refounding.ts";
+import { type Refounding, refoundStorage } from "../member/refounding.ts";
 import { Reserve } from "../space/reserve.ts";
 import { retireStorage } from "../member/retirement.ts";
 import { sealedMedium } from "../sealing/sealed-medium.ts";

@@ -1,6 +1,5 @@
-import type { FileHandle } from "node:fs/promises";
+import { type FileHandle, open, readdir } from "node:fs/promises";
 import { fstatSync } from "node:fs";
-import { open, readdir } from "node:fs/promises";
 import { dirname } from "node:path";
 import { Level } from "level";
 import { claimDirectory, isClaimed } from "./claims.ts";

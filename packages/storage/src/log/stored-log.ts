@@ -3,11 +3,9 @@ import { EntryCache } from "./entry-cache.ts";
 import { recordKey } from "../keys.ts";
 import type { Table, TableOperation } from "../medium.ts";
 import { fileOf, type LargeData, type LargeWrite } from "./large-data.ts";
-import type { PackedRecord } from "./record.ts";
-import { packEntries, unpackRecord } from "./record.ts";
+import { type PackedRecord, packEntries, unpackRecord } from "./record.ts";
 import { RecordIndex } from "./record-index.ts";
-import type { LogExtent } from "../state.ts";
-import { emptyExtent, endingAt } from "../state.ts";
+import { emptyExtent, endingAt, type LogExtent } from "../state.ts";
 import { isDamage, StorageError } from "../storage-error.ts";
 import { TermRuns } from "./term-runs.ts";
 

@@ -1,5 +1,4 @@
-import type { NodeId } from "@meridian/consensus";
-import { membersOf } from "@meridian/consensus";
+import { membersOf, type NodeId } from "@meridian/consensus";
 import { decodeChecked, encodeChecked, readChecked } from "./checked-lines.ts";
 import { acquaintancesKey } from "../keys.ts";
 import type { Files, Table, TableOperation } from "../medium.ts";

@@ -1,8 +1,6 @@
-import type { Births } from "../member/acquaintances.ts";
-import { readBirths } from "../member/acquaintances.ts";
+import { type Births, readBirths } from "../member/acquaintances.ts";
 import type { Medium } from "../medium.ts";
-import type { Member } from "../member/member.ts";
-import { checkIdentity, memberFile, writeMember } from "../member/member.ts";
+import { checkIdentity, type Member, memberFile, writeMember } from "../member/member.ts";
 import { firstSequence, initialize, openStorage } from "../open-storage.ts";
 import type { StorageOptions } from "../options.ts";
 import { damagedPlace, findMember, setAside } from "../member/retirement.ts";

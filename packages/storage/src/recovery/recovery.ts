@@ -1,5 +1,4 @@
-import type { RecoveredAcquaintances } from "../member/acquaintances.ts";
-import { recoverAcquaintances } from "../member/acquaintances.ts";
+import { recoverAcquaintances, type RecoveredAcquaintances } from "../member/acquaintances.ts";
 import { decodeChecked } from "../member/checked-lines.ts";
 import {
   generationMax,
@@ -10,16 +9,13 @@ import {
   stateKey,
 } from "../keys.ts";
 import type { Medium, Table, TableRecord } from "../medium.ts";
-import type { Member } from "../member/member.ts";
-import { identityDifference } from "../member/member.ts";
+import { identityDifference, type Member } from "../member/member.ts";
 import type { StorageOptions } from "../options.ts";
 import { carriedState } from "../log/record.ts";
 import { damagedPlace } from "../member/retirement.ts";
-import type { SnapshotDescription } from "../snapshot/snapshot-description.ts";
-import { decodeDescription } from "../snapshot/snapshot-description.ts";
+import { decodeDescription, type SnapshotDescription } from "../snapshot/snapshot-description.ts";
 import { checkFileSize, meetSnapshotKey, snapshotFilePrefix } from "../snapshot/snapshot-file.ts";
-import type { DurableState } from "../state.ts";
-import { decodeState } from "../state.ts";
+import { decodeState, type DurableState } from "../state.ts";
 import { StorageError } from "../storage-error.ts";
 import { StoredLog } from "../log/stored-log.ts";
 import { LargeData } from "../log/large-data.ts";
