@@ -3,6 +3,7 @@ export type { Codec, Encodable, Method } from "./codec.ts";
 export { detourAddress, parseDetour } from "./detour-address.ts";
 export { refuseEmptyNames } from "./empty-names.ts";
 export {
+  blocked,
   copiedHint,
   errorCodeName,
   errorCodeNumber,
@@ -15,6 +16,7 @@ export {
   MeridianError,
   type MeridianErrorCode,
   type MeridianErrorOptions,
+  missing,
   orderHint,
   templateHint,
   unlessExists,

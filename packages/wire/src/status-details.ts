@@ -32,7 +32,7 @@ export function encodeStatusDetails(error: MeridianError): Buffer {
       value: RpcRetryInfo.encode({ retryDelay: { seconds, nanos } }),
     });
   }
-  return RpcStatus.encode({ code: grpcStatusOf(code), message: description, details });
+  return RpcStatus.encode({ code: grpcStatusOf(code, hint), message: description, details });
 }
 
 /**

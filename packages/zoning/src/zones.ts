@@ -1,8 +1,10 @@
 import {
+  blocked,
   hasCode,
   invalidArgument,
   type IZoneFit,
   MeridianError,
+  missing,
   type OperationOptions,
 } from "@meridian/wire";
 import {
@@ -333,7 +335,7 @@ function checkHome(
   if (consistency !== "regional" || ["", "{region}", ...regions].includes(home)) return;
   const message = noSuchRegion(home, regions);
   const strict = groups.length > 1 ? `; a strict zone may live in ${groups.join(", ")}` : "";
-  throw new MeridianError("BAD_ARGUMENTS", message + strict);
+  throw missing(message + strict);
 }
 
 /** Names the regions of a template that have zones of their own, as after a move. */
@@ -350,12 +352,12 @@ function refuseMisfits(plan: ZonePlan): ZonePlan {
   const [misfit] = plan.misfits;
   if (misfit === undefined) return plan;
   const message = `cannot change ${plan.prefix}: ${misfit.path}: ${misfit.reason}`;
-  throw new MeridianError("BAD_ARGUMENTS", message);
+  throw blocked(message);
 }
 
 /** Rewrites a table error to name the zone by its prefix instead of its index. */
 function aboutZone(prefix: string, error: unknown): unknown {
   if (!(error instanceof MeridianError) || error.code !== "BAD_ARGUMENTS") return error;
   const message = error.description.replace(/^zone \d+: /, `${prefix}: `);
-  return new MeridianError(error.code, message, { cause: error });
+  return new MeridianError(error.code, message, { cause: error, hint: error.hint });
 }

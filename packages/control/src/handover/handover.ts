@@ -17,7 +17,7 @@ import {
   type Tree,
   type ZoneViolation,
 } from "@meridian/tree";
-import { MeridianError } from "@meridian/wire";
+import { blocked, MeridianError } from "@meridian/wire";
 import {
   adopting,
   type ChangedRange,
@@ -259,7 +259,7 @@ export class Handover {
 function refuseMisfit([misfit]: readonly ZoneViolation[]): void {
   if (misfit === undefined) return;
   const message = `the zone table was not changed: ${misfit.path}: ${misfit.reason}`;
-  throw new MeridianError("BAD_ARGUMENTS", message);
+  throw blocked(message);
 }
 
 /** The stores that a step leaves without the record of where their revisions begin. */

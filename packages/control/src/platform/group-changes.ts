@@ -11,6 +11,7 @@ import {
   type IChangeRegion,
   type IRegionChange,
   MeridianError,
+  missing,
 } from "@meridian/wire";
 import { uncopied } from "./move-copies.ts";
 import type { PlatformContext } from "./platform-context.ts";
@@ -64,7 +65,7 @@ export class GroupChanges {
     const fault = member.tree.holding.isGroup
       ? (faultOfRegion(group)?.replace("region", "group") ?? faultOfVoters(group, voters))
       : "groups need a global tier: start one first";
-    refuseObstacles(fault === undefined ? [] : [fault]);
+    if (fault !== undefined) throw new MeridianError("BAD_ARGUMENTS", fault);
     return {
       ...known,
       ...(await addCluster(this.#context, entryOf(group, voters), caller, dryRun)),
@@ -80,7 +81,7 @@ export class GroupChanges {
     if (member.tree.isRemoved(group)) return [];
     const groups = [...sitesOf(topology(), []).groups.keys()];
     if (!groups.includes(group)) {
-      refuseObstacles([`there is no group ${group}; the groups are ${groups.join(", ")}`]);
+      throw missing(`there is no group ${group}; the groups are ${groups.join(", ")}`);
     }
     if (dryRun) return this.#obstacles(group, force);
     refuseObstacles(this.#obstacles(group, force));

@@ -7,7 +7,13 @@ import {
   type Position,
   zonesPath,
 } from "@meridian/tree";
-import { type Encodable, type IMoveZone, type IZoneMove, MeridianError } from "@meridian/wire";
+import {
+  blocked,
+  type Encodable,
+  type IMoveZone,
+  type IZoneMove,
+  MeridianError,
+} from "@meridian/wire";
 import { zoneAt, type ZoneEntry, zonesWith } from "@meridian/zones";
 import { keepingAcks } from "./move-copies.ts";
 import { type HomedZone, movableZone, refused } from "./move-refusal.ts";
@@ -55,14 +61,14 @@ export async function moveLost(
   const zone = lostZone(tables.zones, prefix, to, regions);
   const { home: from } = zone;
   if ((await asked.copyIfAny(from, prefix)) !== undefined) {
-    throw refused(`${from} is reachable, not lost: move ${prefix} normally, without data loss`);
+    throw blocked(`${from} is reachable, not lost: move ${prefix} normally, without data loss`);
   }
   refuseUnsealable(member, zone);
   let best = await bestCopy(asked, zone, to, regions);
   if (dryRun) return reportOf(prefix, best);
   const current = (): HomedZone => {
     const { home = from } = zoneAt(tables.zones, prefix) ?? {};
-    if (home !== from) throw refused(`${prefix} has already moved to ${home}`);
+    if (home !== from) throw blocked(`${prefix} has already moved to ${home}`);
     if (clock.nowMs() > untilMs) {
       const message = `the takeover ran out of time and ${prefix} remains in ${from}`;
       throw new MeridianError("REGION_UNAVAILABLE", `${message}: try again with a longer deadline`);
@@ -173,7 +179,7 @@ function lostZone(
   }
   const any = regions.find((region) => region !== known?.home && mayHold(known ?? {}, region));
   if (to === "" && any === undefined && known?.consistency === "regional") {
-    throw refused(`no region other than ${known.home} may hold ${prefix}, so there is no mirror`);
+    throw blocked(`no region other than ${known.home} may hold ${prefix}, so there is no mirror`);
   }
   return movableZone(settled, prefix, to || (any ?? ""), regions);
 }

@@ -1,5 +1,5 @@
 import { type Clock, sleep } from "@meridian/serving";
-import { MeridianError } from "@meridian/wire";
+import { blocked, MeridianError } from "@meridian/wire";
 import { reachedBy, type RegionsAsked, type ZoneCopy } from "./regions-asked.ts";
 
 /** A zone, its old and new home, and a client for querying them. */
@@ -123,7 +123,7 @@ export function refuseSplit({ splitsSession }: ZoneCopy): void {
   if (!splitsSession) return;
   const cause =
     "a session of plain gRPC calls, or of a store, owns znodes both in this zone and in another";
-  throw new MeridianError("BAD_ARGUMENTS", `${cause}: let its program open one for each zone`);
+  throw blocked(`${cause}: let its program open one for each zone`);
 }
 
 /** The interval that leaves a home time for other work, such as taking over sessions. */

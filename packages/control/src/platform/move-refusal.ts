@@ -1,6 +1,6 @@
 import { faultOfGroupSites, type Sites } from "@meridian/serving";
 import { groupOf, isWithin, tablesPath, type Tree, zonesPath } from "@meridian/tree";
-import { MeridianError } from "@meridian/wire";
+import { blocked, MeridianError, missing } from "@meridian/wire";
 import {
   noSuchRegion,
   regionTemplate as template,
@@ -26,7 +26,7 @@ export function movableZone(
 ): HomedZone {
   const zone = zoneAt(zones, prefix);
   if (zone === undefined) {
-    throw refused(`there is no zone ${prefix}${hintOf(zones, prefix, regions)}`);
+    throw missing(`there is no zone ${prefix}${hintOf(zones, prefix, regions)}`);
   }
   const { consistency, moving } = zone;
   const home = homeOf(zone);
@@ -44,13 +44,13 @@ export function movableZone(
   const above = zoneOf(zones, prefix);
   if (above?.prefix !== prefix) checkExpansion(above, home, groups.has(home) ? [home] : regions);
   if (above === zoneOf(zones, zonesPath)) {
-    throw refused(`${prefix} contains the zone table, which must stay in ${home}`);
+    throw blocked(`${prefix} contains the zone table, which must stay in ${home}`);
   }
   checkTarget(zone, to, regions, groups);
-  if (to === home) throw refused(`the home of ${prefix} is already ${to}`);
+  if (to === home) throw blocked(`the home of ${prefix} is already ${to}`);
   if (moving !== undefined && moving.to !== to) {
     const back = `cancel it with a move to ${home}`;
-    throw refused(
+    throw blocked(
       `${prefix} is already moving to ${moving.to}: wait for the move to finish, or ${back}`,
     );
   }
@@ -108,13 +108,13 @@ function checkTarget(
     if (fault !== undefined) throw new MeridianError("RESIDENCY_DENIED", `${prefix}: ${fault}`);
   } else if (!regions.includes(to)) {
     const others = groups.size > 1 ? `, and the groups are ${[...groups.keys()].join(", ")}` : "";
-    throw refused(noSuchRegion(to, regions) + others);
+    throw missing(noSuchRegion(to, regions) + others);
   } else if (residency?.includes(to) === false) {
     const permitted = residency.join(", ");
     const message = `the data of ${prefix} may be stored only in ${permitted}, not in ${to}`;
     throw new MeridianError("RESIDENCY_DENIED", message);
   } else if (degraded === "provisional") {
-    throw refused(
+    throw blocked(
       `a regional zone has no provisional writes: set ${prefix} to --degraded refuse first`,
     );
   }
@@ -127,7 +127,7 @@ function checkExpansion(
   regions: readonly string[],
 ): void {
   if (moving !== undefined)
-    throw refused(`${prefix} is moving to ${moving.to}: wait for the move to finish`);
+    throw blocked(`${prefix} is moving to ${moving.to}: wait for the move to finish`);
   if (regions.includes(home)) return;
   const known = regions.join(", ");
   throw refused(

@@ -1,6 +1,6 @@
 import { type AuditedCaller, topologyWith } from "@meridian/serving";
 import { faultOfRegion, type RegionEntry, zonesPath } from "@meridian/tree";
-import type { Encodable, IChangeRegion, IRegionChange } from "@meridian/wire";
+import { type Encodable, type IChangeRegion, type IRegionChange, missing } from "@meridian/wire";
 import { refused } from "./move-refusal.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import { listWith, refuseObstacles, refuseSilent, RegionRemoval } from "./region-removal.ts";
@@ -64,7 +64,7 @@ export class RegionChanges {
     const { tree } = this.#context.member;
     if (tree.isRemoved(region)) return {};
     if (!tree.regions.includes(region)) {
-      throw refused(`there is no region ${region}; the regions are ${tree.regions.join(", ")}`);
+      throw missing(`there is no region ${region}; the regions are ${tree.regions.join(", ")}`);
     }
     const removal = new RegionRemoval(this.#context, region);
     const survey = await removal.survey();

@@ -1,6 +1,6 @@
 import type { AuditedCaller } from "@meridian/serving";
 import { absencesPath, type RegionEntry, regionsPath, zonesPath } from "@meridian/tree";
-import { MeridianError } from "@meridian/wire";
+import { blocked, MeridianError } from "@meridian/wire";
 import type { PlatformContext } from "./platform-context.ts";
 import { adviceFor, obstaclesOf, zonesOnlyIn, zonesWithout } from "./region-obstacles.ts";
 import { type RegionsAsked, silentMs } from "./regions-asked.ts";
@@ -167,7 +167,7 @@ export function listWith(
 
 /** @throws {MeridianError} BAD_ARGUMENTS if there are obstacles. */
 export function refuseObstacles(obstacles: readonly string[]): void {
-  if (obstacles.length > 0) throw new MeridianError("BAD_ARGUMENTS", obstacles.join("; "));
+  if (obstacles.length > 0) throw blocked(obstacles.join("; "));
 }
 
 /** @throws {MeridianError} REGION_UNAVAILABLE if any region is unresponsive. */

@@ -1,5 +1,5 @@
 import { isInTransition, isWithin, type Tree } from "@meridian/tree";
-import { refused } from "./move-refusal.ts";
+import { blocked } from "@meridian/wire";
 
 /** Stands for the writes that a lost home may still make: a million a second for twelve days. */
 export const lostRevisions: number = 2 ** 40;
@@ -22,12 +22,12 @@ export function checkStore(tree: Tree, prefix: string): void {
   const record = tree.stores.at(prefix);
   const { name } = record ?? {};
   if (record !== undefined && isInTransition(record))
-    throw refused(`store ${name} is ${record.state}: try again later`);
+    throw blocked(`store ${name} is ${record.state}: try again later`);
   if (name !== undefined && !isStoreZone(tree, prefix)) {
     const cause = `the data of store ${name} has moved before it was a store`;
-    throw refused(`${cause}, and cannot keep its revisions: copy it with \`meridian migrate\``);
+    throw blocked(`${cause}, and cannot keep its revisions: copy it with \`meridian migrate\``);
   }
   const inner = tree.zonesInForce.find((it) => it.prefix !== prefix && isWithin(it.prefix, prefix));
   if (inner === undefined || !isStoreZone(tree, prefix)) return;
-  throw refused(`a store moves whole, but ${inner.prefix} is a zone of its own: remove that first`);
+  throw blocked(`a store moves whole, but ${inner.prefix} is a zone of its own: remove that first`);
 }

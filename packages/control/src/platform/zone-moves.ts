@@ -2,6 +2,7 @@ import { utf8Bytes } from "@meridian/merge";
 import { type AuditedCaller, checkZones, isPassing, sitesOf } from "@meridian/serving";
 import { type Zone, zonesPath } from "@meridian/tree";
 import {
+  blocked,
   type Encodable,
   type IMoveZone,
   type IPlatformResult,
@@ -11,7 +12,7 @@ import {
 import { zoneAt, zonesWith } from "@meridian/zones";
 import { moveLost } from "./lost-home.ts";
 import { approach, drainMaxMs, type Homes, refuseSplit } from "./move-drain.ts";
-import { checkQuotas, type HomedZone, movableZone, refused } from "./move-refusal.ts";
+import { checkQuotas, type HomedZone, movableZone } from "./move-refusal.ts";
 import { MoveRun, type SealedMove, switched, takeBack } from "./move-run.ts";
 import type { PlatformContext } from "./platform-context.ts";
 import type { ZoneCopy } from "./regions-asked.ts";
@@ -132,7 +133,7 @@ export class ZoneMoves {
     if (reason === undefined || member.tree.holding.zones !== zones) return;
     const hasWoken = error !== undefined && zone.acks === undefined && entry.acks !== undefined;
     const remedy = hasWoken ? "; its earlier acks return with it, so widen `replicate` first" : "";
-    throw refused(`${prefix} cannot move to ${to}: ${reason}${remedy}`);
+    throw blocked(`${prefix} cannot move to ${to}: ${reason}${remedy}`);
   }
 
   #refuseSplit(homes: Pick<Homes, "prefix" | "from" | "to">, old: ZoneCopy): void {

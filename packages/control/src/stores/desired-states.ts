@@ -1,6 +1,7 @@
 import { refuseLacking, sitesOf } from "@meridian/serving";
 import { revisionMax, type StoreRecord, type Tree } from "@meridian/tree";
 import {
+  blocked,
   type IRemoveStoreRequest,
   type IRestoreBegin,
   type IRestoreStoreRequest,
@@ -86,7 +87,7 @@ export class DesiredStates {
     if (commit !== undefined && known.restore?.id === id && known.restore.isCommitted !== true) {
       const { parts, nodesLeft, phase } = await askHome(this.#context, known, { action: "check" });
       if (parts !== commit.parts || (phase === "filling" && nodesLeft === 0) || parts === 0)
-        throw refused(`${parts} of ${commit.parts} parts have arrived; content needs its root`);
+        throw blocked(`${parts} of ${commit.parts} parts have arrived; content needs its root`);
     }
     await this.#edit((tree) => {
       const old = storeIn(tree, store, name);
@@ -114,7 +115,7 @@ export class DesiredStates {
       const old = storeIn(tree, store, name);
       if (old.restore?.id === id || old.restored?.id === id) return undefined;
       if (old.state !== "serving" && old.state !== "restoring")
-        throw refused(`store ${name} is ${old.state}, and cannot be restored`);
+        throw blocked(`store ${name} is ${old.state}, and cannot be restored`);
       refuseSwitching(old);
       refuseSplit(tree, old);
       // Each earlier restore may have skipped numbers, which clients have then seen.
@@ -142,18 +143,18 @@ function storeIn({ stores }: Tree, id: string, name: string): StoreRecord {
 
 function refuseSwitching({ name, restore }: StoreRecord): void {
   if (restore?.isCommitted !== true) return;
-  throw refused(`store ${name} is being restored: wait until \`meridian store ls\` says serving`);
+  throw blocked(`store ${name} is being restored: wait until \`meridian store ls\` says serving`);
 }
 
 /** Content is replaced by one cluster, which must own and serve all of it. */
 function refuseSplit(tree: Tree, { name, root }: StoreRecord): void {
   const { zone, cluster } = tree.ownership(root);
-  if (zone.moving) throw refused(`store ${name} is moving: wait for the move to finish`);
+  if (zone.moving) throw blocked(`store ${name} is moving: wait for the move to finish`);
   const [inner] = prefixesBelow(
     root,
     tree.zonesInForce.map(({ prefix }) => prefix),
   );
-  if (inner) throw refused(`store ${name} contains the zone ${inner}: remove that first`);
+  if (inner) throw blocked(`store ${name} contains the zone ${inner}: remove that first`);
   if (cluster === undefined || tree.holding.storeOf(root) !== cluster)
-    throw refused(`the zone of store ${name} has left the cluster that serves it: move it back`);
+    throw blocked(`the zone of store ${name} has left the cluster that serves it: move it back`);
 }

@@ -2,6 +2,7 @@ import { defaultDeadlineMs, sleep } from "@meridian/serving";
 import type { Caller } from "@meridian/transport";
 import { type StoreRecord, storesPath } from "@meridian/tree";
 import {
+  blocked,
   type Encodable,
   type IRemoveStoreRequest,
   type IRestoreStoreRequest,
@@ -78,7 +79,7 @@ export class StoreCall {
     const isAlone = record.version === (old.version ?? 0) + 1;
     if (before === undefined || causes.length === 0 || !isAlone) return await this.#ready(record);
     await apply(before);
-    throw refused(`store ${old.name} keeps its settings, because of ${causes.join("; ")}`);
+    throw blocked(`store ${old.name} keeps its settings, because of ${causes.join("; ")}`);
   }
 
   async remove(remove: IRemoveStoreRequest): Promise<View> {
@@ -86,7 +87,7 @@ export class StoreCall {
     const known = (await this.#table()).filter(({ state }) => deleteData || state !== "removed");
     const old = named(known, name);
     if (old.state === "deleting" && !deleteData)
-      throw refused(`store ${name} is being deleted: add --delete-data to wait for that`);
+      throw blocked(`store ${name} is being deleted: add --delete-data to wait for that`);
     const view = await this.#view(old);
     if (!(await this.#isRecorded({ id: old.id, remove }, true)))
       await this.#earlier.remove(old, deleteData);
@@ -248,7 +249,7 @@ function storeIdOf(restore: string): string {
 function created(name: string, record: StoreRecord | undefined): StoreRecord {
   if (record !== undefined && !["removed", "deleting", "deleted"].includes(record.state))
     return record;
-  if (record?.fault) throw refused(`store ${name} was not created, because ${record.fault}`);
+  if (record?.fault) throw blocked(`store ${name} was not created, because ${record.fault}`);
   throw new MeridianError("BAD_VERSION", `store ${name} was removed meanwhile`);
 }
 

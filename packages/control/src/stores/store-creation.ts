@@ -6,7 +6,7 @@ import {
   type StoreRecord,
   type Tree,
 } from "@meridian/tree";
-import { type IStore, MeridianError } from "@meridian/wire";
+import { type IStore, MeridianError, missing } from "@meridian/wire";
 import { noSuchRegion, prefixesBelow, type ZoneChange } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
 import type { TableEdit } from "../platform/tables.ts";
@@ -117,7 +117,7 @@ function zoneOf({ tree, groups }: Surroundings, root: string, spec: IStore): Zon
   if (groups.includes(home)) return { ...reads, consistency: "strict", home };
   if (home !== "") {
     const others = groups.length > 0 ? `; a store may also live in ${groups.join(", ")}` : "";
-    throw refused(noSuchRegion(home, tree.regions) + others);
+    throw missing(noSuchRegion(home, tree.regions) + others);
   }
   if (tree.ownership(root).cluster !== undefined) return reads;
   throw refused(`${root} is in an eventual zone, which has no home: name a home or another root`);

@@ -9,6 +9,7 @@ import {
   type Tree,
 } from "@meridian/tree";
 import {
+  blocked,
   type Encodable,
   type IStorePart,
   type IStoreStep,
@@ -73,9 +74,9 @@ export class StoreHome {
     const mark = `${root}/${switchMark}`;
     const { cluster } = member.place;
     const remedy = `run \`meridian backends switch meridian --region ${cluster}\` first`;
-    if (backend !== undefined) throw refused(`${backend} has the data of store ${name}: ${remedy}`);
+    if (backend !== undefined) throw blocked(`${backend} has the data of store ${name}: ${remedy}`);
     if (member.tree.stat(mark)?.czxid)
-      throw refused(`the servers need the name ${mark}: delete that znode first`);
+      throw blocked(`the servers need the name ${mark}: delete that znode first`);
   }
 
   /** Returns whether a new store's root is empty. Its history is hidden then. */

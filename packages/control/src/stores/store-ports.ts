@@ -1,4 +1,5 @@
 import type { StoreRecord } from "@meridian/tree";
+import { blocked } from "@meridian/wire";
 import { refused } from "../platform/move-refusal.ts";
 import { allows, type NodeDoors } from "./node-doors.ts";
 
@@ -14,7 +15,7 @@ export function choosePort(
 ): number {
   const ranges = nodes.flatMap(({ doors }) => (doors?.firstPort ? doors : []));
   if (ranges.length === 0)
-    throw refused("no node allows ports for stores: set `doors.ports` in the fleet file");
+    throw blocked("no node allows ports for stores: set `doors.ports` in the fleet file");
   const countAt = (port: number): number => ranges.filter((it) => allows(it, port)).length;
   if (wanted !== 0 && countAt(wanted) > 0) return wanted;
   const all = [...new Set(ranges.map((it) => `${it.firstPort}-${it.lastPort}`))].join(", ");
@@ -26,7 +27,7 @@ export function choosePort(
   if (free !== undefined) return free;
   const old = table.find(({ state, port }) => state === "deleted" && countAt(port) > 0);
   const reuse = old ? `, or use --port ${old.port} once no program of ${old.name} dials it` : "";
-  throw refused(`all ports for stores are taken (${all}): widen \`doors.ports\`${reuse}`);
+  throw blocked(`all ports for stores are taken (${all}): widen \`doors.ports\`${reuse}`);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { type DoorSettings, faultOfStore, type StoreRecord, type Tree } from "@meridian/tree";
-import type { IStore } from "@meridian/wire";
+import { blocked, type IStore } from "@meridian/wire";
 import type { ZoneChange } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
 import type { TableEdit } from "../platform/tables.ts";
@@ -60,7 +60,7 @@ export function withSettings(
 ): TableEdit {
   const { id, name, root, state, version = 0 } = old;
   if (state !== "serving" && state !== "restoring")
-    throw refused(`store ${name} is ${state}, and cannot be changed`);
+    throw blocked(`store ${name} is ${state}, and cannot be changed`);
   const port = fields.includes("port") ? choosePort(spec.port, tree.stores.table, nodes) : old.port;
   const record = { ...old, ...settingsIn(spec, fields), port, version: version + 1 };
   const fault = faultOfStore(

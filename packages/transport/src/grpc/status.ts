@@ -23,7 +23,7 @@ export function statusOf(whole: MeridianError): Partial<StatusObject> {
   const error = shortened(whole);
   const metadata = new grpc.Metadata();
   metadata.set(STATUS_DETAILS_KEY, encodeStatusDetails(error));
-  return { code: grpcStatusOf(error.code), details: error.description, metadata };
+  return { code: grpcStatusOf(error.code, error.hint), details: error.description, metadata };
 }
 
 /** The description is sent twice, escaped, and many clients accept only 8 KiB of trailers. */
