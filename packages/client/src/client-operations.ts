@@ -337,7 +337,8 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
       throw new MeridianError("UNSUPPORTED", message);
     }
     const newest = consistency === "eventual" ? "regional" : "strict";
-    return await deleteSubtree(this, path, options, newest);
+    const last = await deleteSubtree(this, path, options, newest);
+    return { receipt: last, settled: Promise.resolve("COMMITTED") };
   }
 
   #near(path: string, options: ReadOptions): NearCache | undefined {

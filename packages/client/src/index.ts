@@ -56,12 +56,12 @@ export {
   type PersistentNodeOptions,
 } from "./recipes/membership/persistent-node.ts";
 export { QueueItem } from "./recipes/queues/queue-item.ts";
-export {
-  type CreateHomeOptions,
-  type HomeRecord,
-  Homes,
-  type ListHomesOptions,
-} from "./recipes/homes/homes.ts";
+export type {
+  CreateHomeOptions,
+  HomeRecord,
+  ListHomesOptions,
+} from "./recipes/homes/home-registry.ts";
+export { Homes } from "./recipes/homes/homes.ts";
 export { HomedEntity, type HomedWrite } from "./recipes/homes/homed-entity.ts";
 export {
   DelayQueue,

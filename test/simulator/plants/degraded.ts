@@ -170,7 +170,7 @@ const bugs: readonly Omit<Plant, "scenario" | "seedsMax">[] = [
   {
     name: "entity-open-while-it-moves",
     what: "an entity's old home takes writes after its data has been copied",
-    file: `${recipes}/homes/homes.ts`,
+    file: `${recipes}/homes/home-registry.ts`,
     find: "await client.delete(old.open, options).catch(unlessMissing);",
     replace: "",
   },

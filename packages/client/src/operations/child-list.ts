@@ -62,7 +62,10 @@ function continues(first: ChildList, { stat, children, receipt }: ChildList): bo
  * The children in the list of `parent`, for a recipe that needs the data of each.
  * @throws {MeridianError} with the code of the first child that is withheld.
  */
-export function readable(parent: string, { children }: ChildList): readonly Child[] {
+export function readable(
+  parent: string,
+  { children }: Pick<ChildList, "children">,
+): readonly Child[] {
   for (const { name, withheld } of children) {
     if (withheld !== undefined) throw unreadable(parent, name, withheld);
   }

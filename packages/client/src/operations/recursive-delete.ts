@@ -1,8 +1,8 @@
 import { hasCode } from "@meridian/wire";
 import { failUnsent } from "../connection/request-error.ts";
 import type { MultiOperation, ReadOptions, VersionOptions } from "../options.ts";
-import type { RecipeClient } from "../recipes/recipe-context.ts";
-import { type ChildList, type Done, MultiError } from "./result.ts";
+import type { PlainList, PlainTree } from "./plain-tree.ts";
+import { MultiError } from "./result.ts";
 
 /**
  * Maximum number of deletions in a multi. One additional operation checks the version of the
@@ -14,31 +14,31 @@ const pageMax = 1_000;
 /** Maximum number of restarts when other clients keep changing the subtree. */
 const roundsMax = 100;
 
-type Client = Pick<RecipeClient, "children" | "multi">;
+type Client<Receipt = unknown> = Pick<PlainTree<Receipt>, "children" | "multi">;
 
 /**
  * Deletes a node and everything below it: in one transaction for up to 127 nodes, otherwise in
- * batches, children before their parents. On error, the remaining nodes are left in place.
+ * batches, children before their parents. On error, the remaining nodes are left in place. Returns
+ * the receipt of the last batch.
  * @throws {MeridianError} NO_NODE when the node does not exist; BAD_VERSION when the node does not
  * have the expected version; NOT_EMPTY when other clients create nodes as fast as they are deleted.
  */
-export async function deleteSubtree(
-  client: Client,
+export async function deleteSubtree<Receipt>(
+  client: Client<Receipt>,
   path: string,
   options: VersionOptions,
   consistency: ReadOptions["consistency"],
-): Promise<Done> {
+): Promise<Receipt> {
   const { version, ...how } = options;
   const check: MultiOperation = { kind: "check", path, version };
   let portion: string[] = [];
   let isBegun = false;
-  const flush = async (): Promise<Done> => {
+  const flush = async (): Promise<Receipt> => {
     if (!isBegun && portion.at(-1) !== path) await checkDeletable(client, check, how);
     isBegun = true;
     const parts = portion.map((each): MultiOperation => ({ kind: "delete", path: each }));
     portion = [];
-    const { receipt } = await client.multi([check, ...parts], how);
-    return { receipt, settled: Promise.resolve("COMMITTED") };
+    return (await client.multi([check, ...parts], how)).receipt;
   };
   for (let round = 1; ; round += 1) {
     try {
@@ -86,13 +86,13 @@ async function* descendants(
 ): AsyncGenerator<string, void> {
   for (let after: string | undefined = ""; after !== undefined;) {
     const wanted = { ...how, withStats: true, limit: pageMax, startAfter: after };
-    const page: ChildList = await client.children(path, wanted);
+    const page: PlainList = await client.children(path, wanted);
     for (const { name, stat } of page.children) {
       const below = `${path}/${name}`;
       if ((stat?.numChildren ?? 0) > 0) yield* descendantsOf(client, below, how);
       yield below;
     }
-    after = page.more ? page.names.at(-1) : undefined;
+    after = page.more ? page.children.at(-1)?.name : undefined;
   }
 }
 

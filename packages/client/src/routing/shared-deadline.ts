@@ -9,7 +9,7 @@ import type { OperationOptions } from "./router.ts";
  * @throws {MeridianError} DEADLINE from the returned function when no time is left.
  */
 export function sharedDeadline<Options extends OperationOptions>(
-  runtime: Runtime,
+  runtime: Pick<Runtime, "nowMs">,
   options: Options,
 ): () => Options {
   const { deadlineMs } = options;

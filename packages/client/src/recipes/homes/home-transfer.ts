@@ -1,10 +1,10 @@
-import { hasCode, MeridianError } from "@meridian/wire";
+import { blocked, hasCode, MeridianError } from "@meridian/wire";
 import { readable } from "../../operations/child-list.ts";
+import type { PlainTree } from "../../operations/plain-tree.ts";
 import type { Stat } from "../../operations/receipt.ts";
-import { draftRequest } from "../../operations/request.ts";
 import type { MultiOperation } from "../../options.ts";
 import type { OperationOptions } from "../../routing/router.ts";
-import type { RecipeClient, RecipeContext } from "../recipe-context.ts";
+import type { HomesContext } from "./homes-context.ts";
 import type { Whereabouts } from "./home-entry.ts";
 
 /**
@@ -20,7 +20,7 @@ const portionBytesMax = 512 * 1024;
  * @throws {MeridianError} RESIDENCY_DENIED, BAD_ARGUMENTS or UNSUPPORTED.
  */
 export async function checkMovable(
-  { router, client }: RecipeContext,
+  { router, client, countBound }: HomesContext,
   from: Whereabouts,
   to: Whereabouts,
   options: OperationOptions,
@@ -33,13 +33,10 @@ export async function checkMovable(
     const message = `${old.prefix} has a residency, and ${now.prefix} has none: give it one first`;
     throw new MeridianError("RESIDENCY_DENIED", message);
   }
-  const draft = () => ({ ...draftRequest(), descendants: { path, withBound: true } });
-  const reading = { ...options, path, consistency: "strict", maxStalenessMs: undefined } as const;
-  const count = await router.read({ ...reading, draft }).then(
-    ({ response }) => response.count,
+  const count = await countBound(path, options).catch((error: unknown) => {
     // Another client has finished the move.
-    (error: unknown) => (hasCode(error, "NO_NODE") ? undefined : Promise.reject(error)),
-  );
+    if (!hasCode(error, "NO_NODE")) throw error;
+  });
   if (count?.hasBound === false && !isBegun) {
     const message = `the server of ${path} cannot tell what a move would lose: upgrade it first`;
     throw new MeridianError("UNSUPPORTED", message);
@@ -48,7 +45,7 @@ export async function checkMovable(
   if (bound > 0) {
     const found = `${path} has znodes with an ACL, a TTL or a session (${bound})`;
     const message = `${found}, which a move would lose: remove them first`;
-    throw new MeridianError("BAD_ARGUMENTS", message);
+    throw blocked(message);
   }
   // A new home of an earlier release would pass the trial, but then the old one is not finalized.
   if (!isBegun) await Promise.all([from, to].map((at) => checkNumbersGoOn(client, at, options)));
@@ -56,7 +53,7 @@ export async function checkMovable(
 
 /** Refuses a home at which versions or sequence numbers restart, as before `fleet finalize`. */
 async function checkNumbersGoOn(
-  client: RecipeClient,
+  client: PlainTree,
   { filling: path }: Whereabouts,
   options: OperationOptions,
 ): Promise<void> {
@@ -76,7 +73,7 @@ async function checkNumbersGoOn(
  * create nodes, and only until the copy is opened.
  */
 export async function transfer(
-  context: RecipeContext,
+  context: HomesContext,
   from: Whereabouts,
   to: Whereabouts,
   options: OperationOptions,
@@ -121,7 +118,7 @@ export async function transfer(
  * already open for writes.
  */
 async function make(
-  client: RecipeClient,
+  client: PlainTree,
   parts: readonly MultiOperation[],
   options: OperationOptions,
 ): Promise<boolean> {
@@ -150,7 +147,7 @@ async function make(
 }
 
 async function makeOne(
-  client: RecipeClient,
+  client: PlainTree,
   parts: readonly MultiOperation[],
   options: OperationOptions,
 ): Promise<boolean> {
@@ -166,7 +163,7 @@ async function makeOne(
 
 /** Lists a subtree, parents first, with paths relative to its root. */
 async function* nodesOf(
-  client: RecipeClient,
+  client: PlainTree,
   root: string,
   path: string,
   options: OperationOptions,

@@ -1,44 +1,22 @@
-import { hasCode, MeridianError, unlessMissing } from "@meridian/wire";
-import { failUnsent } from "../../connection/request-error.ts";
-import { listed, readable } from "../../operations/child-list.ts";
+import { hasCode, unlessMissing } from "@meridian/wire";
+import { listed } from "../../operations/child-list.ts";
+import { draftRequest } from "../../operations/request.ts";
 import type { Listed } from "../../operations/result.ts";
-import { deleteSubtree } from "../../operations/recursive-delete.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
 import type { OperationOptions } from "../../routing/router.ts";
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import type { RecipeContext } from "../recipe-context.ts";
-import { needsAcks } from "../waiting/acknowledged.ts";
-import { type HomeEntry, type Lookup, parseEntry, type Place, whereabouts } from "./home-entry.ts";
-import { checkMovable, transfer } from "./home-transfer.ts";
+import { type HomeEntry, type Lookup, parseEntry } from "./home-entry.ts";
+import {
+  checkedId,
+  type CreateHomeOptions,
+  type HomeRecord,
+  type ListHomesOptions,
+  HomeRegistry,
+} from "./home-registry.ts";
 import { type HomeDirectory, HomedEntity } from "./homed-entity.ts";
-
-/** Options for creating an entity. */
-export interface CreateHomeOptions extends OperationOptions {
-  /** The entity's home region. Defaults to the caller's region. */
-  readonly region?: string | undefined;
-}
-
-/** An entity in a directory, and its home region. */
-export interface HomeRecord {
-  readonly id: string;
-  /** The entity's home region. */
-  readonly home: string;
-  /** Destination of a move that is in progress or was abandoned. */
-  readonly movingTo: string | undefined;
-  /** Path of the entity's data in its home region. It changes with each move. */
-  readonly path: string;
-}
-
-/** Options that select the entities to list. */
-export interface ListHomesOptions extends OperationOptions {
-  /** Lists only entities whose home is this region. */
-  readonly home?: string | undefined;
-  /** Maximum number of entities to scan. By default, there is no limit. */
-  readonly limit?: number | undefined;
-  /** Lists only ids that sort after this one. */
-  readonly startAfter?: string | undefined;
-}
+import type { HomesContext } from "./homes-context.ts";
 
 /** Maximum number of cached homes. A stale entry costs only a second attempt. */
 const rememberedMax = 10_000;
@@ -51,15 +29,19 @@ const rememberedMax = 10_000;
 export class Homes implements HomeDirectory {
   readonly path: string;
   readonly #context: RecipeContext;
+  readonly #registry: HomeRegistry;
   readonly #known = new Map<string, HomeEntry>();
 
   /** Use `Meridian.homes` instead of calling this constructor. */
   constructor(context: RecipeContext, path: string) {
-    const { consistency, prefix } = context.router.policyOf(path);
-    if (consistency !== "strict" || path === "/") {
-      const message = `the homes directory must be in a strict zone, but ${path} is in ${prefix}`;
-      throw new MeridianError("UNSUPPORTED", `${message}, which is ${consistency}`);
-    }
+    const countBound: HomesContext["countBound"] = async (below, options) => {
+      const draft = () => ({ ...draftRequest(), descendants: { path: below, withBound: true } });
+      const how = { ...options, consistency: "strict", maxStalenessMs: undefined } as const;
+      return (await context.router.read({ ...how, path: below, draft })).response.count;
+    };
+    const { client, router, runtime } = context;
+    const remember = (id: string, entry: HomeEntry): void => this.#remember(id, entry);
+    this.#registry = new HomeRegistry({ client, router, runtime, countBound }, path, remember);
     this.#context = context;
     this.path = path;
   }
@@ -71,26 +53,8 @@ export class Homes implements HomeDirectory {
    */
   async create(id: string, options: CreateHomeOptions = {}): Promise<HomedEntity> {
     checkOptions(options, optionNames.createHome);
-    const { region = this.#context.router.region, ...how } = options;
-    const entity = this.at(id);
-    this.#checkRegion(region);
-    const place = this.#newPlace(region);
-    const { data, open } = whereabouts(this.path, id, place);
-    const { client } = this.#context;
-    const parts = [data, open].map((path) => ({ kind: "create", path, parents: true }) as const);
-    const next = sharedDeadline(this.#context.runtime, how);
-    await client.multi(parts, next()).catch(failUnsent);
-    try {
-      const entry = JSON.stringify(place);
-      await client.create(`${this.path}/${id}`, entry, { ...next(), parents: true });
-    } catch (error) {
-      const cleared = hasCode(error, "UNKNOWN") ? undefined : this.#clear(id, place);
-      // Otherwise skip waiting for the cleanup, since the region may be unreachable.
-      if (hasCode(error, "NODE_EXISTS")) await cleared;
-      throw error;
-    }
-    this.#remember(id, place);
-    return entity;
+    await this.#registry.create(id, options);
+    return this.at(id);
   }
 
   /** Returns an entity's home region, or undefined if the entity does not exist. */
@@ -104,14 +68,8 @@ export class Homes implements HomeDirectory {
    */
   async list(options: ListHomesOptions = {}): Promise<Listed<HomeRecord>> {
     checkOptions(options, optionNames.listHomes);
-    const { home, ...how } = options;
-    if (home !== undefined) this.#checkRegion(home);
-    const paging = { ...how, withData: true, consistency: "regional" } as const;
-    const list = await this.#context.client.children(this.path, paging);
-    const records = readable(this.path, list).map(({ name, data }) => {
-      return this.#recordOf(name, Buffer.from(data ?? "").toString());
-    });
-    return listed(list, home === undefined ? records : records.filter((it) => it.home === home));
+    const page = await this.#registry.list(options);
+    return listed(page, page.records);
   }
 
   /**
@@ -119,20 +77,12 @@ export class Homes implements HomeDirectory {
    * @throws {MeridianError} NO_NODE if the entity does not exist.
    */
   async show(id: string, options: OperationOptions = {}): Promise<HomeRecord> {
-    const path = `${this.path}/${this.at(id).id}`;
-    const { text } = await this.#context.client.get(path, { ...options, consistency: "strict" });
-    return this.#recordOf(id, text);
+    return await this.#registry.show(id, options);
   }
 
   /** Returns a handle for an entity's data, without checking that it exists. */
   at(id: string): HomedEntity {
-    if (typeof id === "string" && /^[^/{}]+$/.test(id)) {
-      return new HomedEntity(this.#context, this, id);
-    }
-    throw new MeridianError(
-      "BAD_ARGUMENTS",
-      `an id must be a single path component, found "${id}"`,
-    );
+    return new HomedEntity(this.#context, this, checkedId(id));
   }
 
   /**
@@ -143,59 +93,7 @@ export class Homes implements HomeDirectory {
    * lift a residency; UNSUPPORTED during an upgrade that is not finalized.
    */
   async move(id: string, region: string, options: OperationOptions = {}): Promise<void> {
-    this.#checkRegion(region);
-    const { client } = this.#context;
-    const path = `${this.path}/${this.at(id).id}`;
-    const at = (place: Place) => whereabouts(this.path, id, place);
-    let refusal: Error | undefined;
-    for (;;) {
-      const { text, stat } = await client.get(path, { ...options, consistency: "strict" });
-      const entry = parseEntry(path, text);
-      const { next } = entry;
-      this.#remember(id, entry);
-      if (next === undefined && entry.home === region) return;
-      const replace = (after: HomeEntry) => this.#replace(path, after, stat.version, options);
-      if (next === undefined) {
-        if (refusal !== undefined) throw refusal;
-        const place = this.#newPlace(region);
-        await checkMovable(this.#context, at(entry), at(place), options);
-        await replace({ ...entry, next: place });
-        continue;
-      }
-      let failure: Error | undefined;
-      try {
-        failure = await this.#fill(id, entry, next, options);
-      } catch (error) {
-        if (!hasCode(error, "NO_NODE")) throw error;
-        // Another mover may have finished, and deleted the old copy while this one was reading it.
-        const now = await client.get(path, { ...options, consistency: "strict" });
-        if (now.stat.version === stat.version) throw error;
-        continue;
-      }
-      refusal ??= failure;
-      // Another mover may close the old copy at any time, so the way back is a move too.
-      const after = failure ? { ...entry, next: this.#newPlace(entry.home) } : next;
-      // The obsolete copy must be deleted even if the caller cancels.
-      if (await replace(after)) await this.#clear(id, failure ? next : entry);
-    }
-  }
-
-  /** Writes a directory entry. Returns false if it must be read again. */
-  async #replace(
-    path: string,
-    entry: HomeEntry,
-    version: number,
-    options: OperationOptions,
-  ): Promise<boolean> {
-    try {
-      await this.#context.client.set(path, JSON.stringify(entry), { ...options, version });
-      return true;
-    } catch (error) {
-      // Another client is also moving the entity, or this write's response was lost.
-      if (!hasCode(error, "BAD_VERSION", "UNKNOWN")) throw error;
-      if (hasCode(error, "UNKNOWN") && needsAcks(this.#context, path)) throw error;
-      return false;
-    }
+    await this.#registry.move(id, region, options);
   }
 
   /** See `HomeDirectory`. */
@@ -215,57 +113,6 @@ export class Homes implements HomeDirectory {
       if (consistency === "strict" || !hasCode(error, "NO_NODE")) throw error;
       return await this.entryOf(id, "strict", next());
     }
-  }
-
-  #recordOf(id: string, text: string): HomeRecord {
-    const entry = parseEntry(`${this.path}/${id}`, text);
-    const { data } = whereabouts(this.path, id, entry);
-    return { id, home: entry.home, movingTo: entry.next?.home, path: data };
-  }
-
-  /**
-   * Closes the entity for writes at its old home, and copies it to the new home. Returns the error
-   * with which another region has refused the copy.
-   */
-  async #fill(
-    id: string,
-    from: Place,
-    to: Place,
-    options: OperationOptions,
-  ): Promise<Error | undefined> {
-    const { client } = this.#context;
-    const old = whereabouts(this.path, id, from);
-    await client.delete(old.open, options).catch(unlessMissing);
-    try {
-      await transfer(this.#context, old, whereabouts(this.path, id, to), options);
-      return undefined;
-    } catch (error) {
-      const isRefused = hasCode(error, "QUOTA_EXCEEDED", "PERMISSION_DENIED", "RESIDENCY_DENIED");
-      if (!isRefused || to.home === from.home) throw error;
-      return error as MeridianError;
-    }
-  }
-
-  /** Deletes an obsolete copy. A failure is harmless. */
-  async #clear(id: string, place: Place): Promise<void> {
-    const { root } = whereabouts(this.path, id, place);
-    try {
-      await deleteSubtree(this.#context.client, root, {}, "strict");
-    } catch (error) {
-      if (!(error instanceof MeridianError)) throw error;
-    }
-  }
-
-  #newPlace(home: string): Place {
-    const key = Buffer.from(this.#context.runtime.randomBytes(6)).toString("hex");
-    return { home, key };
-  }
-
-  #checkRegion(region: string): void {
-    const { regions } = this.#context.router;
-    if (regions.includes(region)) return;
-    const message = `there is no region ${region}; the regions are ${regions.join(", ")}`;
-    throw new MeridianError("BAD_ARGUMENTS", message);
   }
 
   #remember(id: string, entry: HomeEntry): void {

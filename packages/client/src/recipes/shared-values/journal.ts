@@ -1,4 +1,4 @@
-import { type IListLosses, type ILostValue, MeridianError, unlessMissing } from "@meridian/wire";
+import { type IListLosses, type ILostValue, MeridianError } from "@meridian/wire";
 import { lossesDraft } from "../../operations/draft.ts";
 import { checkOptions } from "../../option-check.ts";
 import { optionNames } from "../../option-names.ts";
@@ -11,7 +11,7 @@ import {
 import { sharedDeadline } from "../../routing/shared-deadline.ts";
 import type { RecipeContext } from "../recipe-context.ts";
 import { editValue } from "./edit-value.ts";
-import { type JsonValue, textOf } from "./parts.ts";
+import { type Restorer, restoreLoss } from "./restore-loss.ts";
 
 /** A value that lost a conflict with a concurrent write. */
 export interface LostValue {
@@ -110,34 +110,11 @@ export class DivergenceJournal {
     const { client, router, runtime } = this.#context;
     const next = sharedDeadline(runtime, options);
     const loss = await this.get(id, next());
-    const { path, data } = loss;
-    if (loss.isDeletion) {
-      const { deadlineMs, signal } = next();
-      await client.delete(path, { deadlineMs, signal }).catch(unlessMissing);
-      return loss;
-    }
-    const text = new TextDecoder().decode(data);
-    if (router.policyOf(path).conflict === "map") {
-      const edit = (now: string): string => withFields(now, text);
-      await editValue(this.#context, { path, use: "strict-read", edit }, next());
-      return loss;
-    }
-    for (;;) {
-      try {
-        const { deadlineMs, signal } = next();
-        await client.set(path, data, { deadlineMs, signal });
-        return loss;
-      } catch (error) {
-        if (!(error instanceof MeridianError) || error.code !== "NO_NODE") throw error;
-      }
-      try {
-        const { deadlineMs, signal } = next();
-        await client.create(path, data, { parents: true, deadlineMs, signal });
-        return loss;
-      } catch (error) {
-        if (!(error instanceof MeridianError) || error.code !== "NODE_EXISTS") throw error;
-      }
-    }
+    const editText: Restorer["editText"] = (path, edit) => {
+      return editValue(this.#context, { path, use: "strict-read", edit }, next());
+    };
+    await restoreLoss({ client, router, editText }, loss, next);
+    return loss;
   }
 
   async #ask(
@@ -162,9 +139,4 @@ export class DivergenceJournal {
 
 function lostValue(loss: ILostValue): LostValue {
   return { ...loss, data: new Uint8Array(loss.data) };
-}
-
-function withFields(now: string, fields: string): string {
-  const known = (now === "" ? {} : JSON.parse(now)) as Record<string, JsonValue>;
-  return textOf({ ...known, ...(JSON.parse(fields) as Record<string, JsonValue>) });
 }

@@ -5,7 +5,10 @@ import type { RecipeContext } from "../recipe-context.ts";
  * Whether a path's zone waits for other regions to keep each write. There, only a write that
  * succeeds proves that a change is kept: a read also shows what a takeover would lose.
  */
-export function needsAcks({ router }: Pick<RecipeContext, "router">, path: string): boolean {
+export function needsAcks(
+  { router }: { readonly router: Pick<RecipeContext["router"], "policyOf"> },
+  path: string,
+): boolean {
   return router.policyOf(path).needsAcks === true;
 }
 

@@ -1,0 +1,228 @@
+import { hasCode, MeridianError, missing, unlessMissing } from "@meridian/wire";
+import { failUnsent } from "../../connection/request-error.ts";
+import { readable } from "../../operations/child-list.ts";
+import { deleteSubtree } from "../../operations/recursive-delete.ts";
+import type { OperationOptions } from "../../routing/router.ts";
+import { sharedDeadline } from "../../routing/shared-deadline.ts";
+import { needsAcks } from "../waiting/acknowledged.ts";
+import { type HomeEntry, parseEntry, type Place, whereabouts } from "./home-entry.ts";
+import { checkMovable, transfer } from "./home-transfer.ts";
+import type { HomesContext } from "./homes-context.ts";
+
+/** An entity in a directory, and its home region. */
+export interface HomeRecord {
+  readonly id: string;
+  /** The entity's home region. */
+  readonly home: string;
+  /** Destination of a move that is in progress or was abandoned. */
+  readonly movingTo: string | undefined;
+  /** Path of the entity's data in its home region. It changes with each move. */
+  readonly path: string;
+}
+
+/** Options for creating an entity. */
+export interface CreateHomeOptions extends OperationOptions {
+  /** The entity's home region. Defaults to the caller's region. */
+  readonly region?: string | undefined;
+}
+
+/** Options that select the entities to list. */
+export interface ListHomesOptions extends OperationOptions {
+  /** Lists only entities whose home is this region. */
+  readonly home?: string | undefined;
+  /** Maximum number of entities to scan. By default, there is no limit. */
+  readonly limit?: number | undefined;
+  /** Lists only ids that sort after this one. */
+  readonly startAfter?: string | undefined;
+}
+
+/** The result of scanning a directory. */
+export interface HomePage {
+  readonly records: readonly HomeRecord[];
+  /** The last id that was scanned, if more follow. */
+  readonly next: string | undefined;
+  /** See `ChildList`. */
+  readonly isMixed: boolean;
+}
+
+/**
+ * Creates, lists and moves the entities of one directory, for `Homes` and for the admin API.
+ * `Homes` documents the errors of each method.
+ */
+export class HomeRegistry {
+  readonly path: string;
+  readonly #context: HomesContext;
+  readonly #remember: (id: string, entry: HomeEntry) => void;
+
+  /** `onEntry` receives the entries that `create` and `move` see. */
+  constructor(
+    context: HomesContext,
+    path: string,
+    onEntry: (id: string, entry: HomeEntry) => void = () => undefined,
+  ) {
+    const { consistency, prefix } = context.router.policyOf(path);
+    if (consistency !== "strict" || path === "/") {
+      const message = `the homes directory must be in a strict zone, but ${path} is in ${prefix}`;
+      throw new MeridianError("UNSUPPORTED", `${message}, which is ${consistency}`);
+    }
+    this.#context = context;
+    this.path = path;
+    this.#remember = onEntry;
+  }
+
+  /** Creates an entity's data in its home region, and then its entry. */
+  async create(id: string, options: CreateHomeOptions): Promise<void> {
+    const { region = this.#context.router.region, ...how } = options;
+    checkedId(id);
+    this.#checkRegion(region);
+    const place = this.#newPlace(region);
+    const { data, open } = whereabouts(this.path, id, place);
+    const { client } = this.#context;
+    const parts = [data, open].map((path) => ({ kind: "create", path, parents: true }) as const);
+    const next = sharedDeadline(this.#context.runtime, how);
+    await client.multi(parts, next()).catch(failUnsent);
+    try {
+      const entry = JSON.stringify(place);
+      await client.create(`${this.path}/${id}`, entry, { ...next(), parents: true });
+    } catch (error) {
+      const cleared = hasCode(error, "UNKNOWN") ? undefined : this.#clear(id, place);
+      // Otherwise skip waiting for the cleanup, since the region may be unreachable.
+      if (hasCode(error, "NODE_EXISTS")) await cleared;
+      throw error;
+    }
+    this.#remember(id, place);
+  }
+
+  /** Scans the directory in the nearest mirror. */
+  async list({ home, ...how }: ListHomesOptions): Promise<HomePage> {
+    if (home !== undefined) this.#checkRegion(home);
+    const paging = { ...how, withData: true, consistency: "regional" } as const;
+    const list = await this.#context.client.children(this.path, paging);
+    const all = readable(this.path, list).map(({ name, data }) => {
+      return this.#recordOf(name, Buffer.from(data ?? "").toString());
+    });
+    const records = home === undefined ? all : all.filter((it) => it.home === home);
+    return { records, next: list.more ? all.at(-1)?.id : undefined, isMixed: list.isMixed };
+  }
+
+  /** Reads an entity's entry strictly. */
+  async show(id: string, options: OperationOptions = {}): Promise<HomeRecord> {
+    const path = `${this.path}/${checkedId(id)}`;
+    const { text } = await this.#context.client.get(path, { ...options, consistency: "strict" });
+    return this.#recordOf(id, text);
+  }
+
+  /** Moves an entity with its data, after finishing a move that was interrupted. */
+  async move(id: string, region: string, options: OperationOptions = {}): Promise<void> {
+    this.#checkRegion(region);
+    const { client } = this.#context;
+    const path = `${this.path}/${checkedId(id)}`;
+    const at = (place: Place) => whereabouts(this.path, id, place);
+    let refusal: Error | undefined;
+    for (;;) {
+      const { text, stat } = await client.get(path, { ...options, consistency: "strict" });
+      const entry = parseEntry(path, text);
+      const { next } = entry;
+      this.#remember(id, entry);
+      if (next === undefined && entry.home === region) return;
+      const replace = (after: HomeEntry) => this.#replace(path, after, stat.version, options);
+      if (next === undefined) {
+        if (refusal !== undefined) throw refusal;
+        const place = this.#newPlace(region);
+        await checkMovable(this.#context, at(entry), at(place), options);
+        await replace({ ...entry, next: place });
+        continue;
+      }
+      let failure: Error | undefined;
+      try {
+        failure = await this.#fill(id, entry, next, options);
+      } catch (error) {
+        if (!hasCode(error, "NO_NODE")) throw error;
+        // Another mover may have finished, and deleted the old copy while this one was reading it.
+        const now = await client.get(path, { ...options, consistency: "strict" });
+        if (now.stat.version === stat.version) throw error;
+        continue;
+      }
+      refusal ??= failure;
+      // Another mover may close the old copy at any time, so the way back is a move too.
+      const after = failure ? { ...entry, next: this.#newPlace(entry.home) } : next;
+      // The obsolete copy must be deleted even if the caller cancels.
+      if (await replace(after)) await this.#clear(id, failure ? next : entry);
+    }
+  }
+
+  /** Writes a directory entry. Returns false if it must be read again. */
+  async #replace(
+    path: string,
+    entry: HomeEntry,
+    version: number,
+    options: OperationOptions,
+  ): Promise<boolean> {
+    try {
+      await this.#context.client.set(path, JSON.stringify(entry), { ...options, version });
+      return true;
+    } catch (error) {
+      // Another client is also moving the entity, or this write's response was lost.
+      if (!hasCode(error, "BAD_VERSION", "UNKNOWN")) throw error;
+      if (hasCode(error, "UNKNOWN") && needsAcks(this.#context, path)) throw error;
+      return false;
+    }
+  }
+
+  #recordOf(id: string, text: string): HomeRecord {
+    const entry = parseEntry(`${this.path}/${id}`, text);
+    const { data } = whereabouts(this.path, id, entry);
+    return { id, home: entry.home, movingTo: entry.next?.home, path: data };
+  }
+
+  /**
+   * Closes the entity for writes at its old home, and copies it to the new home. Returns the error
+   * with which another region has refused the copy.
+   */
+  async #fill(
+    id: string,
+    from: Place,
+    to: Place,
+    options: OperationOptions,
+  ): Promise<Error | undefined> {
+    const { client } = this.#context;
+    const old = whereabouts(this.path, id, from);
+    await client.delete(old.open, options).catch(unlessMissing);
+    try {
+      await transfer(this.#context, old, whereabouts(this.path, id, to), options);
+      return undefined;
+    } catch (error) {
+      const isRefused = hasCode(error, "QUOTA_EXCEEDED", "PERMISSION_DENIED", "RESIDENCY_DENIED");
+      if (!isRefused || to.home === from.home) throw error;
+      return error as MeridianError;
+    }
+  }
+
+  /** Deletes an obsolete copy. A failure is harmless. */
+  async #clear(id: string, place: Place): Promise<void> {
+    const { root } = whereabouts(this.path, id, place);
+    try {
+      await deleteSubtree(this.#context.client, root, {}, "strict");
+    } catch (error) {
+      if (!(error instanceof MeridianError)) throw error;
+    }
+  }
+
+  #newPlace(home: string): Place {
+    const key = Buffer.from(this.#context.runtime.randomBytes(6)).toString("hex");
+    return { home, key };
+  }
+
+  #checkRegion(region: string): void {
+    const { regions } = this.#context.router;
+    if (regions.includes(region)) return;
+    const message = `there is no region ${region}; the regions are ${regions.join(", ")}`;
+    throw missing(message);
+  }
+}
+
+/** @throws {MeridianError} BAD_ARGUMENTS unless `id` can name an entity. */
+export function checkedId(id: string): string {
+  if (typeof id === "string" && /^[^/{}]+$/.test(id)) return id;
+  throw new MeridianError("BAD_ARGUMENTS", `an id must be a single path component, found "${id}"`);
+}
