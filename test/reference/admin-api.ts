@@ -1,6 +1,8 @@
+import { createProgram } from "@meridian/cli/dist/program.js";
 import { methodRefusal } from "@meridian/transport";
 import protobuf from "protobufjs";
 
+import { counterpartSections } from "./command-methods.ts";
 import { blocks, code, entry, link, prose, type Sections } from "./markdown.ts";
 import { adminProtos } from "./repository.ts";
 
@@ -14,7 +16,9 @@ export function adminSections(): Sections {
     for (const type of [resolvedRequestType, resolvedResponseType]) collect(type, used);
   }
   const sorted = [...used].toSorted((left, right) => (left.name < right.name ? -1 : 1));
-  return { methods: methods.map(method).join("\n"), messages: blocks(...sorted.map(section)) };
+  const messages = blocks(...sorted.map(section));
+  const ofCommands = counterpartSections(createProgram("text"));
+  return { methods: methods.map(method).join("\n"), messages, ...ofCommands };
 }
 
 function collect(type: Definition | null, used: Set<Definition>): void {
@@ -24,11 +28,18 @@ function collect(type: Definition | null, used: Set<Definition>): void {
   for (const { resolvedType } of type.fieldsArray) collect(resolvedType, used);
 }
 
-function method({ name, requestType, responseType, comment }: protobuf.Method): string {
+function method({
+  name,
+  requestType,
+  responseType,
+  responseStream,
+  comment,
+}: protobuf.Method): string {
   const client = { platform: "any", region: "any", role: "client", name: "any" } as const;
   const refusal = methodRefusal(`/meridian.v1.Admin/${name}`, client, { own: client, proved: [] });
   const facts = [
     `${link(requestType, "request")}, ${link(responseType, "response")}`,
+    responseStream === true ? "stream" : "",
     refusal === undefined ? "" : "admin only",
   ];
   return entry(code(name), facts, prose(comment ?? ""));

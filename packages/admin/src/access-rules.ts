@@ -1,4 +1,3 @@
-import type { NodeValue } from "@meridian/client";
 import {
   type AccessBinding,
   accessPath,
@@ -16,7 +15,13 @@ import {
 } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 
-import { editTable, readTable, type TableCallOptions, type TableClient } from "./table-node.ts";
+import {
+  editTable,
+  readTable,
+  type TableCallOptions,
+  type TableClient,
+  type TableNode,
+} from "./table-node.ts";
 
 /** A client that reads and writes the access rules. */
 export type AccessClient = TableClient;
@@ -46,6 +51,23 @@ export interface AccessAnswer {
    * The permit that matched. Absent if none matched, no rules exist, or the caller is a superuser.
    */
   readonly by?: Permit | undefined;
+}
+
+/** An action of a caller with these identities. */
+export interface AccessQuestion {
+  readonly identities: readonly string[];
+  readonly verb: Verb;
+  readonly path: string;
+}
+
+/** The result of `judgeAccess`. */
+export interface AccessVerdict extends AccessAnswer {
+  /** Whether the platform has no access rules. */
+  readonly isOpen: boolean;
+  /** Why a store denies the action, if one does. */
+  readonly denial?: string | undefined;
+  /** Whether the verdict ignores the stores, because the client may not read their table. */
+  readonly ignoresStores?: boolean;
 }
 
 const empty: AccessTable = { version: 1, roles: {}, bindings: [] };
@@ -123,15 +145,31 @@ export function testAccess(
   return by === undefined ? { permitted: false } : { permitted: true, by };
 }
 
+/** Reads the access rules and the table of stores, and judges an action by both. */
+export async function judgeAccess(
+  client: TableClient,
+  question: AccessQuestion,
+): Promise<AccessVerdict> {
+  const table = await accessTable(client);
+  const isOpen = table === undefined;
+  const byRules = {
+    ...testAccess(table, question.identities, question.verb, question.path),
+    isOpen,
+  };
+  try {
+    const denial = await denialByStores(client, table, question);
+    return denial === undefined ? byRules : { permitted: false, isOpen, denial };
+  } catch (error) {
+    if (!(error instanceof MeridianError) || error.code !== "PERMISSION_DENIED") throw error;
+    return { ...byRules, ignoresStores: true };
+  }
+}
+
 /** Describes why a store denies a caller what the rules permit; undefined if none does. */
-export async function denialByStores(
+async function denialByStores(
   client: TableClient,
   table: AccessTable | undefined,
-  {
-    identities,
-    verb,
-    path,
-  }: { readonly identities: readonly string[]; readonly verb: Verb; readonly path: string },
+  { identities, verb, path }: AccessQuestion,
 ): Promise<string | undefined> {
   const stores = parseStores((await readTable(client, storesPath, {}))?.text ?? "[]");
   if (typeof stores === "string")
@@ -265,7 +303,7 @@ function nothingTo(whom: string): MeridianError {
   return new MeridianError("NO_NODE", message);
 }
 
-function tableIn(node: NodeValue | undefined): AccessTable | undefined {
+function tableIn(node: TableNode | undefined): AccessTable | undefined {
   const table = node && parseAccess(node.text);
   if (typeof table !== "string") return table;
   throw new MeridianError(

@@ -1,6 +1,8 @@
 export {
   accessTable,
-  denialByStores,
+  type AccessQuestion,
+  type AccessVerdict,
+  judgeAccess,
   type AccessAnswer,
   type AccessCallOptions,
   type AccessClient,
@@ -50,6 +52,7 @@ export {
   type ShareCost,
   type UsageChannel,
 } from "./cost/fleet-cost.ts";
+export { EventNews } from "./events/event-news.ts";
 export { mergeEvents, type FleetEvent, type SeenEvent } from "./events/merge-events.ts";
 export {
   type EventsChannel,
@@ -105,8 +108,23 @@ export {
   type SessionsChannel,
   type SessionView,
 } from "./session-list.ts";
-export { reinstateCertificate, revocations, revokeCertificate } from "./revocations.ts";
-export type { TableCallOptions, TableClient } from "./table-node.ts";
+export {
+  reinstateCertificate,
+  revocationOf,
+  revocations,
+  revokeCertificate,
+} from "./revocations.ts";
+export { editTable, readTable, type TableCallOptions, type TableClient } from "./table-node.ts";
+export { lockoutByName, lockoutBySerial } from "./lockout.ts";
+export { type MemberLag, memberLags } from "./member-lag.ts";
+export {
+  awaitEnforcement,
+  enforcementMs,
+  type QuotaChange,
+  removeKnownQuota,
+  replaceQuota,
+  uncoveredZones,
+} from "./quota-changes.ts";
 export { storeRecords } from "./store-records.ts";
 export {
   type ContentNode,

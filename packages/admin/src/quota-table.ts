@@ -1,6 +1,10 @@
-import type { NodeValue } from "@meridian/client";
-
-import { editTable, readTable, type TableCallOptions, type TableClient } from "./table-node.ts";
+import {
+  editTable,
+  readTable,
+  type TableCallOptions,
+  type TableClient,
+  type TableNode,
+} from "./table-node.ts";
 
 /** Path of the node that stores the subtree quotas, as a JSON array of `Quota`. */
 export const quotasPath = "/meridian/quotas";
@@ -56,7 +60,7 @@ export function removeQuota(
   return edit(client, options, (known) => known.filter((quota) => quota.path !== path));
 }
 
-function quotasIn(node: NodeValue | undefined): readonly Quota[] {
+function quotasIn(node: TableNode | undefined): readonly Quota[] {
   // The tree validates the table on write, so the cast is safe.
   return node === undefined || node.text === "" ? [] : (JSON.parse(node.text) as readonly Quota[]);
 }

@@ -1,8 +1,13 @@
-import type { NodeValue } from "@meridian/client";
 import { parseRevocations, type Revocation, revocationsPath } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 
-import { editTable, readTable, type TableCallOptions, type TableClient } from "./table-node.ts";
+import {
+  editTable,
+  readTable,
+  type TableCallOptions,
+  type TableClient,
+  type TableNode,
+} from "./table-node.ts";
 
 /**
  * Returns the platform's deny list, oldest entry first. Rejects with the same errors as
@@ -13,6 +18,26 @@ export async function revocations(
   options: TableCallOptions = {},
 ): Promise<readonly Revocation[]> {
   return listIn(await readTable(client, revocationsPath, options));
+}
+
+/**
+ * The entry for a revocation that has passed the checks of `lockout.ts`, or is forced. The tree
+ * demands force for any node identity, also for one that no node has.
+ */
+export function revocationOf(asked: {
+  readonly target: string;
+  readonly atMs: number;
+  readonly reason: string | undefined;
+  readonly force: boolean | undefined;
+}): Revocation {
+  const { target, atMs, reason, force } = asked;
+  const isForced = force === true || target.split("/")[4] === "node";
+  return {
+    target,
+    atMs,
+    ...(reason !== undefined && { reason }),
+    ...(isForced && { forced: true }),
+  };
 }
 
 /**
@@ -51,7 +76,7 @@ export function reinstateCertificate(
   });
 }
 
-function listIn(node: NodeValue | undefined): readonly Revocation[] {
+function listIn(node: TableNode | undefined): readonly Revocation[] {
   const list = node === undefined ? [] : parseRevocations(node.data);
   if (typeof list !== "string") return list;
   throw new MeridianError("UNSUPPORTED", `this release cannot read ${revocationsPath}: ${list}`);

@@ -1,8 +1,22 @@
-import type { Meridian, NodeValue } from "@meridian/client";
 import { MeridianError } from "@meridian/wire";
 
-/** A client that reads and writes one of the platform's tables. */
-export type TableClient = Pick<Meridian, "create" | "get" | "set">;
+/** Reads and writes the platform's tables: the SDK, or a node on behalf of its caller. */
+export interface TableClient {
+  get(path: string, options: TableCallOptions & { consistency: "strict" }): Promise<TableNode>;
+  create(path: string, data: string, options: TableCallOptions): Promise<unknown>;
+  set(
+    path: string,
+    data: string,
+    options: TableCallOptions & { version: number },
+  ): Promise<unknown>;
+}
+
+/** The znode of a table. */
+export interface TableNode {
+  readonly data: Uint8Array;
+  readonly text: string;
+  readonly stat: { readonly version: number };
+}
 
 /** Deadline and abort signal for a table operation. */
 export interface TableCallOptions {
@@ -18,7 +32,7 @@ export async function readTable(
   client: TableClient,
   path: string,
   options: TableCallOptions,
-): Promise<NodeValue | undefined> {
+): Promise<TableNode | undefined> {
   try {
     return await client.get(path, { ...given(options), consistency: "strict" });
   } catch (error) {
@@ -36,7 +50,7 @@ export async function editTable<Table>(
   client: TableClient,
   path: string,
   options: TableCallOptions,
-  change: (node: NodeValue | undefined) => Table,
+  change: (node: TableNode | undefined) => Table,
 ): Promise<Table> {
   for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
     const node = await readTable(client, path, options);

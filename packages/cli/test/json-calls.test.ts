@@ -20,6 +20,13 @@ test("a method that does not exist is refused with those that do", async () => {
   await expect(callJson(call, channelTo)).rejects.toThrow("available methods: Status, Topology");
 });
 
+test.each(["FollowEvents", "IssueToken"])("%s is not offered", async (method) => {
+  const channelTo = () => Promise.reject(new Error("not to be asked"));
+  await expect(callJson({ node: "a", method, request: {} }, channelTo)).rejects.toThrow(
+    `unknown method ${method}`,
+  );
+});
+
 test("methods that change the platform are told from those that read it", () => {
   const changes = ["HoldLeadership", "PutZone", "NoteEvent", "StandForElection", "FinalizeUpgrade"];
   expect([...changes, "Status", "PlanZone", "Audit"].filter(isChange)).toEqual(changes);

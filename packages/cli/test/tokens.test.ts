@@ -37,7 +37,7 @@ test("keys of an issuer travel encrypted or stay on this machine", () => {
     ).tokens;
   const from = (jwks: string): object => ({ issuers: [{ issuer: "a", jwks, audience: "b" }] });
   expect(() => parse(from("http://login.example.net/keys"))).toThrow("a file path or an https URL");
-  expect(() => parse({})).toThrow("expected `issuers`, `secrets` or both");
+  expect(() => parse({})).toThrow("expected `issuers`, `secrets` or `issuingKey`");
   expect(parse(from("keys.json"))).toMatchObject({ issuers: [{ jwks: "/etc/keys.json" }] });
   const wide = { issuer: "a", jwks: "/keys", audience: ["b", "c"], groupsClaim: "roles" };
   expect(parse({ issuers: [wide] })).toMatchObject({ issuers: [wide] });

@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { existsSync, writeFileSync } from "node:fs";
 
 import { roundTripTimesOf } from "@meridian/fleet/wan";
@@ -105,9 +106,12 @@ export async function createDevnet(
 }
 
 async function certificatesFor(path: string, picture: Picture): Promise<PlatformCertificates> {
-  const { certificates, tokens } = new PlatformDirectory(path);
+  const { certificates, tokens, issuingKey } = new PlatformDirectory(path);
   const made = await platformCertificates(certificates, picture.nodes);
   if (!existsSync(tokens)) writeFileSync(tokens, '{ "tokens": [] }\n', { mode: 0o600 });
+  if (!existsSync(issuingKey)) {
+    writeFileSync(issuingKey, `${randomBytes(32).toString("hex")}\n`, { mode: 0o600 });
+  }
   return made;
 }
 

@@ -20,6 +20,11 @@ export class PlatformDirectory {
     return join(this.path, "certificates");
   }
 
+  /** Path of the key with which a secure platform issues bearer tokens. */
+  get issuingKey(): string {
+    return join(this.path, "issuing.key");
+  }
+
   /** Path of the file with the hashes of the static tokens that a secure platform accepts. */
   get tokens(): string {
     return join(this.path, "tokens.json");

@@ -149,6 +149,7 @@ export class ConfigWriter {
     backend,
   }: PlacedNode): string {
     const stores = host && { ports: usualStorePorts, host, certificates: this.#directory.stores };
+    const tokens = { secrets: this.#directory.tokens, issuingKey: this.#directory.issuingKey };
     const own = {
       node: name,
       region,
@@ -163,7 +164,7 @@ export class ConfigWriter {
       ...(backend === undefined ? {} : settingsOf(backend)),
       ...(this.#certificates === undefined
         ? {}
-        : { tls: this.#certificates.filesOf(name), tokens: { secrets: this.#directory.tokens } }),
+        : { tls: this.#certificates.filesOf(name), tokens }),
       ...(tier === "edge" ? {} : { data: this.#directory.data(name), limits }),
     };
     const parts = [

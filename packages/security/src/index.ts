@@ -16,3 +16,4 @@ export {
 export { createSecretToken, type SecretToken } from "./tokens/secret-tokens.ts";
 export { readSecretTokens, TokenBook, type TokenSettings } from "./tokens/token-book.ts";
 export { readTextFile } from "./text-file.ts";
+export { serialAt } from "./presented-serial.ts";

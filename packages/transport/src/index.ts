@@ -66,13 +66,17 @@ export type {
   AdminHandlers,
   CoordinationHandlers,
   EventHandlers,
+  Eventually,
   Executed,
   ForwardedHandlers,
+  ManagementHandlers,
   MembershipHandlers,
+  OverviewHandlers,
   PeerIdentity,
   PeerMember,
   PlatformHandlers,
   RecipeHandlers,
+  Referral,
   Services,
   StoreHandlers,
   WatchHandler,
@@ -107,6 +111,7 @@ export type { CallRule } from "./calls/call-rule.ts";
 export { methodRules } from "./calls/method-rules.ts";
 export { isWrite, type RequestKind, requestRules, ruleOfRequest } from "./calls/request-rules.ts";
 export { answerCall } from "./calls/coordination-calls.ts";
+export { managementMethods } from "./service.ts";
 export { secureContextOf } from "./grpc/credentials/secure-context.ts";
 export { PATIENT_CONNECT_MS } from "./grpc/connecting.ts";
 export type { Detours } from "./detours/detours.ts";

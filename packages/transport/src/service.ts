@@ -1,5 +1,8 @@
 import type {
+  AdminService,
   Encodable,
+  IFollowEventsRequest,
+  IPlatformEvents,
   IAddGroupRequest,
   IAddRegionRequest,
   IAuditRequest,
@@ -153,6 +156,48 @@ export type RecipeHandlers = {
   readonly [Name in keyof typeof RecipesService]: Handler<(typeof RecipesService)[Name]>;
 };
 
+type Admin = typeof AdminService;
+
+/** The methods of the Admin service that read and write znodes with the caller's permissions. */
+export const managementMethods = [
+  "listQuotas",
+  "setQuota",
+  "removeQuota",
+  "getAccessRules",
+  "grantAccess",
+  "revokeAccess",
+  "testAccess",
+  "auditWrites",
+  "listRevocations",
+  "revokeCertificate",
+  "reinstateCertificate",
+  "issueToken",
+  "listTokens",
+  "revokeToken",
+  "listHomes",
+  "getHome",
+  "createHome",
+  "moveHome",
+  "listJournal",
+  "restoreJournalEntry",
+  "listProvisionalWrites",
+] as const;
+
+/** The handlers of `managementMethods`. */
+export type ManagementHandlers = {
+  readonly [Name in (typeof managementMethods)[number]]: Handler<Admin[Name]>;
+};
+
+/** Handlers for the Admin service's methods that ask all nodes of the platform. */
+export interface OverviewHandlers {
+  readonly status: Handler<Admin["platformStatus"]>;
+  /** The next message is requested once the caller has read the last one. */
+  readonly events: (
+    request: IFollowEventsRequest,
+    caller: Caller,
+  ) => AsyncIterable<Encodable<IPlatformEvents>>;
+}
+
 /** The handlers of the Changes service. */
 interface ChangesHandlers {
   readonly follow: FollowAcceptor;
@@ -268,6 +313,20 @@ export interface AdminHandlers {
   readonly stores?: StoreHandlers;
   /** The session methods. Present on members with a tree; otherwise they are not served. */
   readonly roster?: RosterHandlers;
+  /** Present on nodes with a tree. */
+  readonly management?: ManagementHandlers;
+  /** Present on nodes that call other nodes. */
+  readonly overview?: OverviewHandlers;
+  /** Names a node that serves a method, if this node's role does not. */
+  readonly referral?: (method: keyof Admin) => Referral | undefined;
+}
+
+/** Where to call a method instead. */
+export interface Referral {
+  /** The remedy, as a clause. */
+  readonly text: string;
+  /** The host:port to call, or "" if the platform has no such node. */
+  readonly address: string;
 }
 
 /** Handlers for the Admin service's zone and region methods. */

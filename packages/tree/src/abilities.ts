@@ -1,3 +1,4 @@
+import { tokensPath } from "./access/issued-tokens.ts";
 import { revocationsPath } from "./access/revocations.ts";
 import { exceedsFirstBounds } from "./bounds.ts";
 import type { Command, NodeOperation, Operation } from "./command.ts";
@@ -30,6 +31,7 @@ export const abilities = [
   "growth-refusals",
   "guarded-copies",
   "handovers",
+  "issued-tokens",
   "lease-checkpoints",
   "local-reads",
   "null-data",
@@ -160,6 +162,7 @@ const tables: ReadonlyMap<string, Ability> = new Map([
   [regionsPath, "regions"],
   [revocationsPath, "revocations"],
   [storesPath, "stores"],
+  [tokensPath, "issued-tokens"],
 ]);
 
 function neededBy(operation: Operation | NodeOperation): readonly Ability[] {

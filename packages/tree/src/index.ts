@@ -16,6 +16,7 @@ export {
   revocationsPath,
   serialTarget,
 } from "./access/revocations.ts";
+export { tokensPath } from "./access/issued-tokens.ts";
 export type { Decided } from "./authority/decided.ts";
 export { batchesOf, type Difference, differences } from "./nodes/differ.ts";
 export { StoreGuard } from "./access/store-guard.ts";

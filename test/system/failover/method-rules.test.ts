@@ -5,22 +5,16 @@ import { type CallRule, methodRules } from "@meridian/transport";
 import {
   AdminService,
   decodeStatusDetails,
-  type Encodable,
   type Method,
   RecipesService,
   STATUS_DETAILS_KEY,
 } from "@meridian/wire";
 import { expect, test } from "vitest";
 
+import { adminSamples, type Samples } from "../admin-api/samples.ts";
 import { Cluster } from "../support/cluster.ts";
 import { until } from "../support/condition.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
-
-type Samples<Service> = {
-  readonly [Name in keyof Service]: Service[Name] extends Method<infer Request, infer _Response>
-    ? Encodable<Request>
-    : never;
-};
 
 const path = "/regions/local/a";
 const session = sessionString(new Uint8Array(24).fill(7), path);
@@ -38,47 +32,8 @@ const ofRecipes: Samples<typeof RecipesService> = {
   getCounter: { path },
 };
 
-const zone = { prefix: path, consistency: "regional", home: "local" };
-/** A member of a new cluster, at a port that this test holds and leaves closed. */
-const member = { node: "eu-1", address: `127.0.0.1:${await claimPorts("servers")}` };
-const ofAdmin: Samples<typeof AdminService> = {
-  status: {},
-  topology: {},
-  members: {},
-  quotas: {},
-  zones: {},
-  sessions: {},
-  doors: {},
-  stores: {},
-  events: {},
-  usage: {},
-  audit: {},
-  measureStore: { root: path },
-  planZone: { zone },
-  putZone: { zone },
-  removeZone: { prefix: path },
-  moveZone: { prefix: path, to: "local" },
-  addRegion: { region: "eu", members: [member] },
-  removeRegion: { region: "eu" },
-  addGroup: { group: "g", voters: [{ ...member, region: "eu", group: "eu" }] },
-  removeGroup: { group: "g" },
-  createStore: { store: { name: "s", protocol: "etcd" } },
-  removeStore: { name: "s" },
-  setStore: { store: { name: "s" }, fields: ["quotaBytes"] },
-  restoreStore: { name: "s", id: "a", begin: {} },
-  workOnStore: { step: { root: path, action: "check" } },
-  endSession: { sessionId: 7 },
-  transferLeadership: { node: "local-2" },
-  changeMembers: { remove: ["local-3"] },
-  holdLeadership: {},
-  standForElection: {},
-  forcePromote: { region: "local" },
-  finalizeUpgrade: {},
-  changeAuthority: { root: path },
-  raiseRevisions: {},
-  retireKey: { key: "0123456789abcdef" },
-  noteEvent: { event: { kind: "note", text: "a note" } },
-};
+/** At a port that this test holds and leaves closed. */
+const ofAdmin = adminSamples(path, "local", `127.0.0.1:${await claimPorts("servers")}`);
 
 /** Resolves with the name of the call's error, or "" for a success. */
 function call(
@@ -104,8 +59,16 @@ function call(
   });
 }
 
-/** This cluster cannot serve them: it has no sites, no backend and no encryption key. */
-const unserved = new Set(["standForElection", "forcePromote", "changeAuthority", "retireKey"]);
+/** This cluster cannot serve them: it has no sites, no backend and no keys. */
+const unserved = new Set([
+  "standForElection",
+  "forcePromote",
+  "changeAuthority",
+  "retireKey",
+  "issueToken",
+]);
+/** Homes need a strict zone, and so a global tier. */
+for (const name of ["listHomes", "getHome", "createHome", "moveHome"]) unserved.add(name);
 
 const rows = [
   [AdminService, methodRules.AdminService, ofAdmin] as const,
@@ -118,6 +81,11 @@ const rows = [
 });
 
 const withoutProof = /^(DEADLINE(_EXCEEDED)?|CHANGE_EARLY|NOT_LEADER|REGION_UNAVAILABLE|UNKNOWN)$/;
+/** A read of the node's own state may not find what the sample names. */
+const expected: Partial<Record<CallRule["proof"], RegExp>> = {
+  none: /^$/,
+  position: /^(NO_NODE)?$/,
+};
 
 test("a node without a quorum answers the methods that need no proof, and no others", async () => {
   await using scratch = new Scratch("method-rules");
@@ -132,6 +100,6 @@ test("a node without a quorum answers the methods that need no proof, and no oth
   const codes = await Promise.all(asked.map(({ method, sample }) => call(client, method, sample)));
   client.close();
   for (const [at, { name, proof }] of asked.entries()) {
-    expect.soft(codes[at], name).toMatch(proof === "none" ? /^$/ : withoutProof);
+    expect.soft(codes[at], name).toMatch(expected[proof] ?? withoutProof);
   }
 });

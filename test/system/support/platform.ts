@@ -16,7 +16,7 @@ import { claimPorts, type Scratch } from "./scratch.ts";
 
 /** Options for starting a platform. */
 export interface PlatformOptions {
-  readonly profile?: "compact" | "full" | "backends";
+  readonly profile?: "compact" | "full" | "backends" | "groups";
   /** The `PATH` on which the platform looks for backend programs. Default: the tests' `PATH`. */
   readonly searchPath?: string;
   /** The first port of the platform's block. Default: an unused block. */
@@ -305,7 +305,8 @@ export class Platform implements AsyncDisposable {
 
   /** Asks one of the nodes for the topology. */
   async #askTopology(): Promise<ITopologyResponse> {
-    const [address = ""] = this.endpoints["regional"]?.["us-west"] ?? [];
+    const { regional = {} } = this.endpoints;
+    const [address = ""] = regional["us-west"] ?? Object.values(regional).flat();
     const channel = openChannel(address, { tls: this.#tls });
     try {
       return await channel.topology({ deadlineMs: readyMsMax });

@@ -70,6 +70,21 @@ export class FleetEvents {
     return { events: mergeEvents(seen), unreachable, older, refusal };
   }
 
+  /**
+   * Drops the cached events whose key has had no report since a time. Reports of one key are kept
+   * or dropped together, because the first one gives a merged event its id.
+   */
+  forgetBefore(timeMs: number): void {
+    const all = [...this.#known.values()].map(({ events }) => events);
+    const recent = all.flatMap((events) => {
+      return [...events.values()].filter(({ toMs }) => toMs === 0 || toMs >= timeMs);
+    });
+    const kept = new Set(recent.map(({ key }) => key));
+    for (const events of all) {
+      for (const [id, { key }] of events) if (!kept.has(key)) events.delete(id);
+    }
+  }
+
   async #ask(place: {
     readonly node: string;
     readonly address: string;

@@ -1,9 +1,11 @@
-import { hasCode, line, listOf } from "@meridian/input";
+import type { AccessVerdict } from "@meridian/admin";
+import { line, listOf } from "@meridian/input";
 import type { AccessTable, Permit, Verb } from "@meridian/tree";
+import type { IAccessPolicy, IAccessRole } from "@meridian/wire";
 
 import type { Output } from "../command/options.ts";
+import { present, withAdminOrSdk } from "../connection/admin-call.ts";
 import type { DataOptions } from "../data/options.ts";
-import { withMeridian } from "../data/session.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
@@ -29,8 +31,7 @@ const open = "no access rules are defined: every caller has full access";
 
 /** `meridian access ls`: lists every rule and the identities it applies to. */
 export async function list(options: DataOptions): Promise<ExitCode> {
-  const { accessTable } = await import("@meridian/admin");
-  const rules = await withMeridian(options, (meridian) => accessTable(meridian));
+  const rules = await readRules(options);
   if (options.output === "json") await printJson({ rules: rules ?? null });
   else await tell(permitsIn(rules), rules);
   return exitCodes.ok;
@@ -40,8 +41,8 @@ export async function list(options: DataOptions): Promise<ExitCode> {
  * `meridian access who`: lists the identities that have access to a path, and their permissions.
  */
 export async function who(path: string, options: DataOptions): Promise<ExitCode> {
-  const { accessTable, whoMay } = await import("@meridian/admin");
-  const rules = await withMeridian(options, (meridian) => accessTable(meridian));
+  const { whoMay } = await import("@meridian/admin");
+  const rules = await readRules(options);
   const permits = whoMay(rules, path);
   if (options.output === "json") {
     await printJson({ path, open: rules === undefined, permits: permits.map(jsonOf) });
@@ -56,23 +57,25 @@ export async function ask(
   path: string,
   options: DataOptions,
 ): Promise<ExitCode> {
-  const { accessTable, denialByStores, testAccess } = await import("@meridian/admin");
-  const identities = listOf(identity);
-  const [rules, denial] = await withMeridian(options, async (meridian) => {
-    const table = await accessTable(meridian);
-    const asking = denialByStores(meridian, table, { identities, verb, path });
-    return [table, await asking.catch(noteUnread)] as const;
-  });
-  const { permitted, by } = denial
-    ? { permitted: false }
-    : testAccess(rules, identities, verb, path);
+  const question = { identities: listOf(identity), verb, path };
+  const { permitted, by, denial, isOpen, ignoresStores } = await withAdminOrSdk<AccessVerdict>(
+    options,
+    async (call) => {
+      const verdict = await call("testAccess", question);
+      return { ...verdict, by: verdict.by && permitOf(verdict.by) };
+    },
+    async (meridian) => (await import("@meridian/admin")).judgeAccess(meridian, question),
+  );
+  if (ignoresStores === true) {
+    note("you may not read the table of stores, so this answer covers only the access rules");
+  }
   if (options.output === "json") {
     await printJson({ identity, verb, path, permitted, by: by === undefined ? null : jsonOf(by) });
   } else if (denial) await print(line`no: ${denial}\n`);
   else if (by !== undefined) {
     const { role, rule, to } = by;
     await print(line`yes: the role ${role}, bound to ${to}, permits it at ${rule.prefix}\n`);
-  } else if (rules === undefined) await print(`yes: ${open}\n`);
+  } else if (isOpen) await print(`yes: ${open}\n`);
   else
     await print(
       permitted ? "yes: super: identities have full access\n" : "no: no rule permits it\n",
@@ -80,9 +83,22 @@ export async function ask(
   return permitted ? exitCodes.ok : exitCodes.denied;
 }
 
-function noteUnread(error: unknown): undefined {
-  if (!hasCode(error, "PERMISSION_DENIED")) throw error;
-  note("you may not read the table of stores, so this answer covers only the access rules");
+function permitOf({ name: role, rules: [first], identities: [to = ""] }: IAccessRole): Permit {
+  const { prefix, verbs, regions } = present(first);
+  const rule = { prefix, verbs: verbs as readonly Verb[], ...(regions.length > 0 && { regions }) };
+  return { role, rule, to };
+}
+
+function readRules(options: DataOptions): Promise<AccessTable | undefined> {
+  return withAdminOrSdk(
+    options,
+    async (call) => tableOf(await call("getAccessRules", {})),
+    async (meridian) => (await import("@meridian/admin")).accessTable(meridian),
+  );
+}
+
+function tableOf({ isOpen, json }: IAccessPolicy): AccessTable | undefined {
+  return isOpen ? undefined : (JSON.parse(json) as AccessTable);
 }
 
 /** Implements `meridian access grant` and `meridian access revoke`. */
@@ -106,11 +122,13 @@ export async function change(
   const regions = from === undefined ? {} : { regions: listOf(from) };
   const rule = path === undefined ? undefined : { prefix: path, verbs: given ?? all, ...regions };
   if (action === "grant") noteWildcard(path);
-  const { grantAccess, revokeAccess } = await import("@meridian/admin");
-  const edit = action === "grant" ? grantAccess : revokeAccess;
-  const rules = await withMeridian(options, (meridian) => {
-    return edit(meridian, { identity, role, rule }, { force });
-  });
+  const method = action === "grant" ? "grantAccess" : "revokeAccess";
+  const grant = { identity, role, rule };
+  const rules = await withAdminOrSdk(
+    options,
+    async (call) => tableOf(await call(method, { ...grant, force })),
+    async (meridian) => (await import("@meridian/admin"))[method](meridian, grant, { force }),
+  );
   const permits = permitsIn(rules).filter(({ to }) => to === identity);
   await report(permits, options.output);
   return exitCodes.ok;

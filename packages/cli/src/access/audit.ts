@@ -3,10 +3,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { AuditCheck, AuditRecord } from "@meridian/admin";
 import { listOf } from "@meridian/input";
 
+import { withAdminOrSdk } from "../connection/admin-call.ts";
 import { channelOpener } from "../connection/certificates.ts";
 import { interruption } from "../data/interruption.ts";
 import type { DataOptions } from "../data/options.ts";
-import { withMeridian } from "../data/session.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { failureOf } from "../failure/report.ts";
@@ -71,7 +71,11 @@ export async function audit(options: AuditOptions): Promise<ExitCode> {
 async function choose(writes: string, options: AuditOptions): Promise<ExitCode> {
   const { auditWrites } = await import("@meridian/admin");
   const paths = writes === "none" ? [] : listOf(writes);
-  await withMeridian(options, (meridian) => auditWrites(meridian, paths));
+  await withAdminOrSdk<unknown>(
+    options,
+    (call) => call("auditWrites", { paths }),
+    (meridian) => auditWrites(meridian, paths),
+  );
   if (options.output === "json") await printJson({ writes: paths });
   return exitCodes.ok;
 }

@@ -1,20 +1,14 @@
 import { X509Certificate } from "node:crypto";
-import { once } from "node:events";
-import { connect } from "node:tls";
 
-import { addressFor } from "@meridian/admin";
-import { parseAddress } from "@meridian/input";
-import { type ClientTls, parseIdentity, secureContextOf } from "@meridian/transport";
+import { addressFor, lockoutByName, lockoutBySerial } from "@meridian/admin";
+import { serialAt } from "@meridian/security";
+import { parseIdentity } from "@meridian/transport";
 import { serialTarget } from "@meridian/tree";
-import { baseName } from "@meridian/wire/member-name";
 
 import { commandCertificates } from "../connection/certificates.ts";
 import { findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
 import { askTopology } from "../fleet/fleet.ts";
 import { note } from "../output/print.ts";
-
-/** Timeout for a node to present its certificate. */
-const handshakeMs = 2_000;
 
 /**
  * Returns an explanation and a remedy if a revocation would lock out the caller or one of the
@@ -26,21 +20,12 @@ export async function lockoutBy(
   choice: PlatformChoice,
 ): Promise<string | undefined> {
   const identity = parseIdentity(target);
-  if (identity === undefined) return await lockoutBySerial(target, choice);
+  if (identity === undefined) return await lockoutByCertificate(target, choice);
   if (identity.role !== "node") return undefined;
-  const { nodes } = await askTopology(choice);
-  // A machine that lost its data rejoins as `a.2`, with the certificate of `a`.
-  const member = nodes.find(({ node }) => {
-    return node === identity.name || baseName(node) === identity.name;
-  });
-  if (member === undefined) return undefined;
-  return (
-    `${member.node} is a node of the platform and would be locked out: ` +
-    "remove it from its cluster first"
-  );
+  return lockoutByName(identity.name, (await askTopology(choice)).nodes);
 }
 
-async function lockoutBySerial(
+async function lockoutByCertificate(
   target: string,
   choice: PlatformChoice,
 ): Promise<string | undefined> {
@@ -52,38 +37,10 @@ async function lockoutBySerial(
   }
   const { nodes } = await askTopology(choice);
   const { asked: region } = findPlatform(choice);
-  const users = await Promise.all(
-    nodes.map(async (entry) => {
-      try {
-        const serial = await serialAt(addressFor(entry, region), tls);
-        return serialTarget(serial) === target ? [entry.node] : [];
-      } catch (error) {
-        note(`cannot determine whether ${entry.node} uses this certificate: ${String(error)}`);
-        return [];
-      }
-    }),
-  );
-  const names = users.flat().join(", ");
-  if (names === "") return undefined;
-  return `this certificate is in use at ${names}, which would be locked out: renew it first`;
-}
-
-/**
- * Returns the serial number of the certificate that a node presents. Sends nothing after the
- * handshake.
- */
-async function serialAt(address: string, tls: ClientTls): Promise<string> {
-  const { host = "", port = 0 } = parseAddress(address) ?? {};
-  const socket = connect({
-    host: host.replace(/^\[|\]$/g, ""),
-    port,
-    secureContext: secureContextOf(tls),
-    ALPNProtocols: ["h2"],
+  return await lockoutBySerial(target, nodes, {
+    serialOf: (node) => serialAt(addressFor(node, region), tls),
+    onUnchecked(node, error) {
+      note(`cannot determine whether ${node} uses this certificate: ${String(error)}`);
+    },
   });
-  try {
-    await once(socket, "secureConnect", { signal: AbortSignal.timeout(handshakeMs) });
-    return socket.getPeerCertificate().serialNumber;
-  } finally {
-    socket.destroy();
-  }
 }

@@ -1,11 +1,17 @@
-import { reinstateCertificate, revocations, revokeCertificate } from "@meridian/admin";
+import {
+  reinstateCertificate,
+  revocationOf,
+  revocations,
+  revokeCertificate,
+} from "@meridian/admin";
 import { CertificateDirectory, viewOf } from "@meridian/security/certificate-directory";
 import { identityOfPem, identityUri, parseIdentity } from "@meridian/transport";
 import { type Revocation, serialTarget } from "@meridian/tree";
+import type { IRevocationList } from "@meridian/wire";
 
+import { withAdminOrSdk } from "../connection/admin-call.ts";
 import { commandCertificates } from "../connection/certificates.ts";
 import type { DataOptions } from "../data/options.ts";
-import { withMeridian } from "../data/session.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
@@ -29,18 +35,22 @@ export async function revoke(owner: string | undefined, options: RevokeOptions):
   const target = targetOf(owner, options);
   const { reason, force } = options;
   if (force !== true) checkPlatform(target);
-  const list = await withMeridian(options, async (meridian) => {
-    const lockout = force === true ? undefined : await lockoutBy(target, options);
-    if (lockout !== undefined) throw usageError(`${lockout}, or add --force`);
-    // Revoking any node identity requires force, but the lockout check found no such member.
-    const isForced = force === true || parseIdentity(target)?.role === "node";
-    return await revokeCertificate(meridian, {
-      target,
-      atMs: Date.now(),
-      ...(reason !== undefined && { reason }),
-      ...(isForced && { forced: true }),
-    });
-  });
+  let checked: Promise<void> | undefined;
+  /** Only the command knows its own certificate, and a node of an earlier release checks less. */
+  const check = (): Promise<void> =>
+    (checked ??= force ? Promise.resolve() : checkLockout(target, options));
+  const list = await withAdminOrSdk(
+    options,
+    async (call) => {
+      await check();
+      return listOf(await call("revokeCertificate", { target, reason, force }));
+    },
+    async (meridian) => {
+      await check();
+      const atMs = Date.now();
+      return await revokeCertificate(meridian, revocationOf({ target, atMs, reason, force }));
+    },
+  );
   return await report(
     list.filter((entry) => entry.target === target),
     options,
@@ -56,13 +66,34 @@ export async function reinstate(
   options: TargetOptions,
 ): Promise<ExitCode> {
   const target = targetOf(owner, options);
-  const list = await withMeridian(options, (meridian) => reinstateCertificate(meridian, target));
+  const list = await withAdminOrSdk(
+    options,
+    async (call) => listOf(await call("reinstateCertificate", { target })),
+    (meridian) => reinstateCertificate(meridian, target),
+  );
   return await report(list, options);
 }
 
 /** `meridian certs revoked`: prints the deny list. */
 export async function revoked(options: DataOptions): Promise<ExitCode> {
-  return await report(await withMeridian(options, (meridian) => revocations(meridian)), options);
+  const list = await withAdminOrSdk(
+    options,
+    async (call) => listOf(await call("listRevocations", {})),
+    (meridian) => revocations(meridian),
+  );
+  return await report(list, options);
+}
+
+async function checkLockout(target: string, options: DataOptions): Promise<void> {
+  const lockout = await lockoutBy(target, options);
+  if (lockout !== undefined) throw usageError(`${lockout}, or add --force`);
+}
+
+function listOf(list: IRevocationList): readonly Revocation[] {
+  return list.revocations.map(({ reason, ...entry }) => ({
+    ...entry,
+    ...(reason !== "" && { reason }),
+  }));
 }
 
 /**

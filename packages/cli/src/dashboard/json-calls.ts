@@ -7,12 +7,17 @@ import { usageError } from "../failure/command-error.ts";
 /** Deadline sized for the slowest method, a leadership transfer. */
 const deadlineMs = 30_000;
 
-/** Methods of the Admin service, by their names in the proto file. */
+/**
+ * The unary methods of the Admin service, by their names in the proto file. A bearer token would
+ * outlast the user's access to the dashboard, so none is issued here.
+ */
 const methods: ReadonlyMap<string, keyof typeof AdminService> = new Map(
-  Object.entries(AdminService).map(([key, { path }]) => [
-    path.slice(path.lastIndexOf("/") + 1),
-    key as keyof typeof AdminService,
-  ]),
+  Object.entries(AdminService)
+    .filter(([key, { responseStream }]) => !responseStream && key !== "issueToken")
+    .map(([key, { path }]) => [
+      path.slice(path.lastIndexOf("/") + 1),
+      key as keyof typeof AdminService,
+    ]),
 );
 
 /** Read-only methods. Any method not listed here is treated as a mutation. */
@@ -28,6 +33,8 @@ const reading: ReadonlySet<keyof typeof AdminService> = new Set([
   "events",
   "usage",
   "audit",
+  "platformStatus",
+  "listQuotas",
 ] as const);
 
 /** Whether a method of the admin API changes the platform. `callJson` refuses unknown methods. */

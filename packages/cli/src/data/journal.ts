@@ -1,12 +1,12 @@
 import type { LostValue } from "@meridian/client";
 import { line } from "@meridian/input";
 
+import { present, withAdminOrSdk } from "../connection/admin-call.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
 import { print, printJson } from "../output/print.ts";
 import { briefText, dataText, encodeData, isoTime } from "./format.ts";
 import type { DataOptions } from "./options.ts";
-import { withMeridian } from "./session.ts";
 import { Unanswered } from "./unanswered.ts";
 
 const columns: readonly Column<LostValue>[] = [
@@ -24,9 +24,12 @@ export async function list(
   options: DataOptions & { readonly limit?: number },
 ): Promise<ExitCode> {
   const { limit } = options;
-  const { regions: unanswered, onUnanswered, omitted, onOmitted } = new Unanswered();
-  const entries = await withMeridian(options, (meridian) =>
-    meridian.journal.list({ path, limit, onUnanswered, onOmitted }),
+  const gaps = new Unanswered();
+  const { regions: unanswered, onUnanswered, omitted, onOmitted } = gaps;
+  const entries = await withAdminOrSdk(
+    options,
+    (call) => gaps.gather((page) => call("listJournal", { path, ...page }), limit),
+    (meridian) => meridian.journal.list({ path, limit, onUnanswered, onOmitted }),
   );
   if (options.output === "json")
     await printJson({ entries: entries.map(jsonOf), unanswered, omitted });
@@ -37,7 +40,15 @@ export async function list(
 /** `meridian journal show`: prints the details of one journal entry. */
 export async function show(id: string, options: DataOptions): Promise<ExitCode> {
   const { onOmitted } = new Unanswered();
-  const entry = await withMeridian(options, (meridian) => meridian.journal.get(id, { onOmitted }));
+  const entry = await withAdminOrSdk(
+    options,
+    async (call) => {
+      const { entries, omitted } = await call("listJournal", { id });
+      for (const { region, cause } of omitted) onOmitted(region, cause);
+      return present(entries[0]);
+    },
+    (meridian) => meridian.journal.get(id, { onOmitted }),
+  );
   if (options.output === "json") await printJson(jsonOf(entry));
   else await print(storyOf(entry));
   return exitCodes.ok;
@@ -45,11 +56,16 @@ export async function show(id: string, options: DataOptions): Promise<ExitCode> 
 
 /** `meridian journal restore`: prints the path that was written. */
 export async function restore(id: string, options: DataOptions): Promise<ExitCode> {
-  await withMeridian(options, async (meridian) => {
-    const entry = await meridian.journal.restore(id);
-    if (options.output === "text") await print(line`${entry.path}\n`);
-    else await printJson({ ...jsonOf(entry), token: meridian.token });
-  });
+  const { entry, token } = await withAdminOrSdk(
+    options,
+    async (call) => {
+      const restored = await call("restoreJournalEntry", { id });
+      return { entry: present(restored.entry), token: restored.token };
+    },
+    async (meridian) => ({ entry: await meridian.journal.restore(id), token: meridian.token }),
+  );
+  if (options.output === "text") await print(line`${entry.path}\n`);
+  else await printJson({ ...jsonOf(entry), token });
   return exitCodes.ok;
 }
 

@@ -1,28 +1,26 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { Quota, QuotaUsage } from "@meridian/admin";
+import type { Quota, QuotaChange, QuotaUsage } from "@meridian/admin";
+import type { IQuota, ISetQuotaResponse } from "@meridian/wire";
 
+import { wireMs, withAdminOrSdk } from "../connection/admin-call.ts";
 import { channelOpener } from "../connection/certificates.ts";
 import { findPlatform } from "../connection/whereabouts.ts";
-import { CommandError, usageError } from "../failure/command-error.ts";
+import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { askTopology, directoryOf, knownNodes, lookAtFleet } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { noteWildcard } from "../output/wildcard.ts";
 import type { DataOptions } from "./options.ts";
-import { withMeridian } from "./session.ts";
 import { noteOldTables } from "../fleet/old-tables.ts";
 
 const head = ["PATH", "NODES", "OF", "BYTES", "OF", "OWNER"];
-/** How long `quota set` waits for its quota to bind, unless `--timeout` is given. */
-const bindingMs = 10_000;
-const pollMs = 100;
 
 /** `meridian quota ls`: lists quotas and usage. Exits with code 8 if a cluster is unreachable. */
 export async function list(path: string | undefined, options: DataOptions): Promise<ExitCode> {
   const { region } = findPlatform(options);
-  const [{ quotaUsages }, openChannel] = await Promise.all([
+  const [{ quotaUsages, uncoveredZones }, openChannel] = await Promise.all([
     import("@meridian/admin"),
     channelOpener(),
   ]);
@@ -38,7 +36,10 @@ export async function list(path: string | undefined, options: DataOptions): Prom
       note(`no member of cluster ${cluster} is responding`);
     }
   }
-  await noteUncovered(quotas, options);
+  if (quotas.length > 0) {
+    const directory = await directoryOf(await askTopology(options));
+    for (const it of quotas) noteUncovered(it.path, uncoveredZones(it.path, directory));
+  }
   return unreachable.length === 0 ? exitCodes.ok : exitCodes.partial;
 }
 
@@ -53,73 +54,70 @@ export async function put(
     throw usageError("a quota requires --nodes N, --bytes N, or both");
   }
   noteWildcard(path);
-  const { putQuota, quotas: read } = await import("@meridian/admin");
-  await withMeridian(options, async (meridian) => {
-    const quota = { path, nodesMax, bytesMax };
-    const before = (await read(meridian)).find((it) => it.path === path);
-    const quotas = await putQuota(meridian, quota);
-    for (const unit of ["nodes", "bytes"] as const) {
-      const lifted = bounds[unit] === undefined ? before?.[`${unit}Max`] : undefined;
-      if (lifted) note(`${path} is no longer limited to ${lifted} ${unit}: name both bounds`);
-    }
-    const notEnforcedBy = await awaitBinding(quota, options);
-    if (options.output === "json") await printJson({ path, quotas, notEnforcedBy });
-    for (const cluster of notEnforcedBy) {
-      note(`${cluster} may not enforce the quota on ${path} yet: check \`meridian quota ls\``);
-    }
-  });
-  await noteUncovered([{ path }], options);
+  const quota = { path, nodesMax, bytesMax };
+  const { before, quotas, notEnforcedBy, uncovered } = await setQuota(quota, options);
+  for (const unit of ["nodes", "bytes"] as const) {
+    const lifted = bounds[unit] === undefined ? before?.[`${unit}Max`] : undefined;
+    if (lifted) note(`${path} is no longer limited to ${lifted} ${unit}: name both bounds`);
+  }
+  if (options.output === "json") await printJson({ path, quotas, notEnforcedBy });
+  for (const cluster of notEnforcedBy) {
+    note(`${cluster} may not enforce the quota on ${path} yet: check \`meridian quota ls\``);
+  }
+  noteUncovered(path, uncovered);
   return exitCodes.ok;
 }
 
 /** Implements `meridian quota rm`. */
 export async function remove(path: string, options: DataOptions): Promise<ExitCode> {
-  const { quotas: read, removeQuota } = await import("@meridian/admin");
-  await withMeridian(options, async (meridian) => {
-    const known = await read(meridian);
-    if (known.every((quota) => quota.path !== path)) {
-      const others = known.length === 0 ? "none" : known.map((quota) => quota.path).join(", ");
-      const message = `no quota is set on ${path}; existing quotas: ${others}`;
-      throw new CommandError(exitCodes.noNode, "NO_NODE", message);
-    }
-    const quotas = await removeQuota(meridian, path);
-    if (options.output === "json") await printJson({ path, quotas });
-  });
+  const quotas = await withAdminOrSdk(
+    options,
+    async (call) => (await call("removeQuota", { path })).quotas.map(quotaOf),
+    async (meridian) => (await import("@meridian/admin")).removeKnownQuota(meridian, path),
+  );
+  if (options.output === "json") await printJson({ path, quotas });
   return exitCodes.ok;
+}
+
+function setQuota(
+  quota: Quota,
+  options: DataOptions,
+): Promise<QuotaChange & Pick<ISetQuotaResponse, "notEnforcedBy" | "uncovered">> {
+  const waitMs = options.timeout === undefined ? undefined : wireMs(options.timeout);
+  return withAdminOrSdk(
+    options,
+    async (call) => {
+      const set = await call("setQuota", { quota, waitMs });
+      return { ...set, before: set.before && quotaOf(set.before), quotas: set.quotas.map(quotaOf) };
+    },
+    async (meridian) => {
+      const { replaceQuota, uncoveredZones } = await import("@meridian/admin");
+      const change = await replaceQuota(meridian, quota);
+      const notEnforcedBy = await awaitBinding(quota, options);
+      const uncovered = uncoveredZones(quota.path, await directoryOf(await askTopology(options)));
+      return { ...change, notEnforcedBy, uncovered };
+    },
+  );
 }
 
 /** Waits until a quota binds. Returns the clusters that have not confirmed that in time. */
 export async function awaitBinding(quota: Quota, options: DataOptions): Promise<readonly string[]> {
-  const { notEnforcing } = await import("@meridian/admin");
-  const { originsOf } = await import("@meridian/client/rules");
-  const [nodes, openChannel] = await Promise.all([knownNodes(options), channelOpener()]);
+  const { awaitEnforcement } = await import("@meridian/admin");
+  const [topology, openChannel] = await Promise.all([knownNodes(options), channelOpener()]);
   const directory = await directoryOf(await askTopology(options));
-  const asking = { openChannel, region: findPlatform(options).region };
-  const untilMs = performance.now() + (options.timeout ?? bindingMs);
-  const awaitAll = async (clusters: readonly string[]): Promise<readonly string[]> => {
-    const late = await notEnforcing(nodes, quota, clusters, asking);
-    if (late.length === 0 || performance.now() >= untilMs) return late;
-    return await awaitAll(await sleep(pollMs, late));
-  };
-  return await awaitAll(originsOf(directory.zones.policyOf(quota.path), directory));
+  const asking = { topology, directory, openChannel, region: findPlatform(options).region };
+  const waiting = { waitMs: options.timeout, nowMs: () => performance.now(), sleep };
+  return await awaitEnforcement(quota, { ...asking, ...waiting });
 }
 
-/** Names the zones below each quota that other clusters write, where its count is not exact. */
-async function noteUncovered(quotas: readonly Quota[], options: DataOptions): Promise<void> {
-  if (quotas.length === 0) return;
-  const { originsOf } = await import("@meridian/client/rules");
-  const directory = await directoryOf(await askTopology(options));
-  for (const { path } of quotas) {
-    const own = directory.zones.policyOf(path);
-    const apart = directory.zones.zonesBelow(path, directory.regions).filter((zone) => {
-      return originsOf(zone, directory).join() !== originsOf(own, directory).join();
-    });
-    for (const prefix of new Set(apart.map((zone) => zone.prefix))) {
-      note(
-        `the quota on ${path} does not cover ${prefix}, which has another home: give it its own`,
-      );
-    }
+function noteUncovered(path: string, prefixes: readonly string[]): void {
+  for (const prefix of prefixes) {
+    note(`the quota on ${path} does not cover ${prefix}, which has another home: give it its own`);
   }
+}
+
+function quotaOf({ path, nodesMax, bytesMax }: IQuota): Quota {
+  return { path, nodesMax: nodesMax || undefined, bytesMax: bytesMax || undefined };
 }
 
 function jsonOf({ nodesMax, bytesMax, ...usage }: QuotaUsage): object {

@@ -1,19 +1,28 @@
+import type { IWriteReceipt } from "@meridian/wire";
+
+import { withAdminOrSdk } from "../connection/admin-call.ts";
 import { CommandError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { isoTime } from "./format.ts";
 import type { DataOptions } from "./options.ts";
-import { withMeridian } from "./session.ts";
 import { Unanswered } from "./unanswered.ts";
 
 const head = ["ID", "PATH", "WRITE", "TAKEN", "STATE", "WHY"];
 
 /** `meridian receipts`: lists provisional writes, newest first. */
 export async function receipts(id: string | undefined, options: DataOptions): Promise<ExitCode> {
-  const { regions: unanswered, onUnanswered, omitted, onOmitted } = new Unanswered();
-  const found = await withMeridian(options, (meridian) =>
-    meridian.receipts({ id, onUnanswered, onOmitted }),
+  const gaps = new Unanswered();
+  const { regions: unanswered, onUnanswered, omitted, onOmitted } = gaps;
+  const found = await withAdminOrSdk<readonly IWriteReceipt[]>(
+    options,
+    (call) =>
+      gaps.gather(async (page) => {
+        const { writes, ...others } = await call("listProvisionalWrites", { id, ...page });
+        return { ...others, entries: writes };
+      }),
+    (meridian) => meridian.receipts({ id, onUnanswered, onOmitted }),
   );
   if (id !== undefined && found.length === 0) {
     const message = `provisional write ${id} not found in any reachable region`;

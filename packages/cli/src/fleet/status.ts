@@ -120,13 +120,7 @@ export async function lag(choice: PlatformChoice, output: Output): Promise<ExitC
   const mirrors = nodes.flatMap(({ node, status: state }) =>
     (state?.mirrors ?? []).map((mirror) => ({ node, ...mirror })),
   );
-  const members = nodes.flatMap(({ status: state }) =>
-    (state?.members ?? []).map((member) => ({
-      cluster: state?.cluster ?? "",
-      behind: Math.max(0, (state?.lastIndex ?? 0) - member.matchIndex),
-      ...member,
-    })),
-  );
+  const members = (await import("@meridian/admin")).memberLags(nodes);
   if (output === "json") await printJson({ mirrors, members, unreachable });
   else {
     const mirrorRows = mirrors.map(({ node, origin, index, stalenessMs, connected }) => {

@@ -60,12 +60,10 @@ async function follow(
   output: Output,
 ): Promise<ExitCode> {
   const stopped = interruption();
-  const told = new Map<string, number | undefined>();
+  const news = new (await import("@meridian/admin")).EventNews();
   let { events: found } = first;
   for (;;) {
-    for (const event of found) {
-      if (told.has(event.id) && told.get(event.id) === event.toMs) continue;
-      told.set(event.id, event.toMs);
+    for (const event of news.in(found)) {
       if (output === "json") await printJson(jsonOf(event));
       else await print(table(rowOf(event).map(String), []));
     }

@@ -53,7 +53,15 @@ export function remove(name: string, { file }: TokensOptions): ExitCode {
 
 /** Implements `meridian token ls`. */
 export async function list({ file, output }: TokensOptions): Promise<ExitCode> {
-  const tokens = read(file).map(viewOf);
+  await printTokens(read(file).map(viewOf), output);
+  return exitCodes.ok;
+}
+
+/** The fields of a token that are no secret. */
+export type TokenView = Omit<SecretToken, "salt" | "hash">;
+
+/** Prints a list of tokens. */
+export async function printTokens(tokens: readonly TokenView[], output: Output): Promise<void> {
   if (output === "json") await printJson({ tokens });
   else {
     const rows = tokens.map(({ name, groups, expires }) => [
@@ -63,7 +71,6 @@ export async function list({ file, output }: TokensOptions): Promise<ExitCode> {
     ]);
     await print(table(["NAME", "GROUPS", "EXPIRES"], rows));
   }
-  return exitCodes.ok;
 }
 
 function read(file: string): readonly SecretToken[] {
@@ -80,7 +87,6 @@ function write(file: string, tokens: readonly SecretToken[]): void {
   replaceFile(file, `${JSON.stringify({ tokens }, undefined, 2)}\n`, 0o600);
 }
 
-/** Returns a token's non-secret fields. */
-function viewOf({ name, groups, created, expires }: SecretToken) {
+function viewOf({ name, groups, created, expires }: SecretToken): TokenView {
   return { name, groups, created, expires };
 }

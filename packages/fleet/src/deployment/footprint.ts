@@ -64,6 +64,7 @@ export function filesOf(config: NodeConfig): readonly InputFile[] {
     ...tlsFiles("tls", tls === "off" ? undefined : tls),
     { key: "encryption.keys", path: encryption?.keys },
     { key: "tokens.secrets", path: tokens?.secrets },
+    { key: "tokens.issuingKey", path: tokens?.issuingKey },
     ...issuers,
     { key: "doors.zookeeper.saslUsers", path: doors.zookeeper?.saslUsers },
     ...storeFiles(config).map((path) => ({ key: "doors.certificates", path })),

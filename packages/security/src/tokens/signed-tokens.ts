@@ -70,7 +70,7 @@ export class SignedTokens {
    * Verifies a JWT. The first issuer entry that accepts the token determines its groups.
    * @throws {Error} with the reason if the token is invalid.
    */
-  async prove(token: string): Promise<SignedProof> {
+  async prove(token: string, nowMs: number): Promise<SignedProof> {
     const { decodeJwt } = await import("jose");
     let claimed: JWTPayload;
     try {
@@ -89,7 +89,7 @@ export class SignedTokens {
     for (const entry of entries) {
       if (!audiencesOf(entry).some((audience) => addressees.includes(audience))) continue;
       try {
-        const payload = await verified(token, entry);
+        const payload = await verified(token, entry, nowMs);
         const untilMs = ((payload.exp ?? 0) + clockToleranceSeconds) * 1_000;
         return { identities: identitiesOf(payload, entry), untilMs };
       } catch (error) {
@@ -109,12 +109,13 @@ function audiencesOf({ audience }: TrustedIssuer): string[] {
 }
 
 /** Checks signature and claims. A token without a key ID may be signed by any published key. */
-async function verified(token: string, entry: OpenIssuer): Promise<JWTPayload> {
+async function verified(token: string, entry: OpenIssuer, nowMs: number): Promise<JWTPayload> {
   const { errors, jwtVerify } = await import("jose");
   const options: JWTVerifyOptions = {
     issuer: entry.issuer,
     audience: audiencesOf(entry),
     algorithms,
+    currentDate: new Date(nowMs),
     clockTolerance: clockToleranceSeconds,
     requiredClaims: ["sub", "exp"],
   };

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { unwatchFile, watchFile } from "node:fs";
 import { join } from "node:path";
 import type { TokenVerifier } from "@meridian/transport";
+import { isIssuedToken, type IssuedToken, IssuingKey } from "./issued-tokens.ts";
 import {
   faultOfSecretToken,
   identitiesOfSecret,
@@ -16,6 +17,8 @@ export interface TokenSettings {
   readonly issuers: readonly TrustedIssuer[];
   /** File of static tokens that `meridian token create` writes. */
   readonly secrets?: string | undefined;
+  /** File of the key with which the platform issues tokens. Without it, none is accepted. */
+  readonly issuingKey?: string | undefined;
   /** Identities that may administer the fleet, such as `group:ops`. */
   readonly admins: readonly string[];
 }
@@ -33,8 +36,12 @@ const pollMs = 2_000;
 const rememberedMs = 60_000;
 const rememberedMax = 10_000;
 
-/** Verifies callers' tokens, both static ones and those from trusted issuers. */
+/** Verifies callers' tokens: static ones, the platform's own, and those of trusted issuers. */
 export class TokenBook implements TokenVerifier {
+  /** Undefined if the node neither issues tokens nor accepts issued ones. */
+  readonly issuingKey: IssuingKey | undefined;
+  /** Returns the node's copy of the table of issued tokens. The owner sets it once it has one. */
+  issued: () => readonly IssuedToken[] = () => [];
   readonly #admins: ReadonlySet<string>;
   readonly #secretsFile: string | undefined;
   readonly #signed: SignedTokens;
@@ -46,9 +53,11 @@ export class TokenBook implements TokenVerifier {
 
   private constructor(
     { admins, secrets }: TokenSettings,
+    issuingKey: IssuingKey | undefined,
     signed: SignedTokens,
     surroundings: TokenSurroundings,
   ) {
+    this.issuingKey = issuingKey;
     this.#admins = new Set(admins);
     this.#secretsFile = secrets;
     this.#signed = signed;
@@ -60,15 +69,16 @@ export class TokenBook implements TokenVerifier {
    * @throws {Error} naming the file, if one cannot be read.
    */
   static async open(settings: TokenSettings, surroundings: TokenSurroundings): Promise<TokenBook> {
-    const { secrets, issuers } = settings;
+    const { secrets, issuers, issuingKey } = settings;
     const { data, onFault } = surroundings;
     const cacheOf = (keySet: string): string | undefined => {
       const name = createHash("sha256").update(keySet).digest("hex").slice(0, 16);
       return data === undefined ? undefined : join(data, `issuer-${name}.json`);
     };
     const first = secrets === undefined ? undefined : readSecretTokens(secrets);
+    const key = issuingKey === undefined ? undefined : new IssuingKey(issuingKey);
     const signed = await SignedTokens.open(issuers, cacheOf, onFault);
-    const book = new TokenBook(settings, signed, surroundings);
+    const book = new TokenBook(settings, key, signed, surroundings);
     if (secrets === undefined || first === undefined) return book;
     book.#secrets = first;
     watchFile(secrets, { interval: pollMs, persistent: false }, book.#reload);
@@ -83,12 +93,16 @@ export class TokenBook implements TokenVerifier {
     if (isSecretToken(token)) {
       return this.#withRole(identitiesOfSecret(token, this.#secrets, nowMs));
     }
+    if (isIssuedToken(token)) {
+      if (this.issuingKey === undefined) throw new Error("this node has no `tokens.issuingKey`");
+      return this.#withRole(this.issuingKey.identitiesOf(token, this.issued(), nowMs));
+    }
     const known = this.#known.get(token);
     if (known !== undefined && nowMs < known.untilMs) return known.identities;
     // Another call may have proved the token by the time that the turn comes.
     if (inTurn !== undefined) return await inTurn(() => this.verify(token));
     this.#known.delete(token);
-    const { identities, untilMs } = await this.#signed.prove(token);
+    const { identities, untilMs } = await this.#signed.prove(token, nowMs);
     const all = this.#withRole(identities);
     this.#known.set(token, { identities: all, untilMs: Math.min(untilMs, nowMs + rememberedMs) });
     const [oldest = ""] = this.#known.keys();

@@ -235,7 +235,9 @@ export const nodeConfigSchema: z.ZodType<NodeDocument> = z
       .describe("Encrypts the data on disk. Not supported on edges."),
     tokens: tokensSchema
       .optional()
-      .describe("Bearer tokens that the node accepts. Requires `issuers`, `secrets` or both."),
+      .describe(
+        "Bearer tokens that the node accepts. Requires `issuers`, `secrets` or `issuingKey`.",
+      ),
     metrics: metrics.optional().describe("HTTP listener for `/metrics`, `/livez` and `/readyz`."),
     traces: traces.optional().describe("Exports traces to an OpenTelemetry collector."),
     log: log.default({ level: "info" }).describe("Logging."),

@@ -41,23 +41,31 @@ export const tokensSchema: z.ZodType<TokenSettings> = z
     secrets: filePath
       .optional()
       .describe("File of static bearer tokens from `meridian token create`."),
+    issuingKey: filePath
+      .optional()
+      .describe(
+        "File with a secret of at least 32 characters, the same on all nodes. With it, the node " +
+          "accepts the bearer tokens that admins issue with `meridian token issue`.",
+      ),
     admins: z
       .array(z.string().regex(/^(?:user|group):./, "user:NAME or group:NAME"))
       .default([])
       .describe("Holders of bearer tokens with the admin role, as `user:NAME` or `group:NAME`."),
   })
   .refine(
-    ({ issuers, secrets }) => issuers.length > 0 || secrets !== undefined,
-    "`issuers`, `secrets` or both",
+    ({ issuers, secrets, issuingKey }) =>
+      issuers.length > 0 || (secrets ?? issuingKey) !== undefined,
+    "`issuers`, `secrets` or `issuingKey`",
   );
 
 /** Resolves the file paths of token settings against a directory. */
 export function tokensBelow(directory: string, settings: TokenSettings): TokenSettings {
   const at = (path: string): string => (isAbsolute(path) ? path : resolve(directory, path));
-  const { issuers, secrets, admins } = settings;
+  const { issuers, secrets, issuingKey, admins } = settings;
   return {
     admins,
     secrets: secrets === undefined ? undefined : at(secrets),
+    ...(issuingKey !== undefined && { issuingKey: at(issuingKey) }),
     issuers: issuers.map((each) => ({
       ...each,
       jwks: isUrl(each.jwks) ? each.jwks : at(each.jwks),

@@ -9,6 +9,7 @@ import {
   quotasPath,
   regionsPath,
   revocationsPath,
+  tokensPath,
   storesPath,
   type Tree,
   zonesPath,
@@ -83,7 +84,15 @@ async function newerTables(
   const holder = members.find(({ node }) => [name, baseName(name)].includes(node));
   if (holder === undefined) return [];
   const address = addressFor(holder, config.region);
-  const paths = [regionsPath, zonesPath, accessPath, quotasPath, revocationsPath, storesPath];
+  const paths = [
+    regionsPath,
+    zonesPath,
+    accessPath,
+    quotasPath,
+    revocationsPath,
+    storesPath,
+    tokensPath,
+  ];
   const asked = paths.map((path) => readTable(channels.to(address), path));
   const found = (await Promise.all(asked)).filter((change) => change !== undefined);
   return found.filter(({ path, stat, data }) => {

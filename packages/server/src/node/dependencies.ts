@@ -1,6 +1,8 @@
 import type { OwnBackend } from "@meridian/backends";
 import type { AuditTrail, EventJournal, NodeTraces } from "@meridian/metrics";
-import type { OnRefusal, RenewedTls, TokenVerifier } from "@meridian/transport";
+import type { TokenBook } from "@meridian/security";
+import { systemClock } from "@meridian/serving";
+import type { OnRefusal, RenewedTls } from "@meridian/transport";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { clusterOf } from "../config/role.ts";
@@ -24,7 +26,7 @@ export interface Dependencies {
   /** The deny list that `tls` enforces; undefined if the node does not check revocations. */
   readonly revoked: RevokedCertificates | undefined;
   /** Verifies callers' tokens; undefined if tokens are not configured. */
-  readonly tokens: TokenVerifier | undefined;
+  readonly tokens: TokenBook | undefined;
   readonly journal: EventJournal;
   readonly audit: AuditTrail;
   /** Logs and audits a connection that a listener refuses. */
@@ -53,7 +55,7 @@ export async function openDependencies(
   const revoked = revokedOf(config, log);
   const tls = await certificatesOf(config, log, revoked);
   disposers.defer(() => tls?.close());
-  const tokens = await tokensOf(config, log);
+  const tokens = await tokensOf(config, log, systemClock);
   disposers.defer(() => tokens?.close());
 
   const audit = openAudit(config, log);

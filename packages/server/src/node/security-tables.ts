@@ -1,11 +1,12 @@
 import { inStep, type KnownRules, systemClock } from "@meridian/serving";
-import type { StoreGuard } from "@meridian/tree";
+import { type StoreGuard, tokensPath } from "@meridian/tree";
 
 import type { NodeConfig } from "../config/node-config.ts";
+import { issuedTokensIn } from "../listeners/tokens.ts";
 import type { Tier, TierContext } from "./tier.ts";
 import { WitnessTables } from "./witness-tables.ts";
 
-/** Keeps a node's deny list up to date, and provides its access rules. */
+/** Keeps a node's deny list and issued tokens up to date, and provides its access rules. */
 export interface SecurityTables {
   readonly rules: () => KnownRules;
   /** A witness has none: it serves no store. */
@@ -20,18 +21,23 @@ const lookMs = 100;
 export function followSecurityTables(
   config: NodeConfig,
   tier: Tier,
-  context: Pick<TierContext, "revoked" | "channels" | "log" | "tls">,
+  context: Pick<TierContext, "revoked" | "channels" | "log" | "tls" | "tokens">,
 ): SecurityTables {
-  const { revoked, tls } = context;
+  const { revoked, tls, tokens, log } = context;
   const holder = tier.member ?? tier;
   if (config.role === "witness") {
     // In plain text a witness has no identity with which to read the rules, and waits for none.
     if (tls === undefined) return { rules: () => undefined, stop: () => undefined };
-    return new WitnessTables(config, context);
+    const tables = new WitnessTables(config, context);
+    if (tokens !== undefined) tokens.issued = issuedTokensIn(tables.tokens, log);
+    return tables;
   }
   const isLoaded = (): boolean => tier.member?.holdsState ?? tier.ready;
   const rules = (): KnownRules => (isLoaded() ? holder.tree?.rules : "unknown");
   const guard = (): StoreGuard | undefined => holder.tree?.stores.guard;
+  // A tree that has not caught up since the start may still have a revoked token.
+  const table = () => (isLoaded() ? holder.tree?.get(tokensPath)?.data : undefined);
+  if (tokens !== undefined) tokens.issued = issuedTokensIn(table, log);
   if (revoked === undefined) return { rules, guard, stop: () => undefined };
   const loaded = new AbortController();
   const look = (): void => {

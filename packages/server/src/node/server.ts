@@ -18,6 +18,7 @@ import { withEncryption } from "../data/data-keys.ts";
 import { withKeyRetirement } from "../data/key-retirement.ts";
 import { withUnpurged } from "../data/set-aside.ts";
 import { openData } from "../data/member-data.ts";
+import { withPlatformMethods } from "../listeners/admin-api.ts";
 import { Doors, withDoors } from "../listeners/doors.ts";
 import { serveAtOwnAddress } from "../listeners/own-address.ts";
 import { openMetrics } from "../listeners/metrics.ts";
@@ -194,6 +195,7 @@ function servicesOf(
   services = withRecipes(services, { ...means, links, log: context.log });
   services = withDetours(services, means.node, links);
   services = withZones(services, forwardedAccess(sessions, { ...links, randomBytes }));
+  services = withPlatformMethods(services, config, tier, context);
   const declared = config.stores;
   const stores = services.admin?.stores;
   if (declared && member && stores)

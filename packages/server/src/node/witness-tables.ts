@@ -1,5 +1,5 @@
 import { addressFor, inStep, type KnownRules, systemClock } from "@meridian/serving";
-import { accessPath, AccessRules, parseAccess, revocationsPath } from "@meridian/tree";
+import { accessPath, AccessRules, parseAccess, revocationsPath, tokensPath } from "@meridian/tree";
 import type { IChange } from "@meridian/wire";
 
 import type { NodeConfig } from "../config/node-config.ts";
@@ -9,12 +9,12 @@ import type { TierContext } from "./tier.ts";
 /** Interval at which a witness polls the tables. */
 const askMs = 1_000;
 
-type Context = Pick<TierContext, "revoked" | "channels" | "log">;
+type Context = Pick<TierContext, "revoked" | "channels" | "log" | "tokens">;
 
 /**
- * Provides the deny list and the access rules on a witness, which does not apply entries. The
- * witness reads them from every configured global voter, so an unresponsive or lagging voter causes
- * no delay.
+ * Provides the deny list, the access rules and the issued tokens on a witness, which does not apply
+ * entries. The witness reads them from every configured global voter, so an unresponsive or lagging
+ * voter causes no delay.
  */
 export class WitnessTables {
   readonly #context: Context;
@@ -25,6 +25,7 @@ export class WitnessTables {
   /** The rules reported by each responding voter; undefined if the voter has none. */
   readonly #answers = new Map<string, IChange | undefined>();
   #rules: IChange | "unknown" | undefined = "unknown";
+  #tokens: IChange | undefined;
   #isStopped = false;
   readonly #stopAsking: () => void;
 
@@ -45,6 +46,9 @@ export class WitnessTables {
     return new AccessRules(typeof table === "string" ? undefined : table);
   };
 
+  /** Returns the newest table of issued tokens that a voter has reported. */
+  readonly tokens = (): Uint8Array | undefined => this.#tokens?.data;
+
   stop(): void {
     this.#isStopped = true;
     this.#stopAsking();
@@ -53,15 +57,17 @@ export class WitnessTables {
   async #ask(address: string): Promise<void> {
     if (this.#asked.has(address)) return;
     this.#asked.add(address);
-    const { channels, revoked, log } = this.#context;
+    const { channels, revoked, log, tokens } = this.#context;
     try {
       const channel = channels.to(address);
-      const [list, rules] = await Promise.all([
+      const [list, rules, issued] = await Promise.all([
         readTable(channel, revocationsPath),
         readTable(channel, accessPath),
+        tokens?.issuingKey && readTable(channel, tokensPath),
       ]);
       if (this.#isStopped) return;
       if (list?.stat !== undefined) revoked?.take(list.data, list.stat);
+      if (isNewer(issued, this.#tokens)) this.#tokens = issued;
       this.#answers.set(address, rules);
       this.#silent.delete(address);
       const known = [...this.#answers.values()].filter((each) => each !== undefined);
@@ -78,4 +84,10 @@ export class WitnessTables {
       this.#asked.delete(address);
     }
   }
+}
+
+/** Either number alone may decrease, as `RevokedCertificates.take` explains. */
+function isNewer(found: IChange | undefined, known: IChange | undefined): boolean {
+  if (found?.stat === undefined || known?.stat === undefined) return found !== undefined;
+  return found.stat.mzxid > known.stat.mzxid || found.stat.mtimeMs > known.stat.mtimeMs;
 }

@@ -6,7 +6,7 @@ import {
   type StoreGuard,
   systemPath,
 } from "@meridian/tree";
-import { MeridianError } from "@meridian/wire";
+import { AdminService, MeridianError } from "@meridian/wire";
 import { isFinal } from "../clusters/remote-tree.ts";
 import { type OperatorCall, operatorCalls } from "./operator-calls.ts";
 
@@ -46,7 +46,9 @@ export function withOperatorRules(
     const named = { ...call, action, audit };
     const { effect } = methodRules.AdminService[action as keyof typeof operatorCalls];
     const recorded = effect === "none" ? handler : audited(handler, named);
-    target[name] = guarded(recorded, named, rules, guard);
+    const ruling = (inner: Handler): Handler => guarded(inner, named, rules, guard);
+    const { responseStream } = AdminService[action as keyof typeof operatorCalls];
+    target[name] = responseStream ? guardedStream(recorded, ruling) : ruling(recorded);
   }
   return { ...admin, ...ruled };
 }
@@ -93,6 +95,18 @@ function guarded(
     if (refusal === undefined) return handler(...parameters);
     audit({ action, path: "", isRefused: true }, caller);
     throw new MeridianError("PERMISSION_DENIED", refusal);
+  };
+}
+
+/** A stream outlasts changes of the rules, so its caller must pass them before each message. */
+function guardedStream(handler: Handler, ruling: (inner: Handler) => Handler): Handler {
+  const check = ruling(() => undefined);
+  return async function* stream(...parameters) {
+    check(...parameters);
+    for await (const message of handler(...parameters) as AsyncIterable<unknown>) {
+      check(...parameters);
+      yield message;
+    }
   };
 }
 

@@ -11,7 +11,9 @@ type Handler = (request: object, caller: Caller) => unknown;
 const caller = { address: "127.0.0.1:1", identities: ["ann"] } as unknown as Caller;
 const reads =
   "status topology quotas usage doors audit members " +
-  "zones planZone stores measureStore sessions events";
+  "zones planZone stores measureStore sessions events " +
+  "platformStatus followEvents listQuotas getAccessRules testAccess listRevocations listTokens " +
+  "listHomes getHome listJournal listProvisionalWrites";
 
 /** Calls a method, and returns what was audited. */
 async function auditOf(name: Name, handler: Handler, rules?: AccessRules) {

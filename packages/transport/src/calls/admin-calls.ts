@@ -1,20 +1,46 @@
-import { AdminService, LocalPlatformService, MeridianError } from "@meridian/wire";
-import type {
-  AdminHandlers,
-  EventHandlers,
-  MembershipHandlers,
-  PlatformHandlers,
-  RosterHandlers,
-  StoreHandlers,
-  ZoneHandlers,
+import { AdminService, LocalPlatformService, MeridianError, type Method } from "@meridian/wire";
+import {
+  type AdminHandlers,
+  type EventHandlers,
+  type MembershipHandlers,
+  type PlatformHandlers,
+  type RosterHandlers,
+  type StoreHandlers,
+  type ZoneHandlers,
+  type ManagementHandlers,
+  managementMethods,
 } from "../service.ts";
+import type { Caller } from "../streams/stream.ts";
 import { operatorCall } from "./operator-call.ts";
 import type { UnaryCall } from "./unary-call.ts";
 
-/** The methods of the Admin service. */
+/** The unary methods of the Admin service. One that the node does not serve names another node. */
 export function adminCalls(handlers: AdminHandlers): readonly UnaryCall[] {
+  const served = new Map(servedCalls(handlers).map((call) => [call.path, call]));
+  const names = Object.keys(AdminService) as (keyof typeof AdminService)[];
+  return names.flatMap((name): readonly UnaryCall[] => {
+    const { path, responseStream } = AdminService[name];
+    if (responseStream) return [];
+    const call = served.get(path) ?? unserved(path);
+    const refer = (error: unknown): never => {
+      const isUnsupported = error instanceof MeridianError && error.code === "UNSUPPORTED";
+      const referral = isUnsupported ? handlers.referral?.(name) : undefined;
+      if (!isUnsupported || referral === undefined) throw error;
+      const description = `${error.description}: ${referral.text}`;
+      throw new MeridianError("UNSUPPORTED", description, { hint: referral.address });
+    };
+    return [{ path, answer: (...asked) => call.answer(...asked).catch(refer) }];
+  });
+}
+
+function unserved(path: string): UnaryCall {
+  const description = `this node does not serve ${path}`;
+  return { path, answer: () => Promise.reject(new MeridianError("UNSUPPORTED", description)) };
+}
+
+function servedCalls(handlers: AdminHandlers): readonly UnaryCall[] {
   const { status, topology, transferLeadership } = AdminService;
-  const { membership, roster, events, usage, zones } = handlers;
+  const { membership, roster, events, usage, zones, management, overview } = handlers;
   return [
     operatorCall(status, (_, caller) => handlers.status(caller)),
     operatorCall(topology, ({ withGroups }, caller) => handlers.topology(caller, withGroups)),
@@ -38,6 +64,8 @@ export function adminCalls(handlers: AdminHandlers): readonly UnaryCall[] {
       ? []
       : [operatorCall(AdminService.usage, (request, caller) => usage(caller, request))]),
     ...(events === undefined ? [] : eventCalls(events)),
+    ...(management === undefined ? [] : managementCalls(management)),
+    ...(overview === undefined ? [] : [operatorCall(AdminService.platformStatus, overview.status)]),
     operatorCall(AdminService.standForElection, (request, caller) => {
       if (handlers.standForElection !== undefined) {
         return handlers.standForElection(request, caller);
@@ -101,6 +129,13 @@ function storeCalls(handlers: StoreHandlers): readonly UnaryCall[] {
     operatorCall(AdminService.restoreStore, (request, caller) => handlers.restore(request, caller)),
     operatorCall(AdminService.workOnStore, (request, caller) => handlers.work(request, caller)),
   ];
+}
+
+function managementCalls(handlers: ManagementHandlers): readonly UnaryCall[] {
+  return managementMethods.map((name) => {
+    const handle = handlers[name] as (request: object, caller: Caller) => Promise<object>;
+    return operatorCall(AdminService[name] as Method<object, object>, handle);
+  });
 }
 
 function rosterCalls(handlers: RosterHandlers): readonly UnaryCall[] {

@@ -61,6 +61,9 @@ function forNodes(rule: CallRule, charge = callKinds.stream): MethodRule {
 }
 
 const observing = forClients(report, callKinds.admin);
+/** Methods that access znodes with the caller's permissions, as any client could by itself. */
+const reading = forClients(read, callKinds.wait);
+const editing = forClients(change, callKinds.wait);
 /** Raft tolerates a repeated message. */
 const raft = forNodes({ ...work, proof: "none" });
 const fault = forAdmins({ ...work, proof: "none" });
@@ -135,6 +138,29 @@ export const methodRules: MethodRules = {
     raiseRevisions: forAdmins(change),
     retireKey: forAdmins(ownChange),
     noteEvent: forAdmins(ownChange),
+    platformStatus: observing,
+    followEvents: forClients(report, callKinds.watch),
+    listQuotas: observing,
+    setQuota: editing,
+    removeQuota: editing,
+    getAccessRules: reading,
+    grantAccess: editing,
+    revokeAccess: editing,
+    testAccess: reading,
+    auditWrites: editing,
+    listRevocations: reading,
+    revokeCertificate: forAdmins(change),
+    reinstateCertificate: forAdmins(change),
+    issueToken: forAdmins(change),
+    listTokens: forAdmins(read),
+    revokeToken: forAdmins(change),
+    listHomes: { ...reading, proof: "position" },
+    getHome: reading,
+    createHome: editing,
+    moveHome: editing,
+    listJournal: { ...reading, proof: "position" },
+    restoreJournalEntry: editing,
+    listProvisionalWrites: { ...reading, proof: "position" },
   },
   LocalPlatformService: {
     inspect: forAdmins(report),

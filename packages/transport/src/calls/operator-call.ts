@@ -8,12 +8,19 @@ import { unaryCall, type UnaryCall } from "./unary-call.ts";
  * A field that is added to a released request belongs here, because earlier clients omit it.
  */
 const optionalFields: Readonly<Record<string, readonly string[]>> = {
+  ChangeAccessRequest: ["role"],
   ChangeAuthorityRequest: ["root", "to", "hold"],
   DelayRequest: ["to"],
+  GetAccessRulesRequest: ["path"],
   HealRequest: ["region"],
   HoldLeadershipRequest: ["group"],
+  ListHomesRequest: ["home", "after"],
+  ListJournalRequest: ["path", "id", "after"],
+  ListProvisionalWritesRequest: ["id", "after"],
   MoveZoneRequest: ["to"],
   PartitionRequest: ["from"],
+  PlaceHomeRequest: ["home"],
+  RevokeCertificateRequest: ["reason"],
   StoresRequest: ["name"],
   TransferLeadershipRequest: ["node", "region"],
   ZonesRequest: ["path"],

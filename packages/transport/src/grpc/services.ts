@@ -27,7 +27,7 @@ import { type ByteAcceptor, DetourServer } from "../detours/detour-server.ts";
 import { largeAnswerBytes } from "../flow.ts";
 import { FramedStream, type FrameShape, decodeBounded } from "../streams/framed-stream.ts";
 import { internalError, refusalOf } from "../refusal.ts";
-import type { CoordinationHandlers, Services } from "../service.ts";
+import type { AdminHandlers, CoordinationHandlers, Services } from "../service.ts";
 import type { Acceptor } from "../streams/stream.ts";
 import { peerCalls } from "../peers/peer-calls.ts";
 import type { Answer, UnaryCall } from "../calls/unary-call.ts";
@@ -39,6 +39,7 @@ import { framedParts } from "./message-stream.ts";
 import { GrpcCaller } from "./caller.ts";
 import { definitionOf } from "./definition.ts";
 import { peerHandlers } from "./peers.ts";
+import { responseStream } from "../streams/response-stream.ts";
 import { ServerBytes } from "./server-bytes.ts";
 import type { Serving } from "./serving.ts";
 import { statusOf } from "./status.ts";
@@ -109,12 +110,17 @@ export function servedServices(
       ...peerHandlers(peers, { ...serving, messageBytesMax: 2 * serving.messageBytesMax }),
       ...(relay && { relay: accepting(PeerService.relay, relay) }),
     });
-  if (admin !== undefined) add(AdminService, adminCalls(admin), {});
+  if (admin !== undefined) add(AdminService, adminCalls(admin), adminStreams(admin, serving));
   if (platform !== undefined) add(LocalPlatformService, platformCalls(platform), {});
   if (detours !== undefined) {
     add(DetourService, [detours.call], { open: stream(DetourService.open.path, detours.open) });
   }
   return found;
+}
+
+function adminStreams({ overview }: AdminHandlers, serving: Serving): UntypedServiceImplementation {
+  if (overview === undefined) return {};
+  return { followEvents: responseStream(AdminService.followEvents, overview.events, serving) };
 }
 
 /**

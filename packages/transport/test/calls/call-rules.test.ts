@@ -2,6 +2,7 @@ import * as wire from "@meridian/wire";
 import { expect, test } from "vitest";
 import { methodRules, ruleOfMethod } from "../../src/calls/method-rules.ts";
 import { isWrite, requestRules, ruleOfRequest } from "../../src/calls/request-rules.ts";
+import { managementMethods } from "../../src/service.ts";
 
 const methods = Object.entries(methodRules).flatMap(([service, rows]) => {
   const generated = (wire as Record<string, unknown>)[service] as Record<string, { path: string }>;
@@ -23,12 +24,18 @@ test("a call without an effect may be resent, and one entry is the leader's to c
   expect([new Set(resends), new Set(proofs)]).toEqual([new Set(["freely"]), new Set(["leader"])]);
 });
 
-test("of the methods for operators and nodes, a client may call only those that observe", () => {
+test("a client may call only the methods that observe, or that use its own permissions", () => {
   const open = methods
     .filter(({ path }) => /\.(Admin|LocalPlatform|Peer)\//.test(path))
     .filter(({ path }) => ruleOfMethod(path).role === "client");
-  expect(open.map(({ name }) => name).join(" ")).toBe(
-    "status topology quotas zones sessions members doors stores events usage",
+  const ofTree = new Set<string>(managementMethods);
+  const names = open.map(({ name }) => name);
+  expect(names.filter((name) => !ofTree.has(name)).join(" ")).toBe(
+    "status topology quotas zones sessions members doors stores events usage " +
+      "platformStatus followEvents",
+  );
+  expect(managementMethods.filter((name) => !names.includes(name)).join(" ")).toBe(
+    "revokeCertificate reinstateCertificate issueToken listTokens revokeToken",
   );
   for (const { role } of Object.values(methodRules.PeerService)) expect(role).toBe("node");
 });

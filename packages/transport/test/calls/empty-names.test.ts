@@ -6,7 +6,8 @@ import { adminCalls, platformCalls } from "../../src/calls/admin-calls.ts";
 /** Stands for every handler, at any depth. */
 const handlers: unknown = new Proxy(() => ({}), { get: () => handlers });
 const calls = [...adminCalls(handlers as never), ...platformCalls(handlers as never)];
-const methods = Object.entries({ ...AdminService, ...LocalPlatformService }) as [
+const { followEvents: _stream, ...unary } = AdminService;
+const methods = Object.entries({ ...unary, ...LocalPlatformService }) as [
   string,
   Method<object, unknown>,
 ][];
@@ -39,11 +40,24 @@ test("an operator's request may leave out only the fields that have a default", 
     "changeAuthority.hold",
     "changeAuthority.root",
     "changeAuthority.to",
+    "createHome.home",
     "delay.to",
+    "getAccessRules.path",
+    "grantAccess.role",
     "heal.region",
     "holdLeadership.group",
+    "listHomes.after",
+    "listHomes.home",
+    "listJournal.after",
+    "listJournal.id",
+    "listJournal.path",
+    "listProvisionalWrites.after",
+    "listProvisionalWrites.id",
+    "moveHome.home",
     "moveZone.to",
     "partition.from",
+    "revokeAccess.role",
+    "revokeCertificate.reason",
     "stores.name",
     "transferLeadership.node",
     "transferLeadership.region",

@@ -14,6 +14,7 @@ import {
 } from "@meridian/zones";
 import { faultOfLockout } from "../access/access-check.ts";
 import { parseAccess } from "../access/access-table.ts";
+import { tokensPath } from "../access/issued-tokens.ts";
 import { faultOfRevocations, revocationsPath } from "../access/revocations.ts";
 import { faultOfStranded } from "../earlier/stranded-writes.ts";
 import { parseQuotas } from "../quotas/quota-table.ts";
@@ -68,6 +69,11 @@ export const systemRecords: readonly SystemRecord[] = [
     writer: "operators",
     remedy: "use `meridian certs revoke` or `meridian certs reinstate`",
     faultOf: faultOfRevocations,
+  },
+  {
+    path: tokensPath,
+    writer: "servers",
+    remedy: "use `meridian token issue` or `meridian token revoke`",
   },
   { path: regionsPath, writer: "servers", remedy: "use `meridian region` or `meridian group`" },
   {

@@ -30,6 +30,74 @@ import {
   writeWriteTicket,
   writeZoneMisfit,
 } from "./common.ts";
+import {
+  AccessPolicy,
+  AuditWritesRequest,
+  ChangeAccessRequest,
+  GetAccessRulesRequest,
+  GetHomeRequest,
+  Home,
+  IssueTokenRequest,
+  IssueTokenResponse,
+  ListHomesRequest,
+  ListHomesResponse,
+  ListJournalRequest,
+  ListJournalResponse,
+  ListProvisionalWritesRequest,
+  ListProvisionalWritesResponse,
+  ListQuotasRequest,
+  ListQuotasResponse,
+  ListRevocationsRequest,
+  ListTokensRequest,
+  MoveHomeResponse,
+  PlaceHomeRequest,
+  ReinstateCertificateRequest,
+  RemoveQuotaRequest,
+  RemoveQuotaResponse,
+  RestoreJournalEntryRequest,
+  RestoreJournalEntryResponse,
+  RevocationList,
+  RevokeCertificateRequest,
+  RevokeTokenRequest,
+  SetQuotaRequest,
+  SetQuotaResponse,
+  TestAccessRequest,
+  TestAccessResponse,
+  TokenList,
+  type IAccessPolicy,
+  type IAuditWritesRequest,
+  type IChangeAccessRequest,
+  type IGetAccessRulesRequest,
+  type IGetHomeRequest,
+  type IHome,
+  type IIssueTokenRequest,
+  type IIssueTokenResponse,
+  type IListHomesRequest,
+  type IListHomesResponse,
+  type IListJournalRequest,
+  type IListJournalResponse,
+  type IListProvisionalWritesRequest,
+  type IListProvisionalWritesResponse,
+  type IListQuotasRequest,
+  type IListQuotasResponse,
+  type IListRevocationsRequest,
+  type IListTokensRequest,
+  type IMoveHomeResponse,
+  type IPlaceHomeRequest,
+  type IReinstateCertificateRequest,
+  type IRemoveQuotaRequest,
+  type IRemoveQuotaResponse,
+  type IRestoreJournalEntryRequest,
+  type IRestoreJournalEntryResponse,
+  type IRevocationList,
+  type IRevokeCertificateRequest,
+  type IRevokeTokenRequest,
+  type ISetQuotaRequest,
+  type ISetQuotaResponse,
+  type ITestAccessRequest,
+  type ITestAccessResponse,
+  type ITokenList,
+} from "./management.ts";
 
 /** Requests the state of a node. */
 export type IStatusRequest = Readonly<Record<never, never>>;
@@ -2081,6 +2149,11 @@ export function readZonesRequest(r: Reader): IZonesRequest {
 export interface IZonesResponse {
   /** The zones, in table order. Empty if no zone contains the path. */
   readonly zones: readonly IZone[];
+  /**
+   * Set if the node is cut off from the zone table's owner, and has answered from its mirror: an
+   * upper bound on the mirror's age.
+   */
+  readonly mirrorAgeMs: number;
 }
 /** Codec of ZonesResponse. */
 export const ZonesResponse: Codec<IZonesResponse> = codec(
@@ -2096,21 +2169,28 @@ export function writeZonesResponse(m: Encodable<IZonesResponse>, w: Writer): voi
       writeZone(item, w);
       w.end(start);
     }
+  if (m.mirrorAgeMs !== undefined && m.mirrorAgeMs !== 0) {
+    w.uint64(16, m.mirrorAgeMs);
+  }
 }
 
 export function readZonesResponse(r: Reader): IZonesResponse {
   const zonesValue: IZone[] = [];
+  let mirrorAgeMsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         zonesValue.push(readNested(r, readZone));
         break;
+      case 16:
+        mirrorAgeMsValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { zones: zonesValue };
+  return { zones: zonesValue, mirrorAgeMs: mirrorAgeMsValue };
 }
 
 /** Creates or updates a zone. */
@@ -2199,6 +2279,8 @@ export function readPlanZoneRequest(r: Reader): IPlanZoneRequest {
 export interface IRemoveZoneRequest {
   /** Prefix of the zone. */
   readonly prefix: string;
+  /** Must be true to delete the zone `/`, after which paths outside the other zones refuse writes. */
+  readonly confirmRoot: boolean;
 }
 /** Codec of RemoveZoneRequest. */
 export const RemoveZoneRequest: Codec<IRemoveZoneRequest> = codec(
@@ -2211,21 +2293,28 @@ export function writeRemoveZoneRequest(m: Encodable<IRemoveZoneRequest>, w: Writ
   if (m.prefix !== undefined && m.prefix !== "") {
     w.string(10, m.prefix);
   }
+  if (m.confirmRoot !== undefined && m.confirmRoot !== false) {
+    w.bool(16, m.confirmRoot);
+  }
 }
 
 export function readRemoveZoneRequest(r: Reader): IRemoveZoneRequest {
   let prefixValue = "";
+  let confirmRootValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
       case 10:
         prefixValue = readString(r);
         break;
+      case 16:
+        confirmRootValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { prefix: prefixValue };
+  return { prefix: prefixValue, confirmRoot: confirmRootValue };
 }
 
 /** Effects of a zone change. */
@@ -7044,6 +7133,905 @@ export function readEphemeralOwner(r: Reader): IEphemeralOwner {
   return { session: sessionValue, paths: pathsValue };
 }
 
+/** Requests the state of the whole platform. */
+export type IPlatformStatusRequest = Readonly<Record<never, never>>;
+/** Codec of PlatformStatusRequest. */
+export const PlatformStatusRequest: Codec<IPlatformStatusRequest> = codec(
+  "PlatformStatusRequest",
+  writePlatformStatusRequest,
+  readPlatformStatusRequest,
+);
+
+export function writePlatformStatusRequest(
+  _m: Encodable<IPlatformStatusRequest>,
+  _w: Writer,
+): void {}
+
+export function readPlatformStatusRequest(r: Reader): IPlatformStatusRequest {
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {};
+}
+
+/** The platform as one node sees it. A verdict is good, bad or unknown. */
+export interface IPlatformStatusResponse {
+  /** The node that has asked the others. */
+  readonly toldBy: string;
+  /** The worst verdict of the platform's parts. */
+  readonly verdict: string;
+  /** What is wrong or not known, most severe first. Notices come last. */
+  readonly findings: readonly IHealthFinding[];
+  /** The nodes that could not be asked. */
+  readonly unreachable: readonly string[];
+  /** The clusters, the global tier first. */
+  readonly clusters: readonly IClusterReport[];
+  /** All members and edges. */
+  readonly nodes: readonly INodeReport[];
+  /** The lag of each cluster's mirrors. */
+  readonly mirrors: readonly IMirrorLag[];
+  /** The lag of each member behind its leader, where the leader has responded. */
+  readonly members: readonly IMemberLag[];
+  /** Whether each zone accepts writes. Empty if no node has supplied the zone table. */
+  readonly zones: readonly IZoneReport[];
+}
+/** Codec of PlatformStatusResponse. */
+export const PlatformStatusResponse: Codec<IPlatformStatusResponse> = codec(
+  "PlatformStatusResponse",
+  writePlatformStatusResponse,
+  readPlatformStatusResponse,
+);
+
+export function writePlatformStatusResponse(
+  m: Encodable<IPlatformStatusResponse>,
+  w: Writer,
+): void {
+  if (m.toldBy !== undefined && m.toldBy !== "") {
+    w.string(10, m.toldBy);
+  }
+  if (m.verdict !== undefined && m.verdict !== "") {
+    w.string(18, m.verdict);
+  }
+  if (m.findings !== undefined)
+    for (const item of m.findings) {
+      const start = w.begin(26);
+      writeHealthFinding(item, w);
+      w.end(start);
+    }
+  if (m.unreachable !== undefined)
+    for (const item of m.unreachable) {
+      w.string(34, item);
+    }
+  if (m.clusters !== undefined)
+    for (const item of m.clusters) {
+      const start = w.begin(42);
+      writeClusterReport(item, w);
+      w.end(start);
+    }
+  if (m.nodes !== undefined)
+    for (const item of m.nodes) {
+      const start = w.begin(50);
+      writeNodeReport(item, w);
+      w.end(start);
+    }
+  if (m.mirrors !== undefined)
+    for (const item of m.mirrors) {
+      const start = w.begin(58);
+      writeMirrorLag(item, w);
+      w.end(start);
+    }
+  if (m.members !== undefined)
+    for (const item of m.members) {
+      const start = w.begin(66);
+      writeMemberLag(item, w);
+      w.end(start);
+    }
+  if (m.zones !== undefined)
+    for (const item of m.zones) {
+      const start = w.begin(74);
+      writeZoneReport(item, w);
+      w.end(start);
+    }
+}
+
+export function readPlatformStatusResponse(r: Reader): IPlatformStatusResponse {
+  let toldByValue = "";
+  let verdictValue = "";
+  const findingsValue: IHealthFinding[] = [];
+  const unreachableValue: string[] = [];
+  const clustersValue: IClusterReport[] = [];
+  const nodesValue: INodeReport[] = [];
+  const mirrorsValue: IMirrorLag[] = [];
+  const membersValue: IMemberLag[] = [];
+  const zonesValue: IZoneReport[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        toldByValue = readString(r);
+        break;
+      case 18:
+        verdictValue = readString(r);
+        break;
+      case 26:
+        findingsValue.push(readNested(r, readHealthFinding));
+        break;
+      case 34:
+        unreachableValue.push(readString(r));
+        break;
+      case 42:
+        clustersValue.push(readNested(r, readClusterReport));
+        break;
+      case 50:
+        nodesValue.push(readNested(r, readNodeReport));
+        break;
+      case 58:
+        mirrorsValue.push(readNested(r, readMirrorLag));
+        break;
+      case 66:
+        membersValue.push(readNested(r, readMemberLag));
+        break;
+      case 74:
+        zonesValue.push(readNested(r, readZoneReport));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    toldBy: toldByValue,
+    verdict: verdictValue,
+    findings: findingsValue,
+    unreachable: unreachableValue,
+    clusters: clustersValue,
+    nodes: nodesValue,
+    mirrors: mirrorsValue,
+    members: membersValue,
+    zones: zonesValue,
+  };
+}
+
+/** One thing that is wrong, or that could not be determined. */
+export interface IHealthFinding {
+  /** Kind of finding, such as node-silent, no-leader, cut-off or mirror-stale. */
+  readonly kind: string;
+  /** The verdict: bad or unknown. */
+  readonly verdict: string;
+  /** Whether it is only advice, which changes no verdict. */
+  readonly isNotice: boolean;
+  /** Name of the node, cluster or region, or the prefix of the zone. */
+  readonly subject: string;
+  /** One sentence that names the subject, the cause and the remedy. */
+  readonly text: string;
+}
+/** Codec of HealthFinding. */
+export const HealthFinding: Codec<IHealthFinding> = codec(
+  "HealthFinding",
+  writeHealthFinding,
+  readHealthFinding,
+);
+
+export function writeHealthFinding(m: Encodable<IHealthFinding>, w: Writer): void {
+  if (m.kind !== undefined && m.kind !== "") {
+    w.string(10, m.kind);
+  }
+  if (m.verdict !== undefined && m.verdict !== "") {
+    w.string(18, m.verdict);
+  }
+  if (m.isNotice !== undefined && m.isNotice !== false) {
+    w.bool(24, m.isNotice);
+  }
+  if (m.subject !== undefined && m.subject !== "") {
+    w.string(34, m.subject);
+  }
+  if (m.text !== undefined && m.text !== "") {
+    w.string(42, m.text);
+  }
+}
+
+export function readHealthFinding(r: Reader): IHealthFinding {
+  let kindValue = "";
+  let verdictValue = "";
+  let isNoticeValue = false;
+  let subjectValue = "";
+  let textValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        kindValue = readString(r);
+        break;
+      case 18:
+        verdictValue = readString(r);
+        break;
+      case 24:
+        isNoticeValue = r.uint32() !== 0;
+        break;
+      case 34:
+        subjectValue = readString(r);
+        break;
+      case 42:
+        textValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    kind: kindValue,
+    verdict: verdictValue,
+    isNotice: isNoticeValue,
+    subject: subjectValue,
+    text: textValue,
+  };
+}
+
+/** The health of a cluster. */
+export interface IClusterReport {
+  /** Name of the cluster. */
+  readonly name: string;
+  /** Whether it accepts writes. */
+  readonly verdict: string;
+  /** Why the verdict is not good. */
+  readonly reason: string;
+  /** One of writable, refusing, leaderless, down and unknown. */
+  readonly state: string;
+  /** The leader, if it has confirmed that it leads. */
+  readonly leader: string;
+  /** Groups only: whether it would survive the loss of its leader's region. */
+  readonly failoverVerdict: string;
+  /** Why that verdict is not good. */
+  readonly failoverReason: string;
+}
+/** Codec of ClusterReport. */
+export const ClusterReport: Codec<IClusterReport> = codec(
+  "ClusterReport",
+  writeClusterReport,
+  readClusterReport,
+);
+
+export function writeClusterReport(m: Encodable<IClusterReport>, w: Writer): void {
+  if (m.name !== undefined && m.name !== "") {
+    w.string(10, m.name);
+  }
+  if (m.verdict !== undefined && m.verdict !== "") {
+    w.string(18, m.verdict);
+  }
+  if (m.reason !== undefined && m.reason !== "") {
+    w.string(26, m.reason);
+  }
+  if (m.state !== undefined && m.state !== "") {
+    w.string(34, m.state);
+  }
+  if (m.leader !== undefined && m.leader !== "") {
+    w.string(42, m.leader);
+  }
+  if (m.failoverVerdict !== undefined && m.failoverVerdict !== "") {
+    w.string(50, m.failoverVerdict);
+  }
+  if (m.failoverReason !== undefined && m.failoverReason !== "") {
+    w.string(58, m.failoverReason);
+  }
+}
+
+export function readClusterReport(r: Reader): IClusterReport {
+  let nameValue = "";
+  let verdictValue = "";
+  let reasonValue = "";
+  let stateValue = "";
+  let leaderValue = "";
+  let failoverVerdictValue = "";
+  let failoverReasonValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        nameValue = readString(r);
+        break;
+      case 18:
+        verdictValue = readString(r);
+        break;
+      case 26:
+        reasonValue = readString(r);
+        break;
+      case 34:
+        stateValue = readString(r);
+        break;
+      case 42:
+        leaderValue = readString(r);
+        break;
+      case 50:
+        failoverVerdictValue = readString(r);
+        break;
+      case 58:
+        failoverReasonValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    name: nameValue,
+    verdict: verdictValue,
+    reason: reasonValue,
+    state: stateValue,
+    leader: leaderValue,
+    failoverVerdict: failoverVerdictValue,
+    failoverReason: failoverReasonValue,
+  };
+}
+
+/** The health and the state of a node. */
+export interface INodeReport {
+  /** Name of the node. */
+  readonly node: string;
+  /** Region of the node. */
+  readonly region: string;
+  /** Role of the node. */
+  readonly role: string;
+  /** Cluster that the node belongs to or follows. */
+  readonly cluster: string;
+  /** The host:port at which it was asked. */
+  readonly address: string;
+  /** Whether it is current, and has no alarm. */
+  readonly verdict: string;
+  /** Why the verdict is not good. */
+  readonly reason: string;
+  /** One of up, down and silent. */
+  readonly presence: string;
+  /** Whether it has responded, and its /readyz would report it ready. */
+  readonly isReady: boolean;
+  /** Its own state. Absent if it did not respond. */
+  readonly status: IStatusResponse | undefined;
+  /** Why it did not respond. */
+  readonly error: string;
+}
+/** Codec of NodeReport. */
+export const NodeReport: Codec<INodeReport> = codec("NodeReport", writeNodeReport, readNodeReport);
+
+export function writeNodeReport(m: Encodable<INodeReport>, w: Writer): void {
+  if (m.node !== undefined && m.node !== "") {
+    w.string(10, m.node);
+  }
+  if (m.region !== undefined && m.region !== "") {
+    w.string(18, m.region);
+  }
+  if (m.role !== undefined && m.role !== "") {
+    w.string(26, m.role);
+  }
+  if (m.cluster !== undefined && m.cluster !== "") {
+    w.string(34, m.cluster);
+  }
+  if (m.address !== undefined && m.address !== "") {
+    w.string(42, m.address);
+  }
+  if (m.verdict !== undefined && m.verdict !== "") {
+    w.string(50, m.verdict);
+  }
+  if (m.reason !== undefined && m.reason !== "") {
+    w.string(58, m.reason);
+  }
+  if (m.presence !== undefined && m.presence !== "") {
+    w.string(66, m.presence);
+  }
+  if (m.isReady !== undefined && m.isReady !== false) {
+    w.bool(72, m.isReady);
+  }
+  if (m.status !== undefined) {
+    const start = w.begin(82);
+    writeStatusResponse(m.status, w);
+    w.end(start);
+  }
+  if (m.error !== undefined && m.error !== "") {
+    w.string(90, m.error);
+  }
+}
+
+export function readNodeReport(r: Reader): INodeReport {
+  let nodeValue = "";
+  let regionValue = "";
+  let roleValue = "";
+  let clusterValue = "";
+  let addressValue = "";
+  let verdictValue = "";
+  let reasonValue = "";
+  let presenceValue = "";
+  let isReadyValue = false;
+  let statusValue: IStatusResponse | undefined;
+  let errorValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        nodeValue = readString(r);
+        break;
+      case 18:
+        regionValue = readString(r);
+        break;
+      case 26:
+        roleValue = readString(r);
+        break;
+      case 34:
+        clusterValue = readString(r);
+        break;
+      case 42:
+        addressValue = readString(r);
+        break;
+      case 50:
+        verdictValue = readString(r);
+        break;
+      case 58:
+        reasonValue = readString(r);
+        break;
+      case 66:
+        presenceValue = readString(r);
+        break;
+      case 72:
+        isReadyValue = r.uint32() !== 0;
+        break;
+      case 82:
+        statusValue = readNested(r, readStatusResponse);
+        break;
+      case 90:
+        errorValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    node: nodeValue,
+    region: regionValue,
+    role: roleValue,
+    cluster: clusterValue,
+    address: addressValue,
+    verdict: verdictValue,
+    reason: reasonValue,
+    presence: presenceValue,
+    isReady: isReadyValue,
+    status: statusValue,
+    error: errorValue,
+  };
+}
+
+/** How far a cluster's mirror of another lags. */
+export interface IMirrorLag {
+  /** The cluster that holds the mirror. */
+  readonly region: string;
+  /** The mirrored cluster. */
+  readonly origin: string;
+  /** Whether the mirror is at most 10 s old. */
+  readonly verdict: string;
+  /** Why the verdict is not good. */
+  readonly reason: string;
+  /** Upper bound on the mirror's age, or -1 if it is not known. */
+  readonly ageMs: number;
+  /** Number of entries that the mirror lacks, or -1 if it is not known. */
+  readonly behind: number;
+}
+/** Codec of MirrorLag. */
+export const MirrorLag: Codec<IMirrorLag> = codec("MirrorLag", writeMirrorLag, readMirrorLag);
+
+export function writeMirrorLag(m: Encodable<IMirrorLag>, w: Writer): void {
+  if (m.region !== undefined && m.region !== "") {
+    w.string(10, m.region);
+  }
+  if (m.origin !== undefined && m.origin !== "") {
+    w.string(18, m.origin);
+  }
+  if (m.verdict !== undefined && m.verdict !== "") {
+    w.string(26, m.verdict);
+  }
+  if (m.reason !== undefined && m.reason !== "") {
+    w.string(34, m.reason);
+  }
+  if (m.ageMs !== undefined && m.ageMs !== 0) {
+    w.double(41, m.ageMs);
+  }
+  if (m.behind !== undefined && m.behind !== 0) {
+    w.double(49, m.behind);
+  }
+}
+
+export function readMirrorLag(r: Reader): IMirrorLag {
+  let regionValue = "";
+  let originValue = "";
+  let verdictValue = "";
+  let reasonValue = "";
+  let ageMsValue = 0;
+  let behindValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        regionValue = readString(r);
+        break;
+      case 18:
+        originValue = readString(r);
+        break;
+      case 26:
+        verdictValue = readString(r);
+        break;
+      case 34:
+        reasonValue = readString(r);
+        break;
+      case 41:
+        ageMsValue = r.double();
+        break;
+      case 49:
+        behindValue = r.double();
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    region: regionValue,
+    origin: originValue,
+    verdict: verdictValue,
+    reason: reasonValue,
+    ageMs: ageMsValue,
+    behind: behindValue,
+  };
+}
+
+/** How far a member lags behind its leader. */
+export interface IMemberLag {
+  /** Name of the cluster. */
+  readonly cluster: string;
+  /** Name of the member. */
+  readonly node: string;
+  /** Number of entries that it lacks. */
+  readonly behind: number;
+  /** Whether the leader has heard from it within an election timeout. */
+  readonly active: boolean;
+}
+/** Codec of MemberLag. */
+export const MemberLag: Codec<IMemberLag> = codec("MemberLag", writeMemberLag, readMemberLag);
+
+export function writeMemberLag(m: Encodable<IMemberLag>, w: Writer): void {
+  if (m.cluster !== undefined && m.cluster !== "") {
+    w.string(10, m.cluster);
+  }
+  if (m.node !== undefined && m.node !== "") {
+    w.string(18, m.node);
+  }
+  if (m.behind !== undefined && m.behind !== 0) {
+    w.uint64(24, m.behind);
+  }
+  if (m.active !== undefined && m.active !== false) {
+    w.bool(32, m.active);
+  }
+}
+
+export function readMemberLag(r: Reader): IMemberLag {
+  let clusterValue = "";
+  let nodeValue = "";
+  let behindValue = 0;
+  let activeValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        clusterValue = readString(r);
+        break;
+      case 18:
+        nodeValue = readString(r);
+        break;
+      case 24:
+        behindValue = readUint64(r);
+        break;
+      case 32:
+        activeValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { cluster: clusterValue, node: nodeValue, behind: behindValue, active: activeValue };
+}
+
+/** The health of a zone. */
+export interface IZoneReport {
+  /** Prefix of the zone. */
+  readonly prefix: string;
+  /** The cluster that orders its writes. Empty for an eventual zone. */
+  readonly owner: string;
+  /** Whether it accepts writes. */
+  readonly verdict: string;
+  /** Why the verdict is not good. */
+  readonly reason: string;
+  /** If its owner is lost, the command to run if the owner will not return. */
+  readonly remedy: string;
+}
+/** Codec of ZoneReport. */
+export const ZoneReport: Codec<IZoneReport> = codec("ZoneReport", writeZoneReport, readZoneReport);
+
+export function writeZoneReport(m: Encodable<IZoneReport>, w: Writer): void {
+  if (m.prefix !== undefined && m.prefix !== "") {
+    w.string(10, m.prefix);
+  }
+  if (m.owner !== undefined && m.owner !== "") {
+    w.string(18, m.owner);
+  }
+  if (m.verdict !== undefined && m.verdict !== "") {
+    w.string(26, m.verdict);
+  }
+  if (m.reason !== undefined && m.reason !== "") {
+    w.string(34, m.reason);
+  }
+  if (m.remedy !== undefined && m.remedy !== "") {
+    w.string(42, m.remedy);
+  }
+}
+
+export function readZoneReport(r: Reader): IZoneReport {
+  let prefixValue = "";
+  let ownerValue = "";
+  let verdictValue = "";
+  let reasonValue = "";
+  let remedyValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        prefixValue = readString(r);
+        break;
+      case 18:
+        ownerValue = readString(r);
+        break;
+      case 26:
+        verdictValue = readString(r);
+        break;
+      case 34:
+        reasonValue = readString(r);
+        break;
+      case 42:
+        remedyValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    prefix: prefixValue,
+    owner: ownerValue,
+    verdict: verdictValue,
+    reason: reasonValue,
+    remedy: remedyValue,
+  };
+}
+
+/** Requests the events of the whole platform. */
+export interface IFollowEventsRequest {
+  /** Omits events that ended before this Unix time. 0 starts with the oldest retained event. */
+  readonly sinceMs: number;
+  /** Streams only events of this kind, such as election. */
+  readonly kind: string;
+  /** Ends the stream after the past events. */
+  readonly pastOnly: boolean;
+}
+/** Codec of FollowEventsRequest. */
+export const FollowEventsRequest: Codec<IFollowEventsRequest> = codec(
+  "FollowEventsRequest",
+  writeFollowEventsRequest,
+  readFollowEventsRequest,
+);
+
+export function writeFollowEventsRequest(m: Encodable<IFollowEventsRequest>, w: Writer): void {
+  if (m.sinceMs !== undefined && m.sinceMs !== 0) {
+    w.uint64(8, m.sinceMs);
+  }
+  if (m.kind !== undefined && m.kind !== "") {
+    w.string(18, m.kind);
+  }
+  if (m.pastOnly !== undefined && m.pastOnly !== false) {
+    w.bool(24, m.pastOnly);
+  }
+}
+
+export function readFollowEventsRequest(r: Reader): IFollowEventsRequest {
+  let sinceMsValue = 0;
+  let kindValue = "";
+  let pastOnlyValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        sinceMsValue = readUint64(r);
+        break;
+      case 18:
+        kindValue = readString(r);
+        break;
+      case 24:
+        pastOnlyValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { sinceMs: sinceMsValue, kind: kindValue, pastOnly: pastOnlyValue };
+}
+
+/**
+ * Events that have started or ended. A message also comes at the start of the stream, and whenever
+ * `unreachable` changes.
+ */
+export interface IPlatformEvents {
+  /** The events, oldest first. */
+  readonly events: readonly IPlatformEvent[];
+  /** The nodes that could not be asked. Their events follow when they respond. */
+  readonly unreachable: readonly string[];
+}
+/** Codec of PlatformEvents. */
+export const PlatformEvents: Codec<IPlatformEvents> = codec(
+  "PlatformEvents",
+  writePlatformEvents,
+  readPlatformEvents,
+);
+
+export function writePlatformEvents(m: Encodable<IPlatformEvents>, w: Writer): void {
+  if (m.events !== undefined)
+    for (const item of m.events) {
+      const start = w.begin(10);
+      writePlatformEvent(item, w);
+      w.end(start);
+    }
+  if (m.unreachable !== undefined)
+    for (const item of m.unreachable) {
+      w.string(18, item);
+    }
+}
+
+export function readPlatformEvents(r: Reader): IPlatformEvents {
+  const eventsValue: IPlatformEvent[] = [];
+  const unreachableValue: string[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        eventsValue.push(readNested(r, readPlatformEvent));
+        break;
+      case 18:
+        unreachableValue.push(readString(r));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { events: eventsValue, unreachable: unreachableValue };
+}
+
+/** An event, merged from the reports of the nodes that observed it. */
+export interface IPlatformEvent {
+  /** Identifies the event. A later message with the same ID replaces an earlier one. */
+  readonly id: string;
+  /** Kind of event, as in `Event`. */
+  readonly kind: string;
+  /** Severity: info, warning or bad. */
+  readonly level: string;
+  /** One-sentence description of the event. */
+  readonly text: string;
+  /** Cause, if known. */
+  readonly cause: string;
+  /** Affected region, if any. */
+  readonly region: string;
+  /** Start time, in Unix milliseconds. */
+  readonly fromMs: number;
+  /** End time, in Unix milliseconds; 0 while the event is active. */
+  readonly toMs: number;
+  /** The nodes that reported it. */
+  readonly seenBy: readonly string[];
+  /** Supporting data as JSON. Empty for most events. */
+  readonly evidence: string;
+}
+/** Codec of PlatformEvent. */
+export const PlatformEvent: Codec<IPlatformEvent> = codec(
+  "PlatformEvent",
+  writePlatformEvent,
+  readPlatformEvent,
+);
+
+export function writePlatformEvent(m: Encodable<IPlatformEvent>, w: Writer): void {
+  if (m.id !== undefined && m.id !== "") {
+    w.string(10, m.id);
+  }
+  if (m.kind !== undefined && m.kind !== "") {
+    w.string(18, m.kind);
+  }
+  if (m.level !== undefined && m.level !== "") {
+    w.string(26, m.level);
+  }
+  if (m.text !== undefined && m.text !== "") {
+    w.string(34, m.text);
+  }
+  if (m.cause !== undefined && m.cause !== "") {
+    w.string(42, m.cause);
+  }
+  if (m.region !== undefined && m.region !== "") {
+    w.string(50, m.region);
+  }
+  if (m.fromMs !== undefined && m.fromMs !== 0) {
+    w.uint64(56, m.fromMs);
+  }
+  if (m.toMs !== undefined && m.toMs !== 0) {
+    w.uint64(64, m.toMs);
+  }
+  if (m.seenBy !== undefined)
+    for (const item of m.seenBy) {
+      w.string(74, item);
+    }
+  if (m.evidence !== undefined && m.evidence !== "") {
+    w.string(82, m.evidence);
+  }
+}
+
+export function readPlatformEvent(r: Reader): IPlatformEvent {
+  let idValue = "";
+  let kindValue = "";
+  let levelValue = "";
+  let textValue = "";
+  let causeValue = "";
+  let regionValue = "";
+  let fromMsValue = 0;
+  let toMsValue = 0;
+  const seenByValue: string[] = [];
+  let evidenceValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        idValue = readString(r);
+        break;
+      case 18:
+        kindValue = readString(r);
+        break;
+      case 26:
+        levelValue = readString(r);
+        break;
+      case 34:
+        textValue = readString(r);
+        break;
+      case 42:
+        causeValue = readString(r);
+        break;
+      case 50:
+        regionValue = readString(r);
+        break;
+      case 56:
+        fromMsValue = readUint64(r);
+        break;
+      case 64:
+        toMsValue = readUint64(r);
+        break;
+      case 74:
+        seenByValue.push(readString(r));
+        break;
+      case 82:
+        evidenceValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    id: idValue,
+    kind: kindValue,
+    level: levelValue,
+    text: textValue,
+    cause: causeValue,
+    region: regionValue,
+    fromMs: fromMsValue,
+    toMs: toMsValue,
+    seenBy: seenByValue,
+    evidence: evidenceValue,
+  };
+}
+
 /**
  * Inspects and operates a platform. Every node serves this API, and clients use it to discover
  * nodes.
@@ -7163,6 +8151,55 @@ export const AdminService: {
   readonly retireKey: Method<IRetireKeyRequest, IRetireKeyResponse>;
   /** Returns this node's audit records. */
   readonly audit: Method<IAuditRequest, IAuditResponse>;
+  /** Asks all nodes for their state, and judges the platform's health, lag and readiness. */
+  readonly platformStatus: Method<IPlatformStatusRequest, IPlatformStatusResponse>;
+  /** Streams the merged events of all nodes: first the past ones, then each as it starts or ends. */
+  readonly followEvents: Method<IFollowEventsRequest, IPlatformEvents>;
+  /** Lists the quotas, each with its usage at the cluster that enforces it. */
+  readonly listQuotas: Method<IListQuotasRequest, IListQuotasResponse>;
+  /** Sets the quota of a subtree, and waits until it is enforced. */
+  readonly setQuota: Method<ISetQuotaRequest, ISetQuotaResponse>;
+  /** Removes the quota of a subtree. */
+  readonly removeQuota: Method<IRemoveQuotaRequest, IRemoveQuotaResponse>;
+  /** Returns the access rules. */
+  readonly getAccessRules: Method<IGetAccessRulesRequest, IAccessPolicy>;
+  /** Grants a rule or a role to an identity. The first grant denies all that no rule permits. */
+  readonly grantAccess: Method<IChangeAccessRequest, IAccessPolicy>;
+  /** Revokes a rule or a role from an identity. */
+  readonly revokeAccess: Method<IChangeAccessRequest, IAccessPolicy>;
+  /** Tells whether a caller may use a verb on a path, and by which rule. */
+  readonly testAccess: Method<ITestAccessRequest, ITestAccessResponse>;
+  /** Replaces the list of subtrees whose writes are audited. The platform needs access rules. */
+  readonly auditWrites: Method<IAuditWritesRequest, IAccessPolicy>;
+  /** Lists the revoked certificates. */
+  readonly listRevocations: Method<IListRevocationsRequest, IRevocationList>;
+  /** Revokes an identity or one certificate. Requires the admin role. */
+  readonly revokeCertificate: Method<IRevokeCertificateRequest, IRevocationList>;
+  /** Undoes a revocation. Requires the admin role. */
+  readonly reinstateCertificate: Method<IReinstateCertificateRequest, IRevocationList>;
+  /** Issues a bearer token, which all nodes with the same `tokens.issuingKey` accept. */
+  readonly issueToken: Method<IIssueTokenRequest, IIssueTokenResponse>;
+  /** Lists the bearer tokens from `IssueToken`. */
+  readonly listTokens: Method<IListTokensRequest, ITokenList>;
+  /** Revokes a bearer token from `IssueToken`, and returns the remaining ones. */
+  readonly revokeToken: Method<IRevokeTokenRequest, ITokenList>;
+  /** Lists the entities of a directory with their home regions, from the nearest mirror. */
+  readonly listHomes: Method<IListHomesRequest, IListHomesResponse>;
+  /** Returns the home region of an entity. */
+  readonly getHome: Method<IGetHomeRequest, IHome>;
+  /** Creates an entity in its home region. */
+  readonly createHome: Method<IPlaceHomeRequest, IHome>;
+  /** Moves an entity with its data. If the call is interrupted, the next one finishes the move. */
+  readonly moveHome: Method<IPlaceHomeRequest, IMoveHomeResponse>;
+  /** Lists the values that lost a conflict, in all regions. */
+  readonly listJournal: Method<IListJournalRequest, IListJournalResponse>;
+  /** Writes a value that lost back to its znode. */
+  readonly restoreJournalEntry: Method<IRestoreJournalEntryRequest, IRestoreJournalEntryResponse>;
+  /** Lists the writes that regions accepted while they were cut off, with their outcomes. */
+  readonly listProvisionalWrites: Method<
+    IListProvisionalWritesRequest,
+    IListProvisionalWritesResponse
+  >;
 } = {
   status: {
     path: "/meridian.v1.Admin/Status",
@@ -7413,6 +8450,167 @@ export const AdminService: {
     path: "/meridian.v1.Admin/Audit",
     request: AuditRequest,
     response: AuditResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  platformStatus: {
+    path: "/meridian.v1.Admin/PlatformStatus",
+    request: PlatformStatusRequest,
+    response: PlatformStatusResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  followEvents: {
+    path: "/meridian.v1.Admin/FollowEvents",
+    request: FollowEventsRequest,
+    response: PlatformEvents,
+    requestStream: false,
+    responseStream: true,
+  },
+  listQuotas: {
+    path: "/meridian.v1.Admin/ListQuotas",
+    request: ListQuotasRequest,
+    response: ListQuotasResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  setQuota: {
+    path: "/meridian.v1.Admin/SetQuota",
+    request: SetQuotaRequest,
+    response: SetQuotaResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  removeQuota: {
+    path: "/meridian.v1.Admin/RemoveQuota",
+    request: RemoveQuotaRequest,
+    response: RemoveQuotaResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  getAccessRules: {
+    path: "/meridian.v1.Admin/GetAccessRules",
+    request: GetAccessRulesRequest,
+    response: AccessPolicy,
+    requestStream: false,
+    responseStream: false,
+  },
+  grantAccess: {
+    path: "/meridian.v1.Admin/GrantAccess",
+    request: ChangeAccessRequest,
+    response: AccessPolicy,
+    requestStream: false,
+    responseStream: false,
+  },
+  revokeAccess: {
+    path: "/meridian.v1.Admin/RevokeAccess",
+    request: ChangeAccessRequest,
+    response: AccessPolicy,
+    requestStream: false,
+    responseStream: false,
+  },
+  testAccess: {
+    path: "/meridian.v1.Admin/TestAccess",
+    request: TestAccessRequest,
+    response: TestAccessResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  auditWrites: {
+    path: "/meridian.v1.Admin/AuditWrites",
+    request: AuditWritesRequest,
+    response: AccessPolicy,
+    requestStream: false,
+    responseStream: false,
+  },
+  listRevocations: {
+    path: "/meridian.v1.Admin/ListRevocations",
+    request: ListRevocationsRequest,
+    response: RevocationList,
+    requestStream: false,
+    responseStream: false,
+  },
+  revokeCertificate: {
+    path: "/meridian.v1.Admin/RevokeCertificate",
+    request: RevokeCertificateRequest,
+    response: RevocationList,
+    requestStream: false,
+    responseStream: false,
+  },
+  reinstateCertificate: {
+    path: "/meridian.v1.Admin/ReinstateCertificate",
+    request: ReinstateCertificateRequest,
+    response: RevocationList,
+    requestStream: false,
+    responseStream: false,
+  },
+  issueToken: {
+    path: "/meridian.v1.Admin/IssueToken",
+    request: IssueTokenRequest,
+    response: IssueTokenResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  listTokens: {
+    path: "/meridian.v1.Admin/ListTokens",
+    request: ListTokensRequest,
+    response: TokenList,
+    requestStream: false,
+    responseStream: false,
+  },
+  revokeToken: {
+    path: "/meridian.v1.Admin/RevokeToken",
+    request: RevokeTokenRequest,
+    response: TokenList,
+    requestStream: false,
+    responseStream: false,
+  },
+  listHomes: {
+    path: "/meridian.v1.Admin/ListHomes",
+    request: ListHomesRequest,
+    response: ListHomesResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  getHome: {
+    path: "/meridian.v1.Admin/GetHome",
+    request: GetHomeRequest,
+    response: Home,
+    requestStream: false,
+    responseStream: false,
+  },
+  createHome: {
+    path: "/meridian.v1.Admin/CreateHome",
+    request: PlaceHomeRequest,
+    response: Home,
+    requestStream: false,
+    responseStream: false,
+  },
+  moveHome: {
+    path: "/meridian.v1.Admin/MoveHome",
+    request: PlaceHomeRequest,
+    response: MoveHomeResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  listJournal: {
+    path: "/meridian.v1.Admin/ListJournal",
+    request: ListJournalRequest,
+    response: ListJournalResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  restoreJournalEntry: {
+    path: "/meridian.v1.Admin/RestoreJournalEntry",
+    request: RestoreJournalEntryRequest,
+    response: RestoreJournalEntryResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  listProvisionalWrites: {
+    path: "/meridian.v1.Admin/ListProvisionalWrites",
+    request: ListProvisionalWritesRequest,
+    response: ListProvisionalWritesResponse,
     requestStream: false,
     responseStream: false,
   },

@@ -81,6 +81,69 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 },
                 RetireKey: { requestType: "RetireKeyRequest", responseType: "RetireKeyResponse" },
                 Audit: { requestType: "AuditRequest", responseType: "AuditResponse" },
+                PlatformStatus: {
+                  requestType: "PlatformStatusRequest",
+                  responseType: "PlatformStatusResponse",
+                },
+                FollowEvents: {
+                  requestType: "FollowEventsRequest",
+                  responseType: "PlatformEvents",
+                  responseStream: true,
+                },
+                ListQuotas: {
+                  requestType: "ListQuotasRequest",
+                  responseType: "ListQuotasResponse",
+                },
+                SetQuota: { requestType: "SetQuotaRequest", responseType: "SetQuotaResponse" },
+                RemoveQuota: {
+                  requestType: "RemoveQuotaRequest",
+                  responseType: "RemoveQuotaResponse",
+                },
+                GetAccessRules: {
+                  requestType: "GetAccessRulesRequest",
+                  responseType: "AccessPolicy",
+                },
+                GrantAccess: { requestType: "ChangeAccessRequest", responseType: "AccessPolicy" },
+                RevokeAccess: { requestType: "ChangeAccessRequest", responseType: "AccessPolicy" },
+                TestAccess: {
+                  requestType: "TestAccessRequest",
+                  responseType: "TestAccessResponse",
+                },
+                AuditWrites: { requestType: "AuditWritesRequest", responseType: "AccessPolicy" },
+                ListRevocations: {
+                  requestType: "ListRevocationsRequest",
+                  responseType: "RevocationList",
+                },
+                RevokeCertificate: {
+                  requestType: "RevokeCertificateRequest",
+                  responseType: "RevocationList",
+                },
+                ReinstateCertificate: {
+                  requestType: "ReinstateCertificateRequest",
+                  responseType: "RevocationList",
+                },
+                IssueToken: {
+                  requestType: "IssueTokenRequest",
+                  responseType: "IssueTokenResponse",
+                },
+                ListTokens: { requestType: "ListTokensRequest", responseType: "TokenList" },
+                RevokeToken: { requestType: "RevokeTokenRequest", responseType: "TokenList" },
+                ListHomes: { requestType: "ListHomesRequest", responseType: "ListHomesResponse" },
+                GetHome: { requestType: "GetHomeRequest", responseType: "Home" },
+                CreateHome: { requestType: "PlaceHomeRequest", responseType: "Home" },
+                MoveHome: { requestType: "PlaceHomeRequest", responseType: "MoveHomeResponse" },
+                ListJournal: {
+                  requestType: "ListJournalRequest",
+                  responseType: "ListJournalResponse",
+                },
+                RestoreJournalEntry: {
+                  requestType: "RestoreJournalEntryRequest",
+                  responseType: "RestoreJournalEntryResponse",
+                },
+                ListProvisionalWrites: {
+                  requestType: "ListProvisionalWritesRequest",
+                  responseType: "ListProvisionalWritesResponse",
+                },
               },
             },
             StatusRequest: { fields: {} },
@@ -300,12 +363,22 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               },
             },
             ZonesRequest: { fields: { path: { type: "string", id: 1 } } },
-            ZonesResponse: { fields: { zones: { rule: "repeated", type: "Zone", id: 1 } } },
+            ZonesResponse: {
+              fields: {
+                zones: { rule: "repeated", type: "Zone", id: 1 },
+                mirrorAgeMs: { type: "uint64", id: 2, protoName: "mirror_age_ms" },
+              },
+            },
             PutZoneRequest: { fields: { zone: { type: "Zone", id: 1 } } },
             PlanZoneRequest: {
               fields: { zone: { type: "Zone", id: 1 }, remove: { type: "bool", id: 2 } },
             },
-            RemoveZoneRequest: { fields: { prefix: { type: "string", id: 1 } } },
+            RemoveZoneRequest: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                confirmRoot: { type: "bool", id: 2, protoName: "confirm_root" },
+              },
+            },
             ZonePlan: {
               fields: {
                 before: { type: "Zone", id: 1 },
@@ -841,6 +914,109 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               fields: {
                 session: { type: "uint64", id: 1 },
                 paths: { rule: "repeated", type: "string", id: 2 },
+              },
+            },
+            PlatformStatusRequest: { fields: {} },
+            PlatformStatusResponse: {
+              fields: {
+                toldBy: { type: "string", id: 1, protoName: "told_by" },
+                verdict: { type: "string", id: 2 },
+                findings: { rule: "repeated", type: "HealthFinding", id: 3 },
+                unreachable: { rule: "repeated", type: "string", id: 4 },
+                clusters: { rule: "repeated", type: "ClusterReport", id: 5 },
+                nodes: { rule: "repeated", type: "NodeReport", id: 6 },
+                mirrors: { rule: "repeated", type: "MirrorLag", id: 7 },
+                members: { rule: "repeated", type: "MemberLag", id: 8 },
+                zones: { rule: "repeated", type: "ZoneReport", id: 9 },
+              },
+            },
+            HealthFinding: {
+              fields: {
+                kind: { type: "string", id: 1 },
+                verdict: { type: "string", id: 2 },
+                isNotice: { type: "bool", id: 3, protoName: "is_notice" },
+                subject: { type: "string", id: 4 },
+                text: { type: "string", id: 5 },
+              },
+            },
+            ClusterReport: {
+              fields: {
+                name: { type: "string", id: 1 },
+                verdict: { type: "string", id: 2 },
+                reason: { type: "string", id: 3 },
+                state: { type: "string", id: 4 },
+                leader: { type: "string", id: 5 },
+                failoverVerdict: { type: "string", id: 6, protoName: "failover_verdict" },
+                failoverReason: { type: "string", id: 7, protoName: "failover_reason" },
+              },
+            },
+            NodeReport: {
+              fields: {
+                node: { type: "string", id: 1 },
+                region: { type: "string", id: 2 },
+                role: { type: "string", id: 3 },
+                cluster: { type: "string", id: 4 },
+                address: { type: "string", id: 5 },
+                verdict: { type: "string", id: 6 },
+                reason: { type: "string", id: 7 },
+                presence: { type: "string", id: 8 },
+                isReady: { type: "bool", id: 9, protoName: "is_ready" },
+                status: { type: "StatusResponse", id: 10 },
+                error: { type: "string", id: 11 },
+              },
+            },
+            MirrorLag: {
+              fields: {
+                region: { type: "string", id: 1 },
+                origin: { type: "string", id: 2 },
+                verdict: { type: "string", id: 3 },
+                reason: { type: "string", id: 4 },
+                ageMs: { type: "double", id: 5, protoName: "age_ms" },
+                behind: { type: "double", id: 6 },
+              },
+            },
+            MemberLag: {
+              fields: {
+                cluster: { type: "string", id: 1 },
+                node: { type: "string", id: 2 },
+                behind: { type: "uint64", id: 3 },
+                active: { type: "bool", id: 4 },
+              },
+            },
+            ZoneReport: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                owner: { type: "string", id: 2 },
+                verdict: { type: "string", id: 3 },
+                reason: { type: "string", id: 4 },
+                remedy: { type: "string", id: 5 },
+              },
+            },
+            FollowEventsRequest: {
+              fields: {
+                sinceMs: { type: "uint64", id: 1, protoName: "since_ms" },
+                kind: { type: "string", id: 2 },
+                pastOnly: { type: "bool", id: 3, protoName: "past_only" },
+              },
+            },
+            PlatformEvents: {
+              fields: {
+                events: { rule: "repeated", type: "PlatformEvent", id: 1 },
+                unreachable: { rule: "repeated", type: "string", id: 2 },
+              },
+            },
+            PlatformEvent: {
+              fields: {
+                id: { type: "string", id: 1 },
+                kind: { type: "string", id: 2 },
+                level: { type: "string", id: 3 },
+                text: { type: "string", id: 4 },
+                cause: { type: "string", id: 5 },
+                region: { type: "string", id: 6 },
+                fromMs: { type: "uint64", id: 7, protoName: "from_ms" },
+                toMs: { type: "uint64", id: 8, protoName: "to_ms" },
+                seenBy: { rule: "repeated", type: "string", id: 9, protoName: "seen_by" },
+                evidence: { type: "string", id: 10 },
               },
             },
             Position: {
@@ -1752,6 +1928,270 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 prefix: { type: "string", id: 1 },
                 epoch: { type: "uint64", id: 2 },
                 lastWrite: { type: "uint64", id: 3, protoName: "last_write" },
+              },
+            },
+            StepOptions: {
+              fields: {
+                region: { type: "string", id: 1 },
+                token: { type: "string", id: 2 },
+                stepTimeoutMs: { type: "uint32", id: 3, protoName: "step_timeout_ms" },
+              },
+            },
+            Quota: {
+              fields: {
+                path: { type: "string", id: 1 },
+                nodesMax: { type: "uint64", id: 2, protoName: "nodes_max" },
+                bytesMax: { type: "uint64", id: 3, protoName: "bytes_max" },
+              },
+            },
+            ListQuotasRequest: { fields: {} },
+            ListQuotasResponse: {
+              fields: {
+                quotas: { rule: "repeated", type: "CountedQuota", id: 1 },
+                unreachable: { rule: "repeated", type: "string", id: 2 },
+              },
+            },
+            CountedQuota: {
+              fields: {
+                quota: { type: "Quota", id: 1 },
+                nodes: { type: "uint64", id: 2 },
+                bytes: { type: "uint64", id: 3 },
+                isCounting: { type: "bool", id: 4, protoName: "is_counting" },
+                owner: { type: "string", id: 5 },
+                toldBy: { type: "string", id: 6, protoName: "told_by" },
+              },
+            },
+            SetQuotaRequest: {
+              fields: {
+                quota: { type: "Quota", id: 1 },
+                waitMs: { type: "uint32", id: 2, protoName: "wait_ms" },
+                options: { type: "StepOptions", id: 3 },
+              },
+            },
+            SetQuotaResponse: {
+              fields: {
+                quotas: { rule: "repeated", type: "Quota", id: 1 },
+                before: { type: "Quota", id: 2 },
+                notEnforcedBy: {
+                  rule: "repeated",
+                  type: "string",
+                  id: 3,
+                  protoName: "not_enforced_by",
+                },
+                uncovered: { rule: "repeated", type: "string", id: 4 },
+              },
+            },
+            RemoveQuotaRequest: {
+              fields: { path: { type: "string", id: 1 }, options: { type: "StepOptions", id: 2 } },
+            },
+            RemoveQuotaResponse: { fields: { quotas: { rule: "repeated", type: "Quota", id: 1 } } },
+            AccessRule: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                verbs: { rule: "repeated", type: "string", id: 2 },
+                regions: { rule: "repeated", type: "string", id: 3 },
+              },
+            },
+            AccessRole: {
+              fields: {
+                name: { type: "string", id: 1 },
+                rules: { rule: "repeated", type: "AccessRule", id: 2 },
+                identities: { rule: "repeated", type: "string", id: 3 },
+              },
+            },
+            AccessGroup: {
+              fields: {
+                name: { type: "string", id: 1 },
+                identities: { rule: "repeated", type: "string", id: 2 },
+              },
+            },
+            AccessPolicy: {
+              fields: {
+                isOpen: { type: "bool", id: 1, protoName: "is_open" },
+                roles: { rule: "repeated", type: "AccessRole", id: 2 },
+                groups: { rule: "repeated", type: "AccessGroup", id: 3 },
+                audited: { rule: "repeated", type: "string", id: 4 },
+                graceMs: { type: "uint64", id: 5, protoName: "grace_ms" },
+                json: { type: "string", id: 6 },
+              },
+            },
+            GetAccessRulesRequest: {
+              fields: { path: { type: "string", id: 1 }, options: { type: "StepOptions", id: 2 } },
+            },
+            ChangeAccessRequest: {
+              fields: {
+                identity: { type: "string", id: 1 },
+                role: { type: "string", id: 2 },
+                rule: { type: "AccessRule", id: 3 },
+                force: { type: "bool", id: 4 },
+                options: { type: "StepOptions", id: 5 },
+              },
+            },
+            AuditWritesRequest: {
+              fields: {
+                paths: { rule: "repeated", type: "string", id: 1 },
+                options: { type: "StepOptions", id: 2 },
+              },
+            },
+            TestAccessRequest: {
+              fields: {
+                identities: { rule: "repeated", type: "string", id: 1 },
+                verb: { type: "string", id: 2 },
+                path: { type: "string", id: 3 },
+                options: { type: "StepOptions", id: 4 },
+              },
+            },
+            TestAccessResponse: {
+              fields: {
+                permitted: { type: "bool", id: 1 },
+                by: { type: "AccessRole", id: 2 },
+                denial: { type: "string", id: 3 },
+                isOpen: { type: "bool", id: 4, protoName: "is_open" },
+                ignoresStores: { type: "bool", id: 5, protoName: "ignores_stores" },
+              },
+            },
+            Revocation: {
+              fields: {
+                target: { type: "string", id: 1 },
+                atMs: { type: "uint64", id: 2, protoName: "at_ms" },
+                reason: { type: "string", id: 3 },
+              },
+            },
+            ListRevocationsRequest: { fields: { options: { type: "StepOptions", id: 1 } } },
+            RevocationList: {
+              fields: {
+                revocations: { rule: "repeated", type: "Revocation", id: 1 },
+                unchecked: { rule: "repeated", type: "string", id: 2 },
+              },
+            },
+            RevokeCertificateRequest: {
+              fields: {
+                target: { type: "string", id: 1 },
+                reason: { type: "string", id: 2 },
+                force: { type: "bool", id: 3 },
+                options: { type: "StepOptions", id: 4 },
+              },
+            },
+            ReinstateCertificateRequest: {
+              fields: {
+                target: { type: "string", id: 1 },
+                options: { type: "StepOptions", id: 2 },
+              },
+            },
+            IssuedToken: {
+              fields: {
+                name: { type: "string", id: 1 },
+                groups: { rule: "repeated", type: "string", id: 2 },
+                createdMs: { type: "uint64", id: 3, protoName: "created_ms" },
+                expiresMs: { type: "uint64", id: 4, protoName: "expires_ms" },
+              },
+            },
+            IssueTokenRequest: {
+              fields: {
+                name: { type: "string", id: 1 },
+                groups: { rule: "repeated", type: "string", id: 2 },
+                days: { type: "uint32", id: 3 },
+                options: { type: "StepOptions", id: 4 },
+              },
+            },
+            IssueTokenResponse: {
+              fields: {
+                issued: { type: "IssuedToken", id: 1 },
+                bearerToken: { type: "string", id: 2, protoName: "bearer_token" },
+              },
+            },
+            ListTokensRequest: { fields: { options: { type: "StepOptions", id: 1 } } },
+            TokenList: { fields: { tokens: { rule: "repeated", type: "IssuedToken", id: 1 } } },
+            RevokeTokenRequest: {
+              fields: { name: { type: "string", id: 1 }, options: { type: "StepOptions", id: 2 } },
+            },
+            Home: {
+              fields: {
+                id: { type: "string", id: 1 },
+                home: { type: "string", id: 2 },
+                movingTo: { type: "string", id: 3, protoName: "moving_to" },
+                dataPath: { type: "string", id: 4, protoName: "data_path" },
+              },
+            },
+            ListHomesRequest: {
+              fields: {
+                directory: { type: "string", id: 1 },
+                home: { type: "string", id: 2 },
+                limit: { type: "uint32", id: 3 },
+                after: { type: "string", id: 4 },
+                options: { type: "StepOptions", id: 5 },
+              },
+            },
+            ListHomesResponse: {
+              fields: {
+                homes: { rule: "repeated", type: "Home", id: 1 },
+                next: { type: "string", id: 2 },
+                mirrorAgeMs: { type: "uint64", id: 3, protoName: "mirror_age_ms" },
+                isMixed: { type: "bool", id: 4, protoName: "is_mixed" },
+              },
+            },
+            GetHomeRequest: {
+              fields: {
+                directory: { type: "string", id: 1 },
+                id: { type: "string", id: 2 },
+                options: { type: "StepOptions", id: 3 },
+              },
+            },
+            PlaceHomeRequest: {
+              fields: {
+                directory: { type: "string", id: 1 },
+                id: { type: "string", id: 2 },
+                home: { type: "string", id: 3 },
+                options: { type: "StepOptions", id: 4 },
+              },
+            },
+            MoveHomeResponse: {
+              fields: { home: { type: "Home", id: 1 }, from: { type: "string", id: 2 } },
+            },
+            Omission: {
+              fields: { region: { type: "string", id: 1 }, cause: { type: "string", id: 2 } },
+            },
+            ListJournalRequest: {
+              fields: {
+                path: { type: "string", id: 1 },
+                id: { type: "string", id: 2 },
+                limit: { type: "uint32", id: 3 },
+                after: { type: "string", id: 4 },
+                options: { type: "StepOptions", id: 5 },
+              },
+            },
+            ListJournalResponse: {
+              fields: {
+                entries: { rule: "repeated", type: "LostValue", id: 1 },
+                next: { type: "string", id: 2 },
+                unanswered: { rule: "repeated", type: "string", id: 3 },
+                omitted: { rule: "repeated", type: "Omission", id: 4 },
+              },
+            },
+            RestoreJournalEntryRequest: {
+              fields: { id: { type: "string", id: 1 }, options: { type: "StepOptions", id: 2 } },
+            },
+            RestoreJournalEntryResponse: {
+              fields: {
+                entry: { type: "LostValue", id: 1 },
+                token: { type: "string", id: 2 },
+                isProvisional: { type: "bool", id: 3, protoName: "is_provisional" },
+              },
+            },
+            ListProvisionalWritesRequest: {
+              fields: {
+                id: { type: "string", id: 1 },
+                limit: { type: "uint32", id: 2 },
+                after: { type: "string", id: 3 },
+                options: { type: "StepOptions", id: 4 },
+              },
+            },
+            ListProvisionalWritesResponse: {
+              fields: {
+                writes: { rule: "repeated", type: "WriteReceipt", id: 1 },
+                next: { type: "string", id: 2 },
+                unanswered: { rule: "repeated", type: "string", id: 3 },
+                omitted: { rule: "repeated", type: "Omission", id: 4 },
               },
             },
             Changes: {

@@ -1,0 +1,96 @@
+import {
+  accessTable,
+  auditWrites,
+  type Grant,
+  grantAccess,
+  judgeAccess,
+  revokeAccess,
+} from "@meridian/admin";
+import type { ManagementHandlers } from "@meridian/transport";
+import { type AccessTable, isWithin, validatePath, type Verb, verbs } from "@meridian/tree";
+import {
+  type Encodable,
+  type IAccessPolicy,
+  type IChangeAccessRequest,
+  MeridianError,
+} from "@meridian/wire";
+import type { TreeContext } from "./admin-context.ts";
+import { CallerTree } from "./caller-tree.ts";
+
+/** The Admin service's methods for access rules. */
+export function accessMethods(
+  context: TreeContext,
+): Pick<
+  ManagementHandlers,
+  "getAccessRules" | "grantAccess" | "revokeAccess" | "testAccess" | "auditWrites"
+> {
+  return {
+    async getAccessRules({ path, options }, caller) {
+      if (path !== "") checkPath(path);
+      return policyOf(await accessTable(new CallerTree(context, caller, options)), path);
+    },
+    async grantAccess(request, caller) {
+      const { rule, role, force, options } = request;
+      if (rule === undefined ? role === "" : rule.verbs.length === 0) {
+        throw new MeridianError("BAD_ARGUMENTS", "a grant needs a role, or a rule with verbs");
+      }
+      const tree = new CallerTree(context, caller, options);
+      return policyOf(await grantAccess(tree, grantOf(request), { force }));
+    },
+    async revokeAccess(request, caller) {
+      const { force, options } = request;
+      const tree = new CallerTree(context, caller, options);
+      return policyOf(await revokeAccess(tree, grantOf(request), { force }));
+    },
+    async auditWrites({ paths, options }, caller) {
+      return policyOf(await auditWrites(new CallerTree(context, caller, options), paths));
+    },
+    async testAccess({ identities, verb, path, options }, caller) {
+      checkPath(path);
+      const question = { identities, verb: verbOf(verb), path };
+      const { by, ...verdict } = await judgeAccess(
+        new CallerTree(context, caller, options),
+        question,
+      );
+      return { ...verdict, by: by && { name: by.role, rules: [by.rule], identities: [by.to] } };
+    },
+  };
+}
+
+function grantOf({ identity, role, rule }: IChangeAccessRequest): Grant {
+  return {
+    identity,
+    role: role || undefined,
+    rule: rule && {
+      prefix: rule.prefix,
+      verbs: rule.verbs.length === 0 ? verbs : rule.verbs.map(verbOf),
+      ...(rule.regions.length > 0 && { regions: rule.regions }),
+    },
+  };
+}
+
+/** With `path`, the roles have only the rules that cover it. */
+function policyOf(table: AccessTable | undefined, path = ""): Encodable<IAccessPolicy> {
+  if (table === undefined) return { isOpen: true };
+  const roles = Object.entries(table.roles).flatMap(([name, all]) => {
+    const rules = all.filter(({ prefix }) => path === "" || isWithin(path, prefix));
+    const identities = table.bindings.flatMap(({ role, to }) => (role === name ? to : []));
+    return path === "" || rules.length > 0 ? [{ name, rules, identities }] : [];
+  });
+  const groups = Object.entries(table.groups ?? {}).map(([name, identities]) => {
+    return { name, identities };
+  });
+  const { audit: audited, graceMs } = table;
+  return { roles, groups, audited, graceMs, json: JSON.stringify(table) };
+}
+
+function verbOf(text: string): Verb {
+  const verb = verbs.find((it) => it === text);
+  if (verb !== undefined) return verb;
+  throw new MeridianError("BAD_ARGUMENTS", `unknown verb "${text}"; use ${verbs.join(", ")}`);
+}
+
+function checkPath(path: string): void {
+  const fault = validatePath(path);
+  if (fault !== undefined) throw new MeridianError("BAD_PATH", fault);
+}

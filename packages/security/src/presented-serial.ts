@@ -1,0 +1,27 @@
+import { once } from "node:events";
+import { connect } from "node:tls";
+import { parseAddress } from "@meridian/input";
+import { type ClientTls, secureContextOf } from "@meridian/transport";
+
+/** Timeout for a node to present its certificate. */
+const handshakeMs = 2_000;
+
+/**
+ * Returns the serial number of the certificate that a node presents. Sends nothing after the
+ * handshake.
+ */
+export async function serialAt(address: string, tls: ClientTls): Promise<string> {
+  const { host = "", port = 0 } = parseAddress(address) ?? {};
+  const socket = connect({
+    host: host.replace(/^\[|\]$/g, ""),
+    port,
+    secureContext: secureContextOf(tls),
+    ALPNProtocols: ["h2"],
+  });
+  try {
+    await once(socket, "secureConnect", { signal: AbortSignal.timeout(handshakeMs) });
+    return socket.getPeerCertificate().serialNumber;
+  } finally {
+    socket.destroy();
+  }
+}
