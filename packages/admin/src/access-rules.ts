@@ -13,7 +13,7 @@ import {
   storesPath,
   type Verb,
 } from "@meridian/tree";
-import { MeridianError } from "@meridian/wire";
+import { blocked, MeridianError } from "@meridian/wire";
 
 import {
   editTable,
@@ -120,10 +120,7 @@ export function auditWrites(
 ): Promise<AccessTable> {
   return edit(client, options, (table) => {
     if (table === empty) {
-      throw new MeridianError(
-        "NO_NODE",
-        "auditing writes requires access rules, and none are defined",
-      );
+      throw blocked("auditing writes requires access rules, and none are defined", "NO_NODE");
     }
     const { audit: _, ...others } = table;
     return paths.length === 0 ? others : { ...others, audit: paths };
@@ -203,7 +200,7 @@ function granted(table: AccessTable, { identity, role, rule }: Grant): AccessTab
   const fault = faultOfIdentity(identity) ?? faultOfNames(identity, rule?.regions);
   if (fault !== undefined) throw new MeridianError("BAD_ARGUMENTS", fault);
   const name = role ?? ownRole(identity);
-  const rules = table.roles[name];
+  const rules = rulesOf(table, name);
   if (rule === undefined && rules === undefined) {
     const known = Object.keys(table.roles).join(", ") || "none";
     throw new MeridianError("NO_NODE", `unknown role ${name}; available roles: ${known}`);
@@ -241,7 +238,8 @@ function merged(rules: readonly AccessRule[], rule: AccessRule): readonly Access
 }
 
 function isAlike(a: AccessRule, b: AccessRule): boolean {
-  return a.prefix === b.prefix && (a.regions ?? []).join() === (b.regions ?? []).join();
+  const regionsOf = ({ regions = [] }: AccessRule): string => regions.toSorted().join();
+  return a.prefix === b.prefix && regionsOf(a) === regionsOf(b);
 }
 
 function bound(
@@ -274,16 +272,24 @@ function withoutRule(
   table: AccessTable,
   identity: string,
   role: string,
-  { prefix, verbs }: AccessRule,
+  named: AccessRule,
 ): AccessTable {
-  const rules = table.roles[role] ?? [];
+  // Two identities can map to one personal role's name, and the role belongs to only one of them.
+  const holders = table.bindings.flatMap((binding) => (binding.role === role ? binding.to : []));
+  if (holders.length > 0 && !holders.includes(identity)) throw nothingTo(identity);
+  const rules = rulesOf(table, role) ?? [];
   const left = rules.flatMap((rule): AccessRule[] => {
-    if (rule.prefix !== prefix) return [rule];
-    const kept = rule.verbs.filter((verb) => !verbs.includes(verb));
+    const isMeant = named.regions ? isAlike(rule, named) : rule.prefix === named.prefix;
+    if (!isMeant) return [rule];
+    const kept = rule.verbs.filter((verb) => !named.verbs.includes(verb));
     return kept.length === 0 ? [] : [{ ...rule, verbs: kept }];
   });
   if (verbsIn(left) === verbsIn(rules)) throw nothingTo(identity);
   return { ...table, roles: { ...table.roles, [role]: left } };
+}
+
+function rulesOf({ roles }: AccessTable, role: string): readonly AccessRule[] | undefined {
+  return Object.hasOwn(roles, role) ? roles[role] : undefined;
 }
 
 function verbsIn(rules: readonly AccessRule[]): number {
@@ -299,7 +305,7 @@ function withoutLoose(table: AccessTable, role: string): AccessTable {
 
 function nothingTo(whom: string): MeridianError {
   const message =
-    `no rule is granted directly to ${whom}; ` + "run `meridian access ls` to list all rules";
+    `no such rule is granted directly to ${whom}; ` + "run `meridian access ls` to list all rules";
   return new MeridianError("NO_NODE", message);
 }
 

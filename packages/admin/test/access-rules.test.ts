@@ -96,3 +96,27 @@ test("an identity that no binding takes is refused before anything is written", 
   }
   expect(client.writes).toBe(0);
 });
+
+test("a revocation takes no rule from an identity or a region that it does not name", async () => {
+  const client = new TableClient();
+  const read = { prefix: "/a", verbs: ["read"] } as const;
+  await grantAccess(client, { identity: "user:ann@x.org", rule: read });
+  await grantAccess(client, { identity: "user:bob", role: "shared", rule: read });
+  for (const stranger of [{ identity: "user:ann.x.org" }, { identity: web, role: "shared" }]) {
+    const revoked = revokeAccess(client, { ...stranger, rule: read });
+    await expect(revoked).rejects.toMatchObject({ code: "NO_NODE" });
+  }
+  const inRegion = (region: string) => ({ identity: web, rule: { ...read, regions: [region] } });
+  for (const region of ["eu", "us"]) await grantAccess(client, inRegion(region));
+  const { roles } = await revokeAccess(client, inRegion("eu"));
+  expect(roles[ownRole(web)]).toEqual([inRegion("us").rule]);
+});
+
+test("a role may have the name of an object's property", async () => {
+  const client = new TableClient();
+  const grant = { identity: web, role: "constructor" };
+  await expect(grantAccess(client, grant)).rejects.toMatchObject({ code: "NO_NODE" });
+  const named = { ...grant, rule: rule("/a", "read") };
+  await expect(revokeAccess(client, named)).rejects.toMatchObject({ code: "NO_NODE" });
+  expect(whoMay(await grantAccess(client, named), "/a")).toHaveLength(1);
+});

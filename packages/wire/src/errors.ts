@@ -120,12 +120,13 @@ export function isUnreachable(error: unknown): error is MeridianError {
 /** Returns the gRPC status code for an error, for callers that understand only gRPC's codes. */
 export function grpcStatusOf(code: MeridianErrorCode, hint: string = ""): number {
   if (code === "BAD_ARGUMENTS" && hint === missingHint) return NOT_FOUND;
-  if (code === "BAD_ARGUMENTS" && hint === blockedHint) return FAILED_PRECONDITION;
+  if (hint === blockedHint && blockedCodes.some((it) => it === code)) return FAILED_PRECONDITION;
   return TRAITS[code].grpcStatus;
 }
 
 const missingHint = "missing";
 const blockedHint = "blocked";
+const blockedCodes = ["BAD_ARGUMENTS", "NO_NODE", "UNSUPPORTED"] as const;
 
 /**
  * Refuses an operator's request that names a thing that does not exist. Its gRPC status is
@@ -136,8 +137,11 @@ export function missing(description: string): MeridianError {
 }
 
 /** Like `missing`, for a request that the platform's state blocks: FAILED_PRECONDITION. */
-export function blocked(description: string): MeridianError {
-  return new MeridianError("BAD_ARGUMENTS", description, { hint: blockedHint });
+export function blocked(
+  description: string,
+  code: (typeof blockedCodes)[number] = "BAD_ARGUMENTS",
+): MeridianError {
+  return new MeridianError(code, description, { hint: blockedHint });
 }
 
 /** The hint of a STALE for a watch whose position is before the node's new copy of a zone. */
