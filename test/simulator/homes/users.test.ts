@@ -198,3 +198,22 @@ test("a mover that another one overtakes does not call the user missing", async 
   await stage.done(moving);
   expect((await stage.done(eve.get("a", { consistency: "strict" }))).text).toBe("1");
 });
+
+test("the old copy that an interrupted move has left is deleted by the next move", async () => {
+  const stage = await stageOf(26);
+  const mover = (await stage.connect("us-west", "mover")).client.homes("/users");
+  await stage.done((await stage.done(mover.create("eve"))).create("a", "1"));
+  const { path } = await stage.done(mover.show("eve"));
+  void mover.move("eve", "eu-west").catch(() => undefined);
+  await stage.scene.until("the directory has switched", () => {
+    const data = stage.group("global").leader?.tree.get("/users/eve")?.data;
+    return String(Buffer.from(data ?? "")).startsWith('{"home":"eu-west"');
+  });
+  stage.scene.isolate("mover-us-west");
+  const { client } = stage.client("apac");
+  const isLeft = () => stage.done(client.exists(path, { consistency: "strict" }));
+  expect((await isLeft()).exists).toBe(true);
+  await stage.done(client.homes("/users").move("eve", "eu-west"));
+  expect((await isLeft()).exists).toBe(false);
+  expect((await stage.done(client.get("/users/eve"))).text).not.toContain("us-west");
+});

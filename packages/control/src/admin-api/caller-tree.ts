@@ -43,7 +43,9 @@ const childrenMax = 1_000;
 export class CallerTree implements PlainTree {
   /** The zones and regions that the node knew when the call began. */
   readonly directory: Directory;
-  /** The region with a cluster that the caller names, or else the one nearest to the node. */
+  /** The region of the caller or the node, if that has a cluster, or the platform's only one. */
+  readonly ownRegion: string | undefined;
+  /** `ownRegion`, or else another region with a cluster. */
   readonly region: string;
   /** Covers the caller's causal token and every operation so far. */
   token: string;
@@ -74,9 +76,9 @@ export class CallerTree implements PlainTree {
     }
     const near = place.tier === "global" ? place.region : place.cluster;
     this.directory = new Directory(topologyResponse(context.topology(), tree), near, () => 0);
-    const { regions, region: nearest } = this.directory;
-    const named = [options?.region, caller.identity?.region, place.region];
-    this.region = named.find((it) => it !== undefined && regions.includes(it)) ?? nearest;
+    const named = [options?.region, caller.identity?.region, place.region, near];
+    this.ownRegion = firstKnown(named, this.directory);
+    this.region = this.ownRegion ?? this.directory.region;
     this.token = options?.token ?? "";
     this.#context = context;
     this.#caller = caller;
@@ -205,6 +207,13 @@ export class CallerTree implements PlainTree {
     this.token = token || this.token;
     return Response.decode(Response.encode(response));
   }
+}
+
+function firstKnown(
+  named: readonly (string | undefined)[],
+  { regions, region }: Directory,
+): string | undefined {
+  return regions.length <= 1 ? region : named.find((it) => regions.includes(it ?? ""));
 }
 
 function childOf({ path: name, stat, data, withheld }: INode): PlainList["children"][number] {

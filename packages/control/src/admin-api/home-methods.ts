@@ -26,16 +26,16 @@ export function homeMethods(
       return homeOf(await registryOf(context, tree, directory).show(id));
     },
     async createHome({ directory, id, home, options }, caller) {
-      const registry = registryOf(context, new CallerTree(context, caller, options), directory);
-      await registry.create(id, home === "" ? {} : { region: home });
-      return homeOf(await registry.show(id));
+      const tree = new CallerTree(context, caller, options);
+      const region = home || tree.ownRegion;
+      if (region === undefined) throw noHome();
+      return homeOf(await registryOf(context, tree, directory).create(id, { region }));
     },
     async moveHome({ directory, id, home, options }, caller) {
-      if (home === "") throw new MeridianError("BAD_ARGUMENTS", "home is empty: name a region");
+      if (home === "") throw noHome();
       const registry = registryOf(context, new CallerTree(context, caller, options), directory);
       const { home: from } = await registry.show(id);
-      await registry.move(id, home);
-      return { from, home: homeOf(await registry.show(id)) };
+      return { from, home: homeOf(await registry.move(id, home)) };
     },
   };
 }
@@ -57,6 +57,10 @@ function registryOf(
     },
     path,
   );
+}
+
+function noHome(): MeridianError {
+  return new MeridianError("BAD_ARGUMENTS", "home is empty: name a region");
 }
 
 function homeOf({ path, ...record }: HomeRecord): Encodable<IHome> {

@@ -1,5 +1,5 @@
 import { parseJson } from "@meridian/merge";
-import { MeridianError } from "@meridian/wire";
+import { blocked } from "@meridian/wire";
 
 /** An entity's location, stored in its node in the directory. */
 export interface HomeEntry {
@@ -8,6 +8,8 @@ export interface HomeEntry {
   readonly key: string;
   /** The destination of the move that is in progress, if any. */
   readonly next?: { readonly home: string; readonly key: string } | undefined;
+  /** Obsolete copies that may still exist. The next move deletes them. */
+  readonly former?: readonly Place[] | undefined;
 }
 
 /**
@@ -17,14 +19,17 @@ export interface HomeEntry {
 export type Lookup = "remembered" | "near" | "strict";
 
 /** A location for an entity's data. */
-export type Place = Pick<HomeEntry, "home" | "key">;
+export interface Place {
+  readonly home: string;
+  readonly key: string;
+}
 
 /** Parses a directory entry. */
 export function parseEntry(path: string, text: string): HomeEntry {
   const entry = parseJson(text) as Partial<HomeEntry> | null | undefined;
   if (typeof entry?.home === "string" && typeof entry.key === "string") return entry as HomeEntry;
   const message = `${path} has no home entry: it was not created by homes()`;
-  throw new MeridianError("UNSUPPORTED", message);
+  throw blocked(message, "UNSUPPORTED");
 }
 
 /** The paths of one copy of an entity's data. */

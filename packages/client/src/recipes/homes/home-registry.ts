@@ -1,4 +1,4 @@
-import { hasCode, MeridianError, missing, unlessMissing } from "@meridian/wire";
+import { blocked, hasCode, MeridianError, missing, unlessMissing } from "@meridian/wire";
 import { failUnsent } from "../../connection/request-error.ts";
 import { readable } from "../../operations/child-list.ts";
 import { deleteSubtree } from "../../operations/recursive-delete.ts";
@@ -61,9 +61,10 @@ export class HomeRegistry {
     onEntry: (id: string, entry: HomeEntry) => void = () => undefined,
   ) {
     const { consistency, prefix } = context.router.policyOf(path);
-    if (consistency !== "strict" || path === "/") {
+    if (path === "/") throw blocked("the homes directory must not be /", "UNSUPPORTED");
+    if (consistency !== "strict") {
       const message = `the homes directory must be in a strict zone, but ${path} is in ${prefix}`;
-      throw new MeridianError("UNSUPPORTED", `${message}, which is ${consistency}`);
+      throw blocked(`${message}, which is ${consistency}`, "UNSUPPORTED");
     }
     this.#context = context;
     this.path = path;
@@ -71,7 +72,7 @@ export class HomeRegistry {
   }
 
   /** Creates an entity's data in its home region, and then its entry. */
-  async create(id: string, options: CreateHomeOptions): Promise<void> {
+  async create(id: string, options: CreateHomeOptions): Promise<HomeRecord> {
     const { region = this.#context.router.region, ...how } = options;
     checkedId(id);
     this.#checkRegion(region);
@@ -91,6 +92,7 @@ export class HomeRegistry {
       throw error;
     }
     this.#remember(id, place);
+    return this.#recordOf(id, place);
   }
 
   /** Scans the directory in the nearest mirror. */
@@ -99,7 +101,8 @@ export class HomeRegistry {
     const paging = { ...how, withData: true, consistency: "regional" } as const;
     const list = await this.#context.client.children(this.path, paging);
     const all = readable(this.path, list).map(({ name, data }) => {
-      return this.#recordOf(name, Buffer.from(data ?? "").toString());
+      const text = Buffer.from(data ?? "").toString();
+      return this.#recordOf(name, parseEntry(`${this.path}/${name}`, text));
     });
     const records = home === undefined ? all : all.filter((it) => it.home === home);
     return { records, next: list.more ? all.at(-1)?.id : undefined, isMixed: list.isMixed };
@@ -109,24 +112,30 @@ export class HomeRegistry {
   async show(id: string, options: OperationOptions = {}): Promise<HomeRecord> {
     const path = `${this.path}/${checkedId(id)}`;
     const { text } = await this.#context.client.get(path, { ...options, consistency: "strict" });
-    return this.#recordOf(id, text);
+    return this.#recordOf(id, parseEntry(path, text));
   }
 
   /** Moves an entity with its data, after finishing a move that was interrupted. */
-  async move(id: string, region: string, options: OperationOptions = {}): Promise<void> {
+  async move(id: string, region: string, options: OperationOptions = {}): Promise<HomeRecord> {
     this.#checkRegion(region);
     const { client } = this.#context;
     const path = `${this.path}/${checkedId(id)}`;
     const at = (place: Place) => whereabouts(this.path, id, place);
     let refusal: Error | undefined;
+    const tried = new Map<string, boolean>();
     for (;;) {
       const { text, stat } = await client.get(path, { ...options, consistency: "strict" });
       const entry = parseEntry(path, text);
-      const { next } = entry;
+      const { next, former = [] } = entry;
       this.#remember(id, entry);
-      if (next === undefined && entry.home === region) return;
       const replace = (after: HomeEntry) => this.#replace(path, after, stat.version, options);
       if (next === undefined) {
+        const left = await this.#clearAll(id, former, tried);
+        if (left.length < former.length) {
+          await replace(withFormer(entry, left));
+          continue;
+        }
+        if (entry.home === region) return this.#recordOf(id, entry);
         if (refusal !== undefined) throw refusal;
         const place = this.#newPlace(region);
         await checkMovable(this.#context, at(entry), at(place), options);
@@ -146,8 +155,10 @@ export class HomeRegistry {
       refusal ??= failure;
       // Another mover may close the old copy at any time, so the way back is a move too.
       const after = failure ? { ...entry, next: this.#newPlace(entry.home) } : next;
+      const { home, key } = failure ? next : entry;
       // The obsolete copy must be deleted even if the caller cancels.
-      if (await replace(after)) await this.#clear(id, failure ? next : entry);
+      if (await replace(withFormer(after, [...former, { home, key }])))
+        await this.#clearAll(id, [{ home, key }], tried);
     }
   }
 
@@ -169,8 +180,7 @@ export class HomeRegistry {
     }
   }
 
-  #recordOf(id: string, text: string): HomeRecord {
-    const entry = parseEntry(`${this.path}/${id}`, text);
+  #recordOf(id: string, entry: HomeEntry): HomeRecord {
     const { data } = whereabouts(this.path, id, entry);
     return { id, home: entry.home, movingTo: entry.next?.home, path: data };
   }
@@ -198,13 +208,30 @@ export class HomeRegistry {
     }
   }
 
-  /** Deletes an obsolete copy. A failure is harmless. */
-  async #clear(id: string, place: Place): Promise<void> {
+  /**
+   * Deletes obsolete copies, and returns those that may remain. `tried` has, by key, whether this
+   * move has deleted a copy, so that it waits for an unreachable region only once.
+   */
+  async #clearAll(
+    id: string,
+    places: readonly Place[],
+    tried: Map<string, boolean>,
+  ): Promise<readonly Place[]> {
+    const untried = places.filter(({ key }) => !tried.has(key));
+    await Promise.all(untried.map(async (it) => tried.set(it.key, await this.#clear(id, it))));
+    return places.filter(({ key }) => tried.get(key) !== true);
+  }
+
+  /** Deletes an obsolete copy. Returns whether it is known to be gone. */
+  async #clear(id: string, place: Place): Promise<boolean> {
+    if (!this.#context.router.regions.includes(place.home)) return true;
     const { root } = whereabouts(this.path, id, place);
     try {
       await deleteSubtree(this.#context.client, root, {}, "strict");
+      return true;
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
+      return error.code === "NO_NODE";
     }
   }
 
@@ -219,6 +246,10 @@ export class HomeRegistry {
     const message = `there is no region ${region}; the regions are ${regions.join(", ")}`;
     throw missing(message);
   }
+}
+
+function withFormer(entry: HomeEntry, former: readonly Place[]): HomeEntry {
+  return { ...entry, former: former.length > 0 ? former : undefined };
 }
 
 /** @throws {MeridianError} BAD_ARGUMENTS unless `id` can name an entity. */
