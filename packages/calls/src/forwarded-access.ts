@@ -83,7 +83,8 @@ function askingAs(caller: Caller, forwarder: Forwarder, view: NodeView, { clock,
   const principal = { way: "unary", identities, address, region, account: undefined } as const;
   const seen = new PositionMap();
   return async (cluster: string, given: Encodable<IRequest>, options: OperationOptions) => {
-    const { deadlineMs = givenMs, signal = new AbortController().signal } = options;
+    const { deadlineMs = givenMs } = options;
+    const signal = AbortSignal.any([caller.signal, options.signal ?? caller.signal]);
     const request = Request.decode(Request.encode({ ...given, after: seen.list() }));
     const sending = { ...kindOf(request), signal: () => signal };
     const deadlineAtMs = clock.nowMs() + deadlineMs;

@@ -30,10 +30,10 @@ async function platform() {
   const [leader, follower, witness, east, europe] = nodes;
   const named = { leader: leader!, follower: follower!, witness: witness!, europe: europe! };
   const done = <T>(work: Promise<T>): Promise<T> => scene.clock.settled(work);
-  const zonesAt = async ({ member, links }: DoorNode): Promise<Zones> => {
+  const zonesAt = async ({ member, links }: DoorNode, left = new AbortController()) => {
     const caller = {
       address: "client:1",
-      signal: new AbortController().signal,
+      signal: left.signal,
       deadlineMs: undefined,
     };
     return new Zones(await done(forwardedAccess(member.sessions, links)(caller)));
@@ -87,4 +87,19 @@ test("a cut-off node refuses a move within seconds, and does not call it unknown
   const moved = (await zonesAt(europe)).move("/regions/east", "europe");
   await expect(done(moved)).rejects.toMatchObject({ code: "GLOBAL_UNAVAILABLE" });
   expect(scene.clock.nowMs() - sinceMs).toBeLessThan(5_000);
+});
+
+test("a node does not go on with a change after its caller has left", async () => {
+  const { scene, leader, europe, done, zonesAt } = await platform();
+  const left = new AbortController();
+  const zones = await zonesAt(europe, left);
+  scene.isolate(europe.member.place.node);
+  const put = zones.put("/z", { consistency: "eventual" }).catch(() => undefined);
+  await scene.run(300);
+  left.abort();
+  await scene.run(2_000);
+  scene.heal();
+  await done(put);
+  await scene.run(5_000);
+  expect(leader.member.tree.ownership("/z").zone.prefix).toBe("/");
 });
