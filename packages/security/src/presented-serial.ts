@@ -20,8 +20,13 @@ export async function serialAt(address: string, tls: ClientTls): Promise<string>
   });
   try {
     await once(socket, "secureConnect", { signal: AbortSignal.timeout(handshakeMs) });
-    return socket.getPeerCertificate().serialNumber;
-  } finally {
+    const { serialNumber } = socket.getPeerCertificate();
+    // The node has yet to read the end of the handshake, and would audit a reset as a refusal.
+    socket.on("error", () => undefined).setTimeout(handshakeMs, () => socket.destroy());
+    socket.resume().end().unref();
+    return serialNumber;
+  } catch (error) {
     socket.destroy();
+    throw error;
   }
 }

@@ -17,7 +17,13 @@ import {
   type Server,
   type Tls,
 } from "@meridian/transport";
-import { createAuthority, issueCertificate, type KeyPair, type Subject } from "../src/index.ts";
+import {
+  createAuthority,
+  issueCertificate,
+  type KeyPair,
+  serialAt,
+  type Subject,
+} from "../src/index.ts";
 
 const closing: (() => unknown)[] = [];
 afterEach(async () => {
@@ -370,4 +376,15 @@ test("a port of HTTP tells refused callers why, and takes no HTTP/2 if it cannot
   expect(await ask({})).toMatch(
     /403 Forbidden[^]*presented no certificate, but this port requires one/,
   );
+});
+
+test("a look at a node's serial number is no refusal", async () => {
+  const { server, refusals } = await node(await secure());
+  const tls = tlsOf(await issue());
+  for (let look = 0; look < 20; look += 1)
+    expect(await serialAt(server.address, tls)).toMatch(/^[0-9A-F]+$/);
+  const channel = openChannel(server.address, { tls });
+  closing.push(() => channel.close());
+  await channel.status({ deadlineMs: 5_000 });
+  expect(refusals).toEqual([]);
 });

@@ -54,7 +54,7 @@ async function obstacleTo(
 ): Promise<string | undefined> {
   const identity = parseIdentity(target);
   if (identity === undefined) {
-    if (serialAt === undefined) return undefined;
+    if (serialAt === undefined || serialTarget(target) === undefined) return undefined;
     return await lockoutBySerial(target, topology(), {
       serialOf: (node) => serialAt(addressFor(node, self.region)),
       onUnchecked: (node) => unchecked.push(node),
