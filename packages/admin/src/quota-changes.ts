@@ -26,6 +26,10 @@ const pollMs = 100;
 
 /** Like `putQuota`, but also returns the quota that it has replaced. */
 export async function replaceQuota(client: QuotaClient, quota: Quota): Promise<QuotaChange> {
+  if (quota.path.includes("{region}")) {
+    const message = `a quota has no template: set one for each region, instead of ${quota.path}`;
+    throw new MeridianError("BAD_ARGUMENTS", message);
+  }
   const before = (await quotas(client)).find(({ path }) => path === quota.path);
   return { before, quotas: await putQuota(client, quota) };
 }

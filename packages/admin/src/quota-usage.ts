@@ -18,7 +18,7 @@ export interface QuotaUsageOptions {
    * zones.
    */
   readonly region?: string | undefined;
-  /** Deadline per node. The members of a cluster are tried in turn. Defaults to 2 s. */
+  /** Deadline per node. The members of a cluster are asked at once. Defaults to 2 s. */
   readonly deadlineMs?: number | undefined;
 }
 
@@ -62,7 +62,7 @@ export async function quotaUsages(
   const told: IQuotasResponse[] = [];
   const unreachable: string[] = [];
   const asked = [...membersOf(topology)].map(async ([cluster, nodes]) => {
-    const answer = await askInTurn(nodes, options);
+    const answer = await askAny(nodes, options);
     if (answer === undefined) unreachable.push(cluster);
     else told.push(answer);
   });
@@ -70,11 +70,13 @@ export async function quotaUsages(
   // The cluster that owns the quota table knows its latest order, so sort that cluster first.
   told.sort((a, b) => rankOf(a, options) - rankOf(b, options));
   const quotas = new Map<string, QuotaUsage>();
+  const worths = new Map<string, number>();
   for (const { cluster, quotas: usages } of told) {
     for (const usage of usages) {
-      const known = quotas.get(usage.path);
-      const isBetter = usage.owner === cluster || isNear(usage, cluster, options);
-      if (known === undefined || isBetter) quotas.set(usage.path, usageOf(usage, cluster));
+      const worth = worthOf(usage, cluster, options);
+      if (worth <= (worths.get(usage.path) ?? -1)) continue;
+      worths.set(usage.path, worth);
+      quotas.set(usage.path, usageOf(usage, cluster));
     }
   }
   // An owner that the topology lacks was not asked, and may be the only cluster with the data.
@@ -97,7 +99,7 @@ export async function notEnforcing(
 ): Promise<readonly string[]> {
   const members = membersOf(topology);
   const late = owners.map(async (cluster) => {
-    const answer = await askInTurn(members.get(cluster) ?? [], options);
+    const answer = await askAny(members.get(cluster) ?? [], options);
     const known = answer?.quotas.find((it) => it.path === path);
     const isSame = known?.nodesMax === nodesMax && known.bytesMax === bytesMax;
     return isSame && !known.counting ? [] : [cluster];
@@ -118,28 +120,27 @@ function membersOf({ nodes = [] }: TopologySnapshot): Map<string, TopologyNode[]
   return clusters;
 }
 
-async function askInTurn(
+/** The first response of any member, so that members that hang cause no delay. */
+async function askAny(
   nodes: readonly TopologyNode[],
   options: QuotaUsageOptions,
 ): Promise<IQuotasResponse | undefined> {
-  const { region } = options;
-  const near = nodes.filter((node) => node.region === region);
-  for (const node of [...near, ...nodes.filter((other) => other.region !== region)]) {
-    const channel = options.openChannel(addressFor(node, region));
-    try {
-      return await channel.quotas({ deadlineMs: options.deadlineMs ?? deadlineMs });
-    } catch {
-      // Try the next node. If none responds, the cluster is reported as unreachable.
-    } finally {
-      await channel.close();
-    }
+  const channels = nodes.map((node) => options.openChannel(addressFor(node, options.region)));
+  const limits = { deadlineMs: options.deadlineMs ?? deadlineMs };
+  try {
+    return await Promise.any(channels.map((channel) => channel.quotas(limits)));
+  } catch {
+    // No member has responded, and the cluster is reported as unreachable.
+    return undefined;
+  } finally {
+    await Promise.all(channels.map(async (channel) => await channel.close()));
   }
-  return undefined;
 }
 
-/** Whether this usage is the local region's count for a path that every region can write. */
-function isNear({ owner }: IQuotaUsage, cluster: string, { region }: QuotaUsageOptions): boolean {
-  return owner === "" && cluster === region;
+/** The best count is the owner's, or the local region's for a path that all regions write. */
+function worthOf(usage: IQuotaUsage, cluster: string, { region }: QuotaUsageOptions): number {
+  if (usage.lacksData) return 0;
+  return cluster === (usage.owner || region) ? 2 : 1;
 }
 
 function rankOf({ cluster }: IQuotasResponse, { region }: QuotaUsageOptions): number {

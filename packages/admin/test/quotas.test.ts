@@ -90,6 +90,27 @@ test("the usage comes from the owner of a path, or else from any node that answe
     ["/shared/d", 20, "eu"],
   ]);
   expect(found.quotas[0]).toMatchObject({ nodesMax: 5, bytesMax: undefined, isCounting: false });
-  expect(opened.toSorted()).toEqual(["eu1", "g2", "us1"]);
+  expect(opened.toSorted()).toEqual(["eu1", "g1", "g2", "us1"]);
   expect(closed.toSorted()).toEqual(opened.toSorted());
+});
+
+test("no member that hangs delays the usage, and no region without the data gives it", async () => {
+  const nodes = ["eu1", "eu2", "us1"].map((node) => {
+    return { node, address: node, cluster: node.slice(0, 2), region: node.slice(0, 2) };
+  });
+  const said = new Map([
+    ["eu2", { cluster: "eu", quotas: [{ path: "/a", nodes: 1, lacksData: true }] }],
+    ["us1", { cluster: "us", quotas: [{ path: "/a", nodes: 2 }] }],
+  ]);
+  const openChannel = (address: string) => ({
+    async quotas() {
+      const answer = said.get(address) ?? (await new Promise<never>(() => undefined));
+      return QuotasResponse.decode(QuotasResponse.encode(answer));
+    },
+    close: () => undefined,
+  });
+  expect(await quotaUsages({ nodes }, { openChannel, region: "eu" })).toMatchObject({
+    quotas: [{ nodes: 2, toldBy: "us" }],
+    unreachable: [],
+  });
 });

@@ -119,7 +119,8 @@ export function quotasResponse(
 ): Encodable<IQuotasResponse> {
   const known = tree.quotas().filter(({ path }) => !refuseVerb(tree, identities, "read", path));
   const quotas = known.map(({ isCounting, ...quota }) => {
-    return { ...quota, counting: isCounting, owner: tree.ownership(quota.path).cluster };
+    const { cluster: owner } = tree.ownership(quota.path);
+    return { ...quota, counting: isCounting, owner, lacksData: !tree.holding.has(quota.path) };
   });
   return { quotas, cluster: tree.cluster };
 }

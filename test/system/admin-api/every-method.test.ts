@@ -248,6 +248,23 @@ function serialOf(name: string): string {
   return new X509Certificate(platform.tlsOf(name).certificate).serialNumber;
 }
 
+test("input that would give an empty or a useless answer is refused", async () => {
+  const address = platform.addressOf("a-1");
+  const calls = [
+    ["followEvents", { kind: "elections", pastOnly: true }],
+    ["listJournal", { path: "shared" }],
+    ["setQuota", { quota: { path: "/regions/{region}", nodesMax: 1 } }],
+    ["noteEvent", { event: { kind: "note", text: "late", fromMs: Number.MAX_SAFE_INTEGER } }],
+  ] as const;
+  for (const call of calls) {
+    const { status } = await outcomeOf(address, logins.admin, call, patienceMs(10_000));
+    expect.soft(status, call[0]).toBe("INVALID_ARGUMENT");
+  }
+  const misplaced = ["listHomes", { directory: "/regions/a" }] as const;
+  const { status } = await outcomeOf(address, logins.admin, misplaced, patienceMs(10_000));
+  expect(status).toBe("FAILED_PRECONDITION");
+});
+
 test("an entity moves with its data, and a directory is listed in pages", async () => {
   await using admin = await sdk("ann");
   const call = at("b-edge");
@@ -323,10 +340,12 @@ test.for([
     expect.soft(isSlow ? `it took ${Math.round(ms)} ms` : "", told).toBe("");
   }
   for (const node of nodes) {
-    const { unreachable, toldBy, verdict } = await at(node)("platformStatus", {});
+    const { unreachable, toldBy, verdict, findings } = await at(node)("platformStatus", {});
     const others = platform.nodes.filter((it) => it.region !== region).map((it) => it.node);
     expect([toldBy, unreachable.toSorted()]).toEqual([node, others.toSorted()]);
     expect(verdict).not.toBe("good");
+    const verdicts = findings.flatMap((it) => (it.isNotice ? [] : it.verdict));
+    expect(verdicts).toEqual(verdicts.toSorted());
   }
   // A witness has no mirror.
   for (const node of nodes.filter((it) => inB.includes(it))) {

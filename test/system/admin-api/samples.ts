@@ -57,7 +57,7 @@ export function adminSamples(
     retireKey: { key: "0123456789abcdef" },
     noteEvent: { event: { kind: "note", text: "a note" } },
     platformStatus: {},
-    followEvents: { pastOnly: true, kind: "none" },
+    followEvents: { pastOnly: true, kind: "violation" },
   };
 }
 

@@ -1,3 +1,4 @@
+import { eventKinds } from "@meridian/wire/event-kinds";
 import { InvalidArgumentError, Option, type Command } from "commander";
 
 import type { PlatformChoice } from "../connection/whereabouts.ts";
@@ -10,21 +11,6 @@ type Options = PlatformChoice & { readonly output: Output };
 
 const dayMs = 86_400_000;
 const yearMs = 365 * 86_400_000;
-
-/** Kinds of events that nodes record. */
-const kinds: readonly string[] = [
-  "alarm",
-  "election",
-  "failover",
-  "membership",
-  "node",
-  "note",
-  "operator",
-  "partition",
-  "session",
-  "violation",
-  "zones",
-];
 
 /** Adds the observability commands `events`, `check` and `cost`. */
 export function addObservingCommands(program: Command): void {
@@ -43,7 +29,7 @@ function addEvents(program: Command): void {
         .default(dayMs, "1d"),
     )
     .option("--limit <n>", "show only the newest n events", wholeNumber(1, 1_000_000))
-    .addOption(new Option("--kind <kind>", "show only events of this kind").choices(kinds))
+    .addOption(new Option("--kind <kind>", "show only events of this kind").choices(eventKinds))
     .option("-f, --follow", "keep printing events as they begin and end")
     .addHelpText(
       "after",

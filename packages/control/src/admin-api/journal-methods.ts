@@ -1,5 +1,6 @@
 import { restoreLoss } from "@meridian/client/procedures";
 import type { Caller, ManagementHandlers } from "@meridian/transport";
+import { validatePath } from "@meridian/tree";
 import {
   Consistency,
   type Encodable,
@@ -72,6 +73,8 @@ class Records {
     id,
     ...paging
   }: Omit<IListJournalRequest, "options">): Promise<MergedPage<ILostValue>> {
+    const fault = path === "" ? undefined : validatePath(path);
+    if (fault !== undefined) throw new MeridianError("BAD_PATH", fault);
     const { directory, region: required } = this.tree;
     const ask = async (region: string, after: string, limit: number) => {
       const { losses } = await this.#ask(region, required, { losses: { path, id, limit, after } });

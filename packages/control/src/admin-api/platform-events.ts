@@ -7,6 +7,7 @@ import {
   type IPlatformEvents,
   MeridianError,
 } from "@meridian/wire";
+import { eventKinds } from "@meridian/wire/event-kinds";
 import type { AdminContext } from "./admin-context.ts";
 
 const periodMs = 1_000;
@@ -24,6 +25,10 @@ export async function* followEvents(
   { sinceMs, kind, pastOnly }: IFollowEventsRequest,
   { signal }: Caller,
 ): AsyncGenerator<Encodable<IPlatformEvents>, void> {
+  if (kind !== "" && !eventKinds.includes(kind)) {
+    const message = `unknown kind of event "${kind}"; use ${eventKinds.join(", ")}`;
+    throw new MeridianError("BAD_ARGUMENTS", message);
+  }
   const openChannel = (address: string): EventsChannel => ({
     events: (request, options) => channelTo(address).events(request, options),
     close: () => undefined,

@@ -54,7 +54,7 @@ function reportOf(fleet: FleetStatus, health: FleetHealth): Encodable<IPlatformS
   const failoverOf = new Map(Object.entries(failovers));
   return {
     verdict: health.verdict,
-    findings: health.findings,
+    findings: health.findings.toSorted((a, b) => rankOf(a) - rankOf(b)),
     unreachable: fleet.unreachable,
     clusters: health.clusters.map((cluster) => {
       const { verdict, reason } = failoverOf.get(cluster.name) ?? {};
@@ -69,4 +69,9 @@ function reportOf(fleet: FleetStatus, health: FleetHealth): Encodable<IPlatformS
     members: memberLags(fleet.nodes),
     zones: health.zones,
   };
+}
+
+function rankOf({ verdict, isNotice }: FleetHealth["findings"][number]): number {
+  if (isNotice === true) return 2;
+  return verdict === "bad" ? 0 : 1;
 }

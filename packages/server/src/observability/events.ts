@@ -13,6 +13,7 @@ import type { Log } from "./log.ts";
 
 /** Interval at which a node's state is polled for changes. */
 const periodMs = 1_000;
+const timeMsMax = Date.UTC(10_000, 0) - 1;
 /** Kinds of events that callers may add. */
 const notable: readonly string[] = ["violation", "note"];
 
@@ -157,6 +158,10 @@ function handlersOf(journal: EventJournal): EventHandlers {
         throw new MeridianError("BAD_ARGUMENTS", message);
       }
       const { fromMs, level, key, ...facts } = event;
+      if (Math.max(fromMs, event.toMs) > timeMsMax) {
+        const message = "an event's times must be Unix milliseconds before the year 10000";
+        throw new MeridianError("BAD_ARGUMENTS", message);
+      }
       const times = fromMs === 0 ? {} : { fromMs };
       const named = key === "" ? `${event.kind}/${event.text}` : key;
       const graded = level === "" ? "info" : level;

@@ -2618,6 +2618,8 @@ export interface IQuotaUsage {
   readonly counting: boolean;
   /** Cluster that owns the path. Empty if every region does. */
   readonly owner: string;
+  /** Whether this cluster does not store the path, so that its figures say nothing. */
+  readonly lacksData: boolean;
 }
 /** Codec of QuotaUsage. */
 export const QuotaUsage: Codec<IQuotaUsage> = codec("QuotaUsage", writeQuotaUsage, readQuotaUsage);
@@ -2644,6 +2646,9 @@ export function writeQuotaUsage(m: Encodable<IQuotaUsage>, w: Writer): void {
   if (m.owner !== undefined && m.owner !== "") {
     w.string(58, m.owner);
   }
+  if (m.lacksData !== undefined && m.lacksData !== false) {
+    w.bool(64, m.lacksData);
+  }
 }
 
 export function readQuotaUsage(r: Reader): IQuotaUsage {
@@ -2654,6 +2659,7 @@ export function readQuotaUsage(r: Reader): IQuotaUsage {
   let bytesValue = 0;
   let countingValue = false;
   let ownerValue = "";
+  let lacksDataValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -2678,6 +2684,9 @@ export function readQuotaUsage(r: Reader): IQuotaUsage {
       case 58:
         ownerValue = readString(r);
         break;
+      case 64:
+        lacksDataValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -2690,6 +2699,7 @@ export function readQuotaUsage(r: Reader): IQuotaUsage {
     bytes: bytesValue,
     counting: countingValue,
     owner: ownerValue,
+    lacksData: lacksDataValue,
   };
 }
 
@@ -4419,7 +4429,7 @@ export interface IEvent {
   readonly kind: string;
   /** Severity: info, warning or bad. */
   readonly level: string;
-  /** One-sentence description of the event. */
+  /** One-sentence description of the event. A node keeps its first 500 characters. */
   readonly text: string;
   /** Start time, in Unix milliseconds. */
   readonly fromMs: number;
@@ -4431,7 +4441,7 @@ export interface IEvent {
   readonly region: string;
   /** Sequence number of the event's last change on this node. */
   readonly sequence: number;
-  /** Supporting data as JSON. Empty for most events. */
+  /** Supporting data as JSON, of which a node keeps 8,192 characters. Empty for most events. */
   readonly evidence: string;
 }
 /** Codec of Event. */
@@ -7162,7 +7172,10 @@ export function readPlatformStatusRequest(r: Reader): IPlatformStatusRequest {
 export interface IPlatformStatusResponse {
   /** The node that has asked the others. */
   readonly toldBy: string;
-  /** The worst verdict of the platform's parts. */
+  /**
+   * The worst verdict of the platform's parts. It can be bad although each finding is unknown: a
+   * silent region has one finding, but its nodes are bad if their leaders have lost them too.
+   */
   readonly verdict: string;
   /** What is wrong or not known, most severe first. Notices come last. */
   readonly findings: readonly IHealthFinding[];

@@ -762,7 +762,8 @@ export interface IChangeAccessRequest {
   readonly role: string;
   /**
    * The rule. Without it, the whole role is granted or revoked; without a role too, `RevokeAccess`
-   * revokes all of the identity's access. A rule without verbs revokes all verbs at its prefix.
+   * revokes all of the identity's access. A rule without verbs revokes all verbs at its prefix,
+   * and one without regions revokes them for all regions.
    */
   readonly rule: IAccessRule | undefined;
   /** Applies the change even if it leaves the caller unable to edit the rules. */
@@ -1808,7 +1809,7 @@ export interface IPlaceHomeRequest {
   readonly directory: string;
   /** ID of the entity. */
   readonly id: string;
-  /** The region. `CreateHome` defaults to the caller's. */
+  /** The region. `CreateHome` defaults to the caller's, or the node's, if that has a cluster. */
   readonly home: string;
   /** Options. */
   readonly options: IStepOptions | undefined;

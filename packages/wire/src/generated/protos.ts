@@ -418,6 +418,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 bytes: { type: "uint64", id: 5 },
                 counting: { type: "bool", id: 6 },
                 owner: { type: "string", id: 7 },
+                lacksData: { type: "bool", id: 8, protoName: "lacks_data" },
               },
             },
             TransferLeadershipRequest: {

@@ -1,0 +1,14 @@
+/** Kinds of events that nodes record. */
+export const eventKinds: readonly string[] = [
+  "alarm",
+  "election",
+  "failover",
+  "membership",
+  "node",
+  "note",
+  "operator",
+  "partition",
+  "session",
+  "violation",
+  "zones",
+];
