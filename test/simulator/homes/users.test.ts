@@ -217,3 +217,17 @@ test("the old copy that an interrupted move has left is deleted by the next move
   expect((await isLeft()).exists).toBe(false);
   expect((await stage.done(client.get("/users/eve"))).text).not.toContain("us-west");
 });
+
+test("a mover that may not close the old copy begins no move", async () => {
+  const stage = await stageOf(27);
+  const { client } = stage.client("us-west");
+  const users = client.homes("/users");
+  await stage.done(users.create("ada"));
+  const verbs = ["read", "list", "write", "create", "admin"];
+  const roles = { all: [{ prefix: "/", verbs }] };
+  const rules = { version: 1, roles, bindings: [{ role: "all", to: ["anyone"] }] };
+  await stage.done(client.create("/meridian/access", JSON.stringify(rules)));
+  await stage.scene.run(1_000);
+  await expect(stage.done(users.move("ada", "apac"))).rejects.toThrow("PERMISSION_DENIED");
+  expect((await stage.done(users.show("ada"))).movingTo).toBeUndefined();
+});

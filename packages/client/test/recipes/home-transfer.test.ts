@@ -1,16 +1,16 @@
 import { MeridianError } from "@meridian/wire";
 import { expect, test } from "vitest";
-import type { RecipeContext } from "../../src/recipes/recipe-context.ts";
+import type { HomesContext } from "../../src/recipes/homes/homes-context.ts";
 import { whereabouts } from "../../src/recipes/homes/home-entry.ts";
 import { checkMovable } from "../../src/recipes/homes/home-transfer.ts";
 
 const from = whereabouts("/users", "ada", { home: "eu-west", key: "a" });
 const to = whereabouts("/users", "ada", { home: "apac", key: "b" });
 
-function answering(count: object, code: "NO_NODE" | "UNSUPPORTED" = "NO_NODE"): RecipeContext {
+function answering(count: object, code: "NO_NODE" | "UNSUPPORTED" = "NO_NODE"): HomesContext {
   const client = { multi: () => Promise.reject(new MeridianError(code, "refused")) };
-  const router = { policyOf: () => ({}), read: () => Promise.resolve({ response: { count } }) };
-  return { router, client } as unknown as RecipeContext;
+  const router = { policyOf: () => ({}) };
+  return { router, client, countBound: () => Promise.resolve(count) } as unknown as HomesContext;
 }
 
 test("no move begins at a server that cannot count what it would lose, but one ends", async () => {

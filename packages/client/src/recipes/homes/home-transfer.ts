@@ -1,4 +1,4 @@
-import { blocked, hasCode, MeridianError } from "@meridian/wire";
+import { blocked, hasCode, MeridianError, unlessMissing } from "@meridian/wire";
 import { readable } from "../../operations/child-list.ts";
 import type { PlainTree } from "../../operations/plain-tree.ts";
 import type { Stat } from "../../operations/receipt.ts";
@@ -48,7 +48,23 @@ export async function checkMovable(
     throw blocked(message);
   }
   // A new home of an earlier release would pass the trial, but then the old one is not finalized.
-  if (!isBegun) await Promise.all([from, to].map((at) => checkNumbersGoOn(client, at, options)));
+  if (isBegun) return;
+  const numbers = [from, to].map((at) => checkNumbersGoOn(client, at, options));
+  await Promise.all([...numbers, checkClosable(client, from, options)]);
+}
+
+/** Refuses a mover that may not close the old copy, because it could not take its move back. */
+async function checkClosable(
+  client: PlainTree,
+  { open: path }: Whereabouts,
+  options: OperationOptions,
+): Promise<void> {
+  // No node satisfies both operations, so this writes nothing.
+  const trial: readonly MultiOperation[] = [
+    { kind: "delete", path },
+    { kind: "check", path },
+  ];
+  await client.multi(trial, options).catch(unlessMissing);
 }
 
 /** Refuses a home at which versions or sequence numbers restart, as before `fleet finalize`. */
