@@ -103,3 +103,12 @@ test("a node does not go on with a change after its caller has left", async () =
   await scene.run(5_000);
   expect(leader.member.tree.ownership("/z").zone.prefix).toBe("/");
 });
+
+test("a plan refuses a zone at a system record, as the change does", async () => {
+  const { leader, done, zonesAt } = await platform();
+  const zones = await zonesAt(leader);
+  for (const call of ["plan", "put"] as const) {
+    const change = zones[call]("/meridian/stores", { consistency: "eventual" });
+    await expect(done(change)).rejects.toThrow("no zone can begin");
+  }
+});

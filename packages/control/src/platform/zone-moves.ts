@@ -126,7 +126,7 @@ export class ZoneMoves {
     if (zone.moving !== undefined || member.lacking?.has("handovers") === true) return;
     const entry = switched(member.tree, zone, move, { old, copy: old });
     const table = utf8Bytes(JSON.stringify(zonesWith(tables.zones, prefix, entry)));
-    const { error, zoneFit } = await checkZones(member, table);
+    const { error, zoneFit } = await checkZones(member, table, { isOwn: true });
     const [misfit] = zoneFit?.misfits ?? [];
     const reason = error?.message ?? (misfit && `${misfit.path}: ${misfit.reason}`);
     // The verdict may be about another step. The real one is judged in any case.

@@ -94,7 +94,8 @@ export class PlatformReads {
       const refusal = passed ? fitZones && refuseZoneWork(tree, reader) : unconfirmed(this.#member);
       if (refusal !== undefined) return refuse(request, respond, refusal);
       if (fitZones?.everywhere === true) {
-        void checkZones(this.#member, fitZones.table).then((answer) => respond({ id, ...answer }));
+        const checked = checkZones(this.#member, fitZones.table, reader);
+        void checked.then((answer) => respond({ id, ...answer }));
         return;
       }
       const report =

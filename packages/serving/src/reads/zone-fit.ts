@@ -1,5 +1,5 @@
 import { utf8Text } from "@meridian/merge";
-import { parseZones, zonesPath } from "@meridian/tree";
+import { parseZones, type Writer, zonesPath } from "@meridian/tree";
 import type { Encodable, IFitZones, IResponse } from "@meridian/wire";
 import { stamped } from "../writes/table-write.ts";
 import { encodeRefusal } from "../refusal.ts";
@@ -32,12 +32,15 @@ export function listViolations(
 export async function checkZones(
   { tree, tableWriter, lacking }: Pick<ServingNode, "tree" | "tableWriter" | "lacking">,
   table: Uint8Array,
+  writer: Writer,
 ): Promise<Encodable<IResponse>> {
   const data = stamped(table, tree.holding.zones);
   const operation = { kind: "set", path: zonesPath, data, version: -1 } as const;
   const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs: 0 };
   // The access rules have already permitted the request.
-  const refused = tree.foresee({ ...issued, identities: ["super:node"], operation });
+  const refused =
+    tree.refuseRecordWrite(operation, writer) ??
+    tree.foresee({ ...issued, identities: ["super:node"], operation });
   if (refused !== undefined) return { error: encodeRefusal(refused) };
   if (tableWriter === undefined) return { zoneFit: {} };
   const { misfits, sizes } = await tableWriter.check.judge(table, true);
