@@ -6,6 +6,7 @@ export {
   type OperatorAudit,
   withOperatorRules,
 } from "./access/operator-rules.ts";
+export { refuseOutdated } from "./access/outdated-rules.ts";
 export { aclPermits, refuseByStores, refuseVerb, rulesShow } from "./access/visibility.ts";
 export { ChangeFeed } from "./changes/change-feed.ts";
 export {

@@ -6,6 +6,7 @@ import {
   addressFor,
   inStep,
   OperationMeter,
+  refuseOutdated,
   systemClock,
   withOperatorRules,
 } from "@meridian/serving";
@@ -220,6 +221,7 @@ function servicesOf(
     tables.rules,
     operatorAudit(audit, config),
     tables.guard,
+    (identities) => refuseOutdated(sessions.member, identities),
   );
   const advertising: typeof admin.topology = async (...asked) => {
     return { ...(await admin.topology(...asked)), advertised: config.advertise };

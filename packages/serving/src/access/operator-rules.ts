@@ -1,6 +1,7 @@
 import { type AdminHandlers, type Caller, methodRules } from "@meridian/transport";
 import {
   type AccessRules,
+  isAdministrator,
   isSuper,
   refuseByRules,
   type StoreGuard,
@@ -8,6 +9,7 @@ import {
 } from "@meridian/tree";
 import { AdminService, MeridianError } from "@meridian/wire";
 import { isFinal } from "../clusters/remote-tree.ts";
+import type { Refusal } from "../refusal.ts";
 import { type OperatorCall, operatorCalls } from "./operator-calls.ts";
 
 /** A node's access rules: undefined if the platform has none, "unknown" until they are loaded. */
@@ -34,6 +36,7 @@ export function withOperatorRules(
   rules: () => KnownRules,
   audit: OperatorAudit = () => undefined,
   guard: () => StoreGuard | undefined = () => undefined,
+  outdated: (identities: readonly string[]) => Refusal | undefined = () => undefined,
 ): AdminHandlers {
   const given: Handlers = { ...admin };
   const ruled: Handlers = {};
@@ -46,7 +49,7 @@ export function withOperatorRules(
     const named = { ...call, action, audit };
     const { effect } = methodRules.AdminService[action as keyof typeof operatorCalls];
     const recorded = effect === "none" ? handler : audited(handler, named);
-    const ruling = (inner: Handler): Handler => guarded(inner, named, rules, guard);
+    const ruling = (inner: Handler): Handler => guarded(inner, named, rules, guard, outdated);
     const { responseStream } = AdminService[action as keyof typeof operatorCalls];
     target[name] = responseStream ? guardedStream(recorded, ruling) : ruling(recorded);
   }
@@ -81,6 +84,7 @@ function guarded(
   { action, admits, isFiltered, audit }: NamedCall,
   rules: () => KnownRules,
   guard: () => StoreGuard | undefined,
+  outdated: (identities: readonly string[]) => Refusal | undefined,
 ): Handler {
   if (admits === "anyone") return handler;
   return (...parameters) => {
@@ -91,7 +95,11 @@ function guarded(
     const isExempt = admits === "tree" || (admits === "fleet" && identities.length === 0);
     const inForce = isExempt || known === "unknown" ? undefined : known;
     const ofStores = isFiltered ? undefined : guard();
-    const refusal = refuseOperator(identities, inForce, admits === "tree" ? undefined : ofStores);
+    // An operator must be able to examine and recover a cut-off region.
+    const isLapsing = admits === "admins" && !isAdministrator(identities);
+    const refusal =
+      refuseOperator(identities, inForce, admits === "tree" ? undefined : ofStores) ??
+      (isLapsing ? outdated(identities)?.message : undefined);
     if (refusal === undefined) return handler(...parameters);
     audit({ action, path: "", isRefused: true }, caller);
     throw new MeridianError("PERMISSION_DENIED", refusal);
