@@ -4,7 +4,13 @@ import { setTimeout as pause } from "node:timers/promises";
 import { withRecipes } from "@meridian/calls";
 import { Scene } from "@meridian/replica/harness";
 import { sessionNonceBytes, sessionString, withOperatorRules } from "@meridian/serving";
-import { type Identity, serve, type Server, type Tls } from "@meridian/transport";
+import {
+  type Identity,
+  managementMethods,
+  serve,
+  type Server,
+  type Tls,
+} from "@meridian/transport";
 import * as wire from "@meridian/wire";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createAuthority, issueCertificate } from "../src/index.ts";
@@ -168,6 +174,14 @@ const rows: Readonly<Record<string, Row>> = {
       "RemoveGroup",
     ],
   ),
+  // These do too, and any client could take their steps by itself.
+  ...rowsOf("Admin", members, ["ListQuotas", "SetQuota", "RemoveQuota", "ListRevocations"]),
+  ...rowsOf("Admin", members, ["GetAccessRules", "GrantAccess", "RevokeAccess", "TestAccess"]),
+  ...rowsOf("Admin", members, ["AuditWrites", "ListHomes", "GetHome", "CreateHome", "MoveHome"]),
+  ...rowsOf("Admin", members, ["ListJournal", "RestoreJournalEntry", "ListProvisionalWrites"]),
+  ...rowsOf("Admin", [...admins, "dismissed"], ["RevokeCertificate", "ReinstateCertificate"]),
+  ...rowsOf("Admin", admins, ["IssueToken", "ListTokens", "RevokeToken", "FollowEvents"]),
+  ...rowsOf("Admin", members, ["PlatformStatus"]),
   ...rowsOf(
     "LocalPlatform",
     [...admins, "dismissed"],
@@ -187,6 +201,7 @@ function rowsOf(service: string, may: readonly Caller[], names: readonly string[
     target: "a",
     root: "/a",
     prefix: "/a",
+    ...(service === "Admin" && { path, directory: path, id: "a", identity: "a", verb: "read" }),
   };
   return Object.fromEntries(names.map((name) => [`${service}/${name}`, { may, request }]));
 }
@@ -275,6 +290,9 @@ beforeAll(async () => {
 });
 afterAll(() => stop());
 
+const management = Object.fromEntries(managementMethods.map((name) => [name, () => ({})]));
+const overview = { status: () => ({}), events: () => [{}] };
+
 /** A single-member node with the access rules, whose clock runs in real time. */
 async function openNode() {
   const plan = { cluster: "global", voters: 1 };
@@ -342,7 +360,7 @@ async function openNode() {
     work: nothing,
   };
   const all = { ...ofSomeNodes, ...admin, events, zones, stores, usage: nothing, doors: nothing };
-  const inspected = withOperatorRules(all, () => member.tree.rules);
+  const inspected = withOperatorRules({ ...all, management, overview }, () => member.tree.rules);
   return { services: { ...services, platform, admin: inspected }, end };
 }
 
