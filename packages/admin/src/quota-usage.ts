@@ -4,7 +4,7 @@ import { addressFor, type TopologyNode } from "./address.ts";
 import type { Quota } from "./quota-table.ts";
 
 /** A connection for reading quota usage from one node. */
-export interface QuotaChannel {
+interface QuotaChannel {
   quotas(options: { readonly deadlineMs: number }): Promise<IQuotasResponse>;
   close(): unknown;
 }

@@ -41,7 +41,7 @@ export interface SessionView {
 }
 
 /** The connection of a session's client. */
-export interface SessionConnection {
+interface SessionConnection {
   /** Node that serves the connection. */
   readonly node: string;
   /** Region that the client reports, or "" if it reports none. */

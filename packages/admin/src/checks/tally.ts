@@ -26,7 +26,7 @@ export interface Violation {
 }
 
 /** Check and violation counts for one guarantee. */
-export interface PromiseTally {
+interface PromiseTally {
   readonly promise: CheckedPromise;
   readonly checked: number;
   readonly violated: number;

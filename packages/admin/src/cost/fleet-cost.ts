@@ -2,7 +2,7 @@ import type { ChannelCallOptions } from "@meridian/client";
 import type { IUsageResponse } from "@meridian/wire";
 
 /** A connection for reading one node's usage counters. */
-export interface UsageChannel {
+interface UsageChannel {
   usage(options?: ChannelCallOptions): Promise<IUsageResponse>;
   close(): unknown;
 }
@@ -16,7 +16,7 @@ export interface CountedNode {
 }
 
 /** Data transfer prices and their source. */
-export interface Prices {
+interface Prices {
   readonly source: string;
   /** Date on which the prices were collected. */
   readonly date: string;
@@ -35,7 +35,7 @@ export interface FleetCostOptions {
 }
 
 /** Traffic from one region to another, and its price. */
-export interface LinkCost {
+interface LinkCost {
   readonly from: string;
   readonly to: string;
   readonly bytes: number;
