@@ -63,8 +63,8 @@ test("rules beyond their grace period admit only the admin role", () => {
   const admin = { doors: () => "served" } as unknown as AdminHandlers;
   const none = () => undefined;
   const outdated = () => ({ code: "PERMISSION_DENIED", message: "beyond graceMs" }) as const;
-  const { doors } = withOperatorRules(admin, none, none, none, outdated);
-  const as = (...identities: string[]) => (doors as Handler)({}, { ...caller, identities });
+  const ruled = withOperatorRules(admin, none, none, none, outdated);
+  const as = (...identities: string[]) => (ruled.doors as Handler)({}, { ...caller, identities });
   expect(() => as("user:ci")).toThrow("graceMs");
   expect(as("meridian://shop/any/admin/ann")).toBe("served");
 });
