@@ -81,11 +81,6 @@ const rows = [
 });
 
 const withoutProof = /^(DEADLINE(_EXCEEDED)?|CHANGE_EARLY|NOT_LEADER|REGION_UNAVAILABLE|UNKNOWN)$/;
-/** A read of the node's own state may not find what the sample names. */
-const expected: Partial<Record<CallRule["proof"], RegExp>> = {
-  none: /^$/,
-  position: /^(NO_NODE)?$/,
-};
 
 test("a node without a quorum answers the methods that need no proof, and no others", async () => {
   await using scratch = new Scratch("method-rules");
@@ -100,6 +95,6 @@ test("a node without a quorum answers the methods that need no proof, and no oth
   const codes = await Promise.all(asked.map(({ method, sample }) => call(client, method, sample)));
   client.close();
   for (const [at, { name, proof }] of asked.entries()) {
-    expect.soft(codes[at], name).toMatch(expected[proof] ?? withoutProof);
+    expect.soft(codes[at], name).toMatch(proof === "none" ? /^$/ : withoutProof);
   }
 });

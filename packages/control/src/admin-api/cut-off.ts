@@ -15,8 +15,11 @@ export function outageOf(standing: Standing, cluster: string): MeridianError | u
   const { place, tree } = node;
   const isOwn = place.cluster === cluster;
   if (isOwn ? node.leader !== undefined : !tree.cursors().has(cluster)) return undefined;
-  const silenceMs = Math.min(node.ageMs(cluster), clock.nowMs() - startedAtMs);
-  if (silenceMs < silentMs && node.isCutOff?.(cluster) !== true) return undefined;
+  const ageMs = node.ageMs(cluster);
+  const silenceMs = Math.min(ageMs, clock.nowMs() - startedAtMs);
+  // After a start, the first news of a healthy cluster can take several seconds to reach a mirror.
+  const isKnown = ageMs === silenceMs || (isOwn && place.tier !== "edge");
+  if (!(isKnown && silenceMs >= silentMs) && node.isCutOff?.(cluster) !== true) return undefined;
   const isGroup = topology().some((it) => it.cluster === cluster && isGroupMember(it));
   const cause = `${place.node} has had no news of a leader of ${cluster}`;
   const remedy = "try again later, or call a node in another region";

@@ -158,9 +158,9 @@ export const methodRules: MethodRules = {
     getHome: reading,
     createHome: editing,
     moveHome: editing,
-    listJournal: { ...reading, proof: "position" },
+    listJournal: reading,
     restoreJournalEntry: editing,
-    listProvisionalWrites: { ...reading, proof: "position" },
+    listProvisionalWrites: reading,
   },
   LocalPlatformService: {
     inspect: forAdmins(report),
