@@ -305,7 +305,7 @@ function withoutLoose(table: AccessTable, role: string): AccessTable {
 
 function nothingTo(whom: string): MeridianError {
   const message =
-    `no such rule is granted directly to ${whom}; ` + "run `meridian access ls` to list all rules";
+    `no rule is granted directly to ${whom}; ` + "run `meridian access ls` to list all rules";
   return new MeridianError("NO_NODE", message);
 }
 
