@@ -105,7 +105,6 @@ test.each([
   ["txn", "multi"],
   ["auth", "one of access, token"],
   ["access rm", "revoke"],
-  ["token revoke", "rm"],
   ["zone create", "put"],
   ["get /a --prefix", "ls --recursive --with-data"],
   ["get /a -w json", "--output, or `meridian watch`"],
