@@ -1,4 +1,6 @@
 /** The servers' records below /meridian are safe from the SDK, and from the tools that use it. */
+// A restore loads this package on demand, which takes real time while virtual time runs out.
+import "@meridian/backup";
 import { restoreBackup } from "@meridian/migrate/restore";
 import { markersOf, systemRecords, zonesPath } from "@meridian/tree";
 import { expect, test } from "vitest";
