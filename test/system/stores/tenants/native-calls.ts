@@ -95,11 +95,39 @@ const answering = [
   ...["Status", "Topology", "Quotas", "Zones", "Members", "Usage", "Stores"].map(
     (it) => `Admin/${it}`,
   ),
+  ...["PlatformStatus", "ListQuotas", "GetAccessRules", "TestAccess", "ListRevocations"].map(
+    (it) => `Admin/${it}`,
+  ),
+  // Without access rules and a journal, these find nothing to list or to change.
+  ...["RevokeAccess", "AuditWrites", "ListJournal", "RestoreJournalEntry"].map(
+    (it) => `Admin/${it}`,
+  ),
+  "Admin/ListProvisionalWrites",
+  // These refuse every caller, because a store of this cluster is no strict zone.
+  ...["ListHomes", "GetHome", "CreateHome", "MoveHome"].map((it) => `Admin/${it}`),
   ...["OpenSession", "KeepAlive", "CloseSession"].map((it) => `Recipes/${it}`),
   "Coordination/Sync",
   "Health/Check",
   "Health/Watch",
 ];
+
+/** Valid requests for the methods that act with their caller's rights, and check those last. */
+function managing(root: string): Partial<Record<string, object>> {
+  const user = { directory: `${root}/key`, id: "ada", home: region };
+  const grant = { identity: "anyone", rule: { prefix: "/", verbs: ["read", "admin"] } };
+  return {
+    "Admin/SetQuota": { quota: { path: root, nodesMax: 1 } },
+    "Admin/RemoveQuota": { path: root },
+    "Admin/GrantAccess": grant,
+    "Admin/RevokeAccess": grant,
+    "Admin/TestAccess": { identities: ["anyone"], verb: "read", path: root },
+    "Admin/ListJournal": { path: root },
+    "Admin/ListHomes": user,
+    "Admin/GetHome": user,
+    "Admin/CreateHome": user,
+    "Admin/MoveHome": user,
+  };
+}
 
 /** Calls of every method, aimed at a store of another team and at one of its leases. */
 export function callsAgainst(root: string, lease: object) {
@@ -116,7 +144,8 @@ export function callsAgainst(root: string, lease: object) {
       if (method.startsWith("Coordination/")) return { method, request: own };
       if (method.startsWith("Recipes/") || method.startsWith("Detour/"))
         return { method, request: aimed };
-      return method === "Changes/Follow" ? follow(root) : { method, request: {} };
+      if (method === "Changes/Follow") return follow(root);
+      return { method, request: managing(root)[method] ?? {} };
     });
   const hello = { sessionId: 99, secret: Buffer.alloc(16), create: true, store: root };
   const denied = [
