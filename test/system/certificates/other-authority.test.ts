@@ -63,7 +63,9 @@ test("a mapping gives roles, a serial is revoked, and a lockout takes force", as
   expect(await metricsFor("stranger")).toMatch(/has no role/);
   expect(await metricsFor("web")).toMatch(/meridian_/);
   const revoke = ["certs", "revoke"];
-  expect(await run("web", ...revoke, "--serial", "1")).toMatch(/^6 .*require the admin role/s);
+  expect(await run("web", ...revoke, "--serial", "1")).toMatch(
+    /^6 .*requires an admin certificate/s,
+  );
   expect(await run("ann", ...revoke, "--serial", serialOf("ann"))).toMatch(/^2 .*your own/s);
   expect(await run("ann", ...revoke, "--serial", serialOf("node"))).toMatch(/^2 .*at local-1/s);
   expect(await run("ann", ...revoke, "meridian://shop/local/node/local-1")).toMatch(/^2 .*remove/s);
