@@ -117,7 +117,8 @@ function managing(root: string): Partial<Record<string, object>> {
   const grant = { identity: "anyone", rule: { prefix: "/", verbs: ["read", "admin"] } };
   return {
     "Admin/SetQuota": { quota: { path: root, nodesMax: 1 } },
-    "Admin/RemoveQuota": { path: root },
+    // Only the team's etcd has a quota.
+    "Admin/RemoveQuota": { path: root.replace("zookeeper", "etcd") },
     "Admin/GrantAccess": grant,
     "Admin/RevokeAccess": grant,
     "Admin/TestAccess": { identities: ["anyone"], verb: "read", path: root },
