@@ -1,4 +1,4 @@
-import { MeridianError } from "@meridian/wire";
+import { hasCode, MeridianError, unlessMissing } from "@meridian/wire";
 
 /** Reads and writes the platform's tables: the SDK, or a node on behalf of its caller. */
 export interface TableClient {
@@ -33,12 +33,7 @@ export async function readTable(
   path: string,
   options: TableCallOptions,
 ): Promise<TableNode | undefined> {
-  try {
-    return await client.get(path, { ...given(options), consistency: "strict" });
-  } catch (error) {
-    if (codeOf(error) === "NO_NODE") return undefined;
-    throw error;
-  }
+  return await client.get(path, { ...given(options), consistency: "strict" }).catch(unlessMissing);
 }
 
 /**
@@ -62,8 +57,7 @@ export async function editTable<Table>(
       else await client.set(path, data, { ...given(options), version: node.stat.version });
       return wanted;
     } catch (error) {
-      const code = codeOf(error);
-      if (code !== "BAD_VERSION" && code !== "NODE_EXISTS" && code !== "NO_NODE") throw error;
+      if (!hasCode(error, "BAD_VERSION", "NODE_EXISTS", "NO_NODE")) throw error;
     }
   }
   throw new MeridianError("OVERLOADED", `too many concurrent updates to ${path}; try again`);
@@ -77,8 +71,4 @@ function given({ deadlineMs, signal }: TableCallOptions): {
     ...(deadlineMs === undefined ? {} : { deadlineMs }),
     ...(signal === undefined ? {} : { signal }),
   };
-}
-
-function codeOf(error: unknown): string {
-  return error instanceof MeridianError ? error.code : "";
 }
