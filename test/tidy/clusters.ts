@@ -8,6 +8,7 @@ const dataPackages = [
   "calls",
   "client",
   "control",
+  "management",
   "doors",
   "edge",
   "global",

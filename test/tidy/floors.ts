@@ -20,10 +20,10 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   zoning: ["merge", "routing", "wire", "zones"],
   client: ["merge", "routing", "transport", "wire", "zones", "zoning"],
   edge: ["serving", "transport", "tree", "wire"],
-  control: [
+  control: ["merge", "serving", "transport", "tree", "wire", "zones"],
+  management: [
     "admin",
     "client",
-    "merge",
     "routing",
     "security",
     "serving",
@@ -56,6 +56,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
     "edge",
     "global",
     "input",
+    "management",
     "merge",
     "metrics",
     "region",

@@ -1,4 +1,3 @@
-export { withAdminApi } from "./admin-api/admin-api.ts";
 export { TableWriter } from "./handover/table-writer.ts";
 export { PlatformWork } from "./platform/platform-work.ts";
 export { storeFacts } from "./stores/store-facts.ts";

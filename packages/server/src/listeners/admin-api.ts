@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 
-import { withAdminApi } from "@meridian/control";
+import { withAdminApi } from "@meridian/management";
 import { systemClock } from "@meridian/serving";
 import { crash, type Services } from "@meridian/transport";
 

@@ -1,6 +1,6 @@
 import { MeridianError } from "@meridian/wire";
 import { expect, test } from "vitest";
-import { mergedPage, type RegionLists } from "../src/admin-api/region-pages.ts";
+import { mergedPage, type RegionLists } from "../src/region-pages.ts";
 
 interface Entry {
   readonly id: string;

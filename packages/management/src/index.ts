@@ -1,0 +1,1 @@
+export { withAdminApi } from "./admin-api.ts";
