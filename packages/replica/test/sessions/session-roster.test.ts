@@ -57,3 +57,18 @@ test("any member ends a session once, with its ephemeral nodes, and tells its cl
   expect(group.leader?.tree.stat(`${root}/e`)).toBeUndefined();
   expect(await now(channel(leader).endSession({ sessionId: 7 }))).toEqual({ ended: false });
 });
+
+test("a member without a leader refuses at once to end a session, and ends none later", async () => {
+  const { scene, group, leader, follower, channel, now } = await started(4);
+  const client = new SessionClient(scene, "client", 7, 60_000);
+  await client.open(leader);
+  scene.link([follower], group.names, { cut: true });
+  await scene.run(10_000);
+  const sinceMs = scene.clock.nowMs();
+  const ending = channel(follower).endSession({ sessionId: 7 });
+  await expect(now(ending)).rejects.toMatchObject({ code: "NOT_LEADER" });
+  expect(scene.clock.nowMs() - sinceMs).toBeLessThan(1_000);
+  scene.heal();
+  await scene.run(5_000);
+  expect(group.leader?.tree.session(7)).toBeDefined();
+});

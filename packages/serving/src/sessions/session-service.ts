@@ -219,6 +219,7 @@ export class SessionService implements StreamHost {
 
   /** Ends a session at an operator's request. */
   async end(session: number): Promise<WriteOutcome> {
+    if (!this.member.serving) return { kind: "unavailable" };
     const outcome = await new Promise<WriteOutcome>((done) =>
       this.writes.submit({ kind: "close-session", session, isWhole: true }, done),
     );
