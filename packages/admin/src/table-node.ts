@@ -31,9 +31,9 @@ const attemptsMax = 16;
 export async function readTable(
   client: TableClient,
   path: string,
-  options: TableCallOptions,
+  { deadlineMs, signal }: TableCallOptions,
 ): Promise<TableNode | undefined> {
-  return await client.get(path, { ...given(options), consistency: "strict" }).catch(unlessMissing);
+  return await client.get(path, { deadlineMs, signal, consistency: "strict" }).catch(unlessMissing);
 }
 
 /**
@@ -44,31 +44,23 @@ export async function readTable(
 export async function editTable<Table>(
   client: TableClient,
   path: string,
-  options: TableCallOptions,
+  { deadlineMs, signal }: TableCallOptions,
   change: (node: TableNode | undefined) => Table,
+  encode: (table: Table) => string = JSON.stringify,
 ): Promise<Table> {
+  const bounds = { deadlineMs, signal };
   for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
-    const node = await readTable(client, path, options);
+    const node = await readTable(client, path, bounds);
     const wanted = change(node);
     if (wanted === undefined) return wanted;
-    const data = JSON.stringify(wanted);
+    const data = encode(wanted);
     try {
-      if (node === undefined) await client.create(path, data, given(options));
-      else await client.set(path, data, { ...given(options), version: node.stat.version });
+      if (node === undefined) await client.create(path, data, bounds);
+      else await client.set(path, data, { ...bounds, version: node.stat.version });
       return wanted;
     } catch (error) {
       if (!hasCode(error, "BAD_VERSION", "NODE_EXISTS", "NO_NODE")) throw error;
     }
   }
   throw new MeridianError("OVERLOADED", `too many concurrent updates to ${path}; try again`);
-}
-
-function given({ deadlineMs, signal }: TableCallOptions): {
-  readonly deadlineMs?: number;
-  readonly signal?: AbortSignal;
-} {
-  return {
-    ...(deadlineMs === undefined ? {} : { deadlineMs }),
-    ...(signal === undefined ? {} : { signal }),
-  };
 }

@@ -1,4 +1,5 @@
-import { restoreLoss } from "@meridian/client/procedures";
+import { editTable, type TableClient } from "@meridian/admin";
+import { regionOfReceipt, restoreLoss } from "@meridian/client/procedures";
 import type { Caller, ManagementHandlers } from "@meridian/transport";
 import { validatePath } from "@meridian/tree";
 import {
@@ -19,8 +20,6 @@ import { type MergedPage, mergedPage } from "./region-pages.ts";
 
 /** Timeout for regions other than the caller's, which may be cut off. */
 const elsewhereMs = 2_000;
-/** Maximum number of attempts to edit a map while other clients write it. */
-const attemptsMax = 16;
 
 /** The Admin service's methods for what a partition leaves behind. */
 export function journalMethods(
@@ -89,8 +88,7 @@ class Records {
 
   async receipts(id: string, paging: Paging): Promise<MergedPage<IWriteReceipt>> {
     const { directory, region: near } = this.tree;
-    // A write's id begins with the name of its region.
-    const named = directory.regions.find((region) => region === id.replace(/-\d+$/, ""));
+    const named = directory.regions.find((region) => region === regionOfReceipt(id));
     const required = named ?? near;
     const ask = async (region: string, after: string, limit: number) => {
       const { receipts } = await this.#ask(region, required, { receipts: { id, limit, after } });
@@ -145,24 +143,12 @@ async function editMap(
   path: string,
   edit: (text: string) => string,
 ): Promise<void> {
-  const attempt = async (): Promise<unknown> => {
-    if (!(await tree.exists(path, { consistency: "regional" })).exists) {
-      return await tree.create(path, edit(""), { parents: true });
-    }
-    const { text, stat } = await tree.get(path, { consistency: "regional" });
-    return await tree.set(path, edit(text), { version: stat.version });
+  const nearest: TableClient = {
+    get: () => tree.get(path, { consistency: "regional" }),
+    create: (_, text) => tree.create(path, text, { parents: true }),
+    set: (_, text, options) => tree.set(path, text, options),
   };
-  for (let count = 0; count < attemptsMax; count += 1) {
-    try {
-      // oxlint-disable-next-line no-await-in-loop -- each attempt follows the conflict of the last
-      await attempt();
-      return;
-    } catch (error) {
-      const code = error instanceof MeridianError ? error.code : "";
-      if (!["BAD_VERSION", "NODE_EXISTS", "NO_NODE"].includes(code)) throw error;
-    }
-  }
-  throw new MeridianError("OVERLOADED", `too many concurrent updates to ${path}; try again`);
+  await editTable(nearest, path, {}, (node) => edit(node?.text ?? ""), String);
 }
 
 function noEntry(id: string): MeridianError {
