@@ -39,6 +39,8 @@ export interface QuotaUsage {
   readonly owner: string;
   /** Cluster that reported the usage. Differs from `owner` if the owner is unreachable. */
   readonly toldBy: string;
+  /** Set if no cluster that stores the path has responded. The usage is then unknown, and 0. */
+  readonly lacksData?: true;
 }
 
 /** The result of `quotaUsages`. */
@@ -159,5 +161,6 @@ function usageOf(usage: IQuotaUsage, toldBy: string): QuotaUsage {
     isCounting: counting,
     owner,
     toldBy,
+    ...(usage.lacksData && { lacksData: true, nodes: 0, bytes: 0 }),
   };
 }

@@ -114,3 +114,24 @@ test("no member that hangs delays the usage, and no region without the data give
     unreachable: [],
   });
 });
+
+test("the usage is unknown if only a region without the data responds", async () => {
+  const nodes = ["eu1", "us1"].map((node) => {
+    return { node, address: node, cluster: node.slice(0, 2), region: node.slice(0, 2) };
+  });
+  const answer = {
+    cluster: "eu",
+    quotas: [{ path: "/a", nodes: 1, owner: "us", lacksData: true }],
+  };
+  const openChannel = (address: string) => ({
+    quotas: () =>
+      address === "eu1"
+        ? Promise.resolve(QuotasResponse.decode(QuotasResponse.encode(answer)))
+        : Promise.reject(new Error("down")),
+    close: () => undefined,
+  });
+  expect(await quotaUsages({ nodes }, { openChannel, region: "eu" })).toMatchObject({
+    quotas: [{ nodes: 0, lacksData: true }],
+    unreachable: ["us"],
+  });
+});

@@ -127,5 +127,6 @@ function jsonOf({ nodesMax, bytesMax, ...usage }: QuotaUsage): object {
 function rowOf(usage: QuotaUsage): readonly unknown[] {
   const { path, nodes, nodesMax = "any", bytes, bytesMax = "any", owner, isCounting } = usage;
   const who = owner === "" ? "each region" : owner;
+  if (usage.lacksData) return [path, "unknown", nodesMax, "unknown", bytesMax, who];
   return [path, nodes, nodesMax, bytes, bytesMax, isCounting ? `${who} (counting)` : who];
 }

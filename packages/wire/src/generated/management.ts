@@ -195,6 +195,8 @@ export interface ICountedQuota {
   readonly owner: string;
   /** Cluster that reported the usage. If it is not the owner, the figures come from its mirror. */
   readonly toldBy: string;
+  /** Whether no cluster that stores the path has responded. The usage is then unknown, and 0. */
+  readonly lacksData: boolean;
 }
 /** Codec of CountedQuota. */
 export const CountedQuota: Codec<ICountedQuota> = codec(
@@ -224,6 +226,9 @@ export function writeCountedQuota(m: Encodable<ICountedQuota>, w: Writer): void 
   if (m.toldBy !== undefined && m.toldBy !== "") {
     w.string(50, m.toldBy);
   }
+  if (m.lacksData !== undefined && m.lacksData !== false) {
+    w.bool(56, m.lacksData);
+  }
 }
 
 export function readCountedQuota(r: Reader): ICountedQuota {
@@ -233,6 +238,7 @@ export function readCountedQuota(r: Reader): ICountedQuota {
   let isCountingValue = false;
   let ownerValue = "";
   let toldByValue = "";
+  let lacksDataValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -254,6 +260,9 @@ export function readCountedQuota(r: Reader): ICountedQuota {
       case 50:
         toldByValue = readString(r);
         break;
+      case 56:
+        lacksDataValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -265,6 +274,7 @@ export function readCountedQuota(r: Reader): ICountedQuota {
     isCounting: isCountingValue,
     owner: ownerValue,
     toldBy: toldByValue,
+    lacksData: lacksDataValue,
   };
 }
 

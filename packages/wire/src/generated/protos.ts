@@ -1960,6 +1960,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 isCounting: { type: "bool", id: 4, protoName: "is_counting" },
                 owner: { type: "string", id: 5 },
                 toldBy: { type: "string", id: 6, protoName: "told_by" },
+                lacksData: { type: "bool", id: 7, protoName: "lacks_data" },
               },
             },
             SetQuotaRequest: {
