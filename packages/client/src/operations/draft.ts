@@ -15,7 +15,7 @@ import {
 import { checkOptions } from "../option-check.ts";
 import { optionNames } from "../option-names.ts";
 import type { CreateModeName, CreateTraits, MultiOperation } from "../options.ts";
-import { draftRequest, type DraftRequest } from "./request.ts";
+import { blankPart, draftRequest, type DraftRequest } from "./request.ts";
 
 const empty = new Uint8Array(0);
 
@@ -113,31 +113,23 @@ export function versionNumber(version: number | undefined): number {
  * @throws {MeridianError} BAD_ARGUMENTS if the operation is invalid.
  */
 export function multiBody(operation: MultiOperation): IMultiOperation {
-  const none = {
-    check: undefined,
-    create: undefined,
-    set: undefined,
-    delete: undefined,
-    writtenMs: 0,
-    base: undefined,
-  };
   const { path } = operation;
   switch (operation.kind) {
     case "create":
       checkOptions(operation, optionNames.createPart);
-      return { ...none, create: createBody(path, operation.data, operation) };
+      return { ...blankPart, create: createBody(path, operation.data, operation) };
     case "set":
       checkOptions(operation, optionNames.setPart);
       return {
-        ...none,
+        ...blankPart,
         set: setBody(path, operation.data, operation.version),
       };
     case "delete":
       checkOptions(operation, optionNames.versionPart);
-      return { ...none, delete: { path, version: versionNumber(operation.version) } };
+      return { ...blankPart, delete: { path, version: versionNumber(operation.version) } };
     case "check":
       checkOptions(operation, optionNames.versionPart);
-      return { ...none, check: { path, version: versionNumber(operation.version) } };
+      return { ...blankPart, check: { path, version: versionNumber(operation.version) } };
   }
   const { kind } = operation as { readonly kind: unknown };
   throw invalidArgument("the kind of an operation must be create, set, delete or check", kind);

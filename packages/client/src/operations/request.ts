@@ -72,18 +72,19 @@ export function multiRequest(multi: IMulti): DraftRequest {
   return request;
 }
 
+/** The fields of a multi's part, all unset. */
+export const blankPart: IMultiOperation = {
+  check: undefined,
+  create: undefined,
+  set: undefined,
+  delete: undefined,
+  writtenMs: 0,
+  base: undefined,
+};
+
 /** A no-op write, which uses up the sequence number of an abandoned write. */
 export function emptyWrite(): DraftRequest {
-  const check = { path: "/", version: -1 };
-  const operation = {
-    check,
-    create: undefined,
-    set: undefined,
-    delete: undefined,
-    writtenMs: 0,
-    base: undefined,
-  };
-  return multiRequest({ operations: [operation] });
+  return multiRequest({ operations: [{ ...blankPart, check: { path: "/", version: -1 } }] });
 }
 
 /** A request that ends a watch. */
