@@ -6,7 +6,8 @@ type Mechanism = "timer" | "probe" | "backoff";
 
 /** The packages that run in a client or a server, each of which has a view of who is alive. */
 const ruledPackages =
-  "backends|calls|client|control|doors|edge|global|management|region|replica|server|serving|transport|zoning";
+  "backends|calls|client|control|doors|edge|global|management|" +
+  "region|replica|server|serving|transport|zoning";
 const ruled = new RegExp(`^packages/((?:${ruledPackages})/src/.*)\\.ts$`);
 
 /** The view itself. */

@@ -58,7 +58,7 @@ test("any member ends a session once, with its ephemeral nodes, and tells its cl
   expect(await now(channel(leader).endSession({ sessionId: 7 }))).toEqual({ ended: false });
 });
 
-test("a member without a leader refuses at once to end a session, and ends none later", async () => {
+test("a cut-off member refuses at once to end a session, and ends none later", async () => {
   const { scene, group, leader, follower, channel, now } = await started(4);
   const client = new SessionClient(scene, "client", 7, 60_000);
   await client.open(leader);
