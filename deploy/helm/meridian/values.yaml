@@ -10,3 +10,18 @@ resources:
     memory: 512Mi
 sets: []
 fleet: ""
+# The backup agent. If the fleet file has `backup`, rendering writes the first four values and the
+# agent's pod. Without `to`, no agent runs.
+backup:
+  to: ""
+  key: ""
+  keep: ""
+  reportEvery: ""
+  # Name of the PersistentVolumeClaim for a `to` that is a directory.
+  claim: meridian-backups
+  # Name of the pod's ServiceAccount, such as one that has a role for S3.
+  serviceAccount: ""
+  resources:
+    requests:
+      cpu: 100m
+      memory: 256Mi

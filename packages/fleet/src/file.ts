@@ -1,3 +1,4 @@
+export { backupAgentsOf } from "./deployment/backup/agent.ts";
 export {
   type FleetNode,
   hostsOf,

@@ -18,7 +18,12 @@ const helm = join(helmPrefix, "bin/helm");
 
 /** The page's fleet, and one that overrides every default. */
 const fleets = {
-  page: steps.fleet,
+  page: `${steps.fleet}backup:
+  to: "s3://backups-{region}/$(HOME): #1"
+  key: /etc/meridian/keys/{region}.backup
+  awsConfig: /etc/meridian/backup/aws.conf
+  keep: 7d
+`,
   other: `platform: shop
 address: "{node}.{set}.shop.svc.cluster.local:7500"
 data: /data/meridian-{node}
@@ -27,10 +32,11 @@ doors: { ports: 23790-23889, certificates: /srv/stores,
   zookeeper: { listen: "0.0.0.0:181", saslUsers: /srv/zookeeper/users } }
 tokens: { secrets: /etc/meridian/tokens.json }
 regions: { eu-west: { voters: 3, observers: 1, edges: 2 } }
+backup: { to: "/mnt/my backups/of-{region}/shop", reportEvery: 10s }
 `,
 };
 
-/** Creates a restricted namespace with the objects, and the first pod of each StatefulSet. */
+/** Creates a restricted namespace with the objects, and the first pod of each workload. */
 async function apply(client: ApiClient, namespace: string, objects: readonly Manifest[]) {
   const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
   await client.call("POST", "/api/v1/namespaces", { metadata: { name: namespace, labels } });
@@ -55,13 +61,18 @@ async function apply(client: ApiClient, namespace: string, objects: readonly Man
 }
 
 const podsOf = (objects: readonly Manifest[]): readonly object[] =>
-  objects.flatMap(({ spec: { template, updateStrategy } = {} }) => {
-    if (template === undefined) return [];
-    return [[updateStrategy, template.metadata.annotations, template.spec]];
-  });
+  objects
+    .toSorted((a, b) => a.kind.localeCompare(b.kind))
+    .flatMap(({ spec: { template, updateStrategy } = {} }) => {
+      if (template === undefined) return [];
+      return [[updateStrategy, template.metadata.annotations, template.spec]];
+    });
 
 const servicePortsIn = (text: string): readonly object[] =>
   manifestsIn(text).flatMap(({ spec }) => spec?.ports ?? []);
+
+const dataIn = (text: string): readonly object[] =>
+  manifestsIn(text).flatMap(({ data }) => (data?.["contexts.json"] === undefined ? [] : [data]));
 
 test("a restricted namespace accepts the manifests, and the same pods from the chart", async ({
   skip,
@@ -84,7 +95,38 @@ test("a restricted namespace accepts the manifests, and the same pods from the c
     await apply(client, `${name}-manifests`, manifestsIn(plain));
     await apply(client, `${name}-chart`, manifestsIn(charted));
     expect(podsOf(manifestsIn(charted))).toEqual(podsOf(manifestsIn(plain)));
+    expect(dataIn(charted)).toEqual(dataIn(plain));
+    expect(manifestsIn(plain).at(-1)?.kind).toBe("Deployment");
     expect(servicePortsIn(charted)).toEqual(servicePortsIn(plain));
     expect(/name: store-23889\s+port: 23889/.test(charted)).toBe(name === "other");
   }
+});
+
+test("the chart's values change the backup, or are refused with a remedy", async ({ skip }) => {
+  skip(!existsSync(helm), `micromamba create -y -p ${helmPrefix} -c conda-forge kubernetes-helm`);
+  await using scratch = new Scratch("chart");
+  const cwd = scratch.path;
+  for (const [name, text] of Object.entries({ with: fleets.page, without: steps.fleet })) {
+    writeFileSync(join(cwd, "fleet.yaml"), text);
+    await meridianOk(["fleet", "render", "--to", name, "--format", "helm"], { cwd });
+  }
+  const chart = (folder: string, backup: object): string => {
+    const values = ["--values", `${folder}/helm/eu-west.yaml`, "--values", "-"];
+    const words = ["template", "meridian", join(root, "deploy/helm/meridian"), ...values];
+    const input = JSON.stringify({ backup });
+    return execFileSync(helm, words, { cwd, input, encoding: "utf8", stdio: "pipe" });
+  };
+  const own = { to: "/mnt/b/{region}", keep: "30d", claim: "nfs", serviceAccount: "backup" };
+  const agent = manifestsIn(chart("with", own)).find(({ kind }) => kind === "Deployment");
+  const pod = agent?.spec?.template?.spec;
+  expect(pod).toMatchObject({ serviceAccountName: "backup" });
+  expect(pod?.containers[0]?.args.join(" ")).toMatch(/--to \/mnt\/b\/\{region\} .* --keep 30d$/);
+  expect(pod?.containers[0]?.volumeMounts).toContainEqual({ name: "backups", mountPath: "/mnt/b" });
+  const claim = { name: "backups", persistentVolumeClaim: { claimName: "nfs" } };
+  expect(pod?.volumes).toContainEqual(claim);
+  expect(() => chart("with", { to: "/mnt/b" })).toThrow("such as /mnt/backups/{region}");
+  expect(() => chart("with", { keep: 7 })).toThrow("a duration with its unit");
+  expect(() => chart("with", { key: "/srv/key" })).toThrow("no Secret is mounted");
+  expect(chart("without", {})).not.toContain("Deployment");
+  expect(() => chart("without", own)).toThrow("the fleet file has no `backup`");
 });

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 
-import { hostsOf, readFleet } from "@meridian/fleet/file";
+import { backupAgentsOf, hostsOf, readFleet } from "@meridian/fleet/file";
 import { listOf, meantAddress, parseAddress } from "@meridian/input";
 import { createAuthority, issueCertificate, type Subject } from "@meridian/security";
 import {
@@ -83,7 +83,7 @@ export async function issue(name: string, options: IssueOptions): Promise<ExitCo
   return exitCodes.ok;
 }
 
-/** `meridian certs issue --fleet`: issues a certificate to each node in a fleet that lacks one. */
+/** `meridian certs issue --fleet`: issues the missing certificates of nodes and backup agents. */
 export async function issueFleet(file: string, options: CertsOptions): Promise<ExitCode> {
   const directory = new CertificateDirectory(options.dir);
   const fleet = readFleet(file);
@@ -104,6 +104,12 @@ export async function issueFleet(file: string, options: CertsOptions): Promise<E
     }
     const identity = { platform: document.platform, region, role: "node" as const, name };
     await store(directory, name, { identity, hosts }, options);
+  }
+  for (const { name, region, tls, plan } of backupAgentsOf(fleet)) {
+    if (tls === undefined || plan.tls !== undefined || directory.has(name)) continue;
+    // A region gives the zones with a residency only to an admin of that region.
+    const identity = { platform: document.platform, region, role: "admin" as const, name };
+    await store(directory, name, { identity, hosts: [] }, options);
   }
   return exitCodes.ok;
 }

@@ -118,7 +118,7 @@ function renderedIn(directory: string): readonly string[] {
   if (!existsSync(directory)) return [];
   return readdirSync(directory, { recursive: true, encoding: "utf8" })
     .map((name) => join(directory, name))
-    .filter((path) => /\.(?:yaml|conf)$/.test(path) && statSync(path).isFile())
+    .filter((path) => /\.(?:yaml|conf|service)$/.test(path) && statSync(path).isFile())
     .filter((path) => readFileSync(path, "utf8").startsWith(renderedMark));
 }
 

@@ -1,11 +1,18 @@
 import { createHash } from "node:crypto";
-import { basename, dirname, resolve } from "node:path/posix";
+import { basename, dirname } from "node:path/posix";
 
 import type { NodeConfig } from "@meridian/server/config";
 import { formatAddress } from "@meridian/transport/address";
 
 import { type Fleet, type FleetNode, nodeConfig, refusal } from "./fleet.ts";
-import { filesOf, type Listener, listenersOf, storePortsOf } from "./footprint.ts";
+import {
+  filesOf,
+  type InputFile,
+  isWithin,
+  type Listener,
+  listenersOf,
+  storePortsOf,
+} from "./footprint.ts";
 import { isEverywhere, isLiteral } from "./node-document.ts";
 
 /** The user ID and group ID in the image. */
@@ -45,24 +52,15 @@ export function containersOf(fleet: Fleet): readonly Container[] {
     return typeof tls === "object" ? [dirname(tls.certificate)] : [];
   });
   const certificates = new Set(ownDirectories).size === 1 ? ownDirectories[0] : undefined;
-  const pathsByName = new Map<string, string>();
+  const pathsByName = new Map(certificates === undefined ? [] : [["certificates", certificates]]);
   return configs.map(({ node, config }) => {
     checkListeners(fleet, node, config);
     if (config.data !== undefined) checkMount(fleet, node, "data", config.data);
-    const inputs = filesOf(config).map(({ key, path: file }) => {
-      const path = dirname(file);
-      checkMount(fleet, node, key, path);
-      if (config.data !== undefined && isWithin(path, config.data)) {
-        throw refusal(fleet, node, key, `${file} is in the data directory: move it outside`);
-      }
-      const name = path === certificates ? "certificates" : nameOf(path);
-      const other = pathsByName.get(name) ?? path;
-      if (other !== path) {
-        const message = `${path} and ${other} would both be mounted from "${name}": rename one`;
-        throw refusal(fleet, node, key, message);
-      }
-      pathsByName.set(name, path);
-      return { name, path, files: [basename(file)] };
+    const inputs = filesOf(config).map((file) => {
+      const input = inputOf(fleet, node, file, pathsByName);
+      if (config.data === undefined || !isWithin(input.path, config.data)) return input;
+      const message = `${file.path} is in the data directory: move it outside`;
+      throw refusal(fleet, node, file.key, message);
     });
     return {
       node,
@@ -74,6 +72,28 @@ export function containersOf(fleet: Fleet): readonly Container[] {
   });
 }
 
+/**
+ * Returns the directory to mount for a file, and adds it to the directories in `pathsByName`.
+ * @throws {ConfigError} if it cannot be mounted, or if another directory has its name.
+ */
+export function inputOf(
+  fleet: Fleet,
+  node: FleetNode,
+  { key, path: file }: InputFile,
+  pathsByName: Map<string, string>,
+): InputDirectory {
+  const path = dirname(file);
+  checkMount(fleet, node, key, path);
+  const [name = nameOf(path)] = [...pathsByName].find(([, known]) => known === path) ?? [];
+  const other = pathsByName.get(name) ?? path;
+  if (other !== path) {
+    const message = `${path} and ${other} would both be mounted from "${name}": rename one`;
+    throw refusal(fleet, node, key, message);
+  }
+  pathsByName.set(name, path);
+  return { name, path, files: [basename(file)] };
+}
+
 /** Merges duplicate directories and their files, and sorts parents before their children. */
 export function united(inputs: readonly InputDirectory[]): readonly InputDirectory[] {
   const byPath = new Map<string, InputDirectory>();
@@ -82,11 +102,6 @@ export function united(inputs: readonly InputDirectory[]): readonly InputDirecto
     byPath.set(input.path, { ...input, files: [...files] });
   }
   return [...byPath.values()].toSorted((a, b) => (a.path < b.path ? -1 : 1));
-}
-
-/** Whether `path` is `directory` or is inside it. */
-export function isWithin(path: string, directory: string): boolean {
-  return `${path}/`.startsWith(resolve(directory, "x").slice(0, -1));
 }
 
 /** Returns a digest of the fleet file, used to replace containers when the file changes. */

@@ -8,6 +8,8 @@ import {
 } from "@meridian/server/config";
 import * as z from "zod";
 
+import { type BackupPlan, backupSchema } from "./backup/schema.ts";
+
 /**
  * Settings for a group of nodes: the keys below, and every node configuration key that the fleet
  * does not derive. The node's own schema validates those keys after merging.
@@ -62,6 +64,7 @@ export interface FleetDocument extends Settings {
   readonly groups?: Readonly<Record<string, GroupPlan>> | undefined;
   readonly regions: Readonly<Record<string, RegionPlan>>;
   readonly zones?: readonly ZoneConfig[] | undefined;
+  readonly backup?: BackupPlan | undefined;
   /** Settings for individual sets, by name. */
   readonly sets: Readonly<Record<string, Settings>>;
   /** Settings for individual nodes, by name. */
@@ -182,6 +185,9 @@ export const fleetSchema: z.ZodType<FleetDocument> = z
       .array(z.custom<ZoneConfig>((value) => typeof value === "object"))
       .optional()
       .describe("Initial zones, as in a node's configuration."),
+    backup: backupSchema
+      .optional()
+      .describe("A continuous backup, for which `fleet render` writes an agent in each region."),
     sets: z
       .record(z.string(), z.strictObject(settings))
       .default({})

@@ -17,6 +17,7 @@ import {
 } from "@meridian/server/config";
 import { clusterOf } from "@meridian/server/topology";
 
+import { backupFaults, backupWarnings } from "./backup/rules.ts";
 import { type FleetDocument, fleetSchema, hasKnownNames, namesForm } from "./fleet-schema.ts";
 import { filesOf } from "./footprint.ts";
 import { type Fleet, type FleetNode, type Seat, seatsOf } from "./layout.ts";
@@ -53,8 +54,10 @@ export function parseFleet(file: string, text: string): Fleet {
   checkNames(fleet);
   checkMirrors(fleet);
   const readsByCluster = new Map<string, string>();
+  const configs: NodeConfig[] = [];
   for (const node of nodes) {
     const config = nodeConfig(fleet, node.name);
+    configs.push(config);
     const odd = filesOf(config).find(({ path }) => !hasKnownNames(path));
     if (odd !== undefined) {
       throw refusal(fleet, node, odd.key, `expected ${namesForm}, found "${odd.path}"`);
@@ -70,6 +73,8 @@ export function parseFleet(file: string, text: string): Fleet {
     }
     readsByCluster.set(cluster, reads);
   }
+  const faults = [...backupFaults(fleet, configs)];
+  if (faults.length > 0) throw errorAt(fleet, faults);
   return fleet;
 }
 
@@ -104,7 +109,8 @@ export function impossibleStores(fleet: Fleet): ConfigError | undefined {
 
 /** Returns a line for each likely mistake in a valid fleet file, with its position. */
 export function warningsOf(fleet: Fleet): readonly string[] {
-  const remarks = [...unknownPlaceholders(fleet.document)];
+  const configs = fleet.nodes.map(({ name }) => nodeConfig(fleet, name));
+  const remarks = [...unknownPlaceholders(fleet.document), ...backupWarnings(fleet, configs)];
   const { groups, zones } = fleet.document;
   // A list without `/` was probably meant to add the zones of groups to the defaults.
   if (groups !== undefined && zones?.some(({ prefix }) => prefix === "/") === false) {

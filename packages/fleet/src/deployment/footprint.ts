@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { join, posix } from "node:path";
 
 import { parseAddress } from "@meridian/input";
 import {
@@ -73,6 +73,11 @@ export function filesOf(config: NodeConfig): readonly InputFile[] {
       ...tlsFiles(`backend[${place}].tls`, store.tls),
     ]),
   ].flatMap(({ key, path }) => (path === undefined ? [] : [{ key, path }]));
+}
+
+/** Whether `path` is `directory` or is inside it. */
+export function isWithin(path: string, directory: string): boolean {
+  return `${path}/`.startsWith(posix.resolve(directory, "x").slice(0, -1));
 }
 
 /** The files that the declared stores need, or else their pattern. */

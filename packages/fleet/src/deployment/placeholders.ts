@@ -35,5 +35,5 @@ function strays(document: unknown): readonly Placeholder[] {
 }
 
 function knownAt(path: readonly PropertyKey[]): readonly string[] {
-  return path[0] === "zones" ? ["{region}"] : substituted;
+  return path[0] === "zones" || path[0] === "backup" ? ["{region}"] : substituted;
 }

@@ -5,14 +5,13 @@ import { allocatorEnvironment } from "@meridian/server/process";
 import {
   checkMount,
   type Container,
-  containersOf,
   fleetPath,
   imageUser,
   type InputDirectory,
-  isWithin,
   united,
 } from "./container.ts";
 import { type Fleet, refusal } from "./fleet.ts";
+import { isWithin } from "./footprint.ts";
 import { settingsOf } from "./settings.ts";
 
 /** The nodes of one set, which are the pods of one StatefulSet. */
@@ -41,8 +40,7 @@ const startProbes = 720;
  * @throws {ConfigError} at the line of a setting that a pod cannot use, or that differs within a
  * set.
  */
-export function podSetsOf(fleet: Fleet): readonly PodSet[] {
-  const containers = containersOf(fleet);
+export function podSetsOf(fleet: Fleet, containers: readonly Container[]): readonly PodSet[] {
   const models = containers.filter(({ node }) => node.name === `${node.set}-1`);
   return models.map((model) => {
     const { set: name, region } = model.node;
@@ -77,10 +75,44 @@ export function secretOf({ name }: InputDirectory): string {
   return `meridian-${name}`;
 }
 
-/** Builds a set's pod spec, which meets the "restricted" Pod Security Standard. */
+/** Builds a set's pod spec. */
 export function podSpec(set: PodSet, image: string): object {
   const { inputs, ports } = set;
-  const hasLowPort = ports.some(({ port }) => port < 1_024);
+  return {
+    ...podDefaults(ports.some(({ port }) => port < 1_024)),
+    ...placementOf(set),
+    containers: [containerSpec(set, image)],
+    volumes: [
+      { name: "fleet", configMap: { name: configName } },
+      ...inputs.map((input) => secretVolume(input)),
+    ],
+  };
+}
+
+/** Builds the volume of a directory's Secret. With `only`, it has no other files. */
+export function secretVolume(input: InputDirectory, only?: readonly string[]): object {
+  const name = secretOf(input);
+  const items = only?.map((file) => ({ key: file, path: file }));
+  return { name, secret: { secretName: name, defaultMode: 0o440, ...(items && { items }) } };
+}
+
+/** Builds the mount of `secretVolume`. */
+export function secretMount(input: InputDirectory): object {
+  return { name: secretOf(input), mountPath: input.path, readOnly: true };
+}
+
+/** The security context of every container. */
+export const confinement: object = {
+  allowPrivilegeEscalation: false,
+  readOnlyRootFilesystem: true,
+  capabilities: { drop: ["ALL"] },
+};
+
+/**
+ * Builds the fields that all pods share. With `confinement`, they meet the "restricted" Pod
+ * Security Standard.
+ */
+export function podDefaults(hasLowPort: boolean): object {
   return {
     terminationGracePeriodSeconds: 30,
     automountServiceAccountToken: false,
@@ -94,15 +126,6 @@ export function podSpec(set: PodSet, image: string): object {
       seccompProfile: { type: "RuntimeDefault" },
       ...(hasLowPort && { sysctls: [{ name: "net.ipv4.ip_unprivileged_port_start", value: "0" }] }),
     },
-    ...placementOf(set),
-    containers: [containerSpec(set, image)],
-    volumes: [
-      { name: "fleet", configMap: { name: configName } },
-      ...inputs.map((input) => ({
-        name: secretOf(input),
-        secret: { secretName: secretOf(input), defaultMode: 0o440 },
-      })),
-    ],
   };
 }
 
@@ -118,15 +141,11 @@ function containerSpec({ dataPath, inputs, ports, model }: PodSet, image: string
     ports: ports.map(({ name, port }) => ({ name, containerPort: port })),
     ...probesOf(model),
     resources: { requests: { cpu: "500m", memory: "512Mi" } },
-    securityContext: {
-      allowPrivilegeEscalation: false,
-      readOnlyRootFilesystem: true,
-      capabilities: { drop: ["ALL"] },
-    },
+    securityContext: confinement,
     volumeMounts: [
       { name: "fleet", mountPath: dirname(fleetPath), readOnly: true },
       ...(dataPath === undefined ? [] : [{ name: "data", mountPath: dataPath }]),
-      ...inputs.map((input) => ({ name: secretOf(input), mountPath: input.path, readOnly: true })),
+      ...inputs.map(secretMount),
     ],
   };
 }

@@ -1,5 +1,9 @@
 import { yaml } from "@meridian/input";
 
+import { type BackupAgent, backupAgentsOf, contextsOf } from "./backup/agent.ts";
+import { agentContainersOf } from "./backup/container.ts";
+import { agentManifests, type AgentPod, agentValues, claimName } from "./backup/pod.ts";
+import { agentUnit } from "./backup/unit.ts";
 import { composeFile, mountPoints } from "./compose.ts";
 import { containersOf, united } from "./container.ts";
 import type { Fleet } from "./fleet.ts";
@@ -31,10 +35,13 @@ export const renderedMark: string =
 export function rendered(fleet: Fleet, kind: Rendering, image: string): readonly RenderedFile[] {
   switch (kind) {
     case "config":
-      return fleet.nodes.map((node) => ({
-        path: `config/${node.name}.yaml`,
-        text: renderedMark + textOf(nodeDocument(fleet, node)),
-      }));
+      return [
+        ...fleet.nodes.map((node) => ({
+          path: `config/${node.name}.yaml`,
+          text: renderedMark + textOf(nodeDocument(fleet, node)),
+        })),
+        ...contextFiles(kind, backupAgentsOf(fleet)),
+      ];
     case "systemd":
       return [
         { path: "systemd/meridian@.service", text: systemdUnit },
@@ -43,43 +50,74 @@ export function rendered(fleet: Fleet, kind: Rendering, image: string): readonly
           const path = `systemd/meridian@${name}.service.d/fleet.conf`;
           return text === undefined ? [] : [{ path, text: renderedMark + text }];
         }),
+        ...backupAgentsOf(fleet).map((agent) => ({
+          path: `systemd/meridian-backup-${agent.region}.service`,
+          text: renderedMark + agentUnit(agent),
+        })),
       ];
     case "compose": {
       const containers = containersOf(fleet);
+      const agents = agentContainersOf(fleet, containers);
       return [
         {
           path: "compose/compose.yaml",
-          text: renderedMark + textOf(composeFile(fleet, containers, image)),
+          text: renderedMark + textOf(composeFile(fleet, containers, agents, image)),
         },
         { path: "compose/fleet.yaml", text: fleet.text },
-        ...mountPoints(containers).map((path) => ({
+        ...contextFiles(
+          kind,
+          agents.map(({ agent }) => agent),
+        ),
+        ...mountPoints([...containers, ...agents]).map((path) => ({
           path: `compose/${path}/.keep`,
           text: renderedMark,
         })),
       ];
     }
     case "kubernetes":
-      return byRegion(fleet, kind, (sets) => manifests(fleet, sets, image));
+      return byRegion(fleet, kind, (sets, agent) => [
+        ...manifests(fleet, sets, image),
+        ...(agent === undefined ? [] : agentManifests(fleet, agent, image)),
+      ]);
     case "helm":
-      return byRegion(fleet, kind, (sets) => [helmValues(fleet, sets, image)]);
+      return byRegion(fleet, kind, (sets, agent) => [
+        { ...helmValues(fleet, sets, image), ...(agent && { backup: agentValues(agent, image) }) },
+      ]);
   }
 }
 
+/** Renders the file of contexts for each backup agent that has a certificate. */
+function contextFiles(folder: string, agents: readonly BackupAgent[]): readonly RenderedFile[] {
+  return agents.flatMap((agent) => {
+    const text = contextsOf(agent);
+    return text === undefined ? [] : [{ path: `${folder}/${agent.name}.json`, text }];
+  });
+}
+
 /**
- * Renders one file per region that has a node. Each header lists the Secrets that the pods need.
+ * Renders one file per region that has a node. Each header lists the Secrets and the claim that the
+ * pods need.
  */
 function byRegion(
   fleet: Fleet,
   folder: string,
-  documentsOf: (sets: readonly PodSet[]) => readonly object[],
+  documentsOf: (sets: readonly PodSet[], agent: AgentPod | undefined) => readonly object[],
 ): readonly RenderedFile[] {
-  const all = podSetsOf(fleet);
+  const containers = containersOf(fleet);
+  const all = podSetsOf(fleet, containers);
+  const agents = agentContainersOf(fleet, containers);
   return [...new Set(all.map(({ region }) => region))].map((region) => {
     const sets = all.filter((set) => set.region === region);
-    const secrets = united(sets.flatMap(({ inputs }) => inputs)).map((input) => {
+    const nodeInputs = sets.flatMap(({ inputs }) => inputs);
+    const own = agents.find(({ agent }) => agent.region === region);
+    const needs = united([...nodeInputs, ...(own?.inputs ?? [])]).map((input) => {
       return `# Requires the Secret ${secretOf(input)} with ${input.files.join(" ")}\n`;
     });
-    const text = renderedMark + secrets.join("") + documentsOf(sets).map(textOf).join("---\n");
+    if (own?.directory !== undefined) {
+      needs.push(`# Requires the PersistentVolumeClaim ${claimName} for ${own.directory}\n`);
+    }
+    const documents = documentsOf(sets, own && { ...own, nodeInputs });
+    const text = renderedMark + needs.join("") + documents.map(textOf).join("---\n");
     return { path: `${folder}/${region}.yaml`, text };
   });
 }

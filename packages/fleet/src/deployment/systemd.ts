@@ -1,10 +1,22 @@
 import { allocatorEnvironment } from "@meridian/server/process";
 
-import { isWithin } from "./container.ts";
 import { type Fleet, nodeConfig } from "./fleet.ts";
-import { filesOf, listenersOf, storePortsOf } from "./footprint.ts";
+import { filesOf, isWithin, listenersOf, storePortsOf } from "./footprint.ts";
 
 const environment = Object.entries(allocatorEnvironment).map((pair) => pair.join("="));
+
+/** The sandbox of nodes and backup agents, as lines of the section `Service`. */
+export const hardening: readonly string[] = [
+  "UMask=0077",
+  "NoNewPrivileges=yes",
+  "ProtectSystem=strict",
+  "ProtectHome=yes",
+  "PrivateTmp=yes",
+  "PrivateDevices=yes",
+  "ProtectKernelTunables=yes",
+  "ProtectControlGroups=yes",
+  "RestrictSUIDSGID=yes",
+];
 
 /**
  * The template unit for all nodes on a machine: `systemctl enable --now meridian@eu-west-1`. It
@@ -32,15 +44,7 @@ TimeoutStartSec=infinity
 TimeoutStopSec=30
 LimitNOFILE=65536
 StateDirectory=meridian
-UMask=0077
-NoNewPrivileges=yes
-ProtectSystem=strict
-ProtectHome=yes
-PrivateTmp=yes
-PrivateDevices=yes
-ProtectKernelTunables=yes
-ProtectControlGroups=yes
-RestrictSUIDSGID=yes
+${hardening.join("\n")}
 
 [Install]
 WantedBy=multi-user.target
@@ -51,17 +55,13 @@ export function systemdDropIn(fleet: Fleet, name: string): string | undefined {
   const config = nodeConfig(fleet, name, `/etc/meridian/${name}.yaml`);
   const { data } = config;
   const paths = [...filesOf(config).map(({ path }) => path), ...(data === undefined ? [] : [data])];
-  const uses = (...directories: readonly string[]): boolean =>
-    paths.some((path) => directories.some((directory) => isWithin(path, directory)));
   const lines: string[] = [];
   if (data !== undefined && !isWithin(data, "/var/lib/meridian")) {
     // The "+" prefix runs the command as root and outside the sandbox.
-    const argument = quoted(data).replaceAll("$", () => "$$");
-    const create = `+/usr/bin/install -d -o meridian -m 0700 ${argument}`;
+    const create = `+/usr/bin/install -d -o meridian -m 0700 ${argumentOf(data)}`;
     lines.push(`ExecStartPre=${create}`, `ReadWritePaths=${quoted(`-${data}`)}`);
   }
-  if (uses("/home", "/root", "/run/user")) lines.push("ProtectHome=read-only");
-  if (uses("/tmp", "/var/tmp")) lines.push("PrivateTmp=no");
+  lines.push(...relaxationsFor(paths));
   const ports = [...listenersOf(config).map(({ port }) => port), ...storePortsOf(config)];
   if (ports.some((port) => port > 0 && port < 1_024)) {
     lines.push("AmbientCapabilities=CAP_NET_BIND_SERVICE");
@@ -69,7 +69,22 @@ export function systemdDropIn(fleet: Fleet, name: string): string | undefined {
   return lines.length === 0 ? undefined : `[Service]\n${lines.join("\n")}\n`;
 }
 
+/** Returns the lines that override `hardening`, where it would hide one of these paths. */
+export function relaxationsFor(paths: readonly string[]): readonly string[] {
+  const uses = (...directories: readonly string[]): boolean =>
+    paths.some((path) => directories.some((directory) => isWithin(path, directory)));
+  return [
+    ...(uses("/home", "/root", "/run/user") ? ["ProtectHome=read-only"] : []),
+    ...(uses("/tmp", "/var/tmp") ? ["PrivateTmp=no"] : []),
+  ];
+}
+
+/** Quotes a word of a command, if it needs that. There `$` would also start a variable. */
+export function argumentOf(word: string): string {
+  return /^[\w.,:-]+$/.test(word) ? word : quoted(word).replaceAll("$", () => "$$");
+}
+
 /** Quotes a word for a unit file, in which `%` would start a specifier. */
-function quoted(word: string): string {
+export function quoted(word: string): string {
   return JSON.stringify(word).replaceAll("%", "%%");
 }

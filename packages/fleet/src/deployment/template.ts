@@ -21,6 +21,8 @@ export function fleetTemplate(
     "certificates: /etc/meridian/certificates",
     'metrics: "0.0.0.0:9400"',
     ...(layout === "small" ? smallLines(regions) : regionalLines(regions)),
+    "# A continuous backup, to a directory or a bucket; the key is from `meridian backup key`:",
+    '# backup: { to: "/mnt/backups/{region}", key: /etc/meridian/backup/backup.key, keep: 7d }',
     "# Overrides for individual nodes:",
     "# nodes:",
     `#   ${node}: { address: "10.0.0.1:7400" }`,

@@ -63,7 +63,7 @@ Examples:
     .option("--region <region>", "region of the owner", "any")
     .option("--platform <name>", "platform name (default: taken from the CA)")
     .option("--host <name>", "host name or IP address of a node (repeatable)", collect)
-    .option("--fleet <file>", "issue the missing certificates for all nodes of a fleet file")
+    .option("--fleet <file>", "issue the missing certificates of a fleet's nodes and backup agents")
     .action(async (name: string | undefined, options: IssueOptions & { fleet?: string }) => {
       const { issue, issueFleet } = await load();
       const { fleet } = options;
