@@ -89,3 +89,4 @@ export {
   type SendingOptions,
   type StoreContent,
 } from "./store-content.ts";
+export { forgetBackup, reportBackup } from "./backup-reports.ts";

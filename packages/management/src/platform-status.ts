@@ -7,6 +7,7 @@ import {
   type NodeView,
   type StatusChannel,
 } from "@meridian/admin";
+import { backupsForTenants } from "@meridian/serving";
 import type { OverviewHandlers } from "@meridian/transport";
 import { isTenant } from "@meridian/tree";
 import type { Encodable, IPlatformStatusResponse } from "@meridian/wire";
@@ -46,7 +47,8 @@ function forTenants(view: NodeView): NodeView {
   const alarms = status.alarms.map(({ kind }) => {
     return { kind, text: `${node} has the alarm ${kind}: call its Status for the cause` };
   });
-  return { ...view, status: { ...status, alarms } };
+  const backups = status.backups && backupsForTenants(status.backups);
+  return { ...view, status: { ...status, alarms, backups } };
 }
 
 function reportOf(fleet: FleetStatus, health: FleetHealth): Encodable<IPlatformStatusResponse> {
@@ -68,6 +70,7 @@ function reportOf(fleet: FleetStatus, health: FleetHealth): Encodable<IPlatformS
     }),
     members: memberLags(fleet.nodes),
     zones: health.zones,
+    backups: health.backups,
   };
 }
 

@@ -29,6 +29,8 @@ const serversOf: Partial<Record<Method, Servers>> = {
   sessions: holders,
   endSession: holders,
   raiseRevisions: holders,
+  reportBackup: holders,
+  forgetBackup: holders,
   stores: holders,
   measureStore: holders,
   createStore: holders,

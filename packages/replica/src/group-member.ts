@@ -43,6 +43,7 @@ import { Relays } from "./peers/relays.ts";
 import { FileCare } from "./recovery/file-care.ts";
 import { FirstCatchUp } from "./recovery/first-catch-up.ts";
 import { Replica } from "./replica.ts";
+import { backupHandlers, backupsFor } from "./backup-reports.ts";
 import { raiseRevisions } from "./revision-raise.ts";
 import { memberReport, memberStatus } from "./member-status.ts";
 import { Comparison } from "./comparison/comparison.ts";
@@ -438,7 +439,10 @@ export class GroupMember implements ServingNode {
     };
     const peers = new Map([[place.cluster, peer]]);
     const admin = {
-      status: () => prepareDigest(this.tree, this.clock).then(() => this.status()),
+      status: async (caller: Caller) => {
+        await prepareDigest(this.tree, this.clock);
+        return { ...this.status(), backups: backupsFor(this, caller) };
+      },
       topology: (_: Caller, withGroups?: boolean) =>
         topologyResponse(this.topology, this.tree, withGroups),
       transferLeadership: this.#transfer.transfer.bind(this.#transfer),
@@ -454,6 +458,7 @@ export class GroupMember implements ServingNode {
         ...(this.work && { stores: this.work.stores }),
         quotas: (caller) => quotasResponse(this.tree, caller),
         raiseRevisions: ({ above }) => raiseRevisions(this, this.sessions.pipeline, above),
+        backups: backupHandlers(this, this.sessions.pipeline),
       },
       coordination: this.sessions.handlers(),
       changes: { follow: (stream, caller) => this.feed.accept(stream, caller) },

@@ -1,9 +1,7 @@
-import type { Clock, Pipeline, ServingNode, UnnumberedOutcome } from "@meridian/serving";
+import type { Clock, Pipeline, ServingNode } from "@meridian/serving";
 import { revisionMax, shownAt } from "@meridian/tree";
 import { type Encodable, type IRaiseRevisionsResponse, MeridianError } from "@meridian/wire";
-
-/** Maximum time to wait for the commit. The operation is idempotent, so the caller may retry. */
-const deadlineMs = 10_000;
+import { commitOwn } from "./own-command.ts";
 
 /**
  * Makes a cluster's doors report revisions and zxids that exceed those of another system.
@@ -19,25 +17,7 @@ export async function raiseRevisions(
     const message = `doors support revisions up to ${revisionMax}; found ${above}`;
     throw new MeridianError("BAD_ARGUMENTS", message);
   }
-  const { clock, place } = member;
   const operation = { kind: "raise-revisions", above } as const;
-  const write = { operation, identities: [], region: place.region };
-  const outcome = await new Promise<UnnumberedOutcome>((done) => {
-    pipeline.writes.propose(write, clock.nowMs() + deadlineMs, done);
-  });
-  switch (outcome.kind) {
-    case "applied":
-      return { revision: shownAt(member.tree.jumps, outcome.applied.index) };
-    case "failed":
-      throw new MeridianError(outcome.code, outcome.message);
-    case "refused":
-      throw new MeridianError(outcome.refusal.code, outcome.refusal.message);
-    case "unavailable":
-    case "short":
-    case "unknown":
-      throw new MeridianError(
-        "UNKNOWN",
-        `${place.cluster} has not confirmed the revision increase`,
-      );
-  }
+  const index = await commitOwn(member, pipeline, operation, "the revision increase");
+  return { revision: shownAt(member.tree.jumps, index) };
 }

@@ -159,6 +159,8 @@ const rows: Readonly<Record<string, Row>> = {
     "Events",
   ]),
   "Admin/RestoreStore": { request: { name: "a", id: "a" }, may: admins },
+  "Admin/ReportBackup": { request: { cluster: "global" }, may: admins },
+  "Admin/ForgetBackup": { request: { cluster: "global" }, may: admins },
   // These calls access the tree as the caller, so the access rules apply.
   ...rowsOf(
     "Admin",

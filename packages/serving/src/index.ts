@@ -111,3 +111,4 @@ export {
   sitesOf,
 } from "./writes/zone-sites.ts";
 export type { NodeFacilities } from "./node-facilities.ts";
+export { backupsForTenants, backupStatus, zoneBackupForTenants } from "./backup-status.ts";

@@ -17,6 +17,8 @@ import type {
   INoteEventResponse,
   IRaiseRevisionsRequest,
   IRaiseRevisionsResponse,
+  IReportBackupRequest,
+  IReportBackupResponse,
   IRetireKeyRequest,
   IRetireKeyResponse,
   IUsageResponse,
@@ -117,6 +119,10 @@ export interface Channel {
     request: Encodable<IRaiseRevisionsRequest>,
     options?: CallOptions,
   ): Promise<IRaiseRevisionsResponse>;
+  reportBackup(
+    request: Encodable<IReportBackupRequest>,
+    options?: CallOptions,
+  ): Promise<IReportBackupResponse>;
   retireKey(
     request: Encodable<IRetireKeyRequest>,
     options?: CallOptions,

@@ -106,6 +106,8 @@ export class ConnectedChannel implements Channel {
 
   raiseRevisions: Channel["raiseRevisions"] = (request, options) =>
     this.#call(AdminService.raiseRevisions, request, options);
+  reportBackup: Channel["reportBackup"] = (request, options) =>
+    this.#call(AdminService.reportBackup, request, options);
 
   retireKey: Channel["retireKey"] = (request, options) =>
     this.#call(AdminService.retireKey, request, options);

@@ -64,6 +64,7 @@ export type { LinkState } from "./memory/pipe.ts";
 export { decodeConfiguration, encodeConfiguration } from "./peers/peer-codec.ts";
 export type {
   AdminHandlers,
+  BackupHandlers,
   CoordinationHandlers,
   EventHandlers,
   Eventually,

@@ -313,6 +313,8 @@ export interface AdminHandlers {
   readonly stores?: StoreHandlers;
   /** The session methods. Present on members with a tree; otherwise they are not served. */
   readonly roster?: RosterHandlers;
+  /** Present on members with a tree. */
+  readonly backups?: BackupHandlers;
   /** Present on nodes with a tree. */
   readonly management?: ManagementHandlers;
   /** Present on nodes that call other nodes. */
@@ -354,6 +356,12 @@ export interface StoreHandlers {
     request: IRestoreStoreRequest,
     caller: Caller,
   ): Eventually<Encodable<IRestoreStoreResponse>>;
+}
+
+/** Handlers for the Admin service's methods that record continuous backups. */
+export interface BackupHandlers {
+  readonly report: Handler<Admin["reportBackup"]>;
+  readonly forget: Handler<Admin["forgetBackup"]>;
 }
 
 /** Handlers for the Admin service's session methods, on members with a tree. */

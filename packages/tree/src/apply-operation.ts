@@ -1,5 +1,5 @@
 import type { Command, Operation } from "./command.ts";
-import { failed } from "./failure.ts";
+import { failed, type Failure } from "./failure.ts";
 import { found } from "./zones/founding.ts";
 import { grow } from "./zones/growth.ts";
 import { multi, reap, write } from "./nodes/node-commands.ts";
@@ -82,15 +82,15 @@ export function applyOperation(
     case "checkpoint-leases":
       for (const lease of operation.leases) state.sessions.checkpoint(lease);
       return unchanged(index);
-    case "refuse": {
-      const { code = "QUOTA_EXCEEDED", message } = operation;
-      const hint = operation.code === undefined ? "full" : "";
-      return unchanged(index, failed({ code, message, hint }));
-    }
+    case "refuse":
+      return unchanged(index, failed(refusalOf(operation)));
     case "govern":
     case "raise-revisions":
     case "numbering":
       return record(state, index, operation);
+    case "report-backup":
+    case "forget-backup":
+      return recordBackup(state, index, timeMs, operation);
     case "reap":
       return reap(state, index, timeMs, operation.paths);
     case "apply-remote":
@@ -110,4 +110,22 @@ function record(
   else if (operation.kind === "raise-revisions") authorities.raise(index, operation.above);
   else authorities.govern(operation.root, operation.record, operation.isNewEpoch);
   return unchanged(index);
+}
+
+function recordBackup(
+  { backups }: State,
+  index: number,
+  timeMs: number,
+  operation: Extract<Operation, { kind: "report-backup" | "forget-backup" }>,
+): Applied {
+  if (operation.kind === "forget-backup") {
+    backups.forget(operation.location);
+    return unchanged(index);
+  }
+  const refusal = backups.put({ report: operation.report, reportedMs: timeMs });
+  return unchanged(index, refusal && failed(refusal));
+}
+
+function refusalOf({ code, message }: Extract<Operation, { kind: "refuse" }>): Failure {
+  return { code: code ?? "QUOTA_EXCEEDED", message, hint: code === undefined ? "full" : "" };
 }

@@ -1,3 +1,4 @@
+import type { BackupReport } from "./backups/backup-records.ts";
 import type { Decided } from "./authority/decided.ts";
 import type { Change, Position, RangePart, Transaction } from "./change.ts";
 import type { Settlement } from "./provisional/provisional-writes.ts";
@@ -278,6 +279,10 @@ export type Operation =
   | { readonly kind: "raise-revisions"; readonly above: number }
   /** Records how a mirrored cluster numbers its later changes. */
   | { readonly kind: "numbering"; readonly numbering: Numbering }
+  /** Records how far a continuous backup can be restored; see `BackupRecords`. */
+  | { readonly kind: "report-backup"; readonly report: BackupReport }
+  /** Deletes the records of a backup location, or all for "". */
+  | { readonly kind: "forget-backup"; readonly location: string }
   /** Deletes the listed empty containers and TTL nodes, if they are due by `timeMs`. */
   | { readonly kind: "reap"; readonly paths: readonly string[] }
   /** Bootstraps the cluster. This is the first command in the log; repeating it has no effect. */

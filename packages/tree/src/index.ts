@@ -208,3 +208,10 @@ export {
   withStored,
 } from "./nodes/stored-value.ts";
 export { isSwitch } from "./versions/store-versions.ts";
+export {
+  backupAgeMsMax,
+  backupCoverage,
+  backupStates,
+  type ZoneBackup,
+} from "./backups/backup-coverage.ts";
+export type { BackupReport, SavedZone } from "./backups/backup-records.ts";

@@ -2,6 +2,7 @@ import { globalCluster, isInGroup, ZoneTable } from "@meridian/zones";
 import type { AccessRules } from "./access/access-rules.ts";
 import { rulesInForce } from "./access/rules-in-force.ts";
 import { Authorities } from "./authority/authorities.ts";
+import { BackupRecords } from "./backups/backup-records.ts";
 import { Absences } from "./zones/absences.ts";
 import type { Position, Transaction } from "./change.ts";
 import type { Founding } from "./command.ts";
@@ -99,6 +100,7 @@ export class State {
   readonly journal: Journal;
   readonly requests: RequestTable;
   readonly formerHomes: FormerHomes = new FormerHomes();
+  readonly backups: BackupRecords = new BackupRecords();
   /** See `noteLastWrites`. */
   lastWrites: readonly LastWrite[] = [];
   /**

@@ -79,6 +79,8 @@ function sdk(name: string) {
 async function untilHealthy(): Promise<void> {
   const call = at("b-1");
   await until("a healthy platform", 60_000, async () => {
+    // The sample of `ReportBackup` covers no zone.
+    await call("forgetBackup", { cluster: "b" });
     const { verdict, findings } = await call("platformStatus", {});
     if (verdict !== "good") throw new Error(findings.map(({ text }) => text).join("; "));
     return true;

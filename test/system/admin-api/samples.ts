@@ -54,6 +54,8 @@ export function adminSamples(
     finalizeUpgrade: {},
     changeAuthority: { root: path },
     raiseRevisions: {},
+    reportBackup: { cluster: home, report: { location: "/sample", path: "/", periodMs: 60_000 } },
+    forgetBackup: { cluster: home },
     retireKey: { key: "0123456789abcdef" },
     noteEvent: { event: { kind: "note", text: "a note" } },
     platformStatus: {},

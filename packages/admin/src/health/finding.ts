@@ -25,6 +25,7 @@ export const faultKinds = [
 export type FindingKind =
   | (typeof faultKinds)[number]
   | "backend-differs"
+  | "backup"
   | "residue"
   | "region-silent"
   | "node-silent"

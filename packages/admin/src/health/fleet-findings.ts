@@ -1,5 +1,7 @@
+import type { IBackupStatus } from "@meridian/wire";
 import { backendRoots } from "../backend-roots.ts";
 import type { FleetStatus } from "../fleet-status.ts";
+import { backupFindings } from "./backup-health.ts";
 import type { ClusterHealth } from "./cluster-health.ts";
 import {
   durationText,
@@ -20,6 +22,7 @@ interface Parts {
   readonly clusters: readonly ClusterHealth[];
   readonly mirrors: readonly MirrorHealth[];
   readonly zones: readonly ZoneHealth[] | undefined;
+  readonly backups?: IBackupStatus;
 }
 
 /** The kinds that a region's leader reports for the whole region. */
@@ -61,6 +64,7 @@ export function fleetFindings(fleet: FleetStatus, parts: Parts): readonly Findin
     ...staleMirrors(parts),
     ...absentRegions(fleet),
     ...ofNodes.filter(({ kind }) => kind !== "alarm"),
+    ...(parts.backups === undefined ? [] : backupFindings(parts.backups)),
     ...movedAuthorities(fleet),
     ...upgrades(fleet),
   ];

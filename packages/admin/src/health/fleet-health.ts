@@ -1,5 +1,7 @@
+import type { IBackupStatus } from "@meridian/wire";
 import { isGroup } from "../cluster-status.ts";
 import type { FleetStatus } from "../fleet-status.ts";
+import { platformBackups } from "./backup-health.ts";
 import { type ClusterHealth, clusterHealth, isQuorum, votersOf } from "./cluster-health.ts";
 import { type Finding, good, groupCommand, type Judgement, judgementOf, worst } from "./finding.ts";
 import { fleetFindings } from "./fleet-findings.ts";
@@ -25,6 +27,8 @@ export interface FleetHealth extends Judgement {
   readonly mirrors: readonly MirrorHealth[];
   /** The zones, or undefined if no node supplied the zone table. */
   readonly zones: readonly ZoneHealth[] | undefined;
+  /** How far each zone and store can be restored. Absent if no continuous backup has reported. */
+  readonly backups?: IBackupStatus;
   /**
    * Whether the global tier would survive the loss of its leader's region without losing a write.
    * Undefined without a global tier. It does not affect the platform's verdict.
@@ -43,7 +47,8 @@ export function fleetHealth(fleet: FleetStatus): FleetHealth {
   const nodes = fleet.nodes.map((view) => nodeHealth(view, clusterOf(view.cluster), fleet));
   const mirrors = mirrorHealths(clusters, fleet);
   const zones = fleet.zones && zoneHealths(fleet.zones, { fleet, clusters, mirrors });
-  const parts = { nodes, clusters, mirrors, zones };
+  const backups = platformBackups(fleet);
+  const parts = { nodes, clusters, mirrors, zones, ...(backups && { backups }) };
   const findings = fleetFindings(fleet, parts);
   const global = clusterOf("global");
   const failover = global && failoverHealth(global, nodes, fleet);

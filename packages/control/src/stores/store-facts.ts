@@ -23,6 +23,7 @@ export function storeFacts(tree: Tree, { root, withPaths }: IStoreFactsRequest):
     sessions: owners.length,
     ephemerals: owners.reduce((sum, { paths }) => sum + paths.length, 0),
     owners: withPaths ? owners.filter(({ paths }) => paths.length > 0) : [],
+    backup: undefined,
   };
 }
 

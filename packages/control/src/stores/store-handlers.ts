@@ -1,7 +1,7 @@
-import type { Writes } from "@meridian/serving";
+import { type Writes, zoneBackupForTenants } from "@meridian/serving";
 import type { Caller, StoreHandlers } from "@meridian/transport";
 import { type Encodable, type IStore, MeridianError } from "@meridian/wire";
-import { isTenant, storesPath, type Tree } from "@meridian/tree";
+import { isTenant, storesPath, type Tree, type ZoneBackup } from "@meridian/tree";
 import { refused } from "../platform/move-refusal.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import { StoreCall } from "./store-call.ts";
@@ -31,7 +31,7 @@ export function storeHandlers(
     measure(request) {
       const { tree, place, vouches } = context.member;
       if (vouches && tree.ownership(request.root).cluster === place.cluster)
-        return storeFacts(tree, request);
+        return { ...storeFacts(tree, request), backup: backupOf(context, request.root) };
       throw new MeridianError("NOT_LEADER", `${place.node} does not serve ${request.root} now`);
     },
     async work({ wish: desired, step }) {
@@ -59,8 +59,16 @@ function shownTo(
   return stores.flatMap((store) => {
     const refusal = isOperator ? undefined : guard?.refuse(identities, "read", store.root ?? "");
     if (refusal !== undefined && isNamed) throw new MeridianError(refusal.code, refusal.message);
-    return refusal === undefined ? { ...store, superDigest: "" } : [];
+    const backup = store.facts?.backup && zoneBackupForTenants(store.facts.backup);
+    const facts = store.facts && { ...store.facts, backup };
+    return refusal === undefined ? { ...store, superDigest: "", facts } : [];
   });
+}
+
+function backupOf({ member, clock }: PlatformContext, root: string): ZoneBackup | undefined {
+  if (member.tree.backups.length === 0) return undefined;
+  const zones = member.tree.backupCoverage(Math.floor(clock.wallMs()), root);
+  return zones.find(({ prefix }) => prefix === root);
 }
 
 function required(store: IStore | undefined): IStore {

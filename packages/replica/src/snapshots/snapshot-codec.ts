@@ -178,6 +178,7 @@ function encodeHeader(
     formerHomes: record.formerHomes,
     lacks: record.lacks,
     lastWrites: record.lastWrites,
+    backups: record.backups,
   };
 }
 
@@ -187,6 +188,7 @@ function decodeHeader(header: ISnapshotHeader): SnapshotRecord {
   const completeAfter = new Map(
     header.completeAfter.map(({ region, counter }) => [region, counter]),
   );
+  const backups = header.backups.flatMap(({ report, ...it }) => (report ? { report, ...it } : []));
   return {
     ...(forgotten.size > 0 && { forgotten }),
     ...(completeAfter.size > 0 && { completeAfter }),
@@ -196,6 +198,7 @@ function decodeHeader(header: ISnapshotHeader): SnapshotRecord {
     ...(header.formerHomes.length > 0 && { formerHomes: header.formerHomes }),
     ...(header.lastWrites.length > 0 && { lastWrites: header.lastWrites }),
     ...(header.lacks.length > 0 && { lacks: header.lacks }),
+    ...(backups.length > 0 && { backups }),
     kind: "header",
     index,
     incarnation,

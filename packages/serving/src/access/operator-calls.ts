@@ -22,6 +22,8 @@ export interface OperatorCall<Request> {
   readonly admits: "anyone" | "tree" | "admins" | "fleet";
   /** Whether the handler leaves out what stores hide from the caller, so that tenants may call. */
   readonly isFiltered?: true;
+  /** Whether an agent calls it so often that only refusals are audited. */
+  readonly isRoutine?: true;
   /** What the call acts on, for the `path` of its audit record. */
   readonly subjectOf?: (request: Request) => string;
 }
@@ -117,4 +119,6 @@ export const operatorCalls: {
     subjectOf: (it) => it.id,
   },
   listProvisionalWrites: { at: ["management", "listProvisionalWrites"], admits: "tree" },
+  reportBackup: { at: ["backups", "report"], admits: "admins", isRoutine: true },
+  forgetBackup: { at: ["backups", "forget"], admits: "admins" },
 };

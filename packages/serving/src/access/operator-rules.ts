@@ -64,7 +64,8 @@ function isTurnedDown(error: unknown): boolean {
   return code === "CHANGE_EARLY" || code === "CHANGE_REFUSED" || isFinal(error);
 }
 
-function audited(handler: Handler, { action, subjectOf, audit }: NamedCall): Handler {
+function audited(handler: Handler, { action, subjectOf, isRoutine, audit }: NamedCall): Handler {
+  if (isRoutine) return handler;
   return async (...parameters) => {
     const act = { action, path: subjectOf?.(parameters[0] as never) ?? "", isRefused: false };
     const caller = parameters.at(-1) as Caller;

@@ -174,6 +174,10 @@ function encodeOperation(operation: Operation): Encodable<ICommand> {
       return { raiseRevisions: operation };
     case "numbering":
       return { numbering: operation.numbering };
+    case "report-backup":
+      return { reportBackup: operation.report };
+    case "forget-backup":
+      return { forgetBackup: operation };
     case "store":
       return { store: { ...operation, nodes: operation.nodes.map(encodeChange) } };
     case "reap":
@@ -181,19 +185,21 @@ function encodeOperation(operation: Operation): Encodable<ICommand> {
     case "bootstrap":
       return { bootstrap: operation };
     case "apply-remote":
-      return {
-        applyRemote: {
-          ...operation,
-          transactions: operation.transactions.map(encodeTransaction),
-          range: operation.range && {
-            ...operation.range,
-            nodes: operation.range.nodes.map(encodeChange),
-          },
-        },
-      };
+      return { applyRemote: remoteMessage(operation) };
     case "seed-remote":
       return { seedRemote: { ...operation, nodes: operation.nodes.map(encodeChange) } };
   }
+}
+
+function remoteMessage(
+  operation: Extract<Operation, { kind: "apply-remote" }>,
+): Encodable<ICommand>["applyRemote"] {
+  const { transactions, range } = operation;
+  return {
+    ...operation,
+    transactions: transactions.map(encodeTransaction),
+    range: range && { ...range, nodes: range.nodes.map(encodeChange) },
+  };
 }
 
 function multiMessage(operations: readonly NodeOperation[]): Encodable<IMulti> {
@@ -238,7 +244,16 @@ function decodeOperation(message: ICommand): Operation | undefined {
   if (message.writeValues !== undefined) return valuesOf(message.writeValues);
   const { store } = message;
   if (store !== undefined) return { kind: "store", ...store, nodes: store.nodes.map(decodeChange) };
-  return decodeSessionOperation(message) ?? decodeClusterOperation(message);
+  return (
+    decodeSessionOperation(message) ??
+    decodeClusterOperation(message) ??
+    decodeBackupOperation(message)
+  );
+}
+
+function decodeBackupOperation({ reportBackup, forgetBackup }: ICommand): Operation | undefined {
+  if (reportBackup !== undefined) return { kind: "report-backup", report: reportBackup };
+  return forgetBackup && { kind: "forget-backup", ...forgetBackup };
 }
 
 function decodeSessionOperation(message: ICommand): Operation | undefined {

@@ -14,6 +14,8 @@ const reads =
   "zones planZone stores measureStore sessions events " +
   "platformStatus followEvents listQuotas getAccessRules testAccess listRevocations listTokens " +
   "listHomes getHome listJournal listProvisionalWrites";
+/** An agent calls it every minute, which would push other records out. */
+const routine = "reportBackup";
 
 /** Calls a method, and returns what was audited. */
 async function auditOf(name: Name, handler: Handler, rules?: AccessRules) {
@@ -30,9 +32,9 @@ async function auditOf(name: Name, handler: Handler, rules?: AccessRules) {
 }
 
 test.each(Object.keys(AdminService) as Name[])(
-  "%s is audited unless it only reads",
+  "%s is audited unless it only reads or reports",
   async (action) => {
-    const expected = reads.split(" ").includes(action)
+    const expected = [...reads.split(" "), routine].includes(action)
       ? []
       : [[{ action, isRefused: false }, caller]];
     expect(await auditOf(action, () => ({}))).toMatchObject(expected);

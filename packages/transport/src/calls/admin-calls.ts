@@ -1,6 +1,7 @@
 import { AdminService, LocalPlatformService, MeridianError, type Method } from "@meridian/wire";
 import {
   type AdminHandlers,
+  type BackupHandlers,
   type EventHandlers,
   type MembershipHandlers,
   type PlatformHandlers,
@@ -49,6 +50,7 @@ function servedCalls(handlers: AdminHandlers): readonly UnaryCall[] {
     ),
     ...(membership === undefined ? [] : membershipCalls(membership)),
     ...(roster === undefined ? [] : rosterCalls(roster)),
+    ...(handlers.backups === undefined ? [] : backupCalls(handlers.backups)),
     ...(zones === undefined ? [] : zoneCalls(zones)),
     ...(handlers.stores === undefined ? [] : storeCalls(handlers.stores)),
     operatorCall(AdminService.quotas, (_, caller) => {
@@ -143,6 +145,13 @@ function rosterCalls(handlers: RosterHandlers): readonly UnaryCall[] {
   return [
     operatorCall(sessions, (request, caller) => handlers.list(request, caller)),
     operatorCall(endSession, (request, caller) => handlers.end(request, caller)),
+  ];
+}
+
+function backupCalls({ report, forget }: BackupHandlers): readonly UnaryCall[] {
+  return [
+    operatorCall(AdminService.reportBackup, report),
+    operatorCall(AdminService.forgetBackup, forget),
   ];
 }
 

@@ -161,6 +161,8 @@ export const methodRules: MethodRules = {
     listJournal: reading,
     restoreJournalEntry: editing,
     listProvisionalWrites: reading,
+    reportBackup: forAdmins(change),
+    forgetBackup: forAdmins(change),
   },
   LocalPlatformService: {
     inspect: forAdmins(report),

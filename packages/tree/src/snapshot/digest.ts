@@ -50,6 +50,7 @@ function withoutNodes(state: State): (ofNodes: Hash) => string {
   addHash(merged, state.lacks.hash());
   addHash(merged, state.requests.hash());
   addHash(merged, state.identities.hash());
+  addHash(merged, state.backups.hash());
   for (const incoming of state.stores.incoming.values()) incoming.addTo(merged);
   const parts = [{ ...sessions.hash() }, merged, hashOf(cursors), quotas];
   return (ofNodes) => {

@@ -100,6 +100,7 @@ function restoreHeader(state: State, header: HeaderRecord): void {
   state.formerHomes.all = header.formerHomes ?? [];
   state.lastWrites = header.lastWrites ?? [];
   state.lacks.set(header.lacks ?? []);
+  state.backups.all = header.backups ?? [];
 }
 
 function restoreNode(state: State, { change, nextSequence }: NodeRecord): void {

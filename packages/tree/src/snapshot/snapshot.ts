@@ -1,6 +1,7 @@
 import type { HybridTime } from "@meridian/merge";
 import type { RootAuthority } from "../authority/authorities.ts";
 import type { Jumps } from "../authority/jumps.ts";
+import type { BackupRecord } from "../backups/backup-records.ts";
 import type { Change, Position } from "../change.ts";
 import type { Founding } from "../command.ts";
 import type { ProvisionalWrite } from "../provisional/provisional-writes.ts";
@@ -46,6 +47,8 @@ export interface HeaderRecord {
   readonly lacks?: readonly Lack[];
   /** See `noteLastWrites`. Empty if absent. */
   readonly lastWrites?: readonly LastWrite[];
+  /** See `BackupRecords`. Empty if absent. */
+  readonly backups?: readonly BackupRecord[];
 }
 
 /**
@@ -164,6 +167,7 @@ function headOf(state: State): Generator<SnapshotRecord, undefined> {
       ...(state.formerHomes.all.length > 0 && { formerHomes: state.formerHomes.all }),
       ...(state.lastWrites.length > 0 && { lastWrites: state.lastWrites }),
       ...(state.lacks.all.length > 0 && { lacks: state.lacks.all }),
+      ...(state.backups.all.length > 0 && { backups: state.backups.all }),
     },
     quotas: nodes.quotas.records(),
     sessions: sessions.records(),

@@ -7,10 +7,13 @@ import {
 } from "@meridian/zones";
 import type { Lacking } from "../abilities.ts";
 import type { Absence } from "./absences.ts";
+import { backupCoverage, type ZoneBackup } from "../backups/backup-coverage.ts";
+import type { BackupRecord } from "../backups/backup-records.ts";
 import type { Position } from "../change.ts";
 import type { Command } from "../command.ts";
 import type { Session } from "../sessions/session-table.ts";
 import type { State } from "../state.ts";
+import { storesPath } from "../stores/store-table.ts";
 import { type Branches, branchesOf, departedSessions, movingSessions } from "./moving-sessions.ts";
 import { type ZoneFit, zoneFit } from "./zone-fit.ts";
 import type { RegionEntry } from "./region-list.ts";
@@ -167,6 +170,19 @@ export class PlacementView extends ContentView {
   zones(): { readonly zones: readonly Zone[]; readonly version: number } {
     const { zones, nodes } = this.#state;
     return { zones: zones.zones, version: nodes.get(zonesPath)?.version ?? 0 };
+  }
+
+  /** The last reports of this cluster's continuous backups. */
+  get backups(): readonly BackupRecord[] {
+    return this.#state.backups.all;
+  }
+
+  /** How far each zone and store of this cluster can be restored; see `backupCoverage`. */
+  backupCoverage(nowMs: number, root?: string): readonly ZoneBackup[] {
+    const { cluster, regions, backups, zones, stores, nodes } = this.#state;
+    const changes = [zonesPath, storesPath].map((path) => nodes.get(path)?.mtimeMs ?? 0);
+    const tables = { zones, stores: stores.records, changedMs: Math.max(...changes) };
+    return backupCoverage({ cluster, regions, records: backups.all, ...tables, nowMs, root });
   }
 
   /** Describes what a recent entry changed in the zone table; undefined if that is not known. */

@@ -37,6 +37,8 @@ export function writtenPaths(operation: Operation): readonly string[] {
     case "govern":
     case "raise-revisions":
     case "numbering":
+    case "report-backup":
+    case "forget-backup":
     case "store":
     case "reap":
     case "bootstrap":

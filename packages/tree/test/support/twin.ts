@@ -100,6 +100,8 @@ export class Twin {
       case "govern":
       case "raise-revisions":
       case "numbering":
+      case "report-backup":
+      case "forget-backup":
       case "store":
       case "reap":
       case "bootstrap":

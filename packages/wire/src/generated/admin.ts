@@ -7,6 +7,88 @@ import { EMPTY, codec, readMapEntry, readNested, readString } from "../codec.ts"
 import type { Codec, Encodable, Method } from "../codec.ts";
 import { readUint64 } from "../integers.ts";
 import {
+  AccessPolicy,
+  AuditWritesRequest,
+  ChangeAccessRequest,
+  ForgetBackupRequest,
+  ForgetBackupResponse,
+  GetAccessRulesRequest,
+  GetHomeRequest,
+  Home,
+  IssueTokenRequest,
+  IssueTokenResponse,
+  ListHomesRequest,
+  ListHomesResponse,
+  ListJournalRequest,
+  ListJournalResponse,
+  ListProvisionalWritesRequest,
+  ListProvisionalWritesResponse,
+  ListQuotasRequest,
+  ListQuotasResponse,
+  ListRevocationsRequest,
+  ListTokensRequest,
+  MoveHomeResponse,
+  PlaceHomeRequest,
+  ReinstateCertificateRequest,
+  RemoveQuotaRequest,
+  RemoveQuotaResponse,
+  ReportBackupRequest,
+  ReportBackupResponse,
+  RestoreJournalEntryRequest,
+  RestoreJournalEntryResponse,
+  RevocationList,
+  RevokeCertificateRequest,
+  RevokeTokenRequest,
+  SetQuotaRequest,
+  SetQuotaResponse,
+  TestAccessRequest,
+  TestAccessResponse,
+  TokenList,
+  readBackupStatus,
+  readZoneBackup,
+  type IAccessPolicy,
+  type IAuditWritesRequest,
+  type IBackupStatus,
+  type IChangeAccessRequest,
+  type IForgetBackupRequest,
+  type IForgetBackupResponse,
+  type IGetAccessRulesRequest,
+  type IGetHomeRequest,
+  type IHome,
+  type IIssueTokenRequest,
+  type IIssueTokenResponse,
+  type IListHomesRequest,
+  type IListHomesResponse,
+  type IListJournalRequest,
+  type IListJournalResponse,
+  type IListProvisionalWritesRequest,
+  type IListProvisionalWritesResponse,
+  type IListQuotasRequest,
+  type IListQuotasResponse,
+  type IListRevocationsRequest,
+  type IListTokensRequest,
+  type IMoveHomeResponse,
+  type IPlaceHomeRequest,
+  type IReinstateCertificateRequest,
+  type IRemoveQuotaRequest,
+  type IRemoveQuotaResponse,
+  type IReportBackupRequest,
+  type IReportBackupResponse,
+  type IRestoreJournalEntryRequest,
+  type IRestoreJournalEntryResponse,
+  type IRevocationList,
+  type IRevokeCertificateRequest,
+  type IRevokeTokenRequest,
+  type ISetQuotaRequest,
+  type ISetQuotaResponse,
+  type ITestAccessRequest,
+  type ITestAccessResponse,
+  type ITokenList,
+  type IZoneBackup,
+  writeBackupStatus,
+  writeZoneBackup,
+} from "./management.ts";
+import {
   RegionChange,
   ZoneMove,
   readAccessList,
@@ -30,74 +112,6 @@ import {
   writeWriteTicket,
   writeZoneMisfit,
 } from "./common.ts";
-import {
-  AccessPolicy,
-  AuditWritesRequest,
-  ChangeAccessRequest,
-  GetAccessRulesRequest,
-  GetHomeRequest,
-  Home,
-  IssueTokenRequest,
-  IssueTokenResponse,
-  ListHomesRequest,
-  ListHomesResponse,
-  ListJournalRequest,
-  ListJournalResponse,
-  ListProvisionalWritesRequest,
-  ListProvisionalWritesResponse,
-  ListQuotasRequest,
-  ListQuotasResponse,
-  ListRevocationsRequest,
-  ListTokensRequest,
-  MoveHomeResponse,
-  PlaceHomeRequest,
-  ReinstateCertificateRequest,
-  RemoveQuotaRequest,
-  RemoveQuotaResponse,
-  RestoreJournalEntryRequest,
-  RestoreJournalEntryResponse,
-  RevocationList,
-  RevokeCertificateRequest,
-  RevokeTokenRequest,
-  SetQuotaRequest,
-  SetQuotaResponse,
-  TestAccessRequest,
-  TestAccessResponse,
-  TokenList,
-  type IAccessPolicy,
-  type IAuditWritesRequest,
-  type IChangeAccessRequest,
-  type IGetAccessRulesRequest,
-  type IGetHomeRequest,
-  type IHome,
-  type IIssueTokenRequest,
-  type IIssueTokenResponse,
-  type IListHomesRequest,
-  type IListHomesResponse,
-  type IListJournalRequest,
-  type IListJournalResponse,
-  type IListProvisionalWritesRequest,
-  type IListProvisionalWritesResponse,
-  type IListQuotasRequest,
-  type IListQuotasResponse,
-  type IListRevocationsRequest,
-  type IListTokensRequest,
-  type IMoveHomeResponse,
-  type IPlaceHomeRequest,
-  type IReinstateCertificateRequest,
-  type IRemoveQuotaRequest,
-  type IRemoveQuotaResponse,
-  type IRestoreJournalEntryRequest,
-  type IRestoreJournalEntryResponse,
-  type IRevocationList,
-  type IRevokeCertificateRequest,
-  type IRevokeTokenRequest,
-  type ISetQuotaRequest,
-  type ISetQuotaResponse,
-  type ITestAccessRequest,
-  type ITestAccessResponse,
-  type ITokenList,
-} from "./management.ts";
 
 /** Requests the state of a node. */
 export type IStatusRequest = Readonly<Record<never, never>>;
@@ -251,6 +265,8 @@ export interface IStatusResponse {
   readonly zonesVersion: number;
   /** What has become of the strict reads that this node's mirrors were asked for. */
   readonly strictReads: IStrictReadCounts | undefined;
+  /** Members with data only: the cluster's continuous backups. Absent if none has reported. */
+  readonly backups: IBackupStatus | undefined;
 }
 /** Codec of StatusResponse. */
 export const StatusResponse: Codec<IStatusResponse> = codec(
@@ -436,6 +452,11 @@ export function writeStatusResponse(m: Encodable<IStatusResponse>, w: Writer): v
     writeStrictReadCounts(m.strictReads, w);
     w.end(start);
   }
+  if (m.backups !== undefined) {
+    const start = w.begin(1002);
+    writeBackupStatus(m.backups, w);
+    w.end(start);
+  }
 }
 
 export function readStatusResponse(r: Reader): IStatusResponse {
@@ -491,6 +512,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
   let heldByValue = "";
   let zonesVersionValue = 0;
   let strictReadsValue: IStrictReadCounts | undefined;
+  let backupsValue: IBackupStatus | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -650,6 +672,9 @@ export function readStatusResponse(r: Reader): IStatusResponse {
       case 986:
         strictReadsValue = readNested(r, readStrictReadCounts);
         break;
+      case 1002:
+        backupsValue = readNested(r, readBackupStatus);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -707,6 +732,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
     heldBy: heldByValue,
     zonesVersion: zonesVersionValue,
     strictReads: strictReadsValue,
+    backups: backupsValue,
   };
 }
 
@@ -7006,6 +7032,8 @@ export interface IStoreFacts {
   readonly incomingNodes: number;
   /** Whether a restore lost its home halfway. Calls wait until the next restore. */
   readonly isTorn: boolean;
+  /** How far it can be restored. Absent if no continuous backup has reported to its home. */
+  readonly backup: IZoneBackup | undefined;
 }
 /** Codec of StoreFacts. */
 export const StoreFacts: Codec<IStoreFacts> = codec("StoreFacts", writeStoreFacts, readStoreFacts);
@@ -7041,6 +7069,11 @@ export function writeStoreFacts(m: Encodable<IStoreFacts>, w: Writer): void {
   if (m.isTorn !== undefined && m.isTorn !== false) {
     w.bool(72, m.isTorn);
   }
+  if (m.backup !== undefined) {
+    const start = w.begin(82);
+    writeZoneBackup(m.backup, w);
+    w.end(start);
+  }
 }
 
 export function readStoreFacts(r: Reader): IStoreFacts {
@@ -7053,6 +7086,7 @@ export function readStoreFacts(r: Reader): IStoreFacts {
   let isSwitchingValue = false;
   let incomingNodesValue = 0;
   let isTornValue = false;
+  let backupValue: IZoneBackup | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -7083,6 +7117,9 @@ export function readStoreFacts(r: Reader): IStoreFacts {
       case 72:
         isTornValue = r.uint32() !== 0;
         break;
+      case 82:
+        backupValue = readNested(r, readZoneBackup);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -7097,6 +7134,7 @@ export function readStoreFacts(r: Reader): IStoreFacts {
     isSwitching: isSwitchingValue,
     incomingNodes: incomingNodesValue,
     isTorn: isTornValue,
+    backup: backupValue,
   };
 }
 
@@ -7191,6 +7229,8 @@ export interface IPlatformStatusResponse {
   readonly members: readonly IMemberLag[];
   /** Whether each zone accepts writes. Empty if no node has supplied the zone table. */
   readonly zones: readonly IZoneReport[];
+  /** The continuous backups of all clusters. Absent if none has reported. */
+  readonly backups: IBackupStatus | undefined;
 }
 /** Codec of PlatformStatusResponse. */
 export const PlatformStatusResponse: Codec<IPlatformStatusResponse> = codec(
@@ -7249,6 +7289,11 @@ export function writePlatformStatusResponse(
       writeZoneReport(item, w);
       w.end(start);
     }
+  if (m.backups !== undefined) {
+    const start = w.begin(82);
+    writeBackupStatus(m.backups, w);
+    w.end(start);
+  }
 }
 
 export function readPlatformStatusResponse(r: Reader): IPlatformStatusResponse {
@@ -7261,6 +7306,7 @@ export function readPlatformStatusResponse(r: Reader): IPlatformStatusResponse {
   const mirrorsValue: IMirrorLag[] = [];
   const membersValue: IMemberLag[] = [];
   const zonesValue: IZoneReport[] = [];
+  let backupsValue: IBackupStatus | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -7291,6 +7337,9 @@ export function readPlatformStatusResponse(r: Reader): IPlatformStatusResponse {
       case 74:
         zonesValue.push(readNested(r, readZoneReport));
         break;
+      case 82:
+        backupsValue = readNested(r, readBackupStatus);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -7305,6 +7354,7 @@ export function readPlatformStatusResponse(r: Reader): IPlatformStatusResponse {
     mirrors: mirrorsValue,
     members: membersValue,
     zones: zonesValue,
+    backups: backupsValue,
   };
 }
 
@@ -8213,6 +8263,16 @@ export const AdminService: {
     IListProvisionalWritesRequest,
     IListProvisionalWritesResponse
   >;
+  /**
+   * Records in this node's cluster how far a continuous backup can be restored. The backup agent
+   * calls it. Requires the admin role, and returns once committed.
+   */
+  readonly reportBackup: Method<IReportBackupRequest, IReportBackupResponse>;
+  /**
+   * Makes this node's cluster forget continuous backups. It deletes no file. Requires the admin
+   * role, and returns once committed.
+   */
+  readonly forgetBackup: Method<IForgetBackupRequest, IForgetBackupResponse>;
 } = {
   status: {
     path: "/meridian.v1.Admin/Status",
@@ -8624,6 +8684,20 @@ export const AdminService: {
     path: "/meridian.v1.Admin/ListProvisionalWrites",
     request: ListProvisionalWritesRequest,
     response: ListProvisionalWritesResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  reportBackup: {
+    path: "/meridian.v1.Admin/ReportBackup",
+    request: ReportBackupRequest,
+    response: ReportBackupResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  forgetBackup: {
+    path: "/meridian.v1.Admin/ForgetBackup",
+    request: ForgetBackupRequest,
+    response: ForgetBackupResponse,
     requestStream: false,
     responseStream: false,
   },

@@ -52,6 +52,7 @@ import {
   writeStat,
   writeVectorEntry,
 } from "./common.ts";
+import { readBackupReport, type IBackupReport, writeBackupReport } from "./management.ts";
 
 /** Kind of a log entry. */
 export const EntryKind = {
@@ -378,6 +379,10 @@ export interface ICommand {
   readonly store: IStoreContent | undefined;
   /** Decides whether a region may settle its copy of a write. */
   readonly claimWrite: IWriteIdentity | undefined;
+  /** Records how far a continuous backup can be restored. */
+  readonly reportBackup: IBackupReport | undefined;
+  /** Deletes the records of continuous backups. */
+  readonly forgetBackup: IForgetBackup | undefined;
 }
 /** Codec of Command. */
 export const Command: Codec<ICommand> = codec("Command", writeCommand, readCommand);
@@ -559,6 +564,16 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
     writeWriteIdentity(m.claimWrite, w);
     w.end(start);
   }
+  if (m.reportBackup !== undefined) {
+    const start = w.begin(554);
+    writeBackupReport(m.reportBackup, w);
+    w.end(start);
+  }
+  if (m.forgetBackup !== undefined) {
+    const start = w.begin(562);
+    writeForgetBackup(m.forgetBackup, w);
+    w.end(start);
+  }
 }
 
 export function readCommand(r: Reader): ICommand {
@@ -723,6 +738,14 @@ export function readCommand(r: Reader): ICommand {
         operation = readNested(r, readWriteIdentity);
         operationIs = 67;
         break;
+      case 554:
+        operation = readNested(r, readBackupReport);
+        operationIs = 69;
+        break;
+      case 562:
+        operation = readNested(r, readForgetBackup);
+        operationIs = 70;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -815,6 +838,8 @@ export function readCommand(r: Reader): ICommand {
     numbering: operationIs === 64 ? (operation as INumbering) : undefined,
     store: operationIs === 65 ? (operation as IStoreContent) : undefined,
     claimWrite: operationIs === 67 ? (operation as IWriteIdentity) : undefined,
+    reportBackup: operationIs === 69 ? (operation as IBackupReport) : undefined,
+    forgetBackup: operationIs === 70 ? (operation as IForgetBackup) : undefined,
   };
 }
 
@@ -897,6 +922,83 @@ export function readPlainCall(r: Reader): IPlainCall {
     owner: ownerValue,
     isAddition: isAdditionValue,
   };
+}
+
+/** Deletes the records of continuous backups. */
+export interface IForgetBackup {
+  /** The backup location, or empty for all. */
+  readonly location: string;
+}
+/** Codec of ForgetBackup. */
+export const ForgetBackup: Codec<IForgetBackup> = codec(
+  "ForgetBackup",
+  writeForgetBackup,
+  readForgetBackup,
+);
+
+export function writeForgetBackup(m: Encodable<IForgetBackup>, w: Writer): void {
+  if (m.location !== undefined && m.location !== "") {
+    w.string(10, m.location);
+  }
+}
+
+export function readForgetBackup(r: Reader): IForgetBackup {
+  let locationValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        locationValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { location: locationValue };
+}
+
+/** The last report of a continuous backup. */
+export interface IBackupRecord {
+  /** The report. */
+  readonly report: IBackupReport | undefined;
+  /** Time of its command, in Unix milliseconds. */
+  readonly reportedMs: number;
+}
+/** Codec of BackupRecord. */
+export const BackupRecord: Codec<IBackupRecord> = codec(
+  "BackupRecord",
+  writeBackupRecord,
+  readBackupRecord,
+);
+
+export function writeBackupRecord(m: Encodable<IBackupRecord>, w: Writer): void {
+  if (m.report !== undefined) {
+    const start = w.begin(10);
+    writeBackupReport(m.report, w);
+    w.end(start);
+  }
+  if (m.reportedMs !== undefined && m.reportedMs !== 0) {
+    w.uint64(16, m.reportedMs);
+  }
+}
+
+export function readBackupRecord(r: Reader): IBackupRecord {
+  let reportValue: IBackupReport | undefined;
+  let reportedMsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        reportValue = readNested(r, readBackupReport);
+        break;
+      case 16:
+        reportedMsValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { report: reportValue, reportedMs: reportedMsValue };
 }
 
 /** Makes doors report revisions and zxids above another system's, from this entry on. */
@@ -4455,6 +4557,8 @@ export interface ISnapshotHeader {
   readonly lastWrites: readonly ILastWrite[];
   /** How the mirrored clusters number their changes. */
   readonly numberings: readonly INumbering[];
+  /** The last reports of the cluster's continuous backups. */
+  readonly backups: readonly IBackupRecord[];
 }
 /** Codec of SnapshotHeader. */
 export const SnapshotHeader: Codec<ISnapshotHeader> = codec(
@@ -4532,6 +4636,12 @@ export function writeSnapshotHeader(m: Encodable<ISnapshotHeader>, w: Writer): v
       writeNumbering(item, w);
       w.end(start);
     }
+  if (m.backups !== undefined)
+    for (const item of m.backups) {
+      const start = w.begin(170);
+      writeBackupRecord(item, w);
+      w.end(start);
+    }
 }
 
 export function readSnapshotHeader(r: Reader): ISnapshotHeader {
@@ -4549,6 +4659,7 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
   const lacksValue: ILack[] = [];
   const lastWritesValue: ILastWrite[] = [];
   const numberingsValue: INumbering[] = [];
+  const backupsValue: IBackupRecord[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -4594,6 +4705,9 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
       case 106:
         numberingsValue.push(readNested(r, readNumbering));
         break;
+      case 170:
+        backupsValue.push(readNested(r, readBackupRecord));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -4613,6 +4727,7 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
     lacks: lacksValue,
     lastWrites: lastWritesValue,
     numberings: numberingsValue,
+    backups: backupsValue,
   };
 }
 

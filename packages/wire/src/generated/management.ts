@@ -2351,3 +2351,507 @@ export function readListProvisionalWritesResponse(r: Reader): IListProvisionalWr
     omitted: omittedValue,
   };
 }
+
+/** What a continuous backup has of one cluster. */
+export interface IBackupReport {
+  /** The backup location, of at most 1,024 characters. It must not contain credentials. */
+  readonly location: string;
+  /** Root of the subtree that is backed up. With `location`, it identifies the backup. */
+  readonly path: string;
+  /**
+   * Time until the agent's next report, from 1 s to 24 h. A restorable moment is too old after two
+   * periods and 10 s.
+   */
+  readonly periodMs: number;
+  /** Why the agent cannot save changes, such as a full location. Empty if it can. */
+  readonly fault: string;
+  /** The zones that the cluster writes, with templates filled in. */
+  readonly zones: readonly ISavedZone[];
+}
+/** Codec of BackupReport. */
+export const BackupReport: Codec<IBackupReport> = codec(
+  "BackupReport",
+  writeBackupReport,
+  readBackupReport,
+);
+
+export function writeBackupReport(m: Encodable<IBackupReport>, w: Writer): void {
+  if (m.location !== undefined && m.location !== "") {
+    w.string(10, m.location);
+  }
+  if (m.path !== undefined && m.path !== "") {
+    w.string(18, m.path);
+  }
+  if (m.periodMs !== undefined && m.periodMs !== 0) {
+    w.uint32(24, m.periodMs);
+  }
+  if (m.fault !== undefined && m.fault !== "") {
+    w.string(34, m.fault);
+  }
+  if (m.zones !== undefined)
+    for (const item of m.zones) {
+      const start = w.begin(42);
+      writeSavedZone(item, w);
+      w.end(start);
+    }
+}
+
+export function readBackupReport(r: Reader): IBackupReport {
+  let locationValue = "";
+  let pathValue = "";
+  let periodMsValue = 0;
+  let faultValue = "";
+  const zonesValue: ISavedZone[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        locationValue = readString(r);
+        break;
+      case 18:
+        pathValue = readString(r);
+        break;
+      case 24:
+        periodMsValue = r.uint32();
+        break;
+      case 34:
+        faultValue = readString(r);
+        break;
+      case 42:
+        zonesValue.push(readNested(r, readSavedZone));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    location: locationValue,
+    path: pathValue,
+    periodMs: periodMsValue,
+    fault: faultValue,
+    zones: zonesValue,
+  };
+}
+
+/** What a backup has of one zone. */
+export interface ISavedZone {
+  /** Prefix of the zone. */
+  readonly prefix: string;
+  /** The `id` of the store whose root it is, if any. */
+  readonly storeId: string;
+  /** The last moment to which durable files restore it, in Unix milliseconds; 0 if there is none. */
+  readonly untilMs: number;
+  /** Why the backup does not follow the zone. Empty if it does. */
+  readonly lack: string;
+}
+/** Codec of SavedZone. */
+export const SavedZone: Codec<ISavedZone> = codec("SavedZone", writeSavedZone, readSavedZone);
+
+export function writeSavedZone(m: Encodable<ISavedZone>, w: Writer): void {
+  if (m.prefix !== undefined && m.prefix !== "") {
+    w.string(10, m.prefix);
+  }
+  if (m.storeId !== undefined && m.storeId !== "") {
+    w.string(18, m.storeId);
+  }
+  if (m.untilMs !== undefined && m.untilMs !== 0) {
+    w.uint64(24, m.untilMs);
+  }
+  if (m.lack !== undefined && m.lack !== "") {
+    w.string(34, m.lack);
+  }
+}
+
+export function readSavedZone(r: Reader): ISavedZone {
+  let prefixValue = "";
+  let storeIdValue = "";
+  let untilMsValue = 0;
+  let lackValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        prefixValue = readString(r);
+        break;
+      case 18:
+        storeIdValue = readString(r);
+        break;
+      case 24:
+        untilMsValue = readUint64(r);
+        break;
+      case 34:
+        lackValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { prefix: prefixValue, storeId: storeIdValue, untilMs: untilMsValue, lack: lackValue };
+}
+
+/** Replaces the last report of a backup. */
+export interface IReportBackupRequest {
+  /** The cluster that the report describes. It must be the node's own. */
+  readonly cluster: string;
+  /** The report. */
+  readonly report: IBackupReport | undefined;
+}
+/** Codec of ReportBackupRequest. */
+export const ReportBackupRequest: Codec<IReportBackupRequest> = codec(
+  "ReportBackupRequest",
+  writeReportBackupRequest,
+  readReportBackupRequest,
+);
+
+export function writeReportBackupRequest(m: Encodable<IReportBackupRequest>, w: Writer): void {
+  if (m.cluster !== undefined && m.cluster !== "") {
+    w.string(10, m.cluster);
+  }
+  if (m.report !== undefined) {
+    const start = w.begin(18);
+    writeBackupReport(m.report, w);
+    w.end(start);
+  }
+}
+
+export function readReportBackupRequest(r: Reader): IReportBackupRequest {
+  let clusterValue = "";
+  let reportValue: IBackupReport | undefined;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        clusterValue = readString(r);
+        break;
+      case 18:
+        reportValue = readNested(r, readBackupReport);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { cluster: clusterValue, report: reportValue };
+}
+
+/** The report is committed. */
+export type IReportBackupResponse = Readonly<Record<never, never>>;
+/** Codec of ReportBackupResponse. */
+export const ReportBackupResponse: Codec<IReportBackupResponse> = codec(
+  "ReportBackupResponse",
+  writeReportBackupResponse,
+  readReportBackupResponse,
+);
+
+export function writeReportBackupResponse(_m: Encodable<IReportBackupResponse>, _w: Writer): void {}
+
+export function readReportBackupResponse(r: Reader): IReportBackupResponse {
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {};
+}
+
+/** Deletes reports of backups. */
+export interface IForgetBackupRequest {
+  /** The cluster that has the reports. It must be the node's own. */
+  readonly cluster: string;
+  /** The backup location. If empty, all reports are deleted. */
+  readonly location: string;
+}
+/** Codec of ForgetBackupRequest. */
+export const ForgetBackupRequest: Codec<IForgetBackupRequest> = codec(
+  "ForgetBackupRequest",
+  writeForgetBackupRequest,
+  readForgetBackupRequest,
+);
+
+export function writeForgetBackupRequest(m: Encodable<IForgetBackupRequest>, w: Writer): void {
+  if (m.cluster !== undefined && m.cluster !== "") {
+    w.string(10, m.cluster);
+  }
+  if (m.location !== undefined && m.location !== "") {
+    w.string(18, m.location);
+  }
+}
+
+export function readForgetBackupRequest(r: Reader): IForgetBackupRequest {
+  let clusterValue = "";
+  let locationValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        clusterValue = readString(r);
+        break;
+      case 18:
+        locationValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { cluster: clusterValue, location: locationValue };
+}
+
+/** The reports are deleted. */
+export type IForgetBackupResponse = Readonly<Record<never, never>>;
+/** Codec of ForgetBackupResponse. */
+export const ForgetBackupResponse: Codec<IForgetBackupResponse> = codec(
+  "ForgetBackupResponse",
+  writeForgetBackupResponse,
+  readForgetBackupResponse,
+);
+
+export function writeForgetBackupResponse(_m: Encodable<IForgetBackupResponse>, _w: Writer): void {}
+
+export function readForgetBackupResponse(r: Reader): IForgetBackupResponse {
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {};
+}
+
+/** What a cluster knows of its continuous backups. */
+export interface IBackupStatus {
+  /** The backups that have reported. */
+  readonly reports: readonly IReportedBackup[];
+  /** The zones that the cluster writes. */
+  readonly zones: readonly IZoneBackup[];
+}
+/** Codec of BackupStatus. */
+export const BackupStatus: Codec<IBackupStatus> = codec(
+  "BackupStatus",
+  writeBackupStatus,
+  readBackupStatus,
+);
+
+export function writeBackupStatus(m: Encodable<IBackupStatus>, w: Writer): void {
+  if (m.reports !== undefined)
+    for (const item of m.reports) {
+      const start = w.begin(10);
+      writeReportedBackup(item, w);
+      w.end(start);
+    }
+  if (m.zones !== undefined)
+    for (const item of m.zones) {
+      const start = w.begin(18);
+      writeZoneBackup(item, w);
+      w.end(start);
+    }
+}
+
+export function readBackupStatus(r: Reader): IBackupStatus {
+  const reportsValue: IReportedBackup[] = [];
+  const zonesValue: IZoneBackup[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        reportsValue.push(readNested(r, readReportedBackup));
+        break;
+      case 18:
+        zonesValue.push(readNested(r, readZoneBackup));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { reports: reportsValue, zones: zonesValue };
+}
+
+/** A continuous backup that has reported to a cluster. */
+export interface IReportedBackup {
+  /** The cluster. */
+  readonly cluster: string;
+  /** The backup location. Hidden from tenants. */
+  readonly location: string;
+  /** Root of the subtree that is backed up. */
+  readonly path: string;
+  /** Time since the last report. */
+  readonly silentMs: number;
+  /** Age above which a restorable moment of this backup is too old. */
+  readonly ageMsMax: number;
+  /** Why the agent cannot save changes. Empty if it can. */
+  readonly fault: string;
+}
+/** Codec of ReportedBackup. */
+export const ReportedBackup: Codec<IReportedBackup> = codec(
+  "ReportedBackup",
+  writeReportedBackup,
+  readReportedBackup,
+);
+
+export function writeReportedBackup(m: Encodable<IReportedBackup>, w: Writer): void {
+  if (m.cluster !== undefined && m.cluster !== "") {
+    w.string(10, m.cluster);
+  }
+  if (m.location !== undefined && m.location !== "") {
+    w.string(18, m.location);
+  }
+  if (m.path !== undefined && m.path !== "") {
+    w.string(26, m.path);
+  }
+  if (m.silentMs !== undefined && m.silentMs !== 0) {
+    w.uint64(32, m.silentMs);
+  }
+  if (m.ageMsMax !== undefined && m.ageMsMax !== 0) {
+    w.uint64(40, m.ageMsMax);
+  }
+  if (m.fault !== undefined && m.fault !== "") {
+    w.string(50, m.fault);
+  }
+}
+
+export function readReportedBackup(r: Reader): IReportedBackup {
+  let clusterValue = "";
+  let locationValue = "";
+  let pathValue = "";
+  let silentMsValue = 0;
+  let ageMsMaxValue = 0;
+  let faultValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        clusterValue = readString(r);
+        break;
+      case 18:
+        locationValue = readString(r);
+        break;
+      case 26:
+        pathValue = readString(r);
+        break;
+      case 32:
+        silentMsValue = readUint64(r);
+        break;
+      case 40:
+        ageMsMaxValue = readUint64(r);
+        break;
+      case 50:
+        faultValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    cluster: clusterValue,
+    location: locationValue,
+    path: pathValue,
+    silentMs: silentMsValue,
+    ageMsMax: ageMsMaxValue,
+    fault: faultValue,
+  };
+}
+
+/** How far a zone or a store can be restored. */
+export interface IZoneBackup {
+  /** Prefix of the zone, or root of the store. */
+  readonly prefix: string;
+  /** The cluster that writes it. An eventual zone has an entry for each region. */
+  readonly cluster: string;
+  /** Name of the store, if it is one. Hidden from tenants. */
+  readonly store: string;
+  /**
+   * One of "current", "pending" (it is too new here to be in a report), "old", "uncovered", and
+   * "unknown" (its cluster does not respond).
+   */
+  readonly state: string;
+  /** The last restorable moment, in Unix milliseconds; 0 if none is known. */
+  readonly untilMs: number;
+  /** Age of that moment, by the node's clock. */
+  readonly ageMs: number;
+  /** The backup location that has the moment. Hidden from tenants. */
+  readonly location: string;
+  /** Why it is not current, if that is known. Hidden from tenants. */
+  readonly cause: string;
+}
+/** Codec of ZoneBackup. */
+export const ZoneBackup: Codec<IZoneBackup> = codec("ZoneBackup", writeZoneBackup, readZoneBackup);
+
+export function writeZoneBackup(m: Encodable<IZoneBackup>, w: Writer): void {
+  if (m.prefix !== undefined && m.prefix !== "") {
+    w.string(10, m.prefix);
+  }
+  if (m.cluster !== undefined && m.cluster !== "") {
+    w.string(18, m.cluster);
+  }
+  if (m.store !== undefined && m.store !== "") {
+    w.string(26, m.store);
+  }
+  if (m.state !== undefined && m.state !== "") {
+    w.string(34, m.state);
+  }
+  if (m.untilMs !== undefined && m.untilMs !== 0) {
+    w.uint64(40, m.untilMs);
+  }
+  if (m.ageMs !== undefined && m.ageMs !== 0) {
+    w.uint64(48, m.ageMs);
+  }
+  if (m.location !== undefined && m.location !== "") {
+    w.string(58, m.location);
+  }
+  if (m.cause !== undefined && m.cause !== "") {
+    w.string(66, m.cause);
+  }
+}
+
+export function readZoneBackup(r: Reader): IZoneBackup {
+  let prefixValue = "";
+  let clusterValue = "";
+  let storeValue = "";
+  let stateValue = "";
+  let untilMsValue = 0;
+  let ageMsValue = 0;
+  let locationValue = "";
+  let causeValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        prefixValue = readString(r);
+        break;
+      case 18:
+        clusterValue = readString(r);
+        break;
+      case 26:
+        storeValue = readString(r);
+        break;
+      case 34:
+        stateValue = readString(r);
+        break;
+      case 40:
+        untilMsValue = readUint64(r);
+        break;
+      case 48:
+        ageMsValue = readUint64(r);
+        break;
+      case 58:
+        locationValue = readString(r);
+        break;
+      case 66:
+        causeValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    prefix: prefixValue,
+    cluster: clusterValue,
+    store: storeValue,
+    state: stateValue,
+    untilMs: untilMsValue,
+    ageMs: ageMsValue,
+    location: locationValue,
+    cause: causeValue,
+  };
+}

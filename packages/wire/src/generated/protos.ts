@@ -144,6 +144,14 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                   requestType: "ListProvisionalWritesRequest",
                   responseType: "ListProvisionalWritesResponse",
                 },
+                ReportBackup: {
+                  requestType: "ReportBackupRequest",
+                  responseType: "ReportBackupResponse",
+                },
+                ForgetBackup: {
+                  requestType: "ForgetBackupRequest",
+                  responseType: "ForgetBackupResponse",
+                },
               },
             },
             StatusRequest: { fields: {} },
@@ -206,6 +214,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 heldBy: { type: "string", id: 121, protoName: "held_by" },
                 zonesVersion: { type: "uint64", id: 122, protoName: "zones_version" },
                 strictReads: { type: "StrictReadCounts", id: 123, protoName: "strict_reads" },
+                backups: { type: "BackupStatus", id: 125 },
               },
             },
             Alarm: { fields: { kind: { type: "string", id: 1 }, text: { type: "string", id: 2 } } },
@@ -909,6 +918,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 isSwitching: { type: "bool", id: 7, protoName: "is_switching" },
                 incomingNodes: { type: "uint64", id: 8, protoName: "incoming_nodes" },
                 isTorn: { type: "bool", id: 9, protoName: "is_torn" },
+                backup: { type: "ZoneBackup", id: 10 },
               },
             },
             EphemeralOwner: {
@@ -929,6 +939,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 mirrors: { rule: "repeated", type: "MirrorLag", id: 7 },
                 members: { rule: "repeated", type: "MemberLag", id: 8 },
                 zones: { rule: "repeated", type: "ZoneReport", id: 9 },
+                backups: { type: "BackupStatus", id: 10 },
               },
             },
             HealthFinding: {
@@ -2196,6 +2207,62 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 omitted: { rule: "repeated", type: "Omission", id: 4 },
               },
             },
+            BackupReport: {
+              fields: {
+                location: { type: "string", id: 1 },
+                path: { type: "string", id: 2 },
+                periodMs: { type: "uint32", id: 3, protoName: "period_ms" },
+                fault: { type: "string", id: 4 },
+                zones: { rule: "repeated", type: "SavedZone", id: 5 },
+              },
+            },
+            SavedZone: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                storeId: { type: "string", id: 2, protoName: "store_id" },
+                untilMs: { type: "uint64", id: 3, protoName: "until_ms" },
+                lack: { type: "string", id: 4 },
+              },
+            },
+            ReportBackupRequest: {
+              fields: {
+                cluster: { type: "string", id: 1 },
+                report: { type: "BackupReport", id: 2 },
+              },
+            },
+            ReportBackupResponse: { fields: {} },
+            ForgetBackupRequest: {
+              fields: { cluster: { type: "string", id: 1 }, location: { type: "string", id: 2 } },
+            },
+            ForgetBackupResponse: { fields: {} },
+            BackupStatus: {
+              fields: {
+                reports: { rule: "repeated", type: "ReportedBackup", id: 1 },
+                zones: { rule: "repeated", type: "ZoneBackup", id: 2 },
+              },
+            },
+            ReportedBackup: {
+              fields: {
+                cluster: { type: "string", id: 1 },
+                location: { type: "string", id: 2 },
+                path: { type: "string", id: 3 },
+                silentMs: { type: "uint64", id: 4, protoName: "silent_ms" },
+                ageMsMax: { type: "uint64", id: 5, protoName: "age_ms_max" },
+                fault: { type: "string", id: 6 },
+              },
+            },
+            ZoneBackup: {
+              fields: {
+                prefix: { type: "string", id: 1 },
+                cluster: { type: "string", id: 2 },
+                store: { type: "string", id: 3 },
+                state: { type: "string", id: 4 },
+                untilMs: { type: "uint64", id: 5, protoName: "until_ms" },
+                ageMs: { type: "uint64", id: 6, protoName: "age_ms" },
+                location: { type: "string", id: 7 },
+                cause: { type: "string", id: 8 },
+              },
+            },
             Changes: {
               methods: {
                 Follow: {
@@ -2434,6 +2501,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "numbering",
                     "store",
                     "claimWrite",
+                    "reportBackup",
+                    "forgetBackup",
                   ],
                 },
               },
@@ -2481,6 +2550,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 numbering: { type: "Numbering", id: 64 },
                 store: { type: "StoreContent", id: 65 },
                 claimWrite: { type: "WriteIdentity", id: 67, protoName: "claim_write" },
+                reportBackup: { type: "BackupReport", id: 69, protoName: "report_backup" },
+                forgetBackup: { type: "ForgetBackup", id: 70, protoName: "forget_backup" },
               },
             },
             PlainCall: {
@@ -2491,6 +2562,13 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 isRecall: { type: "bool", id: 4, protoName: "is_recall" },
                 owner: { type: "uint64", id: 5 },
                 isAddition: { type: "bool", id: 6, protoName: "is_addition" },
+              },
+            },
+            ForgetBackup: { fields: { location: { type: "string", id: 1 } } },
+            BackupRecord: {
+              fields: {
+                report: { type: "BackupReport", id: 1 },
+                reportedMs: { type: "uint64", id: 2, protoName: "reported_ms" },
               },
             },
             RevisionRaise: { fields: { above: { type: "uint64", id: 1 } } },
@@ -2958,6 +3036,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                   protoName: "last_writes",
                 },
                 numberings: { rule: "repeated", type: "Numbering", id: 13 },
+                backups: { rule: "repeated", type: "BackupRecord", id: 21 },
               },
             },
             SnapshotNode: {
