@@ -1,5 +1,6 @@
 import type { Meridian } from "@meridian/client";
 import { hasCode } from "@meridian/input";
+import { LocationError } from "./agent/location-error.ts";
 import type { Manifest } from "./archive/format.ts";
 import { BehindError, Recording, type RecordingOptions } from "./recording.ts";
 import type { BackupStore } from "./store/store.ts";
@@ -72,17 +73,19 @@ async function record(
     while ((await current.until(isDue)) && follow) {
       const next = begin(current.manifest.incarnations);
       const hasSucceeded = await succeed(current, next, options);
-      if (hasSucceeded) current = next;
+      if (hasSucceeded) {
+        const former = current;
+        current = next;
+        await former.finish();
+      }
       hasFailed = !hasSucceeded;
       dueMs = nowMs() + (hasSucceeded ? renewMs : Math.min(renewMs, retryMs));
     }
-    return await current.finish();
+    return await current.finish(follow ? "stopped" : undefined);
   } catch (error) {
-    // A backup cut short by a denial or timeout is useless, and scheduled runs would pile them up.
+    // A snapshot that was cut short is useless, and scheduled runs or retries would pile them up.
     const isCut = hasCode(error, "PERMISSION_DENIED") || hasCode(error, "DEADLINE");
-    const isBehind = error instanceof BehindError;
-    if ((isCut || isBehind) && !current.manifest.isWhole) await current.discard();
-    else if (isBehind) await current.finish();
+    if (follow || isCut || error instanceof BehindError) await abandon(current, error);
     throw error;
   } finally {
     await current.close();
@@ -90,8 +93,8 @@ async function record(
 }
 
 /**
- * Records both backups until `next` can take over, then finishes `current`. If `next` fails, it is
- * discarded and `current` continues. Returns whether `next` took over.
+ * Records both backups until `next` can take over, and returns whether it can. If `next` fails, it
+ * is discarded and `current` continues.
  */
 async function succeed(
   current: Recording,
@@ -101,6 +104,11 @@ async function succeed(
   let isReady = false;
   const preparing = next
     .until(() => nowMs() - next.wholeMs >= overlapMs)
+    .catch(async (error: unknown) => {
+      // Do not wait: in a full location, the current backup needs the space.
+      await Promise.allSettled([next.discard()]);
+      throw error;
+    })
     .finally(() => {
       isReady = true;
     });
@@ -109,15 +117,27 @@ async function succeed(
     current.until(() => isReady && current.hasReached(next)),
   ]);
   if (continued.status === "rejected") {
-    await (next.wholeMs < Infinity ? next.finish() : next.close());
+    if (prepared.status === "fulfilled") await abandon(next, continued.reason);
     throw continued.reason;
   }
-  if (prepared.status === "fulfilled" && next.wholeMs < Infinity) {
-    await current.finish();
-    return true;
-  }
-  // Delete the failed backup, or a restore would mistake it for the latest state.
-  await next.discard();
   if (prepared.status === "rejected") onRenewalFailed?.(prepared.reason as Error);
-  return false;
+  // Delete an interrupted backup, or a restore would mistake it for the latest state.
+  else if (next.wholeMs === Infinity) await next.discard();
+  return prepared.status === "fulfilled" && next.wholeMs < Infinity;
+}
+
+/**
+ * Ends a recording after a failure: finishes a whole backup, and deletes an incomplete one. If the
+ * location refuses that too, the caller reports the first failure, and a prune deletes the rest.
+ */
+async function abandon(recording: Recording, error: unknown): Promise<void> {
+  const { isWhole } = recording.manifest;
+  await Promise.allSettled([isWhole ? recording.finish(causeOf(error)) : recording.discard()]);
+}
+
+/** The value of `Manifest.endedBy` for a failure. */
+function causeOf(error: unknown): string {
+  if (error instanceof BehindError) return "behind";
+  if (error instanceof LocationError) return "location";
+  return hasCode(error, "FORKED") ? "forked" : "stopped";
 }

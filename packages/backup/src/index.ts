@@ -1,3 +1,13 @@
+export { runAgent } from "./agent/agent.ts";
+export { mountedStore } from "./agent/mounted-store.ts";
+export { backUpOnce } from "./agent/once.ts";
+export type {
+  AgentOptions,
+  BackupOptions,
+  BackupWorld,
+  FinishedBackup,
+  PartResult,
+} from "./agent/world.ts";
 export { backupFor } from "./archive/choice.ts";
 export { deleteBackup } from "./archive/deletion.ts";
 export type { Lack, Manifest, NodeRecord } from "./archive/format.ts";
@@ -32,4 +42,3 @@ export { openStore } from "./store/open-store.ts";
 export { newKey, parseKey, parseKeys } from "./store/keys.ts";
 export { SealedError, sealedStore } from "./store/sealed-store.ts";
 export type { BackupStore, StoreOptions } from "./store/store.ts";
-export { type BackupRun, type FinishedBackup, runBackup } from "./run/run.ts";

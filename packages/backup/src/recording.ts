@@ -32,6 +32,8 @@ export interface RecordingOptions extends WriterOptions {
 
 /** Flush interval, which bounds how much data a continuous backup can lose. */
 const flushPeriodMs = 2_000;
+/** The age that a node reports for a cluster of which it has not heard. */
+const unknownAgeMs = 2 ** 40;
 
 /**
  * Thrown when the change stream restarts with a snapshot, so that the recording cannot continue.
@@ -56,7 +58,16 @@ export class Recording {
   /** Last position received from the followed cluster. */
   #place: Position | undefined;
   #hasBegun = false;
-  #timeout: MeridianError | undefined;
+  /** Why the stream was closed from here. */
+  #failure: Error | undefined;
+  /** Whether `until` is waiting for an event, and so leaves the writer alone. */
+  #isWaiting = false;
+  /** The flush that a silence has started. It never rejects. */
+  #silentFlush: Promise<void> | undefined;
+  /** The time of the snapshot on the platform's clock; undefined from an earlier release. */
+  #snapshotMs: number | undefined;
+  /** When the last bookmark was read. The client queues the next one only after that. */
+  #bookmarkedMs: number;
   /** Inventories that the node has reported since the last event. */
   readonly #inventories: Inventory[] = [];
   /** The zones that the node currently omits. */
@@ -74,6 +85,7 @@ export class Recording {
     this.#store = store;
     this.#writer = new BackupWriter(store, options);
     this.#flushedMs = this.manifest.startedMs;
+    this.#bookmarkedMs = this.manifest.startedMs;
     this.#lastMs = this.manifest.startedMs;
     this.#stream = meridian.changes({
       from: "start",
@@ -116,8 +128,7 @@ export class Recording {
     const { signal, nowMs } = this.#options;
     try {
       for (;;) {
-        const { done, value } = await this.#events.next();
-        if (done === true && this.#timeout !== undefined) throw this.#timeout;
+        const { done, value } = await this.#next();
         if (done === true) return false;
         await this.#takeInventories();
         await this.#take(value);
@@ -132,12 +143,12 @@ export class Recording {
     }
   }
 
-  /** Flushes pending changes and finishes the backup. */
-  async finish(): Promise<Manifest> {
+  /** Flushes pending changes and finishes the backup. See `Manifest.endedBy`. */
+  async finish(endedBy?: string): Promise<Manifest> {
     await this.close();
     await this.#takeInventories();
     await this.#flush();
-    await this.#writer.finish();
+    await this.#writer.finish(endedBy);
     return this.manifest;
   }
 
@@ -152,11 +163,35 @@ export class Recording {
     await this.#stream[Symbol.asyncDispose]();
   }
 
+  async #next(): Promise<IteratorResult<ChangesEvent, undefined>> {
+    this.#isWaiting = true;
+    try {
+      const result = await this.#events.next();
+      if (result.done === true && this.#failure !== undefined) throw this.#failure;
+      return result;
+    } finally {
+      this.#isWaiting = false;
+      if (this.#silentFlush !== undefined) await this.#silentFlush;
+    }
+  }
+
+  /** Saves the last changes of a cluster that has fallen silent, and may never return. */
+  async #flushInSilence(): Promise<void> {
+    try {
+      await this.#flush();
+    } catch (error) {
+      this.#failure = error as Error;
+      this.#stream.close();
+    }
+    this.#silentFlush = undefined;
+  }
+
   #onSilence(silentMs: number): void {
     const { silenceMsMax = Infinity, onSilence } = this.#options;
+    if (this.#isWaiting && this.manifest.isWhole) this.#silentFlush ??= this.#flushInSilence();
     if (silentMs < silenceMsMax) return onSilence?.(silentMs);
     const message = `${this.#stream.cluster} has not responded for ${silenceMsMax} ms`;
-    this.#timeout = new MeridianError("DEADLINE", `${message}; see \`meridian status\``);
+    this.#failure = new MeridianError("DEADLINE", `${message}; see \`meridian status\``);
     this.#stream.close();
   }
 
@@ -167,7 +202,9 @@ export class Recording {
   }
 
   async #takeInventories(): Promise<void> {
-    for (const { withheld, reached, losses, numberings } of this.#inventories.splice(0)) {
+    for (const { withheld, reached, losses, numberings, opened } of this.#inventories.splice(0)) {
+      // A stream that resumes is opened again, with changes still to come.
+      if (opened !== undefined && !this.#hasBegun) this.#date(opened);
       this.#withheld = withheld;
       for (const position of reached) this.#writer.reach(position);
       for (const numbering of numberings) this.#writer.number(numbering);
@@ -180,6 +217,23 @@ export class Recording {
       const encoded = losses.map((loss) => Buffer.from(Loss.encode(loss)).toString("base64"));
       await this.#writer.add({ timeMs: this.#lastMs, position: "", nodes: [], losses: encoded });
     }
+  }
+
+  /** Dates the snapshot by the node's clock, and by the age of what the node holds. */
+  #date({ timeMs, ages }: NonNullable<Inventory["opened"]>): void {
+    if (this.#snapshotMs !== undefined) return;
+    this.#snapshotMs = timeMs;
+    this.#lastMs = timeMs;
+    this.#writer.date(timeMs);
+    const oldest = ages.map(({ origin, ageMs, backends }) => {
+      return [origin, Math.max(ageMs, ...backends.map((it) => it.ageMs))] as const;
+    });
+    this.#cover(timeMs, new Map(oldest));
+  }
+
+  #cover(timeMs: number, ages: ReadonlyMap<string, number>): void {
+    for (const [cluster, ageMs] of ages)
+      if (ageMs < unknownAgeMs) this.#writer.cover(cluster, timeMs - ageMs);
   }
 
   async #add(transaction: Transaction): Promise<void> {
@@ -201,8 +255,8 @@ export class Recording {
         if (this.#options.findStores) this.#stores = await this.#options.findStores();
         return;
       case "snapshot-part":
-        this.#lastMs = nowMs;
-        return this.#add({ timeMs: nowMs, position: "", nodes: event.nodes.map(recordOf) });
+        this.#lastMs = this.#snapshotMs ?? nowMs;
+        return this.#add({ timeMs: this.#lastMs, position: "", nodes: event.nodes.map(recordOf) });
       case "snapshot-end":
         await this.#writer.endSnapshot(this.#stores);
         this.#wholeMs = nowMs;
@@ -215,7 +269,9 @@ export class Recording {
         return this.#add({ timeMs: event.timeMs, ...place, nodes });
       }
       case "bookmark":
-        for (const [cluster, ageMs] of event.ages) this.#writer.cover(cluster, nowMs - ageMs);
+        // An undated bookmark may have waited in the queue, such as for a full location.
+        this.#cover(event.timeMs ?? this.#bookmarkedMs, event.ages);
+        this.#bookmarkedMs = nowMs;
         return this.#options.onAges?.(event.ages);
     }
   }

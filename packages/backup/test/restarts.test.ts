@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-import { Restarts } from "../src/run/restarts.ts";
+import { Restarts } from "../src/agent/restarts.ts";
 
 test("the restarts of a backup are reported, and back off until one backup lasts", async () => {
   let nowMs = 0;

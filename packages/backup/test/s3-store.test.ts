@@ -199,20 +199,15 @@ test.each([
   expect(requests.filter(({ method }) => method === "GET")).toHaveLength(1 + answers);
 });
 
-test("a continuous backup retries whatever fails, until it is stopped", async () => {
-  await s3(ok, error(403, "AccessDenied"), ok, error(403, "AccessDenied"));
+test("the agent hears of a failure after two retries", async () => {
+  await s3(ok, error(503, "SlowDown"));
   withKeys();
-  const stop = new AbortController();
   const reasons: string[] = [];
-  const onRetry = (reason: string) => {
-    reasons.push(reason);
-    if (reasons.length === 3) stop.abort();
-  };
-  const store = await openStore("s3://copies", { persistsUntil: stop.signal, onRetry });
+  const onRetry = (reason: string) => void reasons.push(reason);
+  const store = await openStore("s3://copies", { isBrief: true, onRetry });
   await store.write("a", content);
-  await store.write("b", content);
-  await expect(store.write("c", content)).rejects.toThrow("403");
-  expect(reasons).toHaveLength(3);
+  await expect(store.write("b", content)).rejects.toThrow("503");
+  expect(reasons).toHaveLength(2);
 });
 
 test("a listing ends where the store says so, and never silently before", async () => {

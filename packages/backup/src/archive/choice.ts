@@ -20,7 +20,7 @@ export function latestOf(
  * Key of a backup's series: its region and path. Within a series, later backups supersede earlier
  * ones.
  */
-export function seriesOf({ path, region = "" }: Manifest): string {
+export function seriesOf({ path, region = "" }: Pick<Manifest, "path" | "region">): string {
   return `${region}:${path}`;
 }
 

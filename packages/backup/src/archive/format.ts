@@ -88,8 +88,17 @@ export interface Manifest {
   readonly isWhole: boolean;
   /** Latest time that the backup covers. */
   readonly untilMs: number;
-  /** By cluster, a time before which the backup has all changes. Only continuous ones have it. */
+  /**
+   * By cluster, a time before which the backup has all changes. A single backup has it only if its
+   * node dated the snapshot. For a mirror that lags, it is earlier than the snapshot.
+   */
   readonly coveredMs?: Readonly<Record<string, number>>;
+  /** Why a continuous backup ended, unless a renewal replaced it or its agent died. */
+  readonly endedBy?: string;
+  /** Identity of the platform, where known. */
+  readonly platform?: string | undefined;
+  /** Incarnation of each cluster whose data the backup has. A mirror's may be an abandoned one. */
+  readonly followed?: Readonly<Record<string, number>>;
   /** For the backup of a subtree, which has no tables: the stores in it when it began. */
   readonly stores?: readonly KnownStore[];
   readonly segments: readonly Segment[];

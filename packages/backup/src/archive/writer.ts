@@ -15,23 +15,38 @@ const segmentBytesMax = 8 * 1024 * 1024;
 const changesBytesMax = 1024 * 1024;
 /** A backup is considered abandoned after this long without a manifest update. */
 const openMs = 300_000;
-/** Interval between heartbeat updates of the manifest while nothing changes. */
-const signMs = 60_000;
+/** Default interval between updates of the manifest while nothing changes. */
+export const idleMsDefault = 10_000;
 
 /** Options for `BackupWriter`. */
 export interface WriterOptions extends Pick<
   Manifest,
-  "path" | "region" | "isPart" | "isLeaderless"
+  "path" | "region" | "isPart" | "isLeaderless" | "platform"
 > {
   /** Incarnation of each cluster. A restored platform starts with higher incarnations. */
   readonly incarnations?: Manifest["incarnations"] | undefined;
+  /** This machine's time. It dates the backup only if the node does not. */
   readonly nowMs: () => number;
+  /** Draws the end of the id, so that backups that begin in the same millisecond differ. */
+  readonly random?: (() => number) | undefined;
+  /** Interval at which the manifest's coverage advances while nothing changes. */
+  readonly idleMs?: number | undefined;
+  /**
+   * Called when a write fails after the snapshot. The write is repeated once the result resolves.
+   * Meanwhile the changes wait on the servers. By default, the backup fails.
+   */
+  readonly beforeRetry?: ((error: unknown) => Promise<void>) | undefined;
 }
 
 /** Writes a backup, segment by segment. Flushed transactions survive a later failure. */
 export class BackupWriter {
   readonly #store: BackupStore;
-  readonly #nowMs: () => number;
+  readonly #options: WriterOptions;
+  readonly #suffix: string;
+  /** How far the platform's clock is ahead of this machine's. */
+  #aheadMs = 0;
+  /** When the manifest is next written if nothing changes, on the platform's clock. */
+  #dueMs = Infinity;
   #manifest: Manifest;
   #waiting: Transaction[] = [];
   #waitingBytes = 0;
@@ -41,18 +56,23 @@ export class BackupWriter {
   #open: { readonly segment: Segment; readonly content: Buffer } | undefined;
 
   constructor(store: BackupStore, options: WriterOptions) {
-    const { path, region, isPart, isLeaderless, incarnations = {}, nowMs } = options;
+    const { path, region, isPart, isLeaderless, platform, incarnations = {}, random } = options;
     this.#store = store;
-    this.#nowMs = nowMs;
-    const startedMs = nowMs();
-    const id = new Date(startedMs).toISOString().replace(/[:.]/g, "-");
-    const state = { isWhole: false, untilMs: startedMs, segments: [] };
-    const source = { path, region, isPart, isLeaderless, incarnations };
-    this.#manifest = { format: 1, id, startedMs, ...source, ...state };
+    this.#options = options;
+    this.#suffix = random === undefined ? "" : `-${randomName(random)}`;
+    const source = { path, region, isPart, isLeaderless, platform, incarnations };
+    const start = this.#startAt(options.nowMs());
+    this.#manifest = { format: 1, ...start, ...source, isWhole: false, segments: [] };
   }
 
   get manifest(): Manifest {
     return this.#manifest;
+  }
+
+  /** Dates the backup by the platform's clock. It must precede the first transaction. */
+  date(platformMs: number): void {
+    this.#aheadMs = platformMs - this.#options.nowMs();
+    this.#manifest = { ...this.#manifest, ...this.#startAt(platformMs) };
   }
 
   /** Buffers a transaction, and flushes when the buffer is full. */
@@ -73,10 +93,11 @@ export class BackupWriter {
    * position.
    */
   reach({ cluster, incarnation, index }: Position): void {
-    const { incarnations = {}, indexes = {} } = this.#manifest;
+    const { incarnations = {}, followed = {}, indexes = {} } = this.#manifest;
     this.#manifest = {
       ...this.#manifest,
       incarnations: raised(incarnations, cluster, incarnation),
+      followed: raised(followed, cluster, incarnation),
       indexes: raised(indexes, cluster, index),
     };
   }
@@ -111,14 +132,17 @@ export class BackupWriter {
     await this.#describe({ isWhole: true, ...(stores && { stores }) });
   }
 
-  /** Writes pending transactions to a segment and updates the manifest. */
+  /**
+   * Writes pending transactions to a segment and updates the manifest. They stay pending if the
+   * segment cannot be written, so that no later manifest claims them.
+   */
   async flush(): Promise<void> {
     const transactions = this.#waiting;
     const [first] = transactions;
     const last = transactions.at(-1);
     if (first === undefined || last === undefined) return this.#showLife();
-    this.#waiting = [];
-    this.#waitingBytes = 0;
+    // Segments without a manifest would pass for a backup whose manifest was lost.
+    if (this.#manifest.openUntilMs === undefined) await this.#describe({});
     const { segments, isWhole, id } = this.#manifest;
     const before = this.#open;
     const number = segments.length + (before === undefined ? 1 : 0);
@@ -132,31 +156,66 @@ export class BackupWriter {
       fromMs: before?.segment.fromMs ?? first.timeMs,
       toMs: last.timeMs,
     };
-    await this.#store.write(`${id}/${segment.name}`, content);
+    await this.#write(`${id}/${segment.name}`, content);
+    this.#waiting = [];
+    this.#waitingBytes = 0;
+    this.#open = isWhole && content.byteLength < changesBytesMax ? { segment, content } : undefined;
     const others = before === undefined ? segments : segments.slice(0, -1);
     await this.#describe({ segments: [...others, segment], untilMs: last.timeMs });
-    this.#open = isWhole && content.byteLength < changesBytesMax ? { segment, content } : undefined;
+    // Only a later bookmark covers the last of these transactions.
+    this.#dueMs = 0;
   }
 
   /** Flushes pending transactions and marks the backup as finished. */
-  async finish(): Promise<void> {
+  async finish(endedBy?: string): Promise<void> {
     await this.flush();
     if (this.#manifest.openUntilMs === undefined) return;
-    await this.#describe({ openUntilMs: this.#nowMs() });
+    await this.#describe({ openUntilMs: this.#nowMs(), ...(endedBy && { endedBy }) });
+  }
+
+  #nowMs(): number {
+    return this.#options.nowMs() + this.#aheadMs;
+  }
+
+  #startAt(startedMs: number): Pick<Manifest, "id" | "startedMs" | "untilMs"> {
+    const id = new Date(startedMs).toISOString().replace(/[:.]/g, "-") + this.#suffix;
+    return { id, startedMs, untilMs: startedMs };
   }
 
   async #showLife(): Promise<void> {
-    const { openUntilMs = Infinity } = this.#manifest;
-    if (this.#nowMs() >= openUntilMs - openMs + signMs) await this.#describe({});
+    if (this.#nowMs() >= this.#dueMs) await this.#describe({});
   }
 
   async #describe(change: Partial<Manifest>): Promise<void> {
-    const openUntilMs = this.#nowMs() + openMs;
+    const nowMs = this.#nowMs();
     const coverage = this.#waiting.length === 0 && this.#coverage;
-    this.#manifest = { ...this.#manifest, openUntilMs, ...coverage, ...change };
-    const text = `${JSON.stringify(this.#manifest, undefined, 2)}\n`;
-    await this.#store.write(`${this.#manifest.id}/manifest.json`, Buffer.from(text));
+    const manifest = { ...this.#manifest, openUntilMs: nowMs + openMs, ...coverage, ...change };
+    const text = `${JSON.stringify(manifest, undefined, 2)}\n`;
+    // A snapshot is whole only once its manifest says so. Until then a failure discards it.
+    this.#manifest = { ...manifest, isWhole: this.#manifest.isWhole };
+    await this.#write(`${manifest.id}/manifest.json`, Buffer.from(text));
+    this.#manifest = manifest;
+    this.#dueMs = nowMs + (this.#options.idleMs ?? idleMsDefault);
   }
+
+  async #write(name: string, content: Buffer): Promise<void> {
+    const { beforeRetry } = this.#options;
+    for (;;) {
+      try {
+        return await this.#store.write(name, content);
+      } catch (error) {
+        if (beforeRetry === undefined || !this.#manifest.isWhole) throw error;
+        await beforeRetry(error);
+      }
+    }
+  }
+}
+
+/** Four hexadecimal digits. */
+export function randomName(random: () => number): string {
+  return Math.floor(random() * 0x1_00_00)
+    .toString(16)
+    .padStart(4, "0");
 }
 
 type Numbers = Readonly<Record<string, number>>;

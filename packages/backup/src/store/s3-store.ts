@@ -103,12 +103,12 @@ export class S3Store implements BackupStore {
 
   #mayRetry(failure: Failure, retries: number): boolean {
     const isThere = this.#hasAnswered || isResponse(failure);
-    const isPatient = isThere && this.#options.persistsUntil === undefined;
+    const isPatient = isThere && this.#options.isBrief !== true;
     return retries < (isPatient ? retriesMax : firstRetriesMax) && mayPass(failure);
   }
 
   async #retried<T>(attempt: () => Promise<T>): Promise<T> {
-    const { persistsUntil: signal, onRetry, silenceMs = Infinity } = this.#options;
+    const { onRetry, silenceMs = Infinity } = this.#options;
     let silentSinceMs = this.#hasAnswered ? Infinity : performance.now();
     const delays = new Delays(pauses);
     for (let retries = 0; ; retries += 1) {
@@ -118,17 +118,15 @@ export class S3Store implements BackupStore {
         return answer;
       } catch (cause) {
         const message = `${this.location} ${inWords(cause as Failure)}`;
-        const persists = this.#hasAnswered && signal?.aborted === false;
         const pauseMs = delays.nextMs();
         const nowMs = performance.now();
         silentSinceMs = isResponse(cause as Failure) ? Infinity : Math.min(silentSinceMs, nowMs);
         const isLate = nowMs + pauseMs - silentSinceMs >= silenceMs;
-        if (!persists && (isLate || !this.#mayRetry(cause as Failure, retries))) {
+        if (isLate || !this.#mayRetry(cause as Failure, retries)) {
           throw new OperatorError("IO", message, { cause });
         }
         if (this.#hasAnswered) onRetry?.(message);
-        // An abort only cuts the backoff short.
-        await sleep(pauseMs, undefined, persists ? { signal } : {}).catch(() => undefined);
+        await sleep(pauseMs);
       }
     }
   }

@@ -14,11 +14,8 @@ export interface BackupStore {
 
 /** Retry options for a remote store. */
 export interface StoreOptions {
-  /**
-   * Once the store has responded, requests are retried until this signal aborts. By default, they
-   * are retried for 30 s.
-   */
-  readonly persistsUntil?: AbortSignal | undefined;
+  /** Whether to retry only twice instead of for 30 s, for a caller that retries by itself. */
+  readonly isBrief?: boolean | undefined;
   /** Called with the reason for each retry. */
   readonly onRetry?: (reason: string) => void;
   /**

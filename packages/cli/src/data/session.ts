@@ -39,6 +39,15 @@ export async function withMeridian<T>(
   options: SessionOptions,
   work: (meridian: Meridian) => Promise<T>,
 ): Promise<T> {
+  await using meridian = await openMeridian(options);
+  return await work(meridian);
+}
+
+/** Connects a client, which the caller closes. `signal` ends the attempt. */
+export async function openMeridian(
+  options: SessionOptions,
+  signal?: AbortSignal,
+): Promise<Meridian> {
   const { region, endpoints } = await livingPlace(findPlatform(options));
   const { connect } = await import("@meridian/client");
   const noticeTimer = setTimeout(() => void tellWaiting(endpoints), noticeDelayMs);
@@ -48,7 +57,10 @@ export async function withMeridian<T>(
   if (options.timeout !== undefined) clearTimeout(check);
   // Even `lock --wait 0` waits for a platform that is starting.
   const connectMs = Math.max(refusedMsMax, searchMs({ timeout: options.waitMs }));
-  await using meridian = await connect({
+  const giveUp = (): void => hopeless.abort(signal?.reason);
+  if (signal?.aborted === true) giveUp();
+  signal?.addEventListener("abort", giveUp);
+  return await connect({
     endpoints,
     region: region === "" ? undefined : region,
     token: options.token,
@@ -62,8 +74,8 @@ export async function withMeridian<T>(
   }).finally(() => {
     clearTimeout(noticeTimer);
     clearTimeout(check);
+    signal?.removeEventListener("abort", giveUp);
   });
-  return await work(meridian);
 }
 
 /** Like `withMeridian`, for work that is normally fast. Prints a notice if the response is slow. */

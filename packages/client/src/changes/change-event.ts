@@ -189,15 +189,22 @@ export class BookmarkEvent extends StreamEvent {
    * while the stream is catching up.
    */
   readonly ages: ReadonlyMap<string, number>;
+  /**
+   * The server's clock when it measured `ages`, in milliseconds since 1970. Undefined without
+   * `onInventory`, and from servers that run earlier releases.
+   */
+  readonly timeMs: number | undefined;
 
   constructor(
     position: Position,
     ages: ReadonlyMap<string, number>,
     resumeFrom: readonly Position[],
+    timeMs?: number,
   ) {
     super(resumeFrom);
     this.position = position;
     this.ages = ages;
+    this.timeMs = timeMs;
   }
 }
 

@@ -337,7 +337,7 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
     if (events.length === 0) this.#follower.credit(costBytes);
   }
 
-  #onBookmark({ position, ages }: IBookmark): void {
+  #onBookmark({ position, ages, timeMs }: IBookmark): void {
     if (position === undefined || this.#snapshot !== undefined) return;
     this.#progress.add(position);
     const nowMs = this.#context.runtime.nowMs();
@@ -351,7 +351,7 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
         return [origin, Math.max(ageMs, ...backends.map((backend) => backend.ageMs))];
       }),
     );
-    this.#put(new BookmarkEvent(position, byCluster, this.#progress.list), 0);
+    this.#put(new BookmarkEvent(position, byCluster, this.#progress.list, timeMs || undefined), 0);
   }
 
   #put(event: ChangesEvent, costBytes: number): void {

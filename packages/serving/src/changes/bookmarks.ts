@@ -17,10 +17,11 @@ export class Bookmarks {
   isAwaited = false;
   readonly #member: ServingNode;
   readonly #clock: Clock;
-  #open: Pick<IOpenChanges, "ownOnly" | "unpacks" | "prefixes"> = {
+  #open: Pick<IOpenChanges, "ownOnly" | "unpacks" | "prefixes" | "takesInventory"> = {
     ownOnly: false,
     unpacks: false,
     prefixes: [],
+    takesInventory: false,
   };
   #isFar = false;
   #echoMs = 0;
@@ -116,10 +117,16 @@ export class Bookmarks {
     const told = { position, neededEpoch, echoMs, heldMs, ages, seen, zonesSeen, quorumAgeMs };
     if (zonesSeen > 0) this.#addChanges(told);
     if (ownOnly) this.#addLeader(told);
+    if (this.#open.takesInventory) this.#addTime(told);
     // No range has ever been lacking in a tree that was never torn.
     return tree.copies.hasTorn
       ? { ...told, lacks: this.#lacks(index), isMerging: tree.ranges.isMerging() }
       : told;
+  }
+
+  /** Dates the ages for a backup, whose machine may have a wrong clock. */
+  #addTime(bookmark: { readonly position: Position; timeMs?: number }): void {
+    bookmark.timeMs = Math.floor(this.#clock.wallMs());
   }
 
   /** Names a leader in another region, which has every change earlier than this node. */

@@ -403,6 +403,7 @@ export class Consumer implements FrameHandler<IFollowFrame> {
     const popular = this.#access?.isExempt
       ? popularFor(this.#member, this.#feed.popularity, open)
       : [];
+    if (open.takesInventory) this.#inventory?.date(this.#bookmarks.at(this.#cursor, false));
     this.#stream.send({ opened: { outcome, position, popular }, ...this.#inventory?.opening() });
   }
 

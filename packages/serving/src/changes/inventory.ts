@@ -1,5 +1,5 @@
 import { isInGroup, isWithin, type Loss, mayHold, type Zone, ZoneTable } from "@meridian/tree";
-import type { Encodable, IInventory, IOpenChanges, IWithheld } from "@meridian/wire";
+import type { Encodable, IBookmark, IInventory, IOpenChanges, IWithheld } from "@meridian/wire";
 import { recordHiddenBy } from "../access/visibility.ts";
 import { isHeldAt } from "../residency.ts";
 import { positionOf, type ServingNode } from "../serving-node.ts";
@@ -30,6 +30,8 @@ export class Inventory {
   #torn = 0;
   /** See `jumpsIn`; as of the last frame. */
   #jumps = 0;
+  /** See `date`; undefined once it was sent. */
+  #opened: Encodable<IBookmark> | undefined;
 
   constructor(member: ServingNode, access: StreamAccess, open: IOpenChanges) {
     this.#open = open;
@@ -43,6 +45,11 @@ export class Inventory {
     if (this.#hasMore || this.#zones !== tree.zonesInForce) return true;
     if (!this.#open.takesInventory) return false;
     return this.#torn !== tornIn(tree) || this.#jumps !== jumpsIn(tree);
+  }
+
+  /** Takes the bookmark at which a backup's stream opens, for the first inventory. */
+  date(opened: Encodable<IBookmark>): void {
+    this.#opened = opened;
   }
 
   /** The omitted zones for the first frame to an application, if there are any. */
@@ -68,7 +75,9 @@ export class Inventory {
     const told = JSON.stringify([withheld, incarnations, numberings]);
     if (told === this.#told && losses.length === 0) return undefined;
     this.#told = told;
-    return { withheld, reached, losses, numberings };
+    const opened = this.#opened;
+    this.#opened = undefined;
+    return { withheld, reached, losses, numberings, opened };
   }
 
   #nextOmitted(): Encodable<IInventory> | undefined {

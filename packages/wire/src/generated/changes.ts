@@ -614,6 +614,11 @@ export interface IInventory {
   readonly losses: readonly ILoss[];
   /** The jumps of the doors' revisions, for each of those clusters that has any. */
   readonly numberings: readonly INumbering[];
+  /**
+   * The producer's time and ages when the stream opened, which are those of its snapshot. Only in
+   * the first inventory of a stream, and not from earlier releases.
+   */
+  readonly opened: IBookmark | undefined;
 }
 /** Codec of Inventory. */
 export const Inventory: Codec<IInventory> = codec("Inventory", writeInventory, readInventory);
@@ -643,6 +648,11 @@ export function writeInventory(m: Encodable<IInventory>, w: Writer): void {
       writeNumbering(item, w);
       w.end(start);
     }
+  if (m.opened !== undefined) {
+    const start = w.begin(42);
+    writeBookmark(m.opened, w);
+    w.end(start);
+  }
 }
 
 export function readInventory(r: Reader): IInventory {
@@ -650,6 +660,7 @@ export function readInventory(r: Reader): IInventory {
   const reachedValue: IPosition[] = [];
   const lossesValue: ILoss[] = [];
   const numberingsValue: INumbering[] = [];
+  let openedValue: IBookmark | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -665,6 +676,9 @@ export function readInventory(r: Reader): IInventory {
       case 34:
         numberingsValue.push(readNested(r, readNumbering));
         break;
+      case 42:
+        openedValue = readNested(r, readBookmark);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -674,6 +688,7 @@ export function readInventory(r: Reader): IInventory {
     reached: reachedValue,
     losses: lossesValue,
     numberings: numberingsValue,
+    opened: openedValue,
   };
 }
 
@@ -893,6 +908,11 @@ export interface IBookmark {
   readonly leader: string;
   /** For clusters and edges: the gaps before `position` that this stream has not named yet. */
   readonly gaps: readonly IBackendGap[];
+  /**
+   * For a backup: the producer's clock when it measured `ages`, in milliseconds since 1970. 0 for
+   * other consumers, and from earlier releases.
+   */
+  readonly timeMs: number;
 }
 /** Codec of Bookmark. */
 export const Bookmark: Codec<IBookmark> = codec("Bookmark", writeBookmark, readBookmark);
@@ -953,6 +973,9 @@ export function writeBookmark(m: Encodable<IBookmark>, w: Writer): void {
       writeBackendGap(item, w);
       w.end(start);
     }
+  if (m.timeMs !== undefined && m.timeMs !== 0) {
+    w.uint64(448, m.timeMs);
+  }
 }
 
 export function readBookmark(r: Reader): IBookmark {
@@ -969,6 +992,7 @@ export function readBookmark(r: Reader): IBookmark {
   let neededEpochValue = 0;
   let leaderValue = "";
   const gapsValue: IBackendGap[] = [];
+  let timeMsValue = 0;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -1011,6 +1035,9 @@ export function readBookmark(r: Reader): IBookmark {
       case 442:
         gapsValue.push(readNested(r, readBackendGap));
         break;
+      case 448:
+        timeMsValue = readUint64(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -1029,6 +1056,7 @@ export function readBookmark(r: Reader): IBookmark {
     neededEpoch: neededEpochValue,
     leader: leaderValue,
     gaps: gapsValue,
+    timeMs: timeMsValue,
   };
 }
 

@@ -2340,6 +2340,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 reached: { rule: "repeated", type: "Position", id: 2 },
                 losses: { rule: "repeated", type: "Loss", id: 3 },
                 numberings: { rule: "repeated", type: "Numbering", id: 4 },
+                opened: { type: "Bookmark", id: 5 },
               },
             },
             Withheld: {
@@ -2376,6 +2377,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 neededEpoch: { type: "uint64", id: 46, protoName: "needed_epoch" },
                 leader: { type: "string", id: 47 },
                 gaps: { rule: "repeated", type: "BackendGap", id: 55 },
+                timeMs: { type: "uint64", id: 56, protoName: "time_ms" },
               },
             },
             OriginAge: {

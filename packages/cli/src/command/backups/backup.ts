@@ -1,11 +1,11 @@
 import type { Command } from "commander";
 
 import type { StoreChoice } from "../../backup/backup.ts";
-import type { CreateChoice } from "../../backup/create.ts";
 import { dataCommand } from "../data-command.ts";
 import type { PruneChoice } from "../../backup/prune.ts";
 import type { RestoreChoice } from "../../backup/restore.ts";
 import { duration, outputOption, timeoutOption, wholeNumber } from "../options.ts";
+import { addCreateCommand } from "./create.ts";
 
 const yearMs = 365 * 86_400_000;
 
@@ -39,7 +39,7 @@ Examples:
     .action(async (file: string) => {
       process.exitCode = await (await load()).key(file);
     });
-  addCreateCommand(backup);
+  addCreateCommand(backup, placed);
   storeOptions(backup.command("ls").description("list the backups in a location")).action(
     async (options: StoreChoice) => {
       process.exitCode = await (await load()).list(options);
@@ -65,31 +65,6 @@ Examples:
     .action(async (id: string | undefined, options: RestoreChoice) => {
       const { restore } = await import("../../backup/restore.ts");
       process.exitCode = await restore(id, options);
-    });
-}
-
-function addCreateCommand(backup: Command): void {
-  placed(
-    dataCommand(backup, "create", "back up the whole tree or a subtree", [
-      "backup create",
-      "backup create --follow --renew 12h",
-      "backup create --to 's3://backups-{region}/prod' --region-context 'backup-{region}'",
-    ]),
-  )
-    .option("--path <path>", "subtree to back up", "/")
-    .option("--follow", "keep recording changes until interrupted")
-    .option(
-      "--renew <time>",
-      "with --follow: interval between snapshots (default: 24h)",
-      duration(1_000, yearMs),
-    )
-    .option(
-      "--region-context <name>",
-      "with {region} in --to: context that holds each region's certificate",
-    )
-    .action(async (options: CreateChoice) => {
-      const { create } = await import("../../backup/create.ts");
-      process.exitCode = await create(options);
     });
 }
 

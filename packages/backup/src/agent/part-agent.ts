@@ -1,0 +1,244 @@
+import type { Meridian } from "@meridian/client";
+import { Delays } from "@meridian/transport";
+import { deleteBackup } from "../archive/deletion.ts";
+import type { Manifest } from "../archive/format.ts";
+import type { BackupStore } from "../store/store.ts";
+import { Claim, renewalMs } from "./claim.ts";
+import { Faults } from "./faults.ts";
+import { LocationError } from "./location-error.ts";
+import type { NodeList } from "./node-list.ts";
+import { backUpPart, missingPath, noteOf, warnOfPlainText } from "./part-backup.ts";
+import type { Part } from "./parts.ts";
+import { isRefusal, reasonOf } from "./refusal.ts";
+import { Restarts } from "./restarts.ts";
+import { Retention, type Series } from "./retention.ts";
+import { watchedStore } from "./watched-store.ts";
+import {
+  type AgentOptions,
+  type BackupWorld,
+  type FinishedBackup,
+  type PartResult,
+  pause,
+} from "./world.ts";
+
+/** What the parts of one agent share. */
+interface PartContext {
+  readonly world: BackupWorld;
+  readonly options: AgentOptions;
+  readonly list: NodeList;
+  readonly onRefused: () => void;
+}
+
+/** One period in which this agent holds the claim. */
+interface Tenure extends Series {
+  readonly claim: Claim;
+  /** Aborts when the agent stops, or another one takes over. */
+  readonly over: AbortController;
+}
+
+const renewMsDefault = 86_400_000;
+/** The pauses between the attempts of one write. */
+const writePauses = { minMs: 1_000, maxMs: 15_000, growth: 2 };
+/** Longest interval between two prunes. */
+const pruneMsMax = 60_000;
+/** After this silence of its cluster, an agent lets its claim lapse. Another may reach it. */
+const silenceMsMax = 10_000;
+
+/** Keeps one part's continuous backup going, whatever fails, until it is stopped. */
+export class PartAgent {
+  /** The part as the platform lists it now. It applies from the next connection on. */
+  part: Part;
+  readonly #context: PartContext;
+  readonly #note: (text: string) => void;
+  readonly #faults: Faults;
+  readonly #retention: Retention | undefined;
+  readonly #stop = new AbortController();
+  readonly #writeDelays = new Delays(writePauses);
+  readonly #result: Promise<PartResult>;
+  #store: BackupStore | undefined;
+  #claim: Claim | undefined;
+  /** The region of the first client. A backup of another region would be another series. */
+  #region: string | undefined;
+  #tenure: Tenure | undefined;
+  /** The newest whole backup, as far as it is durable. */
+  #latest: Manifest | undefined;
+  #refusal: unknown;
+  #isSilent = false;
+
+  /** Starts the backup. */
+  constructor(context: PartContext, part: Part) {
+    const { world, options } = context;
+    this.part = part;
+    this.#context = context;
+    this.#note = noteOf(world, part);
+    this.#faults = new Faults(this.#note);
+    if (options.keepMs !== undefined)
+      this.#retention = new Retention(world, options.keepMs, this.#faults, this.#note);
+    this.#result = this.#run();
+  }
+
+  /** Whether the last attempt was refused. */
+  get isRefused(): boolean {
+    return this.#refusal !== undefined;
+  }
+
+  /** Whether another agent does the work. */
+  get isWaiting(): boolean {
+    return this.#claim?.isAnothers === true;
+  }
+
+  /** Saves the changes received so far, and ends the backup. It never rejects. */
+  stop(): Promise<PartResult> {
+    this.#stop.abort();
+    this.#tenure?.over.abort();
+    return this.#result;
+  }
+
+  async #run(): Promise<PartResult> {
+    const outcome = await this.#persist();
+    await this.#claim?.release().catch((error: unknown) => {
+      this.#note(`another agent can take over only after a delay: ${reasonOf(error)}`);
+    });
+    return { cluster: this.part.cluster, ...outcome };
+  }
+
+  async #persist(): Promise<Omit<PartResult, "cluster">> {
+    const { world, onRefused } = this.#context;
+    const { signal } = this.#stop;
+    const restarts = new Restarts({
+      nowMs: () => world.runtime.nowMs(),
+      pause: (forMs) => pause(world, forMs, signal),
+      note: this.#note,
+    });
+    while (!signal.aborted) {
+      try {
+        const made = await this.#attempt(restarts);
+        if (made !== undefined) return { made };
+      } catch (error) {
+        if (signal.aborted) return error instanceof LocationError ? { error } : {};
+        this.#refusal = isRefusal(error) ? error : undefined;
+        this.#faults.keep("backup", reasonOf(error));
+        if (this.isRefused) onRefused();
+        if (signal.aborted) break;
+        await restarts.after(reasonOf(error));
+      }
+    }
+    return this.isRefused ? { error: this.#refusal } : {};
+  }
+
+  /** Waits for the claim, and records. Returns the backup only if the agent has stopped. */
+  async #attempt(restarts: Restarts): Promise<FinishedBackup | undefined> {
+    const { world, list, options } = this.#context;
+    const { path } = options;
+    const { signal } = this.#stop;
+    const { cluster, region = this.#region } = this.part;
+    const store = (this.#store ??= watchedStore(world, await world.locate(cluster), this.#faults));
+    const endpoints = list.endpointsFor(cluster, region);
+    await using client = await world.connect({ region, endpoints, signal });
+    this.#region = client.region;
+    const source = cluster ?? client.region;
+    const claim = (this.#claim ??= new Claim(world, store, `${source}:${path}`));
+    const series = { store, client, path, cluster };
+    try {
+      await claim.take(() => list.responds(source), this.#note, signal);
+      if (signal.aborted) return undefined;
+      const made = await this.#hold({ ...series, claim, over: new AbortController() }, restarts);
+      if (signal.aborted) return made;
+      if (!made.manifest.isWhole) await deleteBackup(store, made.manifest);
+      return undefined;
+    } catch (error) {
+      if (error instanceof LocationError && error.isLoss) this.#latest = undefined;
+      if (error instanceof LocationError && !signal.aborted) await this.#retention?.prune(series);
+      throw error;
+    }
+  }
+
+  async #hold(tenure: Tenure, restarts: Restarts): Promise<FinishedBackup> {
+    this.#tenure = tenure;
+    const chores = [this.#renewClaim(tenure), this.#pruneRegularly(tenure)];
+    try {
+      return await this.#record(tenure, restarts);
+    } finally {
+      tenure.over.abort();
+      await Promise.all(chores);
+    }
+  }
+
+  async #record(tenure: Tenure, restarts: Restarts): Promise<FinishedBackup> {
+    const { world, list, options } = this.#context;
+    const { client, path, claim, over } = tenure;
+    const [fleet] = await Promise.all([list.look(), this.#warnOfTypo(client)]);
+    if (this.#latest === undefined) warnOfPlainText({ note: this.#note }, options, fleet);
+    const write: BackupStore["write"] = async (name, content) => {
+      // An agent that was replaced still finishes its own backup.
+      if (!(await claim.isHeld())) over.abort();
+      await tenure.store.write(name, content);
+    };
+    const source = { part: this.part, fleet, client, store: { ...tenure.store, write } };
+    return await backUpPart(world, source, {
+      path,
+      follow: true,
+      renewMs: options.renewMs ?? renewMsDefault,
+      signal: over.signal,
+      beforeRetry: (error) => this.#beforeRetry(tenure, error),
+      onProgress: (manifest) => this.#onProgress(manifest),
+      onRenewalFailed: (error) => {
+        const text = `cannot take a new snapshot: ${reasonOf(error)}`;
+        this.#faults.raise("renewal", text, "; continuing the current backup");
+      },
+      onGap: ({ message }) => restarts.after(message),
+      onAges: () => void (this.#isSilent = false),
+      onSilence: (silentMs) => void (this.#isSilent = silentMs >= silenceMsMax),
+    });
+  }
+
+  async #warnOfTypo(client: Meridian): Promise<void> {
+    const missing = await missingPath(client, this.#context.options.path);
+    if (missing !== undefined) this.#note(`${missing.description} yet`);
+  }
+
+  #onProgress(manifest: Manifest): void {
+    if (!manifest.isWhole) return;
+    const isNew = this.#latest === undefined || manifest.startedMs > this.#latest.startedMs;
+    if (isNew) this.#faults.clear("renewal");
+    else if (manifest.id !== this.#latest?.id) return;
+    this.#latest = manifest;
+    this.#refusal = undefined;
+    this.#writeDelays.reset();
+    if (this.#faults.clear("backup") && !isNew) this.#note(`${manifest.id} goes on`);
+  }
+
+  async #beforeRetry(tenure: Tenure, error: unknown): Promise<void> {
+    const { signal } = tenure.over;
+    if (signal.aborted || !(error instanceof LocationError) || error.isLoss) throw error;
+    this.#faults.raise("backup", error.message, "; retrying");
+    await this.#retention?.prune(tenure);
+    await pause(this.#context.world, this.#writeDelays.nextMs(), signal);
+  }
+
+  async #renewClaim({ claim, over }: Tenure): Promise<void> {
+    let said = "";
+    for (;;) {
+      await pause(this.#context.world, renewalMs, over.signal);
+      if (over.signal.aborted) return;
+      try {
+        if (!(await (this.#isSilent ? claim.isHeld() : claim.renew()))) over.abort();
+        said = "";
+      } catch (error) {
+        // The backup's own next write meets the same failure, and deals with it.
+        const text = `cannot renew the claim on the location: ${reasonOf(error)}`;
+        if (text !== said && this.#faults.worst === "") this.#note(text);
+        said = text;
+      }
+    }
+  }
+
+  async #pruneRegularly(tenure: Tenure): Promise<void> {
+    const { world, options } = this.#context;
+    const { signal } = tenure.over;
+    while (this.#retention !== undefined && !signal.aborted) {
+      await this.#retention.prune(tenure);
+      await pause(world, Math.min(pruneMsMax, (options.keepMs ?? 0) / 2), signal);
+    }
+  }
+}

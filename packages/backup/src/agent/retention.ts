@@ -1,0 +1,102 @@
+import type { Meridian } from "@meridian/client";
+import { seriesOf } from "../archive/choice.ts";
+import { deleteBackup } from "../archive/deletion.ts";
+import { storedBackups } from "../archive/reader.ts";
+import { planPrune } from "../prune.ts";
+import type { BackupStore } from "../store/store.ts";
+import type { Faults } from "./faults.ts";
+import { reasonOf } from "./refusal.ts";
+import type { BackupWorld } from "./world.ts";
+
+/** The backups that a retention governs, and the cluster whose clock measures it. */
+export interface Series {
+  readonly store: BackupStore;
+  readonly client: Meridian;
+  readonly path: string;
+  readonly cluster: string | undefined;
+}
+
+/** Shortest interval between two prunes. */
+const restMs = 5_000;
+/** The same after a prune that found damage, since the next one reads all backups again. */
+const damagedRestMs = 3_600_000;
+/** How long the cluster has to tell its time. */
+const silenceMsMax = 5_000;
+
+/** Deletes the backups of an agent's own series that ended longer ago than its retention. */
+export class Retention {
+  readonly #world: BackupWorld;
+  readonly #keepMs: number;
+  readonly #faults: Faults;
+  readonly #note: (text: string) => void;
+  #running: Promise<void> | undefined;
+  #restsUntilMs = -Infinity;
+
+  constructor(world: BackupWorld, keepMs: number, faults: Faults, note: (text: string) => void) {
+    this.#world = world;
+    this.#keepMs = keepMs;
+    this.#faults = faults;
+    this.#note = note;
+  }
+
+  /** Prunes, or joins the prune that is running. A failure becomes a fault. */
+  prune(series: Series): Promise<void> {
+    if (this.#world.runtime.nowMs() < this.#restsUntilMs) return Promise.resolve();
+    this.#running ??= this.#prune(series)
+      .catch((error: unknown) => {
+        this.#faults.raise("retention", `cannot delete old backups: ${reasonOf(error)}`);
+        return restMs;
+      })
+      .then((forMs) => {
+        this.#restsUntilMs = this.#world.runtime.nowMs() + forMs;
+        this.#running = undefined;
+      });
+    return this.#running;
+  }
+
+  /** Returns the time until the next prune may start. */
+  async #prune(series: Series): Promise<number> {
+    const { store, client, path, cluster } = series;
+    const nowMs = await this.#platformMs(series);
+    // While the cluster is away, its backups may be all that is left of it.
+    if (nowMs === undefined) return restMs;
+    const own = seriesOf({ path, region: cluster ?? client.region });
+    const stored = (await storedBackups(store)).filter((it) => seriesOf(it) === own);
+    const rules = { endedBeforeMs: nowMs - this.#keepMs, nowMs };
+    const { going, damages } = await planPrune(store, stored, rules);
+    for (const manifest of going) {
+      await deleteBackup(store, manifest);
+      this.#note(`deleted ${manifest.id}, which is older than --keep`);
+    }
+    const [damage] = damages;
+    if (damage === undefined) {
+      this.#faults.clear("retention");
+      return restMs;
+    }
+    const text = `${store.location}/${damage.file} is ${damage.reason}`;
+    this.#faults.raise("retention", `${text}; keeping an earlier backup in its place`);
+    return damagedRestMs;
+  }
+
+  /**
+   * Asks the cluster for its time, or returns undefined if it is silent. By the clock of a machine
+   * that is a month ahead, every backup but the last would be due.
+   */
+  async #platformMs({ client, path, cluster }: Series): Promise<number | undefined> {
+    let timeMs: number | undefined;
+    await using stream = client.changes({
+      cluster,
+      prefix: path === "/" ? undefined : path,
+      onInventory: ({ opened }) => {
+        timeMs ??= opened?.timeMs ?? this.#world.wallMs();
+        stream.close();
+      },
+      onSilence: (silentMs) => {
+        if (silentMs >= silenceMsMax) stream.close();
+      },
+    });
+    // A node that sends no inventory is older than any that tells its time.
+    const { done } = await stream.next();
+    return timeMs ?? (done === true ? undefined : this.#world.wallMs());
+  }
+}
