@@ -15,6 +15,7 @@ const optionalFields: Readonly<Record<string, readonly string[]>> = {
   HealRequest: ["region"],
   HoldLeadershipRequest: ["group"],
   ListHomesRequest: ["home", "after"],
+  ForgetBackupRequest: ["location"],
   ListJournalRequest: ["path", "id", "after"],
   ListProvisionalWritesRequest: ["id", "after"],
   MoveZoneRequest: ["to"],
