@@ -8,7 +8,6 @@ export type {
   FinishedBackup,
   PartResult,
 } from "./agent/world.ts";
-export { backupFor } from "./archive/choice.ts";
 export { deleteBackup } from "./archive/deletion.ts";
 export type { Lack, Manifest, NodeRecord } from "./archive/format.ts";
 export {
@@ -30,6 +29,18 @@ export { createBackup, type CreateOptions } from "./create.ts";
 export { contentOfSnapshot } from "./etcd/snapshot-content.ts";
 export { nextNumber, numbersAtOnceMax, usingNumbers } from "./numbering.ts";
 export { isHomeOf, lackInWords, lacksAt, lacksOf, subtreeOf, uncovered } from "./lacks.ts";
+export {
+  type Backup,
+  type Choice,
+  chooseBackup,
+  completed,
+  planRestore,
+  readBackups,
+  type Share,
+} from "./moments/choice.ts";
+export { type Gap, gapCauses, type Moments, momentsOf } from "./moments/moments.ts";
+export type { Target } from "./moments/spans.ts";
+export { type SavedZone, zonesOf } from "./moments/zones.ts";
 export { planPrune, prunable, type PruneRules } from "./prune.ts";
 export { type Beginning, recordBeginning, recordWriting, Restores } from "./restores.ts";
 export {
@@ -38,6 +49,7 @@ export {
   type RestoreResult,
   type RestoringClient,
 } from "./restore.ts";
+export { findLocations } from "./store/locations.ts";
 export { openStore } from "./store/open-store.ts";
 export { newKey, parseKey, parseKeys } from "./store/keys.ts";
 export { SealedError, sealedStore } from "./store/sealed-store.ts";

@@ -1,16 +1,23 @@
-import { latestOf, seriesOf } from "./archive/choice.ts";
 import type { Manifest } from "./archive/format.ts";
 import { type Damage, verifyBackup } from "./archive/reader.ts";
-import { uncovered } from "./lacks.ts";
+import { completed } from "./moments/choice.ts";
+import { momentsOf, spanAt } from "./moments/moments.ts";
+import { type Described, reachOf, type Span, type Target } from "./moments/spans.ts";
+import { zonesOf } from "./moments/zones.ts";
 import type { BackupStore } from "./store/store.ts";
 
 /** Retention rules. If both are set, a backup is pruned only when both allow it. */
 export interface PruneRules {
-  /** Number of complete backups to keep per path and region. */
+  /** Number of complete backups to keep of each zone, for each path that is backed up. */
   readonly keep?: number | undefined;
   /** Prunes only backups that ended before this time, in milliseconds since 1970. */
   readonly endedBeforeMs?: number | undefined;
   readonly nowMs: number;
+  /**
+   * The backups in the other clusters' locations. Without them, a zone that has moved out of a
+   * cluster's part is taken to be in the part of its new home.
+   */
+  readonly elsewhere?: readonly Described[] | undefined;
 }
 
 /** The backups that a prune would delete, and the damage found while planning it. */
@@ -22,24 +29,26 @@ export interface PrunePlan {
 }
 
 /**
- * Chooses the backups to delete, after verifying the backups that will be kept. A damaged backup
- * counts as incomplete, so an earlier one is kept in its place.
+ * Chooses the backups to delete from one location, after verifying those that will be kept. A
+ * damaged backup counts as incomplete, so an earlier one is kept in its place.
  */
 export async function planPrune(
   store: BackupStore,
-  manifests: readonly Manifest[],
+  stored: readonly Manifest[],
   rules: PruneRules,
 ): Promise<PrunePlan> {
+  const manifests: Manifest[] = [];
+  for (const each of stored) manifests.push(await completed(store, each));
   const found = new Map<string, readonly Damage[]>();
   for (;;) {
     const judged = manifests.map((each) => {
       return (found.get(each.id)?.length ?? 0) > 0 ? { ...each, isWhole: false } : each;
     });
     const going = prunable(judged, rules);
-    const shrinking = new Set(going.filter(({ isDeleted }) => isDeleted !== true).map(seriesOf));
+    const shrinking = new Set(going.filter((it) => it.isDeleted !== true).map(({ path }) => path));
     const unread = judged.filter((each) => {
       const isKept = each.isWhole && !going.includes(each);
-      return isKept && shrinking.has(seriesOf(each)) && !found.has(each.id);
+      return isKept && shrinking.has(each.path) && !found.has(each.id);
     });
     if (unread.length === 0) return { going, damages: [...found.values()].flat() };
     for (const each of unread) found.set(each.id, await verifyBackup(store, each));
@@ -47,9 +56,9 @@ export async function planPrune(
 }
 
 /**
- * Lists the backups that can be deleted, oldest first. These are always kept:
- * - the latest complete backup of each path and region, and all later ones, complete or not;
- * - the latest backup that contains all zones that its region may hold;
+ * Lists the backups of one location that can be deleted, oldest first. These are always kept:
+ * - those from which the latest state of a zone, a store or a cluster would be restored;
+ * - those that ended after the latest complete backup of their path;
  * - backups in progress;
  * - backups whose manifest is lost, because their path is unknown;
  * - the last backup that records a cluster's highest incarnation, since a restore must start a
@@ -58,10 +67,9 @@ export async function planPrune(
 export function prunable(manifests: readonly Manifest[], rules: PruneRules): readonly Manifest[] {
   const deleted = manifests.filter(({ isDeleted }) => isDeleted === true);
   const there = manifests.filter(({ isDeleted }) => isDeleted !== true);
-  const series = new Set(there.map(seriesOf));
-  const free = [...series].flatMap((name) =>
+  const free = [...new Set(there.map(({ path }) => path))].flatMap((path) =>
     expendable(
-      there.filter((each) => seriesOf(each) === name),
+      there.filter((each) => each.path === path),
       rules,
     ),
   );
@@ -77,38 +85,73 @@ export function prunable(manifests: readonly Manifest[], rules: PruneRules): rea
   return [...deleted, ...there.filter(({ id }) => going.has(id))];
 }
 
-/** Returns the backups in one series that the retention rules allow to be deleted, newest first. */
-function expendable(
-  manifests: readonly Manifest[],
-  { keep = 1, endedBeforeMs = Infinity, nowMs }: PruneRules,
-): readonly Manifest[] {
-  const isWhole = (each: Manifest): boolean => each.isWhole && each.lost === undefined;
-  const latest = latestOf(manifests.filter(isWhole));
-  if (latest === undefined) return [];
-  const earlier = manifests
-    .filter((each) => each.id !== latest.id && endMs(each) <= endMs(latest))
-    .toSorted((a, b) => endMs(b) - endMs(a));
+/** Returns the backups of one path that the retention rules allow to be deleted, newest first. */
+function expendable(manifests: readonly Manifest[], rules: PruneRules): readonly Manifest[] {
+  const { endedBeforeMs = Infinity, nowMs } = rules;
+  const sound = manifests.filter((each) => each.isWhole && each.lost === undefined);
+  const backups = sound.map((manifest) => ({ manifest }));
+  const regions = new Set(sound.flatMap(({ region }) => region ?? []));
+  const targets = [...zonesOf(backups), ...Array.from(regions, (cluster) => ({ cluster }))];
   const kept = new Set(
-    earlier
-      .filter(isWhole)
-      .slice(0, Math.max(keep, 1) - 1)
-      .map(({ id }) => id),
+    targets.flatMap((it) => promised(backups, "path" in it ? { path: it.path } : it, rules)),
   );
-  const full = latestOf(manifests.filter((each) => isWhole(each) && !lacksPermitted(each)));
-  if (full !== undefined) kept.add(full.id);
-  return earlier.filter((each) => {
-    const isOpen = (each.openUntilMs ?? 0) > nowMs;
-    return !kept.has(each.id) && !isOpen && each.lost === undefined && endMs(each) < endedBeforeMs;
+  const lastMs = sound.reduce((most, each) => Math.max(most, endMs(each)), -Infinity);
+  const last = sound.findLast((each) => endMs(each) === lastMs);
+  return manifests
+    .filter((each) => {
+      const isOpen = (each.openUntilMs ?? 0) > nowMs;
+      const isOld = endMs(each) <= lastMs && endMs(each) < endedBeforeMs;
+      return isOld && each !== last && !kept.has(each) && !isOpen && each.lost === undefined;
+    })
+    .sort((a, b) => endMs(b) - endMs(a));
+}
+
+/** The backups that have a target's latest states: the best ones, and the best of its home. */
+function promised(
+  backups: readonly Described[],
+  target: Target,
+  { keep = 1, elsewhere }: PruneRules,
+): readonly Manifest[] {
+  const { spans } = momentsOf(backups, target);
+  const latest = spanAt(spans, Infinity);
+  if (latest === undefined) return [];
+  if (latest.leftMs === undefined && !isExcluded(backups, latest, target)) {
+    const own = spans.filter(({ isOwn, leftMs }) => isOwn && leftMs === undefined);
+    return [...latestOf(spans, keep), ...latestOf(own, keep)];
+  }
+  // The target has left this location. Its last state stays until another location has a later one.
+  const { manifest } = latest.backup;
+  if (isExcluded(backups, latest, target) || (elsewhere === undefined && manifest.isPart))
+    return [];
+  const { latestMs = 0 } = momentsOf(elsewhere ?? [], target);
+  return latestMs > latest.untilMs ? [] : [manifest];
+}
+
+/** Whether a new residency keeps the target out of the region of its latest backup. */
+function isExcluded(backups: readonly Described[], latest: Span, target: Target): boolean {
+  const { region } = latest.backup.manifest;
+  if (!("path" in target) || latest.isOwn) return false;
+  return backups.some(({ manifest }) => {
+    const isLater = manifest.region === region && reachOf(manifest) >= latest.untilMs;
+    const lacks = isLater ? (manifest.lacks ?? []) : [];
+    return lacks.some(({ path, cause }) => cause === "residency" && path === target.path);
   });
 }
 
-/** Whether a backup lacks a zone that another backup in its series could contain. */
-function lacksPermitted(manifest: Manifest): boolean {
-  const lacks = uncovered(manifest, manifest.lacks ?? []);
-  return lacks.some(({ cause }) => cause === "caller" || cause === "uncopied");
+/** The backup that a restore would choose, the one that it would choose without that, and so on. */
+function latestOf(spans: readonly Span[], count: number): readonly Manifest[] {
+  const chosen: Manifest[] = [];
+  let rest = spans;
+  while (chosen.length < Math.max(count, 1)) {
+    const backup = spanAt(rest, Infinity)?.backup;
+    if (backup === undefined) break;
+    chosen.push(backup.manifest);
+    rest = rest.filter((it) => it.backup !== backup);
+  }
+  return chosen;
 }
 
 /** The time up to which a backup was written. */
-function endMs({ untilMs, openUntilMs = 0 }: Manifest): number {
-  return Math.max(untilMs, openUntilMs);
+function endMs(manifest: Manifest): number {
+  return Math.max(reachOf(manifest), manifest.openUntilMs ?? 0);
 }

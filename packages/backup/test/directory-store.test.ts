@@ -1,4 +1,4 @@
-import { existsSync, statSync } from "node:fs";
+import { existsSync, statSync, symlinkSync } from "node:fs";
 import { type FileHandle, mkdtemp, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -19,4 +19,17 @@ test("a write syncs every directory that gained an entry, after the rename", asy
   await new DirectoryStore(join(root, "a/b")).write("c/file", Buffer.from("x"));
   const changed = ["a/b/c", "a/b", "a", ""].map((name) => statSync(join(root, name)).ino);
   expect(new Set(synced)).toEqual(new Set(changed));
+});
+
+test("a folder that cannot be read is ignored, unless it is a backup", async () => {
+  const root = await mkdtemp(join(tmpdir(), "meridian-store-"));
+  onTestFinished(() => rm(root, { recursive: true }));
+  const store = new DirectoryStore(root);
+  await store.write("restores/eu/2.eu-1.begun", Buffer.alloc(0));
+  // Not even root can read a link to itself.
+  const addUnreadable = (name: string): void => symlinkSync(name, join(root, name));
+  addUnreadable("lost+found");
+  expect(await store.list()).toEqual(["restores/eu/2.eu-1.begun"]);
+  addUnreadable("2030-01-31T12-00-00-000Z");
+  await expect(store.list()).rejects.toThrow("ELOOP");
 });

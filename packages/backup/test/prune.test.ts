@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import {
-  backupFor,
   type BackupStore,
   deleteBackup,
   listBackups,
@@ -32,12 +31,11 @@ test("a backup goes only if every rule lets it go, and never the latest whole on
   expect(going(all, { keep: 1, endedBeforeMs: 50 })).toEqual([]);
 });
 
-test("the copies of two regions in one place stay apart", async () => {
-  const [east, west] = [{ region: "us-east" }, { region: "us-west" }];
+test("each region keeps the latest backup of its own, whatever the others mirror", () => {
+  const incarnations = { "us-east": 1, "us-west": 1 };
+  const [east, west] = Object.keys(incarnations).map((region) => ({ region, incarnations }));
   const all = [backup(1, 100, west), backup(2, 200, east), backup(3, 300, west)];
   expect(going(all, { keep: 1 })).toEqual(["0001"]);
-  const later = [...all, backup(250, 250, east)];
-  expect(await backupFor(new MemoryStore(), later, Infinity)).toMatchObject({ id: "0250" });
 });
 
 test("interrupted backups do not count, and go once a later one is whole", () => {
@@ -84,6 +82,21 @@ test("a deletion interrupted anywhere leaves no half backup, and can be finished
   }
 });
 
+test("a deletion passes over a failed write only if the location is full", async () => {
+  const store = new MemoryStore();
+  const old = backup(1, 1);
+  for (const name of ["manifest.json", "000001.jsonl.gz"])
+    await store.write(`${old.id}/${name}`, Buffer.from(name));
+  const failing = (code: string): BackupStore => ({
+    ...interruptedAfter(store, Infinity),
+    write: () => Promise.reject(Object.assign(new Error(code), { code })),
+  });
+  await expect(deleteBackup(failing("EIO"), old)).rejects.toThrow("EIO");
+  expect(await store.list()).toHaveLength(2);
+  await deleteBackup(failing("ENOSPC"), old);
+  expect(await store.list()).toEqual([]);
+});
+
 /** A store that accepts a given number of changes and then fails. */
 function interruptedAfter(store: BackupStore, steps: number): BackupStore {
   let left = steps;
@@ -97,20 +110,3 @@ function interruptedAfter(store: BackupStore, steps: number): BackupStore {
     delete: (name) => step(() => store.delete(name)),
   };
 }
-
-test("a moment is restored from the backup that comes closest to it", async () => {
-  const store = new MemoryStore();
-  const followed = backup(100, 500);
-  const single = backup(300, 300);
-  const next = backup(490, 800);
-  const begun = backup(790, 790, { isWhole: false });
-  const all = [followed, single, next, begun];
-  const at = async (moment: number) => (await backupFor(store, all, moment))?.id;
-  expect(await at(99)).toBeUndefined();
-  expect(await at(350)).toBe(followed.id);
-  expect(await at(495)).toBe(followed.id);
-  expect(await at(600)).toBe(next.id);
-  expect(await at(Infinity)).toBe(next.id);
-  expect((await backupFor(store, [followed, single], Infinity))?.id).toBe(followed.id);
-  expect((await backupFor(store, [begun], Infinity))?.id).toBe(begun.id);
-});

@@ -1,5 +1,12 @@
 import { expect, test } from "vitest";
-import { backupFor, createBackup, listBackups, type Moment, stateAt } from "../src/index.ts";
+import {
+  chooseBackup,
+  createBackup,
+  listBackups,
+  type Moment,
+  readBackups,
+  stateAt,
+} from "../src/index.ts";
 import { MemoryStore } from "./memory-store.ts";
 import { TickingPlatform } from "./ticking-platform.ts";
 
@@ -18,9 +25,9 @@ async function followed(platform: TickingPlatform) {
   });
   const backups = await listBackups(store);
   const countAt = async (moment: Moment): Promise<number> => {
-    const manifest = await backupFor(store, backups, moment);
-    if (manifest === undefined) throw new Error(`no backup for ${moment}`);
-    const { nodes, damages } = await stateAt(store, manifest, moment);
+    const choice = await chooseBackup(await readBackups([store]), { path: "/count" }, moment);
+    if (choice === undefined) throw new Error(`no backup for ${moment}`);
+    const { nodes, damages } = await stateAt(store, choice.manifest, choice.moment);
     expect(damages).toEqual([]);
     return Number(Buffer.from(nodes.get("/count")?.data ?? "", "base64").toString());
   };

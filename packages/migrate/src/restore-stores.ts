@@ -44,9 +44,15 @@ export class StoreRestores {
   /** The stores below whose roots the backup has nodes. */
   readonly #met = new Set<KnownStore>();
 
-  constructor(backup: BackupMoment, present: readonly KnownStore[], path: string) {
+  /** `isOwn` tells the roots that are restored from this backup, if there are several. */
+  constructor(
+    backup: BackupMoment,
+    present: readonly KnownStore[],
+    path: string,
+    isOwn: (root: string) => boolean = () => true,
+  ) {
     const isChosen = ({ root }: KnownStore): boolean =>
-      isWithin(root, path) && isWithin(root, backup.manifest.path);
+      isWithin(root, path) && isWithin(root, backup.manifest.path) && isOwn(root);
     this.#backup = backup;
     this.#saved = backup.stores?.filter(isChosen) ?? [];
     this.#byRoot = new Map(

@@ -151,8 +151,10 @@ export { Holding, selectedBy, type ZoneSelection } from "./groups/holding.ts";
 export {
   areNested,
   accessPath,
+  covers,
   defaultReplicate,
   type EdgeConsumer,
+  expandPrefix,
   faultOfAcks,
   effectOnZxids,
   fenceAfter,
@@ -175,6 +177,7 @@ export {
   parentOf,
   parseZones,
   quotasPath,
+  regionTemplate,
   tablesPath,
   validatePath,
   type Zone,

@@ -1,5 +1,4 @@
 import type { Meridian } from "@meridian/client";
-import { seriesOf } from "../archive/choice.ts";
 import { deleteBackup } from "../archive/deletion.ts";
 import { storedBackups } from "../archive/reader.ts";
 import { planPrune } from "../prune.ts";
@@ -60,8 +59,10 @@ export class Retention {
     const nowMs = await this.#platformMs(series);
     // While the cluster is away, its backups may be all that is left of it.
     if (nowMs === undefined) return restMs;
-    const own = seriesOf({ path, region: cluster ?? client.region });
-    const stored = (await storedBackups(store)).filter((it) => seriesOf(it) === own);
+    const region = cluster ?? client.region;
+    const stored = (await storedBackups(store)).filter(
+      (it) => it.path === path && it.region === region,
+    );
     const rules = { endedBeforeMs: nowMs - this.#keepMs, nowMs };
     const { going, damages } = await planPrune(store, stored, rules);
     for (const manifest of going) {

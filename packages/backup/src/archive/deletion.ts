@@ -7,7 +7,8 @@ const openMax = 32;
 /**
  * Deletes a backup. The manifest is marked as deleted first and removed last, so after an
  * interruption the remaining files are not listed as a backup and `prunable` still selects them for
- * deletion.
+ * deletion. A full location has no space for the mark. There, an interruption leaves a damaged
+ * backup, which the next prune deletes.
  */
 export async function deleteBackup(store: BackupStore, manifest: Manifest): Promise<void> {
   const { id } = manifest;
@@ -15,12 +16,21 @@ export async function deleteBackup(store: BackupStore, manifest: Manifest): Prom
   const files = (await store.list()).filter((name) => isPartOf(id, name));
   if (files.length === 0) return;
   const gone: Manifest = { ...manifest, isWhole: false, segments: [], isDeleted: true };
-  await store.write(description, Buffer.from(`${JSON.stringify(gone, undefined, 2)}\n`));
+  const mark = Buffer.from(`${JSON.stringify(gone, undefined, 2)}\n`);
+  await store.write(description, mark).catch((error: unknown) => {
+    if (!isFull(error)) throw error;
+  });
   const others = files.filter((name) => name !== description);
   for (let from = 0; from < others.length; from += openMax) {
     await Promise.all(others.slice(from, from + openMax).map((name) => store.delete(name)));
   }
   await store.delete(description);
+}
+
+/** Whether a write failed for lack of space: on a disk, under a quota, or in a bucket. */
+function isFull(error: unknown): boolean {
+  const { code = "", message = "" } = error as NodeJS.ErrnoException;
+  return ["ENOSPC", "EDQUOT"].includes(code) || /returned (?:507|\d+ \w*Quota)/.test(message);
 }
 
 /** Whether a file belongs to a backup, including `.part` files left by interrupted writes. */

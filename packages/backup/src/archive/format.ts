@@ -55,6 +55,34 @@ export interface Segment {
   readonly toMs: number;
 }
 
+/** The time `[fromMs, untilMs)` in which an entry of a layout holds. */
+export interface Lifetime {
+  /** Absent if the snapshot has the entry. */
+  readonly fromMs?: number;
+  /** Absent if the entry still holds. */
+  readonly untilMs?: number;
+}
+
+/** What a backup's transactions say about zones and stores, so that a choice need not read them. */
+export interface Layout {
+  /** The zones by prefix, each once for every home. That of an eventual zone is "". */
+  readonly zones: readonly (Lifetime & { readonly path: string; readonly home: string })[];
+  /** The stores by root, while they have their content. */
+  readonly stores: readonly (Lifetime & Readonly<Record<"path" | "name" | "id", string>>)[];
+  /** The roots of stores, while a restore replaces their content. */
+  readonly switches: readonly (Lifetime & { readonly path: string })[];
+  /** The times in which the mirror of a cluster skipped that cluster's changes. */
+  readonly resyncs: readonly (Required<Lifetime> & { readonly cluster: string })[];
+  /** The groups and removed regions, for which a template has no zone. */
+  readonly nonRegions: readonly string[];
+  /** The text of the platform's identity. */
+  readonly platform?: string;
+  /** When the snapshot's tables of zones and stores were last written. Absent without tables. */
+  readonly firstTableMs?: number;
+  /** The same for the tables at the end of the backup. */
+  readonly lastTableMs?: number;
+}
+
 /**
  * The metadata of a backup. It is rewritten after every segment write, so that flushed data can be
  * restored.
@@ -101,6 +129,8 @@ export interface Manifest {
   readonly followed?: Readonly<Record<string, number>>;
   /** For the backup of a subtree, which has no tables: the stores in it when it began. */
   readonly stores?: readonly KnownStore[];
+  /** Absent in old backups; see `completed`. */
+  readonly layout?: Layout;
   readonly segments: readonly Segment[];
   /**
    * The backup is considered in progress until this time, according to the writer's clock. For a

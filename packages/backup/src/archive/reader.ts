@@ -1,5 +1,5 @@
 import { parseJson } from "@meridian/tree";
-import type { BackupStore } from "../store/store.ts";
+import { type BackupStore, isOwnFolder } from "../store/store.ts";
 import { intactStart } from "./intact-start.ts";
 import {
   type Manifest,
@@ -46,7 +46,11 @@ export async function storedBackups(store: BackupStore): Promise<readonly Manife
   }
   const found: Manifest[] = [];
   for (const [id, names] of files) {
-    const content = await store.read(`${id}/manifest.json`);
+    const content = await store.read(`${id}/manifest.json`).catch((error: unknown) => {
+      // Another program's file of that name is not encrypted with the backups' key.
+      if (isOwnFolder(id) || names.length > 1) throw error;
+      return undefined;
+    });
     const segments = names.filter((name) => name !== "manifest.json");
     const lost = content === undefined ? "missing" : "damaged";
     const manifest = parse(content) ?? (await rebuiltManifest(store, id, segments, lost));
@@ -109,18 +113,19 @@ export async function* replay(
   return undefined;
 }
 
-/** Whether a backup contains the given transaction. */
-export async function hasTransaction(
+/** The time of the transaction at a position, or undefined if the backup does not have it. */
+export async function timeOfTransaction(
   store: BackupStore,
   { id, segments }: Manifest,
   position: string,
-): Promise<boolean> {
+): Promise<number | undefined> {
   for (const segment of segments) {
     if (segment.kind === "snapshot") continue;
     const { transactions } = await read(store, id, segment);
-    if (transactions.some((each) => each.position === position)) return true;
+    const found = transactions.find((each) => each.position === position);
+    if (found !== undefined) return found.timeMs;
   }
-  return false;
+  return undefined;
 }
 
 /** Rebuilds the wanted nodes of a backup as of `moment`, and reports damaged files. */

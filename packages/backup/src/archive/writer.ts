@@ -1,4 +1,5 @@
 import type { Inventory, Position } from "@meridian/client";
+import { Survey } from "../moments/survey.ts";
 import type { BackupStore } from "../store/store.ts";
 import {
   digestOf,
@@ -47,6 +48,7 @@ export class BackupWriter {
   #aheadMs = 0;
   /** When the manifest is next written if nothing changes, on the platform's clock. */
   #dueMs = Infinity;
+  readonly #survey = new Survey();
   #manifest: Manifest;
   #waiting: Transaction[] = [];
   #waitingBytes = 0;
@@ -78,6 +80,7 @@ export class BackupWriter {
   /** Buffers a transaction, and flushes when the buffer is full. */
   async add(transaction: Transaction): Promise<void> {
     this.#waiting.push(transaction);
+    this.#survey.add(transaction, this.#coverage.coveredMs);
     const { position, incarnation = 0, losses = [] } = transaction;
     const [cluster = "", index] = position.split("@");
     if (position !== "") this.reach({ cluster, incarnation, index: Number(index) });
@@ -188,7 +191,8 @@ export class BackupWriter {
 
   async #describe(change: Partial<Manifest>): Promise<void> {
     const nowMs = this.#nowMs();
-    const coverage = this.#waiting.length === 0 && this.#coverage;
+    const { layout } = this.#survey;
+    const coverage = this.#waiting.length === 0 && { ...this.#coverage, layout };
     const manifest = { ...this.#manifest, openUntilMs: nowMs + openMs, ...coverage, ...change };
     const text = `${JSON.stringify(manifest, undefined, 2)}\n`;
     // A snapshot is whole only once its manifest says so. Until then a failure discards it.

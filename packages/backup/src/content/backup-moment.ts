@@ -8,10 +8,12 @@ import {
   storesPath,
   zonesPath,
 } from "@meridian/tree";
-import { backupFor } from "../archive/choice.ts";
 import type { Manifest, NodeRecord, Transaction } from "../archive/format.ts";
 import { type Damage, listBackups, lostManifest, type Moment, replay } from "../archive/reader.ts";
 import { lackInWords, lacksOf, subtreeOf } from "../lacks.ts";
+import { type Backup, type Choice, chooseBackup, readBackups } from "../moments/choice.ts";
+import { momentsOf } from "../moments/moments.ts";
+import { coveredUntil } from "../moments/spans.ts";
 import type { BackupStore } from "../store/store.ts";
 import { type Content, type ContentOptions, revisionMargin } from "./content.ts";
 import { hasContent, type KnownStore, storesIn, tablePaths } from "./known-stores.ts";
@@ -31,23 +33,26 @@ interface SavedOptions extends ContentOptions {
 }
 
 /**
- * Reads the store that had a name at a moment, from the backup that fits best.
+ * Reads the store that had a name at a moment, from the backups of one or several locations.
  * @throws {OperatorError} unless the backup has exactly that state.
  */
 export async function contentOfBackup(
-  location: BackupStore,
+  locations: BackupStore | readonly BackupStore[],
   name: string,
   moment: Moment = Infinity,
   options: SavedOptions = {},
 ): Promise<SavedContent> {
-  const backup = await BackupMoment.find(location, { name }, moment);
+  const backups = await readBackups([locations].flat());
+  const backup = await BackupMoment.find(backups, { name }, moment);
   return await backup.contentOf(backup.storeNamed(name), options);
 }
 
 /** The tables of a backup at one moment, from which its stores are read one at a time. */
 export class BackupMoment {
   readonly manifest: Manifest;
-  readonly #location: BackupStore;
+  readonly location: BackupStore;
+  /** See `Choice.leftBy`. */
+  leftBy: string | undefined;
   readonly #moment: Moment;
   readonly #damages: Damage[];
   readonly #tables = new Map<string, NodeRecord>();
@@ -58,27 +63,47 @@ export class BackupMoment {
   /** The first and the last path in each file of the snapshot, by the file's digest. */
   readonly #spans = new Map<string, readonly [string, string]>();
   #lastMs = 0;
+  /** After this time, the backup's changes are not the store's true history. */
+  #endMs = Infinity;
+  /** The backups of all locations that the restore knows. */
+  #others: readonly Backup[] = [];
 
   private constructor(location: BackupStore, manifest: Manifest, moment: Moment) {
     this.manifest = manifest;
-    this.#location = location;
+    this.location = location;
     this.#moment = moment;
     this.#damages = lostManifest(manifest);
   }
 
-  /** Reads the best backup among those that may contain a store. @throws {InputError} */
+  /**
+   * Reads the backup that has a store at a moment. `root` is where the store is now.
+   * @throws {InputError} if no backup is old enough.
+   */
   static async find(
-    location: BackupStore,
-    { name, root = "/" }: { readonly name: string; readonly root?: string },
+    backups: readonly Backup[],
+    { name, root }: { readonly name: string; readonly root?: string },
     moment: Moment,
   ): Promise<BackupMoment> {
-    const fitting = (await listBackups(location)).filter(
-      ({ path, stores = [] }) => isWithin(root, path) || stores.some((it) => it.name === name),
-    );
-    const manifest = await backupFor(location, fitting, moment);
-    if (manifest !== undefined) return await BackupMoment.read(location, manifest, moment);
-    const which = fitting.length === 0 ? `of store ${name}` : "that begins before --at";
-    throw new InputError(`${location.location} has no backup ${which}; see \`meridian backup ls\``);
+    const named = { store: name, path: root };
+    const { spans } = momentsOf(backups, named);
+    const isNamed = spans.some(({ fromMs }) => typeof moment === "string" || fromMs <= moment);
+    // The root may have had its data before it became this store.
+    const target = isNamed || root === undefined ? named : { path: root };
+    const choice = await chooseBackup(backups, target, moment);
+    if (choice !== undefined) return await BackupMoment.of(choice, backups);
+    const isLater = spans.length > 0 || backups.some(({ manifest }) => manifest.path === "/");
+    const which = isLater ? "that begins before --at" : `of store ${name}`;
+    throw new InputError(`there is no backup ${which}; see \`meridian backup ls\``);
+  }
+
+  /** Reads the backup that was chosen among `backups`. A store is never taken from before --at. */
+  static async of(choice: Choice, backups: readonly Backup[]): Promise<BackupMoment> {
+    const { store, manifest, asked, moment } = choice;
+    const backup = await BackupMoment.read(store, manifest, asked === Infinity ? moment : asked);
+    if (typeof moment === "number") backup.#endMs = moment;
+    backup.#others = backups;
+    backup.leftBy = choice.leftBy;
+    return backup;
   }
 
   static async read(
@@ -128,7 +153,9 @@ export class BackupMoment {
     if (nodes.isSwitching)
       throw this.#refusal(`has store ${name} in the middle of a restore: choose an earlier --at`);
     const content = await nodes.finish(options);
-    const revision = highestRevision([this.manifest, ...(await listBackups(this.#location))]);
+    const others = this.#others.map(({ manifest }) => manifest);
+    const known = others.length > 0 ? others : await listBackups(this.location);
+    const revision = highestRevision([this.manifest, ...known]);
     return {
       ...content,
       store,
@@ -171,23 +198,34 @@ export class BackupMoment {
       snapshotOf: first === region ? "home" : "mirror",
     } as const;
     const nodes = new StoreReplay(store);
-    let coveredMs = this.#claimedMs(store.home);
+    let coveredMs = coveredUntil(this.manifest, store.home);
+    let isPast = false;
     let endsInCopy = false;
     for await (const { position, timeMs, nodes: all } of this.#transactions(store)) {
       const own = all.filter(({ path }) => isWithin(path, store.root));
       const [origin = "", index] = position.split("@");
-      if (origin === store.home || own.length > 0) coveredMs = Math.max(coveredMs, timeMs);
+      const isChange = position !== "" && index !== "0";
+      if (isChange && (origin === store.home || own.length > 0))
+        coveredMs = Math.max(coveredMs, timeMs);
+      isPast ||= isChange && origin === store.home && timeMs > this.#limitMs;
       if (own.length === 0) continue;
-      endsInCopy = index === "0";
       if (position !== "" && timeMs > this.#limitMs) {
-        if (!endsInCopy) break;
+        if (isChange || isPast || this.#resyncsLater(origin)) break;
         throw this.#refusal(
           `had lost track of ${origin} at that moment: use the backup of ${origin}`,
         );
       }
+      endsInCopy = index === "0";
       nodes.apply(own, position === "" ? snapshot : { jumps: jumps[origin] ?? [] });
     }
-    return { nodes, coveredMs, endsInCopy };
+    return { nodes, coveredMs: Math.min(coveredMs, this.#endMs), endsInCopy };
+  }
+
+  /** Whether the manifest shows that a mirror was still in step at the moment. */
+  #resyncsLater(origin: string): boolean {
+    const resyncs = this.manifest.layout?.resyncs.filter(({ cluster }) => cluster === origin);
+    const next = resyncs?.find(({ untilMs }) => untilMs > this.#limitMs);
+    return next !== undefined && next.fromMs > this.#limitMs;
   }
 
   /** Damage does no harm once the home is past the moment. */
@@ -201,7 +239,7 @@ export class BackupMoment {
     let isPast = false;
     const end = typeof this.#moment === "string" ? this.#moment : Infinity;
     for await (const { transactions, damage } of replay(
-      this.#location,
+      this.location,
       { ...this.manifest, segments },
       end,
     )) {
@@ -223,18 +261,11 @@ export class BackupMoment {
     return typeof table === "string" ? home : (table.ownership(root).cluster ?? home);
   }
 
-  /** The time before which the manifest claims all changes of a cluster. */
-  #claimedMs(cluster: string): number {
-    const { coveredMs, untilMs, segments } = this.manifest;
-    const snapshotMs = segments.findLast(({ kind }) => kind === "snapshot")?.toMs ?? 0;
-    return Math.max(snapshotMs, coveredMs === undefined ? untilMs : (coveredMs[cluster] ?? 0));
-  }
-
   #timeWithin({ id, name, home }: KnownStore, coveredMs: number): number {
     // A mirror that lags behind the table may still have an earlier store at this root.
     if (coveredMs < (this.#createdMs.get(id) ?? 0))
       throw this.#refusal(`has nothing of ${home} since store ${name} was created: use its backup`);
-    if (this.#limitMs === Infinity) return Math.min(this.#lastMs, coveredMs);
+    if (this.#limitMs === Infinity) return coveredMs;
     if (this.#limitMs <= coveredMs) return this.#limitMs;
     const end = new Date(coveredMs).toISOString();
     throw this.#refusal(
@@ -246,7 +277,7 @@ export class BackupMoment {
     const { path, region } = this.manifest;
     if (!isWithin(root, path)) throw this.#refusal(`has only ${path}: choose another backup`);
     const atMs = typeof this.#moment === "number" ? this.#moment : this.#lastMs;
-    const all = await lacksOf(this.#location, this.manifest);
+    const all = await lacksOf(this.location, this.manifest);
     // Without a table, a lacking zone above the root would seem to contain the store's zone.
     const near = all.filter((lack) => path === "/" || isWithin(lack.path, root));
     const [lack] = subtreeOf(this.#tables, near, root, atMs).lacks;

@@ -1,6 +1,9 @@
 import { mkdir, open, readdir, readFile, rename, rm, rmdir } from "node:fs/promises";
-import { dirname, join, resolve, sep } from "node:path";
-import type { BackupStore } from "./store.ts";
+import { dirname, join, resolve } from "node:path";
+import { type BackupStore, isOwnFolder } from "./store.ts";
+
+/** The deepest names are those of `restores/CLUSTER/RECORD`. */
+const depthMax = 3;
 
 /**
  * Stores backups in a directory. Files are readable only by their owner, and durable once written.
@@ -19,6 +22,10 @@ export class DirectoryStore implements BackupStore {
     try {
       await file.writeFile(content);
       await file.sync();
+    } catch (error) {
+      // On a full disk, the rest of a failed write would take the space that a prune needs.
+      await rm(`${path}.part`, { force: true });
+      throw error;
     } finally {
       await file.close();
     }
@@ -51,14 +58,29 @@ export class DirectoryStore implements BackupStore {
     }
   }
 
+  /** Passes over other programs' folders that cannot be read, such as `lost+found`. */
   async list(): Promise<readonly string[]> {
-    try {
-      const names = await readdir(this.location, { recursive: true });
-      return names.map((name) => name.replaceAll(sep, "/")).sort();
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
-      throw error;
+    return (await this.#namesIn([])).sort();
+  }
+
+  async #namesIn(folder: readonly string[]): Promise<string[]> {
+    const [top] = folder;
+    const entries = await readdir(join(this.location, ...folder), { withFileTypes: true }).catch(
+      (error: unknown) => {
+        const isGone = (error as NodeJS.ErrnoException).code === "ENOENT";
+        // An unreadable backup may be the latest one, so a restore must not pass over it.
+        if (isGone || (top !== undefined && !isOwnFolder(top))) return [];
+        throw error;
+      },
+    );
+    let names: string[] = [];
+    for (const entry of entries) {
+      const path = [...folder, entry.name];
+      const isFolder = entry.isDirectory() || (top === undefined && entry.isSymbolicLink());
+      if (!isFolder) names.push(path.join("/"));
+      else if (path.length < depthMax) names = names.concat(await this.#namesIn(path));
     }
+    return names;
   }
 }
 

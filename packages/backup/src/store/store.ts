@@ -12,6 +12,11 @@ export interface BackupStore {
   list(): Promise<readonly string[]>;
 }
 
+/** Whether the name of a location's folder is that of a backup, or of the records of restores. */
+export function isOwnFolder(name: string): boolean {
+  return name === "restores" || /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d-\d{3}Z/.test(name);
+}
+
 /** Retry options for a remote store. */
 export interface StoreOptions {
   /** Whether to retry only twice instead of for 30 s, for a caller that retries by itself. */

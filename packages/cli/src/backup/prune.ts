@@ -1,11 +1,20 @@
-import type { Manifest, PruneRules } from "@meridian/backup";
+import {
+  type Backup,
+  type Damage,
+  deleteBackup,
+  type Manifest,
+  planPrune,
+  type PruneRules,
+  storedBackups,
+} from "@meridian/backup";
 import { counted } from "@meridian/input";
 
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { jsonOf, type StoreChoice } from "./backup.ts";
-import { backupsIn, openLocation } from "./source.ts";
+import { readLocations } from "./locations.ts";
+import { regionMark } from "./source.ts";
 
 /** Options for `backup prune`. */
 export interface PruneChoice extends StoreChoice {
@@ -20,26 +29,43 @@ export interface PruneChoice extends StoreChoice {
  * `meridian backup prune`: deletes old backups, oldest first. Exits with code 8 if it finds damage.
  */
 export async function prune(choice: PruneChoice): Promise<ExitCode> {
-  const { to, key, dryRun = false, yes = false, output } = choice;
-  const rules = rulesOf(choice);
-  const { deleteBackup, planPrune } = await import("@meridian/backup");
-  const store = await openLocation(to, key, { silenceMs: choice.timeout });
-  const all = await backupsIn(store, true);
-  if (all.length === 0) throw usageError(`no backups found in ${store.location}`);
-  const { going, damages } = await planPrune(store, all, rules);
+  const { to, dryRun = false, yes = false, output } = choice;
+  const { going, damages, unread } = await plan(choice, rulesOf(choice));
   for (const { file, reason } of damages) note(`${file} is ${reason}; ignoring its backup`);
   if (going.length > 0 && !dryRun && !yes) {
     const what = `${counted(going.length, "backup")} would be deleted`;
     throw usageError(`${what}; list them with --dry-run, or confirm with --yes`);
   }
   const verb = dryRun ? "would delete" : "deleted";
-  for (const manifest of going) {
+  for (const { store, manifest } of going) {
     if (!dryRun) await deleteBackup(store, manifest);
-    if (output === "text") await print(`${verb} ${inWords(manifest)}\n`);
+    if (output === "text")
+      await print(
+        `${verb} ${to.includes(regionMark) ? `${store.location}/` : ""}${inWords(manifest)}\n`,
+      );
   }
-  if (output === "json") await printJson({ dryRun, deleted: going.map(jsonOf), damages });
+  const deleted = going.map((it) => ({ ...jsonOf(it.manifest), location: it.store.location }));
+  if (output === "json") await printJson({ dryRun, deleted, damages, unread });
   else if (going.length === 0) await print("nothing to delete\n");
-  return damages.length === 0 ? exitCodes.ok : exitCodes.partial;
+  return damages.length + unread.length === 0 ? exitCodes.ok : exitCodes.partial;
+}
+
+/** Each location keeps what the rules promise, because its cluster starts from it alone. */
+async function plan(choice: PruneChoice, rules: PruneRules) {
+  const { stores, backups, unread } = await readLocations(choice);
+  const going: Backup[] = [];
+  const damages: Damage[] = [];
+  for (const store of stores) {
+    const deleted = (await storedBackups(store)).filter(({ isDeleted }) => isDeleted);
+    const own = backups.filter((it) => it.store === store).map(({ manifest }) => manifest);
+    const others = backups.filter((it) => it.store !== store);
+    const elsewhere = choice.to.includes(regionMark) ? others : undefined;
+    const found = await planPrune(store, [...deleted, ...own], { ...rules, elsewhere });
+    going.push(...found.going.map((manifest) => ({ store, manifest })));
+    damages.push(...found.damages);
+  }
+  if (backups.length + going.length === 0) throw usageError(`no backups found in ${choice.to}`);
+  return { going, damages, unread };
 }
 
 function rulesOf({ keep, olderThan }: PruneChoice): PruneRules {

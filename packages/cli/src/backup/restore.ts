@@ -1,10 +1,11 @@
 import {
   BackupMoment,
-  type BackupStore,
+  type Backup,
   type KnownStore,
   lackInWords,
-  lacksOf,
   type Moment,
+  planRestore,
+  type Share,
   stateAt,
   subtreeOf,
 } from "@meridian/backup";
@@ -14,6 +15,7 @@ import {
   StoreRestores,
   visibleStores,
 } from "@meridian/migrate/restore";
+import { counted } from "@meridian/input";
 import { isWithin, joinPath, storesPath, switchMark, zonesPath } from "@meridian/tree";
 
 import type { DataOptions } from "../data/options.ts";
@@ -24,7 +26,8 @@ import { differenceInWords, readingOptions, send } from "../fleet/store-sending.
 import { tellFaults } from "../fleet/stores.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { countRestore, noteLeaderless } from "./backup.ts";
-import { findBackup, momentOf, openLocation } from "./source.ts";
+import { backupsNamed, noteLeft, noteMoment, readLocations } from "./locations.ts";
+import { momentOf, noBackup } from "./source.ts";
 
 /** Options for `backup restore`. */
 export interface RestoreChoice extends DataOptions {
@@ -44,25 +47,21 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
       `only the servers write ${path}: give the root of a store as --path, ` +
         `or use \`meridian store set\``,
     );
-  const location = await openLocation(choice.to, choice.key, { silenceMs: choice.timeout });
   const moment = momentOf(choice.at);
-  const manifest = await findBackup(location, id, moment);
-  const backup = await BackupMoment.read(location, manifest, moment);
-  if (backup.fault !== undefined && choice.partial !== true) {
-    const message =
-      `${manifest.id} is incomplete: ${backup.fault}; ` +
-      `use --partial to restore what is readable`;
-    throw new CommandError(exitCodes.partial, "CORRUPT", message);
-  }
+  const { backups, unread } = await readLocations(choice);
+  const sources = await sourcesOf(backupsNamed(backups, id, choice.to), backups, moment, choice);
   return await withMeridian(choice, async (meridian) => {
     const present = (await visibleStores(meridian)) ?? [];
-    const { stores, chosen, lacks, table, atMs } = await load(backup, {
-      location,
-      moment,
-      path,
-      present,
-    });
-    const margins = await countRestore(location, manifest);
+    const parts = [];
+    for (const source of sources) parts.push(await load(source, path, present));
+    const [{ manifest }] = sources;
+    const chosen = parts.flatMap((it) => it.chosen);
+    const lacks = parts.flatMap((it) => it.lacks);
+    if (chosen.length === 0 && parts.every(({ stores }) => stores.isEmpty))
+      throw usageError(`${manifest.id} contains no znodes at or below ${path}`);
+    for (const it of sources) noteMoment(`restoring ${rootsInWords(it, sources)}`, it, it.atMs);
+    const margins = await countRestore(sources);
+    const table = chosen.find((node) => node.path === zonesPath) ?? parts[0]?.table;
     const onProgress = (done: number): void => note(`${done} of ${chosen.length} znodes`);
     const plain = await restoreBackup(
       meridian,
@@ -71,61 +70,112 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
       margins,
     );
     plain.kept.forEach(noteKept);
-    const whole = await stores.run(meridian, {
-      ...readingOptions(choice),
-      margins,
-      send: async (name, content, create) => {
-        note(
-          `${create ? "creating" : "replacing all of"} store ${name}, ` +
-            `as \`meridian store ${create ? "create --from" : "restore"}\` does`,
-        );
-        tellFaults([await send(name, content, create, choice)]);
-      },
-    });
-    const refused = [...plain.refused, ...whole.refused];
-    const unrestored = [...plain.unrestored, ...whole.unrestored];
+    const whole = [];
+    for (const { stores } of parts)
+      whole.push(
+        await stores.run(meridian, { ...readingOptions(choice), margins, send: sender(choice) }),
+      );
+    const refused = [plain, ...whole].flatMap((it) => it.refused);
+    const unrestored = [plain, ...whole].flatMap((it) => it.unrestored);
+    const at = new Date(Math.min(...sources.map(({ atMs }) => atMs))).toISOString();
     await tell(
-      { id: manifest.id, at: new Date(atMs).toISOString(), ...plain, refused, unrestored, lacks },
-      whole.stores,
+      {
+        id: manifest.id,
+        at,
+        ...plain,
+        refused,
+        unrestored,
+        lacks,
+        sources: sources.map(sourceJson),
+      },
+      whole.flatMap(({ stores }) => stores),
       choice,
     );
-    const isAll = backup.fault === undefined && refused.length === 0 && lacks.length === 0;
+    const isSound = sources.every(({ backup }) => backup.fault === undefined);
+    const isAll = isSound && refused.length + lacks.length + unread.length === 0;
     return isAll ? exitCodes.ok : exitCodes.partial;
   });
 }
 
-interface Selection {
-  readonly location: BackupStore;
-  readonly moment: Moment;
-  readonly path: string;
-  readonly present: readonly KnownStore[];
+/** A backup that has been read, and the zones that are restored from it. */
+interface Source extends Share {
+  readonly backup: BackupMoment;
 }
 
-/** Loads the nodes at and below a path, apart from those of whole stores. */
-async function load(backup: BackupMoment, { location, moment, path, present }: Selection) {
-  const { manifest, stores: saved = present } = backup;
-  const stores = new StoreRestores(backup, present, path);
+/** Chooses among the `named` backups, and refuses a damaged one before anything is written. */
+async function sourcesOf(
+  named: readonly Backup[],
+  all: readonly Backup[],
+  moment: Moment,
+  { to, path = "/", partial }: RestoreChoice,
+): Promise<readonly [Source, ...Source[]]> {
+  const sources: Source[] = [];
+  for (const share of await planRestore(named, path, moment)) {
+    const backup = await BackupMoment.of(share, all);
+    if (backup.fault !== undefined && partial !== true) {
+      const message =
+        `${share.manifest.id} is incomplete: ${backup.fault}; ` +
+        `use --partial to restore what is readable`;
+      throw new CommandError(exitCodes.partial, "CORRUPT", message);
+    }
+    sources.push({ ...share, backup });
+  }
+  const [first, ...others] = sources;
+  if (first !== undefined) return [first, ...others];
+  const near = named.filter(
+    ({ manifest: it }) => isWithin(path, it.path) || isWithin(it.path, path),
+  );
+  if (near.length > 0) throw noBackup(near, to);
+  throw usageError(`${to} contains no znodes at or below ${path}`);
+}
+
+/** Loads a source's nodes at and below a path, apart from those of whole stores. */
+async function load(source: Source, path: string, present: readonly KnownStore[]) {
+  const { backup, store, manifest, moment, has } = source;
+  const { stores: saved = present } = backup;
+  const stores = new StoreRestores(backup, present, path, has);
   const around = saved.find(({ root }) => root !== path && isWithin(path, root));
   const mark = around && joinPath(around.root, switchMark);
   const isWanted = (it: string): boolean =>
-    it === zonesPath || it === mark || (isWithin(it, path) && !stores.claims(it));
-  const { nodes, atMs } = await stateAt(location, manifest, moment, isWanted);
+    it === zonesPath || it === mark || (isWithin(it, path) && has(it) && !stores.claims(it));
+  const { nodes, atMs } = await stateAt(store, manifest, moment, isWanted);
   if (around && nodes.has(mark ?? ""))
     throw usageError(
       `${manifest.id} has store ${around.name} in the middle of a restore: choose an earlier --at`,
     );
-  const { chosen, lacks } = subtreeOf(nodes, await lacksOf(location, manifest), path, atMs);
+  const found = subtreeOf(nodes, manifest.lacks ?? [], path, atMs);
+  const lacks = found.lacks.filter((lack) => has(lack.path));
   for (const lack of lacks) note(`${manifest.id} lacks ${lackInWords(lack, manifest.region)}`);
   noteLeaderless(manifest);
-  if (chosen.length === 0 && stores.isEmpty)
-    throw usageError(`${manifest.id} contains no znodes at or below ${path}`);
-  return { stores, chosen, lacks, table: nodes.get(zonesPath), atMs };
+  noteLeft(path, source.leftBy);
+  const chosen = found.chosen.filter((node) => has(node.path));
+  return { stores, chosen, lacks, table: nodes.get(zonesPath) };
+}
+
+function sender(choice: RestoreChoice): Parameters<StoreRestores["run"]>[1]["send"] {
+  return async (name, content, create) => {
+    note(
+      `${create ? "creating" : "replacing all of"} store ${name}, ` +
+        `as \`meridian store ${create ? "create --from" : "restore"}\` does`,
+    );
+    tellFaults([await send(name, content, create, choice)]);
+  };
+}
+
+function rootsInWords({ roots: [first = "/", ...others] }: Share, all: readonly Share[]): string {
+  if (all.length === 1 || others.length === 0) return first;
+  return `${first} and ${counted(others.length, "other zone")}`;
+}
+
+function sourceJson({ store, manifest, atMs, roots }: Share): object {
+  return { id: manifest.id, location: store.location, at: new Date(atMs).toISOString(), roots };
 }
 
 /** The totals include the stores. */
 async function tell(
   result: Awaited<ReturnType<typeof restoreBackup>> &
-    Record<"id" | "at", string> & { lacks: unknown },
+    Record<"id" | "at", string> &
+    Record<"lacks" | "sources", unknown>,
   restored: readonly RestoredStore[],
   { output }: RestoreChoice,
 ): Promise<void> {

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 
-import type { BackupStore, StoreOptions, Manifest, Moment } from "@meridian/backup";
+import type { Backup, BackupStore, Moment, StoreOptions } from "@meridian/backup";
 import { decodeText, timeOf } from "@meridian/input";
 import type { RestoreRequest } from "@meridian/server";
 
-import { usageError } from "../failure/command-error.ts";
+import { type CommandError, usageError } from "../failure/command-error.ts";
 
 /** Options that select the backup a server restores at startup. */
 export interface RestoreOptions {
@@ -22,8 +22,9 @@ export interface RestoreOptions {
 export const regionMark = "{region}";
 
 /**
- * Builds the request that a node without data uses to find its backup: the best match for `at`, or
- * the newest backup by default.
+ * Builds the request that a node without data uses to find its backup: the one that has its cluster
+ * at `at`, or the latest state. It reads only that cluster's location: the others may still be
+ * written, and all members have to choose alike.
  */
 export function restoreRequest(options: RestoreOptions): RestoreRequest {
   const { restore, key, incarnation, without = [] } = options;
@@ -31,21 +32,24 @@ export function restoreRequest(options: RestoreOptions): RestoreRequest {
   return {
     openStore: (cluster) =>
       openLocation(restore.replaceAll(regionMark, cluster), key?.replaceAll(regionMark, cluster)),
-    async choose(store) {
+    async choose(store, cluster) {
+      const { chooseBackup } = await import("@meridian/backup");
       const all = await backupsIn(store);
-      const ofAll = all.filter(({ path }) => path === "/");
+      const ofAll = all.filter(({ manifest }) => manifest.path === "/");
       if (all.length > 0 && ofAll.length === 0) {
         const advice = "start with an empty data directory and use `meridian backup restore`";
         throw usageError(`${store.location} contains only subtree backups: ${advice}`);
       }
-      const manifest = await chooseBackup(store, ofAll, undefined, moment);
+      const choice = await chooseBackup(ofAll, { cluster }, moment);
+      if (choice === undefined) throw noBackup(ofAll, store.location);
+      const { manifest, atMs } = choice;
       if (!manifest.isWhole) throw usageError(`${manifest.id} is incomplete: it was interrupted`);
       if (manifest.lost !== undefined) {
         const advice =
           "start with an empty data directory and use `meridian backup restore --partial`";
         throw usageError(`${manifest.id}/manifest.json is ${manifest.lost}: ${advice}`);
       }
-      return { store, manifest, moment, incarnation, without };
+      return { store, manifest, moment: choice.moment, atMs, incarnation, without };
     },
   };
 }
@@ -59,11 +63,6 @@ export async function openLocation(
   keyFile?: string,
   options: StoreOptions = {},
 ): Promise<BackupStore> {
-  if (location.includes(regionMark)) {
-    throw usageError(
-      `this command requires a single location; replace ${regionMark} with a region or a group`,
-    );
-  }
   const { openStore, parseKey, sealedStore } = await import("@meridian/backup");
   try {
     const key = keyFile === undefined ? undefined : parseKey(decodeText(readFileSync(keyFile)));
@@ -74,52 +73,25 @@ export async function openLocation(
 }
 
 /**
- * Lists a store's backups, oldest first. `isAll` includes partially deleted ones.
+ * Lists a store's backups, oldest first.
  * @throws {CommandError} a usage error if the backups are encrypted with a different key.
  */
-export async function backupsIn(
-  store: BackupStore,
-  isAll: boolean = false,
-): Promise<readonly Manifest[]> {
-  const { listBackups, SealedError, storedBackups } = await import("@meridian/backup");
+export async function backupsIn(store: BackupStore): Promise<readonly Backup[]> {
+  const { readBackups, SealedError } = await import("@meridian/backup");
   try {
-    return await (isAll ? storedBackups(store) : listBackups(store));
+    return await readBackups([store]);
   } catch (error) {
     if (error instanceof SealedError) throw usageError(error.message);
     throw error;
   }
 }
 
-/**
- * Finds a backup by id or, without an id, the best match for `moment`.
- * @throws {CommandError} a usage error if there is none.
- */
-export async function findBackup(
-  store: BackupStore,
-  id: string | undefined,
-  moment: Moment = Infinity,
-): Promise<Manifest> {
-  return await chooseBackup(store, await backupsIn(store), id, moment);
-}
-
-async function chooseBackup(
-  store: BackupStore,
-  all: readonly Manifest[],
-  id: string | undefined,
-  moment: Moment,
-): Promise<Manifest> {
-  const { backupFor, beginsMs } = await import("@meridian/backup");
-  const named = id === undefined ? all : all.filter((each) => each.id === id);
-  const found = await backupFor(store, named, moment);
-  if (found !== undefined) return found;
-  if (all.length === 0) throw usageError(`no backups found in ${store.location}`);
-  const [first] = named;
-  if (first === undefined) {
-    const names = all.map((each) => each.id).join(", ");
-    throw usageError(`${store.location} has no backup ${id ?? ""}; available backups: ${names}`);
-  }
-  const begin = new Date(beginsMs(first)).toISOString();
-  throw usageError(`--at is earlier than the start of backup ${first.id} (${begin})`);
+/** The refusal of a command for which none of the `backups` in a location is old enough. */
+export function noBackup(backups: readonly Backup[], location: string): CommandError {
+  const first = backups[0]?.manifest;
+  if (first === undefined) return usageError(`no backups found in ${location}`);
+  const begin = new Date(first.segments[0]?.fromMs ?? first.startedMs).toISOString();
+  return usageError(`--at is earlier than the start of backup ${first.id} (${begin})`);
 }
 
 /** Parses a restore point: a timestamp or a transaction position. Defaults to the latest. */

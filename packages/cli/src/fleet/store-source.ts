@@ -12,7 +12,8 @@ import type { Meridian } from "@meridian/client";
 import { anotherStore, isSameStore } from "@meridian/migrate/restore";
 
 import { countRestore, noteLeaderless } from "../backup/backup.ts";
-import { backupsIn, momentOf, openLocation } from "../backup/source.ts";
+import { backupsNamed, noteLeft, noteMoment, readLocations } from "../backup/locations.ts";
+import { momentOf } from "../backup/source.ts";
 import type { DataOptions } from "../data/options.ts";
 import { usageError } from "../failure/command-error.ts";
 import { note } from "../output/print.ts";
@@ -69,11 +70,13 @@ async function readBackup(
 ): Promise<Source> {
   const { from, key, at, timeout, fromStore = name, dryRun } = options;
   const [target, running] = [name, fromStore].map((one) => present.find((it) => it.name === one));
-  const location = await openLocation(from, key, { silenceMs: timeout });
-  // This names a wrong or missing key.
-  await backupsIn(location);
-  const backup = await BackupMoment.find(location, running ?? { name: fromStore }, momentOf(at));
-  const { manifest } = backup;
+  const moment = momentOf(at);
+  const homes = present.map(({ home }) => home);
+  const { backups } = await readLocations({ to: from, key, timeout }, homes);
+  const all = backupsNamed(backups, undefined, from);
+  const backup = await BackupMoment.find(all, running ?? { name: fromStore }, moment);
+  const { manifest, location } = backup;
+  const chosen = { store: location, manifest };
   noteLeaderless(manifest);
   const isExplicit = options.fromStore !== undefined;
   const saved = savedStore(backup, fromStore, isExplicit || !backup.stores ? running : undefined);
@@ -81,8 +84,10 @@ async function readBackup(
   if (target && !isSame && !isExplicit) throw anotherStore(name);
   // The same store's servers know every number that it has issued.
   const isSuccessor = !isSame && !dryRun && fromStore === name;
-  const margins = isSuccessor ? await countRestore(location, manifest) : Number(!isSame);
+  const margins = isSuccessor ? await countRestore([chosen]) : Number(!isSame);
   const content = await backup.contentOf(saved, { ...readingOptions(options), margins });
+  noteMoment(`store ${fromStore}`, chosen, content.atMs);
+  noteLeft(`store ${fromStore}`, backup.leftBy);
   return { ...content, backup: manifest.id };
 }
 

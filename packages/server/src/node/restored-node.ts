@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 
 import { type BackupStore, type Beginning, recordBeginning } from "@meridian/backup";
-import { diagnose, OperatorError } from "@meridian/input";
+import { diagnose, durationText, OperatorError } from "@meridian/input";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { clusterOf } from "../config/role.ts";
@@ -24,8 +24,8 @@ import { placeOf } from "./tier-options.ts";
 export interface RestoreRequest {
   /** Opens the store that holds a cluster's backups. */
   openStore(cluster: string): Promise<BackupStore>;
-  /** Selects a backup from a store. */
-  choose(store: BackupStore): Promise<RestoreSource>;
+  /** Selects a cluster's backup from a store. It has every write up to `atMs`. */
+  choose(store: BackupStore, cluster: string): Promise<RestoreSource & { readonly atMs: number }>;
 }
 
 /**
@@ -80,22 +80,25 @@ async function restore(
   const { node, data = "" } = config;
   const place = placeOf(config);
   const { cluster } = place;
-  const source = await request.choose(await request.openStore(cluster));
+  const source = await request.choose(await request.openStore(cluster), cluster);
+  const backup = source.manifest.id;
+  const at = new Date(source.atMs).toISOString();
+  const age = durationText(Math.max(1, Date.now() - source.atMs));
+  log.warn({ backup, at, age }, "reading a backup; writes after its moment are lost");
   const restoration = await readRestoration(config, source, log);
   // The other members may have started in the meantime. Their record in the store would then have
   // made this node choose the next incarnation.
   const since = await runningIncarnation(config, log);
   if (since !== undefined) return since;
-  const { incarnation, copy } = restoration;
+  const { incarnation } = restoration;
   const stage = config.cluster.length === 1 ? "begun" : "preparing";
   const isWritable = await announce(source, { cluster, node, incarnation }, stage, log);
   if (isWritable && stage === "preparing") {
     writeFileSync(join(data, unrecordedFile), String(incarnation), { flush: true });
   }
   await restoreData(config, place, restoration, log);
-  const at = new Date(copy.atMs).toISOString();
   const ms = Math.round(performance.now() - startedMs);
-  log.warn({ backup: source.manifest.id, at, incarnation, ms }, "restored from a backup");
+  log.warn({ backup, at, incarnation, ms }, "restored from a backup");
   return undefined;
 }
 

@@ -9,7 +9,7 @@ import { addCreateCommand } from "./create.ts";
 
 const yearMs = 365 * 86_400_000;
 
-const load = () => import("../../backup/backup.ts");
+const inspection = () => import("../../backup/inspection.ts");
 
 /** Adds `backup …`, which backs up and restores a platform. */
 export function addBackupCommands(program: Command): void {
@@ -22,13 +22,13 @@ export function addBackupCommands(program: Command): void {
 Backups are stored in a directory, or in an S3-compatible bucket
 (s3://BUCKET/FOLDER). S3 credentials, region and endpoint come from the same
 sources as in the AWS CLI: environment variables, a profile or a role. If the
-location contains {region}, \`create\` backs up each cluster to its own location.
+location contains {region}, each cluster has its own, and a command reads all.
 
 Examples:
   $ meridian backup create --to backups
   $ meridian backup create --to s3://backups/prod --follow
   $ meridian backup key backup.key && meridian backup create --to backups --key backup.key
-  $ meridian backup ls --to backups
+  $ meridian backup ls --to 'backups/{region}'
   $ meridian backup prune --to backups --keep 7 --yes
   $ meridian backup restore --to backups --at 2030-01-31T12:00:00Z --path /config`,
     );
@@ -37,20 +37,20 @@ Examples:
     .description("generate a key for encrypting backups")
     .addHelpText("after", "\nExamples:\n  $ meridian backup key /etc/meridian/backup.key")
     .action(async (file: string) => {
-      process.exitCode = await (await load()).key(file);
+      process.exitCode = await (await import("../../backup/backup.ts")).key(file);
     });
   addCreateCommand(backup, placed);
-  storeOptions(backup.command("ls").description("list the backups in a location")).action(
-    async (options: StoreChoice) => {
-      process.exitCode = await (await load()).list(options);
-    },
-  );
+  storeOptions(
+    backup.command("ls").description("list the backups, and the moments that they can restore"),
+  ).action(async (options: StoreChoice) => {
+    process.exitCode = await (await inspection()).list(options);
+  });
   storeOptions(
     backup
       .command("verify [id]")
-      .description("check a backup by reading all of it (default: the latest)"),
+      .description("read a backup (default: those with each zone's latest state)"),
   ).action(async (id: string | undefined, options: StoreChoice) => {
-    process.exitCode = await (await load()).verify(id, options);
+    process.exitCode = await (await inspection()).verify(id, options);
   });
   addPruneCommand(backup);
   placed(
@@ -72,7 +72,7 @@ function addPruneCommand(backup: Command): void {
   storeOptions(backup.command("prune").description("delete old backups"))
     .option(
       "--keep <number>",
-      "number of complete backups to keep for each path",
+      "number of complete backups to keep of each zone",
       wholeNumber(1, 1_000_000),
     )
     .option(
@@ -85,8 +85,8 @@ function addPruneCommand(backup: Command): void {
     .addHelpText(
       "after",
       `
-The latest intact backup is always kept, as is a backup in progress. The backups
-to keep are verified before anything is deleted.
+The latest intact state of each zone and store is always kept, as is a backup in
+progress. The backups to keep are verified before anything is deleted.
 
 Examples:
   $ meridian backup prune --keep 7 --dry-run

@@ -1,0 +1,159 @@
+import { isWithin, parentOf } from "@meridian/tree";
+import type { Manifest } from "../archive/format.ts";
+import { beginsMs, listBackups, type Moment, timeOfTransaction } from "../archive/reader.ts";
+import { lacksOf } from "../lacks.ts";
+import type { BackupStore } from "../store/store.ts";
+import { incarnationOf } from "./histories.ts";
+import { momentsOf, spanAt } from "./moments.ts";
+import { reachOf, type Span, staysOf, type Target } from "./spans.ts";
+import { layoutOf } from "./survey.ts";
+import { zonesOf } from "./zones.ts";
+
+/** A backup and its location. */
+export interface Backup {
+  readonly store: BackupStore;
+  readonly manifest: Manifest;
+}
+
+/** What a restore reads. */
+export interface Choice extends Backup {
+  /** The moment that was asked for. */
+  readonly asked: Moment;
+  /** Where the replay stops. It is before `asked` if the backup mixes states after it. */
+  readonly moment: Moment;
+  /** The time up to which the result has every write. */
+  readonly atMs: number;
+  /** Set if the target had left the backup by the moment that was asked for: the gap's cause. */
+  readonly leftBy?: string | undefined;
+}
+
+/** The backups of some locations, oldest first, each with its layout and what it lacks. */
+export async function readBackups(stores: readonly BackupStore[]): Promise<readonly Backup[]> {
+  const backups: Backup[] = [];
+  for (const store of stores)
+    for (const manifest of await listBackups(store))
+      backups.push({ store, manifest: await completed(store, manifest) });
+  return backups.sort((a, b) => a.manifest.startedMs - b.manifest.startedMs);
+}
+
+/** Adds to the manifest of an earlier release what only the backup's files tell. */
+export async function completed(store: BackupStore, manifest: Manifest): Promise<Manifest> {
+  if (manifest.layout !== undefined) return manifest;
+  const lacks = await lacksOf(store, manifest);
+  return { ...manifest, layout: await layoutOf(store, manifest), ...(lacks[0] && { lacks }) };
+}
+
+/**
+ * Chooses the backup that has a target at a moment, or the last state before it. If none has the
+ * target, it returns the latest one that should, so that the caller can name what is wrong with
+ * it. Returns undefined if no backup that should have the target is old enough.
+ */
+export async function chooseBackup(
+  backups: readonly Backup[],
+  target: Target,
+  asked: Moment = Infinity,
+): Promise<Choice | undefined> {
+  const { spans } = momentsOf(backups, target);
+  const found = typeof asked === "string" ? await withTransaction(spans, asked) : undefined;
+  if (found !== undefined) return found;
+  const timeMs = typeof asked === "string" ? Infinity : asked;
+  const span = spanAt(spans, timeMs);
+  if (span === undefined) {
+    const fitting = backups.filter(({ manifest }) =>
+      "path" in target ? staysOf(manifest, target).length > 0 : manifest.path === "/",
+    );
+    return lastResort(fitting, asked);
+  }
+  const atMs = Math.min(span.untilMs, timeMs);
+  const moment = span.isCut && typeof asked === "number" ? atMs : asked;
+  const hasLeft = span.leftMs !== undefined && span.leftMs <= timeMs;
+  return { ...span.backup, asked, moment, atMs, leftBy: hasLeft ? span.endedBy : undefined };
+}
+
+/** The zones of a subtree that a restore reads from one backup. */
+export interface Share extends Choice {
+  /** The roots of those zones, in tree order. */
+  readonly roots: readonly string[];
+  /** Whether a path is in one of them. */
+  readonly has: (path: string) => boolean;
+}
+
+/**
+ * Chooses a backup for each zone of a subtree. The first share has the root. It also has the zones
+ * that no backup has any more, and reports them as lacking: their last state would undo what they
+ * have gained at their new homes. A position belongs to one stream, so it gives a single share.
+ */
+export async function planRestore(
+  backups: readonly Backup[],
+  path: string,
+  asked: Moment = Infinity,
+): Promise<readonly Share[]> {
+  const choices = new Map<string, Choice>();
+  for (const root of rootsBelow(backups, path, asked)) {
+    const choice = await chooseBackup(backups, { path: root }, asked);
+    if (choice === undefined) continue;
+    const isHeld = staysOf(choice.manifest, { path: root }).some(({ lack }) => lack === undefined);
+    if (root === path || (isHeld && choice.leftBy === undefined)) choices.set(root, choice);
+    if (typeof asked === "string") break;
+  }
+  const below = backups.filter(({ manifest }) => isWithin(manifest.path, path));
+  const first = choices.values().next().value ?? lastResort(below, asked);
+  if (first === undefined) return [];
+  if (choices.size === 0) choices.set(path, first);
+  const shares: (Choice & { readonly roots: string[] })[] = [];
+  const owners = new Map<string, number>();
+  for (const [root, choice] of choices) {
+    const known = shares.findIndex(
+      (it) => it.manifest === choice.manifest && it.moment === choice.moment,
+    );
+    const at = known < 0 ? shares.length : known;
+    const { atMs = Infinity, roots = [] } = shares[at] ?? {};
+    roots.push(root);
+    shares[at] = { ...(shares[at] ?? choice), atMs: Math.min(atMs, choice.atMs), roots };
+    owners.set(root, at);
+  }
+  const ownerOf = (it: string): number =>
+    owners.get(it) ?? (it === "/" ? 0 : ownerOf(parentOf(it)));
+  return shares.map((share, at) => ({ ...share, has: (it) => ownerOf(it) === at }));
+}
+
+/** A path and the zones below it. A store is restored as a whole, so nothing in it counts. */
+function rootsBelow(backups: readonly Backup[], path: string, asked: Moment): readonly string[] {
+  const all = zonesOf(backups, typeof asked === "number" ? asked : Infinity);
+  const zones = all.filter((it) => isWithin(it.path, path));
+  const stores = zones.filter(({ store }) => store !== undefined);
+  const outer = zones.filter(
+    (zone) => !stores.some((it) => it !== zone && isWithin(zone.path, it.path)),
+  );
+  return [...new Set([path, ...outer.map((it) => it.path)])];
+}
+
+/** A recovered cluster may use an index again, so its later history is searched first. */
+async function withTransaction(
+  spans: readonly Span<Backup>[],
+  position: string,
+): Promise<Choice | undefined> {
+  const [cluster = ""] = position.split("@");
+  const ranked = [...new Set(spans.map(({ backup }) => backup))]
+    .reverse()
+    .sort(
+      ({ manifest: a }, { manifest: b }) =>
+        incarnationOf(b, cluster) - incarnationOf(a, cluster) ||
+        Number(b.region === cluster) - Number(a.region === cluster),
+    );
+  for (const backup of ranked) {
+    const atMs = await timeOfTransaction(backup.store, backup.manifest, position);
+    if (atMs !== undefined) return { ...backup, asked: position, moment: position, atMs };
+  }
+  return undefined;
+}
+
+function lastResort(backups: readonly Backup[], asked: Moment): Choice | undefined {
+  const timeMs = typeof asked === "string" ? Infinity : asked;
+  const begun = backups.filter(({ manifest }) => beginsMs(manifest) <= timeMs);
+  const whole = begun.filter(({ manifest }) => manifest.isWhole);
+  const last = (whole.length > 0 ? whole : begun)
+    .toSorted((a, b) => reachOf(a.manifest) - reachOf(b.manifest))
+    .at(-1);
+  return last && { ...last, asked, moment: asked, atMs: Math.min(reachOf(last.manifest), timeMs) };
+}

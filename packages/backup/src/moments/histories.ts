@@ -1,0 +1,148 @@
+import { globalCluster } from "@meridian/tree";
+import type { Manifest } from "../archive/format.ts";
+import { beginsMs } from "../archive/reader.ts";
+import {
+  coveredUntil,
+  type Described,
+  type Span,
+  spansOf,
+  type Stay,
+  staysOf,
+  type Target,
+} from "./spans.ts";
+
+/**
+ * The spans that the backups have of a target, in the order of the backups, without the parts that
+ * another backup shows to be outdated. A backup whose manifest is lost counts, so that a restore
+ * fails on it and does not pass to an older state.
+ */
+export function trueSpans<Backup extends Described>(
+  backups: readonly Backup[],
+  target: Target,
+): readonly Span<Backup>[] {
+  const readable = backups.filter(({ manifest }) => manifest.isWhole || manifest.lost);
+  const all = readable.map((backup) => ({ backup, stays: staysOf(backup.manifest, target) }));
+  const homes = all.flatMap(({ backup, stays }) => stays.map((it) => claimOf(backup.manifest, it)));
+  const distinct = [...new Map(homes.map((it) => [it.key, it])).values()];
+  const spans = all.flatMap(({ backup, stays }) =>
+    stays.flatMap((stay, at) => {
+      if (stay.lack !== undefined) return [];
+      const movedMs = movedAt(claimOf(backup.manifest, stay), distinct);
+      return spansOf(backup, housed(backup.manifest, stay, distinct), stays[at + 1]).flatMap(
+        (span) => {
+          if (movedMs >= stay.untilMs) return span;
+          return endedAt({ ...span, leftMs: movedMs }, movedMs, "moved");
+        },
+      );
+    }),
+  );
+  const later = spans.filter((span) => incarnationOf(span.backup.manifest, span.home) > 1);
+  const present = spans.flatMap((span) => endedAt(span, abandonedAt(span, later), "abandoned"));
+  return present.filter((span) => !isBehindEarlier(span, present));
+}
+
+/** Whether two spans follow one history of one home, so that their indexes can be compared. */
+export function isOneHistory(one: Span, other: Span): boolean {
+  const [a, b] = [one, other].map(({ backup, home }) => incarnationOf(backup.manifest, home));
+  return isOneHome(one, other) && a === b;
+}
+
+/** The highest index of its home that a span's backup has. */
+export function indexOf({ backup, home }: Span): number | undefined {
+  return backup.manifest.indexes?.[home];
+}
+
+/** The incarnation of a cluster whose history a backup has. */
+export function incarnationOf({ followed, incarnations }: Manifest, cluster: string): number {
+  return (followed?.[cluster] ?? incarnations?.[cluster]) || 1;
+}
+
+/** Whether two backups are of one platform. Another platform counts its numbers anew. */
+export function isOnePlatform(one: Manifest, other: Manifest): boolean {
+  const [a, b] = [one, other].map(platformOf);
+  return a !== undefined && b !== undefined && (a === b || a === "" || b === "");
+}
+
+/** A platform's identity. It is "" in a backup of all that has none, and unknown in a subtree. */
+function platformOf({ platform, layout, path }: Manifest): string | undefined {
+  return (layout?.platform ?? platform)?.trim() ?? (path === "/" ? "" : undefined);
+}
+
+function isOneHome(one: Span, other: Span): boolean {
+  const isSame = one.home !== "" && one.home === other.home;
+  return isSame && isOnePlatform(one.backup.manifest, other.backup.manifest);
+}
+
+/** What a backup's zone table of some time says of the target's home. */
+interface Claim {
+  readonly key: string;
+  readonly manifest: Manifest;
+  readonly home: string | undefined;
+  readonly tableMs: number;
+  /** The incarnation of the global tier, whose restore takes the table back in time. */
+  readonly incarnation: number;
+}
+
+function claimOf(manifest: Manifest, { home, fromMs }: Stay): Claim {
+  const tableMs = Math.max(fromMs, manifest.layout?.firstTableMs ?? 0);
+  const incarnation = incarnationOf(manifest, globalCluster);
+  const key = JSON.stringify([home, tableMs, incarnation, platformOf(manifest)]);
+  return { key, manifest, home, tableMs, incarnation };
+}
+
+/** The single backup of a subtree has no table. It takes the home on which the others agree. */
+function housed(manifest: Manifest, stay: Stay, claims: readonly Claim[]): Stay {
+  if (stay.home !== undefined || manifest.segments.at(-1)?.kind === "changes") return stay;
+  const [home, ...others] = new Set(claims.flatMap((it) => it.home ?? []));
+  const isStale = home !== undefined && coveredUntil(manifest, home) < beginsMs(manifest);
+  return others.length === 0 && isStale ? { ...stay, home } : stay;
+}
+
+/**
+ * When a newer table gave the target another home. Suppose us takes a zone over while eu is cut
+ * off. The backup of eu goes on with the old table, but what it records from then on is lost.
+ */
+function movedAt(own: Claim, claims: readonly Claim[]): number {
+  if (own.home === undefined) return Infinity;
+  return claims.reduce((firstMs, it) => {
+    const isNewer = it.tableMs > own.tableMs && it.incarnation >= own.incarnation;
+    const isOther = it.home !== undefined && it.home !== own.home;
+    const counts = isNewer && isOther && isOnePlatform(it.manifest, own.manifest);
+    return counts ? Math.min(firstMs, it.tableMs) : firstMs;
+  }, Infinity);
+}
+
+/**
+ * By when a later incarnation of the span's home had begun. The home's own backup has only one
+ * incarnation, but that of a mirror may have passed to the later one at any time.
+ */
+function abandonedAt(span: Span, spans: readonly Span[]): number {
+  const own = incarnationOf(span.backup.manifest, span.home);
+  return spans.reduce((firstMs, it) => {
+    const counts = incarnationOf(it.backup.manifest, it.home) > own && isOneHome(it, span);
+    return counts ? Math.min(firstMs, it.isOwn ? it.fromMs : it.untilMs) : firstMs;
+  }, Infinity);
+}
+
+function endedAt<Backup extends Described>(
+  span: Span<Backup>,
+  endMs: number,
+  cause: string,
+): readonly Span<Backup>[] {
+  if (endMs === Infinity) return [span];
+  if (endMs <= span.fromMs) return [];
+  if (endMs <= span.untilMs) return [{ ...span, untilMs: endMs - 1, isCut: true, endedBy: cause }];
+  const isCut = span.isCut || endMs <= span.backup.manifest.untilMs;
+  return [{ ...span, isCut, endedBy: span.endedBy ?? cause }];
+}
+
+/** Whether a backup of unknown age has less of its home's log than one that ended before it. */
+function isBehindEarlier(span: Span, spans: readonly Span[]): boolean {
+  const { coveredMs, isLeaderless = false } = span.backup.manifest;
+  const index = indexOf(span);
+  const isDated = (span.isOwn && !isLeaderless) || coveredMs?.[span.home] !== undefined;
+  if (isDated || index === undefined) return false;
+  return spans.some(
+    (it) => it.untilMs <= span.untilMs && (indexOf(it) ?? 0) > index && isOneHistory(it, span),
+  );
+}

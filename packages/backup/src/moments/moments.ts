@@ -1,0 +1,172 @@
+import { isWithin } from "@meridian/tree";
+import { beginsMs } from "../archive/reader.ts";
+import { indexOf, isOneHistory, trueSpans } from "./histories.ts";
+import { type Described, reachOf, type Span, staysOf, type Target } from "./spans.ts";
+
+/** The moments `[fromMs, untilMs]`, in milliseconds since 1970. */
+export type Interval = Pick<Span, "fromMs" | "untilMs" | "isExact">;
+
+/** The moments after `fromMs` and before `untilMs`, which no backup has. */
+export interface Gap {
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** One of the keys of `gapCauses`. */
+  readonly cause: string;
+}
+
+/** To which moments a target can be restored. */
+export interface Moments<Backup extends Described = Described> {
+  /** Oldest first. They do not overlap. */
+  readonly intervals: readonly Interval[];
+  /** The gaps between the intervals and, unless the target is current, the one after them. */
+  readonly gaps: readonly Gap[];
+  /** The backups to read, in their given order. `spanAt` chooses among them. */
+  readonly spans: readonly Span<Backup>[];
+  /** The last moment of the intervals. */
+  readonly latestMs: number | undefined;
+  /** Whether the backups have the target up to their own end, give or take `lagMsMax`. */
+  readonly isCurrent: boolean;
+}
+
+/** The causes of gaps, in words. The last six are those of a `Lack`. */
+export const gapCauses: Readonly<Record<string, string>> = {
+  unrecorded: "no backup was recording it",
+  behind: "a very large transaction, or the backup fell behind",
+  forked: "its cluster was restored or recovered",
+  location: "the backup location was full or absent",
+  stopped: "the backup was stopped",
+  abandoned: "its cluster was restored or recovered",
+  stale: "its mirror was out of date",
+  resync: "its mirror was resynced",
+  switch: "the store was being restored",
+  moved: "it moved to another home",
+  deleted: "the store was deleted",
+  interrupted: "a snapshot was interrupted",
+  damaged: "a manifest is lost",
+  residency: "its residency excludes the backup's region",
+  caller: "its residency excludes the certificate's region",
+  tier: "its home has no backup here",
+  group: "its home has no backup here",
+  edge: "the backup was read from an edge",
+  uncopied: "the backup's region had no mirror of it yet",
+};
+
+/** How far a current target may lag: the clusters' backups begin and flush independently. */
+const lagMsMax = 300_000;
+
+/**
+ * Answers to which moments a zone, a store or a cluster can be restored, from the manifests of one
+ * or several locations. It reads no file, so it does not see damaged data.
+ */
+export function momentsOf<Backup extends Described>(
+  backups: readonly Backup[],
+  target: Target,
+): Moments<Backup> {
+  const spans = trueSpans(backups, target);
+  const sound = spans.filter(({ backup }) => backup.manifest.lost === undefined);
+  const intervals = intervalsOf(sound);
+  const latestMs = intervals.at(-1)?.untilMs;
+  const near = backups.filter((it) => isNear(it, target));
+  const whole = near.filter(({ manifest }) => manifest.isWhole);
+  const endMs = whole.reduce((most, it) => Math.max(most, reachOf(it.manifest)), latestMs ?? 0);
+  const hasStayed = sound.some((it) => it.untilMs === latestMs && it.leftMs === undefined);
+  const isCurrent = latestMs !== undefined && hasStayed && latestMs >= endMs - lagMsMax;
+  const firstMs = near.reduce((least, it) => Math.min(least, beginsMs(it.manifest)), Infinity);
+  const bounds = intervals.slice(1).map(({ fromMs }, at) => {
+    return { fromMs: intervals[at]?.untilMs ?? fromMs, untilMs: fromMs };
+  });
+  const inner = bounds.filter(({ fromMs, untilMs }) => untilMs > fromMs + 1);
+  const lastMs = latestMs ?? firstMs;
+  const tail = isCurrent || near.length === 0 ? [] : { fromMs: lastMs, untilMs: endMs };
+  const gaps = inner.concat(tail).map((it) => {
+    const gap = { fromMs: it.fromMs, untilMs: Math.max(it.fromMs, it.untilMs) };
+    return { ...gap, cause: causeOf(gap, sound, near, target) };
+  });
+  return { intervals, gaps, spans, latestMs, isCurrent };
+}
+
+/**
+ * The span that has a moment or, failing that, comes closest before it. Infinity asks for the
+ * latest state. Among equals, the home's own backup wins. Then the older one wins for a given
+ * time, which it has even if the clocks differ, and otherwise the newer one, which is shorter.
+ */
+export function spanAt<Backup extends Described>(
+  spans: readonly Span<Backup>[],
+  timeMs: number,
+): Span<Backup> | undefined {
+  const reachMs = (span: Span): number => Math.min(lastStateMs(span), timeMs);
+  const begun = spans.filter(({ fromMs }) => fromMs <= timeMs);
+  const ranked = (timeMs === Infinity ? begun.toReversed() : begun).toSorted(
+    (a, b) =>
+      reachMs(b) - reachMs(a) ||
+      Number(b.isExact) - Number(a.isExact) ||
+      Number(b.isOwn) - Number(a.isOwn),
+  );
+  const [best] = ranked;
+  if (best === undefined || best.isOwn || best.isCut || timeMs < Infinity) return best;
+  // The home's backup may have ended a moment earlier with the same state, and it knows revisions.
+  const own = ranked.find((it) => it.isOwn && isOneHistory(it, best));
+  if (own === undefined || own.isCut || own.untilMs < best.untilMs - lagMsMax) return best;
+  return (indexOf(own) ?? 0) >= (indexOf(best) ?? Infinity)
+    ? { ...own, untilMs: best.untilMs }
+    : best;
+}
+
+/** A subtree's unknown home is at least as far as its last change, even if other clusters lag. */
+function lastStateMs({ home, isCut, untilMs, backup: { manifest } }: Span): number {
+  const hasChanges = manifest.segments.at(-1)?.kind === "changes";
+  return home === "" && !isCut && hasChanges ? Math.max(untilMs, manifest.untilMs) : untilMs;
+}
+
+function intervalsOf(spans: readonly Span[]): readonly Interval[] {
+  const [exact = [], others = []] = [true, false].map((isExact) =>
+    joined(spans.filter((it) => it.isExact === isExact)),
+  );
+  const rest = others.flatMap((it) => {
+    const overlaps = exact.filter((own) => own.fromMs <= it.untilMs && it.fromMs <= own.untilMs);
+    const fromMs = Math.max(it.fromMs, ...overlaps.map(({ untilMs }) => untilMs + 1));
+    return fromMs <= it.untilMs ? { ...it, fromMs } : [];
+  });
+  return [...exact, ...rest].sort((a, b) => a.fromMs - b.fromMs);
+}
+
+function joined(parts: readonly Interval[]): readonly Interval[] {
+  const intervals: Interval[] = [];
+  for (const { fromMs, untilMs, isExact } of parts.toSorted((a, b) => a.fromMs - b.fromMs)) {
+    const last = intervals.at(-1);
+    if (last === undefined || fromMs > last.untilMs + 1)
+      intervals.push({ fromMs, untilMs, isExact });
+    else intervals[intervals.length - 1] = { ...last, untilMs: Math.max(last.untilMs, untilMs) };
+  }
+  return intervals;
+}
+
+/** Whether a backup is meant to have the target. One of another subtree says nothing about it. */
+function isNear({ manifest }: Described, target: Target): boolean {
+  if (manifest.path === "/") return true;
+  if ("store" in target) return staysOf(manifest, target).length > 0;
+  return "path" in target && isWithin(target.path, manifest.path);
+}
+
+function causeOf(
+  { fromMs, untilMs }: Omit<Gap, "cause">,
+  spans: readonly Span[],
+  backups: readonly Described[],
+  target: Target,
+): string {
+  const before = spans.find((it) => it.untilMs === fromMs && it.endedBy !== undefined);
+  if (before?.endedBy !== undefined) return before.endedBy;
+  const during = backups
+    .map(({ manifest }) => manifest)
+    .filter((it) => beginsMs(it) <= untilMs && reachOf(it) >= fromMs);
+  if (during.some(({ lost }) => lost !== undefined)) return "damaged";
+  const isStale = spans.some(
+    (it) => it.untilMs === fromMs && !it.isOwn && reachOf(it.backup.manifest) > fromMs + lagMsMax,
+  );
+  if (isStale) return "stale";
+  if (during.some(({ isWhole }) => !isWhole)) return "interrupted";
+  // While the home's own backup pauses, it is no news that other clusters lack the zone.
+  const isPaused = spans.some((it) => it.untilMs === fromMs && it.backup.manifest.isPart);
+  const lacks = during.flatMap((it) => staysOf(it, target).flatMap(({ lack }) => lack ?? []));
+  return (isPaused ? undefined : lacks[0]?.cause) ?? "unrecorded";
+}

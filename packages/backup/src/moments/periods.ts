@@ -1,0 +1,95 @@
+import { covers, isWithin, parentOf, regionTemplate } from "@meridian/tree";
+import type { Lack, Layout, Lifetime, Manifest } from "../archive/format.ts";
+
+/** A time `[fromMs, untilMs)` in which, according to one backup, a path has one home. */
+export interface Period {
+  /** -Infinity if the period includes the snapshot. */
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** "" in an eventual zone. Undefined if the backup has no zone table. */
+  readonly home: string | undefined;
+  /** Set if the backup does not have the path in this period. */
+  readonly lack?: Lack | undefined;
+}
+
+type Tenure = Layout["zones"][number];
+
+/** Splits all time into the periods of a path, oldest first. */
+export function periodsOf(manifest: Manifest, path: string): readonly Period[] {
+  const { zones, lacks } = above(manifest, path);
+  const changes = [
+    ...zones.flatMap(({ fromMs, untilMs }) => [fromMs, untilMs]),
+    ...lacks.map(({ sinceMs }) => (sinceMs === undefined ? undefined : sinceMs + 1)),
+  ].filter((it) => it !== undefined);
+  const periods: Period[] = [];
+  for (const fromMs of [-Infinity, ...changes.sort((a, b) => a - b)]) {
+    const zone = zones.find((it) => isAlive(it, fromMs));
+    const home = zone && homeAt(zone, path);
+    const lack = lacks.find(
+      (it) =>
+        (it.sinceMs === undefined || it.sinceMs < fromMs) &&
+        isWithin(it.path, rootOf(manifest, zone, path)),
+    );
+    const last = periods.at(-1);
+    if (last !== undefined && last.home === home && last.lack === lack) continue;
+    if (last !== undefined) periods[periods.length - 1] = { ...last, untilMs: fromMs };
+    periods.push({ fromMs, untilMs: Infinity, home, lack });
+  }
+  return periods;
+}
+
+/** Whether an entry of a layout holds at a time. Infinity stands for the end of the backup. */
+export function isAlive({ fromMs = -Infinity, untilMs }: Lifetime, atMs: number): boolean {
+  return fromMs <= atMs && (untilMs === undefined || atMs < untilMs);
+}
+
+/** The home of a path in a zone, whose prefix may be a template. */
+export function homeAt({ path: prefix, home }: Tenure, path: string): string {
+  if (home !== regionTemplate) return home;
+  return path.split("/")[prefix.split("/").indexOf(regionTemplate)] ?? home;
+}
+
+/** The root of a path's zone. The backup of a subtree knows only the zones of its stores. */
+function rootOf({ stores = [] }: Manifest, zone: Tenure | undefined, path: string): string {
+  if (zone === undefined) return stores.find(({ root }) => isWithin(path, root))?.root ?? "/";
+  return zone.path === "/" ? "/" : path.split("/", zone.path.split("/").length).join("/");
+}
+
+interface Index {
+  readonly zones: ReadonlyMap<string, readonly Tenure[]>;
+  readonly templates: readonly Tenure[];
+  readonly lacks: ReadonlyMap<string, readonly Lack[]>;
+}
+
+/** A report asks each manifest about each of thousands of zones. */
+const indexes = new WeakMap<Manifest, Index>();
+
+/** The zones and lacks at and above a path, deepest first. A name wins over a template. */
+function above(manifest: Manifest, path: string) {
+  const index = indexes.get(manifest) ?? indexOf(manifest);
+  indexes.set(manifest, index);
+  const templates = index.templates.filter((it) => covers(it.path, path));
+  const zones: Tenure[] = [];
+  const lacks: Lack[] = [];
+  for (let root = path; ; root = parentOf(root)) {
+    const depth = root === "/" ? 0 : root.split("/").length;
+    zones.push(...(index.zones.get(root) ?? []));
+    zones.push(...templates.filter((it) => it.path.split("/").length === depth));
+    lacks.push(...(index.lacks.get(root) ?? []));
+    if (root === "/") return { zones, lacks };
+  }
+}
+
+function indexOf({ layout, lacks = [] }: Manifest): Index {
+  const zones = layout?.zones ?? [];
+  const templates = zones.filter(({ path }) => path.includes(regionTemplate));
+  return { zones: byPath(zones), templates, lacks: byPath(lacks) };
+}
+
+function byPath<Entry extends { readonly path: string }>(
+  entries: readonly Entry[],
+): ReadonlyMap<string, readonly Entry[]> {
+  const found = new Map<string, Entry[]>();
+  for (const entry of entries) found.set(entry.path, [...(found.get(entry.path) ?? []), entry]);
+  return found;
+}

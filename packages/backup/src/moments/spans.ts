@@ -1,0 +1,175 @@
+import { globalCluster, isWithin } from "@meridian/tree";
+import type { Lifetime, Manifest } from "../archive/format.ts";
+import { beginsMs } from "../archive/reader.ts";
+import { type Period, periodsOf } from "./periods.ts";
+
+/**
+ * What is to be restored: the zone that has a path, the store that has a name, or a cluster that
+ * starts empty. With a store, `path` is its root in the backups that do not name their stores.
+ */
+export type Target =
+  | { readonly path: string }
+  | { readonly store: string; readonly path?: string | undefined }
+  | { readonly cluster: string };
+
+/** Anything that has the manifest of a backup. */
+export interface Described {
+  readonly manifest: Manifest;
+}
+
+/** The moments `[fromMs, untilMs]` that one backup has of a target, under one home. */
+export interface Span<Backup extends Described = Described> {
+  readonly backup: Backup;
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** False for a snapshot, whose state has every write up to its time, and maybe later ones. */
+  readonly isExact: boolean;
+  /** The cluster whose history the span follows; "" if that is unknown. */
+  readonly home: string;
+  /** Whether the backup was read from that cluster, and not from a mirror. */
+  readonly isOwn: boolean;
+  /** Whether the backup has later changes of the target, which a restore must not apply. */
+  readonly isCut: boolean;
+  /** Why the span ends, if that is known. See `Gap.cause`. */
+  readonly endedBy?: string | undefined;
+  /** From this time on, the target has another home, or the backup's cluster does not hold it. */
+  readonly leftMs?: number | undefined;
+}
+
+/** A period of a target in one backup, with the path that it has then. */
+export interface Stay extends Period {
+  readonly path: string;
+}
+
+/** The periods in which a target exists within a backup's subtree, oldest first. */
+export function staysOf(manifest: Manifest, target: Target): readonly Stay[] {
+  if ("cluster" in target) return holds(manifest, target.cluster) ? [wholly(target.cluster)] : [];
+  const lives = "store" in target ? livesOf(manifest, target.store, target.path) : [target];
+  return lives.flatMap(({ path, ...life }: Lifetime & { readonly path: string }) => {
+    if (!isWithin(path, manifest.path)) return [];
+    return periodsOf(manifest, path).flatMap((period) => {
+      const fromMs = Math.max(period.fromMs, life.fromMs ?? -Infinity);
+      const untilMs = Math.min(period.untilMs, life.untilMs ?? Infinity);
+      return fromMs < untilMs ? { ...period, path, fromMs, untilMs } : [];
+    });
+  });
+}
+
+/** The spans of one stay, as its backup alone tells them. `next` is the stay that follows. */
+export function spansOf<Backup extends Described>(
+  backup: Backup,
+  stay: Stay,
+  next: Stay | undefined,
+): readonly Span<Backup>[] {
+  const { manifest } = backup;
+  const home = followedAt(manifest, stay.home);
+  const isOwn = home === manifest.region;
+  const firstMs = beginsMs(manifest);
+  const knownMs = coveredUntil(manifest, stay.home);
+  // The cluster that lags most need not be the home, so it cannot date the snapshot.
+  const coveredMs = stay.home === undefined ? Math.max(knownMs, firstMs) : knownMs;
+  const isExact = knownMs >= firstMs && isDated(manifest, home);
+  const spanOf = (fromMs: number, { fromMs: endMs, cause }: Hole): Span<Backup> | [] => {
+    const untilMs = Math.min(coveredMs, endMs - 1);
+    // The snapshot of a mirror that lags shows a moment before the backup began.
+    const startMs = fromMs === -Infinity ? Math.min(firstMs, coveredMs) : Math.max(firstMs, fromMs);
+    if (untilMs < startMs) return [];
+    const leftMs = endMs === stay.untilMs && next?.fromMs === endMs ? endMs : undefined;
+    const end = { isCut: endMs < Infinity, endedBy: cause, leftMs };
+    return { backup, fromMs: startMs, untilMs, isExact, home, isOwn, ...end };
+  };
+  const end = { fromMs: stay.untilMs, untilMs: Infinity, cause: causeOfEnd(manifest, stay, next) };
+  const holes = holesOf(manifest, stay.path, home).filter((it) => it.fromMs < stay.untilMs);
+  let { fromMs } = stay;
+  return [...holes, end].flatMap((hole) => {
+    const span = spanOf(fromMs, hole);
+    fromMs = Math.max(fromMs, hole.untilMs);
+    return span;
+  });
+}
+
+/** The time up to which a backup has every change of a home, or of all homes if it is unknown. */
+export function coveredUntil(manifest: Manifest, home: string | undefined): number {
+  const { coveredMs = {}, untilMs } = manifest;
+  const times = Object.values(coveredMs);
+  if (times.length === 0) return untilMs;
+  const firstMs = beginsMs(manifest);
+  const own = home === undefined ? Math.min(...times) : coveredMs[followedAt(manifest, home)];
+  const beforeMs = Math.floor(own ?? firstMs);
+  // A change in the millisecond of a bookmark may follow it.
+  return beforeMs > firstMs ? beforeMs - 1 : beforeMs;
+}
+
+/** The time up to which a backup was recording. */
+export function reachOf({ coveredMs = {}, untilMs }: Manifest): number {
+  return Math.floor(Math.max(untilMs, ...Object.values(coveredMs)));
+}
+
+/** A time `[fromMs, untilMs)` in which a backup mixes two states. */
+interface Hole {
+  readonly fromMs: number;
+  readonly untilMs: number;
+  readonly cause: string | undefined;
+}
+
+function holesOf({ layout }: Manifest, path: string, home: string): readonly Hole[] {
+  const resyncs = (layout?.resyncs ?? [])
+    .filter(({ cluster }) => cluster === home || home === "")
+    .map(({ fromMs, untilMs }) => ({ fromMs, untilMs, cause: "resync" }));
+  const switches = (layout?.switches ?? [])
+    .filter((it) => isWithin(path, it.path))
+    .map(({ fromMs = -Infinity, untilMs = Infinity }) => ({ fromMs, untilMs, cause: "switch" }));
+  return [...resyncs, ...switches].sort((a, b) => a.fromMs - b.fromMs);
+}
+
+function causeOfEnd(manifest: Manifest, stay: Stay, next: Stay | undefined): string | undefined {
+  if (stay.untilMs === Infinity) return manifest.endedBy;
+  if (next?.fromMs !== stay.untilMs) return "deleted";
+  // A cluster reports that it no longer stores a zone before it passes on the new zone table.
+  const hasMoved = (next.lack?.home ?? next.home) !== stay.home;
+  return hasMoved ? "moved" : next.lack?.cause;
+}
+
+/**
+ * The cluster whose clock dates a zone. Every region writes an eventual zone, and a platform of
+ * one cluster serves the zones of homes that it does not have.
+ */
+function followedAt(manifest: Manifest, home: string | undefined): string {
+  const { region = "", coveredMs = {}, indexes = {}, incarnations = {} } = manifest;
+  if (home === undefined) return "";
+  return home in coveredMs || home in indexes || home in incarnations ? home : region;
+}
+
+/** Whether a backup tells how old its data of a home is. Old ones do so only by own changes. */
+function isDated({ coveredMs = {}, region, segments }: Manifest, home: string): boolean {
+  if (Object.keys(coveredMs).length > 0) return home === "" || home in coveredMs;
+  return (home === "" || home === region) && segments.some(({ kind }) => kind === "changes");
+}
+
+function livesOf(
+  { path, layout, stores }: Manifest,
+  name: string,
+  root: string | undefined,
+): readonly (Lifetime & { readonly path: string })[] {
+  if (stores !== undefined)
+    return stores.filter((it) => it.name === name).map((it) => ({ path: it.root }));
+  if (layout?.firstTableMs !== undefined) return layout.stores.filter((it) => it.name === name);
+  // A backup of all whose tables are unreadable may have the store, and a restore has to say so.
+  return root === undefined && path !== "/" ? [] : [{ path: root ?? "/" }];
+}
+
+/** Whether a cluster could start from a backup. Another group's part has none of its zones. */
+function holds(manifest: Manifest, cluster: string): boolean {
+  const { path, region, layout, lacks = [] } = manifest;
+  if (path !== "/") return false;
+  if (region === cluster) return true;
+  const isLacking = (root: string): boolean => periodsOf(manifest, root).at(-1)?.lack !== undefined;
+  const own = (layout?.zones ?? []).filter((it) => it.home === cluster && it.untilMs === undefined);
+  if (own.some((zone) => !isLacking(zone.path))) return true;
+  const isTier = region === globalCluster || lacks.some(({ cause }) => cause === "tier");
+  return !isTier && !lacks.some((it) => it.home === cluster && it.cause !== "residency");
+}
+
+function wholly(home: string): Stay {
+  return { path: "/", fromMs: -Infinity, untilMs: Infinity, home };
+}

@@ -1,0 +1,210 @@
+import {
+  type Backup,
+  chooseBackup,
+  type Gap,
+  gapCauses,
+  lackInWords,
+  type Moments,
+  momentsOf,
+  planRestore,
+  type SavedZone,
+  uncovered,
+  verifyBackup,
+  zonesOf,
+} from "@meridian/backup";
+import { counted, visible } from "@meridian/input";
+
+import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { note, print, printJson } from "../output/print.ts";
+import { table } from "../output/table.ts";
+import { jsonOf, noteLeaderless, type StoreChoice } from "./backup.ts";
+import { backupsNamed, readLocations } from "./locations.ts";
+import { regionMark } from "./source.ts";
+
+/** A zone or a store, and the moments to which it can be restored. */
+type ZoneMoments = SavedZone & Moments<Backup>;
+
+/** `meridian backup ls`: lists the backups, and the moments that they have of each zone. */
+export async function list(choice: StoreChoice): Promise<ExitCode> {
+  const { to, output } = choice;
+  const { backups, unread } = await readLocations(choice);
+  const { zones, elsewhere } = judged(backups, to);
+  if (output === "json") {
+    const listed = backups.map((it) => ({ ...jsonOf(it.manifest), location: it.store.location }));
+    await printJson({ backups: listed, zones: zones.map(zoneJson), unread });
+  } else if (backups.length === 0) {
+    const hint = `; if they were taken with ${regionMark}, give it here too`;
+    note(`no backups found in ${to}${to.includes(regionMark) ? "" : hint}`);
+  } else {
+    await print(backupTable(backups, to.includes(regionMark)));
+    if (zones.length > 0) await print(`\n${momentLines(zones)}`);
+    noteElsewhere(elsewhere);
+  }
+  return unread.length === 0 ? exitCodes.ok : exitCodes.partial;
+}
+
+/**
+ * `meridian backup verify`: reads one backup, or all that a restore of the latest state would read.
+ * Exits with code 8 if one is damaged or incomplete, or if a zone has left the backups.
+ */
+export async function verify(id: string | undefined, choice: StoreChoice): Promise<ExitCode> {
+  const { backups: all, unread } = await readLocations(choice);
+  const backups = backupsNamed(all, id, choice.to);
+  const { zones, elsewhere } = judged(backups, choice.to);
+  const outdated = id === undefined ? zones.filter((it) => !it.isCurrent) : [];
+  const saved = new Set(id === undefined ? zones.filter((it) => it.isCurrent).map(pathOf) : []);
+  const results = [];
+  for (const { store, manifest } of id === undefined ? await latestOf(backups) : backups) {
+    const damages = await verifyBackup(store, manifest);
+    const lacks = uncovered(manifest, manifest.lacks ?? []).filter((it) => !saved.has(it.path));
+    const { isWhole: whole, region, segments } = manifest;
+    const faults = [
+      ...damages.map(({ file, reason }) => `${file} is ${reason}`),
+      ...lacks.map((lack) => `${manifest.id} lacks ${lackInWords(lack, region)}`),
+      ...(whole ? [] : [`${manifest.id}: the snapshot was interrupted`]),
+    ];
+    const valid = `${manifest.id} is valid: ${counted(segments.length, "file")} read`;
+    const place = choice.to.includes(regionMark) ? `${store.location}/` : "";
+    if (choice.output === "text")
+      for (const line of faults.length === 0 ? [valid] : faults) await print(`${place}${line}\n`);
+    noteLeaderless(manifest);
+    results.push({ id: manifest.id, location: store.location, whole, damages, lacks });
+  }
+  const damages = results.flatMap((it) => it.damages);
+  const lacks = results.flatMap((it) => it.lacks);
+  const whole = results.every((it) => it.whole);
+  if (choice.output === "json") {
+    const more = { backups: results, outdated: outdated.map(zoneJson), unread };
+    await printJson({ id: results[0]?.id, whole, damages, lacks, ...more });
+  } else {
+    const untold = outdated.filter((zone) => !lacks.some(({ path }) => path === zone.path));
+    for (const zone of untold) await print(`${outdatedInWords(zone)}\n`);
+  }
+  noteElsewhere(elsewhere);
+  const isSound = whole && damages.length + lacks.length + outdated.length + unread.length === 0;
+  return isSound ? exitCodes.ok : exitCodes.partial;
+}
+
+/** The backups that a restore of all zones reads, and those from which the clusters start. */
+async function latestOf(backups: readonly Backup[]): Promise<readonly Backup[]> {
+  const chosen: Backup[] = [...(await planRestore(backups, "/"))];
+  const parts = backups.filter(({ manifest }) => manifest.isPart);
+  for (const [cluster = "", store] of new Map(parts.map((it) => [it.manifest.region, it.store]))) {
+    const own = backups.filter((it) => it.store === store);
+    const choice = await chooseBackup(own, { cluster });
+    if (choice !== undefined) chosen.push(choice);
+  }
+  return [...new Map(chosen.map((it) => [it.manifest, it])).values()];
+}
+
+/** The location of one cluster's parts answers only for the zones that it holds or is home to. */
+function judged(backups: readonly Backup[], to: string) {
+  const all = zonesOf(backups).map((zone): ZoneMoments => {
+    const { path, store } = zone;
+    return { ...zone, ...momentsOf(backups, store === undefined ? { path } : { store, path }) };
+  });
+  const last = backups.findLast(({ manifest }) => manifest.path === "/" && manifest.isWhole);
+  if (last?.manifest.isPart !== true || to.includes(regionMark))
+    return { zones: all, elsewhere: [] };
+  const { region, lacks = [] } = last.manifest;
+  const missing = new Set(uncovered(last.manifest, lacks).map(pathOf));
+  const isOwn = ({ path, home, isCurrent }: ZoneMoments): boolean =>
+    isCurrent || home === region || missing.has(path);
+  return { zones: all.filter(isOwn), elsewhere: all.filter((it) => !isOwn(it)).map(pathOf) };
+}
+
+function noteElsewhere(paths: readonly string[]): void {
+  if (paths.length === 0) return;
+  note(`left to the locations of other clusters: ${paths.join(", ")}`);
+  note(`to check those too, give ${regionMark} in --to`);
+}
+
+function backupTable(backups: readonly Backup[], isOfAll: boolean): string {
+  const rows = backups.map(({ manifest }) => {
+    const { id, path, region = "-", isWhole, untilMs, segments, lacks = [] } = manifest;
+    const lacking = uncovered(manifest, lacks).map(pathOf);
+    const state = lacking.length === 0 ? "yes" : `lacks ${lacking.join(",")}`;
+    const row = [id, path, isWhole ? state : "no", timeText(untilMs), segments.length];
+    return isOfAll ? [...row, region] : row;
+  });
+  return table(
+    ["BACKUP", "PATH", "WHOLE", "UNTIL", "FILES", ...(isOfAll ? ["CLUSTER"] : [])],
+    rows,
+  );
+}
+
+/** Zones with the same moments, as most of one home have, share a paragraph. */
+function momentLines(zones: readonly ZoneMoments[]): string {
+  const names = new Map<string, string[]>();
+  for (const zone of zones) {
+    const lines = [
+      ...zone.intervals.map(({ fromMs, untilMs, isExact }) => {
+        const range = `${timeText(fromMs)} to ${timeText(untilMs)}`;
+        const isPoint = !isExact || fromMs === untilMs;
+        return {
+          fromMs,
+          text: isPoint ? `snapshot    ${timeText(untilMs)}` : `restorable  ${range}`,
+        };
+      }),
+      ...zone.gaps.map((gap) => ({ ...gap, text: `gap         ${causeInWords(gap)}` })),
+    ].sort((a, b) => a.fromMs - b.fromMs);
+    // It goes without saying that single backups have nothing between them.
+    const told = lines.filter(
+      (line, at) =>
+        !("cause" in line && line.cause === "unrecorded" && at < lines.length - 1) ||
+        zone.intervals.some(({ fromMs, untilMs, isExact }) => isExact && fromMs < untilMs),
+    );
+    const text = told.map((line) => `  ${line.text}\n`).join("");
+    names.set(text, [...(names.get(text) ?? []), nameOf(zone)]);
+  }
+  return Array.from(names, ([text, own]) => `${wrapped(own)}\n${text}`).join("");
+}
+
+function wrapped(names: readonly string[]): string {
+  const lines: string[] = [];
+  for (const name of names) {
+    const last = lines.at(-1);
+    if (last === undefined || last.length + name.length > 76) lines.push(name);
+    else lines[lines.length - 1] = `${last}, ${name}`;
+  }
+  return lines.map(visible).join(",\n");
+}
+
+function outdatedInWords(zone: ZoneMoments): string {
+  const { latestMs, gaps } = zone;
+  const since = latestMs === undefined ? "" : ` after ${timeText(latestMs)}`;
+  const cause = gaps.slice(-1).map((gap) => `: ${causeInWords(gap)}`);
+  return `${visible(nameOf(zone))} is in no backup${since}${cause.join("")}`;
+}
+
+function zoneJson({ path, home, store, intervals, gaps, latestMs, isCurrent }: ZoneMoments) {
+  const times = (it: Omit<Gap, "cause">) => ({
+    from: timeText(it.fromMs),
+    until: timeText(it.untilMs),
+  });
+  return {
+    path,
+    home,
+    store,
+    latest: latestMs === undefined ? undefined : timeText(latestMs),
+    current: isCurrent,
+    intervals: intervals.map((it) => ({ ...times(it), exact: it.isExact })),
+    gaps: gaps.map((it) => ({ ...times(it), cause: it.cause })),
+  };
+}
+
+function causeInWords({ cause }: Gap): string {
+  return gapCauses[cause] ?? cause;
+}
+
+function nameOf({ path, store }: SavedZone): string {
+  return store === undefined ? path : `store ${store}`;
+}
+
+function pathOf({ path }: { readonly path: string }): string {
+  return path;
+}
+
+function timeText(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}

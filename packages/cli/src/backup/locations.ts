@@ -1,0 +1,101 @@
+import { type Backup, type BackupStore, findLocations, gapCauses } from "@meridian/backup";
+import { durationText } from "@meridian/input";
+
+import { usageError } from "../failure/command-error.ts";
+import { failureOf } from "../failure/report.ts";
+import { note } from "../output/print.ts";
+import { backupsIn, openLocation, regionMark } from "./source.ts";
+
+/** The options that name one location, or with `regionMark` that of each cluster. */
+interface LocationOptions {
+  readonly to: string;
+  readonly key?: string | undefined;
+  /** Time limit for a response of a location, in milliseconds. */
+  readonly timeout?: number | undefined;
+}
+
+/** The locations that a command has read. */
+export interface Locations {
+  readonly stores: readonly BackupStore[];
+  /** Their backups, oldest first. */
+  readonly backups: readonly Backup[];
+  /** The locations that could not be read. Each has been noted. */
+  readonly unread: readonly { readonly location: string; readonly reason: string }[];
+}
+
+/**
+ * Reads the manifests of a location. With `regionMark`, it reads that of each cluster that it
+ * finds, that is `known`, or that a manifest names. A location that fails does not stop the others.
+ * @throws the error of the first location if none can be read.
+ */
+export async function readLocations(
+  { to, key, timeout }: LocationOptions,
+  known: readonly string[] = [],
+): Promise<Locations> {
+  const options = { silenceMs: timeout };
+  if (!to.includes(regionMark)) {
+    if (key?.includes(regionMark))
+      throw usageError(`${regionMark} in --key requires ${regionMark} in the location`);
+    const store = await openLocation(to, key, options);
+    return { stores: [store], backups: await backupsIn(store), unread: [] };
+  }
+  const stores: BackupStore[] = [];
+  const backups: Backup[] = [];
+  const failures: { readonly location: string; readonly error: unknown }[] = [];
+  const tried = new Set<string>();
+  const read = async (clusters: readonly string[]): Promise<void> => {
+    for (const cluster of await findLocations(to, clusters, options)) {
+      if (tried.has(cluster)) continue;
+      tried.add(cluster);
+      const location = to.replaceAll(regionMark, cluster);
+      try {
+        const store = await openLocation(location, key?.replaceAll(regionMark, cluster), options);
+        backups.push(...(await backupsIn(store)));
+        stores.push(store);
+      } catch (error) {
+        failures.push({ location, error });
+      }
+    }
+  };
+  await read(known);
+  const named = backups.flatMap(({ manifest }) => Object.keys(manifest.incarnations ?? {}));
+  if (named.some((cluster) => !tried.has(cluster))) await read(named);
+  if (stores.length === 0 && failures[0] !== undefined) throw failures[0].error;
+  const unread = failures.map((it) => ({
+    location: it.location,
+    reason: failureOf(it.error).message,
+  }));
+  for (const { location, reason } of unread)
+    note(`${location} cannot be read, and may have later states: ${reason}`);
+  backups.sort((a, b) => a.manifest.startedMs - b.manifest.startedMs);
+  return { stores, backups, unread };
+}
+
+/**
+ * Selects the backups with an id, or all without one.
+ * @throws {CommandError} a usage error if there is none.
+ */
+export function backupsNamed(
+  backups: readonly Backup[],
+  id: string | undefined,
+  location: string,
+): readonly Backup[] {
+  if (backups.length === 0) throw usageError(`no backups found in ${location}`);
+  const named = backups.filter(({ manifest }) => id === undefined || manifest.id === id);
+  if (named.length > 0) return named;
+  const ids = backups.map(({ manifest }) => manifest.id).join(", ");
+  throw usageError(`${location} has no backup ${id ?? ""}; available backups: ${ids}`);
+}
+
+/** Tells the moment and the age of what a restore is about to write, and where it comes from. */
+export function noteMoment(what: string, { store, manifest }: Backup, atMs: number): void {
+  const age = durationText(Math.max(1, Date.now() - atMs));
+  note(`${what} as of ${new Date(atMs).toISOString()}, ${age} ago`);
+  note(`from ${store.location}/${manifest.id}`);
+}
+
+/** Warns that a restore takes the last state of something that has since left the backups. */
+export function noteLeft(what: string, cause: string | undefined): void {
+  if (cause === undefined) return;
+  note(`${what} has a later state that is in no backup here: ${gapCauses[cause] ?? cause}`);
+}
