@@ -85,6 +85,7 @@ export {
 export { storeRecords } from "./store-records.ts";
 export {
   type ContentNode,
+  checkContent,
   sendContent,
   type SendingOptions,
   type StoreContent,

@@ -25,7 +25,7 @@ export interface StoreContent {
   readonly leases: readonly IStoreLease[];
 }
 
-/** The target and the dependencies of `sendContent`. */
+/** The target and the dependencies of `sendContent` and `checkContent`. */
 export interface SendingOptions {
   readonly name: string;
   /** The settings of the store, if it is to be created. */
@@ -37,8 +37,10 @@ export interface SendingOptions {
   readonly pause: (ms: number) => Promise<void>;
   /** Cancels the restore before its commit, and stops waiting for it afterwards. */
   readonly signal?: AbortSignal | undefined;
-  /** Called with the number of nodes that are sent, and then with the number in place. */
-  readonly onProgress?: ((phase: "sending" | "switching", nodes: number) => void) | undefined;
+  /** Called with the number of nodes that have passed a phase. */
+  readonly onProgress?:
+    | ((phase: "checking" | "sending" | "switching", nodes: number) => void)
+    | undefined;
 }
 
 const partBytesMax = 512 * 1024;
@@ -47,6 +49,8 @@ const partLeasesMax = 2_000;
 const nodeBytes = 256;
 const attemptsMax = 20;
 const retryMs = 500;
+/** Release 0.6.0 drops a step that it does not know, and refuses the empty request with these. */
+const unknownStep = /^(?:a step|`wish` or `step`) is required/;
 
 /**
  * Makes content that of a store, and returns the store once it serves it.
@@ -76,6 +80,35 @@ export async function sendContent(content: StoreContent, options: SendingOptions
     const { store, nodesLeft } = await take({ commit: { parts } }, options).catch(inDoubt);
     if (store !== undefined) return store;
     onProgress?.("switching", content.nodes.length - nodesLeft);
+  }
+}
+
+/**
+ * Has the servers check content as `sendContent` would, and changes nothing. Returns false if a
+ * server has a release that cannot do so.
+ * @throws {MeridianError} what `sendContent` would throw before its commit.
+ */
+export async function checkContent(
+  content: StoreContent,
+  options: SendingOptions,
+): Promise<boolean> {
+  const { protocol, revision, sequenceGaps } = content;
+  const begin = { protocol, revision, sequenceGaps, create: options.create };
+  const byId = new Map(content.leases.map((it) => [it.id, it]));
+  try {
+    let { progress } = await take({ check: { begin } }, options);
+    for (const { nodes, leases } of partsOf(content)) {
+      // The servers have not kept the leases of earlier parts.
+      const owners = new Set(nodes.flatMap(({ lease = "" }) => byId.get(lease) ?? []));
+      const part = { nodes, leases: [...leases, ...owners] };
+      // oxlint-disable-next-line no-await-in-loop -- each check needs the last one's progress
+      ({ progress } = await take({ check: { part, progress } }, options));
+      options.onProgress?.("checking", progress?.nodes ?? 0);
+    }
+    return true;
+  } catch (error) {
+    if (error instanceof MeridianError && unknownStep.test(error.description)) return false;
+    throw error;
   }
 }
 

@@ -22,6 +22,7 @@ export {
 } from "./archive/reader.ts";
 export { BackupMoment, contentOfBackup } from "./content/backup-moment.ts";
 export { type Content, type ContentOptions, withTokenKey } from "./content/content.ts";
+export { alterationsOf, lossesOf } from "./content/alterations.ts";
 export { type Difference, differenceOf } from "./content/difference.ts";
 export { type KnownStore, presentStores } from "./content/known-stores.ts";
 export { contentOfStore } from "./content/live-store.ts";

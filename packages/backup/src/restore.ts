@@ -1,7 +1,14 @@
 import type { CreateOptions, Meridian } from "@meridian/client";
 import { hasCode } from "@meridian/input";
 import { nullData } from "@meridian/merge";
-import { permission, permits, recordAt, revocationsPath, sequenceGap } from "@meridian/tree";
+import {
+  parentOf,
+  permission,
+  permits,
+  recordAt,
+  revocationsPath,
+  sequenceGap,
+} from "@meridian/tree";
 import { CreateMode } from "@meridian/wire";
 import type { NodeRecord } from "./archive/format.ts";
 import { exactOf, nextNumberOf, numberAbove, type NumberingClient, skipTo } from "./numbering.ts";
@@ -13,6 +20,8 @@ export type RestoringClient = NumberingClient & Pick<Meridian, "create" | "get" 
 export interface RestoredNode extends NodeRecord {
   /** The list that the caller sets afterwards, if the node's list has never been changed. */
   readonly laterAccess?: NodeRecord["access"];
+  /** The number at which a new node begins to count. With it, the caller sees to the counter. */
+  readonly sequenceStart?: number | undefined;
 }
 
 /** The result of a restore. */
@@ -59,6 +68,7 @@ export async function restoreNodes(
     }
   };
   let done = 0;
+  const counted = new Set<string>();
   for (const level of byDepth(nodes)) {
     const queue = level.values();
     const worker = async (): Promise<void> => {
@@ -69,9 +79,11 @@ export async function restoreNodes(
       }
     };
     await Promise.all(Array.from({ length: Math.min(openMax, level.length) }, worker));
-    for (const [parent, reason] of await numberAbove(meridian, level)) {
+    const uncounted = level.filter(({ path }) => !counted.has(parentOf(path)));
+    for (const [parent, reason] of await numberAbove(meridian, uncounted)) {
       refused.push({ path: parent, reason });
     }
+    for (const { path, sequenceStart } of level) if (sequenceStart !== undefined) counted.add(path);
   }
   return { ...counts, refused };
 }
@@ -89,7 +101,8 @@ async function put(
     const options = { ...life, access, parents: true };
     // A container restarts its sequence at 0 each time it is recreated.
     const next = gaps === 0 || container === true ? undefined : nextNumberOf(node);
-    if (next === undefined) await meridian.create(path, bytes, options);
+    if (next === undefined)
+      await createFrom(meridian, { path, bytes, options }, node.sequenceStart);
     else await createCounting(meridian, { path, bytes, options }, next, gaps * sequenceGap);
     // An empty node that was never set counts only as a parent, not as an etcd key.
     if (isEmptyKey(node)) await meridian.set(path, bytes);
@@ -146,17 +159,25 @@ interface Creation {
  */
 async function createCounting(
   meridian: RestoringClient,
-  { path, bytes, options }: Creation,
+  creation: Creation,
   next: number,
   gap: number,
 ): Promise<void> {
-  const { stat } = await meridian
-    .create(path, bytes, { ...options, sequenceStart: Math.min(next + gap, 2 ** 31) })
-    .catch((error: unknown) => {
-      if (!hasCode(error, "UNSUPPORTED")) throw error;
-      return meridian.create(path, bytes, options);
-    });
-  if (stat.cversion === 0 && next > 0) await skipTo(meridian, path, next);
+  const { stat } = await createFrom(meridian, creation, Math.min(next + gap, 2 ** 31));
+  if (stat.cversion === 0 && next > 0) await skipTo(meridian, creation.path, next);
+}
+
+/** Creates a node that counts from `sequenceStart`, or from 0 where that is not supported. */
+function createFrom(
+  meridian: RestoringClient,
+  { path, bytes, options }: Creation,
+  sequenceStart: number = 0,
+): ReturnType<RestoringClient["create"]> {
+  if (sequenceStart === 0) return meridian.create(path, bytes, options);
+  return meridian.create(path, bytes, { ...options, sequenceStart }).catch((error: unknown) => {
+    if (!hasCode(error, "UNSUPPORTED")) throw error;
+    return meridian.create(path, bytes, options);
+  });
 }
 
 /** Groups nodes by depth, so that parents are created before their children. */

@@ -1,4 +1,5 @@
 import type { Backend, BackendChange, BackendNode } from "@meridian/backends";
+import { durationText } from "@meridian/input";
 
 /** A node copied from another system. */
 export interface SourceNode extends Pick<BackendNode, "path" | "data"> {
@@ -17,8 +18,18 @@ export interface SourceNode extends Pick<BackendNode, "path" | "data"> {
   readonly nextSequence?: number;
 }
 
-/** Progress callback, called with the number of nodes read so far. */
-export type OnRead = (count: number) => void;
+/** How a source is read. */
+export interface ReadOptions {
+  /** Called with the number of nodes read so far. */
+  readonly onRead: (count: number) => void;
+  /** Limits the wait for the connection, for each page and for each batch of changes. */
+  readonly answerMsMax?: number | undefined;
+}
+
+/** Thrown if a source has exceeded `answerMsMax`. */
+export class SilentSourceError extends Error {
+  override readonly name = "SilentSourceError";
+}
 
 /** A snapshot of all nodes in a source. It supersedes all earlier events. */
 export interface Snapshot {
@@ -56,16 +67,26 @@ const renewMs = 3_600_000;
  */
 export async function* sourceEventsOf(
   system: Backend,
-  onRead: OnRead,
+  { onRead, answerMsMax }: ReadOptions,
   signal: AbortSignal,
 ): AsyncGenerator<SourceEvent, undefined> {
   const alarm = new Alarm();
-  const connection = await system.connect({ onChanged: alarm.ring, onLost: alarm.ring });
+  const connecting = system.connect({ onChanged: alarm.ring, onLost: alarm.ring });
+  const connection = await within(answerMsMax, connecting).catch((error: unknown) => {
+    void connecting.then(
+      (late) => late.close(),
+      () => undefined,
+    );
+    throw error;
+  });
   signal.addEventListener("abort", alarm.ring);
   try {
     while (!signal.aborted) {
       const nodes: SourceNode[] = [];
-      for await (const page of connection.readAll()) {
+      const pages = connection.readAll()[Symbol.asyncIterator]();
+      for (;;) {
+        const { done, value: page } = await within(answerMsMax, pages.next());
+        if (done === true) break;
         for (const node of page) nodes.push(sourceNodeOf(node));
         onRead(nodes.length);
       }
@@ -75,7 +96,7 @@ export async function* sourceEventsOf(
       const renewAtMs = system.isTree ? performance.now() + renewMs : Infinity;
       while (!signal.aborted && performance.now() < renewAtMs) {
         const beganMs = performance.now();
-        const changes = await connection.sync();
+        const changes = await within(answerMsMax, connection.sync());
         // ZooKeeper before 3.6 has no recursive watches, so the tree is rescanned each time.
         const pauseMs = Math.max(quietMs, 4 * (performance.now() - beganMs));
         for (const event of changes.map(eventOf)) if (event !== undefined) yield event;
@@ -88,6 +109,17 @@ export async function* sourceEventsOf(
     signal.removeEventListener("abort", alarm.ring);
     connection.close();
   }
+}
+
+/** Closing the connection ends the work that this has given up on. */
+async function within<T>(limitMs: number | undefined, answer: Promise<T>): Promise<T> {
+  if (limitMs === undefined) return await answer;
+  let timer: NodeJS.Timeout | undefined;
+  const silence = new Promise<never>((_, reject) => {
+    const fail = () => reject(new SilentSourceError(`no response for ${durationText(limitMs)}`));
+    timer = setTimeout(fail, limitMs);
+  });
+  return await Promise.race([answer, silence]).finally(() => clearTimeout(timer));
 }
 
 function eventOf({ nodes, gone }: BackendChange): SourceEvent | undefined {

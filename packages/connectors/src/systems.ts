@@ -3,7 +3,12 @@ import { type ImportSource, parseSource, placeOf, type SourceOptions } from "./a
 import { consulBackend } from "./consul/backend.ts";
 import { etcdBackend } from "./etcd/backend.ts";
 import { pathsOf } from "./etcd/keys.ts";
-import { type OnRead, type Snapshot, type SourceEvent, sourceEventsOf } from "./source-events.ts";
+import {
+  type ReadOptions,
+  type Snapshot,
+  type SourceEvent,
+  sourceEventsOf,
+} from "./source-events.ts";
 import { zookeeperBackend } from "./zookeeper/backend.ts";
 
 const connectors = { consul: consulBackend, etcd: etcdBackend, zookeeper: zookeeperBackend };
@@ -22,14 +27,14 @@ export function startOf({ kind, part }: ImportSource, to: string): string {
 export function followSystem(
   source: ImportSource,
   to: string,
-  options: SourceOptions & { readonly onRead: OnRead },
+  options: SourceOptions & ReadOptions,
   signal: AbortSignal,
 ): AsyncGenerator<SourceEvent, undefined> {
   const { kind, part } = source;
   const place = () => Promise.resolve(placeOf(source, options));
   return sourceEventsOf(
     connectors[kind]({ name: kind, root: to, part, servers: source.servers.length, place }),
-    options.onRead,
+    options,
     signal,
   );
 }

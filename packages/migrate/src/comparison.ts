@@ -82,9 +82,9 @@ export async function compare(
 /** Counts a backend's non-ephemeral nodes, limited to those the caller may read in the region. */
 export async function countNodes(
   meridian: Meridian,
-  { source, to }: Pick<Move, "source" | "to">,
+  { source, to, answerMsMax }: Pick<Move, "source" | "to" | "answerMsMax">,
 ): Promise<number> {
-  await using target = await TargetCopy.watch(meridian, to, false);
+  await using target = await TargetCopy.watch(meridian, to, false, answerMsMax);
   const start = startOf(source, to);
   return [...target.nodes].filter(([path, { digest, isEphemeral }]) => {
     if (isEphemeral || isInternal(path)) return false;

@@ -1,5 +1,6 @@
 import type { Meridian } from "@meridian/client";
 import type { SourceEvent } from "@meridian/connectors";
+import { durationText } from "@meridian/input";
 
 import { Holders, holdersMsMax } from "./holders.ts";
 import { MigrationError } from "./migration-error.ts";
@@ -9,15 +10,19 @@ import { type Omission, omissionsOf } from "./omissions.ts";
 import { refusePartial } from "./partial-source.ts";
 import { readRecord } from "./record.ts";
 
-/** Options for `Cutover`. */
+/** What a cutover leaves if it fails now. */
+export type CutoverState =
+  | "not-cut-over" // The source has the data, and the target a copy.
+  | "acls-set" // The same, but the copy may have some of the source's ACLs.
+  | "unknown"; // The last write is on its way.
+
+/** Options for `Cutover`. The move's `answerMsMax` limits every wait but that for the operator. */
 export interface CutoverOptions {
   /** How long the source must stay unchanged. */
   readonly quietMs: number;
   /** Proceeds even if leases or sessions in the source still own nodes. */
   readonly abandonsSessions: boolean;
   readonly signal: AbortSignal;
-  /** How long a failing source or target is retried. By default, there is no limit. */
-  readonly awayMsMax?: number | undefined;
   /**
    * Called once the copy is current. Resolves when all writers to the source have stopped.
    * Undefined if the writers have already stopped.
@@ -27,6 +32,10 @@ export interface CutoverOptions {
   raiseRevisions(cluster: string, above: number): Promise<void>;
   /** Called while the cutover waits for leases or sessions, with their nodes and the time left. */
   onHolders(text: string, leftMs: number): void;
+  /** Called before the first write, with what the copy will lack. */
+  readonly onOmissions: (omissions: readonly Omission[]) => void;
+  /** Called before a step that changes the state. It begins as `not-cut-over`. */
+  readonly onState: (state: CutoverState) => void;
   /** Called when the copy is current for the first time. */
   onCopied(): void;
   onComparing(nodes: number): void;
@@ -57,6 +66,8 @@ export class Cutover {
   readonly #holders = new Holders();
   /** Deadline of the wait for leases and sessions, or undefined before the wait starts. */
   #holdersUntilMs: number | undefined;
+  /** When the source must be still. The time runs once its writers count as stopped. */
+  #stillAtMs = Infinity;
   /** The source's revision at the last comparison. */
   #revision = 0;
   #omissions: readonly Omission[] = [];
@@ -73,7 +84,8 @@ export class Cutover {
 
   /**
    * @throws {MigrationError} CONFLICT if nodes differ, or leases or sessions of the source do not
-   * end; INTERRUPTED if the signal aborts.
+   * end; DEADLINE if a side is silent, or the source keeps changing; INTERRUPTED if the signal
+   * aborts.
    */
   async run(): Promise<CutOver> {
     let nodes: number | undefined;
@@ -85,16 +97,18 @@ export class Cutover {
         this.#holders.take(event);
         if (!(await this.#isDone(event, mirror, written))) return false;
         await this.#raiseRevisions(mirror);
+        if (mirror.access.size > 0) this.#options.onState("acls-set");
         await mirror.setAccess();
+        this.#options.onState("unknown");
         await mirror.touch({ cutOverMs: Date.now() });
         nodes = mirror.wanted.size;
         return true;
       },
+      onOmissions: this.#options.onOmissions,
       onKept: () => undefined,
       onAway: (reason: string) => this.#options.onAway(reason),
     };
-    const { signal, awayMsMax } = this.#options;
-    await followSource(this.#meridian, this.#move, listener, signal, awayMsMax);
+    await followSource(this.#meridian, this.#move, listener, this.#options.signal);
     if (nodes === undefined) {
       throw new MigrationError("INTERRUPTED", "interrupted: the cutover was not performed");
     }
@@ -105,8 +119,10 @@ export class Cutover {
   /** Whether the target has caught up and writes to the source have stopped. */
   async #isDone(event: SourceEvent, mirror: Mirror, written: number): Promise<boolean> {
     if (event.kind !== "current") {
-      if (this.#stage === "compared") this.#stage = "waiting";
       if (event.kind === "changes" && written > 0) this.#noteWrite(event);
+      if (this.#stage !== "compared") return false;
+      this.#stage = "waiting";
+      this.#refuseLateChange();
       return false;
     }
     // Advance the sequence counters before the writers stop, to keep the downtime short.
@@ -116,19 +132,33 @@ export class Cutover {
       this.#options.onCopied();
       if (!this.#hasStopped) void this.#awaitWriters();
     }
+    if (this.#hasStopped) this.#stillAtMs = Math.min(this.#stillAtMs, Date.now() + this.#timeoutMs);
     const isQuiet = Date.now() - this.#writtenAtMs >= this.#options.quietMs;
     if (!this.#hasStopped || !isQuiet || this.#awaitsHolders()) return false;
     if (this.#stage === "compared") return true;
     this.#options.onComparing(mirror.wanted.size);
     if (await this.#compare(mirror)) this.#stage = "compared";
+    else this.#refuseLateChange();
     return false;
+  }
+
+  get #timeoutMs(): number {
+    return this.#move.answerMsMax ?? Infinity;
+  }
+
+  /** Called for a change of the source. @throws {MigrationError} once the time is up. */
+  #refuseLateChange(path?: string): void {
+    if (Date.now() < this.#stillAtMs) return;
+    const cause = `${this.#move.address} is still changing after ${durationText(this.#timeoutMs)}`;
+    const where = path === undefined ? "" : `, last at ${path}`;
+    throw new MigrationError("DEADLINE", `${cause}${where}: stop its writers`);
   }
 
   /** Whether to wait for leases or sessions. @throws {MigrationError} once the time is up. */
   #awaitsHolders(): boolean {
     const { size, text } = this.#holders;
     if (size === 0 || this.#options.abandonsSessions) return false;
-    this.#holdersUntilMs ??= Date.now() + holdersMsMax;
+    this.#holdersUntilMs ??= Date.now() + Math.min(holdersMsMax, this.#timeoutMs);
     const leftMs = this.#holdersUntilMs - Date.now();
     if (leftMs <= 0) {
       const remedy = "stop their clients and let them expire, or add --abandon-sessions";
@@ -166,6 +196,7 @@ export class Cutover {
   #noteWrite({ nodes, gone }: Extract<SourceEvent, { kind: "changes" }>): void {
     this.#writtenAtMs = Date.now();
     const path = nodes.find(({ ephemeral }) => ephemeral !== true)?.path ?? gone[0];
+    this.#refuseLateChange(path);
     if (this.#hasStopped) this.#options.onLateWrite(path);
   }
 }

@@ -5,6 +5,7 @@ import { parseSource, type SourceOptions, usualTarget } from "@meridian/connecto
 import { hasCode, InputError } from "@meridian/input";
 import { isDoorRecord, joinPath } from "@meridian/tree";
 
+import { raiseCounters, sequenceStarts } from "./child-numbers.ts";
 import { refuseLateImport } from "./late-import.ts";
 import { MigrationError } from "./migration-error.ts";
 import { readSource } from "./move.ts";
@@ -20,6 +21,10 @@ export interface CopyOptions extends SourceOptions {
   readonly onRead: (count: number) => void;
   /** Called with the number of nodes written so far. */
   readonly onWritten: (count: number) => void;
+  /** Called with the number of sequence numbers consumed so far, to raise existing counters. */
+  readonly onPassed: (count: number) => void;
+  /** Called before the first write, with what the copy will lack. */
+  readonly onOmissions: (omissions: readonly Omission[]) => void;
   /** Called with the ancestors of the target that could not be checked for a finished migration. */
   readonly onUnchecked: (paths: readonly string[]) => void;
 }
@@ -57,19 +62,26 @@ export async function importSource(
   if (refused !== undefined) {
     throw new MigrationError("CONFLICT", `nothing was copied: ${refused.path} ${refused.refusal}`);
   }
+  const omissions = omissionsOf(address, snapshot);
+  options.onOmissions(omissions);
+  const starts = sequenceStarts(nodes);
   const records = nodes.map(({ path, data, ephemeral, access }) => {
     const node = { path, ...(ephemeral && { ephemeral }), ...(access && { access }) };
     const flags = data === nullData ? { null: true as const } : {};
-    return { ...node, ...flags, data: Buffer.from(data).toString("base64") };
+    const sequenceStart = starts.get(path);
+    return { ...node, ...flags, sequenceStart, data: Buffer.from(data).toString("base64") };
   });
   let deleted = 0;
+  let behind: RestoreResult["refused"] = [];
   const more = async (): Promise<void> => {
     if (source.kind !== "zookeeper") await keepEmptyKeys(meridian, nodes);
     const start = startOf(source, to);
     if (options.delete === true) deleted = await deleteOthers(meridian, to, start, nodes);
+    behind = await raiseCounters(meridian, nodes, options.onPassed);
   };
   const copied = await restoreGuarded(meridian, records, options.onWritten, { more });
-  return { from: address, to, ...copied, deleted, omissions: omissionsOf(address, snapshot) };
+  const refusals = [...copied.refused, ...behind];
+  return { from: address, to, ...copied, refused: refusals, deleted, omissions };
 }
 
 /** Sets empty values explicitly. A node that was never set counts as a parent, not as a key. */

@@ -1,5 +1,5 @@
 export { compare, countNodes } from "./comparison.ts";
-export { Cutover } from "./cutover.ts";
+export { Cutover, type CutoverState } from "./cutover.ts";
 export { importSource } from "./import.ts";
 export { MigrationError, type MigrationErrorCode } from "./migration-error.ts";
 export { moveOf } from "./move-options.ts";

@@ -5,6 +5,7 @@ export type MigrationErrorCode =
   | "IO" // The source cannot be read.
   | "CONFLICT" // The target holds other data, or belongs to another migration.
   | "REGION_UNAVAILABLE" // No region with a backend has a leader.
+  | "DEADLINE" // A wait has outlasted the timeout.
   | "TAKEN_OVER" // Another process has taken over this migration.
   | "INTERRUPTED";
 

@@ -25,6 +25,8 @@ export interface MirrorOptions {
   /** Overwrites changes that other clients made in the target. */
   readonly overwrite: boolean;
   readonly nowMs: () => number;
+  /** How long the target's change stream may be silent. By default, there is no limit. */
+  readonly answerMsMax?: number | undefined;
   /** Called for a node that is skipped because another client changed it or it cannot be copied. */
   readonly onKept: (path: string, reason: string) => void;
 }
@@ -104,7 +106,13 @@ export class Mirror implements AsyncDisposable {
   ): Promise<Mirror> {
     const mirror = new Mirror(meridian, stored, options);
     const onOther = (path: string): void => mirror.#onOther(path);
-    mirror.#copy = await TargetCopy.open(meridian, options.to, stored, onOther);
+    mirror.#copy = await TargetCopy.open(
+      meridian,
+      options.to,
+      stored,
+      onOther,
+      options.answerMsMax,
+    );
     return mirror;
   }
 

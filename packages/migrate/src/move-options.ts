@@ -8,6 +8,8 @@ import type { Move } from "./move.ts";
 /** Options for a migration. */
 interface MoveChoice extends SourceOptions {
   readonly overwrite?: boolean;
+  /** See `Move`. */
+  readonly answerMsMax?: number | undefined;
 }
 
 /**
@@ -22,11 +24,11 @@ export function moveOf(
   onRead: (count: number) => void,
 ): Move {
   const source = parseSource(address);
-  const { overwrite = false } = choice;
+  const { overwrite = false, answerMsMax } = choice;
   const to = path ?? usualTarget(source, meridian.region);
   if (to === "/") throw new InputError("the root cannot be a target: specify a path below it");
   const events = (signal: AbortSignal): AsyncIterable<SourceEvent> => {
     return followSystem(source, to, { ...choice, onRead }, signal);
   };
-  return { address, source, to, overwrite, events };
+  return { address, source, to, overwrite, answerMsMax, events };
 }

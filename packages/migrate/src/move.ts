@@ -1,7 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import type { Meridian } from "@meridian/client";
-import { type Snapshot, snapshotOf, type SourceEvent, startOf } from "@meridian/connectors";
+import {
+  SilentSourceError,
+  type Snapshot,
+  snapshotOf,
+  type SourceEvent,
+  startOf,
+} from "@meridian/connectors";
 import type { ImportSource } from "@meridian/connectors/address";
 import { diagnose, hasCode, OperatorError } from "@meridian/input";
 import { unreachableCodes } from "@meridian/wire";
@@ -10,6 +16,7 @@ import { refuseLateImport } from "./late-import.ts";
 import { MigrationError } from "./migration-error.ts";
 import { mergedChanges } from "./merged-changes.ts";
 import { Mirror, TargetMovedError } from "./mirror.ts";
+import { type Omission, omissionsOf } from "./omissions.ts";
 import { encodeRecord, readRecord, recordPath, type StoredRecord } from "./record.ts";
 
 /** A migration's source and target. */
@@ -20,12 +27,16 @@ export interface Move {
   readonly to: string;
   /** Overwrites changes that other clients made in the target. */
   readonly overwrite: boolean;
+  /** Limits each wait for either side, and how long failures are retried. By default, nothing. */
+  readonly answerMsMax?: number | undefined;
   /** Streams a snapshot of the source, then each change. */
   readonly events: (signal: AbortSignal) => AsyncIterable<SourceEvent>;
 }
 
 /** Callbacks for a running migration. */
 export interface MoveListener {
+  /** Called once, before the first write, with what the copy will lack. */
+  readonly onOmissions: (omissions: readonly Omission[]) => void;
   /** Called after a source event is applied to the target. Return true to stop following. */
   onApplied(event: SourceEvent, mirror: Mirror, written: number): boolean | Promise<boolean>;
   readonly onKept: (path: string, reason: string) => void;
@@ -42,7 +53,7 @@ const awayCodes = [...unreachableCodes, "SESSION_EXPIRED", "COMPACTED"];
 
 /**
  * Syncs the target with the source until the listener or `signal` stops it. A failure on either
- * side triggers a full resync, unless such failures have lasted for `awayMsMax`.
+ * side triggers a full resync, unless such failures have lasted for `answerMsMax`.
  * @throws {MigrationError} if the source is unreadable at the start, or the target belongs to
  * another migration.
  */
@@ -51,17 +62,17 @@ export async function followSource(
   move: Move,
   listener: MoveListener,
   signal: AbortSignal,
-  awayMsMax: number = Infinity,
 ): Promise<void> {
+  const outage = new Outage(move.answerMsMax);
   let hasBegun = false;
-  let away = "";
-  let awaySinceMs = 0;
   while (!signal.aborted) {
     let mirror: Mirror | undefined;
     try {
       let touchedMs = 0;
       // Open the mirror after the first event, so an unreadable source leaves the target untouched.
       for await (const event of mergedChanges(sourceEvents(move, signal))) {
+        if (!hasBegun && event.kind === "whole")
+          listener.onOmissions(omissionsOf(move.address, event));
         hasBegun = true;
         mirror ??= await openMirror(meridian, move, await beginMove(meridian, move), listener);
         const written = await withTarget(mirror, mirror.apply(event));
@@ -69,16 +80,14 @@ export async function followSource(
           touchedMs = Date.now();
           await withTarget(mirror, mirror.touch());
         }
-        away = "";
         if (await listener.onApplied(event, mirror, written)) return;
+        // A failure that follows every resync must count as one that lasts.
+        if (event.kind === "current") outage.end();
       }
     } catch (error) {
       const reason = reasonToWait(error, hasBegun);
       if (reason === undefined) throw error;
-      if (away === "") awaySinceMs = performance.now();
-      else if (performance.now() - awaySinceMs >= awayMsMax) throw error;
-      if (reason !== away) listener.onAway(reason);
-      away = reason;
+      if (outage.isNews(reason, error)) listener.onAway(reason);
       if (hasCode(error, "SESSION_EXPIRED")) meridian.renew();
       await sleep(retryMs, undefined, { signal }).catch(() => undefined);
     } finally {
@@ -87,24 +96,42 @@ export async function followSource(
   }
 }
 
+/** A run of failures of either side, which are retried for a limited time. */
+class Outage {
+  readonly #limitMs: number;
+  #reason = "";
+  #sinceMs = 0;
+
+  constructor(limitMs: number = Infinity) {
+    this.#limitMs = limitMs;
+  }
+
+  /** Counts a failure, and returns whether its reason is new. @throws `error` once time is up. */
+  isNews(reason: string, error: unknown): boolean {
+    const last = this.#reason;
+    if (last === "") this.#sinceMs = performance.now();
+    // A wait that has timed out has used all the time by itself.
+    const lastedMs = hasCode(error, "DEADLINE") ? Infinity : performance.now() - this.#sinceMs;
+    if (lastedMs > this.#limitMs) throw error;
+    this.#reason = reason;
+    return reason !== last;
+  }
+
+  end(): void {
+    this.#reason = "";
+  }
+}
+
 /** Takes over the migration record, creating it if needed. */
 async function beginMove(meridian: Meridian, move: Move): Promise<StoredRecord> {
   const { address, to } = move;
-  const stored = await readRecord(meridian, to);
+  const stored = await recordFor(meridian, move);
   if (stored === undefined) {
-    await refuseLateImport(meridian, move.source, to, []);
     const fresh = { format: 1, source: address, token: "", others: [], currentMs: 0 } as const;
     const { stat } = await meridian.create(recordPath(to), encodeRecord(fresh), { parents: true });
     return { record: fresh, version: stat.version, czxid: stat.czxid, mzxid: stat.mzxid };
   }
   const { record, version } = stored;
-  const hint = `to start over, run \`meridian delete ${recordPath(to)}\``;
-  if (record.cutOverMs !== undefined) {
-    const when = new Date(record.cutOverMs).toISOString();
-    throw conflict(`${to} was cut over from ${record.source} at ${when}; ${hint}`);
-  }
-  if (record.source !== address)
-    throw conflict(`${to} is already being migrated from ${record.source}; ${hint}`);
   try {
     // Bumping the version fences any other command that is running this migration.
     const { stat } = await meridian.set(recordPath(to), encodeRecord(record), { version });
@@ -116,20 +143,42 @@ async function beginMove(meridian: Meridian, move: Move): Promise<StoredRecord> 
   }
 }
 
+/**
+ * Reads the record that a migration continues, if it has one.
+ * @throws {MigrationError} CONFLICT if the target was cut over, or belongs to another migration.
+ */
+export async function recordFor(meridian: Meridian, move: Move): Promise<StoredRecord | undefined> {
+  const { address, to } = move;
+  const stored = await readRecord(meridian, to);
+  if (stored === undefined) {
+    await refuseLateImport(meridian, move.source, to, []);
+    return undefined;
+  }
+  const { record } = stored;
+  const hint = `to start over, run \`meridian delete ${recordPath(to)}\``;
+  if (record.cutOverMs !== undefined) {
+    const when = new Date(record.cutOverMs).toISOString();
+    throw conflict(`${to} was cut over from ${record.source} at ${when}; ${hint}`);
+  }
+  if (record.source !== address)
+    throw conflict(`${to} is already being migrated from ${record.source}; ${hint}`);
+  return stored;
+}
+
 function conflict(message: string): MigrationError {
   return new MigrationError("CONFLICT", message);
 }
 
 async function openMirror(
   meridian: Meridian,
-  { source, to, overwrite }: Move,
+  { source, to, overwrite, answerMsMax }: Move,
   stored: StoredRecord,
   { onKept }: MoveListener,
 ): Promise<Mirror> {
   const start = startOf(source, to);
   const kind = source.kind === "zookeeper" ? source.kind : "etcd";
   const options = { to, kind, start, overwrite, nowMs: () => Date.now(), onKept } as const;
-  return await Mirror.open(meridian, stored, options);
+  return await Mirror.open(meridian, stored, { ...options, answerMsMax });
 }
 
 /**
@@ -145,6 +194,8 @@ export async function* sourceEvents(
     for (;;) {
       const { done, value } = await all.next().catch((error: unknown) => {
         if (error instanceof OperatorError) throw error;
+        if (error instanceof SilentSourceError)
+          throw new MigrationError("DEADLINE", `${address}: ${error.message}`);
         throw new SourceError(`${address}: ${(error as Error).message}`);
       });
       if (done === true) return undefined;

@@ -1,10 +1,13 @@
-import type { Snapshot } from "@meridian/connectors";
+import type { Snapshot, SourceNode } from "@meridian/connectors";
 import { type ImportSource, parseRecordedSource } from "@meridian/connectors/address";
 import { counted } from "@meridian/input";
+import { sequenceStartLimit } from "@meridian/tree";
+
+import { doubtsAbout } from "./access-doubts.ts";
 
 /** Something that a source has, or may have, and that Meridian does not get. */
 export interface Omission {
-  readonly kind: "ephemeral" | "flags" | "users" | "containers" | "hidden";
+  readonly kind: "ephemeral" | "flags" | "users" | "containers" | "hidden" | "counters" | "acls";
   readonly message: string;
   /** The nodes concerned, if the source shows them. */
   readonly paths?: readonly string[];
@@ -44,7 +47,14 @@ export function omissionsOf(address: string, snapshot: Snapshot): readonly Omiss
     ...(paths.length === 0 ? [] : [{ kind: "ephemeral", message, paths } as const]),
     ...flagsOf({ flagged, flaggedCount: flagged.length }),
     incomplete ? { kind: "hidden", message: incomplete } : unseenAt(address),
+    ...lostCounters(nodes),
+    ...doubtfulLists(nodes),
   ];
+}
+
+/** Whether a znode's sequence counter is too large to copy. ZooKeeper shows it as negative then. */
+export function hasLostCounter({ nextSequence = 0 }: SourceNode): boolean {
+  return nextSequence < 0 || nextSequence >= sequenceStartLimit;
 }
 
 /** What stays behind when the authority leaves a backend. */
@@ -63,6 +73,26 @@ export function flagsOf(keys: Flagged): readonly Omission[] {
 export function named(paths: readonly string[], count: number = paths.length): string {
   const more = count > namedMax ? `, and ${count - namedMax} more` : "";
   return `${counted(count, "znode")}: ${paths.toSorted().slice(0, namedMax).join(", ")}${more}`;
+}
+
+function lostCounters(nodes: readonly SourceNode[]): readonly Omission[] {
+  const paths = nodes.filter(hasLostCounter).map(({ path }) => path);
+  const message = `sequence counters of 2^30 and more start again, at ${named(paths)}`;
+  return paths.length === 0 ? [] : [{ kind: "counters", message, paths }];
+}
+
+function doubtfulLists(nodes: readonly SourceNode[]): readonly Omission[] {
+  const byDoubt = new Map<string, string[]>();
+  for (const { path, access = [], ephemeral } of nodes) {
+    for (const doubt of ephemeral === true ? [] : doubtsAbout(access)) {
+      const paths = byDoubt.get(doubt) ?? [];
+      paths.push(path);
+      byDoubt.set(doubt, paths);
+    }
+  }
+  return Array.from(byDoubt, ([doubt, paths]) => {
+    return { kind: "acls", message: `${doubt}; see ${named(paths)}`, paths };
+  });
 }
 
 function unseenAt(address: string): Omission {

@@ -36,7 +36,7 @@ export interface GuardedOptions {
  */
 export async function restoreGuarded(
   meridian: RestoringClient & GuardingClient,
-  nodes: readonly NodeRecord[],
+  nodes: readonly RestoredNode[],
   onProgress: (done: number) => void,
   { more, gaps, roots = [] }: GuardedOptions = {},
 ): Promise<RestoreResult> {
@@ -93,7 +93,7 @@ export async function restoreBackup(
  * creating children. Leaf nodes keep theirs, so their data is never unprotected.
  */
 function withoutParentLists(
-  nodes: readonly NodeRecord[],
+  nodes: readonly RestoredNode[],
   roots: readonly string[],
 ): {
   readonly nodes: readonly RestoredNode[];

@@ -1,9 +1,13 @@
 import type { QuotaUsage } from "@meridian/admin";
 import type { Meridian } from "@meridian/client";
+import type { Snapshot } from "@meridian/connectors";
+import { diagnose, hasCode } from "@meridian/input";
 import { dataBytesMax, isWithin, validatePath } from "@meridian/tree";
 
-import { type Move, readSource } from "./move.ts";
+import { type Move, readSource, recordFor } from "./move.ts";
 import { type Omission, omissionsOf } from "./omissions.ts";
+import { refusePartial } from "./partial-source.ts";
+import { recordPath } from "./record.ts";
 import { digestOf, TargetCopy } from "./target-copy.ts";
 
 /** A node that cannot be copied, and why. */
@@ -28,6 +32,7 @@ export interface Survey {
 const nodeBytes = 400;
 /** Minimum cutover downtime: the quiet period plus overhead, excluding reading the source. */
 const pauseMsMin = 5_000;
+const obstacleCodes = ["CONFLICT", "PERMISSION_DENIED", "RESIDENCY_DENIED", "QUOTA_EXCEEDED"];
 
 /**
  * Reads the whole source and finds the nodes that cannot be copied. Writes nothing. With
@@ -42,6 +47,7 @@ export async function survey(
   const snapshot = await readSource(move);
   const { nodes } = snapshot;
   const pauseMs = pauseMsMin + performance.now() - startedMs;
+  const obstacles = isBackend ? [] : await obstaclesTo(meridian, move, snapshot);
   await using target = await TargetCopy.watch(meridian, move.to, !isBackend);
   const lasting = nodes.filter(({ ephemeral }) => ephemeral !== true);
   const misfits = lasting.flatMap(({ path, data, refusal }): readonly RejectedNode[] => {
@@ -61,10 +67,39 @@ export async function survey(
     bytes: lasting.reduce((sum, { data }) => sum + data.byteLength, 0),
     ofSessions: nodes.length - lasting.length,
     withAccessLists: lasting.filter(({ access }) => access !== undefined).length,
-    misfits,
+    misfits: [...obstacles, ...misfits],
     omissions: omissionsOf(move.address, snapshot),
     pauseMs: Math.round(pauseMs),
   };
+}
+
+/** Takes the first steps of a cutover without their writes, and returns what refuses them. */
+async function obstaclesTo(
+  meridian: Meridian,
+  move: Move,
+  snapshot: Snapshot,
+): Promise<readonly RejectedNode[]> {
+  try {
+    const stored = await recordFor(meridian, move);
+    await tryRecordWrite(meridian, recordPath(move.to), stored !== undefined);
+    refusePartial(snapshot, move.to, "a cutover would be refused");
+    return [];
+  } catch (error) {
+    if (!obstacleCodes.some((code) => hasCode(error, code))) throw error;
+    return [{ path: move.to, reason: diagnose(error).message }];
+  }
+}
+
+/** Lets the servers judge a write of the record, in a multi that no release can apply. */
+async function tryRecordWrite(meridian: Meridian, path: string, exists: boolean): Promise<void> {
+  const write = exists
+    ? ({ kind: "set", path, data: "" } as const)
+    : ({ kind: "create", path, parents: true } as const);
+  // No znode has two versions.
+  const checks = [0, 1].map((version) => ({ kind: "check", path, version }) as const);
+  await meridian.multi([write, ...checks]).catch((error: unknown) => {
+    if (!hasCode(error, "BAD_VERSION")) throw error;
+  });
 }
 
 /** Reports a quota that covers the target and that the migration would exceed. */

@@ -1,9 +1,10 @@
 import { createHash } from "node:crypto";
 
 import type { Changes, Meridian, NodeChange, Position, Stat } from "@meridian/client";
-import { hasCode } from "@meridian/input";
+import { durationText, hasCode } from "@meridian/input";
 
 import { parentOf } from "@meridian/tree";
+import { MigrationError } from "./migration-error.ts";
 import { type MoveRecord, recordPath, type StoredRecord } from "./record.ts";
 
 /** Cached metadata of a target node. */
@@ -42,12 +43,24 @@ export class TargetCopy implements AsyncDisposable {
   #alone: string | undefined;
   #fail: (error: Error) => void = () => undefined;
 
-  private constructor(meridian: Meridian, to: string, onOther: OnOther, complete = true) {
+  private constructor(
+    meridian: Meridian,
+    to: string,
+    onOther: OnOther,
+    complete: boolean,
+    silenceMsMax = Infinity,
+  ) {
     this.#record = recordPath(to);
     this.#onOther = onOther;
     this.lost = new Promise((_, reject) => (this.#fail = reject));
     this.lost.catch(() => undefined);
-    this.#changes = meridian.changes({ prefix: to, from: "start", ...following, complete });
+    const onSilence = (silentMs: number): void => {
+      if (silentMs < silenceMsMax) return;
+      const message = `no node has responded for ${durationText(silenceMsMax)}`;
+      this.#fail(new MigrationError("DEADLINE", `${to}: ${message}`));
+    };
+    const options = { prefix: to, from: "start", ...following, complete, onSilence };
+    this.#changes = meridian.changes(options);
   }
 
   /** Reads the target, and follows all its changes. Unless `isComplete`, ACLs may hide nodes. */
@@ -55,9 +68,10 @@ export class TargetCopy implements AsyncDisposable {
     meridian: Meridian,
     to: string,
     isComplete: boolean = true,
+    silenceMsMax?: number,
   ): Promise<TargetCopy> {
-    const copy = new TargetCopy(meridian, to, () => undefined, isComplete);
-    await copy.#readSnapshot();
+    const copy = new TargetCopy(meridian, to, () => undefined, isComplete, silenceMsMax);
+    await copy.#unlessLost(copy.#readSnapshot());
     void copy.#follow(true);
     return copy;
   }
@@ -68,10 +82,11 @@ export class TargetCopy implements AsyncDisposable {
     to: string,
     stored: StoredRecord,
     onOther: OnOther,
+    silenceMsMax?: number,
   ): Promise<TargetCopy> {
-    const copy = new TargetCopy(meridian, to, onOther);
-    const position = await copy.#readSnapshot(stored.mzxid);
-    await copy.#lookBack(meridian, to, stored, position);
+    const copy = new TargetCopy(meridian, to, onOther, true, silenceMsMax);
+    const position = await copy.#unlessLost(copy.#readSnapshot(stored.mzxid));
+    await copy.#unlessLost(copy.#lookBack(meridian, to, stored, position));
     void copy.#follow(false);
     return copy;
   }
@@ -93,6 +108,16 @@ export class TargetCopy implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#changes[Symbol.asyncDispose]();
+  }
+
+  /** Awaits a step of opening. After a failure no caller has the copy, so it closes itself. */
+  async #unlessLost<T>(step: Promise<T>): Promise<T> {
+    try {
+      return await Promise.race([this.lost, step]);
+    } catch (error) {
+      await this[Symbol.asyncDispose]();
+      throw error;
+    }
   }
 
   /**

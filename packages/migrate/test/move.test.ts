@@ -4,17 +4,23 @@ import { expect, test, vi } from "vitest";
 
 import { followSource, type Move } from "../src/move.ts";
 
-test("a target that stays away is retried until the time limit, and then fails", async () => {
-  const get = vi.fn<() => Promise<never>>(() =>
-    Promise.reject(new OperatorError("DEADLINE", "hung")),
-  );
+test.each([
+  ["stays away is retried until the time limit", "REGION_UNAVAILABLE", 2],
+  ["has been silent for the time limit is not retried", "DEADLINE", 1],
+])("a target that %s", async (_, code, attempts) => {
+  const get = vi.fn<() => Promise<never>>(() => Promise.reject(new OperatorError(code, "hung")));
   async function* events() {
     yield await Promise.resolve({ kind: "whole", nodes: [] });
   }
-  const move = { address: "source", to: "/to", events } as unknown as Move;
-  const listener = { onApplied: () => false, onKept() {}, onAway() {} };
+  const move = {
+    address: "etcd://old:2379",
+    to: "/to",
+    answerMsMax: 900,
+    events,
+  } as unknown as Move;
+  const listener = { onApplied: () => false, onOmissions() {}, onKept() {}, onAway() {} };
   const { signal } = new AbortController();
-  const following = followSource({ get } as unknown as Meridian, move, listener, signal, 1);
+  const following = followSource({ get } as unknown as Meridian, move, listener, signal);
   await expect(following).rejects.toThrow("hung");
-  expect(get).toHaveBeenCalledTimes(2);
+  expect(get).toHaveBeenCalledTimes(attempts);
 });

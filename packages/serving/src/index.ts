@@ -101,6 +101,7 @@ export {
   storedEntries,
   type TableWrite,
   withTable,
+  zonesIn,
 } from "./writes/table-write.ts";
 export { refuseLacking } from "./writes/write-check.ts";
 export {

@@ -17,6 +17,9 @@ export interface Bounds {
 /** Maximum size of a node's data, equal to etcd's request limit. */
 export const dataBytesMax: number = 1536 * 1024;
 
+/** The longest TTL of a lease, about 49 days: a session's timeout in milliseconds has 32 bits. */
+export const leaseSecondsMax: number = Math.floor((2 ** 32 - 1) / 1_000);
+
 /** The current limits for commands. A multi may fill an entire log entry. */
 export const bounds: Bounds = {
   path: pathBounds,

@@ -52,7 +52,8 @@ export { type Loss, lossId, type LossReason } from "./zones/journal.ts";
 export { type HistoryRead, type LastMerge, isMerged } from "./history/history.ts";
 export { ViewLostError } from "./nodes/node-view.ts";
 export type { ArchivedPage, PageArchive } from "./history/page-archive.ts";
-export { dataBytesMax, exceedsFirstBounds, hasLongPath } from "./bounds.ts";
+export { dataBytesMax, exceedsFirstBounds, hasLongPath, leaseSecondsMax } from "./bounds.ts";
+export { faultOfOrder } from "./stores/store-commands.ts";
 export type { HeldNode, PlainNode } from "./nodes/plain-node.ts";
 export { receiptOf } from "./provisional/provisional-commands.ts";
 export {
@@ -93,7 +94,7 @@ export {
   secretAbroad,
 } from "./sessions/guests.ts";
 export type { SnapshotRecord, SnapshotSink, TreeSnapshot } from "./snapshot/snapshot.ts";
-export { impliedSequence, sequenceGap } from "./nodes/sequence-numbers.ts";
+export { impliedSequence, sequenceGap, sequenceStartLimit } from "./nodes/sequence-numbers.ts";
 export { nextIncarnation } from "./snapshot/next-incarnation.ts";
 export type { TreeLimits } from "./state.ts";
 export type { CreateMode, Stat } from "./nodes/stat.ts";

@@ -1,6 +1,8 @@
 /** Tests `meridian migrate cutover`: lock holders, fencing numbers, and backends as sources. */
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { expect, test } from "vitest";
@@ -33,8 +35,12 @@ async function startRegion(scratch: Scratch, system: "etcd" | "zookeeper", backe
 }
 
 /** Puts a key through etcd or a door, and returns its revision. */
-async function put(address: string, key: string, lease = 0): Promise<number> {
-  const answer = await callEtcd(address, "kv/put", { key: base64(key), value: "MQ==", lease });
+async function put(address: string, key: string, lease = 0, text = "1"): Promise<number> {
+  const answer = await callEtcd(address, "kv/put", {
+    key: base64(key),
+    value: base64(text),
+    lease,
+  });
   return Number((answer as { header: { revision: string } }).header.revision);
 }
 
@@ -65,6 +71,60 @@ test("a lease stops a cutover until it is abandoned, and is fenced then", async 
   ];
   expect(over).toMatchObject({ omissions });
   expect(await put(region.door, "/app/lock")).toBeGreaterThan(token);
+});
+
+/** A way to a server that can stop passing data, as a hanging server does. */
+async function relayTo(address: string) {
+  const [host = "", port] = address.split(":");
+  const sockets: Socket[] = [];
+  let isHanging = false;
+  const server = createServer((near) => {
+    const far = connect(Number(port), host);
+    for (const [from, to] of [
+      [near, far],
+      [far, near],
+    ] as const) {
+      sockets.push(from.on("error", () => to.destroy()));
+      from.on("data", (bytes) => isHanging || to.write(bytes));
+    }
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return {
+    source: `etcd://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    hang: () => void (isHanging = true),
+    [Symbol.dispose]() {
+      server.close();
+      for (const socket of sockets) socket.destroy();
+    },
+  };
+}
+
+test("a cutover ends at its timeout, and says which side has the data", async (context) => {
+  context.skip(!hasEtcd, "needs etcd: apt-get install etcd-server");
+  await using scratch = new Scratch("cutover-timeout");
+  const address = await startEtcd(scratch);
+  await put(address, "/app/beat");
+  await using region = await startRegion(scratch, "etcd");
+  using relay = await relayTo(address);
+  const args = ["migrate", "cutover", relay.source, "--yes", "--quiet", "1h", "--timeout", "4s"];
+  const stays = `; this command has not cut over, so clients stay with ${relay.source}`;
+
+  await using busy = new RunningCommand(args, region.cluster.environment);
+  await until("the error", 60_000, async () => {
+    await put(address, "/app/beat", 0, String(Date.now()));
+    return busy.stderr.includes("[DEADLINE]") || undefined;
+  });
+  expect(await busy.ended).toBe(3);
+  expect(busy.stderr).toContain(`/app/beat: stop its writers${stays}`);
+
+  await using following = new RunningCommand(args, region.cluster.environment);
+  await until("the omissions", 60_000, () => following.stderr.includes("not moved") || undefined);
+  relay.hang();
+  expect(await following.ended).toBe(3);
+  expect(following.stderr).toContain(`no response for 4.0s${stays}`);
+  const error = { code: "DEADLINE", state: "not-cut-over" };
+  expect(await region.json(...args)).toMatchObject({ error });
+  expect((await region.run("migrate", "status")).stdout).not.toContain("cut over");
 });
 
 test("without the role admin a cutover succeeds, and says what it left undone", async (context) => {
@@ -112,7 +172,7 @@ test("a cutover waits for a session, and kazoo goes on above its zxid", async (c
   await lines.next();
   const args = ["migrate", "cutover", `zookeeper://${server.address}/app`, ...atOnce];
   await using cutover = new RunningCommand(args, region.cluster.environment);
-  await until("the wait", 30_000, () => cutover.stderr.includes("/app/leader") || undefined);
+  await until("the wait", 30_000, () => cutover.stderr.includes("still in use") || undefined);
   mover.stdin.write("\n");
   await lines.next();
   expect(await cutover.ended).toBe(0);

@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { hasZookeeper, ZookeeperServer } from "../../zookeeper/zookeeper-server.ts";
 import { Cluster } from "../support/cluster.ts";
 import { pythonWith } from "../support/installed.ts";
-import { Scratch } from "../support/scratch.ts";
+import { claimPorts, Scratch } from "../support/scratch.ts";
 
 test("a tree comes whole, though its lists forbid others to write below it", async (context) => {
   const python = pythonWith("kazoo");
@@ -32,6 +32,10 @@ test("a tree comes whole, though its lists forbid others to write below it", asy
   const hidden = await cluster.run(["get", "/regions/local/app/mid/own"]);
   expect(hidden.code).toBe(6);
 
+  const plan = await cluster.run(["migrate", "plan", ...copy.slice(1), "-o", "json"]);
+  const denied = { path: "/regions/local/app", reason: expect.stringContaining("access control") };
+  expect(JSON.parse(plan.stdout).misfits).toContainEqual(denied);
+
   // Only the nodes that this client cannot read could have changed.
   const second = await cluster.run([...copy, "-o", "json"]);
   expect(JSON.parse(second.stdout)).toMatchObject({
@@ -47,4 +51,25 @@ test("a tree comes whole, though its lists forbid others to write below it", asy
   expect(JSON.parse(restored.stdout)).toMatchObject({ created: 4, refused: [] });
   const guarded = await other.run(["set", "/regions/local/app/mid/new", "x", "--create"]);
   expect(guarded.code).toBe(6);
+});
+
+test("after each import, sequential names go on as in ZooKeeper", async (context) => {
+  const python = pythonWith("kazoo");
+  if (python === undefined) return context.skip("needs kazoo: apt-get install python3-kazoo");
+  context.skip(!hasZookeeper, "needs ZooKeeper: apt-get install zookeeper");
+  await using scratch = new Scratch("import-counters");
+  await using server = await ZookeeperServer.start(scratch, { isDurable: false });
+  const door = `127.0.0.1:${await claimPorts("servers")}`;
+  await using cluster = await Cluster.start(scratch, 1, { doors: { zookeeper: { listen: door } } });
+  const script = join(import.meta.dirname, "scripts/counters.py");
+  const kazoo = (step: string, address: string): string =>
+    execFileSync(python, [script, step, address], { encoding: "utf8" });
+  // The first import creates the parents, and the second finds them.
+  for (const flags of [[], ["--delete"]]) {
+    kazoo("use", server.address);
+    const copy = ["import", `zookeeper://${server.address}`, "/regions/local", ...flags];
+    const { code, stderr } = await cluster.run(copy);
+    expect([code, stderr]).toEqual([0, expect.stringMatching(/IPv6.* no longer match.*guarded/)]);
+    expect(kazoo("next", door)).toBe(kazoo("next", server.address));
+  }
 });

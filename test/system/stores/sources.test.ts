@@ -1,8 +1,10 @@
 /** `store create` and `store restore` with a real etcd's files, and with another store. */
-import { spawn } from "node:child_process";
+import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { Readable } from "node:stream";
+import { gzipSync } from "node:zlib";
 import { contentOfSnapshot } from "@meridian/backup";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
@@ -60,6 +62,11 @@ beforeAll(async () => {
   for (const words of setup) await ctl(etcd, words);
   original = await stateOf(etcd);
   await ctl(etcd, `snapshot save ${file("open.db")}`);
+  await etcd.put("/licence", "valid", { lease: await etcd.grant(365 * 86_400) });
+  await ctl(etcd, `snapshot save ${file("long.db")}`);
+  await etcd.put(`/${"k".repeat(40_000)}`, "");
+  await ctl(etcd, `snapshot save ${file("unfit.db")}`);
+  await ctl(etcd, "del /k --prefix");
   await ctl(etcd, "auth enable");
 }, 180_000);
 
@@ -105,12 +112,78 @@ test("a damaged file gets a clear error, and leaves nothing", async () => {
     damaged.push(sound.subarray(0, at), sound.with(at, sound[at]! ^ 1));
   for (const bytes of damaged) {
     writeFileSync(bad, bytes);
-    expect(() => contentOfSnapshot(bad)).toThrow(/no sound snapshot of etcd: .+; take another/);
+    await expect(contentOfSnapshot(bad)).rejects.toThrow(
+      /no sound snapshot of etcd: .+; take another/,
+    );
   }
   const { code, stderr } = await platform.command("store", "create", "bad", "--from-snapshot", bad);
   expect([code, stderr]).toEqual([1, expect.stringContaining("its SHA-256 does not match")]);
   expect(await platform.must("store", "ls", "--all")).not.toContain("bad");
 }, 120_000);
+
+test("a packed or piped snapshot has the same content, and leaves no file", async () => {
+  const place = { temporaryFolder: file("temporary") };
+  mkdirSync(place.temporaryFolder);
+  const keysIn = async (path: string, bytes = Buffer.alloc(0)) => {
+    const stdin = Readable.from([bytes]);
+    const { nodes } = await contentOfSnapshot(path === "-" ? path : file(path), {
+      ...place,
+      stdin,
+    });
+    return nodes.filter((it) => it.path !== "/%!accounts");
+  };
+  const run = (command: string, ...words: readonly string[]) =>
+    execFileSync(command, words, { cwd: platform.scratch.path });
+  cpSync(file("open.db"), file("saved/snapshot"));
+  writeFileSync(file("saved/certificates.gz"), gzipSync("no database"));
+  const gzipped = gzipSync(readFileSync(file("open.db")));
+  writeFileSync(file("gzipped"), gzipped);
+  run("tar", "-cf", "a.tar", "saved");
+  run("tar", "-czf", "a.tgz", "saved");
+  run("python3", "-m", "zipfile", "-c", "a.zip", "saved");
+  const plain = await keysIn("open.db");
+  for (const name of ["open.db", "gzipped", "a.tar", "a.tgz", "a.zip"]) {
+    const bytes = readFileSync(file(name));
+    expect(await keysIn(name)).toEqual(plain);
+    expect(await keysIn("-", bytes)).toEqual(plain);
+    await expect(keysIn("-", bytes.subarray(0, 600))).rejects.toMatchObject({ code: "CORRUPT" });
+  }
+  run("tar", "-cf", "two.tar", "open.db", "long.db");
+  run("tar", "-cf", "none.tar", "gzipped");
+  await expect(keysIn("two.tar")).rejects.toThrow("both open.db and long.db; unpack");
+  await expect(keysIn("none.tar")).rejects.toThrow("tar archive without a plain database");
+  await expect(keysIn("-")).rejects.toThrow("the standard input: it is empty");
+  await expect(keysIn("-", Buffer.from("fd377a585a0000", "hex"))).rejects.toThrow("`xz -dc FILE`");
+  const nested = gzipSync(gzipSync(gzipSync(gzipSync(gzipped))));
+  await expect(keysIn("-", nested)).rejects.toThrow("packed over 4 times");
+  const nowhere = contentOfSnapshot(file("gzipped"), { temporaryFolder: file("absent") });
+  await expect(nowhere).rejects.toThrow("set TMPDIR");
+  expect(readdirSync(place.temporaryFolder)).toEqual([]);
+
+  const command = `"$0" "$1" store create piped --dry-run --endpoints ${platform.endpoints.join()}`;
+  for (const source of ["/dev/stdin", `<(cat ${file("a.zip")})`]) {
+    const words = ["-c", `${command} --from-snapshot ${source}`, process.execPath, program];
+    const { stdout } = spawnSync("bash", words, { input: gzipped, encoding: "utf8" });
+    expect(stdout).toContain("dry run: 8 created");
+  }
+}, 120_000);
+
+test("a dry run is refused by the servers, and both runs say first what changes", async () => {
+  const unfit = ["store", "create", "unfit", "--from-snapshot", file("unfit.db")];
+  for (const flags of [["--dry-run"], []]) {
+    const refused = { code: 2, stderr: expect.stringContaining("cannot be restored") };
+    expect(await platform.command(...unfit, ...flags)).toMatchObject(refused);
+  }
+  await ctl(await create("team"), "user add bob:secret");
+  const restore = ["store", "restore", "team", "--from-snapshot", file("long.db")];
+  for (const flags of [["--dry-run"], []]) {
+    const { code, stderr } = await platform.command(...restore, ...flags);
+    const [first] = stderr.split(/checking|sending/);
+    expect(code).toBe(0);
+    expect(first).toMatch(/1 lease is shortened to 49 days.*\/licence/);
+    expect(first).toContain("the store loses users that the source lacks: bob");
+  }
+}, 180_000);
 
 test("Ctrl-C cancels a creation that is sending its content", async () => {
   const large = await create("large");

@@ -53,7 +53,7 @@ function isWritten({ path, data, stat }: ContentNode): boolean {
 }
 
 /** A key that is not UTF-8 is named by its node's path, which escapes the bytes. */
-function keyText(path: string): string {
+export function keyText(path: string): string {
   const text = Buffer.from(keyAt("/", path) ?? "", "latin1").toString();
   return text === "" || text.includes("\ufffd") ? path : text;
 }

@@ -35,8 +35,7 @@ export class BoltReader {
 
   constructor(file: RandomFile) {
     this.#file = file;
-    const isBolt = file.bytes >= sectorBytes && file.read(headerBytes, 4).readUInt32LE() === magic;
-    ensure(isBolt, "it does not begin like etcd's database");
+    ensure(isBolt(file), "it does not begin like etcd's database");
     const first = metaAt(file, 0);
     this.#pageBytes = first.pageBytes;
     ensure(file.bytes >= first.pageCount * first.pageBytes, "it is cut short");
@@ -116,6 +115,11 @@ export class BoltReader {
     );
     return count === 1 ? page : this.#file.read(offset, count * this.#pageBytes);
   }
+}
+
+/** Whether a file begins like a bbolt database. */
+export function isBolt(file: RandomFile): boolean {
+  return file.bytes >= sectorBytes && file.read(headerBytes, 4).readUInt32LE() === magic;
 }
 
 /** @throws {Error} with the description of a damage, unless the condition holds. */

@@ -1,5 +1,4 @@
 import { randomBytes } from "node:crypto";
-import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { counted, InputError, OperatorError } from "@meridian/input";
 import { parentOf, pathOf } from "@meridian/tree";
 import { CreateMode, type IStoreLease } from "@meridian/wire";
@@ -10,6 +9,7 @@ import {
   revisionMargin,
 } from "../content/content.ts";
 import { BoltReader, ensure } from "./bolt-reader.ts";
+import { openDatabase, type SnapshotPlace } from "./database-file.ts";
 import { decoderOf } from "./etcd-records.ts";
 
 /** A version's key is its revision, "_" and its place in the transaction. A deletion adds "t". */
@@ -19,30 +19,26 @@ const lostHash = "!";
 const noData = new Uint8Array(0);
 
 /**
- * Reads the latest state in a file of `etcdctl snapshot save`, or in a member's `snap/db`.
+ * Reads the latest state in a file of `etcdctl snapshot save`, or in a member's `snap/db`. See
+ * `openDatabase` for the forms that it may have.
  * @throws {OperatorError} CORRUPT if it is damaged; BAD_ARGUMENTS if it cannot be read.
  */
-export function contentOfSnapshot(path: string): Content {
+export async function contentOfSnapshot(path: string, place?: SnapshotPlace): Promise<Content> {
+  const name = path === "-" ? "the standard input" : path;
   try {
-    const handle = openSync(path, "r");
-    try {
-      const read = (offset: number, length: number): Buffer => {
-        const bytes = Buffer.allocUnsafe(length);
-        ensure(readSync(handle, bytes, 0, length, offset) === length, "it is cut short");
-        return bytes;
-      };
-      return contentIn(new BoltReader({ bytes: fstatSync(handle).size, read }));
-    } finally {
-      closeSync(handle);
-    }
+    using file = await openDatabase(path, place);
+    return contentIn(new BoltReader(file));
   } catch (cause) {
     const { message } = cause as Error;
-    if (cause instanceof Error && "syscall" in cause)
-      throw new InputError(`cannot read the snapshot ${path}: ${message}`, { cause });
+    if (cause instanceof InputError || (cause instanceof Error && "syscall" in cause))
+      throw new InputError(
+        `cannot read ${path === "-" ? name : `the snapshot ${path}`}: ${message}`,
+        { cause },
+      );
     const remedy = "take another with `etcdctl snapshot save`";
     throw new OperatorError(
       "CORRUPT",
-      `${path} is no sound snapshot of etcd: ${message}; ${remedy}`,
+      `${name} is no sound snapshot of etcd: ${message}; ${remedy}`,
       { cause },
     );
   }
@@ -73,6 +69,9 @@ function contentIn(file: BoltReader): Content {
   }
   if (Object.keys({ ...accounts.users, ...accounts.roles }).length > 0)
     nodes.set(accountsPath, nodeAt(accountsPath, Buffer.from(JSON.stringify(accounts)), revision));
+  warnings.push(
+    `the history up to revision ${revision} is dropped, and revisions go on 2^30 above`,
+  );
   addParents(nodes);
   const numbers = { revision: revision + revisionMargin, sequenceGaps: 0, skipped: 0 };
   return { protocol: "etcd", nodes: [...nodes.values()], leases, warnings, ...numbers };

@@ -85,6 +85,8 @@ function addCutover(migrate: Command): void {
       `
 A client can hold a lock without writing, so the cutover waits up to 10 s for
 the source's leases and sessions to end. If any remain, it exits with code 5.
+With --timeout, it exits with code 3 if either side is silent for that long, or
+if the source still changes then. The error says which side has the data.
 After the cutover, the doors report revisions and zxids above the source's.`,
     )
     .action(async (source: string, path: string | undefined, options: CutoverOptions) => {

@@ -80,6 +80,7 @@ const libraryExitCodes: Readonly<Record<string, Readonly<Record<string, ExitCode
     IO: exitCodes.unavailable,
     CONFLICT: exitCodes.conflict,
     REGION_UNAVAILABLE: exitCodes.unavailable,
+    DEADLINE: exitCodes.unavailable,
     TAKEN_OVER: exitCodes.conflict,
     INTERRUPTED: exitCodes.failure,
   } satisfies Record<MigrationErrorCode, ExitCode>,

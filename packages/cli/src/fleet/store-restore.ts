@@ -1,4 +1,10 @@
-import { contentOfStore, differenceOf, presentStores } from "@meridian/backup";
+import {
+  lossesOf,
+  alterationsOf,
+  contentOfStore,
+  differenceOf,
+  presentStores,
+} from "@meridian/backup";
 import type { Meridian } from "@meridian/client";
 import { counted, escapeJson } from "@meridian/input";
 import { refuseWiderResidency } from "@meridian/migrate/restore";
@@ -7,7 +13,7 @@ import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { differenceInWords, readingOptions, send } from "./store-sending.ts";
+import { check, differenceInWords, readingOptions, send } from "./store-sending.ts";
 import { hasSource, readSource, type Source, type SourceOptions } from "./store-source.ts";
 import {
   create as createEmpty,
@@ -17,14 +23,6 @@ import {
   tellFaults,
   desiredStore,
 } from "./stores.ts";
-
-/** The store that gets the content. */
-interface Target {
-  readonly name: string;
-  readonly root: string;
-  readonly protocol: string | undefined;
-  readonly quotaBytes: number | undefined;
-}
 
 const sources = "--from, --from-store or --from-snapshot";
 /** Number of keys of each kind that a dry run lists as text. */
@@ -40,14 +38,18 @@ export async function restore(name: string, options: SourceOptions): Promise<Exi
       const message = `there is no store ${name}: \`meridian store create\` takes the same source`;
       throw new CommandError(exitCodes.noNode, "NO_NODE", message);
     }
-    const source = await readSource(meridian, name, present, options);
-    await check(meridian, source, target);
-    if (options.dryRun)
-      return await tellPlan(
-        source,
-        await contentOfStore(meridian, name, readingOptions(options)),
-        options,
-      );
+    const read = await readSource(meridian, name, present, options);
+    const source = await announce(
+      meridian,
+      read,
+      target.root,
+      await lossesOf(meridian, target, read),
+    );
+    if (options.dryRun) {
+      const isChecked = await check(name, source, undefined, options);
+      const now = await contentOfStore(meridian, name, readingOptions(options));
+      return await tellPlan(source, now, isChecked, options);
+    }
     const store = await send(name, source, undefined, options);
     const facts = factsOf(source);
     if (options.output === "json") await printJson({ ...jsonOf(store), source: facts });
@@ -61,7 +63,7 @@ export async function create(
   name: string,
   options: CreateOptions & SourceOptions,
 ): Promise<ExitCode> {
-  const { protocol, root = `/stores/${name}`, quota: quotaBytes, dryRun } = options;
+  const { protocol, root = `/stores/${name}`, dryRun } = options;
   if (!hasSource(options)) {
     if (dryRun) throw usageError(`--dry-run requires ${sources}`);
     if (protocol === undefined) throw usageError(`--protocol is required without ${sources}`);
@@ -69,51 +71,43 @@ export async function create(
   }
   return await withMeridian(options, async (meridian) => {
     const present = await presentStores(meridian);
-    const { state } = present.find((it) => it.name === name) ?? {};
-    if (state !== undefined) {
-      const next = state === "removed" ? `rm ${name} --delete-data` : "restore";
-      const message = `store ${name} exists, and is ${state}: see \`meridian store ${next}\``;
-      throw new CommandError(exitCodes.conflict, "NODE_EXISTS", message);
-    }
-    const source = await readSource(meridian, name, present, options);
-    await check(meridian, source, { name, root, protocol, quotaBytes });
+    const read = await readSource(meridian, name, present, options);
+    const source = await announce(meridian, read, root, []);
     if ((source.store?.allow ?? source.store?.ownTls) && !(options.allow ?? options.ownTls))
       note(`unlike its source, store ${name} admits every certificate: see --allow`);
-    if (dryRun) return await tellPlan(source, undefined, options);
-    const created = await send(name, source, desiredStore(name, options), options);
-    return await tellCreated(created, options);
+    const desired = desiredStore(name, options);
+    if (!dryRun) return await tellCreated(await send(name, source, desired, options), options);
+    return await tellPlan(source, undefined, await check(name, source, desired, options), options);
   });
 }
 
-/** Refuses content that does not suit its target, also in a dry run, and prints its warnings. */
-async function check(meridian: Meridian, source: Source, target: Target): Promise<void> {
-  const { name, root, protocol = source.protocol, quotaBytes } = target;
-  if (protocol !== source.protocol)
-    throw usageError(`store ${name} speaks ${protocol}, but its source speaks ${source.protocol}`);
-  const bytes = source.nodes.reduce(
-    (sum, { path, data }) => sum + root.length + path.length + data.byteLength,
-    -1,
-  );
-  if (quotaBytes && bytes > quotaBytes) {
-    const message =
-      `the content has ${bytes} bytes, and ` +
-      `store ${name} may have ${quotaBytes}: raise its --quota`;
-    throw new CommandError(exitCodes.failure, "QUOTA_EXCEEDED", message);
-  }
+/**
+ * Says what the store will lack of its source, and its own `losses`, and adds both to the
+ * warnings. Only the command knows the source's residency; the servers check everything else.
+ */
+async function announce(
+  meridian: Meridian,
+  source: Source,
+  root: string,
+  losses: readonly string[],
+): Promise<Source> {
   if (source.store) await refuseWiderResidency(meridian, source.store, root);
-  for (const warning of source.warnings) note(warning);
+  const warnings = [...source.warnings, ...alterationsOf(source), ...losses];
+  for (const warning of warnings) note(warning);
+  return { ...source, warnings };
 }
 
 async function tellPlan(
   source: Source,
   now: Source | undefined,
+  isChecked: boolean,
   { output }: SourceOptions,
 ): Promise<ExitCode> {
   const difference = differenceOf(source, now);
   const facts = factsOf(source);
   const ephemerals = now?.skipped ?? 0;
   if (output === "json")
-    await printJson({ dryRun: true, source: facts, ...difference, ephemerals });
+    await printJson({ dryRun: true, isChecked, source: facts, ...difference, ephemerals });
   else {
     const lines = (["created", "changed", "deleted"] as const).flatMap((kind) => {
       const keys = difference[kind].slice(0, listedMax);

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 
-import { sendContent, type SendingOptions } from "@meridian/admin";
+import { checkContent, sendContent, type SendingOptions } from "@meridian/admin";
 import type { Content, ContentOptions, Difference } from "@meridian/backup";
 import { counted } from "@meridian/input";
 import type { IRestoreStoreResponse, IStore } from "@meridian/wire";
@@ -29,10 +29,40 @@ export async function send(
     interrupted.abort(
       new CommandError(exitCodes.failure, "INTERRUPTED", `interrupted: ${outcome}`),
     );
-  let address: string | undefined;
-  const call: SendingOptions["call"] = async (request) => {
+  const sending = sendingOptions(name, content, create, options);
+  const call: SendingOptions["call"] = (request) => {
     if (request.commit)
       outcome = "the servers finish a switch that has begun; see `meridian store ls`";
+    return sending.call(request);
+  };
+  for (const signal of signals) process.once(signal, interrupt);
+  try {
+    return await sendContent(content, { ...sending, call, signal: interrupted.signal });
+  } finally {
+    for (const signal of signals) process.off(signal, interrupt);
+  }
+}
+
+/** Has the servers check what `send` would send. Returns false, with a note, if they cannot. */
+export async function check(
+  name: string,
+  content: Content,
+  create: SendingOptions["create"],
+  options: DataOptions,
+): Promise<boolean> {
+  if (await checkContent(content, sendingOptions(name, content, create, options))) return true;
+  note("warning: the servers are too old to check a dry run, so the real run may be refused");
+  return false;
+}
+
+function sendingOptions(
+  name: string,
+  content: Content,
+  create: SendingOptions["create"],
+  options: DataOptions,
+): SendingOptions {
+  let address: string | undefined;
+  const call: SendingOptions["call"] = async (request) => {
     const asked = address ?? (await nearestVoter(options));
     address = undefined;
     const response = await callStores("restoreStore", request, options, asked);
@@ -45,21 +75,7 @@ export async function send(
     toldMs = performance.now();
     note(`store ${name}: ${phase}, ${done} of ${content.nodes.length}`);
   };
-  for (const signal of signals) process.once(signal, interrupt);
-  try {
-    const { signal } = interrupted;
-    return await sendContent(content, {
-      name,
-      create,
-      id: randomUUID(),
-      call,
-      pause,
-      signal,
-      onProgress,
-    });
-  } finally {
-    for (const signal of signals) process.off(signal, interrupt);
-  }
+  return { name, create, id: randomUUID(), call, pause, onProgress };
 }
 
 /** What the readers of a store's content need of the command. */

@@ -56,7 +56,7 @@ export async function readSource(
   note(
     `reading ${fromSnapshot ?? `store ${fromStore}`}${from === undefined ? "" : ` from ${from}`}`,
   );
-  if (fromSnapshot !== undefined) return contentOfSnapshot(fromSnapshot);
+  if (fromSnapshot !== undefined) return await contentOfSnapshot(fromSnapshot);
   const source = await (from === undefined
     ? contentOfStore(meridian, fromStore, readingOptions(options))
     : readBackup(name, present, { ...options, from }));

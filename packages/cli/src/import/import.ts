@@ -7,6 +7,7 @@ import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { omissionNotes } from "../migrate/omission-notes.ts";
 import { targetOf } from "../migrate/store-root.ts";
 import { note, print, printJson } from "../output/print.ts";
 
@@ -39,8 +40,14 @@ export async function importData(
     if (backend !== undefined) {
       return { from: address, to: backend.root, ...nothing, backendOf: backend.region };
     }
-    const progress = { onRead: reportProgress("read"), onWritten: reportProgress("written") };
-    return await importSource(meridian, address, target, { ...options, ...progress, onUnchecked });
+    return await importSource(meridian, address, target, {
+      ...options,
+      onRead: reportProgress("znodes read"),
+      onWritten: reportProgress("znodes written"),
+      onPassed: reportProgress("sequence numbers passed"),
+      onOmissions: omissionNotes(note),
+      onUnchecked,
+    });
   });
   if (options.output === "json") await printJson(result);
   else if ("backendOf" in result) {
@@ -52,7 +59,6 @@ export async function importData(
       `${to}: ${created} created, ${changed} changed, ${unchanged} unchanged, ` +
         `${deleted} deleted, ${skipped} ephemeral skipped\n`,
     );
-    for (const { message } of result.omissions) note(message);
     for (const refused of result.refused) note(`${refused.path}: ${refused.reason}`);
   }
   return result.refused.length === 0 ? exitCodes.ok : exitCodes.partial;
@@ -70,6 +76,6 @@ function reportProgress(what: string): (count: number) => void {
   return (count) => {
     if (count < reported + progressEvery) return;
     reported = count;
-    note(`${count} znodes ${what}`);
+    note(`${count} ${what}`);
   };
 }

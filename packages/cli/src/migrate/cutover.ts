@@ -2,17 +2,25 @@ import { createInterface } from "node:readline/promises";
 
 import { parseSource, type SourceOptions } from "@meridian/connectors/address";
 import { counted } from "@meridian/input";
-import { Cutover, cutOverBackend, moveOf, raiseRevisions } from "@meridian/migrate";
+import {
+  Cutover,
+  cutOverBackend,
+  type CutoverState,
+  moveOf,
+  raiseRevisions,
+} from "@meridian/migrate";
 import { backendOf } from "@meridian/migrate/backends";
 
 import { accessTo } from "../connection/fleet-access.ts";
 import { interruption } from "../data/interruption.ts";
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
-import { usageError } from "../failure/command-error.ts";
+import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { failureOf } from "../failure/report.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { doorsFor } from "./doors-for.ts";
+import { omissionNotes } from "./omission-notes.ts";
 import { StatusLine } from "./status-line.ts";
 
 /** Options for `meridian migrate cutover`. */
@@ -39,16 +47,19 @@ export async function cutover(
   const stop = new AbortController();
   void interruption().then(() => stop.abort());
   using line = new StatusLine(options.output === "text" && process.stderr.isTTY);
-  const steps = stepsOf(address, options, line, stop.signal);
+  let state: CutoverState = "not-cut-over";
+  const onState = (next: CutoverState): void => void (state = next);
+  const steps = { ...stepsOf(address, options, line, stop.signal), onState };
   /**
    * The reason that the doors' revisions and zxids could not be raised above the source's, if any.
    */
   let notRaised: string | undefined;
   const result = await withMeridian(options, async (meridian) => {
     const backend = await backendOf(meridian, { address, path }, accessTo(options));
-    const move = moveOf(meridian, address, backend?.root ?? path, options, line.showRead);
+    const choice = { ...options, answerMsMax: options.timeout };
+    const move = moveOf(meridian, address, backend?.root ?? path, choice, line.showRead);
     const raise = async (cluster: string, above: number): Promise<void> => {
-      const reason = await raiseRevisions(accessTo(options), cluster, above);
+      const reason = await raiseRevisions(accessTo(options), cluster, above, options.timeout);
       notRaised = reason && `doors may report revisions below the source's ${above}: ${reason}`;
     };
     const done = await (backend === undefined
@@ -61,14 +72,20 @@ export async function cutover(
         `abandoned ${counted(done.abandoned, "znode")} owned by leases or sessions at ${address}`,
       );
     }
-    const doors = await doorsFor(options, move);
+    // The cutover is complete, so it must not look like a failure.
+    const doors = await doorsFor(options, move).catch((error: unknown) => {
+      note(`the doors could not be listed: ${failureOf(error).message}`);
+      return undefined;
+    });
     return { from: address, to: move.to, ...done, doors, notRaised };
+  }).catch((error: unknown) => {
+    throw withState(error, state, address);
   });
   if (options.output === "json") {
     await printJson({ ...result, doors: result.doors ?? [] });
     return exitCodes.ok;
   }
-  for (const { message } of result.omissions) note(message);
+  steps.onOmissions(result.omissions);
   const { to, nodes, pauseMs, doors } = result;
   const { kind } = parseSource(address);
   const system = { consul: "Consul", etcd: "etcd", zookeeper: "ZooKeeper" }[kind];
@@ -86,15 +103,31 @@ export async function cutover(
   return exitCodes.ok;
 }
 
+/** Adds to a failure what it leaves, since the operator must know where to start the clients. */
+function withState(error: unknown, state: CutoverState, address: string): unknown {
+  const { exitCode, code, message, retryable } = failureOf(error);
+  // Another command may have cut over, and then the refusal says so.
+  const isRefusal = exitCode === exitCodes.usage || exitCode === exitCodes.conflict;
+  if (code === "INTERNAL" || (isRefusal && state === "not-cut-over")) return error;
+  const stays = `this command has not cut over, so clients stay with ${address}`;
+  const left = {
+    "not-cut-over": stays,
+    "acls-set": `${stays}; the copy may have some of its ACLs`,
+    unknown: "the cutover may be complete: see `meridian migrate status` before you start clients",
+  }[state];
+  const options = { cause: error, retryable, details: { state } };
+  return new CommandError(exitCode, code, `${message}; ${left}`, options);
+}
+
 /** Returns the operator prompts and progress callbacks of a cutover. */
 function stepsOf(address: string, options: CutoverOptions, line: StatusLine, signal: AbortSignal) {
   let isWaitTold = false;
   return {
     quietMs: options.quiet,
-    awayMsMax: options.timeout,
     abandonsSessions: options.abandonSessions === true,
     signal,
     writersStopped: options.yes === true ? undefined : () => askToStop(address),
+    onOmissions: omissionNotes((text) => line.note(text)),
     onCopied: () => line.clear(),
     onHolders(text: string, leftMs: number): void {
       const waiting = `waiting up to ${Math.ceil(leftMs / 1_000)} s`;

@@ -10,6 +10,7 @@ import { withMeridian } from "../data/session.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { printJson } from "../output/print.ts";
 import { followBackend } from "./backend-follow.ts";
+import { omissionNotes } from "./omission-notes.ts";
 import { StatusLine } from "./status-line.ts";
 
 /** Options for `meridian migrate follow`. */
@@ -63,6 +64,7 @@ export async function follow(
         }
         return false;
       },
+      onOmissions: omissionNotes((text) => line.note(text)),
       onKept: (at: string, reason: string) => line.note(`${at} ${reason}`),
       onAway: (reason: string) => line.note(`${reason}; retrying`),
     };

@@ -17,7 +17,7 @@ import {
   type Tree,
   type ZoneViolation,
 } from "@meridian/tree";
-import { blocked, MeridianError } from "@meridian/wire";
+import { MeridianError } from "@meridian/wire";
 import {
   adopting,
   type ChangedRange,
@@ -36,6 +36,7 @@ import {
   type ZoneTable,
 } from "@meridian/zones";
 import { silentMs } from "../platform/regions-asked.ts";
+import { refuseMisfit } from "./misfit.ts";
 import { withPresentMoves } from "./move-records.ts";
 import type { Judgement, ZoneCheck } from "./zone-check.ts";
 
@@ -253,13 +254,6 @@ export class Handover {
     const tables = [holding.zones, table] as const;
     return { tables, entries, ranges: planChange(...tables, regions) };
   }
-}
-
-/** @throws {MeridianError} BAD_ARGUMENTS with the first misfit, if there is one. */
-function refuseMisfit([misfit]: readonly ZoneViolation[]): void {
-  if (misfit === undefined) return;
-  const message = `the zone table was not changed: ${misfit.path}: ${misfit.reason}`;
-  throw blocked(message);
 }
 
 /** The stores that a step leaves without the record of where their revisions begin. */

@@ -6,8 +6,11 @@ import {
   type Pipeline,
   type Refusal,
   type ServingNode,
+  stamped,
   storedEntries,
   type UnnumberedOutcome,
+  withTable,
+  zonesIn,
 } from "@meridian/serving";
 import {
   type NodeOperation,
@@ -18,6 +21,7 @@ import {
 } from "@meridian/tree";
 import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
 import type { ZoneEntry } from "@meridian/zones";
+import { refuseMisfit } from "../handover/misfit.ts";
 import { tablePosition } from "./table-position.ts";
 
 /** The new contents of tables, by path. Each is serialized as JSON. */
@@ -84,6 +88,25 @@ export class Tables {
     );
   }
 
+  /**
+   * Runs the checks that `edit` would meet, and writes nothing.
+   * @throws {MeridianError} as `edit` would.
+   */
+  async check({ identities }: AuditedCaller, edit: () => TableEdit | undefined): Promise<void> {
+    const tables = edit();
+    if (tables === undefined) return;
+    const { tree, tableWriter, place } = this.#member;
+    const operation = this.#writeOf(tables);
+    const zones = zonesIn(operation);
+    const command = { session: 0, sequence: 0, acknowledged: 0, timeMs: 0, identities, operation };
+    const refusal =
+      this.#pipeline.writes.check(operation, { identities, region: place.region, isOwn: true }) ??
+      tree.foresee(zones ? withTable(command, stamped(zones, tree.holding.zones)) : command);
+    if (refusal !== undefined) throw errorOf(refusal);
+    if (zones !== undefined && tableWriter !== undefined)
+      refuseMisfit((await tableWriter.check.judge(zones, false)).misfits);
+  }
+
   /** Applies one of the node's own commands in its cluster. @throws {MeridianError} */
   async submit(operation: Operation): Promise<void> {
     const refusal = this.#refusalOf(await this.#propose(theNode, operation));
@@ -97,7 +120,7 @@ export class Tables {
     });
   }
 
-  async #write(caller: AuditedCaller, tables: TableEdit): Promise<Refusal | undefined> {
+  #writeOf(tables: TableEdit): Extract<Operation, { kind: "multi" }> {
     const { tree } = this.#member;
     const operations = Object.entries(tables).map(([path, table]): NodeOperation => {
       const data = utf8Bytes(JSON.stringify(table));
@@ -110,12 +133,17 @@ export class Tables {
     const checks = (tree.stat(storesPath) || storesPath in tables ? [zonesPath, storesPath] : [])
       .filter((path) => !(path in tables))
       .map((path) => ({ kind: "check", path, version: tree.stat(path)?.version ?? -1 }) as const);
-    const whole = { kind: "multi", operations: [...operations, ...checks], isWhole: true } as const;
+    return { kind: "multi", operations: [...operations, ...checks], isWhole: true };
+  }
+
+  async #write(caller: AuditedCaller, tables: TableEdit): Promise<Refusal | undefined> {
+    const whole = this.#writeOf(tables);
     const outcome = await this.#propose(caller, whole);
     const refusal = this.#refusalOf(outcome);
     if (refusal !== undefined && outcome.kind !== "unknown") return refusal;
     const index = "applied" in outcome ? outcome.applied.index : undefined;
-    for (const { kind, path } of operations) this.#pipeline.audit?.wrote(caller, kind, path, index);
+    for (const { kind, path } of whole.operations)
+      if (kind !== "check") this.#pipeline.audit?.wrote(caller, kind, path, index);
     return refusal;
   }
 

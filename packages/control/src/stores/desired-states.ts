@@ -26,9 +26,12 @@ import { formerPort, withSettings } from "./store-settings.ts";
  */
 export class DesiredStates {
   readonly #context: PlatformContext;
+  readonly #isDryRun: boolean;
 
-  constructor(context: PlatformContext) {
+  /** With `isDryRun`, every request passes the same checks, but nothing is written. */
+  constructor(context: PlatformContext, { isDryRun }: { readonly isDryRun: boolean }) {
     this.#context = context;
+    this.#isDryRun = isDryRun;
   }
 
   /** `id` is that of the store that the caller means, or is to create. @throws {MeridianError} */
@@ -130,7 +133,7 @@ export class DesiredStates {
 
   #edit(edit: (tree: Tree) => TableEdit | undefined): Promise<void> {
     const { tables, member } = this.#context;
-    return tables.edit(theNode, () => edit(member.tree));
+    return tables[this.#isDryRun ? "check" : "edit"](theNode, () => edit(member.tree));
   }
 }
 

@@ -4,7 +4,10 @@ import { type StoreRecord, storesPath } from "@meridian/tree";
 import {
   blocked,
   type Encodable,
+  type ICheckProgress,
   type IRemoveStoreRequest,
+  type IRestoreBegin,
+  type IRestoreCheck,
   type IRestoreStoreRequest,
   type IRestoreStoreResponse,
   type IStore,
@@ -17,8 +20,9 @@ import { refused } from "../platform/move-refusal.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import { EarlierFormat } from "./earlier-format.ts";
 import { DoorsAsked } from "./node-doors.ts";
+import { rootOf } from "./store-creation.ts";
 import { named } from "./store-edits.ts";
-import { askHome, measureStore, sendWork } from "./store-messages.ts";
+import { askHome, measureStore, sendWork, sendWorkTo } from "./store-messages.ts";
 import { doorFields, fieldsIn } from "./store-settings.ts";
 import { readStores, viewsOf } from "./store-views.ts";
 
@@ -103,11 +107,13 @@ export class StoreCall {
   }
 
   async restore(restore: IRestoreStoreRequest): Promise<Encodable<IRestoreStoreResponse>> {
-    const { name, id, begin, part, commit, cancel } = restore;
+    const { name, id, begin, part, commit, cancel, check } = restore;
     if (!/^[a-zA-Z\d-]{1,64}$/.test(id))
       throw refused("the id of a restore has up to 64 letters, digits and hyphens");
-    if ((begin ?? part ?? commit ?? cancel) === undefined) throw refused("a step is required");
+    if ([begin, part, commit, cancel, check].every((step) => step === undefined))
+      throw refused("a step is required");
     const table = await this.#table();
+    if (check !== undefined) return { progress: await this.#check(table, restore, check) };
     if (begin?.create !== undefined) return await this.#beginNew(restore);
     const record = table.find((it) => it.id === storeIdOf(id)) ?? named(table, name);
     if (commit !== undefined) return await this.#commit(record, restore);
@@ -117,6 +123,36 @@ export class StoreCall {
     } else if (record.state !== "deleted") await this.#request({ id: record.id, restore });
     if (cancel !== undefined) await this.#follow(record.id, ({ state }) => state !== "deleting");
     return {};
+  }
+
+  /** Takes a step of a dry run to the clusters that would take the real step. */
+  async #check(
+    table: readonly StoreRecord[],
+    { name, id }: IRestoreStoreRequest,
+    check: IRestoreCheck,
+  ): Promise<ICheckProgress | undefined> {
+    const { begin } = check;
+    const progress = begin ? await this.#checkBegin(table, { name, id }, begin) : check.progress;
+    if (progress === undefined) throw refused("a check needs `begin`, or the last `progress`");
+    const checkStep = { name, id, check: { ...check, progress } };
+    return (await sendWorkTo(this.#context, progress.home, { checkStep })).progress;
+  }
+
+  async #checkBegin(
+    table: readonly StoreRecord[],
+    { name, id }: Pick<IRestoreStoreRequest, "name" | "id">,
+    begin: IRestoreBegin,
+  ): Promise<ICheckProgress> {
+    const { create, protocol } = begin;
+    const store = create
+      ? { id: storeIdOf(id), root: rootOf({ ...create, name }) }
+      : named(table, name);
+    const checkWish = { id: store.id, restore: { name, id, begin } };
+    await sendWork(this.#context, storesPath, { checkWish });
+    const { root } = store;
+    const home = create?.home || (this.#context.member.tree.ownership(root).cluster ?? "");
+    const quotaBytes = create?.quotaBytes ?? 0;
+    return { root, home, protocol, quotaBytes, bytes: 0, nodes: 0, lastPath: "" };
   }
 
   /** A store that takes a removed one's data has another id, so the deletion has missed it. */

@@ -33,7 +33,7 @@ export function creation(around: Surroundings, spec: IStore, restore?: Restore):
   const { tree, nodes } = around;
   const { table, records } = tree.stores;
   const { id, name, quotaBytes } = spec;
-  const root = spec.root || `/stores/${name}`;
+  const root = rootOf(spec);
   const protocol = spec.protocol as "etcd" | "zookeeper";
   const revives = revivedBy(records, { name, root, protocol }, restore === undefined);
   const others = records.filter((it) => it !== revives);
@@ -61,6 +61,11 @@ export function creation(around: Surroundings, spec: IStore, restore?: Restore):
   };
 }
 
+/** The root of a new store. */
+export function rootOf({ name, root }: Pick<IStore, "name" | "root">): string {
+  return root || `/stores/${name}`;
+}
+
 /** Any tenant may have written to a root before it became private, so an admin must name it. */
 function needsEmptyRoot(store: StoreRecord, spec: IStore, revives?: StoreRecord): boolean {
   return isPrivate(store) && spec.root === "" && revives === undefined;
@@ -82,7 +87,8 @@ function revivedBy(
   );
   const other = met.find((it) => !mayRevive || it.root !== root || it.protocol !== protocol);
   if (other === undefined) return met[0];
-  throw refused(
+  throw new MeridianError(
+    other.name === name && !mayRevive ? "NODE_EXISTS" : "BAD_ARGUMENTS",
     `the removed ${other.protocol} store ${other.name} keeps its data at ${other.root}: ` +
       `run \`meridian store rm ${other.name} --delete-data\` first`,
   );

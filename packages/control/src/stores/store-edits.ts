@@ -62,6 +62,12 @@ export function undone(record: StoreRecord, fault: string): StoreRecord {
   return { ...record, state: "deleting", restore: undefined, isErased: found !== "nothing", fault };
 }
 
+/** Why a new store cannot have a root. Only a store without content may serve what is there. */
+export function hasDataAlready(root: string, hasContent: boolean): string {
+  const remedy = hasContent ? "choose another root" : `delete it, or serve it with --root ${root}`;
+  return `${root} has data already: ${remedy}`;
+}
+
 /** Ends a restore that has not replaced the store's content. */
 export function unrestored(record: StoreRecord, cause: string): StoreRecord {
   if (record.state === "creating") return undone(record, cause);

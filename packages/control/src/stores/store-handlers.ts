@@ -16,7 +16,8 @@ export function storeHandlers(
   writes: Writes,
   reconciler: StoreReconciler,
 ): StoreHandlers {
-  const states = new DesiredStates(context);
+  const states = new DesiredStates(context, { isDryRun: false });
+  const dryStates = new DesiredStates(context, { isDryRun: true });
   const home = new StoreHome(context, writes);
   const call = (caller: Caller): StoreCall => new StoreCall(context, caller);
   return {
@@ -34,7 +35,10 @@ export function storeHandlers(
         return { ...storeFacts(tree, request), backup: backupOf(context, request.root) };
       throw new MeridianError("NOT_LEADER", `${place.node} does not serve ${request.root} now`);
     },
-    async work({ wish: desired, step }) {
+    async work({ wish: desired, step, checkWish, checkStep }) {
+      if (checkStep?.check !== undefined)
+        return { progress: await home.check(checkStep.name, checkStep.check) };
+      if (checkWish !== undefined) return await dryStates.record(checkWish).then(() => ({}));
       if (step !== undefined) return await home.take(step);
       if (desired === undefined) throw refused("`wish` or `step` is required");
       await states.record(desired);

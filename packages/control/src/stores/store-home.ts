@@ -2,6 +2,7 @@ import { refuseLacking, sleep, type Writes } from "@meridian/serving";
 import {
   type ContentPart,
   contentIdOf,
+  faultOfOrder,
   isWithin,
   type StoreRecord,
   storesPath,
@@ -11,6 +12,8 @@ import {
 import {
   blocked,
   type Encodable,
+  type ICheckProgress,
+  type IRestoreCheck,
   type IStorePart,
   type IStoreStep,
   type IStoreWorkResponse,
@@ -18,6 +21,7 @@ import {
 } from "@meridian/wire";
 import { refused } from "../platform/move-refusal.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
+import { hasDataAlready } from "./store-edits.ts";
 import { contentIn } from "./store-parts.ts";
 
 /** How long a step waits for the table that it was sent under. */
@@ -25,6 +29,11 @@ const tableMs = 4_000;
 const pollMs = 10;
 /** How long one call goes on replacing content. */
 const advanceMs = 2_000;
+
+/** The size of a store's next content so far. `quotaBytes` is that of a new store, or 0. */
+interface Filled extends Pick<ICheckProgress, "root" | "quotaBytes" | "bytes" | "nodes"> {
+  readonly name: string;
+}
 
 /** Takes the steps on a store's content, in the cluster that owns its root. See `stepStore`. */
 export class StoreHome {
@@ -48,6 +57,32 @@ export class StoreHome {
     return { parts: progress?.parts, phase: progress?.phase, nodesLeft };
   }
 
+  /**
+   * Runs the checks of `take` for a step of a dry run, and changes nothing.
+   * @throws {MeridianError} as the real step would.
+   */
+  async check(name: string, { begin, part, progress }: IRestoreCheck): Promise<ICheckProgress> {
+    if (progress === undefined) throw refused("a part's check needs the last `progress`");
+    const { member, tables } = this.#context;
+    const { root, lastPath } = progress;
+    await tables.sync();
+    this.#refuseUnfinalized();
+    const { tree, place } = member;
+    // A root's data must be empty to change its owner, which the check of the zones has ensured.
+    const isOwner = tree.ownership(root).cluster === place.cluster;
+    if (begin?.create !== undefined && isOwner && !this.#isUnused({ root }))
+      throw blocked(`store ${name} would not be created, because ${hasDataAlready(root, true)}`);
+    this.#refuseObstacles({ name, root });
+    if (part === undefined) return progress;
+    const protocol = progress.protocol as StoreRecord["protocol"];
+    const content = contentIn(tree, { root, protocol }, part);
+    const filled = grownBy({ ...progress, name }, content);
+    this.#refuseGrowth(filled);
+    const fault = faultOfOrder(root, lastPath, content.nodes);
+    if (fault !== undefined) throw refused(fault);
+    return { ...progress, ...filled, lastPath: content.nodes.at(-1)?.path ?? lastPath };
+  }
+
   async #recordFor({ root, id, action, tableVersion }: IStoreStep): Promise<StoreRecord> {
     const { member, tables, clock } = this.#context;
     const { cluster } = member.place;
@@ -58,8 +93,7 @@ export class StoreHome {
         throw new MeridianError("DEADLINE", `${cluster} lacks the latest table of stores`);
       await sleep(clock, pollMs);
     }
-    const lacking = refuseLacking(member, "store-states");
-    if (lacking !== undefined) throw new MeridianError(lacking.code, lacking.message);
+    this.#refuseUnfinalized();
     const record = member.tree.stores.at(root);
     const isMeant = record !== undefined && ["", record.id, contentIdOf(record)].includes(id);
     if (!isMeant || member.tree.ownership(root).cluster !== cluster)
@@ -68,7 +102,12 @@ export class StoreHome {
     return record;
   }
 
-  #refuseObstacles({ name, root }: StoreRecord): void {
+  #refuseUnfinalized(): void {
+    const lacking = refuseLacking(this.#context.member, "store-states");
+    if (lacking !== undefined) throw new MeridianError(lacking.code, lacking.message);
+  }
+
+  #refuseObstacles({ name, root }: Pick<StoreRecord, "name" | "root">): void {
     const { member } = this.#context;
     const backend = member.backendIn?.(root);
     const mark = `${root}/${switchMark}`;
@@ -81,25 +120,33 @@ export class StoreHome {
 
   /** Returns whether a new store's root is empty. Its history is hidden then. */
   async #prepare(record: StoreRecord): Promise<boolean> {
-    const { member } = this.#context;
     const { root, id, state, creation } = record;
-    if (state !== "creating" || !isEmpty(member.tree, record)) return false;
-    if (member.backendIn?.(root) !== undefined) return false;
+    if (state !== "creating" || !this.#isUnused(record)) return false;
     if (creation?.hasPast === true) await this.#submit(root, id);
     return true;
   }
 
+  #isUnused(store: Pick<StoreRecord, "root" | "creation">): boolean {
+    const { member } = this.#context;
+    return isEmpty(member.tree, store) && member.backendIn?.(store.root) === undefined;
+  }
+
   async #fill(record: StoreRecord, id: string, part: IStorePart): Promise<void> {
-    const { tree, growthRefusal } = this.#context.member;
+    const { tree } = this.#context.member;
+    const { name, root, creation: { quotaBytes = 0 } = {} } = record;
+    const { progress, bytes = 0, nodeCount: nodes = 0 } = tree.stores.incoming.get(root) ?? {};
     if (part.number === 0) throw refused("the parts of a restore are numbered from 1");
-    if (part.number <= (tree.stores.incoming.get(record.root)?.progress.parts ?? 0)) return;
+    if (part.number <= (progress?.parts ?? 0)) return;
     const content = contentIn(tree, record, part);
+    this.#refuseGrowth(grownBy({ name, root, quotaBytes, bytes, nodes }, content));
+    await this.#submit(root, id, { ...content, part: part.number });
+  }
+
+  #refuseGrowth(filled: Filled): void {
+    const { tree, growthRefusal } = this.#context.member;
     const full =
-      faultOfSize(tree, record, content) ??
-      growthRefusal ??
-      this.#writes.refuseStoreGrowth(record.root);
+      faultOfSize(tree, filled) ?? growthRefusal ?? this.#writes.refuseStoreGrowth(filled.root);
     if (full !== undefined) throw new MeridianError("QUOTA_EXCEEDED", full);
-    await this.#submit(record.root, id, { ...content, part: part.number });
   }
 
   /** Each command waits for the one before, so that the neighbours' writes come in between. */
@@ -118,7 +165,7 @@ export class StoreHome {
 }
 
 /** Whether a root has nothing but what any etcd door writes by itself. */
-function isEmpty(tree: Tree, { root, creation }: StoreRecord): boolean {
+function isEmpty(tree: Tree, { root, creation }: Pick<StoreRecord, "root" | "creation">): boolean {
   const idle = ["%!members", "%!compacted", "%!compacted-at"];
   // Only the servers' own marks are born blank.
   const isIdle = ({ name }: { readonly name: string }): boolean =>
@@ -128,14 +175,17 @@ function isEmpty(tree: Tree, { root, creation }: StoreRecord): boolean {
   return isUnused && tree.values.list(root, "", idle.length + 1).every(isIdle);
 }
 
+function grownBy(filled: Filled, { nodes }: ContentPart): Filled {
+  const bytes = nodes.reduce((sum, it) => sum + it.path.length + it.data.byteLength, filled.bytes);
+  return { ...filled, bytes, nodes: filled.nodes + nodes.length };
+}
+
 /** Why content would not fit a quota on or above the root. */
-function faultOfSize(tree: Tree, record: StoreRecord, part: ContentPart): string | undefined {
-  const { name, root, creation } = record;
-  const { bytes: earlier = 0, nodeCount = 0 } = tree.stores.incoming.get(root) ?? {};
-  const bytes = part.nodes.reduce((sum, it) => sum + it.path.length + it.data.byteLength, earlier);
-  const desired = { path: root, bytesMax: creation?.quotaBytes || undefined, nodesMax: undefined };
+function faultOfSize(tree: Tree, filled: Filled): string | undefined {
+  const { name, root, quotaBytes, bytes, nodes } = filled;
+  const desired = { path: root, bytesMax: quotaBytes || undefined, nodesMax: undefined };
   for (const { path, bytesMax = Infinity, nodesMax = Infinity } of [desired, ...tree.quotas()]) {
-    const isOver = bytes > bytesMax || nodeCount + part.nodes.length > nodesMax;
+    const isOver = bytes > bytesMax || nodes > nodesMax;
     if (!isOver || !isWithin(root, path)) continue;
     const limit = bytes > bytesMax ? `${bytesMax} bytes` : `${nodesMax} znodes`;
     return `the content for store ${name} exceeds the ${limit} of ${path}: raise its quota`;

@@ -17,12 +17,21 @@ const workMs = 15_000;
 
 /** Has the cluster that owns a path do some work on a store. All such work may be repeated. */
 export function sendWork(
-  { others, clock, member }: PlatformContext,
+  context: PlatformContext,
   path: string,
   work: Encodable<IStoreWorkRequest>,
 ): Promise<IStoreWorkResponse> {
+  return sendWorkTo(context, context.member.tree.ownership(path).cluster ?? "", work);
+}
+
+/** Like `sendWork`, for a cluster that need not own the store's root yet. */
+export function sendWorkTo(
+  { others, clock }: PlatformContext,
+  cluster: string,
+  work: Encodable<IStoreWorkRequest>,
+): Promise<IStoreWorkResponse> {
   return others.call(
-    member.tree.ownership(path).cluster ?? "",
+    cluster,
     ({ channel }, bounds) =>
       channel.admin("workOnStore", work, bounds) as Promise<IStoreWorkResponse>,
     { isRepeatable: true, isOwnWork: true, isDirect: true, deadlineAtMs: clock.nowMs() + workMs },

@@ -7,6 +7,7 @@ import {
   dataBytesMax,
   impliedSequence,
   isDoorRecord,
+  leaseSecondsMax,
   parseJson,
   revisionMax,
   type StoreRecord,
@@ -18,14 +19,14 @@ import type { IStoreLease, IStoreNode, IStorePart } from "@meridian/wire";
 import { isWithin, quote } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
 
-/** A session's timeout has 32 bits. */
-const ttlSecondsMax = Math.floor((2 ** 32 - 1) / 1_000);
+/** The store that gets content. In a dry run it need not exist. */
+type Target = Pick<StoreRecord, "root" | "protocol">;
 
 /**
  * Converts a caller's part to what the tree keeps. The tree must have the earlier parts.
  * @throws {MeridianError} BAD_ARGUMENTS if the store could not hold it.
  */
-export function contentIn(tree: Tree, record: StoreRecord, part: IStorePart): ContentPart {
+export function contentIn(tree: Tree, record: Target, part: IStorePart): ContentPart {
   if (record.protocol !== "etcd" && part.leases.length > 0)
     throw refused("only an etcd store has leases");
   const leases = new Map(part.leases.map((it) => [idOf(it.id), leaseIn(tree, record.root, it)]));
@@ -45,7 +46,7 @@ function leaseIn(tree: Tree, root: string, lease: IStoreLease): ContentPart["lea
   const id = idOf(lease.id);
   if (lease.ttlSeconds === 0) throw refused(`the lease ${id} needs a time to live`);
   // A grant shortens a longer one in the same way.
-  const ttlSeconds = Math.min(lease.ttlSeconds, ttlSecondsMax);
+  const ttlSeconds = Math.min(lease.ttlSeconds, leaseSecondsMax);
   const known = tree.session(sessionOf(id));
   const isKnown = known?.store === root && leaseOf(known)?.id === id;
   const session = isKnown ? known.id : chosenSessionOf(root, id);
@@ -58,7 +59,7 @@ function idOf(text: string): bigint {
   throw refused(`the id of a lease must be a 64-bit number other than 0, found ${quote(text)}`);
 }
 
-function changeOf(record: StoreRecord, node: IStoreNode, ephemeralOwner: number): Change {
+function changeOf(record: Target, node: IStoreNode, ephemeralOwner: number): Change {
   const path = node.path === "/" ? record.root : record.root + node.path;
   const mode = modeOf(node.mode);
   const data = dataOf(node);
@@ -79,7 +80,7 @@ function changeOf(record: StoreRecord, node: IStoreNode, ephemeralOwner: number)
   return change;
 }
 
-function faultOfName({ protocol }: StoreRecord, { path, data }: IStoreNode): string | undefined {
+function faultOfName({ protocol }: Target, { path, data }: IStoreNode): string | undefined {
   if (protocol === "etcd" && path === `/${accountsName}`)
     return areAccounts(utf8Text(data)) ? undefined : "it has no users and roles";
   const isRecord = protocol === "etcd" ? isDoorRecord("/", path) : isWithin(path, `/${switchMark}`);

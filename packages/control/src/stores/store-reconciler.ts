@@ -12,7 +12,15 @@ import type { ZoneChange } from "@meridian/zones";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import { type TableEdit, theNode } from "../platform/tables.ts";
 import { DoorsAsked } from "./node-doors.ts";
-import { remainsOf, undone, unrestored, withQuota, withRecords, withZone } from "./store-edits.ts";
+import {
+  hasDataAlready,
+  remainsOf,
+  undone,
+  unrestored,
+  withQuota,
+  withRecords,
+  withZone,
+} from "./store-edits.ts";
 import { askHome, measureStore } from "./store-messages.ts";
 import { portAfter } from "./store-ports.ts";
 import { formerPort } from "./store-settings.ts";
@@ -103,11 +111,10 @@ export class StoreReconciler {
       hadData: !isEmpty,
       creation: { ...creation, found },
     } as const;
-    const remedy = restore ? "choose another root" : `delete it, or serve it with --root ${root}`;
     const isRefused = !isEmpty && (restore !== undefined || creation.needsEmptyRoot === true);
     await this.#write(
       attempt,
-      isRefused ? undone(next, `${root} has data already: ${remedy}`) : next,
+      isRefused ? undone(next, hasDataAlready(root, restore !== undefined)) : next,
     );
   }
 

@@ -55,16 +55,19 @@ export function backendsOf({ nodes }: FleetStatus): readonly RegionBackend[] {
 /**
  * Requests a change of authority and waits for it. The change continues if the caller exits
  * first.
- * @throws {MigrationError} CONFLICT if the change needs operator action. The request is then
- * withdrawn.
+ * @throws {MigrationError} CONFLICT if the change needs operator action; DEADLINE if it outlasts
+ * `timeoutMs`. The request is then withdrawn.
  */
 export async function handOver(
   access: NodesAccess,
   to: string,
   choice: RootChoice,
   onWaiting: (reason: string) => void,
+  timeoutMs: number = Infinity,
 ): Promise<HandedOver> {
-  const { root, backends, first } = await askAuthority(access, { to }, choice);
+  const askMs = Math.min(askMsMax, timeoutMs);
+  const { root, backends, first } = await askAuthority(access, { to }, choice, askMs);
+  const untilMs = Date.now() + timeoutMs;
   const { region, authority: from } = first;
   for (let blockedSinceMs = Date.now(); ; await sleep(pollMs)) {
     const all = backendsOf(await access.look());
@@ -77,13 +80,16 @@ export async function handOver(
     onWaiting(obstacle || `waiting for ${to}`);
     if (rows.length > 0 && passing.test(obstacle)) blockedSinceMs = Date.now();
     // Allow a few seconds for a backend to restart or a client to disconnect.
-    if (Date.now() - blockedSinceMs < askMsMax / 2) continue;
-    await askAuthority(access, { to: authority ?? from }, { region, root });
-    throw new MigrationError(
-      "CONFLICT",
-      `${from} remains the primary backend for ${root}: ${obstacle}`,
-    );
+    if (Date.now() < Math.min(blockedSinceMs + askMsMax / 2, untilMs)) continue;
+    await askAuthority(access, { to: authority ?? from }, { region, root }, askMs);
+    throw withdrawn(`${from} remains the primary backend for ${root}`, obstacle);
   }
+}
+
+/** A switch is withdrawn for an obstacle that would pass only if its time is up. */
+function withdrawn(outcome: string, obstacle: string): MigrationError {
+  const code = passing.test(obstacle) ? "DEADLINE" : "CONFLICT";
+  return new MigrationError(code, `${outcome}: ${obstacle || "the switch has timed out"}`);
 }
 
 /** Sends a request to the leader of its target region. */
@@ -91,9 +97,10 @@ export async function askAuthority(
   access: NodesAccess,
   request: Encodable<IChangeAuthorityRequest>,
   choice: RootChoice,
+  timeoutMs: number = askMsMax,
 ): Promise<IChangeAuthorityResponse & { readonly first: RegionBackend }> {
   const { root = "" } = choice;
-  for (const untilMs = Date.now() + askMsMax; ; await sleep(pollMs)) {
+  for (const untilMs = Date.now() + timeoutMs; ; await sleep(pollMs)) {
     const all = backendsOf(await access.look());
     const leader = leaderFor(all, request.to ?? "", choice);
     const isLast = Date.now() > untilMs;
@@ -104,7 +111,7 @@ export async function askAuthority(
     }
     try {
       const answer = await access.withChannel(leader.address, (channel) => {
-        return channel.changeAuthority({ ...request, root }, { deadlineMs: askMsMax });
+        return channel.changeAuthority({ ...request, root }, { deadlineMs: timeoutMs });
       });
       const isOfRoot = (row: RegionBackend): boolean => {
         return row.region === leader.region && answer.backends.includes(row.name);

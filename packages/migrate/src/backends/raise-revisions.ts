@@ -4,7 +4,7 @@ import { diagnose, hasCode } from "@meridian/input";
 import { unreachableCodes } from "@meridian/wire";
 import type { NodesAccess } from "./authority.ts";
 
-/** Timeout for a cluster to elect a leader. */
+/** Default timeout for a cluster to elect a leader. */
 const askMsMax = 20_000;
 const retryMs = 200;
 
@@ -16,15 +16,16 @@ export async function raiseRevisions(
   access: NodesAccess,
   cluster: string,
   above: number,
+  timeoutMs: number = askMsMax,
 ): Promise<string | undefined> {
-  for (const untilMs = Date.now() + askMsMax; ; await sleep(retryMs)) {
+  for (const untilMs = Date.now() + timeoutMs; ; await sleep(retryMs)) {
     try {
       const { clusters, nodes } = await access.look();
       const leader = nodes.find(({ node }) => node === clusters[cluster]?.leader);
       if (leader === undefined && Date.now() > untilMs) return `${cluster} has no leader`;
       if (leader === undefined) continue;
       await access.withChannel(leader.address, (channel) => {
-        return channel.raiseRevisions({ above }, { deadlineMs: askMsMax });
+        return channel.raiseRevisions({ above }, { deadlineMs: timeoutMs });
       });
       return undefined;
     } catch (error) {

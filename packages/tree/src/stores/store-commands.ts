@@ -10,7 +10,7 @@ import { refused, type State, unchanged } from "../state.ts";
 import { compactionMark, switchMark } from "../values/versioned-roots.ts";
 import { placeNodes } from "./content-placement.ts";
 import { recordGrant } from "./grants.ts";
-import { Incoming } from "./incoming.ts";
+import { type ContentPart, Incoming } from "./incoming.ts";
 import { adopt, sessionsOf } from "./store-move.ts";
 import { contentIdOf, type StoreRecord } from "./store-record.ts";
 
@@ -65,7 +65,16 @@ function fill(state: State, index: number, { restore }: StoreRecord, step: Store
 
 function faultOfPart({ progress }: Incoming, { root, part, nodes }: StoreStep): string | undefined {
   if (part !== progress.parts + 1) return `expected part ${progress.parts + 1}, found ${part}`;
-  let last = progress.lastPath;
+  return faultOfOrder(root, progress.lastPath, nodes);
+}
+
+/** Why nodes cannot follow `lastPath` in a store's next content. "" stands for its beginning. */
+export function faultOfOrder(
+  root: string,
+  lastPath: string,
+  nodes: ContentPart["nodes"],
+): string | undefined {
+  let last = lastPath;
   for (const { path } of nodes) {
     const follows = comparePaths(last, path) < 0 && isWithin(last, parentOf(path));
     if (last === "" ? path !== root : !follows || !isWithin(path, root))

@@ -6252,6 +6252,8 @@ export interface IRestoreStoreRequest {
   readonly commit: IRestoreCommit | undefined;
   /** Drops the content, unless it has been committed. */
   readonly cancel: IRestoreCancel | undefined;
+  /** Runs the checks of a `begin` or a `part`, and changes nothing. Release 0.6.0 refuses it. */
+  readonly check: IRestoreCheck | undefined;
 }
 /** Codec of RestoreStoreRequest. */
 export const RestoreStoreRequest: Codec<IRestoreStoreRequest> = codec(
@@ -6287,6 +6289,11 @@ export function writeRestoreStoreRequest(m: Encodable<IRestoreStoreRequest>, w: 
     writeRestoreCancel(m.cancel, w);
     w.end(start);
   }
+  if (m.check !== undefined) {
+    const start = w.begin(58);
+    writeRestoreCheck(m.check, w);
+    w.end(start);
+  }
 }
 
 export function readRestoreStoreRequest(r: Reader): IRestoreStoreRequest {
@@ -6319,6 +6326,10 @@ export function readRestoreStoreRequest(r: Reader): IRestoreStoreRequest {
         step = readNested(r, readRestoreCancel);
         stepIs = 6;
         break;
+      case 58:
+        step = readNested(r, readRestoreCheck);
+        stepIs = 7;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -6330,6 +6341,7 @@ export function readRestoreStoreRequest(r: Reader): IRestoreStoreRequest {
     part: stepIs === 4 ? (step as IStorePart) : undefined,
     commit: stepIs === 5 ? (step as IRestoreCommit) : undefined,
     cancel: stepIs === 6 ? (step as IRestoreCancel) : undefined,
+    check: stepIs === 7 ? (step as IRestoreCheck) : undefined,
   };
 }
 
@@ -6453,6 +6465,158 @@ export function readRestoreCancel(r: Reader): IRestoreCancel {
     }
   }
   return {};
+}
+
+/** One step of a dry run. The servers keep nothing, so each response has what the next step needs. */
+export interface IRestoreCheck {
+  /** The first step. */
+  readonly begin: IRestoreBegin | undefined;
+  /** A later step. It must also have the leases of its znodes. */
+  readonly part: IStorePart | undefined;
+  /** With `part`: the progress in the last response. */
+  readonly progress: ICheckProgress | undefined;
+}
+/** Codec of RestoreCheck. */
+export const RestoreCheck: Codec<IRestoreCheck> = codec(
+  "RestoreCheck",
+  writeRestoreCheck,
+  readRestoreCheck,
+);
+
+export function writeRestoreCheck(m: Encodable<IRestoreCheck>, w: Writer): void {
+  if (m.begin !== undefined) {
+    const start = w.begin(10);
+    writeRestoreBegin(m.begin, w);
+    w.end(start);
+  }
+  if (m.part !== undefined) {
+    const start = w.begin(18);
+    writeStorePart(m.part, w);
+    w.end(start);
+  }
+  if (m.progress !== undefined) {
+    const start = w.begin(26);
+    writeCheckProgress(m.progress, w);
+    w.end(start);
+  }
+}
+
+export function readRestoreCheck(r: Reader): IRestoreCheck {
+  let beginValue: IRestoreBegin | undefined;
+  let partValue: IStorePart | undefined;
+  let progressValue: ICheckProgress | undefined;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        beginValue = readNested(r, readRestoreBegin);
+        break;
+      case 18:
+        partValue = readNested(r, readStorePart);
+        break;
+      case 26:
+        progressValue = readNested(r, readCheckProgress);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { begin: beginValue, part: partValue, progress: progressValue };
+}
+
+/** The target of a dry run, and the content that has passed so far. */
+export interface ICheckProgress {
+  /** Root of the store. */
+  readonly root: string;
+  /** The cluster that would take the content. */
+  readonly home: string;
+  /** Protocol of the store. */
+  readonly protocol: string;
+  /** Quota of a store that would be created, or 0. */
+  readonly quotaBytes: number;
+  /** Size of the paths and data so far. */
+  readonly bytes: number;
+  /** Number of znodes so far. */
+  readonly nodes: number;
+  /** Full path of the last znode so far. */
+  readonly lastPath: string;
+}
+/** Codec of CheckProgress. */
+export const CheckProgress: Codec<ICheckProgress> = codec(
+  "CheckProgress",
+  writeCheckProgress,
+  readCheckProgress,
+);
+
+export function writeCheckProgress(m: Encodable<ICheckProgress>, w: Writer): void {
+  if (m.root !== undefined && m.root !== "") {
+    w.string(10, m.root);
+  }
+  if (m.home !== undefined && m.home !== "") {
+    w.string(18, m.home);
+  }
+  if (m.protocol !== undefined && m.protocol !== "") {
+    w.string(26, m.protocol);
+  }
+  if (m.quotaBytes !== undefined && m.quotaBytes !== 0) {
+    w.uint64(32, m.quotaBytes);
+  }
+  if (m.bytes !== undefined && m.bytes !== 0) {
+    w.uint64(40, m.bytes);
+  }
+  if (m.nodes !== undefined && m.nodes !== 0) {
+    w.uint64(48, m.nodes);
+  }
+  if (m.lastPath !== undefined && m.lastPath !== "") {
+    w.string(58, m.lastPath);
+  }
+}
+
+export function readCheckProgress(r: Reader): ICheckProgress {
+  let rootValue = "";
+  let homeValue = "";
+  let protocolValue = "";
+  let quotaBytesValue = 0;
+  let bytesValue = 0;
+  let nodesValue = 0;
+  let lastPathValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        rootValue = readString(r);
+        break;
+      case 18:
+        homeValue = readString(r);
+        break;
+      case 26:
+        protocolValue = readString(r);
+        break;
+      case 32:
+        quotaBytesValue = readUint64(r);
+        break;
+      case 40:
+        bytesValue = readUint64(r);
+        break;
+      case 48:
+        nodesValue = readUint64(r);
+        break;
+      case 58:
+        lastPathValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    root: rootValue,
+    home: homeValue,
+    protocol: protocolValue,
+    quotaBytes: quotaBytesValue,
+    bytes: bytesValue,
+    nodes: nodesValue,
+    lastPath: lastPathValue,
+  };
 }
 
 /** Some of a store's content. All leases come before the first znode that has one. */
@@ -6667,6 +6831,8 @@ export interface IRestoreStoreResponse {
   readonly store: IStore | undefined;
   /** After the commit, the number of znodes that are not in place yet. */
   readonly nodesLeft: number;
+  /** After a check, what the next one needs. */
+  readonly progress: ICheckProgress | undefined;
 }
 /** Codec of RestoreStoreResponse. */
 export const RestoreStoreResponse: Codec<IRestoreStoreResponse> = codec(
@@ -6684,11 +6850,17 @@ export function writeRestoreStoreResponse(m: Encodable<IRestoreStoreResponse>, w
   if (m.nodesLeft !== undefined && m.nodesLeft !== 0) {
     w.uint64(16, m.nodesLeft);
   }
+  if (m.progress !== undefined) {
+    const start = w.begin(26);
+    writeCheckProgress(m.progress, w);
+    w.end(start);
+  }
 }
 
 export function readRestoreStoreResponse(r: Reader): IRestoreStoreResponse {
   let storeValue: IStore | undefined;
   let nodesLeftValue = 0;
+  let progressValue: ICheckProgress | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -6698,11 +6870,14 @@ export function readRestoreStoreResponse(r: Reader): IRestoreStoreResponse {
       case 16:
         nodesLeftValue = readUint64(r);
         break;
+      case 26:
+        progressValue = readNested(r, readCheckProgress);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { store: storeValue, nodesLeft: nodesLeftValue };
+  return { store: storeValue, nodesLeft: nodesLeftValue, progress: progressValue };
 }
 
 /** Work on a store, between nodes. */
@@ -6711,6 +6886,10 @@ export interface IStoreWorkRequest {
   readonly wish: IStoreWish | undefined;
   /** For the store's home. */
   readonly step: IStoreStep | undefined;
+  /** Like `wish`, but only checks the request. */
+  readonly checkWish: IStoreWish | undefined;
+  /** A step of a dry run, for the store's home. */
+  readonly checkStep: IRestoreStoreRequest | undefined;
 }
 /** Codec of StoreWorkRequest. */
 export const StoreWorkRequest: Codec<IStoreWorkRequest> = codec(
@@ -6730,6 +6909,16 @@ export function writeStoreWorkRequest(m: Encodable<IStoreWorkRequest>, w: Writer
     writeStoreStep(m.step, w);
     w.end(start);
   }
+  if (m.checkWish !== undefined) {
+    const start = w.begin(26);
+    writeStoreWish(m.checkWish, w);
+    w.end(start);
+  }
+  if (m.checkStep !== undefined) {
+    const start = w.begin(34);
+    writeRestoreStoreRequest(m.checkStep, w);
+    w.end(start);
+  }
 }
 
 export function readStoreWorkRequest(r: Reader): IStoreWorkRequest {
@@ -6746,6 +6935,14 @@ export function readStoreWorkRequest(r: Reader): IStoreWorkRequest {
         work = readNested(r, readStoreStep);
         workIs = 2;
         break;
+      case 26:
+        work = readNested(r, readStoreWish);
+        workIs = 3;
+        break;
+      case 34:
+        work = readNested(r, readRestoreStoreRequest);
+        workIs = 4;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -6753,6 +6950,8 @@ export function readStoreWorkRequest(r: Reader): IStoreWorkRequest {
   return {
     wish: workIs === 1 ? (work as IStoreWish) : undefined,
     step: workIs === 2 ? (work as IStoreStep) : undefined,
+    checkWish: workIs === 3 ? (work as IStoreWish) : undefined,
+    checkStep: workIs === 4 ? (work as IRestoreStoreRequest) : undefined,
   };
 }
 
@@ -6920,6 +7119,8 @@ export interface IStoreWorkResponse {
   readonly phase: string;
   /** Number of its znodes that are not in place. */
   readonly nodesLeft: number;
+  /** After a step of a dry run, what the next one needs. */
+  readonly progress: ICheckProgress | undefined;
 }
 /** Codec of StoreWorkResponse. */
 export const StoreWorkResponse: Codec<IStoreWorkResponse> = codec(
@@ -6941,6 +7142,11 @@ export function writeStoreWorkResponse(m: Encodable<IStoreWorkResponse>, w: Writ
   if (m.nodesLeft !== undefined && m.nodesLeft !== 0) {
     w.uint64(32, m.nodesLeft);
   }
+  if (m.progress !== undefined) {
+    const start = w.begin(42);
+    writeCheckProgress(m.progress, w);
+    w.end(start);
+  }
 }
 
 export function readStoreWorkResponse(r: Reader): IStoreWorkResponse {
@@ -6948,6 +7154,7 @@ export function readStoreWorkResponse(r: Reader): IStoreWorkResponse {
   let partsValue = 0;
   let phaseValue = "";
   let nodesLeftValue = 0;
+  let progressValue: ICheckProgress | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -6963,11 +7170,20 @@ export function readStoreWorkResponse(r: Reader): IStoreWorkResponse {
       case 32:
         nodesLeftValue = readUint64(r);
         break;
+      case 42:
+        progressValue = readNested(r, readCheckProgress);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { isEmpty: isEmptyValue, parts: partsValue, phase: phaseValue, nodesLeft: nodesLeftValue };
+  return {
+    isEmpty: isEmptyValue,
+    parts: partsValue,
+    phase: phaseValue,
+    nodesLeft: nodesLeftValue,
+    progress: progressValue,
+  };
 }
 
 /** Asks for the figures of a store. */

@@ -818,7 +818,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               },
             },
             RestoreStoreRequest: {
-              oneofs: { step: { oneof: ["begin", "part", "commit", "cancel"] } },
+              oneofs: { step: { oneof: ["begin", "part", "commit", "cancel", "check"] } },
               fields: {
                 name: { type: "string", id: 1 },
                 id: { type: "string", id: 2 },
@@ -826,6 +826,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 part: { type: "StorePart", id: 4 },
                 commit: { type: "RestoreCommit", id: 5 },
                 cancel: { type: "RestoreCancel", id: 6 },
+                check: { type: "RestoreCheck", id: 7 },
               },
             },
             RestoreBegin: {
@@ -838,6 +839,24 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
             },
             RestoreCommit: { fields: { parts: { type: "uint32", id: 1 } } },
             RestoreCancel: { fields: {} },
+            RestoreCheck: {
+              fields: {
+                begin: { type: "RestoreBegin", id: 1 },
+                part: { type: "StorePart", id: 2 },
+                progress: { type: "CheckProgress", id: 3 },
+              },
+            },
+            CheckProgress: {
+              fields: {
+                root: { type: "string", id: 1 },
+                home: { type: "string", id: 2 },
+                protocol: { type: "string", id: 3 },
+                quotaBytes: { type: "uint64", id: 4, protoName: "quota_bytes" },
+                bytes: { type: "uint64", id: 5 },
+                nodes: { type: "uint64", id: 6 },
+                lastPath: { type: "string", id: 7, protoName: "last_path" },
+              },
+            },
             StorePart: {
               fields: {
                 number: { type: "uint32", id: 1 },
@@ -868,11 +887,17 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               fields: {
                 store: { type: "Store", id: 1 },
                 nodesLeft: { type: "uint64", id: 2, protoName: "nodes_left" },
+                progress: { type: "CheckProgress", id: 3 },
               },
             },
             StoreWorkRequest: {
-              oneofs: { work: { oneof: ["wish", "step"] } },
-              fields: { wish: { type: "StoreWish", id: 1 }, step: { type: "StoreStep", id: 2 } },
+              oneofs: { work: { oneof: ["wish", "step", "checkWish", "checkStep"] } },
+              fields: {
+                wish: { type: "StoreWish", id: 1 },
+                step: { type: "StoreStep", id: 2 },
+                checkWish: { type: "StoreWish", id: 3, protoName: "check_wish" },
+                checkStep: { type: "RestoreStoreRequest", id: 4, protoName: "check_step" },
+              },
             },
             StoreWish: {
               oneofs: { request: { oneof: ["create", "set", "remove", "restore"] } },
@@ -899,6 +924,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 parts: { type: "uint32", id: 2 },
                 phase: { type: "string", id: 3 },
                 nodesLeft: { type: "uint64", id: 4, protoName: "nodes_left" },
+                progress: { type: "CheckProgress", id: 5 },
               },
             },
             StoreFactsRequest: {

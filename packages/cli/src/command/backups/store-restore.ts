@@ -17,12 +17,15 @@ export function addStoreRestore(store: Command): void {
 
 /** Adds the options that say where a store's content comes from. */
 export function withSources(command: Command): Command {
-  const snapshot = new Option("--from-snapshot <file>", "take the content of etcd's snapshot");
+  const snapshot = new Option(
+    "--from-snapshot <file>",
+    "take the content of etcd's snapshot: plain, gzip, zip or tar; - is stdin",
+  );
   return command
     .option("--from <location>", "take the content from backups: a directory or s3://BUCKET/FOLDER")
     .option("--at <moment>", "with --from: time or log position (default: the latest)")
     .option("--key <file>", "with --from: key file of encrypted backups")
     .option("--from-store <name>", "take the content of this store; with --from, as backed up")
     .addOption(snapshot.conflicts(["from", "fromStore"]))
-    .option("--dry-run", "show what the content would create, change and delete; change nothing");
+    .option("--dry-run", "run the servers' checks, and show what would change; change nothing");
 }
