@@ -33,6 +33,6 @@ export { listOf } from "./text/list.ts";
 export { nearest } from "./text/nearest.ts";
 export { dotted, type Placeholder, placeholdersIn } from "./text/placeholders.ts";
 export { bytesOf, sizeForm } from "./text/size.ts";
-export { timeOf } from "./text/time.ts";
+export { readTime } from "./time/time.ts";
 export { escapeJson, line, visible, visibleLines } from "./text/visible.ts";
 export { wildcardAdvice } from "./text/wildcard.ts";

@@ -20,6 +20,7 @@ import { regionMark } from "./source.ts";
 export interface PruneChoice extends StoreChoice {
   readonly keep?: number;
   /** Minimum age of the backups to delete, in milliseconds. */
+  /** A moment, in milliseconds since 1970. */
   readonly olderThan?: number;
   readonly dryRun?: true;
   readonly yes?: true;
@@ -73,7 +74,7 @@ function rulesOf({ keep, olderThan }: PruneChoice): PruneRules {
     throw usageError("specify which backups to prune: --keep 7, --older-than 30d, or both");
   }
   const nowMs = Date.now();
-  return { keep, endedBeforeMs: olderThan === undefined ? undefined : nowMs - olderThan, nowMs };
+  return { keep, endedBeforeMs: olderThan, nowMs };
 }
 
 function inWords({ id, path, untilMs }: Manifest): string {

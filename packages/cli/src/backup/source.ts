@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 
 import type { Backup, BackupStore, Moment, StoreOptions } from "@meridian/backup";
-import { decodeText, timeOf } from "@meridian/input";
+import { decodeText, readTime } from "@meridian/input";
 import type { RestoreRequest } from "@meridian/server";
 
 import { type CommandError, usageError } from "../failure/command-error.ts";
@@ -28,7 +28,7 @@ export const regionMark = "{region}";
  */
 export function restoreRequest(options: RestoreOptions): RestoreRequest {
   const { restore, key, incarnation, without = [] } = options;
-  const moment = momentOf(options.at);
+  const moment = sharedMomentOf(options.at);
   return {
     openStore: (cluster) =>
       openLocation(restore.replaceAll(regionMark, cluster), key?.replaceAll(regionMark, cluster)),
@@ -99,8 +99,17 @@ export function momentOf(text: string | undefined): Moment {
   if (text === undefined) return Infinity;
   const position = text.trim();
   if (/^[a-z0-9-]+@\d+$/.test(position)) return position;
-  const time = timeOf(text);
-  if (time !== undefined) return time;
-  const forms = "a time such as 2030-01-31T12:00:00Z, or a position such as eu-west@1234";
-  throw usageError(`--at must be ${forms}; found "${text}"`);
+  const { ms, fault } = readTime(text, { nowMs: Date.now() });
+  if (ms !== undefined) return ms;
+  if (fault !== undefined) throw usageError(`--at must name one moment; found "${text}": ${fault}`);
+  const times = 'a time such as 2030-01-31T12:00:00Z or "10m ago"';
+  throw usageError(`--at must be ${times}, or a position such as eu-west@1234; found "${text}"`);
+}
+
+/** Like `momentOf`, for nodes that start at different times and must restore the same moment. */
+function sharedMomentOf(text: string | undefined): Moment {
+  const { ms, isRelative } = readTime(text ?? "", { nowMs: Date.now() });
+  if (ms === undefined || isRelative !== true) return momentOf(text);
+  const remedy = `give every node --at ${new Date(ms).toISOString()}`;
+  throw usageError(`--at "${text}" would be another moment at each node's start: ${remedy}`);
 }

@@ -5,7 +5,14 @@ import type { PlatformChoice } from "../connection/whereabouts.ts";
 import type { CheckChoice } from "../observe/check.ts";
 import type { CostChoice } from "../observe/cost.ts";
 import type { EventsChoice } from "../observe/events.ts";
-import { duration, outputOption, platformOptions, type Output, wholeNumber } from "./options.ts";
+import {
+  duration,
+  momentOrAge,
+  outputOption,
+  platformOptions,
+  type Output,
+  wholeNumber,
+} from "./options.ts";
 
 type Options = PlatformChoice & { readonly output: Output };
 
@@ -23,10 +30,10 @@ function addEvents(program: Command): void {
   const events = program
     .command("events")
     .description("list events: elections, partitions, node failures, changes, alarms")
-    .addOption(
-      new Option("--since <time>", "show events from this far back until now")
-        .argParser(duration(1, yearMs))
-        .default(dayMs, "1d"),
+    .option(
+      "--since <time>",
+      "show events from this far back, or from this moment, until now (default: 1d)",
+      momentOrAge(1, yearMs),
     )
     .option("--limit <n>", "show only the newest n events", wholeNumber(1, 1_000_000))
     .addOption(new Option("--kind <kind>", "show only events of this kind").choices(eventKinds))

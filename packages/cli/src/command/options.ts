@@ -1,4 +1,4 @@
-import { integerOf, limitText, millisecondsOf } from "@meridian/input";
+import { integerOf, limitText, millisecondsOf, readTime } from "@meridian/input";
 import { InvalidArgumentError, Option, type Command } from "commander";
 
 /** Returns a parser for an integer option from `min` to `max` inclusive. */
@@ -24,6 +24,29 @@ export function duration(minMs: number, maxMs: number = timerMsMax): (text: stri
       `Expected a duration from ${limitText(minMs)} to ${limitText(maxMs)}, ` +
         "such as 5s, 10m or 1h; a plain number is milliseconds.",
     );
+  };
+}
+
+const yearMs = 365 * 86_400_000;
+
+/**
+ * Returns a parser for a moment, which yields milliseconds since 1970. A duration within the bounds
+ * means that long ago.
+ */
+export function momentOrAge(minMs: number, maxMs: number): (text: string) => number {
+  return (text) => {
+    const nowMs = Date.now();
+    const { ms, fault } = readTime(text, { nowMs });
+    const ageMs = millisecondsOf(text);
+    // The output of `date +%s` would count as an age of three weeks. Whole hours are meant so.
+    if (ageMs !== undefined && ageMs % 3_600_000 !== 0 && ms !== undefined && ms > nowMs - yearMs)
+      throw new InvalidArgumentError(`Write @${text} for a Unix time, or ${text}ms for an age.`);
+    if (ageMs !== undefined) return nowMs - duration(minMs, maxMs)(text);
+    if (ms !== undefined && ms <= nowMs) return ms;
+    if (ms !== undefined)
+      throw new InvalidArgumentError(`${new Date(ms).toISOString()} is in the future.`);
+    const forms = "a duration such as 10m or 1h, or a time such as 2030-01-31T12:00:00Z";
+    throw new InvalidArgumentError(`Expected ${forms}${fault === undefined ? "" : `; ${fault}`}.`);
   };
 }
 

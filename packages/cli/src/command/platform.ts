@@ -108,7 +108,7 @@ function addServer(program: Command): void {
     .option("--key <file>", "with --restore: key file for encrypted backups")
     .option(
       "--at <moment>",
-      "with --restore: time or log position to restore (default: the latest)",
+      "with --restore: absolute time or log position to restore (default: the latest)",
     )
     .option(
       "--incarnation <n>",

@@ -14,7 +14,8 @@ import { table } from "../output/table.ts";
 
 /** Options for `meridian events`. */
 export interface EventsChoice extends PlatformChoice {
-  readonly since: number;
+  /** The earliest moment, in milliseconds since 1970. Defaults to a day ago. */
+  readonly since?: number;
   readonly follow?: true;
   /** Maximum number of events to show. The newest are kept. */
   readonly limit?: number;
@@ -22,6 +23,7 @@ export interface EventsChoice extends PlatformChoice {
   readonly kind?: string;
 }
 
+const dayMs = 86_400_000;
 const followPeriodMs = 1_000;
 const head = ["TIME", "FOR", "KIND", "WHAT"];
 
@@ -31,7 +33,7 @@ export async function events(choice: EventsChoice, output: Output): Promise<Exit
     import("@meridian/admin"),
     channelOpener(),
   ]);
-  const sinceMs = Date.now() - choice.since;
+  const sinceMs = choice.since ?? Date.now() - dayMs;
   const fleet = new FleetEvents({ openChannel, sinceMs });
   const { nodes } = await lookAtFleet(choice);
   const look = async (): Promise<FleetEventList> => chosen(await fleet.look(nodes), choice);

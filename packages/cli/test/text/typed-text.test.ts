@@ -2,11 +2,11 @@
 import { parseSource } from "@meridian/connectors/address";
 import { bytesOf, listOf, millisecondsOf, wildcardAdvice } from "@meridian/input";
 import { Command } from "commander";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 
-import { momentOf } from "../../src/backup/source.ts";
+import { momentOf, restoreRequest } from "../../src/backup/source.ts";
 import { checkOptionPaths } from "../../src/command/option-paths.ts";
-import { wholeNumber } from "../../src/command/options.ts";
+import { momentOrAge, wholeNumber } from "../../src/command/options.ts";
 import { checkPath } from "../../src/command/path-check.ts";
 import { endpointsOf } from "../../src/connection/whereabouts.ts";
 
@@ -25,6 +25,36 @@ test("a backup is restored to a time that can mean only one", () => {
   for (const vague of ["5", "eu 5", "01/02/2026", "12-20", "2026-02-30", "EU-West@12", "10m"]) {
     expect(() => momentOf(vague)).toThrow(`found "${vague}"`);
   }
+});
+
+/** Stops the clock for the rest of a test. */
+function stopClockAt(time: string): void {
+  vi.setSystemTime(time);
+  onTestFinished(() => void vi.useRealTimers());
+}
+
+test("a refused moment is answered with the choices", () => {
+  expect(() => momentOf("2026-12-20 10:00 IST")).toThrow("or 2026-12-20T10:00:00+05:30 (India)");
+});
+
+test("only nodes, which start at different times, refuse a relative moment", () => {
+  stopClockAt("2026-12-20T10:00:00Z");
+  expect(momentOf("10m ago")).toBe(Date.UTC(2026, 11, 20, 9, 50));
+  expect(() => restoreRequest({ restore: "backups", at: "10m ago" })).toThrow(
+    "give every node --at 2026-12-20T09:50:00.000Z",
+  );
+  expect(() => restoreRequest({ restore: "backups", at: "@1797760200" })).not.toThrow();
+});
+
+test("a flag for an age takes a moment too, and its plain numbers stay milliseconds", () => {
+  stopClockAt("2026-12-20T10:00:00Z");
+  const since = momentOrAge(1, 86_400_000);
+  for (const text of ["1h", "3600000", "1h ago", "@1797757200", "Sun 2026-12-20 10:00:00 CET"])
+    expect(since(text)).toBe(Date.UTC(2026, 11, 20, 9));
+  expect(() => since("1797757201")).toThrow("Write @1797757201 for a Unix time, or 1797757201ms");
+  expect(() => since("2d")).toThrow("from 1ms to 1d");
+  expect(() => since("2026-12-21")).toThrow("is in the future");
+  expect(() => since("2026-02-30")).toThrow("February 2026 has the days 1 to 28");
 });
 
 test("times have the units that people and other programs write", () => {

@@ -1,5 +1,5 @@
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
-import { timeOf } from "@meridian/input";
+import { readTime } from "@meridian/input";
 
 /** The stored form of a static token, with a hash instead of the secret. */
 export interface SecretToken {
@@ -67,10 +67,16 @@ export function faultOfSecretToken(token: Partial<SecretToken> | null): string |
   if (!Array.isArray(groups) || groups.some((group) => typeof group !== "string")) {
     return `${name}: groups must be a list of names`;
   }
-  const isTime = typeof expires === "string" && /^\d{4}-\d\d-\d\d(?:$|[T ])/.test(expires);
-  if (isTime && timeOf(expires) !== undefined) return undefined;
-  const found = JSON.stringify(expires);
+  const expiry = expiryOf(expires);
+  if (expiry.ms !== undefined) return undefined;
+  const found = JSON.stringify(expires) + (expiry.fault === undefined ? "" : `: ${expiry.fault}`);
   return `${name}: expires must be a time such as 2030-01-31T12:00:00Z; found ${found}`;
+}
+
+/** Reads an expiry. It must begin with its year, so the present time plays no part. */
+function expiryOf(expires: unknown): ReturnType<typeof readTime> {
+  const isDated = typeof expires === "string" && /^\d{4}-\d\d-\d\d(?:$|[T ])/.test(expires);
+  return isDated ? readTime(expires, { nowMs: 0 }) : {};
 }
 
 /** Whether a string has the format of a static token. */
@@ -95,7 +101,7 @@ export function identitiesOfSecret(
   if (hash.byteLength !== given.byteLength || !timingSafeEqual(hash, given)) {
     throw new Error(`the secret does not match the bearer token "${name}"`);
   }
-  if (Date.parse(kept.expires) <= nowMs) {
+  if ((expiryOf(kept.expires).ms ?? 0) <= nowMs) {
     throw new Error(
       `it expired on ${kept.expires}; create a new one with \`meridian token create\``,
     );

@@ -4,7 +4,7 @@ import type { StoreChoice } from "../../backup/backup.ts";
 import { dataCommand } from "../data-command.ts";
 import type { PruneChoice } from "../../backup/prune.ts";
 import type { RestoreChoice } from "../../backup/restore.ts";
-import { duration, outputOption, timeoutOption, wholeNumber } from "../options.ts";
+import { momentOrAge, outputOption, timeoutOption, wholeNumber } from "../options.ts";
 import { addCreateCommand } from "./create.ts";
 
 const yearMs = 365 * 86_400_000;
@@ -77,8 +77,8 @@ function addPruneCommand(backup: Command): void {
     )
     .option(
       "--older-than <time>",
-      "delete only backups that ended at least this long ago, such as 12h or 30d",
-      duration(0, 100 * yearMs),
+      "delete only backups that ended this long ago, such as 30d, or before this moment",
+      momentOrAge(0, 100 * yearMs),
     )
     .option("--dry-run", "print what would be deleted, without deleting anything")
     .option("--yes", "confirm the deletion")
