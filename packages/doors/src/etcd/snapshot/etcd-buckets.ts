@@ -14,12 +14,7 @@ export type SavedKey = Omit<KeyValue, "value"> & { readonly value: Uint8Array | 
 export interface StoreState {
   readonly revision: number;
   readonly keys: readonly SavedKey[];
-  readonly leases: readonly {
-    readonly id: bigint;
-    readonly ttlSeconds: number;
-    /** Time left at the lease's last checkpoint, or 0 if it has none. */
-    readonly leftSeconds: number;
-  }[];
+  readonly leases: readonly { readonly id: bigint; readonly ttlSeconds: number }[];
   readonly accounts: Accounts;
 }
 
@@ -50,8 +45,10 @@ export function* etcdBuckets(
     });
     return boltEntry(name, message([1, Buffer.from(name)], ...permissions));
   });
-  const granted = leases.map(({ id, ttlSeconds, leftSeconds }) => {
-    return boltEntry(bigEndian(id), message([1, bitsOf(id)], [2, ttlSeconds], [3, leftSeconds]));
+  // A lease gets no `RemainingTTL`. Unless checkpoints are on, etcd never clears that field, and
+  // each renewal would extend the lease only by it, while answering with the full TTL.
+  const granted = leases.map(({ id, ttlSeconds }) => {
+    return boltEntry(bigEndian(id), message([1, bitsOf(id)], [2, ttlSeconds]));
   });
   const marks = ["finishedCompactRev", "scheduledCompactRev"];
   return {

@@ -96,12 +96,10 @@ export class Snapshots {
   #leases(): StoreState["leases"] {
     const { tree, root } = this.#store;
     return [...tree.sessions()].flatMap((session) => {
-      const { timeoutMs, silentMs } = session;
       const id = leaseOf(session)?.id ?? BigInt(session.id);
       const hasKeys = tree.values.ownsSome(session.id, (path) => isWithin(path, root));
       if (!hasKeys && this.#store.lease(id)?.session !== session) return [];
-      const leftSeconds = silentMs > 0 ? Math.ceil((timeoutMs - silentMs) / 1_000) : 0;
-      return { id, ttlSeconds: Math.ceil(timeoutMs / 1_000), leftSeconds };
+      return { id, ttlSeconds: Math.ceil(session.timeoutMs / 1_000) };
     });
   }
 }
