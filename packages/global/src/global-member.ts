@@ -3,10 +3,11 @@ import {
   GroupMember,
   type GroupMemberOptions,
   type PullingOptions,
+  raisePastFork,
   type Replica,
   withFork,
 } from "@meridian/replica";
-import type { Pipeline } from "@meridian/serving";
+import type { Log, Pipeline } from "@meridian/serving";
 import type { Storage } from "@meridian/storage";
 import type { PeerMember, Services } from "@meridian/transport";
 import { findFork } from "./incarnations/fork.ts";
@@ -42,6 +43,7 @@ export interface GlobalMemberOptions extends GroupMemberOptions {
 export class GlobalMember {
   readonly member: GroupMember;
   readonly #storage: Storage;
+  readonly #log: Log;
   readonly #election: ManualElection;
   readonly #promotion: ForcedPromotion;
   readonly #mirrors: GroupMirrors | undefined;
@@ -53,6 +55,7 @@ export class GlobalMember {
   constructor(options: GlobalMemberOptions) {
     const { clock, storage, onIncarnation, follow, failbackMs } = options;
     this.#storage = storage;
+    this.#log = options.log;
     this.member = new GroupMember({
       ...options,
       tier: {
@@ -150,6 +153,12 @@ export class GlobalMember {
     if (fork === undefined || fork.last !== undefined) return;
     this.#forkTerm = term;
     const found = findFork(this.#storage.log, fork);
-    if (found !== undefined) replica.proposeConfiguration(withFork(configuration, found));
+    if (found === undefined) return;
+    // The raise comes first in the log, so a cluster that has recorded its fork has also raised.
+    if (!raisePastFork(this.member)) {
+      const remedy = "restart the doors' clients";
+      this.#log.warn({}, `revisions and zxids may be lower than before the promotion: ${remedy}`);
+    }
+    replica.proposeConfiguration(withFork(configuration, found));
   }
 }

@@ -6,6 +6,7 @@ export type { RecentLeader } from "./leadership/recent-leader.ts";
 export { type Fork, forkOf, withFork } from "./membership/fork-note.ts";
 export { configurationCodec } from "./raft-options.ts";
 export { AdmissionError } from "./recovery/admission.ts";
+export { raisePastFork } from "./revision-raise.ts";
 export { writeFirstSnapshot } from "./recovery/first-snapshot.ts";
 export {
   type MemberData,

@@ -7,7 +7,7 @@ import {
   type Replica,
   withFork,
 } from "@meridian/replica";
-import type { Clock, Log } from "@meridian/serving";
+import { type Clock, type Log, termOfNewEra } from "@meridian/serving";
 import type { Storage } from "@meridian/storage";
 import { saysSuperseded } from "@meridian/transport";
 import {
@@ -44,7 +44,7 @@ interface Offer {
 }
 
 /**
- * Gap between the highest known term and the new incarnation's first term. Survivors of the
+ * Least gap between the highest known term and the new incarnation's first term. Survivors of the
  * abandoned incarnation could hold elections for years without reaching it, so an index and term
  * identify one entry across all histories.
  */
@@ -72,7 +72,7 @@ export class ForcedPromotion {
    * @throws {MeridianError} BAD_ARGUMENTS; REGION_UNAVAILABLE when too few voters can take part.
    */
   async promote(request: IForcePromoteRequest): Promise<Encodable<IForcePromoteResponse>> {
-    const { replica, storage, place, log } = this.#options;
+    const { replica, storage, place, clock, log } = this.#options;
     const forced = storage.member.forced?.configuration;
     const configuration = forced ?? replica.configuration;
     const group = this.#groupFor(request, configuration, forced !== undefined);
@@ -90,7 +90,8 @@ export class ForcedPromotion {
     }
     const count = able.length + offers.begun.length;
     if (count * 2 <= group.voters.length) throw tooFew(group, count, offers.reasons);
-    const firstTerm = Math.max(...able.map(({ term }) => term)) + termLead;
+    const highestTerm = Math.max(...able.map(({ term }) => term));
+    const firstTerm = termOfNewEra(highestTerm + termLead, clock.wallMs());
     const next = forced ?? alone(configuration, group, this.#fork(from, firstTerm));
     const order = {
       begin: true,

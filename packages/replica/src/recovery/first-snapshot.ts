@@ -1,4 +1,5 @@
 import type { Configuration } from "@meridian/consensus";
+import { termOfNewEra } from "@meridian/serving";
 import type { PackedRecords, Storage } from "@meridian/storage";
 import type { SnapshotRecord } from "@meridian/tree";
 import { withAbilities } from "../membership/abilities-note.ts";
@@ -14,6 +15,8 @@ export interface FirstSnapshot {
    * snapshots are not treated as identical and the leader's snapshot replaces the others.
    */
   readonly term: number;
+  /** The present time, from which the member takes the era of its own term. */
+  readonly wallMs: number;
 }
 
 const recordsPerBatch = 500;
@@ -23,12 +26,12 @@ const recordsPerBatch = 500;
  */
 export async function writeFirstSnapshot(
   storage: Storage,
-  { configuration, index, term }: FirstSnapshot,
+  { configuration, index, term, wallMs }: FirstSnapshot,
   records: Iterable<SnapshotRecord> | undefined,
 ): Promise<void> {
   const mark = { index, term, configuration: withAbilities(configuration) };
   if (records !== undefined) await storage.stageSnapshot(mark, packed(records));
-  const hardState = { term, vote: undefined, commitIndex: index };
+  const hardState = { term: termOfNewEra(term, wallMs), vote: undefined, commitIndex: index };
   await storage.write({ hardState, entries: [], reset: mark });
 }
 

@@ -151,10 +151,11 @@ async function refound(
   try {
     const dataAt = (path: string): Uint8Array => tree.get(path)?.data ?? new Uint8Array(0);
     const index = Math.max(lastIndex, ...ahead.map((each) => each.index)) + indexGap * gapShare;
+    const wallMs = systemClock.wallMs();
     const records = nextIncarnation(recordsOfTree(tree), {
       founding: foundingOf(config, tree.regions, dataAt(zonesPath)),
       quotas: dataAt(quotasPath),
-      clock: { ms: Math.max(lastWriteMs, Date.now()), counter: 0 },
+      clock: { ms: Math.max(lastWriteMs, wallMs), counter: 0 },
       jumps: tree.jumps,
       formerHomes: tree.formerHomes.all,
       incarnation,
@@ -162,7 +163,7 @@ async function refound(
       sequenceGap: sequenceGap * gapShare,
     });
     const term = storage.hardState().term + 1;
-    await writeFirstSnapshot(storage, { configuration, index, term }, records);
+    await writeFirstSnapshot(storage, { configuration, index, term, wallMs }, records);
     await storage.settleForced();
   } finally {
     await storage.close();

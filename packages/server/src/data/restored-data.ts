@@ -16,7 +16,7 @@ import {
 } from "@meridian/backup";
 import { InputError, OperatorError } from "@meridian/input";
 import { configurationCodec, writeFirstSnapshot } from "@meridian/replica";
-import { decodeChange, decodeLoss } from "@meridian/serving";
+import { decodeChange, decodeLoss, systemClock } from "@meridian/serving";
 import { levelIdentity, openLevelStorage, retireLevelStorage } from "@meridian/storage";
 import {
   type Change,
@@ -174,7 +174,8 @@ export async function restoreData(
   const storage = await openLevelStorage(await storageOptions(config, identity, log));
   try {
     const records = isWitness ? undefined : nextIncarnation(recordsOf(copy), next);
-    await writeFirstSnapshot(storage, { configuration, index, term: copy.term }, records);
+    const first = { configuration, index, term: copy.term, wallMs: systemClock.wallMs() };
+    await writeFirstSnapshot(storage, first, records);
   } finally {
     await storage.close();
   }

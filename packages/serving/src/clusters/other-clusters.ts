@@ -45,6 +45,7 @@ export interface OtherClustersOptions {
 /** A member that holds its cluster's tree, or a detour to whichever member its node reaches. */
 export interface ClusterMember {
   readonly node: string;
+  readonly cluster: string;
   readonly address: string;
   readonly region: string;
   readonly channel: Channel;
@@ -455,6 +456,7 @@ export class OtherClusters {
     const { node, region, address } = endpoint;
     return {
       node,
+      cluster: contact.endpoint.cluster,
       region,
       address,
       isSuspected,

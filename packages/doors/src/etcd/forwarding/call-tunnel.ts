@@ -10,6 +10,7 @@ import {
   MeridianError,
 } from "@meridian/wire";
 import { EtcdError } from "../protocol/status.ts";
+import type { HomeNumbers } from "./home-numbers.ts";
 import { idsOfRuns } from "./id-runs.ts";
 
 /** A connection with room for one more stream, until it is released. */
@@ -32,12 +33,15 @@ export interface CallSink {
 
 /** What the tunnels of a door share. */
 export interface TunnelShare {
-  /** The highest revision and term that any member has reported. */
+  /** The highest revision that any member has reported. */
   revision: number;
-  term: number;
+  readonly homes: HomeNumbers;
   /** Receives a response for the watches with these ids. */
   onShared(tunnel: CallTunnel, parts: readonly Buffer[], watches: Iterable<number>): void;
 }
+
+/** The other end of a tunnel: a member of `cluster`, or a mirror that stands in for one. */
+type TunnelEnd = Pick<ClusterMember, "node" | "cluster"> & Partial<Pick<ClusterMember, "attend">>;
 
 /** Timeout for a member to accept a tunnel. */
 const acceptMs = 2_000;
@@ -52,6 +56,7 @@ export class CallTunnel {
   isOver = false;
   readonly #frames: FrameStream<Encodable<IRelayFrame>>;
   readonly #wire: Wire;
+  readonly #cluster: string;
   readonly #share: TunnelShare;
   readonly #clock: Clock;
   readonly #calls = new Map<number, CallSink>();
@@ -63,12 +68,13 @@ export class CallTunnel {
 
   constructor(
     wire: Wire,
-    member: Pick<ClusterMember, "node"> & Partial<Pick<ClusterMember, "attend">>,
+    member: TunnelEnd,
     opening: Encodable<IRelayOpening>,
     share: TunnelShare,
     clock: Clock,
   ) {
     this.#wire = wire;
+    this.#cluster = member.cluster;
     this.#share = share;
     this.#clock = clock;
     let settle: (refusal?: Error) => void = () => undefined;
@@ -149,8 +155,9 @@ export class CallTunnel {
     if (requests.length > 0) this.#frames.send({ requests, revision: this.#share.revision });
   }
 
-  #take({ responses, revision, term, isLeaving }: IRelayFrame): void {
-    this.#share.term = Math.max(this.#share.term, term);
+  #take(frame: IRelayFrame): void {
+    const { responses, revision, isLeaving } = frame;
+    this.#share.homes.hear(this.#cluster, frame);
     this.#share.revision = Math.max(this.#share.revision, revision);
     for (const response of responses) this.#deliver(response);
     if (isLeaving) this.#retire();

@@ -176,9 +176,9 @@ export class ForwardingService {
       return await this.#call(method, request, caller, true);
     } catch (error) {
       if (this.#mirror === undefined || meridianCodeOf(error) !== "NOT_LEADER") throw error;
-      const { revision, term: raftTerm } = this.#watches;
-      const header = { ...this.#mirror.ids, revision, raft_term: raftTerm };
-      return { header, version: serverVersion, raftTerm, errors: [refusal("noLeader").message] };
+      const header = this.#mirror.lastHeader;
+      const errors = [refusal("noLeader").message];
+      return { header, version: serverVersion, raftTerm: header.raft_term, errors };
     }
   }
 

@@ -13,6 +13,7 @@ import type { Method } from "../protocol/protocol.ts";
 import { refusal } from "../protocol/status.ts";
 import { EndedWatches } from "../watch/ended-watches.ts";
 import type { TunnelShare } from "./call-tunnel.ts";
+import { HomeNumbers } from "./home-numbers.ts";
 import type { Lane } from "./owner-tunnels.ts";
 import type { Resumption, StreamEnds } from "./resumption.ts";
 import { SharedMessage } from "./shared-message.ts";
@@ -39,7 +40,7 @@ const refreshMs = 30_000;
 /** The watches of all streams of a door. A member sends one response for all that it concerns. */
 export class SharedWatches implements TunnelShare {
   revision = 0;
-  term = 0;
+  readonly homes: HomeNumbers = new HomeNumbers();
   readonly byNumber: Map<number, Watch> = new Map();
   lastNumber = 0;
 

@@ -55,7 +55,8 @@ export class MirrorMember {
     this.#options = options;
     this.#share = share;
     this.#isMirrored = (ageMaxMs) => isMirrored(owner, ageMaxMs);
-    this.#store = new MirrorStore(options, { cluster: owner, term: () => share.term });
+    const term = (): number => share.homes.of(owner).term;
+    this.#store = new MirrorStore(options, { cluster: owner, term });
     // This listener precedes the service's, which reports the turn's events.
     node.onTurnEnd(() => this.#follow(), this.#closed.signal);
     this.#service = new EtcdService(options, options, this.#store);
@@ -70,7 +71,8 @@ export class MirrorMember {
     const { tree, root } = this.#store;
     if (lane === "watches" && tree.stores.at(root) !== undefined) return;
     // The first member to answer tells the door which revision its clients may have seen.
-    const isFit = this.#isYoung && this.#share.term > 0 && this.#isMirrored(leaderlessMs);
+    const isHeardOf = this.#share.homes.of(this.owner).term > 0;
+    const isFit = this.#isYoung && isHeardOf && this.#isMirrored(leaderlessMs);
     if (!(isAlone ? this.#isWhole : isFit) || this.#service.revision < this.#missed) return;
     if (this.#tunnels.get(lane)?.isOver !== false) this.#tunnels.set(lane, this.#open());
     return this.#tunnels.get(lane);
@@ -116,9 +118,11 @@ export class MirrorMember {
     return tree.holding.zones.local.get(tree.ownership(root).zone.prefix);
   }
 
-  /** The ids with which the door names its cluster and itself. */
-  get ids(): Pick<Header, "cluster_id" | "member_id"> {
-    return this.#store.idsIn(this.#store.tree.holding.storeOf(this.#options.root) ?? "");
+  /** A header with the last numbers that the door has heard of from the store's home. */
+  get lastHeader(): Header {
+    const home = this.#store.tree.holding.storeOf(this.#options.root) ?? "";
+    const { term, revision } = this.#share.homes.of(home);
+    return { ...this.#store.idsIn(home, term), revision, raft_term: term };
   }
 
   close(): void {
@@ -183,7 +187,7 @@ export class MirrorMember {
     const { clock } = this.#options;
     const parts = { ...member, clock, service, methods: this.#methods, admission };
     const wire = ownWire((frames) => new HostedTunnel(frames, parts));
-    const tunnel = new CallTunnel(wire, member, {}, this.#share, clock);
+    const tunnel = new CallTunnel(wire, { ...member, cluster: this.owner }, {}, this.#share, clock);
     return tunnel;
   }
 }

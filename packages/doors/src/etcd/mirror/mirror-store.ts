@@ -6,7 +6,7 @@ import {
   type Value,
   withSecret,
 } from "@meridian/tree";
-import type { Header, KeyValue } from "../protocol/messages.ts";
+import type { KeyValue } from "../protocol/messages.ts";
 import { refusal } from "../protocol/status.ts";
 import { Revisions } from "../store/revisions.ts";
 import { Store, type StoreOptions } from "../store/store.ts";
@@ -14,7 +14,7 @@ import { Store, type StoreOptions } from "../store/store.ts";
 /** The group whose store a region mirrors. */
 export interface Owner {
   readonly cluster: string;
-  /** The latest Raft term that the door has heard of. */
+  /** The latest Raft term that the door has heard of from that group. */
   readonly term: () => number;
 }
 
@@ -71,8 +71,8 @@ export class MirrorStore extends Store {
     return Promise.reject(refusal("leaderChanged"));
   }
 
-  override header(revision?: number): Header {
-    return { ...super.header(revision), raft_term: this.#owner.term() };
+  protected override get term(): number {
+    return this.#owner.term();
   }
 
   /** @throws {EtcdError} also if only the owner knows the id of the key's lease. */

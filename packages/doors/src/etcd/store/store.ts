@@ -2,6 +2,7 @@ import {
   chosenSessionOf,
   type Clock,
   type ClusterView,
+  eraOf,
   identifierOf,
   type Lease,
   leaseOf,
@@ -96,8 +97,9 @@ export class Store {
   #ledTerm = 0;
   readonly #cluster: string;
   #clusterId: LongBits;
-  /** The platform id from which `#clusterId` was derived. */
+  /** The platform id and the era from which `#clusterId` was derived. */
   #platform = "";
+  #era = 0;
   /** The member ids of nodes, by name. */
   readonly #memberIds = new Map<string, LongBits>();
   #isRecorded = false;
@@ -134,6 +136,11 @@ export class Store {
     return this.revisions.current;
   }
 
+  /** The Raft term of the cluster that clients take the store to be in. */
+  protected get term(): number {
+    return this.node.term;
+  }
+
   /** Counts a new leader. Call this at the end of each turn. */
   noteLeader(): void {
     const { term } = this.node;
@@ -144,15 +151,17 @@ export class Store {
 
   /** The header of every response. */
   header(revision: number = this.revision): Header {
-    if (this.#platform !== this.node.platform) {
+    const { term } = this;
+    if (this.#platform !== this.node.platform || this.#era !== eraOf(term)) {
       this.#platform = this.node.platform;
-      this.#clusterId = this.idsIn(this.#cluster).cluster_id;
+      this.#era = eraOf(term);
+      this.#clusterId = this.idsIn(this.#cluster, term).cluster_id;
     }
     return {
       cluster_id: this.#clusterId,
       member_id: this.memberIdOf(this.node.place.node),
       revision: this.revisions.inHeader(revision),
-      raft_term: this.node.term,
+      raft_term: term,
     };
   }
 
@@ -166,9 +175,15 @@ export class Store {
     return { ...header, revision: this.revisions.shown(revision) };
   }
 
-  /** The ids in a header, if a cluster serves the store. */
-  idsIn(cluster: string): Record<"cluster_id" | "member_id", LongBits> {
-    const id = identifierOf(`${this.node.platform} ${cluster} ${this.root}`);
+  /**
+   * The ids in a header, if a cluster serves the store in a term. A cluster id names one history of
+   * one log, in which neither the term nor the revision can fall. Clients such as Patroni remember
+   * both for as long as the id stays, and shun a server with lower ones.
+   */
+  idsIn(cluster: string, term: number): Record<"cluster_id" | "member_id", LongBits> {
+    const era = eraOf(term);
+    const history = era === 0 ? cluster : `${cluster}@${era}`;
+    const id = identifierOf(`${this.node.platform} ${history} ${this.root}`);
     return { cluster_id: bitsOf(id), member_id: this.memberIdOf(this.node.place.node) };
   }
 

@@ -1,6 +1,7 @@
 import { admitAll } from "@meridian/transport";
 import { expect, test } from "vitest";
 import { CallTunnel } from "../../../src/etcd/forwarding/call-tunnel.ts";
+import { HomeNumbers } from "../../../src/etcd/forwarding/home-numbers.ts";
 import { HostedTunnel } from "../../../src/etcd/forwarding/hosted-tunnel.ts";
 import { ownWire } from "../../../src/etcd/mirror/own-wire.ts";
 import { loadMemberMethods, loadMethods } from "../../../src/etcd/protocol/protocol.ts";
@@ -140,8 +141,8 @@ function lineAfter(sites: Sites, revision: number) {
   const methods = loadMemberMethods();
   const parts = { clock, service: sites.services[1]!, methods, admission: admitAll, node: "door" };
   const wire = ownWire((frames) => new HostedTunnel(frames, parts));
-  const share = { revision, term: 0, onShared: () => 0 };
-  return { tunnel: new CallTunnel(wire, parts, {}, share, clock), share };
+  const share = { revision, homes: new HomeNumbers(), onShared: () => 0 };
+  return { tunnel: new CallTunnel(wire, { ...parts, cluster: "global" }, {}, share, clock), share };
 }
 
 async function readAfter(sites: Sites, revision: number) {
