@@ -204,6 +204,24 @@ groups:
         annotations:
           summary: "{{ $labels.node }} limits the {{ $labels.resource }} of store {{ $labels.store }}"
           description: "`meridian status` names the largest caller. Look for a leak or a flood there."
+      - alert: MeridianBackupTooOld
+        # The limit follows from the agent's period, and is delay enough. A member that lags has an older report.
+        expr: min by (cluster) (meridian_backup_zones{state="old"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The backup of {{ $labels.cluster }} is too old"
+          description: "`meridian status` names the zones and the cause. Check the backup agent and its location."
+      - alert: MeridianBackupMissing
+        # A cluster to which no backup has reported cannot know that the platform has backups.
+        expr: >-
+          max by (cluster) (meridian_backup_zones{state="uncovered"}
+          unless on (cluster, node) meridian_problem{kind="behind"} == 1) > 0
+          or (max by (cluster) (meridian_backups) == 0 and on () max(meridian_backups) > 0)
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }} has zones that no backup covers"
+          description: "`meridian status` names them. Run a backup agent that may read them."
       - alert: MeridianUnprotected
         expr: meridian_unprotected == 1
         for: 5m

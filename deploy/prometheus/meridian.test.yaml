@@ -266,3 +266,41 @@ tests:
             exp_annotations:
               summary: apac-1 limits the watches of store payments
               description: "`meridian status` names the largest caller. Look for a leak or a flood there."
+  # The agent of eu dies and returns. A member of us lags, and so has an old report.
+  - interval: 15s
+    input_series:
+      - series: meridian_backup_zones{state="old",cluster="eu",node="eu-1"}
+        values: 0 0 2 2 0
+      - series: meridian_backup_zones{state="old",cluster="us",node="us-1"}
+        values: 0x4
+      - series: meridian_backup_zones{state="old",cluster="us",node="us-2"}
+        values: 2x4
+    alert_rule_test:
+      - eval_time: 30s
+        alertname: MeridianBackupTooOld
+        exp_alerts:
+          - exp_labels: { cluster: eu, severity: warning }
+            exp_annotations:
+              summary: The backup of eu is too old
+              description: "`meridian status` names the zones and the cause. Check the backup agent and its location."
+      - { eval_time: 1m, alertname: MeridianBackupTooOld, exp_alerts: [] }
+  # Backups begin after two minutes. The agent of eu may not read a zone, and apac has no agent.
+  - interval: 1m
+    input_series:
+      - { series: 'meridian_backups{cluster="eu",node="eu-1"}', values: 0 0 0 1 1 }
+      - { series: 'meridian_backups{cluster="us",node="us-1"}', values: 0 0 0 1 1 }
+      - { series: 'meridian_backups{cluster="apac",node="apac-1"}', values: "0x4" }
+      - series: meridian_backup_zones{state="uncovered",cluster="eu",node="eu-1"}
+        values: _ _ _ 1 1
+      - series: meridian_backup_zones{state="uncovered",cluster="us",node="us-2"}
+        values: _ _ _ 1 1
+      - { series: 'meridian_problem{kind="behind",cluster="us",node="us-2"}', values: 1x4 }
+    promql_expr_test:
+      - expr: ALERTS{alertname="MeridianBackupMissing"}
+        eval_time: 2m
+        exp_samples: []
+      - expr: count by (cluster) (ALERTS{alertname="MeridianBackupMissing",alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - { labels: '{cluster="eu"}', value: 1 }
+          - { labels: '{cluster="apac"}', value: 1 }

@@ -16,6 +16,7 @@ const status: NodeStatus = {
   members: [{ node: open }],
   mirrors: [{ origin: open }],
   backends: [{ name: open }],
+  backups: { zones: [{ prefix: open, store: open }] },
   version: open,
 };
 const facts: ProcessFacts = {

@@ -23,6 +23,7 @@ const pages = {
   events: ".time-line",
   data: ".children",
   stores: "table",
+  backups: "p:has-text('No continuous backup')",
   conflicts: "table",
   sessions: "table",
   cost: "table",
@@ -38,6 +39,7 @@ beforeAll(async () => {
   const fleets = [
     fleetOf({ down: "us-east", leader: "eu-central", failedOver: "us-west", full: "eu-west-2" }),
     fleetOf({ names: many }),
+    fleetOf({ names: ["us-east", "eu-west", "apac"], unsaved: "eu-west" }),
   ];
   for (const fleet of fleets) {
     const regions = new Set(fleet.nodes.map(({ region }) => region)).size;
@@ -135,6 +137,19 @@ test("the page of stores shows states, sizes, settings, faults and kept data", a
   expect(text).toMatch(/carts\s+restoring: calls wait, 300 keys/);
   expect(await page.locator("tr:has-text('trips') .good").count()).toBe(0);
   expect(await page.innerText("main")).toMatch(/in use \(payments\).*Removed.*legacy.*500 kB/s);
+  expect(faults).toEqual([]);
+  await page.close();
+});
+
+test.each([360, 1280])("backups are shown with their moments at %i pixels", async (width) => {
+  if (isMissing) return console.log(`skipped: ${why}`);
+  const { page, faults, url } = await open(3, width);
+  await page.goto(`${url}#backups`);
+  expect(await page.innerText("table.backups")).toMatch(
+    /store payments\s+eu-west\s+old: no space left on device\s+2030-01-31T11:53:00Z\s+7 min/,
+  );
+  expect(await page.evaluate("document.documentElement.scrollWidth")).toBeLessThanOrEqual(width);
+  if (pictures !== undefined) await page.screenshot({ path: join(pictures, `saved-${width}.png`) });
   expect(faults).toEqual([]);
   await page.close();
 });

@@ -18,6 +18,8 @@ interface FleetOptions {
   readonly failedOver?: string;
   /** The node whose disk is full. */
   readonly full?: string;
+  /** The region whose backup location is full. If it is set, all regions have backups. */
+  readonly unsaved?: string;
 }
 
 const zone = { residency: [], acks: "" };
@@ -98,9 +100,25 @@ function statusOf(region: string, number: number, options: FleetOptions): object
     term: 3,
     appliedIndex: 123_456,
     backends: region === options.failedOver && number === 1 ? [awayIn(region)] : [],
+    backups: options.unsaved && backupsOf(region, region === options.unsaved),
     znodes: 100,
     memoryBytes: 90 * 2 ** 20,
     loopDelayP99Us: 3000,
+  };
+}
+
+function backupsOf(cluster: string, isFull: boolean): object {
+  const place = { cluster, location: `/mnt/backups/${cluster}` };
+  const fault = isFull ? "no space left on device" : "";
+  const ageMs = isFull ? 420_000 : 12_000;
+  const moment = { untilMs: Date.UTC(2030, 0, 31, 12) - ageMs, ageMs };
+  const saved = { ...place, ...moment, state: isFull ? "old" : "current", cause: fault };
+  return {
+    reports: [{ ...place, path: "/", silentMs: 10_000, ageMsMax: 130_000, fault }],
+    zones: [
+      { ...saved, prefix: `/regions/${cluster}`, store: "" },
+      ...(isFull ? [{ ...saved, prefix: "/stores/payments", store: "payments" }] : []),
+    ],
   };
 }
 

@@ -6,6 +6,7 @@ import {
   type Timings,
 } from "@meridian/serving";
 import { errorCodeName, type Encodable, type IStatusResponse } from "@meridian/wire";
+import { backupFamilies } from "./backup-families.ts";
 import { transferPrices } from "./cost/transfer-prices.ts";
 import { type Family, histogramOf, type Sample } from "./family.ts";
 import { type StoreFigures, storeFamilies } from "./store-families.ts";
@@ -84,6 +85,7 @@ export function nodeFamilies(
     },
     ...propagationFamilies(status),
     ...backendFamilies(status),
+    ...backupFamilies(status),
     ...linkFamilies(facts.links ?? []),
     ...servingFamilies(status),
     ...processFamilies(status, facts),

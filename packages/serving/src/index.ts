@@ -114,3 +114,4 @@ export {
 } from "./writes/zone-sites.ts";
 export type { NodeFacilities } from "./node-facilities.ts";
 export { backupsForTenants, backupStatus, zoneBackupForTenants } from "./backup-status.ts";
+export { backupStates } from "@meridian/tree";

@@ -28,8 +28,9 @@ const loadTopology = () => import("../fleet/topology.ts");
 export function addFleetCommands(program: Command): void {
   addDashboard(program);
   addObservingCommands(program);
-  fleetCommand(program, "status", "show problems, clusters, leaders and nodes")
+  fleetCommand(program, "status", "show problems, clusters, nodes and backups")
     .option("--nodes", "list every node, even on a large platform")
+    .option("--backups", "list the backup of every zone and store, even if many")
     .action(async (options: Options & StatusChoice) => {
       process.exitCode = await (await loadStatus()).status(options, options.output);
     });

@@ -15,12 +15,15 @@ import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { wrapped } from "../plan/paragraphs.ts";
 import { backendTable } from "./backend-table.ts";
+import { backupTable } from "./backup-table.ts";
 import { lookAtFleet } from "./fleet.ts";
 
 /** Options for `status`. */
 export interface StatusChoice extends PlatformChoice {
   /** Lists every node, regardless of the size of the fleet. */
   readonly nodes?: boolean | undefined;
+  /** Lists the backup of every zone and store, regardless of their number. */
+  readonly backups?: boolean | undefined;
 }
 
 /** Maximum number of nodes listed without `--nodes`, so that the output fits on a screen. */
@@ -59,21 +62,21 @@ const nodeColumns: readonly Column<NodeView>[] = [
 
 /**
  * `meridian status`: prints the findings of the health model on stderr, then the clusters, their
- * backends, and the nodes if there are few or `--nodes` is set. Exits with code 3 (unavailable) if
- * all nodes respond but a cluster refuses writes, and with code 8 (partial) if anything else is
- * wrong or not known.
+ * backends, the nodes if there are few or `--nodes` is set, and the backups. Exits with code 3
+ * (unavailable) if all nodes respond but a cluster refuses writes, and with code 8 (partial) if
+ * anything else is wrong or not known.
  */
 export async function status(choice: StatusChoice, output: Output): Promise<ExitCode> {
   const fleet = await lookAtFleet(choice, true);
   const { nodes, clusters, failoverReady, unreachable } = fleet;
   const { backendRoots, fleetHealth } = await import("@meridian/admin");
-  const health = fleetHealth(fleet);
+  const { backups, ...health } = fleetHealth(fleet);
   const problems = health.findings.map(({ text }) => text);
   const backends = backendRoots(fleet);
   const exitCode = exitCodeOf(health, fleet);
   if (output === "json") {
     const summary = { clusters, failoverReady, unreachable, problems, backends, health };
-    await printJson({ nodes: nodes.map(jsonOf), ...summary });
+    await printJson({ nodes: nodes.map(jsonOf), ...summary, backups: backups ?? null });
     return exitCode;
   }
   for (const problem of problems.slice(0, problemsMax)) note(problem);
@@ -92,7 +95,8 @@ export async function status(choice: StatusChoice, output: Output): Promise<Exit
     const up = nodes.length - unreachable.length;
     await print(`\n${up} of ${nodes.length} nodes are responding; use --nodes to list them\n`);
   }
-  if (health.failover !== undefined) await print("\n");
+  await print(`\n${backupTable(backups, choice.backups === true, width)}`);
+  if (health.failover !== undefined && backups !== undefined) await print("\n");
   const failovers = {
     ...(health.failover && { global: health.failover }),
     ...health.groupFailovers,
@@ -138,7 +142,8 @@ export async function lag(choice: PlatformChoice, output: Output): Promise<ExitC
 
 function jsonOf({ status: state, error, ...node }: NodeView): object {
   const failure = error === undefined ? {} : { error: error.description };
-  return { ...node, reachable: state !== undefined, ...state, ...failure };
+  // All members of a cluster repeat its backups.
+  return { ...node, reachable: state !== undefined, ...state, backups: undefined, ...failure };
 }
 
 function leaderOf({ health }: ClusterRow): string {

@@ -10,6 +10,7 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { type Column, fittingTable, terminalWidth } from "../output/fitting-table.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
+import { backupNotes, backupText } from "./backup-table.ts";
 import { askTopology, withChannel } from "./fleet.ts";
 import { type SettingFlags, settingsOf } from "./store-settings.ts";
 import { limitedResources, limitNotes, usesTable } from "./store-uses.ts";
@@ -127,12 +128,13 @@ async function tell(store: IStore, options: DataOptions): Promise<ExitCode> {
     ["bytes", `${facts?.bytes ?? "unknown"}${quotaBytes > 0 ? ` of ${quotaBytes}` : ""}`],
     [isEtcd ? "revision" : "zxid", facts?.revision ?? "unknown"],
     [isEtcd ? "leases" : "sessions", facts?.sessions ?? "unknown"],
+    ["backup", backupText(store)],
     ...settingRows(store),
   ];
   const uses = usesTable(store, terminalWidth());
   if (options.output === "json") await printJson(jsonOf(store));
   else await print(`${table(["store", name], rows)}\n${uses}${connectionOf(store)}\n`);
-  for (const limit of limitNotes(store)) note(limit);
+  for (const text of [...limitNotes(store), ...backupNotes(store)]) note(text);
   const exitCode = tellFaults([store]);
   return facts === undefined ? exitCodes.partial : exitCode;
 }

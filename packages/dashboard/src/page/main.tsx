@@ -16,6 +16,7 @@ import { linkTo, type PageName, pages, useRoute } from "./route.ts";
 import { Score } from "./score.tsx";
 import { Nodes } from "./sections.tsx";
 import type { Message, Seen } from "./state.ts";
+import { Backups } from "./backups.tsx";
 import { Stores } from "./stores.tsx";
 
 const reloadMs = 2_000;
@@ -80,6 +81,7 @@ function Page(): JSX.Element {
     events: () => <Events seen={seen} />,
     data: () => <DataBrowser />,
     stores: () => <Stores />,
+    backups: () => <Backups view={view} />,
     conflicts: () => <Conflicts />,
     cost: () => <Cost />,
     sessions: () => (

@@ -9,6 +9,7 @@ export const pages = [
   "events",
   "data",
   "stores",
+  "backups",
   "conflicts",
   "sessions",
   "cost",

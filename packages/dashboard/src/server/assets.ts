@@ -30,7 +30,7 @@ const libraries: Readonly<Record<string, string>> = {
 const modules = [
   "main route state format query table names overview aftermath map sections score backends",
   "chart charts node-page replication matrices events event-filter heat-map stores",
-  "data-browser lists dialogs cost",
+  "data-browser lists dialogs cost backups",
 ]
   .flatMap((names) => names.split(" "))
   .map((name) => `${name}.js`);

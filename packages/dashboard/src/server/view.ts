@@ -79,6 +79,8 @@ export interface View extends Headline {
   readonly stranded: readonly ZoneHealth[] | undefined;
   readonly clusters: readonly ClusterRow[];
   readonly backends: readonly BackendRoot[];
+  /** Undefined if no continuous backup has reported. */
+  readonly backups: FleetHealth["backups"];
   readonly regions: readonly RegionRow[];
   readonly copies: CopyMatrix;
   readonly losses: readonly ExpectedLoss[];
@@ -108,6 +110,7 @@ export function viewOf(fleet: FleetStatus, atMs: number, readings: Readings = {}
     stranded: health.zones?.filter(({ isStranded }) => isStranded),
     clusters: health.clusters.flatMap((judged) => clusterRow(judged, fleet, health, membership)),
     backends: backendRoots(fleet),
+    backups: health.backups,
     regions: regions.map((region) => regionRow(region, fleet, health)),
     copies: copyMatrix(fleet, health),
     losses: expectedLosses(fleet, health),

@@ -99,7 +99,9 @@ async function wholeFleet(access: FleetAccess): Promise<FleetStatus> {
       return undefined;
     });
     const problem =
-      fleet === undefined ? "no node is responding" : fleetHealth(fleet).findings[0]?.text;
+      fleet === undefined
+        ? "no node is responding"
+        : fleetHealth(fleet).findings.find(({ kind }) => kind !== "backup")?.text;
     if (problem === undefined && fleet !== undefined) return fleet;
     if (isLast) {
       const message = `a game day requires a healthy platform, but ${problem}`;

@@ -134,7 +134,7 @@ export function isLed(fleet: FleetStatus): boolean {
 }
 
 function isWhole(fleet: FleetStatus): boolean {
-  return fleetHealth(fleet).findings.length === 0;
+  return fleetHealth(fleet).findings.every(({ kind }) => kind === "backup");
 }
 
 /** Returns a handler that throws the abort reason in place of a generic abort error. */

@@ -106,8 +106,10 @@ function platformOfFleet(
     const place = { node, region, group, timeouts, memberOf: groupOf({ role, cluster }) };
     return [{ ...place, isDown, role: status?.state === "learner" ? "learner" : role }];
   });
-  // The plan's own table tells of the zones.
-  const findings = health.findings.filter(({ kind, isNotice }) => !isNotice && kind !== "zone");
+  // The plan's own table tells of the zones, and no backup bears on a failover.
+  const findings = health.findings.filter(({ kind, isNotice }) => {
+    return !isNotice && kind !== "zone" && kind !== "backup";
+  });
   const texts = (wanted: string) =>
     findings.flatMap((it) => (it.verdict === wanted ? it.text : []));
   const leadOf = (cluster: string, holder: string | undefined) => {

@@ -66,6 +66,10 @@ test("what an earlier release cannot read is refused until the upgrade is finali
   const early = client.write({ setAccess: { path, access, version: -1 } });
   await scene.answered(plain, early);
   expect([codeOf(plain), codeOf(early)]).toEqual(["", "UNSUPPORTED"]);
+  const report = { location: "/b", path: "/", periodMs: 1_000 };
+  const channel = scene.network.openChannel("client", leader.place.node);
+  const reporting = scene.clock.settled(channel.reportBackup({ cluster: plan.cluster, report }));
+  await expect(reporting).rejects.toMatchObject({ code: "UNSUPPORTED" });
 
   await expect(finalize(scene, group)).rejects.toThrow(`${late} must be running this release`);
   upgrade.isLate = false;

@@ -126,14 +126,13 @@ function judge(
   const isListed = entries.some(
     (it) => it.prefix === prefix && it.storeId === (storeId ?? it.storeId),
   );
-  if (!isListed) {
-    const isPending = trouble === "" && isRecent(changedMs);
-    return { state: isPending ? "pending" : "uncovered", untilMs: 0, location, cause: trouble };
-  }
-  const untilMs = entries.reduce((least, it) => Math.min(least, it.untilMs), Infinity);
+  const untilMs = isListed ? Math.min(...entries.map((it) => it.untilMs)) : 0;
   const lack = entries.find((it) => it.lack !== "")?.lack;
-  if (lack !== undefined || untilMs === 0)
-    return { state: "uncovered", untilMs, location, cause: lack ?? trouble };
+  if (lack !== undefined) return { state: "uncovered", untilMs, location, cause: lack };
+  if (untilMs === 0) {
+    const isPending = trouble === "" && isRecent(changedMs);
+    return { state: isPending ? "pending" : "uncovered", untilMs, location, cause: trouble };
+  }
   if (isRecent(untilMs)) return { state: "current", untilMs, location, cause: "" };
   return { state: "old", untilMs, location, cause: trouble };
 }

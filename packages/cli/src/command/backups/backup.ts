@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 
 import type { StoreChoice } from "../../backup/backup.ts";
+import { addForgetCommand } from "./forget.ts";
 import { dataCommand } from "../data-command.ts";
 import type { PruneChoice } from "../../backup/prune.ts";
 import type { RestoreChoice } from "../../backup/restore.ts";
@@ -53,6 +54,7 @@ Examples:
     process.exitCode = await (await inspection()).verify(id, options);
   });
   addPruneCommand(backup);
+  addForgetCommand(backup);
   placed(
     dataCommand(backup, "restore [id]", "restore a backup into a running platform", [
       "backup restore",
