@@ -14,6 +14,8 @@ export interface CreateOptions extends RecordingOptions {
    * backups are not renewed.
    */
   readonly renewMs?: number;
+  /** Called when a new backup has replaced the current one. */
+  readonly onRenewed?: (manifest: Manifest) => void;
   /** Called when a renewal fails. The old backup continues, and the renewal is retried. */
   readonly onRenewalFailed?: (error: Error) => void;
   /**
@@ -76,6 +78,7 @@ async function record(
       if (hasSucceeded) {
         const former = current;
         current = next;
+        options.onRenewed?.(next.manifest);
         await former.finish();
       }
       hasFailed = !hasSucceeded;

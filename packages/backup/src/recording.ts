@@ -203,8 +203,8 @@ export class Recording {
 
   async #takeInventories(): Promise<void> {
     for (const { withheld, reached, losses, numberings, opened } of this.#inventories.splice(0)) {
-      // A stream that resumes is opened again, with changes still to come.
-      if (opened !== undefined && !this.#hasBegun) this.#date(opened);
+      // Only the first opening is the snapshot's, and it precedes the first write.
+      if (opened !== undefined && this.manifest.openUntilMs === undefined) this.#date(opened);
       this.#withheld = withheld;
       for (const position of reached) this.#writer.reach(position);
       for (const numbering of numberings) this.#writer.number(numbering);

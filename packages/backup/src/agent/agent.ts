@@ -91,8 +91,13 @@ class BackupAgent {
     const onRefused = (): void => {
       if ([...this.#parts.values()].every((it) => it.isRefused)) this.#stop();
     };
-    const context = { world: this.#world, options: this.#options, list: this.#list, onRefused };
-    this.#parts.set(part.cluster, new PartAgent(context, part));
+    const { isOfAll, onlyRegion } = this.#options;
+    const elsewhere = (own: PartAgent) => {
+      if (!isOfAll || onlyRegion !== undefined) return undefined;
+      return [...this.#parts.values()].flatMap((it) => (it === own ? [] : it.catalog.manifests));
+    };
+    const shared = { world: this.#world, options: this.#options, list: this.#list };
+    this.#parts.set(part.cluster, new PartAgent({ ...shared, onRefused, elsewhere }, part));
   }
 
   #remove(cluster: string | undefined, agent: PartAgent): void {

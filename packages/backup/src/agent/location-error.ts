@@ -1,4 +1,5 @@
 import { OperatorError } from "@meridian/input";
+import { isFull } from "../archive/deletion.ts";
 
 /** A backup location has failed, such as because it is full or absent. */
 export class LocationError extends OperatorError {
@@ -15,8 +16,8 @@ export class LocationError extends OperatorError {
 /** Describes the failure of an operation on a location, with the remedy if there is one. */
 export function locationError(location: string, cause: unknown): LocationError {
   if (cause instanceof LocationError) return cause;
-  const { code, message } = cause as NodeJS.ErrnoException;
-  if (code === "ENOSPC" || code === "EDQUOT")
+  const { message } = cause as Error;
+  if (isFull(cause))
     return new LocationError(`${location} is full: free some space, or lower --keep`, { cause });
   const text = message.includes(location) ? message : `cannot use ${location}: ${message}`;
   return new LocationError(text, { cause });

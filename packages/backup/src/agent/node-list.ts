@@ -1,4 +1,5 @@
 import { addressFor, fleetStatus, type FleetStatus, type StatusChannel } from "@meridian/admin";
+import type { TopologySnapshot } from "@meridian/client";
 import { globalCluster } from "@meridian/tree";
 import { type INodeAddress, type ITopologyResponse, MeridianError } from "@meridian/wire";
 import { holdsData } from "./parts.ts";
@@ -22,6 +23,7 @@ export class NodeList {
   readonly #channels = new Map<string, StatusChannel>();
   #nodes: readonly INodeAddress[] = [];
   #platform = "";
+  #topology: TopologySnapshot = {};
   #responding: ReadonlySet<string | undefined> = new Set();
 
   constructor(world: BackupWorld) {
@@ -30,6 +32,11 @@ export class NodeList {
 
   get nodes(): readonly INodeAddress[] {
     return this.#nodes;
+  }
+
+  /** The answer with the newest zone table. */
+  get topology(): TopologySnapshot {
+    return this.#topology;
   }
 
   /** Whether a member of a cluster answered the last `refresh`. */
@@ -71,6 +78,8 @@ export class NodeList {
     this.#responding = new Set(answers.map(({ cluster }) => cluster));
     if (answers.length === 0) throw unanswered(results);
     this.#nodes = merged(this.#nodes, answers);
+    const [newest] = answers.toSorted((a, b) => b.topology.zonesVersion - a.topology.zonesVersion);
+    this.#topology = { ...newest?.topology, nodes: this.#nodes };
   }
 
   async close(): Promise<void> {

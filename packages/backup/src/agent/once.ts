@@ -1,9 +1,18 @@
 import type { FleetStatus } from "@meridian/admin";
 import { InputError } from "@meridian/input";
 import { MeridianError } from "@meridian/wire";
-import { backUpPart, missingPath, noteOf, warnOfPlainText } from "./part-backup.ts";
-import { holdsData, type Part, partsOf } from "./parts.ts";
+import type { Manifest } from "../archive/format.ts";
+import {
+  backUpPart,
+  missingPath,
+  noteOf,
+  type PartSource,
+  warnOfPlainText,
+} from "./part-backup.ts";
+import { clustersOf, holdsData, type Part, partsOf } from "./parts.ts";
+import { Reporter } from "./reporter.ts";
 import { Restarts } from "./restarts.ts";
+import { savedZones } from "./saved-zones.ts";
 import {
   type BackupOptions,
   type BackupWorld,
@@ -41,7 +50,7 @@ export async function backUpOnce(
 
 async function backUp(
   world: BackupWorld,
-  { path, silenceMsMax, signal }: BackupOptions,
+  { path, silenceMsMax, reportMs, signal }: BackupOptions,
   fleet: FleetStatus,
   part: Part,
 ): Promise<FinishedBackup> {
@@ -60,5 +69,30 @@ async function backUp(
   });
   const onGap = ({ message }: Error) => restarts.after(message);
   const options = { path, follow: false, silenceMsMax, signal, onGap };
-  return await backUpPart(world, { part, fleet, client, store }, options);
+  const source = { part, fleet, client, store };
+  const made = await backUpPart(world, source, options);
+  if (reportMs !== undefined && made.manifest.isWhole)
+    await report(world, source, made.manifest, reportMs);
+  return made;
+}
+
+/** Tells the clusters of a scheduled backup, whose successor is due within `periodMs`. */
+async function report(
+  world: BackupWorld,
+  { part, fleet, store }: PartSource,
+  manifest: Manifest,
+  periodMs: number,
+): Promise<void> {
+  const { path, region: source = "" } = manifest;
+  const reporter = new Reporter(world, periodMs, () => Promise.resolve(fleet));
+  const topology = { nodes: fleet.nodes, zones: fleet.zones ?? [] };
+  const holdings = { manifests: [manifest], path, source, topology };
+  await Promise.all(
+    clustersOf(part, fleet.nodes).map(async (cluster) => {
+      const zones = savedZones(holdings, cluster);
+      if (path !== "/" && zones.length === 0) return;
+      const content = { location: store.location, path, fault: "", zones };
+      await reporter.send({ ...part, cluster }, content);
+    }),
+  );
 }

@@ -2,12 +2,15 @@ import type { Meridian } from "@meridian/client";
 import { Delays } from "@meridian/transport";
 import { deleteBackup } from "../archive/deletion.ts";
 import type { Manifest } from "../archive/format.ts";
+import { idleMsDefault } from "../archive/writer.ts";
 import type { BackupStore } from "../store/store.ts";
+import { Catalog } from "./catalog.ts";
 import { Claim, renewalMs } from "./claim.ts";
 import { Faults } from "./faults.ts";
 import { LocationError } from "./location-error.ts";
 import type { NodeList } from "./node-list.ts";
 import { backUpPart, missingPath, noteOf, warnOfPlainText } from "./part-backup.ts";
+import { reportRegularly, type Subject } from "./part-reports.ts";
 import type { Part } from "./parts.ts";
 import { isRefusal, reasonOf } from "./refusal.ts";
 import { Restarts } from "./restarts.ts";
@@ -27,12 +30,14 @@ interface PartContext {
   readonly options: AgentOptions;
   readonly list: NodeList;
   readonly onRefused: () => void;
+  /** The backups in the other clusters' locations, if this agent serves them all. */
+  readonly elsewhere: (part: PartAgent) => readonly Manifest[] | undefined;
 }
 
 /** One period in which this agent holds the claim. */
 interface Tenure extends Series {
   readonly claim: Claim;
-  /** Aborts when the agent stops, or another one takes over. */
+  /** Aborts when the agent stops, another one takes over, or the backup has lost a file. */
   readonly over: AbortController;
 }
 
@@ -48,6 +53,7 @@ const silenceMsMax = 10_000;
 export class PartAgent {
   /** The part as the platform lists it now. It applies from the next connection on. */
   part: Part;
+  readonly catalog: Catalog = new Catalog();
   readonly #context: PartContext;
   readonly #note: (text: string) => void;
   readonly #faults: Faults;
@@ -60,8 +66,10 @@ export class PartAgent {
   /** The region of the first client. A backup of another region would be another series. */
   #region: string | undefined;
   #tenure: Tenure | undefined;
-  /** The newest whole backup, as far as it is durable. */
-  #latest: Manifest | undefined;
+  /** See `Subject.epoch`. */
+  #epoch = 0;
+  /** Whether the last whole backup has ended, or there has been none. */
+  #isBroken = true;
   #refusal: unknown;
   #isSilent = false;
 
@@ -95,11 +103,35 @@ export class PartAgent {
   }
 
   async #run(): Promise<PartResult> {
-    const outcome = await this.#persist();
+    const reports = {
+      ...this.#context,
+      catalog: this.catalog,
+      faults: this.#faults,
+      subject: () => this.#subject(),
+      onLoss: (file: string) => this.#onLoss(file),
+    };
+    const [outcome] = await Promise.all([
+      this.#persist(),
+      reportRegularly(reports, this.#stop.signal),
+    ]);
     await this.#claim?.release().catch((error: unknown) => {
       this.#note(`another agent can take over only after a delay: ${reasonOf(error)}`);
     });
     return { cluster: this.part.cluster, ...outcome };
+  }
+
+  #subject(): Subject | undefined {
+    const { part } = this;
+    const store = this.#store;
+    const hasNothing = this.#epoch === 0 && this.#faults.worst === "";
+    if (store === undefined || hasNothing || this.isWaiting) return undefined;
+    return { part, store, source: part.cluster ?? this.#region ?? "", epoch: this.#epoch };
+  }
+
+  #onLoss(file: string): void {
+    const text = `${this.#store?.location} has lost ${file}`;
+    this.#faults.raise("backup", text, "; starting a new backup");
+    this.#tenure?.over.abort();
   }
 
   async #persist(): Promise<Omit<PartResult, "cluster">> {
@@ -138,7 +170,7 @@ export class PartAgent {
     this.#region = client.region;
     const source = cluster ?? client.region;
     const claim = (this.#claim ??= new Claim(world, store, `${source}:${path}`));
-    const series = { store, client, path, cluster };
+    const series = { store, client, path, cluster, elsewhere: () => this.#context.elsewhere(this) };
     try {
       await claim.take(() => list.responds(source), this.#note, signal);
       if (signal.aborted) return undefined;
@@ -147,7 +179,7 @@ export class PartAgent {
       if (!made.manifest.isWhole) await deleteBackup(store, made.manifest);
       return undefined;
     } catch (error) {
-      if (error instanceof LocationError && error.isLoss) this.#latest = undefined;
+      if (error instanceof LocationError && error.isLoss) this.catalog.clear();
       if (error instanceof LocationError && !signal.aborted) await this.#retention?.prune(series);
       throw error;
     }
@@ -155,6 +187,7 @@ export class PartAgent {
 
   async #hold(tenure: Tenure, restarts: Restarts): Promise<FinishedBackup> {
     this.#tenure = tenure;
+    this.#isBroken = true;
     const chores = [this.#renewClaim(tenure), this.#pruneRegularly(tenure)];
     try {
       return await this.#record(tenure, restarts);
@@ -168,7 +201,7 @@ export class PartAgent {
     const { world, list, options } = this.#context;
     const { client, path, claim, over } = tenure;
     const [fleet] = await Promise.all([list.look(), this.#warnOfTypo(client)]);
-    if (this.#latest === undefined) warnOfPlainText({ note: this.#note }, options, fleet);
+    if (this.#epoch === 0) warnOfPlainText({ note: this.#note }, options, fleet);
     const write: BackupStore["write"] = async (name, content) => {
       // An agent that was replaced still finishes its own backup.
       if (!(await claim.isHeld())) over.abort();
@@ -179,14 +212,23 @@ export class PartAgent {
       path,
       follow: true,
       renewMs: options.renewMs ?? renewMsDefault,
+      idleMs: Math.min(idleMsDefault, options.reportMs ?? Infinity),
       signal: over.signal,
       beforeRetry: (error) => this.#beforeRetry(tenure, error),
       onProgress: (manifest) => this.#onProgress(manifest),
+      onRenewed: (manifest) => {
+        this.catalog.latest = manifest;
+        this.#faults.clear("renewal");
+      },
       onRenewalFailed: (error) => {
         const text = `cannot take a new snapshot: ${reasonOf(error)}`;
         this.#faults.raise("renewal", text, "; continuing the current backup");
       },
-      onGap: ({ message }) => restarts.after(message),
+      onGap: ({ message }) => {
+        this.#isBroken = true;
+        this.#faults.keep("backup", message);
+        return restarts.after(message);
+      },
       onAges: () => void (this.#isSilent = false),
       onSilence: (silentMs) => void (this.#isSilent = silentMs >= silenceMsMax),
     });
@@ -198,11 +240,14 @@ export class PartAgent {
   }
 
   #onProgress(manifest: Manifest): void {
-    if (!manifest.isWhole) return;
-    const isNew = this.#latest === undefined || manifest.startedMs > this.#latest.startedMs;
+    if (!manifest.isWhole || this.#tenure?.over.signal.aborted !== false) return;
+    const isNew = this.#isBroken;
+    // The backup of a renewal counts only once it has taken over.
+    if (!isNew && manifest.id !== this.catalog.latest?.id) return;
+    if (isNew) this.#epoch += 1;
     if (isNew) this.#faults.clear("renewal");
-    else if (manifest.id !== this.#latest?.id) return;
-    this.#latest = manifest;
+    this.catalog.latest = manifest;
+    this.#isBroken = false;
     this.#refusal = undefined;
     this.#writeDelays.reset();
     if (this.#faults.clear("backup") && !isNew) this.#note(`${manifest.id} goes on`);

@@ -32,6 +32,12 @@ export function partsOf(
   });
 }
 
+/** The clusters whose zones a part may have. */
+export function clustersOf({ cluster }: Part, nodes: readonly ListedNode[]): readonly string[] {
+  if (cluster !== undefined) return [cluster];
+  return [...new Set(nodes.filter(holdsData).map((node) => node.cluster))];
+}
+
 /** Whether a node stores its cluster's data. */
 export function holdsData({ role }: Pick<ListedNode, "role">): boolean {
   return role !== "edge" && role !== "witness";

@@ -1,6 +1,8 @@
 import type { Meridian } from "@meridian/client";
 import { deleteBackup } from "../archive/deletion.ts";
+import type { Manifest } from "../archive/format.ts";
 import { storedBackups } from "../archive/reader.ts";
+import { completed } from "../moments/choice.ts";
 import { planPrune } from "../prune.ts";
 import type { BackupStore } from "../store/store.ts";
 import type { Faults } from "./faults.ts";
@@ -13,6 +15,8 @@ export interface Series {
   readonly client: Meridian;
   readonly path: string;
   readonly cluster: string | undefined;
+  /** See `PruneRules.elsewhere`. */
+  readonly elsewhere: () => readonly Manifest[] | undefined;
 }
 
 /** Shortest interval between two prunes. */
@@ -28,6 +32,8 @@ export class Retention {
   readonly #keepMs: number;
   readonly #faults: Faults;
   readonly #note: (text: string) => void;
+  /** The manifests of earlier releases, by id, each with what only its files tell. */
+  #completed: ReadonlyMap<string, Manifest> = new Map();
   #running: Promise<void> | undefined;
   #restsUntilMs = -Infinity;
 
@@ -63,8 +69,9 @@ export class Retention {
     const stored = (await storedBackups(store)).filter(
       (it) => it.path === path && it.region === region,
     );
-    const rules = { endedBeforeMs: nowMs - this.#keepMs, nowMs };
-    const { going, damages } = await planPrune(store, stored, rules);
+    const elsewhere = series.elsewhere()?.map((manifest) => ({ manifest }));
+    const rules = { endedBeforeMs: nowMs - this.#keepMs, nowMs, elsewhere };
+    const { going, damages } = await planPrune(store, await this.#complete(store, stored), rules);
     for (const manifest of going) {
       await deleteBackup(store, manifest);
       this.#note(`deleted ${manifest.id}, which is older than --keep`);
@@ -77,6 +84,18 @@ export class Retention {
     const text = `${store.location}/${damage.file} is ${damage.reason}`;
     this.#faults.raise("retention", `${text}; keeping an earlier backup in its place`);
     return damagedRestMs;
+  }
+
+  /** Completes the manifests of earlier releases, without reading their backups every minute. */
+  async #complete(store: BackupStore, stored: readonly Manifest[]): Promise<readonly Manifest[]> {
+    const found = new Map<string, Manifest>();
+    for (const manifest of stored.filter(({ layout }) => layout === undefined)) {
+      const known = this.#completed.get(manifest.id);
+      const isSame = known?.openUntilMs === manifest.openUntilMs && manifest.isDeleted !== true;
+      found.set(manifest.id, known && isSame ? known : await completed(store, manifest));
+    }
+    this.#completed = found;
+    return stored.map((manifest) => found.get(manifest.id) ?? manifest);
   }
 
   /**

@@ -12,7 +12,8 @@ export interface BackupWorld {
   readonly endpoints: readonly string[];
   /** The caller's region, if the operator has named one. */
   readonly region?: string | undefined;
-  openChannel(address: string): StatusChannel;
+  /** Opens a channel with the credentials for a region, or by default with the command's own. */
+  openChannel(address: string, region?: string): WorldChannel;
   /** Connects a new client, which the caller closes. */
   connect(way: Way): Promise<Meridian>;
   /** Opens the location of a cluster's part, or with undefined the only location. */
@@ -21,6 +22,15 @@ export interface BackupWorld {
   storesBelow(client: Meridian, path: string): Promise<Manifest["stores"]>;
   /** Tells the operator. */
   readonly note: (text: string) => void;
+}
+
+/** A connection to one node. */
+export interface WorldChannel extends StatusChannel {
+  admin(
+    method: "reportBackup" | "forgetBackup",
+    request: object,
+    options: { readonly deadlineMs: number },
+  ): Promise<object>;
 }
 
 /** How a client reaches the platform. */
@@ -41,6 +51,11 @@ export interface BackupOptions {
   readonly onlyRegion?: string | undefined;
   /** False if the location is plain text, which earns a warning if the nodes encrypt. */
   readonly isEncrypted?: boolean | undefined;
+  /**
+   * Interval between the reports to a cluster; by default a minute. A single backup reports only
+   * if this is set, and so promises that another one follows within this time.
+   */
+  readonly reportMs?: number | undefined;
   /** For a single backup, the longest silence of a cluster. */
   readonly silenceMsMax?: number | undefined;
   /** Stops the backup, which saves what it has received. */

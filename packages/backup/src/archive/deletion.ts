@@ -28,8 +28,9 @@ export async function deleteBackup(store: BackupStore, manifest: Manifest): Prom
 }
 
 /** Whether a write failed for lack of space: on a disk, under a quota, or in a bucket. */
-function isFull(error: unknown): boolean {
-  const { code = "", message = "" } = error as NodeJS.ErrnoException;
+export function isFull(error: unknown): boolean {
+  const { code = "", message, cause } = error as NodeJS.ErrnoException;
+  if (cause instanceof Error && isFull(cause)) return true;
   return ["ENOSPC", "EDQUOT"].includes(code) || /returned (?:507|\d+ \w*Quota)/.test(message);
 }
 

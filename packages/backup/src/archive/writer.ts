@@ -84,6 +84,8 @@ export class BackupWriter {
     const { position, incarnation = 0, losses = [] } = transaction;
     const [cluster = "", index] = position.split("@");
     if (position !== "") this.reach({ cluster, incarnation, index: Number(index) });
+    // A cluster's transactions arrive in order. Index 0 is a part of a resync, which does not.
+    if (Number(index) > 0) this.cover(cluster, transaction.timeMs);
     for (const loss of losses) this.#waitingBytes += loss.length;
     for (const { path, data = "" } of transaction.nodes) {
       this.#waitingBytes += path.length + data.length;

@@ -14,6 +14,8 @@ export interface CreateChoice extends DataOptions {
   readonly renew?: number;
   /** With `follow`, the retention in milliseconds. */
   readonly keep?: number;
+  /** The interval between reports to the platform, in milliseconds. */
+  readonly reportEvery?: number;
   /** The region whose clusters alone are backed up. */
   readonly onlyRegion?: string;
   /** The context whose certificate is presented to each region. It may contain `regionMark`. */

@@ -17,14 +17,14 @@ import { worldOf } from "./world.ts";
  */
 export async function create(choice: CreateChoice): Promise<ExitCode> {
   checkChoice(choice);
-  const { to, key, path, onlyRegion } = choice;
+  const { to, key, path, onlyRegion, reportEvery: reportMs } = choice;
   const controller = new AbortController();
   const { signal } = controller;
   setMaxListeners(0, signal); // Every cluster adds a listener.
   for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => controller.abort());
   const world = await worldOf(choice);
   const isOfAll = to.includes(regionMark);
-  const options = { path, isOfAll, onlyRegion, isEncrypted: key !== undefined, signal };
+  const options = { path, isOfAll, onlyRegion, reportMs, isEncrypted: key !== undefined, signal };
   const results = choice.follow
     ? await runAgent(world, { ...options, renewMs: choice.renew, keepMs: choice.keep })
     : await backUpOnce(

@@ -17,12 +17,16 @@ import { openLocation } from "./source.ts";
 /** This machine's clock, network and disks, as `backup create` uses them. */
 export async function worldOf(choice: CreateChoice): Promise<BackupWorld> {
   const platform = findPlatform(choice);
+  const open = await channelOpener();
   return {
     runtime: systemRuntime,
     wallMs: () => Date.now(),
     endpoints: platform.endpoints,
     region: platform.asked,
-    openChannel: await channelOpener(),
+    openChannel(address, region) {
+      const tls = region === undefined ? undefined : certificatesOf(choice, region);
+      return open(address, tls && { tls });
+    },
     async connect({ region, endpoints, signal }) {
       const tls = certificatesOf(choice, region);
       const own = { ...choice, region, ...(tls && { tls }) };

@@ -28,6 +28,12 @@ export function addCreateCommand(backup: Command, placed: (command: Command) => 
       duration(1_000, 100 * yearMs),
     )
     .option(
+      "--report-every <time>",
+      "interval between reports to the platform (default: 1m); without --follow, the interval " +
+        "at which you run this command (default: no report)",
+      duration(1_000, 86_400_000),
+    )
+    .option(
       "--only-region <region>",
       "with {region} in --to: back up only the clusters that have a voter in this region",
     )

@@ -1,0 +1,63 @@
+import type { TopologySnapshot } from "@meridian/client";
+import { Directory } from "@meridian/client/rules";
+import { type BackupReport, isWithin } from "@meridian/tree";
+import type { Manifest } from "../archive/format.ts";
+import { gapCauses, momentsOf } from "../moments/moments.ts";
+import type { Described } from "../moments/spans.ts";
+import { type SavedZone, zonesOf } from "../moments/zones.ts";
+
+/** The backups in one location, and what they are meant to have. */
+export interface Holdings {
+  readonly manifests: readonly Manifest[];
+  readonly path: string;
+  /** The cluster from which the backups are read. */
+  readonly source: string;
+  /** The platform as it is now. */
+  readonly topology: TopologySnapshot;
+}
+
+/** The lacks of a zone that has just come to a cluster. The next snapshot ends them. */
+const passingCauses: ReadonlySet<string> = new Set(["moved", "tier", "group", "uncopied"]);
+
+/** Lists how far each zone that a cluster writes can be restored. */
+export function savedZones(holdings: Holdings, cluster: string): BackupReport["zones"] {
+  const { manifests, path, source, topology } = holdings;
+  const backups = manifests.map((manifest) => ({ manifest }));
+  const directory = new Directory(topology, "", () => 0);
+  const isRegion = directory.regions.includes(cluster);
+  const zones = path === "/" ? zonesOf(backups) : zonesBelow(holdings, directory);
+  return zones.flatMap(({ path: prefix, home, storeId = "" }) => {
+    if (home !== cluster && !(home === "" && isRegion)) return [];
+    const { latestMs = 0, cause } = stateOf(backups, prefix);
+    // The platform allows a zone that is in no report some time, and then calls it uncovered.
+    if (home === source && passingCauses.has(cause)) return [];
+    // Another region's writes to an eventual zone have reached the backup through a mirror.
+    const isMirrored = home === "" && cluster !== source;
+    const mirroredMs = isMirrored ? Math.max(0, ...coverageOf(manifests, cluster)) : Infinity;
+    const untilMs = Math.floor(Math.min(latestMs, mirroredMs));
+    return { prefix, storeId, untilMs, lack: gapCauses[cause] ?? cause };
+  });
+}
+
+/** A zone's last moment, and why the backups do not follow it; "" if they do. */
+function stateOf(backups: readonly Described[], path: string) {
+  const { latestMs, isCurrent, gaps } = momentsOf(backups, { path });
+  return { latestMs, cause: isCurrent ? "" : (gaps.at(-1)?.cause ?? "unrecorded") };
+}
+
+/** The whole zones in a subtree. Its backups have no zone table, so the platform's stands in. */
+function zonesBelow(
+  { manifests, path }: Holdings,
+  { zones, regions }: Directory,
+): readonly SavedZone[] {
+  const stores = manifests.findLast((it) => it.path === path)?.stores ?? [];
+  const roots = zones.roots(regions).filter((root) => isWithin(root, path));
+  return roots.map((root) => {
+    const storeId = stores.find((it) => it.root === root)?.id;
+    return { path: root, home: zones.ownership(root).cluster ?? "", storeId };
+  });
+}
+
+function coverageOf(manifests: readonly Manifest[], cluster: string): readonly number[] {
+  return manifests.map(({ coveredMs }) => coveredMs?.[cluster] ?? 0);
+}
