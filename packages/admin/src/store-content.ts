@@ -49,8 +49,8 @@ const partLeasesMax = 2_000;
 const nodeBytes = 256;
 const attemptsMax = 20;
 const retryMs = 500;
-/** Release 0.6.0 drops a step that it does not know, and refuses the empty request with these. */
-const unknownStep = /^(?:a step|`wish` or `step`) is required/;
+/** Release 0.6.0 drops a step that it does not know, and refuses the empty request with this. */
+const unknownStep = /(?:a step|`step`) is required$/;
 
 /**
  * Makes content that of a store, and returns the store once it serves it.

@@ -104,7 +104,8 @@ export class StoreRestores {
     saved: KnownStore,
     options: RunOptions,
   ): Promise<RestoredStore> {
-    const { contentOfStore, differenceOf, presentStores } = await import("@meridian/backup");
+    const { alterationsOf, contentOfStore, differenceOf, lossesOf, presentStores } =
+      await import("@meridian/backup");
     const { name, root } = saved;
     const present = (await presentStores(meridian)).find((it) => it.name === name);
     refuseRemoved(present);
@@ -120,7 +121,9 @@ export class StoreRestores {
     const told = { name, difference, skipped: content.skipped, warnings: content.warnings };
     // A switch would end the store's sessions and watches for nothing.
     if (margins === 0 && isNothing(difference)) return { ...told, outcome: "unchanged" };
-    await options.send(name, content, present ? undefined : saved);
+    const losses = present ? await lossesOf(meridian, present, content) : [];
+    const warnings = [...content.warnings, ...alterationsOf(content), ...losses];
+    await options.send(name, { ...content, warnings }, present ? undefined : saved);
     return { ...told, outcome: present ? "restored" : "created" };
   }
 }

@@ -2,7 +2,7 @@
 import { checkContent, type SendingOptions, type StoreContent } from "@meridian/admin";
 import { sleep } from "@meridian/serving";
 import { dataBytesMax, revisionMax } from "@meridian/tree";
-import { CreateMode, type IRestoreStoreResponse, type MeridianError } from "@meridian/wire";
+import { CreateMode, type IRestoreStoreResponse, MeridianError } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { a, b } from "../zones/staged.ts";
 import { storeStage } from "./store-stage.ts";
@@ -90,7 +90,9 @@ test("a server that drops the unknown fields changes nothing, and counts as too 
   const before = indexes();
   const atEntry: SendingOptions["call"] = (request) => call({ ...request, check: undefined });
   const further: SendingOptions["call"] = () => send("workOnStore", {});
-  for (const old of [atEntry, further])
+  const released: SendingOptions["call"] = () =>
+    Promise.reject(new MeridianError("BAD_ARGUMENTS", "a wish or a step is required"));
+  for (const old of [atEntry, further, released])
     expect(await check("n", contentWith(), { create: {}, call: old })).toBe(false);
   expect(indexes()).toEqual(before);
 });

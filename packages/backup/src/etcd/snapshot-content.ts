@@ -69,9 +69,6 @@ function contentIn(file: BoltReader): Content {
   }
   if (Object.keys({ ...accounts.users, ...accounts.roles }).length > 0)
     nodes.set(accountsPath, nodeAt(accountsPath, Buffer.from(JSON.stringify(accounts)), revision));
-  warnings.push(
-    `the history up to revision ${revision} is dropped, and revisions go on 2^30 above`,
-  );
   addParents(nodes);
   const numbers = { revision: revision + revisionMargin, sequenceGaps: 0, skipped: 0 };
   return { protocol: "etcd", nodes: [...nodes.values()], leases, warnings, ...numbers };

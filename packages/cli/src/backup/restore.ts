@@ -158,6 +158,7 @@ function sender(choice: RestoreChoice): Parameters<StoreRestores["run"]>[1]["sen
       `${create ? "creating" : "replacing all of"} store ${name}, ` +
         `as \`meridian store ${create ? "create --from" : "restore"}\` does`,
     );
+    for (const it of content.warnings) note(`store ${name}: ${it}`);
     tellFaults([await send(name, content, create, choice)]);
   };
 }
@@ -180,7 +181,7 @@ async function tell(
   { output }: RestoreChoice,
 ): Promise<void> {
   for (const { path, reason } of result.unrestored) note(`${path}: ${reason}`);
-  for (const { name, warnings } of restored)
+  for (const { name, warnings } of restored.filter((it) => it.outcome === "unchanged"))
     for (const it of warnings) note(`store ${name}: ${it}`);
   const stores = restored.map(({ difference, ...store }) => {
     const { created, changed, deleted } = difference;

@@ -1,8 +1,8 @@
 import {
-  lossesOf,
   alterationsOf,
   contentOfStore,
   differenceOf,
+  lossesOf,
   presentStores,
 } from "@meridian/backup";
 import type { Meridian } from "@meridian/client";
@@ -24,9 +24,15 @@ import {
   desiredStore,
 } from "./stores.ts";
 
+/** A source, with sentences on what the store will have differently, or will lose. */
+interface Announced extends Source {
+  readonly alterations: readonly string[];
+}
+
 const sources = "--from, --from-store or --from-snapshot";
 /** Number of keys of each kind that a dry run lists as text. */
 const listedMax = 20;
+const snapshotAlteration = "the snapshot's history is dropped, and the next revision skips 2^30";
 
 /** `meridian store restore`: replaces a store's content with that of a source. */
 export async function restore(name: string, options: SourceOptions): Promise<ExitCode> {
@@ -39,12 +45,8 @@ export async function restore(name: string, options: SourceOptions): Promise<Exi
       throw new CommandError(exitCodes.noNode, "NO_NODE", message);
     }
     const read = await readSource(meridian, name, present, options);
-    const source = await announce(
-      meridian,
-      read,
-      target.root,
-      await lossesOf(meridian, target, read),
-    );
+    const losses = await lossesOf(meridian, target, read);
+    const source = await announce(meridian, read, { root: target.root, losses }, options);
     if (options.dryRun) {
       const isChecked = await check(name, source, undefined, options);
       const now = await contentOfStore(meridian, name, readingOptions(options));
@@ -72,7 +74,7 @@ export async function create(
   return await withMeridian(options, async (meridian) => {
     const present = await presentStores(meridian);
     const read = await readSource(meridian, name, present, options);
-    const source = await announce(meridian, read, root, []);
+    const source = await announce(meridian, read, { root, losses: [] }, options);
     if ((source.store?.allow ?? source.store?.ownTls) && !(options.allow ?? options.ownTls))
       note(`unlike its source, store ${name} admits every certificate: see --allow`);
     const desired = desiredStore(name, options);
@@ -82,23 +84,24 @@ export async function create(
 }
 
 /**
- * Says what the store will lack of its source, and its own `losses`, and adds both to the
- * warnings. Only the command knows the source's residency; the servers check everything else.
+ * Says what the store will lack of its source, and its own `losses`. Only the command knows the
+ * source's residency; the servers check everything else.
  */
 async function announce(
   meridian: Meridian,
   source: Source,
-  root: string,
-  losses: readonly string[],
-): Promise<Source> {
+  { root, losses }: { readonly root: string; readonly losses: readonly string[] },
+  { fromSnapshot }: SourceOptions,
+): Promise<Announced> {
   if (source.store) await refuseWiderResidency(meridian, source.store, root);
-  const warnings = [...source.warnings, ...alterationsOf(source), ...losses];
-  for (const warning of warnings) note(warning);
-  return { ...source, warnings };
+  const ofSnapshot = fromSnapshot === undefined ? [] : [snapshotAlteration];
+  const alterations = [...ofSnapshot, ...alterationsOf(source), ...losses];
+  for (const text of [...source.warnings, ...alterations]) note(text);
+  return { ...source, alterations };
 }
 
 async function tellPlan(
-  source: Source,
+  source: Announced,
   now: Source | undefined,
   isChecked: boolean,
   { output }: SourceOptions,
@@ -122,7 +125,7 @@ async function tellPlan(
   return exitCodes.ok;
 }
 
-function factsOf({ store, backup, atMs, leases, skipped, warnings }: Source) {
+function factsOf({ store, backup, atMs, leases, skipped, warnings, alterations }: Announced) {
   const at = atMs === undefined ? undefined : new Date(atMs).toISOString();
-  return { store: store?.name, backup, at, leases: leases.length, skipped, warnings };
+  return { store: store?.name, backup, at, leases: leases.length, skipped, warnings, alterations };
 }

@@ -55,8 +55,8 @@ export function backendsOf({ nodes }: FleetStatus): readonly RegionBackend[] {
 /**
  * Requests a change of authority and waits for it. The change continues if the caller exits
  * first.
- * @throws {MigrationError} CONFLICT if the change needs operator action; DEADLINE if it outlasts
- * `timeoutMs`. The request is then withdrawn.
+ * @throws {MigrationError} CONFLICT if the change needs operator action. The request is then
+ * withdrawn. DEADLINE if it is still under way after `timeoutMs`.
  */
 export async function handOver(
   access: NodesAccess,
@@ -81,15 +81,19 @@ export async function handOver(
     if (rows.length > 0 && passing.test(obstacle)) blockedSinceMs = Date.now();
     // Allow a few seconds for a backend to restart or a client to disconnect.
     if (Date.now() < Math.min(blockedSinceMs + askMsMax / 2, untilMs)) continue;
+    refuseWithdrawal(root, to, obstacle);
     await askAuthority(access, { to: authority ?? from }, { region, root }, askMs);
-    throw withdrawn(`${from} remains the primary backend for ${root}`, obstacle);
+    const message = `${from} remains the primary backend for ${root}: ${obstacle}`;
+    throw new MigrationError("CONFLICT", message);
   }
 }
 
-/** A switch is withdrawn for an obstacle that would pass only if its time is up. */
-function withdrawn(outcome: string, obstacle: string): MigrationError {
-  const code = passing.test(obstacle) ? "DEADLINE" : "CONFLICT";
-  return new MigrationError(code, `${outcome}: ${obstacle || "the switch has timed out"}`);
+/** A switch that only needs time may finish at any moment. Withdrawing it would switch back. */
+function refuseWithdrawal(root: string, to: string, obstacle: string): void {
+  if (!passing.test(obstacle)) return;
+  const cause = obstacle === "" ? "" : ` (${obstacle})`;
+  const message = `the servers go on switching ${root} to ${to}${cause}`;
+  throw new MigrationError("DEADLINE", message);
 }
 
 /** Sends a request to the leader of its target region. */

@@ -59,8 +59,8 @@ export async function cutOverBackend(
     const { omissions } = await handOver(access, ownStore, backend, onWaiting, answerMsMax);
     return { nodes, pauseMs: Date.now() - beganMs, abandoned: 0, omissions };
   } catch (error) {
-    const isWithdrawn = error instanceof MigrationError && !hasCode(error, "REGION_UNAVAILABLE");
-    if (isWithdrawn || hasCode(error, "PERMISSION_DENIED")) options.onState("not-cut-over");
+    if (hasCode(error, "CONFLICT") || hasCode(error, "PERMISSION_DENIED"))
+      options.onState("not-cut-over");
     throw error;
   }
 }
