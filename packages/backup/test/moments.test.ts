@@ -130,6 +130,12 @@ test("an abandoned history ends where the next one of its platform begins", asyn
   expect(await chosen([restored, backup("eu", 700, 800, of("b", 1))])).toBe("eu-700");
 });
 
+test("without a regional cluster, the global tier dates an eventual zone", () => {
+  const more = { incarnations: { global: 1 }, coveredMs: { global: hourMs + 1 } };
+  const all = [backup("eu", 100, hourMs, { ...more, layout: layoutWith({ home: "" }) })];
+  expect(timeline(all)).toEqual([[100, hourMs]]);
+});
+
 test("each gap has its cause", () => {
   const switches = [{ ...shop, fromMs: 420, untilMs: 430 }];
   const resyncs = [{ cluster: "eu", fromMs: 450, untilMs: 460 }];

@@ -46,6 +46,8 @@ test("each zone stays in its region, and a home refuses a backup without it", as
       expect(textIn(placeOf(cluster)).includes(`${zone}/1`)).toBe(cluster === region);
     }
   }
+  expect(await backup("verify", "--to", placeOf("{region}"))).toMatchObject({ code: 0 });
+  await restoreFromAll(port, () => backup("restore", "--to", placeOf("{region}")));
   await lose(first);
 
   const home = ["server", "--config", join(scratch.path, "eu-west-1.yaml")];
@@ -75,6 +77,19 @@ test("each zone stays in its region, and a home refuses a backup without it", as
     expect(lost).toEqual(expect.arrayContaining([...journal]));
   }
 });
+
+/** No single location has both restricted zones, so each comes from that of its home. */
+async function restoreFromAll(port: number, restore: () => ReturnType<typeof meridian>) {
+  await using east = await clientIn("eu-west", port);
+  await using west = await clientIn("us-west", port);
+  await Promise.all([east.set("/patients/1", "mistake"), west.delete("/claims/1")]);
+  const { code, stderr } = await restore();
+  expect([code, stderr]).toEqual([0, expect.stringMatching(/restoring .* as of \S+Z, \S+ ago/)]);
+  expect(await east.get("/patients/1", { consistency: "strict" })).toMatchObject({
+    text: "eu-west",
+  });
+  expect(await west.get("/claims/1", { consistency: "strict" })).toMatchObject({ text: "us-west" });
+}
 
 /** Writes to every kind of zone. Returns the conflict journal, which is not empty. */
 async function fill(port: number) {

@@ -267,6 +267,9 @@ export class BackupMoment {
       throw this.#refusal(`has nothing of ${home} since store ${name} was created: use its backup`);
     if (this.#limitMs === Infinity) return coveredMs;
     if (this.#limitMs <= coveredMs) return this.#limitMs;
+    // The time under which `backup ls` lists a single backup stands for its one moment.
+    const { untilMs, segments } = this.manifest;
+    if (this.#limitMs === untilMs && segments.at(-1)?.kind === "snapshot") return coveredMs;
     const end = new Date(coveredMs).toISOString();
     throw this.#refusal(
       `does not cover that moment: for its last state of store ${name}, give --at ${end}`,

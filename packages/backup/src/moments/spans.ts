@@ -63,7 +63,7 @@ export function spansOf<Backup extends Described>(
 ): readonly Span<Backup>[] {
   const { manifest } = backup;
   const home = followedAt(manifest, stay.home);
-  const isOwn = home === manifest.region;
+  const isOwn = home !== "" && home === sourceOf(manifest);
   const firstMs = beginsMs(manifest);
   const knownMs = coveredUntil(manifest, stay.home);
   // The cluster that lags most need not be the home, so it cannot date the snapshot.
@@ -135,15 +135,28 @@ function causeOfEnd(manifest: Manifest, stay: Stay, next: Stay | undefined): str
  * one cluster serves the zones of homes that it does not have.
  */
 function followedAt(manifest: Manifest, home: string | undefined): string {
-  const { region = "", coveredMs = {}, indexes = {}, incarnations = {} } = manifest;
   if (home === undefined) return "";
-  return home in coveredMs || home in indexes || home in incarnations ? home : region;
+  return knows(manifest, home) ? home : sourceOf(manifest);
+}
+
+/** The cluster that a backup was read from. A region that is only a site reads the global tier. */
+function sourceOf(manifest: Manifest): string {
+  const { region = "" } = manifest;
+  return !knows(manifest, region) && knows(manifest, globalCluster) ? globalCluster : region;
+}
+
+function knows(
+  { coveredMs = {}, indexes = {}, incarnations = {} }: Manifest,
+  cluster: string,
+): boolean {
+  return [coveredMs, indexes, incarnations].some((it) => Object.hasOwn(it, cluster));
 }
 
 /** Whether a backup tells how old its data of a home is. Old ones do so only by own changes. */
-function isDated({ coveredMs = {}, region, segments }: Manifest, home: string): boolean {
+function isDated(manifest: Manifest, home: string): boolean {
+  const { coveredMs = {}, segments } = manifest;
   if (Object.keys(coveredMs).length > 0) return home === "" || home in coveredMs;
-  return (home === "" || home === region) && segments.some(({ kind }) => kind === "changes");
+  return ["", sourceOf(manifest)].includes(home) && segments.some(({ kind }) => kind === "changes");
 }
 
 function livesOf(
@@ -160,13 +173,14 @@ function livesOf(
 
 /** Whether a cluster could start from a backup. Another group's part has none of its zones. */
 function holds(manifest: Manifest, cluster: string): boolean {
-  const { path, region, layout, lacks = [] } = manifest;
+  const { path, layout, lacks = [] } = manifest;
+  const source = sourceOf(manifest);
   if (path !== "/") return false;
-  if (region === cluster) return true;
+  if (source === cluster) return true;
   const isLacking = (root: string): boolean => periodsOf(manifest, root).at(-1)?.lack !== undefined;
   const own = (layout?.zones ?? []).filter((it) => it.home === cluster && it.untilMs === undefined);
   if (own.some((zone) => !isLacking(zone.path))) return true;
-  const isTier = region === globalCluster || lacks.some(({ cause }) => cause === "tier");
+  const isTier = source === globalCluster || lacks.some(({ cause }) => cause === "tier");
   return !isTier && !lacks.some((it) => it.home === cluster && it.cause !== "residency");
 }
 

@@ -1,6 +1,7 @@
 import {
   type Backup,
   chooseBackup,
+  findLocations,
   type Gap,
   gapCauses,
   lackInWords,
@@ -15,6 +16,7 @@ import {
 import { counted, visible } from "@meridian/input";
 
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { failureOf } from "../failure/report.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { jsonOf, noteLeaderless, type StoreChoice } from "./backup.ts";
@@ -28,7 +30,7 @@ type ZoneMoments = SavedZone & Moments<Backup>;
 export async function list(choice: StoreChoice): Promise<ExitCode> {
   const { to, output } = choice;
   const { backups, unread } = await readLocations(choice);
-  const { zones, elsewhere } = judged(backups, to);
+  const { zones, elsewhere } = await judged(backups, choice);
   if (output === "json") {
     const listed = backups.map((it) => ({ ...jsonOf(it.manifest), location: it.store.location }));
     await printJson({ backups: listed, zones: zones.map(zoneJson), unread });
@@ -50,7 +52,7 @@ export async function list(choice: StoreChoice): Promise<ExitCode> {
 export async function verify(id: string | undefined, choice: StoreChoice): Promise<ExitCode> {
   const { backups: all, unread } = await readLocations(choice);
   const backups = backupsNamed(all, id, choice.to);
-  const { zones, elsewhere } = judged(backups, choice.to);
+  const { zones, elsewhere } = await judged(backups, choice);
   const outdated = id === undefined ? zones.filter((it) => !it.isCurrent) : [];
   const saved = new Set(id === undefined ? zones.filter((it) => it.isCurrent).map(pathOf) : []);
   const results = [];
@@ -64,7 +66,7 @@ export async function verify(id: string | undefined, choice: StoreChoice): Promi
       ...(whole ? [] : [`${manifest.id}: the snapshot was interrupted`]),
     ];
     const valid = `${manifest.id} is valid: ${counted(segments.length, "file")} read`;
-    const place = choice.to.includes(regionMark) ? `${store.location}/` : "";
+    const place = choice.to.includes(regionMark) ? `${region}: ` : "";
     if (choice.output === "text")
       for (const line of faults.length === 0 ? [valid] : faults) await print(`${place}${line}\n`);
     noteLeaderless(manifest);
@@ -97,8 +99,11 @@ async function latestOf(backups: readonly Backup[]): Promise<readonly Backup[]> 
   return [...new Map(chosen.map((it) => [it.manifest, it])).values()];
 }
 
-/** The location of one cluster's parts answers only for the zones that it holds or is home to. */
-function judged(backups: readonly Backup[], to: string) {
+/**
+ * The location of one cluster's parts answers for the zones that it holds or is home to. It also
+ * answers for those that have moved out, unless their new home has a location beside it.
+ */
+async function judged(backups: readonly Backup[], { to, timeout }: StoreChoice) {
   const all = zonesOf(backups).map((zone): ZoneMoments => {
     const { path, store } = zone;
     return { ...zone, ...momentsOf(backups, store === undefined ? { path } : { store, path }) };
@@ -106,11 +111,32 @@ function judged(backups: readonly Backup[], to: string) {
   const last = backups.findLast(({ manifest }) => manifest.path === "/" && manifest.isWhole);
   if (last?.manifest.isPart !== true || to.includes(regionMark))
     return { zones: all, elsewhere: [] };
-  const { region, lacks = [] } = last.manifest;
+  const { region = "", lacks = [] } = last.manifest;
   const missing = new Set(uncovered(last.manifest, lacks).map(pathOf));
+  const gone = all.filter(({ isCurrent, spans }) => !isCurrent && spans.some((it) => it.isOwn));
+  const homes = gone.flatMap(({ home }) => home || []);
+  const beside = homes.length === 0 ? [] : await clustersBeside(to, region, homes, timeout);
+  for (const { path, home = "" } of gone)
+    if (home !== "" && !beside.includes(home)) missing.add(path);
   const isOwn = ({ path, home, isCurrent }: ZoneMoments): boolean =>
     isCurrent || home === region || missing.has(path);
   return { zones: all.filter(isOwn), elsewhere: all.filter((it) => !isOwn(it)).map(pathOf) };
+}
+
+/** The clusters with backups in a location whose name differs from `to` only in the cluster. */
+async function clustersBeside(
+  to: string,
+  cluster: string,
+  known: readonly string[],
+  silenceMs: number | undefined,
+): Promise<readonly string[]> {
+  const at = to.lastIndexOf(cluster);
+  if (at < 0) return [];
+  const pattern = to.slice(0, at) + regionMark + to.slice(at + cluster.length);
+  return await findLocations(pattern, known, { silenceMs }).catch((error: unknown) => {
+    note(`cannot look for ${pattern}: ${failureOf(error).message}`);
+    return [];
+  });
 }
 
 function noteElsewhere(paths: readonly string[]): void {

@@ -91,7 +91,7 @@ export function backupsNamed(
 export function noteMoment(what: string, { store, manifest }: Backup, atMs: number): void {
   const age = durationText(Math.max(1, Date.now() - atMs));
   note(`${what} as of ${new Date(atMs).toISOString()}, ${age} ago`);
-  note(`from ${store.location}/${manifest.id}`);
+  note(`from ${manifest.id} in ${store.location}`);
 }
 
 /** Warns that a restore takes the last state of something that has since left the backups. */

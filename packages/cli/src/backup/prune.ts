@@ -42,7 +42,7 @@ export async function prune(choice: PruneChoice): Promise<ExitCode> {
     if (!dryRun) await deleteBackup(store, manifest);
     if (output === "text")
       await print(
-        `${verb} ${to.includes(regionMark) ? `${store.location}/` : ""}${inWords(manifest)}\n`,
+        `${verb} ${to.includes(regionMark) ? `${manifest.region}/` : ""}${inWords(manifest)}\n`,
       );
   }
   const deleted = going.map((it) => ({ ...jsonOf(it.manifest), location: it.store.location }));
