@@ -111,6 +111,25 @@ test("a store's moments go on in the location of its new home, or end where it l
   expect(zonesOf(both)).toContainEqual({ ...shop, home: "us", store: "shop", storeId: "1" });
 });
 
+test("the latest state before a move includes the changes after the last bookmark", async () => {
+  const layout = layoutWith({ home: "eu", untilMs: 300 }, { home: "apac", fromMs: 300 });
+  const lacks = [{ ...shop, cause: "tier", home: "apac", residency: [], sinceMs: 299 }];
+  const all = [backup("eu", 100, 200, { layout, lacks, untilMs: 300 })];
+  expect(await chooseBackup(all, shop)).toMatchObject({ atMs: 200, moment: 299 });
+});
+
+test("a snapshot that is further in the log wins, although its time is more cautious", async () => {
+  const own = backup("eu", 100, 500, { indexes: { eu: 7 } });
+  const mirror = backup("us", 900, 900, { coveredMs: { eu: 400, us: 900 }, indexes: { eu: 9 } });
+  expect(await chooseBackup([own, mirror], shop)).toMatchObject({ ...mirror, atMs: 500 });
+});
+
+test("the backup of a subtree is as old as the mirror of its home", () => {
+  const more = { ...shop, homes: [{ ...shop, home: "eu" }], coveredMs: { eu: 400, us: 900 } };
+  const { layout: _, ...manifest } = backup("us", 900, 900, more).manifest;
+  expect(timeline([{ store, manifest }])).toEqual([[400, 400]]);
+});
+
 test("a home that was cut off and replaced does not beat its successor", async () => {
   const layout = layoutWith({ home: "eu", untilMs: 300 }, { home: "us", fromMs: 300 });
   const all = [backup("eu", 100, 900), backup("us", 200, 600, { layout })];

@@ -182,6 +182,7 @@ export {
   tablesPath,
   validatePath,
   type Zone,
+  zoneOf,
   zonesPath,
   ZoneTable,
 } from "@meridian/zones";

@@ -5,6 +5,7 @@ import { MeridianError } from "@meridian/wire";
 import type { Lack, Manifest } from "../archive/format.ts";
 import { createBackup, type CreateOptions } from "../create.ts";
 import { lackInWords, lacksOf, uncovered } from "../lacks.ts";
+import { homesOf } from "../moments/survey.ts";
 import type { BackupStore } from "../store/store.ts";
 import { OldMirrors } from "./old-mirrors.ts";
 import type { Part } from "./parts.ts";
@@ -48,6 +49,7 @@ export async function backUpPart(
   const manifest = await createBackup(client, store, {
     ...options,
     ...originOf(fleet, region, cluster, follow),
+    homes: path === "/" ? undefined : fleet.zones && homesOf(fleet.zones),
     findStores: path === "/" ? undefined : () => world.storesBelow(client, path),
     nowMs: steadyClock(world),
     random: () => world.runtime.random(),

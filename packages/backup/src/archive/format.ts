@@ -129,6 +129,8 @@ export interface Manifest {
   readonly followed?: Readonly<Record<string, number>>;
   /** For the backup of a subtree, which has no tables: the stores in it when it began. */
   readonly stores?: readonly KnownStore[];
+  /** For the backup of a subtree: the homes of the zones, by prefix, when the command began. */
+  readonly homes?: Layout["zones"] | undefined;
   /** Absent in old backups; see `completed`. */
   readonly layout?: Layout;
   readonly segments: readonly Segment[];

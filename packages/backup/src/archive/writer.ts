@@ -22,7 +22,7 @@ export const idleMsDefault = 10_000;
 /** Options for `BackupWriter`. */
 export interface WriterOptions extends Pick<
   Manifest,
-  "path" | "region" | "isPart" | "isLeaderless" | "platform"
+  "path" | "region" | "isPart" | "isLeaderless" | "platform" | "homes"
 > {
   /** Incarnation of each cluster. A restored platform starts with higher incarnations. */
   readonly incarnations?: Manifest["incarnations"] | undefined;
@@ -62,7 +62,15 @@ export class BackupWriter {
     this.#store = store;
     this.#options = options;
     this.#suffix = random === undefined ? "" : `-${randomName(random)}`;
-    const source = { path, region, isPart, isLeaderless, platform, incarnations };
+    const source = {
+      path,
+      region,
+      isPart,
+      isLeaderless,
+      platform,
+      homes: options.homes,
+      incarnations,
+    };
     const start = this.#startAt(options.nowMs());
     this.#manifest = { format: 1, ...start, ...source, isWhole: false, segments: [] };
   }

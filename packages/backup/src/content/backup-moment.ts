@@ -2,6 +2,7 @@ import { InputError, OperatorError } from "@meridian/input";
 import {
   comparePaths,
   isWithin,
+  type Jumps,
   parseStores,
   parseZones,
   shownAt,
@@ -65,6 +66,8 @@ export class BackupMoment {
   #lastMs = 0;
   /** After this time, the backup's changes are not the store's true history. */
   #endMs = Infinity;
+  /** Whether the moment only ends the search for the latest state. */
+  #isLatest = false;
   /** The backups of all locations that the restore knows. */
   #others: readonly Backup[] = [];
 
@@ -101,6 +104,7 @@ export class BackupMoment {
     const { store, manifest, asked, moment } = choice;
     const backup = await BackupMoment.read(store, manifest, asked === Infinity ? moment : asked);
     if (typeof moment === "number") backup.#endMs = moment;
+    backup.#isLatest = asked === Infinity;
     backup.#others = backups;
     backup.leftBy = choice.leftBy;
     return backup;
@@ -191,12 +195,7 @@ export class BackupMoment {
    * several clocks, and a mirror gets them late, so a filter by time could leave holes.
    */
   async #replay(store: KnownStore) {
-    const { jumps = {}, region } = this.manifest;
-    const first = this.#firstHome(store);
-    const snapshot = {
-      jumps: jumps[first] ?? [],
-      snapshotOf: first === region ? "home" : "mirror",
-    } as const;
+    const snapshot = this.#snapshotOrigin(store);
     const nodes = new StoreReplay(store);
     let coveredMs = coveredUntil(this.manifest, store.home);
     let isPast = false;
@@ -205,20 +204,30 @@ export class BackupMoment {
       const own = all.filter(({ path }) => isWithin(path, store.root));
       const [origin = "", index] = position.split("@");
       const isChange = position !== "" && index !== "0";
-      if (isChange && (origin === store.home || own.length > 0))
-        coveredMs = Math.max(coveredMs, timeMs);
-      isPast ||= isChange && origin === store.home && timeMs > this.#limitMs;
+      const isInStep = isChange && (origin === store.home || own.length > 0);
+      if (isInStep) coveredMs = Math.max(coveredMs, timeMs);
+      isPast ||= isInStep && timeMs > this.#limitMs;
       if (own.length === 0) continue;
       if (position !== "" && timeMs > this.#limitMs) {
-        if (isChange || isPast || this.#resyncsLater(origin)) break;
+        if (isPast || this.#resyncsLater(origin)) break;
         throw this.#refusal(
           `had lost track of ${origin} at that moment: use the backup of ${origin}`,
         );
       }
       endsInCopy = index === "0";
-      nodes.apply(own, position === "" ? snapshot : { jumps: jumps[origin] ?? [] });
+      nodes.apply(own, origin === "" ? snapshot : { jumps: this.#jumpsOf(origin) });
     }
     return { nodes, coveredMs: Math.min(coveredMs, this.#endMs), endsInCopy };
+  }
+
+  #snapshotOrigin(store: KnownStore) {
+    const first = this.#firstHome(store);
+    const snapshotOf = first === this.manifest.region ? "home" : "mirror";
+    return { jumps: this.#jumpsOf(first), snapshotOf } as const;
+  }
+
+  #jumpsOf(cluster: string): Jumps {
+    return this.manifest.jumps?.[cluster] ?? [];
   }
 
   /** Whether the manifest shows that a mirror was still in step at the moment. */
@@ -265,7 +274,7 @@ export class BackupMoment {
     // A mirror that lags behind the table may still have an earlier store at this root.
     if (coveredMs < (this.#createdMs.get(id) ?? 0))
       throw this.#refusal(`has nothing of ${home} since store ${name} was created: use its backup`);
-    if (this.#limitMs === Infinity) return coveredMs;
+    if (this.#limitMs === Infinity || this.#isLatest) return coveredMs;
     if (this.#limitMs <= coveredMs) return this.#limitMs;
     // The time under which `backup ls` lists a single backup stands for its one moment.
     const { untilMs, segments } = this.manifest;

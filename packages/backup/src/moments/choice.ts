@@ -65,7 +65,7 @@ export async function chooseBackup(
     return lastResort(fitting, asked);
   }
   const atMs = Math.min(span.untilMs, timeMs);
-  const moment = span.isCut && typeof asked === "number" ? atMs : asked;
+  const moment = typeof asked === "number" ? Math.min(asked, span.cutMs - 1) : asked;
   const hasLeft = span.leftMs !== undefined && span.leftMs <= timeMs;
   return { ...span.backup, asked, moment, atMs, leftBy: hasLeft ? span.endedBy : undefined };
 }
@@ -97,9 +97,12 @@ export async function planRestore(
     if (typeof asked === "string") break;
   }
   const below = backups.filter(({ manifest }) => isWithin(manifest.path, path));
-  const first = choices.values().next().value ?? lastResort(below, asked);
-  if (first === undefined) return [];
-  if (choices.size === 0) choices.set(path, first);
+  const last = choices.size === 0 ? lastResort(below, asked) : undefined;
+  return sharesOf(last === undefined ? choices : new Map([[path, last]]));
+}
+
+/** Joins the roots that are read from one backup up to one moment. */
+function sharesOf(choices: ReadonlyMap<string, Choice>): readonly Share[] {
   const shares: (Choice & { readonly roots: string[] })[] = [];
   const owners = new Map<string, number>();
   for (const [root, choice] of choices) {

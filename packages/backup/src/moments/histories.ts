@@ -1,6 +1,7 @@
 import { globalCluster } from "@meridian/tree";
 import type { Manifest } from "../archive/format.ts";
 import { beginsMs } from "../archive/reader.ts";
+import { firstHomeOf } from "./periods.ts";
 import {
   coveredUntil,
   type Described,
@@ -90,12 +91,16 @@ function claimOf(manifest: Manifest, { home, fromMs }: Stay): Claim {
   return { key, manifest, home, tableMs, incarnation };
 }
 
-/** The single backup of a subtree has no table. It takes the home on which the others agree. */
+/**
+ * The backup of a subtree does not see moves, so it has a home only while it is no further than
+ * its snapshot. If it names none, it takes the one on which the other backups agree.
+ */
 function housed(manifest: Manifest, stay: Stay, claims: readonly Claim[]): Stay {
-  if (stay.home !== undefined || manifest.segments.at(-1)?.kind === "changes") return stay;
-  const [home, ...others] = new Set(claims.flatMap((it) => it.home ?? []));
-  const isStale = home !== undefined && coveredUntil(manifest, home) < beginsMs(manifest);
-  return others.length === 0 && isStale ? { ...stay, home } : stay;
+  if (stay.home !== undefined) return stay;
+  const homes = [...new Set(claims.flatMap((it) => it.home ?? []))];
+  const home = firstHomeOf(manifest, stay.path) ?? (homes.length === 1 ? homes[0] : undefined);
+  const isSnapshot = home !== undefined && coveredUntil(manifest, home) <= beginsMs(manifest);
+  return isSnapshot ? { ...stay, home } : stay;
 }
 
 /**
@@ -131,9 +136,9 @@ function endedAt<Backup extends Described>(
 ): readonly Span<Backup>[] {
   if (endMs === Infinity) return [span];
   if (endMs <= span.fromMs) return [];
-  if (endMs <= span.untilMs) return [{ ...span, untilMs: endMs - 1, isCut: true, endedBy: cause }];
-  const isCut = span.isCut || endMs <= span.backup.manifest.untilMs;
-  return [{ ...span, isCut, endedBy: span.endedBy ?? cause }];
+  const cutMs = Math.min(span.cutMs, endMs);
+  if (endMs <= span.untilMs) return [{ ...span, untilMs: endMs - 1, cutMs, endedBy: cause }];
+  return [{ ...span, cutMs, endedBy: span.endedBy ?? cause }];
 }
 
 /** Whether a backup of unknown age has less of its home's log than one that ended before it. */

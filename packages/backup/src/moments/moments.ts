@@ -102,20 +102,28 @@ export function spanAt<Backup extends Described>(
       Number(b.isExact) - Number(a.isExact) ||
       Number(b.isOwn) - Number(a.isOwn),
   );
-  const [best] = ranked;
-  if (best === undefined || best.isOwn || best.isCut || timeMs < Infinity) return best;
-  // The home's backup may have ended a moment earlier with the same state, and it knows revisions.
-  const own = ranked.find((it) => it.isOwn && isOneHistory(it, best));
-  if (own === undefined || own.isCut || own.untilMs < best.untilMs - lagMsMax) return best;
-  return (indexOf(own) ?? 0) >= (indexOf(best) ?? Infinity)
-    ? { ...own, untilMs: best.untilMs }
-    : best;
+  const [first] = ranked;
+  if (first === undefined || timeMs < Infinity) return first;
+  const best = ranked.reduce((most, it) => (isAsGood(it, most) ? it : most));
+  return best === first ? first : { ...best, untilMs: first.untilMs };
+}
+
+/**
+ * Whether a span that ends earlier has at least the state of a later one, and is to be preferred.
+ * A snapshot's time is only a lower bound, so it may be further in the log. And the home's own
+ * backup, which knows the revisions, may have ended a moment before that of an idle mirror.
+ */
+function isAsGood(span: Span, later: Span): boolean {
+  if (span.cutMs < Infinity || !isOneHistory(span, later)) return false;
+  const lead = (indexOf(span) ?? 0) - (indexOf(later) ?? Infinity);
+  if (lead > 0 && span.untilMs <= beginsMs(span.backup.manifest)) return true;
+  return lead >= 0 && span.isOwn && !later.isOwn && span.untilMs >= later.untilMs - lagMsMax;
 }
 
 /** A subtree's unknown home is at least as far as its last change, even if other clusters lag. */
-function lastStateMs({ home, isCut, untilMs, backup: { manifest } }: Span): number {
-  const hasChanges = manifest.segments.at(-1)?.kind === "changes";
-  return home === "" && !isCut && hasChanges ? Math.max(untilMs, manifest.untilMs) : untilMs;
+function lastStateMs({ home, cutMs, untilMs, backup: { manifest } }: Span): number {
+  if (home !== "" || manifest.segments.at(-1)?.kind !== "changes") return untilMs;
+  return Math.max(untilMs, Math.min(manifest.untilMs, cutMs - 1));
 }
 
 function intervalsOf(spans: readonly Span[]): readonly Interval[] {

@@ -1,4 +1,4 @@
-import { covers, isWithin, parentOf, regionTemplate } from "@meridian/tree";
+import { covers, isWithin, parentOf, regionTemplate, zoneOf } from "@meridian/tree";
 import type { Lack, Layout, Lifetime, Manifest } from "../archive/format.ts";
 
 /** A time `[fromMs, untilMs)` in which, according to one backup, a path has one home. */
@@ -43,8 +43,18 @@ export function isAlive({ fromMs = -Infinity, untilMs }: Lifetime, atMs: number)
   return fromMs <= atMs && (untilMs === undefined || atMs < untilMs);
 }
 
+/** The home that a path had when the backup of a subtree began, if the manifest names it. */
+export function firstHomeOf(
+  { stores = [], homes = [] }: Manifest,
+  path: string,
+): string | undefined {
+  const zones = homes.map((it) => ({ ...it, prefix: it.path }));
+  const zone = zoneOf(zones, path);
+  return stores.find(({ root }) => isWithin(path, root))?.home ?? (zone && homeAt(zone, path));
+}
+
 /** The home of a path in a zone, whose prefix may be a template. */
-export function homeAt({ path: prefix, home }: Tenure, path: string): string {
+function homeAt({ path: prefix, home }: Tenure, path: string): string {
   if (home !== regionTemplate) return home;
   return path.split("/")[prefix.split("/").indexOf(regionTemplate)] ?? home;
 }

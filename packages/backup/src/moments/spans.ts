@@ -28,8 +28,8 @@ export interface Span<Backup extends Described = Described> {
   readonly home: string;
   /** Whether the backup was read from that cluster, and not from a mirror. */
   readonly isOwn: boolean;
-  /** Whether the backup has later changes of the target, which a restore must not apply. */
-  readonly isCut: boolean;
+  /** From this time on, a restore must not apply the backup's changes. It may be Infinity. */
+  readonly cutMs: number;
   /** Why the span ends, if that is known. See `Gap.cause`. */
   readonly endedBy?: string | undefined;
   /** From this time on, the target has another home, or the backup's cluster does not hold it. */
@@ -75,7 +75,7 @@ export function spansOf<Backup extends Described>(
     const startMs = fromMs === -Infinity ? Math.min(firstMs, coveredMs) : Math.max(firstMs, fromMs);
     if (untilMs < startMs) return [];
     const leftMs = endMs === stay.untilMs && next?.fromMs === endMs ? endMs : undefined;
-    const end = { isCut: endMs < Infinity, endedBy: cause, leftMs };
+    const end = { cutMs: endMs, endedBy: cause, leftMs };
     return { backup, fromMs: startMs, untilMs, isExact, home, isOwn, ...end };
   };
   const end = { fromMs: stay.untilMs, untilMs: Infinity, cause: causeOfEnd(manifest, stay, next) };

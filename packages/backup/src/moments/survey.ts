@@ -73,13 +73,9 @@ export class Survey {
     const table = parseZones(dataOf(node).toString());
     // Without its zones, a backup claims only the moments that it has of every cluster.
     if (typeof table === "string") return { zones: continued(this.#layout.zones, [], atMs) };
-    const zones = table.zones.map(({ prefix, consistency, home }) => {
-      return { path: prefix, home: consistency === "eventual" ? "" : home || globalCluster };
-    });
-    if (!zones.some(({ path }) => path === "/")) zones.push({ path: "/", home: globalCluster });
     const strict = table.zones.filter((it) => it.consistency === "strict" && it.home !== "");
     return {
-      zones: continued(this.#layout.zones, zones, atMs),
+      zones: continued(this.#layout.zones, homesOf(table.zones), atMs),
       ...this.#withNonRegions(strict.map(({ home }) => home)),
     };
   }
@@ -134,6 +130,18 @@ export async function layoutOf(store: BackupStore, manifest: Manifest): Promise<
     }
   }
   return survey.layout;
+}
+
+/** The home of each zone of a table, and of the paths outside all of them. */
+export function homesOf(
+  zones: readonly Readonly<Record<"prefix" | "consistency" | "home", string>>[],
+): Layout["zones"] {
+  const homes = zones.map(({ prefix, consistency, home }) => {
+    return { path: prefix, home: consistency === "eventual" ? "" : home || globalCluster };
+  });
+  return homes.some(({ path }) => path === "/")
+    ? homes
+    : [...homes, { path: "/", home: globalCluster }];
 }
 
 /** Ends the entries that are not among the `present` ones, and begins those that are new. */

@@ -56,22 +56,8 @@ export async function verify(id: string | undefined, choice: StoreChoice): Promi
   const outdated = id === undefined ? zones.filter((it) => !it.isCurrent) : [];
   const saved = new Set(id === undefined ? zones.filter((it) => it.isCurrent).map(pathOf) : []);
   const results = [];
-  for (const { store, manifest } of id === undefined ? await latestOf(backups) : backups) {
-    const damages = await verifyBackup(store, manifest);
-    const lacks = uncovered(manifest, manifest.lacks ?? []).filter((it) => !saved.has(it.path));
-    const { isWhole: whole, region, segments } = manifest;
-    const faults = [
-      ...damages.map(({ file, reason }) => `${file} is ${reason}`),
-      ...lacks.map((lack) => `${manifest.id} lacks ${lackInWords(lack, region)}`),
-      ...(whole ? [] : [`${manifest.id}: the snapshot was interrupted`]),
-    ];
-    const valid = `${manifest.id} is valid: ${counted(segments.length, "file")} read`;
-    const place = choice.to.includes(regionMark) ? `${region}: ` : "";
-    if (choice.output === "text")
-      for (const line of faults.length === 0 ? [valid] : faults) await print(`${place}${line}\n`);
-    noteLeaderless(manifest);
-    results.push({ id: manifest.id, location: store.location, whole, damages, lacks });
-  }
+  for (const backup of id === undefined ? await latestOf(backups) : backups)
+    results.push(await verifyOne(backup, saved, choice));
   const damages = results.flatMap((it) => it.damages);
   const lacks = results.flatMap((it) => it.lacks);
   const whole = results.every((it) => it.whole);
@@ -85,6 +71,28 @@ export async function verify(id: string | undefined, choice: StoreChoice): Promi
   noteElsewhere(elsewhere);
   const isSound = whole && damages.length + lacks.length + outdated.length + unread.length === 0;
   return isSound ? exitCodes.ok : exitCodes.partial;
+}
+
+/** Reads one backup. A zone that it lacks is no fault if it is `saved` in another. */
+async function verifyOne(
+  { store, manifest }: Backup,
+  saved: ReadonlySet<string>,
+  { to, output }: StoreChoice,
+) {
+  const { id, isWhole: whole, region, segments } = manifest;
+  const damages = await verifyBackup(store, manifest);
+  const lacks = uncovered(manifest, manifest.lacks ?? []).filter((it) => !saved.has(it.path));
+  const faults = [
+    ...damages.map(({ file, reason }) => `${file} is ${reason}`),
+    ...lacks.map((lack) => `${id} lacks ${lackInWords(lack, region)}`),
+    ...(whole ? [] : [`${id}: the snapshot was interrupted`]),
+  ];
+  const valid = `${id} is valid: ${counted(segments.length, "file")} read`;
+  const place = to.includes(regionMark) ? `${region}: ` : "";
+  if (output === "text")
+    for (const line of faults.length === 0 ? [valid] : faults) await print(`${place}${line}\n`);
+  noteLeaderless(manifest);
+  return { id, location: store.location, whole, damages, lacks };
 }
 
 /** The backups that a restore of all zones reads, and those from which the clusters start. */
