@@ -85,7 +85,9 @@ export async function agentStage() {
     };
     const kill = (): void => processes.forEach((it) => it.runtime.stop(1e9));
     const timers = () => processes.flatMap((it) => it.runtime.timersMs);
-    return { world: { ...world, ...change(world) }, notes, kill, timers };
+    /** Cuts the present clients off, as if they knew only addresses that are gone. */
+    const strand = (): void => scene.isolate(...processes.slice(1).map((it) => it.name));
+    return { world: { ...world, ...change(world) }, notes, kill, timers, strand };
   };
   const start = (options: Partial<AgentOptions> = {}, change?: Parameters<typeof machine>[0]) => {
     const own = machine(change);

@@ -197,6 +197,16 @@ test("an agent waits for its platform, and outlives the node that it was given",
   expect((await backups(b)).map(({ manifest }) => manifest.startedMs > lostMs)).toEqual([true]);
 });
 
+test("a client that no longer reaches a running cluster is replaced", async () => {
+  const { start, run, shown } = await agentStage();
+  const agent = start({ ...ofA, reportMs: 5_000 });
+  await run(5_000);
+  agent.strand();
+  await run(50_000);
+  expect(agent.notes).toContainEqual(expect.stringContaining("runs, but sends no changes"));
+  expect(shown()?.state).toBe("current");
+});
+
 test("a cluster is backed up from when the platform lists it until it is removed", async () => {
   const { start, run, backups } = await agentStage();
   let isListed = false;

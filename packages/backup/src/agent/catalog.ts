@@ -41,7 +41,9 @@ export class Catalog {
     // An earlier release wrote no layout. Its backups are older than this agent's anyway.
     this.#listed = manifests.filter((it) => it.isWhole && it.layout && !missingOf(it));
     const missing = latest && missingOf(latest);
-    if (missing === undefined || latest?.id !== this.latest?.id) return undefined;
+    // Some S3-compatible servers list a new file only after a while.
+    if (missing === undefined || (await store.read(missing)) !== undefined) return undefined;
+    if (latest?.id !== this.latest?.id) return undefined;
     this.latest = undefined;
     return missing;
   }

@@ -1,5 +1,6 @@
 import type { Meridian } from "@meridian/client";
 import { Delays } from "@meridian/transport";
+import { MeridianError } from "@meridian/wire";
 import { deleteBackup } from "../archive/deletion.ts";
 import type { Manifest } from "../archive/format.ts";
 import { idleMsDefault } from "../archive/writer.ts";
@@ -37,8 +38,10 @@ interface PartContext {
 /** One period in which this agent holds the claim. */
 interface Tenure extends Series {
   readonly claim: Claim;
-  /** Aborts when the agent stops, another one takes over, or the backup has lost a file. */
+  /** Aborts when the agent stops, when another one takes over, or with `failure`. */
   readonly over: AbortController;
+  /** Why the backup must begin anew, although neither its stream nor a write has failed. */
+  failure?: Error;
 }
 
 const renewMsDefault = 86_400_000;
@@ -48,6 +51,8 @@ const writePauses = { minMs: 1_000, maxMs: 15_000, growth: 2 };
 const pruneMsMax = 60_000;
 /** After this silence of its cluster, an agent lets its claim lapse. Another may reach it. */
 const silenceMsMax = 10_000;
+/** A client that cannot reach a running cluster for this long knows only its former nodes. */
+const strandedMsMax = 30_000;
 
 /** Keeps one part's continuous backup going, whatever fails, until it is stopped. */
 export class PartAgent {
@@ -72,6 +77,8 @@ export class PartAgent {
   #isBroken = true;
   #refusal: unknown;
   #isSilent = false;
+  /** When no member of a silent cluster last answered. */
+  #downMs = -Infinity;
 
   /** Starts the backup. */
   constructor(context: PartContext, part: Part) {
@@ -108,7 +115,9 @@ export class PartAgent {
       catalog: this.catalog,
       faults: this.#faults,
       subject: () => this.#subject(),
-      onLoss: (file: string) => this.#onLoss(file),
+      onLoss: (file: string) => {
+        this.#fail(new LocationError(`${this.#store?.location} has lost ${file}`));
+      },
     };
     const [outcome] = await Promise.all([
       this.#persist(),
@@ -126,12 +135,6 @@ export class PartAgent {
     const hasNothing = this.#epoch === 0 && this.#faults.worst === "";
     if (store === undefined || hasNothing || this.isWaiting) return undefined;
     return { part, store, source: part.cluster ?? this.#region ?? "", epoch: this.#epoch };
-  }
-
-  #onLoss(file: string): void {
-    const text = `${this.#store?.location} has lost ${file}`;
-    this.#faults.raise("backup", text, "; starting a new backup");
-    this.#tenure?.over.abort();
   }
 
   async #persist(): Promise<Omit<PartResult, "cluster">> {
@@ -174,9 +177,11 @@ export class PartAgent {
     try {
       await claim.take(() => list.responds(source), this.#note, signal);
       if (signal.aborted) return undefined;
-      const made = await this.#hold({ ...series, claim, over: new AbortController() }, restarts);
+      const tenure: Tenure = { ...series, claim, over: new AbortController() };
+      const made = await this.#hold(tenure, restarts);
       if (signal.aborted) return made;
       if (!made.manifest.isWhole) await deleteBackup(store, made.manifest);
+      if (tenure.failure !== undefined) throw tenure.failure;
       return undefined;
     } catch (error) {
       if (error instanceof LocationError && error.isLoss) this.catalog.clear();
@@ -188,6 +193,7 @@ export class PartAgent {
   async #hold(tenure: Tenure, restarts: Restarts): Promise<FinishedBackup> {
     this.#tenure = tenure;
     this.#isBroken = true;
+    this.#isSilent = false;
     const chores = [this.#renewClaim(tenure), this.#pruneRegularly(tenure)];
     try {
       return await this.#record(tenure, restarts);
@@ -230,7 +236,7 @@ export class PartAgent {
         return restarts.after(message);
       },
       onAges: () => void (this.#isSilent = false),
-      onSilence: (silentMs) => void (this.#isSilent = silentMs >= silenceMsMax),
+      onSilence: (silentMs) => this.#onSilence(tenure, silentMs),
     });
   }
 
@@ -251,6 +257,21 @@ export class PartAgent {
     this.#refusal = undefined;
     this.#writeDelays.reset();
     if (this.#faults.clear("backup") && !isNew) this.#note(`${manifest.id} goes on`);
+  }
+
+  #onSilence(tenure: Tenure, silentMs: number): void {
+    const source = tenure.cluster ?? tenure.client.region;
+    this.#isSilent = silentMs >= silenceMsMax;
+    if (!this.#context.list.responds(source)) this.#downMs = this.#context.world.runtime.nowMs();
+    const upMs = this.#context.world.runtime.nowMs() - this.#downMs;
+    if (Math.min(silentMs, upMs) < strandedMsMax) return;
+    this.#fail(new MeridianError("DEADLINE", `${source} runs, but sends no changes`));
+  }
+
+  #fail(error: Error): void {
+    if (this.#tenure === undefined) return;
+    this.#tenure.failure ??= error;
+    this.#tenure.over.abort();
   }
 
   async #beforeRetry(tenure: Tenure, error: unknown): Promise<void> {

@@ -30,7 +30,7 @@ export async function worldOf(choice: CreateChoice): Promise<BackupWorld> {
     async connect({ region, endpoints, signal }) {
       const tls = certificatesOf(choice, region);
       const own = { ...choice, region, ...(tls && { tls }) };
-      if (choice.follow !== true) return await openMeridian(own, signal);
+      if (choice.follow !== true) return await openMeridian(own);
       // The agent knows nodes that the operator has not named.
       const from = region ?? ((await livingPlace(platform)).region || undefined);
       return await openMeridian({ ...own, region: from, endpoints: endpoints.join(",") }, signal);
