@@ -26,11 +26,13 @@ export function savedZones(holdings: Holdings, cluster: string): BackupReport["z
   const directory = new Directory(topology, "", () => 0);
   const isRegion = directory.regions.includes(cluster);
   const zones = path === "/" ? zonesOf(backups) : zonesBelow(holdings, directory);
-  return zones.flatMap(({ path: prefix, home, storeId = "" }) => {
+  return zones.flatMap((zone) => {
+    const { path: prefix, home, storeId = "" } = zone;
     if (home !== cluster && !(home === "" && isRegion)) return [];
-    const { latestMs = 0, cause } = stateOf(backups, prefix);
+    const { latestMs = 0, cause } = stateOf(backups, zone);
     // The platform allows a zone that is in no report some time, and then calls it uncovered.
-    if (home === source && passingCauses.has(cause)) return [];
+    const isNew = cause === "" ? latestMs === 0 : home === source && passingCauses.has(cause);
+    if (isNew) return [];
     // Another region's writes to an eventual zone have reached the backup through a mirror.
     const isMirrored = home === "" && cluster !== source;
     const mirroredMs = isMirrored ? Math.max(0, ...coverageOf(manifests, cluster)) : Infinity;
@@ -40,9 +42,18 @@ export function savedZones(holdings: Holdings, cluster: string): BackupReport["z
 }
 
 /** A zone's last moment, and why the backups do not follow it; "" if they do. */
-function stateOf(backups: readonly Described[], path: string) {
-  const { latestMs, isCurrent, gaps } = momentsOf(backups, { path });
-  return { latestMs, cause: isCurrent ? "" : (gaps.at(-1)?.cause ?? "unrecorded") };
+function stateOf(backups: readonly Described[], zone: SavedZone) {
+  const { latestMs, isCurrent, gaps } = momentsOf(backups, { path: zone.path });
+  const cause = isCurrent ? "" : (gaps.at(-1)?.cause ?? "unrecorded");
+  return { latestMs: zone.store === undefined ? latestMs : storeMs(backups, zone), cause };
+}
+
+/** A store's last moment. Its root is older than it, and so may be another store of its name. */
+function storeMs(backups: readonly Described[], { store = "", storeId }: SavedZone): number {
+  const { latestMs = 0 } = momentsOf(backups, { store });
+  const lives = backups.flatMap(({ manifest }) => manifest.layout?.stores ?? []);
+  const isTooEarly = lives.some(({ id, fromMs = 0 }) => id === storeId && latestMs < fromMs);
+  return isTooEarly ? 0 : latestMs;
 }
 
 /** The whole zones in a subtree. Its backups have no zone table, so the platform's stands in. */
@@ -53,8 +64,8 @@ function zonesBelow(
   const stores = manifests.findLast((it) => it.path === path)?.stores ?? [];
   const roots = zones.roots(regions).filter((root) => isWithin(root, path));
   return roots.map((root) => {
-    const storeId = stores.find((it) => it.root === root)?.id;
-    return { path: root, home: zones.ownership(root).cluster ?? "", storeId };
+    const { name: store, id: storeId } = stores.find((it) => it.root === root) ?? {};
+    return { path: root, home: zones.ownership(root).cluster ?? "", store, storeId };
   });
 }
 

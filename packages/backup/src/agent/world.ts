@@ -34,7 +34,7 @@ export interface WorldChannel extends StatusChannel {
 }
 
 /** How a client reaches the platform. */
-export interface Way {
+interface Way {
   /** The region as which the client calls; undefined leaves the choice to the world. */
   readonly region: string | undefined;
   readonly endpoints: readonly string[];
