@@ -46,6 +46,17 @@ const events = [
 ];
 const follow = { path: "/", follow: true, nowMs: () => 1_000 };
 
+test("a moment includes the changes that a mirror received after later ones", async () => {
+  const store = new MemoryStore();
+  const late = {
+    ...transaction(3, 4_000, change("/late", "")),
+    position: { cluster: "us", index: 3 },
+  };
+  const manifest = await createBackup(clientWith([...events, late]), store, follow);
+  const { nodes } = await stateAt(store, manifest, 4_500);
+  expect([nodes.has("/late"), nodes.has("/a/c")]).toEqual([true, false]);
+});
+
 test("a backup gives back the state of any time and position", async () => {
   const store = await openStore(directory);
   await createBackup(clientWith(events), store, follow);

@@ -124,6 +124,13 @@ test("a snapshot that is further in the log wins, although its time is more caut
   expect(await chooseBackup([own, mirror], shop)).toMatchObject({ ...mirror, atMs: 500 });
 });
 
+test("the index of a mirror that was resynced does not count against it", async () => {
+  const resyncs = [{ cluster: "eu", fromMs: 300, untilMs: 600 }];
+  const layout = { ...layoutWith({ home: "eu" }), resyncs };
+  const mirror = backup("us", 100, 900, { layout, indexes: { eu: 7 } });
+  expect(await chosen([backup("eu", 100, 500, { indexes: { eu: 9 } }), mirror])).toBe("us-100");
+});
+
 test("the backup of a subtree is as old as the mirror of its home", () => {
   const more = { ...shop, homes: [{ ...shop, home: "eu" }], coveredMs: { eu: 400, us: 900 } };
   const { layout: _, ...manifest } = backup("us", 900, 900, more).manifest;

@@ -167,6 +167,11 @@ export function linesOf(text: Buffer): readonly Transaction[] {
   return lines.filter((line) => line !== "").map((line) => JSON.parse(line) as Transaction);
 }
 
+/** The earliest of a time and those of some transactions, which mirrors receive in any order. */
+export function earliestOf(transactions: readonly Transaction[], timeMs: number): number {
+  return transactions.reduce((firstMs, it) => Math.min(firstMs, it.timeMs), timeMs);
+}
+
 /** Digest of a segment as it is stored. */
 export function digestOf(content: Buffer): string {
   return createHash("sha256").update(content).digest("hex");

@@ -98,7 +98,8 @@ export async function* replay(
   for (const segment of manifest.segments) {
     const { sha256 } = segment;
     const isLater = typeof moment === "number" && segment.fromMs > moment;
-    if (isLater && segment.kind === "changes") return undefined;
+    // A mirror that catches up may add earlier transactions to the segments after this one.
+    if (isLater && segment.kind === "changes") continue;
     const { transactions, ...fault } = await read(store, manifest.id, segment);
     const last = transactions.findIndex(({ position }) => position === moment);
     if (last >= 0) {

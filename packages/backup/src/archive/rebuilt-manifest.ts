@@ -1,6 +1,6 @@
 import { gunzipSync } from "node:zlib";
 import type { BackupStore } from "../store/store.ts";
-import { digestOf, linesOf, type Manifest, type Segment } from "./format.ts";
+import { digestOf, earliestOf, linesOf, type Manifest, type Segment } from "./format.ts";
 
 /**
  * Rebuilds a lost manifest from the backup's segments. Missing segments can no longer be detected,
@@ -37,7 +37,7 @@ function describe(name: string, content: Buffer): Segment | undefined {
       sha256: digestOf(content),
       kind: transactions.every(({ position }) => position === "") ? "snapshot" : "changes",
       transactions: transactions.length,
-      fromMs: first.timeMs,
+      fromMs: earliestOf(transactions, first.timeMs),
       toMs: last.timeMs,
     };
   } catch {

@@ -3,6 +3,7 @@ import { Survey } from "../moments/survey.ts";
 import type { BackupStore } from "../store/store.ts";
 import {
   digestOf,
+  earliestOf,
   type Lack,
   type Manifest,
   packed,
@@ -166,7 +167,7 @@ export class BackupWriter {
       bytes: content.byteLength,
       kind: isWhole ? "changes" : "snapshot",
       transactions: (before?.segment.transactions ?? 0) + transactions.length,
-      fromMs: before?.segment.fromMs ?? first.timeMs,
+      fromMs: earliestOf(transactions, before?.segment.fromMs ?? first.timeMs),
       toMs: last.timeMs,
     };
     await this.#write(`${id}/${segment.name}`, content);

@@ -48,9 +48,10 @@ export function isOneHistory(one: Span, other: Span): boolean {
   return isOneHome(one, other) && a === b;
 }
 
-/** The highest index of its home that a span's backup has. */
+/** The highest index of its home that a span's backup has. A resync does not tell its index. */
 export function indexOf({ backup, home }: Span): number | undefined {
-  return backup.manifest.indexes?.[home];
+  const { indexes, layout } = backup.manifest;
+  return layout?.resyncs.some(({ cluster }) => cluster === home) ? undefined : indexes?.[home];
 }
 
 /** The incarnation of a cluster whose history a backup has. */
