@@ -224,6 +224,7 @@ export class Recording {
     if (this.#snapshotMs !== undefined) return;
     this.#snapshotMs = timeMs;
     this.#lastMs = timeMs;
+    this.#latestMs = timeMs;
     this.#writer.date(timeMs);
     const oldest = ages.map(({ origin, ageMs, backends }) => {
       return [origin, Math.max(ageMs, ...backends.map((it) => it.ageMs))] as const;

@@ -38,6 +38,15 @@ test("the stored manifest names a zone that was withheld only after the snapshot
   expect(await listBackups(store)).toMatchObject([{ isWhole: true, lacks: [vault] }]);
 });
 
+test("a zone is lacking from a time on the platform's clock, not the machine's", async () => {
+  const opened = { timeMs: 1_000, ages: [] };
+  const later = [{ withheld: [vault] }, { kind: "bookmark", ages: new Map() }];
+  const events = [start, { withheld: [], opened }, part("/a"), { kind: "snapshot-end" }, ...later];
+  const ahead = { ...options(true), nowMs: () => 9_000 };
+  const manifest = await createBackup(clientWith(events), new MemoryStore(), ahead);
+  expect(manifest).toMatchObject({ startedMs: 1_000, lacks: [{ sinceMs: 1_000 }] });
+});
+
 test("a continuous backup begins anew as soon as it can have what it lacks", async () => {
   const store = new MemoryStore();
   const first = [
