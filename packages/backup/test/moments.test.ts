@@ -131,6 +131,20 @@ test("the index of a mirror that was resynced does not count against it", async 
   expect(await chosen([backup("eu", 100, 500, { indexes: { eu: 9 } }), mirror])).toBe("us-100");
 });
 
+test("a snapshot of unknown age is restored with that doubt, and vouches for no time", async () => {
+  const all = [backup("eu", 100, 500), backup("eu", 900, 900, { followed: { eu: 1 } })];
+  expect(momentsOf(all, shop)).toMatchObject({ latestMs: 900, datedMs: 500 });
+  expect(await chooseBackup(all, shop)).toMatchObject({ atMs: 900, mayBeOlder: true });
+});
+
+test("a backup that lacks a zone of a cluster gives that cluster no moment", async () => {
+  const lacks = [{ ...shop, cause: "residency", home: "eu", residency: ["eu"] }];
+  const indexes = { eu: 7 };
+  const all = [backup("eu", 100, 500, { indexes }), backup("us", 100, 600, { indexes, lacks })];
+  expect(timeline(all, { cluster: "eu" })).toEqual([[100, 500]]);
+  expect(await chooseBackup(all, { cluster: "eu" })).toMatchObject({ ...all[0], atMs: 500 });
+});
+
 test("the backup of a subtree is as old as the mirror of its home", () => {
   const more = { ...shop, homes: [{ ...shop, home: "eu" }], coveredMs: { eu: 400, us: 900 } };
   const { layout: _, ...manifest } = backup("us", 900, 900, more).manifest;

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import S3rver from "s3rver";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { openStore } from "../src/index.ts";
+import { findLocations, openStore } from "../src/index.ts";
 
 let directory = "";
 const content = Buffer.from("content");
@@ -61,6 +61,21 @@ const error = (status: number, code: string): Answer => {
   };
 };
 const inAnHour = (): string => new Date(Date.now() + 3_600_000).toISOString();
+
+test("locations are found in the folders of a bucket, and among buckets", async () => {
+  const configureBuckets = ["copies", "of-global", "of-eu"].map((name) => ({ name, configs: [] }));
+  const options = { address: "127.0.0.1", port: 0, silent: true, directory };
+  const server = new S3rver({ ...options, configureBuckets });
+  withKeys();
+  stub({ AWS_ENDPOINT_URL: `http://127.0.0.1:${(await server.run()).port}` });
+  onTestFinished(() => server.close());
+  for (const place of ["copies/prod/eu", "copies/prod/us", "of-global", "of-eu"])
+    await (
+      await openStore(`s3://${place}`)
+    ).write("2030-01-31T12-00-00-000Z/manifest.json", content);
+  expect(await findLocations("s3://copies/prod/{region}", [])).toEqual(["eu", "us"]);
+  expect(await findLocations("s3://of-{region}", ["eu", "us"])).toEqual(["eu", "global"]);
+});
 
 test("an S3-compatible server keeps files, also through its restart", async () => {
   const start = async (port: number) => {

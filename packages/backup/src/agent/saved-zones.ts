@@ -43,14 +43,14 @@ export function savedZones(holdings: Holdings, cluster: string): BackupReport["z
 
 /** A zone's last moment, and why the backups do not follow it; "" if they do. */
 function stateOf(backups: readonly Described[], zone: SavedZone) {
-  const { latestMs, isCurrent, gaps } = momentsOf(backups, { path: zone.path });
+  const { datedMs, isCurrent, gaps } = momentsOf(backups, { path: zone.path });
   const cause = isCurrent ? "" : (gaps.at(-1)?.cause ?? "unrecorded");
-  return { latestMs: zone.store === undefined ? latestMs : storeMs(backups, zone), cause };
+  return { latestMs: zone.store === undefined ? datedMs : storeMs(backups, zone), cause };
 }
 
 /** A store's last moment. Its root is older than it, and so may be another store of its name. */
 function storeMs(backups: readonly Described[], { store = "", storeId }: SavedZone): number {
-  const { latestMs = 0 } = momentsOf(backups, { store });
+  const { datedMs: latestMs = 0 } = momentsOf(backups, { store });
   const lives = backups.flatMap(({ manifest }) => manifest.layout?.stores ?? []);
   const isTooEarly = lives.some(({ id, fromMs = 0 }) => id === storeId && latestMs < fromMs);
   return isTooEarly ? 0 : latestMs;

@@ -52,8 +52,8 @@ export async function contentOfBackup(
 export class BackupMoment {
   readonly manifest: Manifest;
   readonly location: BackupStore;
-  /** See `Choice.leftBy`. */
-  leftBy: string | undefined;
+  /** The choice that led to this backup, if one did. */
+  choice: Choice | undefined;
   readonly #moment: Moment;
   readonly #damages: Damage[];
   readonly #tables = new Map<string, NodeRecord>();
@@ -106,7 +106,7 @@ export class BackupMoment {
     if (typeof moment === "number") backup.#endMs = moment;
     backup.#isLatest = asked === Infinity;
     backup.#others = backups;
-    backup.leftBy = choice.leftBy;
+    backup.choice = choice;
     return backup;
   }
 

@@ -23,6 +23,8 @@ export interface Choice extends Backup {
   readonly moment: Moment;
   /** The time up to which the result has every write. */
   readonly atMs: number;
+  /** Set if the backup does not know its age, so that the result may be older than `atMs`. */
+  readonly mayBeOlder?: boolean;
   /** Set if the target had left the backup by the moment that was asked for: the gap's cause. */
   readonly leftBy?: string | undefined;
 }
@@ -67,7 +69,8 @@ export async function chooseBackup(
   const atMs = Math.min(span.untilMs, timeMs);
   const moment = typeof asked === "number" ? Math.min(asked, span.cutMs - 1) : asked;
   const hasLeft = span.leftMs !== undefined && span.leftMs <= timeMs;
-  return { ...span.backup, asked, moment, atMs, leftBy: hasLeft ? span.endedBy : undefined };
+  const leftBy = hasLeft ? span.endedBy : undefined;
+  return { ...span.backup, asked, moment, atMs, mayBeOlder: !span.isDated, leftBy };
 }
 
 /** The zones of a subtree that a restore reads from one backup. */
@@ -110,9 +113,13 @@ function sharesOf(choices: ReadonlyMap<string, Choice>): readonly Share[] {
       (it) => it.manifest === choice.manifest && it.moment === choice.moment,
     );
     const at = known < 0 ? shares.length : known;
-    const { atMs = Infinity, roots = [] } = shares[at] ?? {};
+    const { atMs = Infinity, roots = [], mayBeOlder = false } = shares[at] ?? {};
     roots.push(root);
-    shares[at] = { ...(shares[at] ?? choice), atMs: Math.min(atMs, choice.atMs), roots };
+    const age = {
+      atMs: Math.min(atMs, choice.atMs),
+      mayBeOlder: mayBeOlder || choice.mayBeOlder === true,
+    };
+    shares[at] = { ...(shares[at] ?? choice), ...age, roots };
     owners.set(root, at);
   }
   const ownerOf = (it: string): number =>

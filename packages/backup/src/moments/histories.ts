@@ -144,10 +144,8 @@ function endedAt<Backup extends Described>(
 
 /** Whether a backup of unknown age has less of its home's log than one that ended before it. */
 function isBehindEarlier(span: Span, spans: readonly Span[]): boolean {
-  const { coveredMs, isLeaderless = false } = span.backup.manifest;
   const index = indexOf(span);
-  const isDated = (span.isOwn && !isLeaderless) || coveredMs?.[span.home] !== undefined;
-  if (isDated || index === undefined) return false;
+  if (span.isDated || index === undefined) return false;
   return spans.some(
     (it) => it.untilMs <= span.untilMs && (indexOf(it) ?? 0) > index && isOneHistory(it, span),
   );

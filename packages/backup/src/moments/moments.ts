@@ -4,7 +4,7 @@ import { indexOf, isOneHistory, trueSpans } from "./histories.ts";
 import { type Described, reachOf, type Span, staysOf, type Target } from "./spans.ts";
 
 /** The moments `[fromMs, untilMs]`, in milliseconds since 1970. */
-export type Interval = Pick<Span, "fromMs" | "untilMs" | "isExact">;
+export type Interval = Pick<Span, "fromMs" | "untilMs" | "isExact" | "isDated">;
 
 /** The moments after `fromMs` and before `untilMs`, which no backup has. */
 export interface Gap {
@@ -24,6 +24,8 @@ export interface Moments<Backup extends Described = Described> {
   readonly spans: readonly Span<Backup>[];
   /** The last moment of the intervals. */
   readonly latestMs: number | undefined;
+  /** The last moment that a backup can vouch for: see `Span.isDated`. */
+  readonly datedMs: number | undefined;
   /** Whether the backups have the target up to their own end, give or take `lagMsMax`. */
   readonly isCurrent: boolean;
 }
@@ -63,7 +65,7 @@ export function momentsOf<Backup extends Described>(
   target: Target,
 ): Moments<Backup> {
   const spans = trueSpans(backups, target);
-  const sound = spans.filter(({ backup }) => backup.manifest.lost === undefined);
+  const sound = spans.filter((it) => it.backup.manifest.lost === undefined && !it.isPartial);
   const intervals = intervalsOf(sound);
   const latestMs = intervals.at(-1)?.untilMs;
   const near = backups.filter((it) => isNear(it, target));
@@ -82,7 +84,8 @@ export function momentsOf<Backup extends Described>(
     const gap = { fromMs: it.fromMs, untilMs: Math.max(it.fromMs, it.untilMs) };
     return { ...gap, cause: causeOf(gap, sound, near, target) };
   });
-  return { intervals, gaps, spans, latestMs, isCurrent };
+  const datedMs = joined(sound.filter((it) => it.isDated)).at(-1)?.untilMs;
+  return { intervals, gaps, spans, latestMs, datedMs, isCurrent };
 }
 
 /**
@@ -105,7 +108,8 @@ export function spanAt<Backup extends Described>(
   const [first] = ranked;
   if (first === undefined || timeMs < Infinity) return first;
   const best = ranked.reduce((most, it) => (isAsGood(it, most) ? it : most));
-  return best === first ? first : { ...best, untilMs: first.untilMs };
+  const isVouched = best !== first && first.isDated && !first.isPartial;
+  return isVouched ? { ...best, untilMs: first.untilMs } : best;
 }
 
 /**
@@ -140,11 +144,14 @@ function intervalsOf(spans: readonly Span[]): readonly Interval[] {
 
 function joined(parts: readonly Interval[]): readonly Interval[] {
   const intervals: Interval[] = [];
-  for (const { fromMs, untilMs, isExact } of parts.toSorted((a, b) => a.fromMs - b.fromMs)) {
+  for (const { fromMs, untilMs, isExact, isDated } of parts.toSorted(
+    (a, b) => a.fromMs - b.fromMs,
+  )) {
     const last = intervals.at(-1);
     if (last === undefined || fromMs > last.untilMs + 1)
-      intervals.push({ fromMs, untilMs, isExact });
-    else intervals[intervals.length - 1] = { ...last, untilMs: Math.max(last.untilMs, untilMs) };
+      intervals.push({ fromMs, untilMs, isExact, isDated });
+    else if (untilMs > last.untilMs)
+      intervals[intervals.length - 1] = { ...last, untilMs, isDated };
   }
   return intervals;
 }

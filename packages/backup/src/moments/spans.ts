@@ -24,6 +24,10 @@ export interface Span<Backup extends Described = Described> {
   readonly untilMs: number;
   /** False for a snapshot, whose state has every write up to its time, and maybe later ones. */
   readonly isExact: boolean;
+  /** False for a snapshot that does not know its age. It then has the time at which it was read. */
+  readonly isDated: boolean;
+  /** Whether the target is a cluster, and the backup lacks one of its zones. */
+  readonly isPartial: boolean;
   /** The cluster whose history the span follows; "" if that is unknown. */
   readonly home: string;
   /** Whether the backup was read from that cluster, and not from a mirror. */
@@ -39,11 +43,14 @@ export interface Span<Backup extends Described = Described> {
 /** A period of a target in one backup, with the path that it has then. */
 export interface Stay extends Period {
   readonly path: string;
+  /** See `Span.isPartial`. */
+  readonly isPartial?: boolean;
 }
 
 /** The periods in which a target exists within a backup's subtree, oldest first. */
 export function staysOf(manifest: Manifest, target: Target): readonly Stay[] {
-  if ("cluster" in target) return holds(manifest, target.cluster) ? [wholly(target.cluster)] : [];
+  if ("cluster" in target)
+    return holds(manifest, target.cluster) ? [wholly(manifest, target.cluster)] : [];
   const lives = "store" in target ? livesOf(manifest, target.store, target.path) : [target];
   return lives.flatMap(({ path, ...life }: Lifetime & { readonly path: string }) => {
     if (!isWithin(path, manifest.path)) return [];
@@ -68,7 +75,14 @@ export function spansOf<Backup extends Described>(
   const knownMs = coveredUntil(manifest, stay.home);
   // The cluster that lags most need not be the home, so it cannot date the snapshot.
   const coveredMs = stay.home === undefined ? Math.max(knownMs, firstMs) : knownMs;
-  const isExact = knownMs >= firstMs && isDated(manifest, home);
+  const isExact = knownMs >= firstMs && hasAge(manifest, home);
+  // Releases without `followed` asked no node for its age, and their own snapshots count as fresh.
+  const isFresh = isOwn && manifest.followed === undefined && manifest.isLeaderless !== true;
+  const traits = {
+    isExact,
+    isDated: isFresh || hasAge(manifest, home),
+    isPartial: stay.isPartial === true,
+  };
   const spanOf = (fromMs: number, { fromMs: endMs, cause }: Hole): Span<Backup> | [] => {
     const untilMs = Math.min(coveredMs, endMs - 1);
     // The snapshot of a mirror that lags shows a moment before the backup began.
@@ -76,7 +90,7 @@ export function spansOf<Backup extends Described>(
     if (untilMs < startMs) return [];
     const leftMs = endMs === stay.untilMs && next?.fromMs === endMs ? endMs : undefined;
     const end = { cutMs: endMs, endedBy: cause, leftMs };
-    return { backup, fromMs: startMs, untilMs, isExact, home, isOwn, ...end };
+    return { backup, fromMs: startMs, untilMs, home, isOwn, ...traits, ...end };
   };
   const end = { fromMs: stay.untilMs, untilMs: Infinity, cause: causeOfEnd(manifest, stay, next) };
   const holes = holesOf(manifest, stay.path, home).filter((it) => it.fromMs < stay.untilMs);
@@ -153,7 +167,7 @@ function knows(
 }
 
 /** Whether a backup tells how old its data of a home is. Old ones do so only by own changes. */
-function isDated(manifest: Manifest, home: string): boolean {
+function hasAge(manifest: Manifest, home: string): boolean {
   const { coveredMs = {}, segments } = manifest;
   if (Object.keys(coveredMs).length > 0) return home === "" || home in coveredMs;
   return ["", sourceOf(manifest)].includes(home) && segments.some(({ kind }) => kind === "changes");
@@ -184,6 +198,7 @@ function holds(manifest: Manifest, cluster: string): boolean {
   return !isTier && !lacks.some((it) => it.home === cluster && it.cause !== "residency");
 }
 
-function wholly(home: string): Stay {
-  return { path: "/", fromMs: -Infinity, untilMs: Infinity, home };
+function wholly({ lacks = [] }: Manifest, home: string): Stay {
+  const isPartial = lacks.some((lack) => lack.home === home);
+  return { path: "/", fromMs: -Infinity, untilMs: Infinity, home, isPartial };
 }

@@ -158,13 +158,15 @@ function backupTable(backups: readonly Backup[], isOfAll: boolean): string {
     const { id, path, region = "-", isWhole, untilMs, segments, lacks = [] } = manifest;
     const lacking = uncovered(manifest, lacks).map(pathOf);
     const state = lacking.length === 0 ? "yes" : `lacks ${lacking.join(",")}`;
-    const row = [id, path, isWhole ? state : "no", timeText(untilMs), segments.length];
-    return isOfAll ? [...row, region] : row;
+    return [
+      id,
+      path,
+      isWhole ? state : "no",
+      timeText(untilMs),
+      isOfAll ? region : segments.length,
+    ];
   });
-  return table(
-    ["BACKUP", "PATH", "WHOLE", "UNTIL", "FILES", ...(isOfAll ? ["CLUSTER"] : [])],
-    rows,
-  );
+  return table(["BACKUP", "PATH", "WHOLE", "UNTIL", isOfAll ? "CLUSTER" : "FILES"], rows);
 }
 
 /** Zones with the same moments, as most of one home have, share a paragraph. */
@@ -172,12 +174,14 @@ function momentLines(zones: readonly ZoneMoments[]): string {
   const names = new Map<string, string[]>();
   for (const zone of zones) {
     const lines = [
-      ...zone.intervals.map(({ fromMs, untilMs, isExact }) => {
+      ...zone.intervals.map(({ fromMs, untilMs, isExact, isDated }) => {
         const range = `${timeText(fromMs)} to ${timeText(untilMs)}`;
         const isPoint = !isExact || fromMs === untilMs;
         return {
           fromMs,
-          text: isPoint ? `snapshot    ${timeText(untilMs)}` : `restorable  ${range}`,
+          text: isPoint
+            ? `snapshot    ${timeText(untilMs)}${isDated ? "" : " or older"}`
+            : `restorable  ${range}`,
         };
       }),
       ...zone.gaps.map((gap) => ({ ...gap, text: `gap         ${causeInWords(gap)}` })),
@@ -222,7 +226,7 @@ function zoneJson({ path, home, store, intervals, gaps, latestMs, isCurrent }: Z
     store,
     latest: latestMs === undefined ? undefined : timeText(latestMs),
     current: isCurrent,
-    intervals: intervals.map((it) => ({ ...times(it), exact: it.isExact })),
+    intervals: intervals.map((it) => ({ ...times(it), exact: it.isExact, dated: it.isDated })),
     gaps: gaps.map((it) => ({ ...times(it), cause: it.cause })),
   };
 }

@@ -1,4 +1,10 @@
-import { type Backup, type BackupStore, findLocations, gapCauses } from "@meridian/backup";
+import {
+  type Backup,
+  type BackupStore,
+  type Choice,
+  findLocations,
+  gapCauses,
+} from "@meridian/backup";
 import { durationText } from "@meridian/input";
 
 import { usageError } from "../failure/command-error.ts";
@@ -88,10 +94,15 @@ export function backupsNamed(
 }
 
 /** Tells the moment and the age of what a restore is about to write, and where it comes from. */
-export function noteMoment(what: string, { store, manifest }: Backup, atMs: number): void {
+export function noteMoment(
+  what: string,
+  { store, manifest, mayBeOlder }: Backup & Pick<Choice, "mayBeOlder">,
+  atMs: number,
+): void {
   const age = durationText(Math.max(1, Date.now() - atMs));
   note(`${what} as of ${new Date(atMs).toISOString()}, ${age} ago`);
   note(`from ${manifest.id} in ${store.location}`);
+  if (mayBeOlder) note("the state may be older: that backup does not know its age");
 }
 
 /** Warns that a restore takes the last state of something that has since left the backups. */

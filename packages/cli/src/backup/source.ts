@@ -42,14 +42,14 @@ export function restoreRequest(options: RestoreOptions): RestoreRequest {
       }
       const choice = await chooseBackup(ofAll, { cluster }, moment);
       if (choice === undefined) throw noBackup(ofAll, store.location);
-      const { manifest, atMs } = choice;
+      const { manifest } = choice;
       if (!manifest.isWhole) throw usageError(`${manifest.id} is incomplete: it was interrupted`);
       if (manifest.lost !== undefined) {
         const advice =
           "start with an empty data directory and use `meridian backup restore --partial`";
         throw usageError(`${manifest.id}/manifest.json is ${manifest.lost}: ${advice}`);
       }
-      return { store, manifest, moment: choice.moment, atMs, incarnation, without };
+      return { ...choice, incarnation, without };
     },
   };
 }

@@ -86,8 +86,8 @@ async function readBackup(
   const isSuccessor = !isSame && !dryRun && fromStore === name;
   const margins = isSuccessor ? await countRestore([chosen]) : Number(!isSame);
   const content = await backup.contentOf(saved, { ...readingOptions(options), margins });
-  noteMoment(`store ${fromStore}`, chosen, content.atMs);
-  noteLeft(`store ${fromStore}`, backup.leftBy);
+  noteMoment(`store ${fromStore}`, { ...backup.choice, ...chosen }, content.atMs);
+  noteLeft(`store ${fromStore}`, backup.choice?.leftBy);
   return { ...content, backup: manifest.id };
 }
 

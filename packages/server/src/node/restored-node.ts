@@ -2,7 +2,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 
-import { type BackupStore, type Beginning, recordBeginning } from "@meridian/backup";
+import { type BackupStore, type Beginning, type Choice, recordBeginning } from "@meridian/backup";
 import { diagnose, durationText, OperatorError } from "@meridian/input";
 
 import type { NodeConfig } from "../config/node-config.ts";
@@ -24,8 +24,8 @@ import { placeOf } from "./tier-options.ts";
 export interface RestoreRequest {
   /** Opens the store that holds a cluster's backups. */
   openStore(cluster: string): Promise<BackupStore>;
-  /** Selects a cluster's backup from a store. It has every write up to `atMs`. */
-  choose(store: BackupStore, cluster: string): Promise<RestoreSource & { readonly atMs: number }>;
+  /** Selects a cluster's backup from a store. */
+  choose(store: BackupStore, cluster: string): Promise<RestoreSource & Choice>;
 }
 
 /**
@@ -83,7 +83,8 @@ async function restore(
   const source = await request.choose(await request.openStore(cluster), cluster);
   const backup = source.manifest.id;
   const at = new Date(source.atMs).toISOString();
-  const age = durationText(Math.max(1, Date.now() - source.atMs));
+  const ageText = durationText(Math.max(1, Date.now() - source.atMs));
+  const age = source.mayBeOlder ? `${ageText} or more` : ageText;
   log.warn({ backup, at, age }, "reading a backup; writes after its moment are lost");
   const restoration = await readRestoration(config, source, log);
   // The other members may have started in the meantime. Their record in the store would then have
