@@ -4,7 +4,7 @@ import { indexOf, isOneHistory, trueSpans } from "./histories.ts";
 import { type Described, reachOf, type Span, staysOf, type Target } from "./spans.ts";
 
 /** The moments `[fromMs, untilMs]`, in milliseconds since 1970. */
-export type Interval = Pick<Span, "fromMs" | "untilMs" | "isExact" | "isDated">;
+type Interval = Pick<Span, "fromMs" | "untilMs" | "isExact" | "isDated">;
 
 /** The moments after `fromMs` and before `untilMs`, which no backup has. */
 export interface Gap {
