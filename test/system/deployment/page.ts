@@ -33,7 +33,12 @@ export interface PodSpec {
   }[];
   readonly volumes: readonly {
     readonly name: string;
-    readonly secret?: { readonly secretName: string; readonly defaultMode: number };
+    readonly configMap?: { readonly name: string };
+    readonly secret?: {
+      readonly secretName: string;
+      readonly defaultMode: number;
+      readonly items?: readonly { readonly key: string }[];
+    };
   }[];
 }
 

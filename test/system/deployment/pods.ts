@@ -21,7 +21,18 @@ const fleet = `data: /data/meridian-{node}\n${steps.fleet}`
   .replace("us-west, us-west, ", "")
   .replace("doors: {", "stores: { team: { protocol: etcd, port: 23790 } }\n$& ports: 23790-23799,");
 
-/** A pod of a StatefulSet. */
+/** The machine that runs a pod. */
+type Place = Pick<Surroundings, "network" | "hosts"> & Partial<Pick<Surroundings, "environment">>;
+
+/** A started pod. `type` runs a command in it. */
+interface RunningPod {
+  readonly process: LoggedProcess;
+  readonly probe: () => Promise<string>;
+  readonly untilReady: () => Promise<void>;
+  readonly type: (line: string) => Promise<string>;
+}
+
+/** A pod of a StatefulSet or a Deployment. */
 interface Pod {
   readonly name: string;
   readonly host: string;
@@ -59,14 +70,15 @@ function volumeOf({ name: pod, spec, text }: Pod, name: string, scratch: string)
   const volume = spec.volumes.find((each) => each.name === name);
   if (volume === undefined) return folder;
   if (volume.secret === undefined) {
-    const [{ data = {} } = {}] = manifestsIn(text);
+    const { data = {} } =
+      manifestsIn(text).find(({ metadata }) => metadata.name === volume.configMap?.name) ?? {};
     for (const [file, content] of Object.entries(data)) writeFileSync(join(folder, file), content);
     return folder;
   }
-  const { secretName, defaultMode } = volume.secret;
+  const { secretName, defaultMode, items } = volume.secret;
   const [, files = ""] = new RegExp(`Secret ${secretName} with (.*)`).exec(text) ?? [];
-  const source = join(scratch, "operator", secretName.endsWith("keys") ? "" : "certificates");
-  for (const file of files.split(" ")) {
+  const source = join(scratch, "operator", /certificates$/.exec(secretName)?.[0] ?? "");
+  for (const file of items?.map(({ key }) => key) ?? files.split(" ")) {
     copyFileSync(join(source, file), join(folder, file));
     own(join(folder, file), defaultMode);
   }
@@ -78,7 +90,7 @@ async function run([program = "", ...words]: readonly string[]): Promise<string>
 }
 
 /** Starts a pod with a new root file system and its existing volumes. */
-function start(pod: Pod, scratch: string, place: Pick<Surroundings, "network" | "hosts">) {
+export function startPod(pod: Pod, scratch: string, place: Place): RunningPod {
   const [container] = pod.spec.containers;
   if (container === undefined) throw new Error(`${pod.name} has no container`);
   const folder = join(scratch, `${pod.name}-root`);
@@ -90,9 +102,10 @@ function start(pod: Pod, scratch: string, place: Pick<Surroundings, "network" | 
     mounts: container.volumeMounts.map(({ name, mountPath, readOnly }) => {
       return { source: volumeOf(pod, name, scratch), target: mountPath, isWritable: !readOnly };
     }),
-    environment: Object.fromEntries(
-      container.env.map(({ name, value = pod.name }) => [name, value]),
-    ),
+    environment: {
+      ...place.environment,
+      ...Object.fromEntries(container.env.map(({ name, value = pod.name }) => [name, value])),
+    },
   });
   const args = container.args.map((word) => word.replace("$(NODE)", pod.name));
   const process = new LoggedProcess(join(scratch, `${pod.name}.log`), [
@@ -144,10 +157,10 @@ async function expectLastingWrites(family: Family, { skip }: TestContext): Promi
   const hosts = pods.map(({ host }, index) => `${addressOf(index, family)} ${host}\n`).join("");
   writeFileSync(join(machine, "etc/hosts"), hosts);
 
-  const running: ReturnType<typeof start>[] = [];
+  const running: RunningPod[] = [];
   const startPods = (count: number): void => {
     for (const pod of pods.slice(running.length, count)) {
-      running.push(start(pod, scratch.path, { network: network.enter(running.length), hosts }));
+      running.push(startPod(pod, scratch.path, { network: network.enter(running.length), hosts }));
     }
   };
   const stopPods = () =>
