@@ -4,7 +4,8 @@ import dns from "node:dns";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
+import { syncBuiltinESMExports } from "node:module";
+import os, { tmpdir } from "node:os";
 import { join } from "node:path";
 import S3rver from "s3rver";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
@@ -253,4 +254,20 @@ test("a store that is busy from the start gets all retries, with a limit of mont
   const store = await openStore("s3://copies", { silenceMs: 90 * 86_400_000 });
   expect(await store.read("a")).toEqual(content);
   expect(warn.mock.calls.flat()).not.toContain("TimeoutOverflowWarning");
+});
+
+test("a user without a home directory can use a bucket", async () => {
+  withKeys();
+  await s3(whole);
+  vi.stubEnv("HOME", undefined);
+  const lookup = vi.spyOn(os, "homedir").mockImplementation(() => {
+    throw Object.assign(new Error("uv_os_homedir returned ENOENT"), { code: "ERR_SYSTEM_ERROR" });
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    lookup.mockRestore();
+    syncBuiltinESMExports();
+  });
+  expect(await (await openStore("s3://bucket")).read("file")).toEqual(content);
+  expect(process.env["HOME"]).toBe("/");
 });

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { homedir } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import {
   DeleteObjectCommand,
@@ -136,6 +137,7 @@ function newClient(silenceMs: number): S3Client {
   const { AWS_REGION: region, AWS_DEFAULT_REGION: usual } = process.env;
   // The SDK's warning about future Node versions is relevant to maintainers, not to users.
   process.env["AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED"] ??= "true";
+  process.env["HOME"] ||= homeOrRoot();
   let found: Promise<string> | undefined;
   let isPathStyle: Promise<boolean> | undefined;
   const client: S3Client = new S3Client({
@@ -148,6 +150,15 @@ function newClient(silenceMs: number): S3Client {
     requestHandler: { connectionTimeout: silenceMs, socketTimeout: silenceMs },
   });
   return client;
+}
+
+/** The SDK fails for a user without a home, as in a container that runs with any user id. */
+function homeOrRoot(): string {
+  try {
+    return homedir();
+  } catch {
+    return "/";
+  }
 }
 
 /**
