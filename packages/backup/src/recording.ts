@@ -226,6 +226,7 @@ export class Recording {
     this.#lastMs = timeMs;
     this.#latestMs = timeMs;
     this.#writer.date(timeMs);
+    for (const { origin, index } of ages) this.#writer.coverIndex(origin, index);
     const oldest = ages.map(({ origin, ageMs, backends }) => {
       return [origin, Math.max(ageMs, ...backends.map((it) => it.ageMs))] as const;
     });
@@ -272,6 +273,7 @@ export class Recording {
       case "bookmark":
         // An undated bookmark may have waited in the queue, such as for a full location.
         this.#cover(event.timeMs ?? this.#bookmarkedMs, event.ages);
+        if (this.#place) this.#writer.coverIndex(this.#place.cluster, this.#place.index);
         this.#bookmarkedMs = nowMs;
         return this.#options.onAges?.(event.ages);
     }

@@ -57,6 +57,12 @@ test("a moment includes the changes that a mirror received after later ones", as
   expect([nodes.has("/late"), nodes.has("/a/c")]).toEqual([true, false]);
 });
 
+test("a manifest tells the indexes that are saved from those that were announced", async () => {
+  const ahead = { withheld: [], reached: [{ cluster: "eu-west", incarnation: 1, index: 12 }] };
+  const manifest = await createBackup(clientWith([...events, ahead]), new MemoryStore(), follow);
+  expect([manifest.indexes, manifest.savedIndexes]).toEqual([{ "eu-west": 12 }, { "eu-west": 9 }]);
+});
+
 test("a backup gives back the state of any time and position", async () => {
   const store = await openStore(directory);
   await createBackup(clientWith(events), store, follow);

@@ -124,6 +124,12 @@ test("a snapshot that is further in the log wins, although its time is more caut
   expect(await chooseBackup([own, mirror], shop)).toMatchObject({ ...mirror, atMs: 500 });
 });
 
+test("an index that a backup has heard of, but not saved, does not count for it", async () => {
+  const own = backup("eu", 100, 500, { indexes: { eu: 9 }, savedIndexes: { eu: 7 } });
+  const mirror = backup("us", 100, 600, { indexes: { eu: 9 } });
+  expect(await chosen([own, mirror])).toBe("us-100");
+});
+
 test("the index of a mirror that was resynced does not count against it", async () => {
   const resyncs = [{ cluster: "eu", fromMs: 300, untilMs: 600 }];
   const layout = { ...layoutWith({ home: "eu" }), resyncs };

@@ -192,3 +192,18 @@ test("a whole restore replaces or creates a store, and spares a later namesake",
   expect(store).toMatchObject({ port: 2_004, home: a, quotaBytes: 9_000_000 });
   expect(store?.facts?.revision).toBeGreaterThan(2 ** 30);
 });
+
+test("a mirror that gets a store's first write before its record has the empty store", async () => {
+  const { client, create, done, end, link, location, nowMs, run } = await backedUp();
+  link(c, "global", { cut: true });
+  await create("new");
+  const emptyMs = nowMs();
+  await run(100);
+  await done(client.create("/stores/new/key", "value"));
+  await run(1_000);
+  link(c, "global", { cut: false });
+  await run(5_000);
+  await end();
+  const { nodes } = await contentOfBackup(location, "new", emptyMs);
+  expect(nodes.map(({ path }) => path)).toEqual(["/"]);
+});

@@ -99,6 +99,11 @@ export interface Manifest {
   readonly incarnations?: Readonly<Record<string, number>>;
   /** Highest known index of each cluster. Absent in old backups. */
   readonly indexes?: Readonly<Record<string, number>>;
+  /**
+   * By cluster, an index up to which the files have all changes. `indexes` can be higher: it also
+   * counts changes that were announced, but not yet saved. Absent in old backups.
+   */
+  readonly savedIndexes?: Readonly<Record<string, number>>;
   /** The jumps of the doors' revisions, by cluster. Absent in old backups. */
   readonly jumps?: Readonly<Record<string, Inventory["numberings"][number]["jumps"]>>;
   /**

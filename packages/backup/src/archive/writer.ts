@@ -54,7 +54,7 @@ export class BackupWriter {
   #waiting: Transaction[] = [];
   #waitingBytes = 0;
   /** What the backup covers once the pending transactions are written. */
-  #coverage: Pick<Manifest, "coveredMs"> = {};
+  #coverage: Pick<Manifest, "coveredMs" | "savedIndexes"> = {};
   /** The last segment, if it can still be appended to. */
   #open: { readonly segment: Segment; readonly content: Buffer } | undefined;
 
@@ -94,7 +94,10 @@ export class BackupWriter {
     const [cluster = "", index] = position.split("@");
     if (position !== "") this.reach({ cluster, incarnation, index: Number(index) });
     // A cluster's transactions arrive in order. Index 0 is a part of a resync, which does not.
-    if (Number(index) > 0) this.cover(cluster, transaction.timeMs);
+    if (Number(index) > 0) {
+      this.cover(cluster, transaction.timeMs);
+      this.coverIndex(cluster, Number(index));
+    }
     for (const loss of losses) this.#waitingBytes += loss.length;
     for (const { path, data = "" } of transaction.nodes) {
       this.#waitingBytes += path.length + data.length;
@@ -126,7 +129,14 @@ export class BackupWriter {
 
   /** Records that all changes of a cluster before a time have been added. */
   cover(cluster: string, timeMs: number): void {
-    this.#coverage = { coveredMs: raised(this.#coverage.coveredMs ?? {}, cluster, timeMs) };
+    const coveredMs = raised(this.#coverage.coveredMs ?? {}, cluster, timeMs);
+    this.#coverage = { ...this.#coverage, coveredMs };
+  }
+
+  /** Records that all changes of a cluster up to an index have been added. */
+  coverIndex(cluster: string, index: number): void {
+    const savedIndexes = raised(this.#coverage.savedIndexes ?? {}, cluster, index);
+    this.#coverage = { ...this.#coverage, savedIndexes };
   }
 
   /** Records omitted zones. They are written to the manifest before any later change. */

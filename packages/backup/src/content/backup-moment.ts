@@ -209,6 +209,7 @@ export class BackupMoment {
       isPast ||= isInStep && timeMs > this.#limitMs;
       if (own.length === 0) continue;
       if (position !== "" && timeMs > this.#limitMs) {
+        nodes.takeLateRoot(own, snapshot, isChange);
         if (isPast || this.#resyncsLater(origin)) break;
         throw this.#refusal(
           `had lost track of ${origin} at that moment: use the backup of ${origin}`,

@@ -75,6 +75,15 @@ export class StoreReplay {
     }
   }
 
+  /**
+   * Takes a missing root from the first changes after the moment. A mirror that gets a new store's
+   * first write before its record creates the root with that write. A resync proves nothing.
+   */
+  takeLateRoot(records: readonly NodeRecord[], origin: Origin, isInStep: boolean): void {
+    const roots = records.filter(({ path }) => path === this.#store.root);
+    if (isInStep && !this.hasRoot) this.apply(roots, origin);
+  }
+
   /** Ends the replay. A node whose session cannot return goes as it would with that session. */
   async finish({
     findTimeouts,

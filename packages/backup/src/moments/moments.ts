@@ -119,7 +119,9 @@ export function spanAt<Backup extends Described>(
  */
 function isAsGood(span: Span, later: Span): boolean {
   if (span.cutMs < Infinity || !isOneHistory(span, later)) return false;
-  const lead = (indexOf(span) ?? 0) - (indexOf(later) ?? Infinity);
+  const { savedIndexes } = span.backup.manifest;
+  const saved = savedIndexes === undefined ? indexOf(span) : savedIndexes[span.home];
+  const lead = (saved ?? 0) - (indexOf(later) ?? Infinity);
   if (lead > 0 && span.untilMs <= beginsMs(span.backup.manifest)) return true;
   return lead >= 0 && span.isOwn && !later.isOwn && span.untilMs >= later.untilMs - lagMsMax;
 }
