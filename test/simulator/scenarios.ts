@@ -21,6 +21,7 @@ export const scenarios: ReadonlyMap<string, () => Promise<Scenario>> = new Map([
   ["calls", async () => (await import("./calls/calls.ts")).calls],
   ["degraded", async () => (await import("./degraded/degraded.ts")).degraded],
   ["stores", async () => (await import("./stores/stores.ts")).stores],
+  ["backups", async () => (await import("./backups/backups.ts")).backups],
   ["scripts", async () => (await import("./scripts.ts")).scripts],
 ]);
 

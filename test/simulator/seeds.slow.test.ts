@@ -20,6 +20,7 @@ const counts = {
   calls: 16,
   degraded: 10,
   stores: 10,
+  backups: 20,
   zones: 4,
   "local-reads": 8,
 };

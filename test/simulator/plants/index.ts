@@ -1,5 +1,6 @@
 import type { Plant } from "../plant.ts";
 import { backendPlants } from "./backends.ts";
+import { backupPlants } from "./backups.ts";
 import { callPlants } from "./calls.ts";
 import { consensusPlants } from "./consensus.ts";
 import { copyPlants } from "./copies.ts";
@@ -40,6 +41,7 @@ export const plants: readonly Plant[] = [
   ...callPlants,
   ...degradedPlants,
   ...storePlants,
+  ...backupPlants,
 ];
 
 /** Returns the bug with the given name. @throws {Error} if there is none. */

@@ -11,7 +11,7 @@ import { a, b, staged } from "../zones/staged.ts";
 export const busyPort = 2_009;
 
 /** Makes a member report the doors that a server would open. */
-function withDoors(part: Part): Part {
+export function withDoors(part: Part): Part {
   const doors = () => {
     const all = part.member.tree.stores.records.filter(hasDoors).map((record) => {
       return {

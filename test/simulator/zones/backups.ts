@@ -167,10 +167,9 @@ function valuesOf(nodes: readonly NodeRecord[]): ReadonlyMap<string, string> {
 }
 
 /** A backup location in memory. */
-export function memoryStore(): BackupStore {
-  const files = new Map<string, Buffer>();
+export function memoryStore(location = "memory", files = new Map<string, Buffer>()): BackupStore {
   return {
-    location: "memory",
+    location,
     write: (name, content) => Promise.resolve(void files.set(name, content)),
     read: (name) => Promise.resolve(files.get(name)),
     delete: (name) => Promise.resolve(void files.delete(name)),
