@@ -122,21 +122,21 @@ test("a new snapshot that does not fit is deleted, and the running backup goes o
   expect(treeOf().backups[0]?.report.fault).toMatch(/cannot take a new snapshot.* is full/);
 });
 
-test.for(["all files", "the snapshot"])(
-  "a location that loses %s gets a new backup",
-  async (it) => {
-    const made = await agentStage();
-    const agent = made.start({ ...ofA, reportMs: 5_000 });
-    await made.run(10_000);
-    const [{ manifest }] = (await made.backups()) as [Awaited<ReturnType<Made["backups"]>>[0]];
-    if (it === "all files") made.diskOf(a).files = memoryStore();
-    else await made.diskOf(a).files.delete(`${manifest.id}/000001.jsonl.gz`);
-    await made.run(20_000);
-    expect(agent.notes).toContainEqual(expect.stringMatching(/has lost .*starting a new backup/));
-    expect(await savedValue(made)).toBe("0");
-    expect(made.shown()?.state).toBe("current");
-  },
-);
+test.for(["wiped", "deleted", "emptied", "altered"])("a %s snapshot is replaced", async (how) => {
+  const made = await agentStage();
+  const agent = made.start({ ...ofA, reportMs: 5_000 });
+  await made.run(10_000);
+  const disk = made.diskOf(a);
+  const file = (await disk.files.list()).find((it) => it.endsWith("000001.jsonl.gz"))!;
+  const altered = (await disk.files.read(file))!.map((byte, at) => (at === 50 ? ~byte : byte));
+  if (how === "wiped") disk.files = memoryStore();
+  else if (how === "deleted") await disk.files.delete(file);
+  else await disk.files.write(file, Buffer.from(how === "emptied" ? [] : altered));
+  await made.run(20_000);
+  expect(agent.notes).toContainEqual(expect.stringMatching(/(its files|damaged); starting a new/));
+  expect(await savedValue(made)).toBe("0");
+  expect(made.shown()?.state).toBe("current");
+});
 
 test.for(["killed", "stopped"])("a second agent waits until the first is %s", async (how) => {
   const { start, run, backups, moments, shown } = await agentStage();

@@ -116,7 +116,7 @@ export class PartAgent {
       faults: this.#faults,
       subject: () => this.#subject(),
       onLoss: (file: string) => {
-        this.#fail(new LocationError(`${this.#store?.location} has lost ${file}`));
+        this.#fail(new LocationError(`${this.#store?.location}/${file} is missing or damaged`));
       },
     };
     const [outcome] = await Promise.all([

@@ -27,7 +27,7 @@ interface ReportContext {
   readonly faults: Faults;
   /** Returns undefined while there is nothing to report, or another agent reports. */
   readonly subject: () => Subject | undefined;
-  /** Called with a file that the running backup has lost. */
+  /** Called with a file of the running backup that is missing or damaged. */
   readonly onLoss: (file: string) => void;
 }
 
