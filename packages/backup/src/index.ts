@@ -40,7 +40,7 @@ export {
   type Share,
 } from "./moments/choice.ts";
 export { type Gap, gapCauses, type Moments, momentsOf } from "./moments/moments.ts";
-export type { Target } from "./moments/spans.ts";
+export { lastMomentOf, type Target } from "./moments/spans.ts";
 export { type SavedZone, zonesOf } from "./moments/zones.ts";
 export { planPrune, prunable, type PruneRules } from "./prune.ts";
 export { type Beginning, recordBeginning, recordWriting, Restores } from "./restores.ts";

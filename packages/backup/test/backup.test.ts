@@ -63,6 +63,23 @@ test("a manifest tells the indexes that are saved from those that were announced
   expect([manifest.indexes, manifest.savedIndexes]).toEqual([{ "eu-west": 12 }, { "eu-west": 9 }]);
 });
 
+test.for([
+  ["empty", () => Buffer.alloc(0)],
+  ["cut in its header", (file: Buffer) => file.subarray(0, 30)],
+  ["zeroed", (file: Buffer) => Buffer.alloc(file.byteLength)],
+  ["wrong in its fingerprint", (file: Buffer) => Buffer.from(file).fill(0, 16, 24)],
+] as const)("an encrypted file that is %s counts as damaged", async ([, spoil]) => {
+  const plain = new MemoryStore();
+  const store = sealedStore(plain, parseKey(newKey()));
+  const manifest = await createBackup(clientWith(events), store, follow);
+  const file = `${manifest.id}/000002.jsonl.gz`;
+  await plain.write(file, spoil((await plain.read(file))!));
+  expect(await verifyBackup(store, manifest)).toEqual([{ file, reason: "damaged" }]);
+  await plain.delete(file);
+  await plain.write(`${manifest.id}/manifest.json`, Buffer.alloc(0));
+  expect(await listBackups(store)).toMatchObject([{ lost: "damaged" }]);
+});
+
 test("a backup gives back the state of any time and position", async () => {
   const store = await openStore(directory);
   await createBackup(clientWith(events), store, follow);

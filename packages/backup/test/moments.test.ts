@@ -182,6 +182,15 @@ test("without a regional cluster, the global tier dates an eventual zone", () =>
   expect(timeline(all)).toEqual([[100, hourMs]]);
 });
 
+test("a move is the cause of a gap only if it falls into it", () => {
+  const moved = (atMs: number) => {
+    const layout = layoutWith({ home: "eu", untilMs: atMs }, { home: "us", fromMs: atMs });
+    return backup("us", 300, 900, { layout });
+  };
+  expect(timeline([backup("eu", 100, 200), moved(500)])[1]).toBe("unrecorded");
+  expect(timeline([backup("eu", 100, 200), moved(250)])[1]).toBe("moved");
+});
+
 test("each gap has its cause", () => {
   const switches = [{ ...shop, fromMs: 420, untilMs: 430 }];
   const resyncs = [{ cluster: "eu", fromMs: 450, untilMs: 460 }];

@@ -69,10 +69,11 @@ test("verify fails while a store's new home has no location", async () => {
 });
 
 test("ls shows the intervals and gaps of a store across the locations of its homes", async () => {
-  writePart("global", 1_000, 9_000);
+  writePart("global", 1_000, 9_000, { untilMs: 5_000 });
   writePart("eu", 7_000, 9_000);
   writeFileSync(join(directory, "notes"), "");
   expect(await backup("ls", "{region}")).toBe(0);
+  expect(written.out).toMatch(/yes +\S+09.000Z +global\n/);
   expect(written.out.split("\n\n")[1]?.replaceAll("1970-01-01T00:00:", "").split("\n")).toEqual([
     "/",
     "  restorable  01.000Z to 09.000Z",

@@ -1,4 +1,5 @@
 import { parseJson } from "@meridian/tree";
+import { SealedError } from "../store/sealed-store.ts";
 import { type BackupStore, isOwnFolder } from "../store/store.ts";
 import { intactStart } from "./intact-start.ts";
 import {
@@ -163,7 +164,11 @@ async function read(
   segment: Segment,
 ): Promise<Pick<Replayed, "transactions" | "damage">> {
   const file = `${id}/${segment.name}`;
-  const content = await store.read(file);
+  const content = await store.read(file).catch((error: unknown) => {
+    // The key has opened the manifest, so this file's header is damaged.
+    if (!(error instanceof SealedError)) throw error;
+    return Buffer.alloc(0);
+  });
   if (content === undefined) return { transactions: [], damage: { file, reason: "missing" } };
   const transactions = unpacked(content, segment);
   if (transactions !== undefined) return { transactions };

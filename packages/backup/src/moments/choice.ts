@@ -69,8 +69,13 @@ export async function chooseBackup(
   const atMs = Math.min(span.untilMs, timeMs);
   const moment = typeof asked === "number" ? Math.min(asked, span.cutMs - 1) : asked;
   const hasLeft = span.leftMs !== undefined && span.leftMs <= timeMs;
-  const leftBy = hasLeft ? span.endedBy : undefined;
+  const leftBy = hasLeft ? causeOfLeaving(span) : undefined;
   return { ...span.backup, asked, moment, atMs, mayBeOlder: !span.isDated, leftBy };
+}
+
+/** A backup that had ended before its target left knows only why it ended itself. */
+function causeOfLeaving({ endedBy, backup }: Span): string {
+  return endedBy === undefined || endedBy === backup.manifest.endedBy ? "moved" : endedBy;
 }
 
 /** The zones of a subtree that a restore reads from one backup. */

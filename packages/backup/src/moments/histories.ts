@@ -139,7 +139,7 @@ function endedAt<Backup extends Described>(
   if (endMs <= span.fromMs) return [];
   const cutMs = Math.min(span.cutMs, endMs);
   if (endMs <= span.untilMs) return [{ ...span, untilMs: endMs - 1, cutMs, endedBy: cause }];
-  return [{ ...span, cutMs, endedBy: span.endedBy ?? cause }];
+  return [{ ...span, cutMs }];
 }
 
 /** Whether a backup of unknown age has less of its home's log than one that ended before it. */

@@ -171,19 +171,19 @@ function causeOf(
   backups: readonly Described[],
   target: Target,
 ): string {
-  const before = spans.find((it) => it.untilMs === fromMs && it.endedBy !== undefined);
-  if (before?.endedBy !== undefined) return before.endedBy;
+  const before = spans.filter((it) => it.untilMs === fromMs);
+  const [endedBy] = before.flatMap((it) => it.endedBy ?? []);
+  if (endedBy !== undefined) return endedBy;
+  if (before.some(({ leftMs = Infinity }) => leftMs <= untilMs)) return "moved";
   const during = backups
     .map(({ manifest }) => manifest)
     .filter((it) => beginsMs(it) <= untilMs && reachOf(it) >= fromMs);
   if (during.some(({ lost }) => lost !== undefined)) return "damaged";
-  const isStale = spans.some(
-    (it) => it.untilMs === fromMs && !it.isOwn && reachOf(it.backup.manifest) > fromMs + lagMsMax,
-  );
+  const isStale = before.some((it) => !it.isOwn && reachOf(it.backup.manifest) > fromMs + lagMsMax);
   if (isStale) return "stale";
   if (during.some(({ isWhole }) => !isWhole)) return "interrupted";
   // While the home's own backup pauses, it is no news that other clusters lack the zone.
-  const isPaused = spans.some((it) => it.untilMs === fromMs && it.backup.manifest.isPart);
+  const isPaused = before.some((it) => it.backup.manifest.isPart);
   const lacks = during.flatMap((it) => staysOf(it, target).flatMap(({ lack }) => lack ?? []));
   return (isPaused ? undefined : lacks[0]?.cause) ?? "unrecorded";
 }

@@ -114,6 +114,11 @@ export function coveredUntil(manifest: Manifest, home: string | undefined): numb
   return beforeMs > firstMs ? beforeMs - 1 : beforeMs;
 }
 
+/** The last moment that a backup has of its own cluster. An idle one is past its last change. */
+export function lastMomentOf(manifest: Manifest): number {
+  return Math.max(manifest.untilMs, coveredUntil(manifest, sourceOf(manifest)));
+}
+
 /** The time up to which a backup was recording. */
 export function reachOf({ coveredMs = {}, untilMs }: Manifest): number {
   return Math.floor(Math.max(untilMs, ...Object.values(coveredMs)));

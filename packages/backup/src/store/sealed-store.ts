@@ -9,6 +9,8 @@ const nonceBytes = 12;
 const tagBytes = 16;
 const headerBytes = magic.length + fingerprintBytes + nonceBytes + tagBytes;
 const algorithm = "aes-256-gcm";
+/** The first bytes of the files of a backup that is not encrypted: JSON and gzip. */
+const plainStarts: readonly number[] = [0x7b, 0x1f];
 
 /** Thrown when a file cannot be read because the key is wrong or missing. */
 export class SealedError extends Error {
@@ -42,16 +44,18 @@ function seal(key: Buffer, name: string, content: Buffer): Buffer {
 
 /**
  * Decrypts a file. If authentication fails, returns the content unchanged so that its digest check
- * fails.
+ * fails. A file that has lost its header reads as empty, for the same reason.
  */
 function open(key: Buffer | undefined, name: string, content: Buffer): Buffer {
   const isSealed = content.subarray(0, magic.length).equals(magic);
   if (!isSealed) {
     if (key === undefined) return content;
+    if (!plainStarts.includes(content[0] ?? 0)) return Buffer.alloc(0);
     throw new SealedError(`${name} is not encrypted, but a key was given`);
   }
   if (key === undefined)
     throw new SealedError(`${name} is encrypted: pass its key with --key FILE`);
+  if (content.byteLength < headerBytes) return Buffer.alloc(0);
   let at = magic.length;
   const next = (length: number): Buffer => content.subarray(at, (at += length));
   if (!next(fingerprintBytes).equals(fingerprintOf(key))) {

@@ -5,6 +5,7 @@ import {
   type Gap,
   gapCauses,
   lackInWords,
+  lastMomentOf,
   type Moments,
   momentsOf,
   planRestore,
@@ -155,7 +156,8 @@ function noteElsewhere(paths: readonly string[]): void {
 
 function backupTable(backups: readonly Backup[], isOfAll: boolean): string {
   const rows = backups.map(({ manifest }) => {
-    const { id, path, region = "-", isWhole, untilMs, segments, lacks = [] } = manifest;
+    const { id, path, region = "-", isWhole, segments, lacks = [] } = manifest;
+    const untilMs = lastMomentOf(manifest);
     const lacking = uncovered(manifest, lacks).map(pathOf);
     const state = lacking.length === 0 ? "yes" : `lacks ${lacking.join(",")}`;
     return [

@@ -2,6 +2,7 @@ import {
   type Backup,
   type Damage,
   deleteBackup,
+  lastMomentOf,
   type Manifest,
   planPrune,
   type PruneRules,
@@ -77,6 +78,6 @@ function rulesOf({ keep, olderThan }: PruneChoice): PruneRules {
   return { keep, endedBeforeMs: olderThan, nowMs };
 }
 
-function inWords({ id, path, untilMs }: Manifest): string {
-  return `${id}: ${path} until ${new Date(untilMs).toISOString()}`;
+function inWords(manifest: Manifest): string {
+  return `${manifest.id}: ${manifest.path} until ${new Date(lastMomentOf(manifest)).toISOString()}`;
 }
