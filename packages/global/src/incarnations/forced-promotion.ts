@@ -72,7 +72,7 @@ export class ForcedPromotion {
    * @throws {MeridianError} BAD_ARGUMENTS; REGION_UNAVAILABLE when too few voters can take part.
    */
   async promote(request: IForcePromoteRequest): Promise<Encodable<IForcePromoteResponse>> {
-    const { replica, storage, place, clock, log } = this.#options;
+    const { replica, storage, place, log } = this.#options;
     const forced = storage.member.forced?.configuration;
     const configuration = forced ?? replica.configuration;
     const group = this.#groupFor(request, configuration, forced !== undefined);
@@ -90,8 +90,7 @@ export class ForcedPromotion {
     }
     const count = able.length + offers.begun.length;
     if (count * 2 <= group.voters.length) throw tooFew(group, count, offers.reasons);
-    const highestTerm = Math.max(...able.map(({ term }) => term));
-    const firstTerm = termOfNewEra(highestTerm + termLead, clock.wallMs());
+    const firstTerm = this.#firstTermAfter(Math.max(...able.map(({ term }) => term)));
     const next = forced ?? alone(configuration, group, this.#fork(from, firstTerm));
     const order = {
       begin: true,
@@ -123,6 +122,13 @@ export class ForcedPromotion {
       this.#begin(configurationCodec.decode(request.configuration));
     }
     return { ...offer, refusal };
+  }
+
+  /** Members of earlier releases cannot forward writes in the high terms of an era. */
+  #firstTermAfter(term: number): number {
+    const { replica, clock } = this.#options;
+    const least = term + termLead;
+    return replica.lacking().size > 0 ? least : termOfNewEra(least, clock.wallMs());
   }
 
   #groupFor(

@@ -46,7 +46,7 @@ export class ForwardInbox {
       known.epoch = forward.epoch;
       known.next = 1;
     }
-    if (termOfEpoch(known.epoch) !== term) known.next = closed;
+    if (termOfEpoch(known.epoch, term) !== term) known.next = closed;
     // The refusal includes the known epoch, so that a restarted member, which starts from the
     // term's first epoch, can skip past it.
     const refused = { epoch: known.epoch, number: forward.number, accepted: false };
@@ -61,16 +61,20 @@ export class ForwardInbox {
 
 /** Maximum number of epochs that one member may start in a term. */
 const epochsPerTerm = 2 ** 20;
+/** Higher terms, as after a restore, would give epochs beyond the safe integers. */
+const wholeTermsMax = 2 ** 33;
+/** Those terms count modulo this. It is a multiple of an era's terms, so no era wraps around. */
+const termCycle = 8_000_000_000;
 
 /**
  * Returns the first epoch of a term. Epochs increase with the term, so a leader can recognize stale
  * forwards.
  */
 export function firstEpochOf(term: number): number {
-  return term * epochsPerTerm;
+  return (term < wholeTermsMax ? term : term % termCycle) * epochsPerTerm;
 }
 
-/** Term to which an epoch belongs. */
-export function termOfEpoch(epoch: number): number {
-  return Math.floor(epoch / epochsPerTerm);
+/** Term to which an epoch belongs. `nearTerm` tells in which cycle of terms that is. */
+export function termOfEpoch(epoch: number, nearTerm: number): number {
+  return nearTerm + Math.floor((epoch - firstEpochOf(nearTerm)) / epochsPerTerm);
 }

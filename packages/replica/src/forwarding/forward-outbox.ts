@@ -35,6 +35,8 @@ interface Sent {
  */
 export class ForwardOutbox {
   readonly #queue: WriteQueue;
+  /** The term of the last restart. */
+  #term = 0;
   #epoch = 0;
   #number = 0;
   #window: Sent[] = [];
@@ -51,7 +53,7 @@ export class ForwardOutbox {
   next(nowMs: number): Forward | undefined {
     if (this.#window.length > 0 && nowMs - this.#heardAtMs > answerMaxMs) this.resume();
     if (nowMs < this.#pausedUntilMs || this.#isFull) return undefined;
-    const writes = this.#queue.takeUnsent(forwardBytesMax, termOfEpoch(this.#epoch));
+    const writes = this.#queue.takeUnsent(forwardBytesMax, termOfEpoch(this.#epoch, this.#term));
     if (writes.length === 0) return undefined;
     if (this.#window.length === 0) this.#heardAtMs = nowMs;
     this.#number += 1;
@@ -95,6 +97,7 @@ export class ForwardOutbox {
 
   /** Resends all unapplied writes, because the new term's log may not contain them. */
   restart(term: number): void {
+    this.#term = term;
     this.#epoch = Math.max(this.#epoch, firstEpochOf(term));
     this.#pausedUntilMs = -Infinity;
     this.#beginEpoch();
