@@ -41,6 +41,8 @@ export interface Snapshot {
   readonly incomplete?: string;
   /** The nodes that have Consul's flags. */
   readonly flagged?: readonly string[];
+  /** The paths that are left out, because Meridian reserves their names. */
+  readonly reserved?: readonly string[];
 }
 
 /** An event from a followed system, delivered in source order. */
@@ -90,9 +92,15 @@ export async function* sourceEventsOf(
         for (const node of page) nodes.push(sourceNodeOf(node));
         onRead(nodes.length);
       }
-      const { incomplete, flagged, position: revision } = connection;
+      const { incomplete, flagged, reserved = [], position: revision } = connection;
       const remarks = { ...(incomplete && { incomplete }), ...(flagged && { flagged }) };
-      yield { kind: "whole", nodes, revision, ...remarks };
+      yield {
+        kind: "whole",
+        nodes,
+        revision,
+        ...remarks,
+        ...(reserved.length > 0 && { reserved }),
+      };
       const renewAtMs = system.isTree ? performance.now() + renewMs : Infinity;
       while (!signal.aborted && performance.now() < renewAtMs) {
         const beganMs = performance.now();

@@ -34,6 +34,8 @@ export interface CutoverOptions {
   onHolders(text: string, leftMs: number): void;
   /** Called before the first write, with what the copy will lack. */
   readonly onOmissions: (omissions: readonly Omission[]) => void;
+  /** See `MoveListener`. */
+  readonly onStrays: (sentence: string) => void;
   /** Called before a step that changes the state. It begins as `not-cut-over`. */
   readonly onState: (state: CutoverState) => void;
   /** Called when the copy is current for the first time. */
@@ -106,6 +108,7 @@ export class Cutover {
       },
       onOmissions: this.#options.onOmissions,
       onKept: () => undefined,
+      onStrays: this.#options.onStrays,
       onAway: (reason: string) => this.#options.onAway(reason),
     };
     await followSource(this.#meridian, this.#move, listener, this.#options.signal);

@@ -1,15 +1,15 @@
 import type { RestoreResult } from "@meridian/backup";
-import { type ChildList, type Meridian, nullData } from "@meridian/client";
+import { type Meridian, nullData } from "@meridian/client";
 import { type SourceNode, followSystem, startOf } from "@meridian/connectors";
 import { parseSource, type SourceOptions, usualTarget } from "@meridian/connectors/address";
-import { hasCode, InputError } from "@meridian/input";
-import { isDoorRecord, joinPath } from "@meridian/tree";
+import { InputError } from "@meridian/input";
 
 import { raiseCounters, sequenceStarts } from "./child-numbers.ts";
+import { isOverLimit, othersIn, overwrittenBy } from "./import-losses.ts";
 import { refuseLateImport } from "./late-import.ts";
 import { MigrationError } from "./migration-error.ts";
 import { readSource } from "./move.ts";
-import { type Omission, omissionsOf } from "./omissions.ts";
+import { named, type Omission, omissionsOf } from "./omissions.ts";
 import { refusePartial } from "./partial-source.ts";
 import { restoreGuarded } from "./restore.ts";
 
@@ -25,6 +25,8 @@ export interface CopyOptions extends SourceOptions {
   readonly onPassed: (count: number) => void;
   /** Called before the first write, with what the copy will lack. */
   readonly onOmissions: (omissions: readonly Omission[]) => void;
+  /** Called before the first write, with a sentence on what it drops, overwrites or deletes. */
+  readonly onLoss: (sentence: string) => void;
   /** Called with the ancestors of the target that could not be checked for a finished migration. */
   readonly onUnchecked: (paths: readonly string[]) => void;
 }
@@ -64,6 +66,13 @@ export async function importSource(
   }
   const omissions = omissionsOf(address, snapshot);
   options.onOmissions(omissions);
+  const start = startOf(source, to);
+  const others = async () => (options.delete ? await othersIn(meridian, to, start, nodes) : []);
+  const [changing, going] = await Promise.all([overwrittenBy(meridian, nodes), others()]);
+  const unfit = nodes.filter(isOverLimit).map(({ path }) => path);
+  if (unfit.length > 0) options.onLoss(`a path or value is over the limits at ${named(unfit)}`);
+  if (changing.length > 0) options.onLoss(`overwriting ${named(changing)}`);
+  if (going.length > 0) options.onLoss(`deleting ${named(going)}, with any descendants`);
   const starts = sequenceStarts(nodes);
   const records = nodes.map(({ path, data, ephemeral, access }) => {
     const node = { path, ...(ephemeral && { ephemeral }), ...(access && { access }) };
@@ -75,8 +84,10 @@ export async function importSource(
   let behind: RestoreResult["refused"] = [];
   const more = async (): Promise<void> => {
     if (source.kind !== "zookeeper") await keepEmptyKeys(meridian, nodes);
-    const start = startOf(source, to);
-    if (options.delete === true) deleted = await deleteOthers(meridian, to, start, nodes);
+    for (const path of await others()) {
+      await meridian.delete(path, { recursive: true });
+      deleted += 1;
+    }
     behind = await raiseCounters(meridian, nodes, options.onPassed);
   };
   const copied = await restoreGuarded(meridian, records, options.onWritten, { more });
@@ -90,45 +101,5 @@ async function keepEmptyKeys(meridian: Meridian, nodes: readonly SourceNode[]): 
     if (data.byteLength > 0 || ephemeral === true) continue;
     const { stat } = await meridian.exists(path, { consistency: "strict" });
     if (stat?.version === 0) await meridian.set(path, data);
-  }
-}
-
-/** Deletes the non-ephemeral nodes under the prefix `start` that were not copied. */
-async function deleteOthers(
-  meridian: Meridian,
-  root: string,
-  start: string,
-  nodes: readonly SourceNode[],
-): Promise<number> {
-  const kept = new Set<string>();
-  for (const { path, ephemeral } of nodes) {
-    if (ephemeral === true) continue;
-    for (let at = path; at.length > 0 && !kept.has(at); at = at.slice(0, at.lastIndexOf("/"))) {
-      kept.add(at);
-    }
-  }
-  let deleted = 0;
-  const waiting = [root];
-  for (let path = waiting.pop(); path !== undefined; path = waiting.pop()) {
-    for (const { name, stat } of await childrenOf(meridian, path)) {
-      const child = joinPath(path, name);
-      const isMeant = child.startsWith(start) && !isDoorRecord(root, child);
-      if (kept.has(child) || (!isMeant && start.startsWith(`${child}/`))) waiting.push(child);
-      else if (isMeant && (stat?.ephemeralOwner ?? 0) === 0) {
-        await meridian.delete(child, { recursive: true });
-        deleted += 1;
-      }
-    }
-  }
-  return deleted;
-}
-
-/** Lists a node's children. Returns none if permission is denied, so that they are not deleted. */
-async function childrenOf(meridian: Meridian, path: string): Promise<ChildList["children"]> {
-  try {
-    return (await meridian.children(path, { withStats: true })).children;
-  } catch (error) {
-    if (hasCode(error, "PERMISSION_DENIED")) return [];
-    throw error;
   }
 }

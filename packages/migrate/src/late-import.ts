@@ -84,7 +84,12 @@ async function movesAt(
   const consistency = isAbove ? "regional" : "strict";
   const moves: FinishedMove[] = [];
   try {
-    const { record } = (await readRecord(meridian, at, consistency)) ?? {};
+    const stored = await readRecord(meridian, at, consistency).catch((error: unknown) => {
+      // An application's znode with the record's name tells of no cutover.
+      if (error instanceof MigrationError) return undefined;
+      throw error;
+    });
+    const record = stored?.record;
     if (record?.cutOverMs !== undefined) {
       moves.push({ address: record.source, atMs: record.cutOverMs, node: recordPath(at) });
     }

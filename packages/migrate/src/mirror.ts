@@ -11,6 +11,7 @@ import {
   encodeRecord,
   isInternal,
   type MoveRecord,
+  recordNameRefusal,
   recordPath,
   type StoredRecord,
 } from "./record.ts";
@@ -121,6 +122,14 @@ export class Mirror implements AsyncDisposable {
     return this.#target.lost;
   }
 
+  /** The nodes that other clients have written to the target, and that the source lacks. */
+  get strays(): readonly string[] {
+    return [...this.#others].filter((path) => {
+      const isLasting = this.#target.nodes.get(path)?.isEphemeral === false;
+      return isLasting && this.#isNode(path) && !this.wanted.has(path);
+    });
+  }
+
   /** The cluster that owns the target now. The change stream may come from a mirror of it. */
   async home(): Promise<string> {
     const { receipt } = await this.#meridian.exists(this.#options.to, { consistency: "strict" });
@@ -132,7 +141,8 @@ export class Mirror implements AsyncDisposable {
     if (event.kind === "current") return 0;
     const nodes = new Map<string, Value>();
     const ofSessions: string[] = [];
-    for (const node of event.nodes) {
+    const record = recordPath(this.#options.to);
+    for (const node of event.nodes.filter(({ path }) => path !== record)) {
       this.#noteRest(node);
       if (node.ephemeral === true) ofSessions.push(node.path);
       else nodes.set(node.path, { path: node.path, data: node.data, digest: digestOf(node.data) });
@@ -144,7 +154,8 @@ export class Mirror implements AsyncDisposable {
     for (const { path, digest } of nodes.values()) this.wanted.set(path, digest);
     const { steps, holding } = this.#plan({ gone, nodes: [...nodes.values()] });
     for (const { path, refusal, ephemeral } of event.nodes) {
-      if (refusal !== undefined && ephemeral !== true) this.#keep(path, refusal);
+      const reason = path === record ? recordNameRefusal : refusal;
+      if (reason !== undefined && ephemeral !== true) this.#keep(path, reason);
     }
     await this.#write(steps);
     for (const path of holding) await this.#vacate(path);

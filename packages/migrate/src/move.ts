@@ -16,7 +16,7 @@ import { refuseLateImport } from "./late-import.ts";
 import { MigrationError } from "./migration-error.ts";
 import { mergedChanges } from "./merged-changes.ts";
 import { Mirror, TargetMovedError } from "./mirror.ts";
-import { type Omission, omissionsOf } from "./omissions.ts";
+import { named, type Omission, omissionsOf } from "./omissions.ts";
 import { encodeRecord, readRecord, recordPath, type StoredRecord } from "./record.ts";
 
 /** A migration's source and target. */
@@ -40,6 +40,8 @@ export interface MoveListener {
   /** Called after a source event is applied to the target. Return true to stop following. */
   onApplied(event: SourceEvent, mirror: Mirror, written: number): boolean | Promise<boolean>;
   readonly onKept: (path: string, reason: string) => void;
+  /** Called with a sentence on nodes that other clients wrote, and that the source lacks. */
+  readonly onStrays: (sentence: string) => void;
   /**
    * Called before a full resync, after either side failed or another client wrote to the target.
    */
@@ -64,6 +66,7 @@ export async function followSource(
   signal: AbortSignal,
 ): Promise<void> {
   const outage = new Outage(move.answerMsMax);
+  const reportStrays = strayReporter(listener);
   let hasBegun = false;
   while (!signal.aborted) {
     let mirror: Mirror | undefined;
@@ -80,6 +83,7 @@ export async function followSource(
           touchedMs = Date.now();
           await withTarget(mirror, mirror.touch());
         }
+        reportStrays(event, mirror);
         if (await listener.onApplied(event, mirror, written)) return;
         // A failure that follows every resync must count as one that lasts.
         if (event.kind === "current") outage.end();
@@ -94,6 +98,18 @@ export async function followSource(
       await mirror?.[Symbol.asyncDispose]();
     }
   }
+}
+
+/** Returns a function that reports the target's nodes that the source lacks, each once. */
+function strayReporter({ onStrays }: MoveListener): (event: SourceEvent, mirror: Mirror) => void {
+  let known = new Set<string>();
+  return (event, mirror) => {
+    if (event.kind === "changes") return;
+    const { strays } = mirror;
+    const fresh = strays.filter((path) => !known.has(path));
+    known = new Set(strays);
+    if (fresh.length > 0) onStrays(`only the target has, and keeps, ${named(fresh)}`);
+  };
 }
 
 /** A run of failures of either side, which are retried for a limited time. */
@@ -229,9 +245,8 @@ async function withTarget<T>(mirror: Mirror, work: Promise<T>): Promise<T> {
 
 /** Returns the message of a retryable error, or undefined if the error is fatal. */
 function reasonToWait(error: unknown, hasBegun: boolean): string | undefined {
+  if (error instanceof TargetMovedError) return error.message;
   const isPassing =
-    error instanceof TargetMovedError ||
-    (error instanceof SourceError && hasBegun) ||
-    awayCodes.some((code) => hasCode(error, code));
+    (error instanceof SourceError && hasBegun) || awayCodes.some((code) => hasCode(error, code));
   return isPassing ? diagnose(error).message : undefined;
 }

@@ -7,7 +7,15 @@ import { doubtsAbout } from "./access-doubts.ts";
 
 /** Something that a source has, or may have, and that Meridian does not get. */
 export interface Omission {
-  readonly kind: "ephemeral" | "flags" | "users" | "containers" | "hidden" | "counters" | "acls";
+  readonly kind:
+    | "ephemeral"
+    | "flags"
+    | "users"
+    | "containers"
+    | "hidden"
+    | "counters"
+    | "acls"
+    | "names";
   readonly message: string;
   /** The nodes concerned, if the source shows them. */
   readonly paths?: readonly string[];
@@ -21,6 +29,8 @@ interface Flagged {
 
 /** Maximum number of nodes listed in a message. */
 const namedMax = 5;
+/** Maximum length of a path in a message. */
+const shownMax = 200;
 
 /** What each system does not show to an ordinary client. */
 const unseen: Readonly<Record<ImportSource["kind"], Omission>> = {
@@ -47,6 +57,7 @@ export function omissionsOf(address: string, snapshot: Snapshot): readonly Omiss
     ...(paths.length === 0 ? [] : [{ kind: "ephemeral", message, paths } as const]),
     ...flagsOf({ flagged, flaggedCount: flagged.length }),
     incomplete ? { kind: "hidden", message: incomplete } : unseenAt(address),
+    ...reservedNames(snapshot),
     ...lostCounters(nodes),
     ...doubtfulLists(nodes),
   ];
@@ -72,7 +83,14 @@ export function flagsOf(keys: Flagged): readonly Omission[] {
 /** Counts nodes, and lists the first few. */
 export function named(paths: readonly string[], count: number = paths.length): string {
   const more = count > namedMax ? `, and ${count - namedMax} more` : "";
-  return `${counted(count, "znode")}: ${paths.toSorted().slice(0, namedMax).join(", ")}${more}`;
+  const first = paths.toSorted().slice(0, namedMax);
+  const shown = first.map((it) => (it.length > shownMax ? `${it.slice(0, shownMax)}…` : it));
+  return `${counted(count, "znode")}: ${shown.join(", ")}${more}`;
+}
+
+function reservedNames({ reserved: paths = [] }: Snapshot): readonly Omission[] {
+  const message = `names that begin with %! are Meridian's, and are left out; see ${named(paths)}`;
+  return paths.length === 0 ? [] : [{ kind: "names", message, paths }];
 }
 
 function lostCounters(nodes: readonly SourceNode[]): readonly Omission[] {

@@ -45,7 +45,13 @@ export function recordPath(to: string): string {
   return `${to === "/" ? "" : to}/${recordName}`;
 }
 
-/** Reads a target's migration record, or returns undefined if no migration has started. */
+/** Why a source's znode at the record's path is not copied. The text follows the path. */
+export const recordNameRefusal = "has the name of the migration's record: rename it in the source";
+
+/**
+ * Reads a target's migration record, or returns undefined if no migration has started.
+ * @throws {MigrationError} CONFLICT if another znode has its name.
+ */
 export async function readRecord(
   meridian: Pick<Meridian, "get">,
   to: string,
@@ -53,7 +59,7 @@ export async function readRecord(
 ): Promise<StoredRecord | undefined> {
   try {
     const { text, stat } = await meridian.get(recordPath(to), { consistency });
-    const record = JSON.parse(text) as MoveRecord;
+    const record = parseRecord(text, recordPath(to));
     return { record, version: stat.version, czxid: stat.czxid, mzxid: stat.mzxid };
   } catch (error) {
     if (hasCode(error, "NO_NODE")) return undefined;
@@ -64,6 +70,17 @@ export async function readRecord(
     }
     throw error;
   }
+}
+
+function parseRecord(text: string, path: string): MoveRecord {
+  try {
+    const record = JSON.parse(text) as Partial<MoveRecord> | null;
+    if (typeof record?.source === "string") return record as MoveRecord;
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+  }
+  const message = `${path} is no record of a migration, which needs that name: move the znode away`;
+  throw new MigrationError("CONFLICT", message);
 }
 
 /**

@@ -1,13 +1,13 @@
 import type { QuotaUsage } from "@meridian/admin";
 import type { Meridian } from "@meridian/client";
-import type { Snapshot } from "@meridian/connectors";
+import type { Snapshot, SourceNode } from "@meridian/connectors";
 import { diagnose, hasCode } from "@meridian/input";
-import { dataBytesMax, isWithin, validatePath } from "@meridian/tree";
+import { dataBytesMax, isWithin, parentOf, validatePath } from "@meridian/tree";
 
 import { type Move, readSource, recordFor } from "./move.ts";
 import { type Omission, omissionsOf } from "./omissions.ts";
 import { refusePartial } from "./partial-source.ts";
-import { recordPath } from "./record.ts";
+import { recordNameRefusal, recordPath } from "./record.ts";
 import { digestOf, TargetCopy } from "./target-copy.ts";
 
 /** A node that cannot be copied, and why. */
@@ -24,6 +24,8 @@ export interface Survey {
   readonly withAccessLists: number;
   readonly misfits: readonly RejectedNode[];
   readonly omissions: readonly Omission[];
+  /** What the migration adds to the usage of a quota that covers the target. */
+  readonly growth: Pick<QuotaUsage, "nodes" | "bytes">;
   /** Expected downtime, from the last write to the source to the end of the cutover. */
   readonly pauseMs: number;
 }
@@ -32,6 +34,8 @@ export interface Survey {
 const nodeBytes = 400;
 /** Minimum cutover downtime: the quiet period plus overhead, excluding reading the source. */
 const pauseMsMin = 5_000;
+/** About the size of a migration's record, without the source's address. */
+const recordBytes = 200;
 const obstacleCodes = ["CONFLICT", "PERMISSION_DENIED", "RESIDENCY_DENIED", "QUOTA_EXCEEDED"];
 
 /**
@@ -54,6 +58,7 @@ export async function survey(
     const present = target.nodes.get(path)?.digest;
     const reason =
       validatePath(path) ??
+      (path === recordPath(move.to) ? `it ${recordNameRefusal}` : undefined) ??
       (refusal && `it ${refusal}`) ??
       (data.byteLength > dataBytesMax
         ? `it is ${data.byteLength} bytes; the limit is ${dataBytesMax}`
@@ -69,8 +74,35 @@ export async function survey(
     withAccessLists: lasting.filter(({ access }) => access !== undefined).length,
     misfits: [...obstacles, ...misfits],
     omissions: omissionsOf(move.address, snapshot),
+    growth: isBackend ? { nodes: 0, bytes: 0 } : await growthOf(meridian, move, lasting, target),
     pauseMs: Math.round(pauseMs),
   };
+}
+
+/** Counts as a quota does: paths and values, with the parents of keys and the record. */
+async function growthOf(
+  meridian: Meridian,
+  { address, to }: Move,
+  nodes: readonly SourceNode[],
+  target: TargetCopy,
+): Promise<Survey["growth"]> {
+  const created = new Set<string>();
+  let bytes = 0;
+  const add = (path: string, dataBytes: number): void => {
+    bytes += dataBytes;
+    for (let at = path; isWithin(at, to) && at !== "/"; at = parentOf(at)) {
+      if (target.nodes.has(at) || created.has(at)) return;
+      created.add(at);
+      bytes += Buffer.byteLength(at);
+    }
+  };
+  for (const { path, data } of nodes) {
+    const present = target.nodes.get(path)?.digest;
+    if (present === undefined || present !== digestOf(data)) add(path, data.byteLength);
+  }
+  const record = recordPath(to);
+  if (!(await meridian.exists(record)).exists) add(record, recordBytes + address.length);
+  return { nodes: created.size, bytes };
 }
 
 /** Takes the first steps of a cutover without their writes, and returns what refuses them. */
@@ -110,7 +142,7 @@ export function overQuota(
   const isAbove = isWithin(plan.to, path);
   const nodesLeft = nodesMax - nodes;
   const bytesLeft = bytesMax - bytes;
-  if (!isAbove || (plan.nodes <= nodesLeft && plan.bytes <= bytesLeft)) return [];
+  if (!isAbove || (plan.growth.nodes <= nodesLeft && plan.growth.bytes <= bytesLeft)) return [];
   const left = [`${nodesLeft} znodes`, `${bytesLeft} bytes`].filter((it) => !it.startsWith("Inf"));
   return [{ path, reason: `its quota has space for ${left.join(" and ")}` }];
 }

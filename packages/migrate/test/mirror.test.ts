@@ -221,3 +221,16 @@ test("a second mirror ends the first one", async () => {
   const outcome = first.apply(whole({ "/a": "1", "/b": "1" })).catch((error: unknown) => error);
   expect(await settled(outcome)).toMatchObject({ code: "TAKEN_OVER" });
 });
+
+test("a source's znode with the record's name is reported, and the rest is copied", async () => {
+  const { meridian, settled } = await region();
+  const kept: string[] = [];
+  const mirror = await settled(open(meridian, "zookeeper", { kept }));
+  await settled(mirror.apply(whole({ "/%migration": "mine", "/a": "1" })));
+  expect(kept).toEqual([recordPath(to)]);
+  expect((await settled(meridian.get(`${to}/a`))).text).toBe("1");
+  expect((await settled(readRecord(meridian, to)))?.record.source).toBe("old");
+  await settled(mirror.apply({ kind: "changes", nodes: [], gone: [recordPath(to)] }));
+  expect(mirror.kept.size).toBe(0);
+  expect((await settled(readRecord(meridian, to)))?.record.source).toBe("old");
+});

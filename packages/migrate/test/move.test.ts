@@ -2,6 +2,7 @@ import type { Meridian } from "@meridian/client";
 import { OperatorError } from "@meridian/input";
 import { expect, test, vi } from "vitest";
 
+import { TargetMovedError } from "../src/mirror.ts";
 import { followSource, type Move } from "../src/move.ts";
 
 test.each([
@@ -18,9 +19,28 @@ test.each([
     answerMsMax: 900,
     events,
   } as unknown as Move;
-  const listener = { onApplied: () => false, onOmissions() {}, onKept() {}, onAway() {} };
+  const listener = {
+    onApplied: () => false,
+    onOmissions() {},
+    onKept() {},
+    onStrays() {},
+    onAway() {},
+  };
   const { signal } = new AbortController();
   const following = followSource({ get } as unknown as Meridian, move, listener, signal);
   await expect(following).rejects.toThrow("hung");
   expect(get).toHaveBeenCalledTimes(attempts);
+});
+
+test("a race with another client is reported without a stack trace", async () => {
+  const get = () => Promise.reject(new TargetMovedError("others write"));
+  async function* events() {
+    yield await Promise.resolve({ kind: "whole", nodes: [] });
+  }
+  const move = { address: "etcd://old:2379", to: "/to", events } as unknown as Move;
+  const stop = new AbortController();
+  const onAway = vi.fn<(reason: string) => void>(() => stop.abort());
+  const listener = { onApplied: () => false, onOmissions() {}, onKept() {}, onStrays() {}, onAway };
+  await followSource({ get } as unknown as Meridian, move, listener, stop.signal);
+  expect(onAway.mock.calls).toEqual([["others write"]]);
 });

@@ -157,7 +157,9 @@ test("a backup is refused for a moment that its mirror lacks, and if it is damag
   const { id, segments } = await end();
   expect(heldBy(await saved(early.atMs))).toEqual(heldBy(early.live));
   await expect(saved(late.atMs)).rejects.toThrow("does not cover that moment");
-  await expect(saved(1)).rejects.toThrow("no backup that begins before");
+  await expect(saved(1)).rejects.toThrow(
+    /no backup that begins before --at, which is 1970-01-01T00:00:00.001Z; the first begins at \d/,
+  );
   await location.delete(`${id}/${segments[0]!.name}`);
   await expect(saved(early.atMs)).rejects.toThrow("is missing");
 });

@@ -127,6 +127,43 @@ test("a cutover ends at its timeout, and says which side has the data", async (c
   expect((await region.run("migrate", "status")).stdout).not.toContain("cut over");
 });
 
+test("plan, import and cutover say first what does not fit, or is extra", async (context) => {
+  context.skip(!hasEtcd, "needs etcd: apt-get install etcd-server");
+  await using scratch = new Scratch("cutover-misfits");
+  const address = await startEtcd(scratch);
+  for (let at = 0; at < 20; at += 1) await put(address, `/app/${at}`);
+  await using region = await startRegion(scratch, "etcd");
+  const [source, to] = [`etcd://${address}`, "/regions/local/etcd"];
+  const planUnder = async (bytes: string) => {
+    expect((await region.run("quota", "set", to, "--bytes", bytes)).code).toBe(0);
+    return await region.json("migrate", "plan", source);
+  };
+  // The values alone have 20 bytes, but a quota counts paths too.
+  const full = { path: to, reason: expect.stringContaining("its quota has space for") };
+  expect(await planUnder("600")).toMatchObject({ misfits: [full] });
+  expect(await planUnder("1200")).toMatchObject({ misfits: [] });
+
+  await put(region.door, "/stray");
+  const cutover = await region.run("migrate", "cutover", source, ...atOnce);
+  const stray = expect.stringContaining(`only the target has, and keeps, 1 znode: ${to}/stray`);
+  expect([cutover.code, cutover.stderr]).toEqual([0, stray]);
+
+  await put(address, `/${"k".repeat(70_000)}`);
+  const { code, stderr } = await region.run("import", source, "/regions/local/other");
+  expect([code, stderr]).toEqual([8, expect.stringMatching(/over the limits at 1 znode: .*k…/)]);
+});
+
+test("a cutover to a store whose nodes are silent does not blame its name", async () => {
+  await using scratch = new Scratch("cutover-silent");
+  await using cluster = await Cluster.start(scratch, 3);
+  const args = ["migrate", "cutover", "etcd://127.0.0.1:1", "--store", "s", "--yes", "-o", "json"];
+  const errorOf = async () => JSON.parse((await cluster.run(args)).stdout) as unknown;
+  expect(await errorOf()).toMatchObject({ error: { message: expect.stringContaining("door;") } });
+  await cluster.nodes[2]?.stop();
+  const message = expect.stringContaining("no response from local-3");
+  expect(await errorOf()).toMatchObject({ error: { message, state: "not-cut-over" } });
+});
+
 test("without the role admin a cutover succeeds, and says what it left undone", async (context) => {
   context.skip(!hasEtcd, "needs etcd: apt-get install etcd-server");
   await using scratch = new Scratch("cutover-client");

@@ -8,6 +8,7 @@ import { hasZookeeper, ZookeeperServer } from "../../zookeeper/zookeeper-server.
 import { Cluster } from "../support/cluster.ts";
 import { pythonWith } from "../support/installed.ts";
 import { claimPorts, Scratch } from "../support/scratch.ts";
+import { createZnodes } from "./znodes.ts";
 
 test("a tree comes whole, though its lists forbid others to write below it", async (context) => {
   const python = pythonWith("kazoo");
@@ -72,4 +73,34 @@ test("after each import, sequential names go on as in ZooKeeper", async (context
     expect([code, stderr]).toEqual([0, expect.stringMatching(/IPv6.* no longer match.*guarded/)]);
     expect(kazoo("next", door)).toBe(kazoo("next", server.address));
   }
+});
+
+test("an import names first what it overwrites, deletes and leaves out", async (context) => {
+  const python = pythonWith("kazoo");
+  if (python === undefined) return context.skip("needs kazoo: apt-get install python3-kazoo");
+  context.skip(!hasZookeeper, "needs ZooKeeper: apt-get install zookeeper");
+  await using scratch = new Scratch("import-losses");
+  await using server = await ZookeeperServer.start(scratch, { isDurable: false });
+  const nodes = { "/emptied": "", "/same": "1", "/new": "1", "/%!x": "1", "/%migration": "mine" };
+  createZnodes(python, server.address, nodes);
+  await using cluster = await Cluster.start(scratch, 1);
+  const to = "/regions/local/app";
+  const run = (...args: readonly string[]) =>
+    cluster.run([...args, `zookeeper://${server.address}`, to]);
+  const client = await cluster.client();
+  for (const name of ["emptied", "same", "extra"])
+    await client.create(`${to}/${name}`, "1", { parents: true });
+
+  const plan = await run("migrate", "plan");
+  expect(plan.stdout).toMatch(/%migration +it has the name of the migration's record/);
+  expect(plan.stderr).toContain(`are left out; see 1 znode: ${to}/%!x`);
+  const first = await run("import", "--delete");
+  expect(first.code).toBe(0);
+  expect(first.stderr).toContain(`are left out; see 1 znode: ${to}/%!x`);
+  expect(first.stderr).toContain(`overwriting 1 znode: ${to}/emptied\n`);
+  expect(first.stderr).toContain(`deleting 1 znode: ${to}/extra,`);
+  const second = await run("import", "--delete");
+  expect([second.code, second.stderr]).toEqual([0, expect.not.stringMatching(/overwr|deleting/)]);
+  const verified = await run("migrate", "verify");
+  expect([verified.code, verified.stderr]).toEqual([5, expect.stringContaining("is no record")]);
 });

@@ -152,6 +152,11 @@ test("a packed or piped snapshot has the same content, and leaves no file", asyn
   run("tar", "-cf", "none.tar", "gzipped");
   await expect(keysIn("two.tar")).rejects.toThrow("both open.db and long.db; unpack");
   await expect(keysIn("none.tar")).rejects.toThrow("tar archive without a plain database");
+  const bzipped = "import zipfile as z; z.ZipFile('b.zip', 'w', z.ZIP_BZIP2).write('open.db')";
+  run("python3", "-c", bzipped);
+  await expect(keysIn("b.zip")).rejects.toThrow("other than by deflate; unpack");
+  const longer = Buffer.concat([readFileSync(file("open.db")), Buffer.from("text")]);
+  await expect(keysIn("-", longer)).rejects.toThrow("extra bytes");
   await expect(keysIn("-")).rejects.toThrow("the standard input: it is empty");
   await expect(keysIn("-", Buffer.from("fd377a585a0000", "hex"))).rejects.toThrow("`xz -dc FILE`");
   const nested = gzipSync(gzipSync(gzipSync(gzipSync(gzipped))));

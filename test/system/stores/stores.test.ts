@@ -72,6 +72,10 @@ test("a taken name, port or root is refused, and leaves nothing behind", async (
   expect(await refusal("next", "--root", "/stores/first/a")).toMatch(/^2 .*root of store first/);
   expect(await refusal("next", "--root", "/regions")).toMatch(/^2 .*contains the zone/);
   expect(await refusal("next", "--allow", "web")).toMatch(/^2 .*this node has no `tls`/);
+  for (const flags of [["--allow", "web"], ["--own-tls"]]) {
+    const dry = await refusal("next", ...flags, "--from-store", "first", "--dry-run");
+    expect(dry).toMatch(/^2 .*would not be created.*this node has no `(tls|doors.certificates)`/);
+  }
   const inUse = await refusal("next", "--port", String(platform.storePort + 191));
   stranger.close();
   expect(inUse).toMatch(/^2 .*eu-2: port \d+ is in use/);

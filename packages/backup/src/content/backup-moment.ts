@@ -95,7 +95,7 @@ export class BackupMoment {
     const choice = await chooseBackup(backups, target, moment);
     if (choice !== undefined) return await BackupMoment.of(choice, backups);
     const isLater = spans.length > 0 || backups.some(({ manifest }) => manifest.path === "/");
-    const which = isLater ? "that begins before --at" : `of store ${name}`;
+    const which = isLater ? `that begins before --at${datesOf(moment, spans)}` : `of store ${name}`;
     throw new InputError(`there is no backup ${which}; see \`meridian backup ls\``);
   }
 
@@ -338,4 +338,12 @@ function storesOf(tables: ReadonlyMap<string, NodeRecord>): readonly KnownStore[
 
 function textOf(node: NodeRecord | undefined): string | undefined {
   return node?.data === undefined ? undefined : Buffer.from(node.data, "base64").toString();
+}
+
+/** Shows how a moment was understood, beside the earliest that a restore can take. */
+function datesOf(moment: Moment, spans: readonly { readonly fromMs: number }[]): string {
+  if (typeof moment === "string" || moment === Infinity) return "";
+  const firstMs = spans.reduce((least, { fromMs }) => Math.min(least, fromMs), Infinity);
+  const first = spans.length > 0 ? `; the first begins at ${new Date(firstMs).toISOString()}` : "";
+  return `, which is ${new Date(moment).toISOString()}${first}`;
 }

@@ -44,7 +44,8 @@ export class BoltReader {
     this.#pageCount = pageCount;
     this.hasDigest = file.bytes % sectorBytes === digestBytes;
     const isAligned = this.hasDigest || file.bytes % sectorBytes === 0;
-    ensure(isAligned && file.bytes >= pageCount * this.#pageBytes, "it is cut short");
+    ensure(file.bytes >= pageCount * this.#pageBytes, "it is cut short");
+    ensure(isAligned, "it is cut short, or has extra bytes at its end");
     ensure(!this.hasDigest || matchesDigest(file), "its SHA-256 does not match");
     // etcd usually stores no list of free pages.
     if (freelist !== -1) this.#noteFree(this.#page(freelist));

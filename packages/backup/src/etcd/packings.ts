@@ -1,5 +1,6 @@
 import { pipeline, Readable, type Writable } from "node:stream";
 import { createGunzip } from "node:zlib";
+import { InputError } from "@meridian/input";
 import type { OpenFile } from "./open-file.ts";
 
 /** A file in an archive. It must be read to its end before the next one is taken. */
@@ -51,8 +52,13 @@ async function* tarMembers(file: OpenFile): AsyncGenerator<Member> {
 async function* zipMembers(file: OpenFile): AsyncGenerator<Member> {
   const { fromFdPromise } = await import("yauzl");
   const zip = await fromFdPromise(file.descriptor, { autoClose: false });
-  for await (const entry of zip.eachEntry())
+  for await (const entry of zip.eachEntry()) {
+    if (!entry.canDecodeFileData()) {
+      const cause = "its zip data is encrypted, or compressed other than by deflate";
+      throw new InputError(`${cause}; unpack the archive, and name the snapshot`);
+    }
     yield { name: entry.fileName, chunks: await zip.openReadStreamPromise(entry) };
+  }
 }
 
 /** Pipes a file into a decoder. A failure destroys the decoder, and so reaches its reader. */

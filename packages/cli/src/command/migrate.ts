@@ -91,7 +91,7 @@ After the cutover, the doors report revisions and zxids above the source's.`,
     )
     .action(async (source: string, path: string | undefined, options: CutoverOptions) => {
       const { cutover } = await import("../migrate/cutover.ts");
-      process.exitCode = await cutover(source, await target(source, path, options), options);
+      process.exitCode = await cutover(source, path, options);
     });
 }
 

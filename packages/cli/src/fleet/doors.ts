@@ -1,3 +1,4 @@
+import type { FleetStatus } from "@meridian/admin";
 import type { IDoorClient, IDoorStatus } from "@meridian/wire";
 
 import type { Output } from "../command/options.ts";
@@ -37,16 +38,21 @@ export async function doors(choice: PlatformChoice, output: Output): Promise<Exi
   return unreachable.length === 0 ? exitCodes.ok : exitCodes.partial;
 }
 
-/** Asks every node of a platform for its doors. */
-export async function findDoors(choice: PlatformChoice): Promise<FoundDoors> {
-  const { nodes } = await lookAtFleet(choice);
+/** Asks every node for its doors. One that is silent gets only the rest of the timeout. */
+export async function findDoors(
+  choice: PlatformChoice,
+  look: () => Promise<FleetStatus> = () => lookAtFleet(choice),
+): Promise<FoundDoors> {
+  const untilMs = performance.now() + (choice.timeout ?? Infinity);
+  const { nodes } = await look();
+  const restMs = Math.ceil(Math.min(answerMsMax, Math.max(1, untilMs - performance.now())));
   const unreachable: string[] = [];
   const found = await Promise.all(
-    nodes.map(async ({ node, region, address, role }): Promise<readonly Door[]> => {
+    nodes.map(async ({ node, region, address, role, status }): Promise<readonly Door[]> => {
       // Edges and witnesses have no doors.
       if (role === "edge" || role === "witness") return [];
       try {
-        const ask = { deadlineMs: answerMsMax };
+        const ask = { deadlineMs: status === undefined ? restMs : answerMsMax };
         const answer = await withChannel(address, (channel) => channel.doors(ask));
         return answer.doors.map((door) => ({ ...door, node, region }));
       } catch (error) {

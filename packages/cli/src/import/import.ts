@@ -46,6 +46,7 @@ export async function importData(
       onWritten: reportProgress("znodes written"),
       onPassed: reportProgress("sequence numbers passed"),
       onOmissions: omissionNotes(note),
+      onLoss: note,
       onUnchecked,
     });
   });

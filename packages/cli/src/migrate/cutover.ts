@@ -1,6 +1,9 @@
 import { createInterface } from "node:readline/promises";
 
+import type { FleetStatus } from "@meridian/admin";
+import type { Meridian } from "@meridian/client";
 import { parseSource, type SourceOptions } from "@meridian/connectors/address";
+import type { FleetAccess } from "@meridian/fleet";
 import { counted } from "@meridian/input";
 import {
   Cutover,
@@ -10,6 +13,7 @@ import {
   raiseRevisions,
 } from "@meridian/migrate";
 import { backendOf } from "@meridian/migrate/backends";
+import { recordPath } from "@meridian/migrate/record";
 
 import { accessTo } from "../connection/fleet-access.ts";
 import { interruption } from "../data/interruption.ts";
@@ -18,10 +22,12 @@ import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { failureOf } from "../failure/report.ts";
+import { lookAtFleet } from "../fleet/fleet.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { doorsFor } from "./doors-for.ts";
 import { omissionNotes } from "./omission-notes.ts";
 import { StatusLine } from "./status-line.ts";
+import { targetOf } from "./store-root.ts";
 
 /** Options for `meridian migrate cutover`. */
 export interface CutoverOptions extends DataOptions, SourceOptions {
@@ -35,10 +41,18 @@ export interface CutoverOptions extends DataOptions, SourceOptions {
   readonly quiet: number;
 }
 
+/** What the command prints about a finished cutover. */
+interface Done {
+  readonly to: string;
+  readonly nodes: number;
+  readonly pauseMs: number;
+  readonly doors: readonly string[] | undefined;
+}
+
 /** `meridian migrate cutover`: copies the last changes, verifies, and prints the new endpoints. */
 export async function cutover(
   address: string,
-  path: string | undefined,
+  given: string | undefined,
   options: CutoverOptions,
 ): Promise<ExitCode> {
   if (options.yes !== true && !process.stdin.isTTY) {
@@ -54,8 +68,8 @@ export async function cutover(
    * The reason that the doors' revisions and zxids could not be raised above the source's, if any.
    */
   let notRaised: string | undefined;
-  const result = await withMeridian(options, async (meridian) => {
-    const backend = await backendOf(meridian, { address, path }, accessTo(options));
+  const work = async (meridian: Meridian, path: string | undefined, access: FleetAccess) => {
+    const backend = await backendOf(meridian, { address, path }, access);
     const choice = { ...options, answerMsMax: options.timeout };
     const move = moveOf(meridian, address, backend?.root ?? path, choice, line.showRead);
     const raise = async (cluster: string, above: number): Promise<void> => {
@@ -67,6 +81,7 @@ export async function cutover(
       : cutOverBackend(meridian, move, backend, { ...steps, access: accessTo(options) }));
     line.clear();
     if (notRaised !== undefined) note(`${notRaised}; do not use them as fencing tokens`);
+    if (backend === undefined && move.source.kind === "zookeeper") note(recordWarning(move.to));
     if (done.abandoned > 0) {
       note(
         `abandoned ${counted(done.abandoned, "znode")} owned by leases or sessions at ${address}`,
@@ -78,7 +93,8 @@ export async function cutover(
       return undefined;
     });
     return { from: address, to: move.to, ...done, doors, notRaised };
-  }).catch((error: unknown) => {
+  };
+  const result = await withTarget(address, given, options, work).catch((error: unknown) => {
     throw withState(error, state, address);
   });
   if (options.output === "json") {
@@ -86,7 +102,26 @@ export async function cutover(
     return exitCodes.ok;
   }
   steps.onOmissions(result.omissions);
-  const { to, nodes, pauseMs, doors } = result;
+  await tellDone(address, result);
+  return exitCodes.ok;
+}
+
+/** Finds the target, and connects. All steps share one status, which waits for each silent node. */
+async function withTarget<T>(
+  address: string,
+  given: string | undefined,
+  options: CutoverOptions,
+  work: (meridian: Meridian, path: string | undefined, access: FleetAccess) => Promise<T>,
+): Promise<T> {
+  let fleet: Promise<FleetStatus> | undefined;
+  const look = () => (fleet ??= lookAtFleet(options));
+  const path = await targetOf(address, given, options, look);
+  const access = { ...accessTo(options), look };
+  return await withMeridian(options, (meridian) => work(meridian, path, access));
+}
+
+/** Says what was copied, and where the clients go. */
+async function tellDone(address: string, { to, nodes, pauseMs, doors }: Done): Promise<void> {
   const { kind } = parseSource(address);
   const system = { consul: "Consul", etcd: "etcd", zookeeper: "ZooKeeper" }[kind];
   await print(
@@ -100,7 +135,13 @@ export async function cutover(
   else if (doors.length === 0)
     await print(`no door serves ${to}; configure one for ${system} clients\n`);
   else await print(`point ${system} clients to ${doors.join(",")}\n`);
-  return exitCodes.ok;
+}
+
+function recordWarning(to: string): string {
+  return (
+    `warning: ZooKeeper's clients see the migration's record among the children of ${to}. ` +
+    `If they take each child for a job or a member, run \`meridian delete ${recordPath(to)}\` first`
+  );
 }
 
 /** Adds to a failure what it leaves, since the operator must know where to start the clients. */
@@ -128,6 +169,7 @@ function stepsOf(address: string, options: CutoverOptions, line: StatusLine, sig
     signal,
     writersStopped: options.yes === true ? undefined : () => askToStop(address),
     onOmissions: omissionNotes((text) => line.note(text)),
+    onStrays: (text: string) => line.note(text),
     onCopied: () => line.clear(),
     onHolders(text: string, leftMs: number): void {
       const waiting = `waiting up to ${Math.ceil(leftMs / 1_000)} s`;

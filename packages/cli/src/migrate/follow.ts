@@ -66,6 +66,7 @@ export async function follow(
       },
       onOmissions: omissionNotes((text) => line.note(text)),
       onKept: (at: string, reason: string) => line.note(`${at} ${reason}`),
+      onStrays: (text: string) => line.note(text),
       onAway: (reason: string) => line.note(`${reason}; retrying`),
     };
     await followSource(meridian, move, listener, stop.signal);

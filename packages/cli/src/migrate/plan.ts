@@ -59,7 +59,7 @@ export async function plan(
   const needed = isThere ? 0 : bytes;
   if (options.output === "json") {
     const room = { neededBytes: needed, freeBytes: memory?.freeBytes, node: memory?.node };
-    await printJson({ from: address, ...found, misfits, memory: room });
+    await printJson({ from: address, ...found, growth: undefined, misfits, memory: room });
   } else {
     const { pauseMs } = found;
     const free = memory && `; ${memory.node} has ${megabytes(memory.freeBytes)} free`;

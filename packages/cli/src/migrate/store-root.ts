@@ -1,9 +1,11 @@
+import type { FleetStatus } from "@meridian/admin";
 import { parseSource, usualTarget } from "@meridian/connectors/address";
 import { hasCode } from "@meridian/input";
 
 import { findPlatform } from "../connection/whereabouts.ts";
 import type { DataOptions } from "../data/options.ts";
-import { usageError } from "../failure/command-error.ts";
+import { CommandError, usageError } from "../failure/command-error.ts";
+import { exitCodes } from "../failure/exit-code.ts";
 import { findDoors } from "../fleet/doors.ts";
 
 /**
@@ -15,13 +17,14 @@ export async function targetOf(
   address: string,
   path: string | undefined,
   options: DataOptions & { readonly store?: string },
+  look?: () => Promise<FleetStatus>,
 ): Promise<string | undefined> {
   const source = parseSource(address);
   const { store } = options;
   if (path !== undefined && store !== undefined)
     throw usageError("give a path or --store, not both");
   if (path !== undefined || (source.kind === "consul" && store === undefined)) return path;
-  const open = await visibleDoors(options);
+  const { open, unreachable } = await visibleDoors(options, look);
   const { region } = findPlatform(options);
   const doors = open.filter((door) => {
     const isMeant = store === undefined ? door.region === region : door.store === store;
@@ -29,11 +32,8 @@ export async function targetOf(
   });
   const chroot = source.kind === "zookeeper" ? source.part : "";
   const targets = [...new Set(doors.map(({ root }) => `${root}${chroot}`))];
-  if (store !== undefined && targets.length === 0) {
-    throw usageError(
-      `no ${source.kind} store ${store} has an open door; see \`meridian store ls\``,
-    );
-  }
+  if (store !== undefined && targets.length === 0)
+    throw noDoor(`no ${source.kind} store ${store} has an open door`, unreachable);
   if (store === undefined && targets.includes(usualTarget(source, region))) return undefined;
   // A store may be another team's, so it is never chosen unasked.
   const isPlain = store !== undefined || doors.every((door) => door.store === "");
@@ -44,12 +44,23 @@ export async function targetOf(
   );
 }
 
+/** A silent node may have the door, so the store's name need not be wrong then. */
+function noDoor(cause: string, silent: readonly string[]): CommandError {
+  const remedy = "see `meridian store ls`";
+  if (silent.length === 0) return usageError(`${cause}; ${remedy}`);
+  const message = `${cause}, and there is no response from ${silent.join(", ")}; ${remedy}`;
+  return new CommandError(exitCodes.unavailable, "REGION_UNAVAILABLE", message);
+}
+
 /** A caller that may not list the doors, and names no store, gets the usual root. */
-async function visibleDoors(options: DataOptions & { readonly store?: string }) {
+async function visibleDoors(
+  options: DataOptions & { readonly store?: string },
+  look?: () => Promise<FleetStatus>,
+) {
   try {
-    return (await findDoors(options)).open;
+    return await findDoors(options, look);
   } catch (error) {
     if (options.store !== undefined || !hasCode(error, "PERMISSION_DENIED")) throw error;
-    return [];
+    return { open: [], unreachable: [] };
   }
 }

@@ -106,6 +106,10 @@ class ZookeeperLink implements BackendConnection {
     return this.#reader.changedAt;
   }
 
+  get reserved(): readonly string[] {
+    return this.#reader.reserved;
+  }
+
   async readNote(): Promise<StoredNote | undefined> {
     await this.#reader.sync();
     const found = await this.#reader.get(this.#paths.note);

@@ -52,6 +52,8 @@ export class ZookeeperReader {
   readonly changed: Map<string, number> = new Map();
   /** See `BackendConnection`. */
   changedAt = 0;
+  /** See `BackendConnection`. */
+  reserved: readonly string[] = [];
   readonly #connection: ZookeeperSocket;
   readonly #paths: ZookeeperPaths;
 
@@ -89,12 +91,17 @@ export class ZookeeperReader {
     this.known.clear();
     this.changed.clear();
     const waiting = [top];
+    const reserved: string[] = [];
+    this.reserved = reserved;
     const visit = async (path: string): Promise<readonly BackendNode[]> => {
       const found = await this.#nodeAt(path);
       if (found === undefined && path === top) throw new Error(`there is no node ${top}`);
       if (found === undefined) return [];
       this.known.set(path, found.known);
-      if (found.hasChildren) for (const it of await this.#below(path)) waiting.push(it);
+      for (const it of found.hasChildren ? await this.#children(path) : []) {
+        if (!isInternal(it)) waiting.push(it);
+        else if (it.includes("/%!")) reserved.push(this.#paths.here(it));
+      }
       return [found.node];
     };
     while (waiting.length > 0) {
@@ -178,11 +185,15 @@ export class ZookeeperReader {
   }
 
   async #below(path: string): Promise<readonly string[]> {
+    return (await this.#children(path)).filter((it) => !isInternal(it));
+  }
+
+  async #children(path: string): Promise<readonly string[]> {
     const asked = { path, watch: false };
     const listing = this.#connection.ask(opcode.getChildren, [pathWatch, asked], names);
     const listed = await optional(unlessDenied(listing, undefined));
     const base = path === "/" ? "" : path;
-    return (listed?.names ?? []).map((name) => `${base}/${name}`).filter((it) => !isInternal(it));
+    return (listed?.names ?? []).map((name) => `${base}/${name}`);
   }
 
   /** Reads a node. A node whose ACL forbids reading is treated as childless. */

@@ -1,5 +1,11 @@
 import { refuseLacking, sitesOf } from "@meridian/serving";
-import { revisionMax, type StoreRecord, type Tree } from "@meridian/tree";
+import {
+  revisionMax,
+  type StoreRecord,
+  storesPath,
+  type Tree,
+  unmetDoorNeed,
+} from "@meridian/tree";
 import {
   blocked,
   type IRemoveStoreRequest,
@@ -14,7 +20,7 @@ import { prefixesBelow } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import { type TableEdit, theNode } from "../platform/tables.ts";
-import { DoorsAsked } from "./node-doors.ts";
+import { allows, DoorsAsked, type NodeDoors } from "./node-doors.ts";
 import { creation, type Surroundings } from "./store-creation.ts";
 import { named, undone, unrestored, withRecords } from "./store-edits.ts";
 import { askHome } from "./store-messages.ts";
@@ -59,7 +65,9 @@ export class DesiredStates {
     };
     await this.#edit((tree) => {
       if (tree.stores.table.some(({ id }) => id === spec.id)) return undefined;
-      return creation({ ...around, tree }, spec, restore);
+      const edit = creation({ ...around, tree }, spec, restore);
+      if (this.#isDryRun) refuseUnfitNodes(edit, spec.id, around.nodes);
+      return edit;
     });
   }
 
@@ -135,6 +143,18 @@ export class DesiredStates {
     const { tables, member } = this.#context;
     return tables[this.#isDryRun ? "check" : "edit"](theNode, () => edit(member.tree));
   }
+}
+
+/** A real creation is undone when a node cannot open the door. A dry run must foresee that. */
+function refuseUnfitNodes(edit: TableEdit, id: string, nodes: readonly NodeDoors[]): void {
+  const record = (edit[storesPath] as readonly StoreRecord[]).find((it) => it.id === id);
+  const causes = nodes.flatMap(({ node, doors }) => {
+    const unmet = record && doors && allows(doors, record.port) && unmetDoorNeed(record, doors);
+    return unmet ? `${node}: ${unmet}` : [];
+  });
+  if (causes.length === 0) return;
+  const cause = `a door would not open: ${causes.join("; ")}`;
+  throw blocked(`store ${record?.name} would not be created, because ${cause}`);
 }
 
 function storeIn({ stores }: Tree, id: string, name: string): StoreRecord {

@@ -55,7 +55,7 @@ export class Doors {
         return { system, root, store, version, address, hasTls, clients: door.clients() };
       },
     );
-    return { doors, closed: this.#stores?.closed, firstPort, lastPort };
+    return { doors, closed: this.#stores?.closed, firstPort, lastPort, ...this.#stores?.lacks };
   }
 
   /** What is monitored of the stores' doors; undefined if the node opens none. */

@@ -2,7 +2,7 @@ import { parseAddress } from "@meridian/input";
 import { formatAddress } from "@meridian/transport/address";
 import { alarmOf, inStep } from "@meridian/serving";
 import { identityOfPem, identityUri, portInUse, type RenewedTls } from "@meridian/transport";
-import { hasDoors, type StoreRecord } from "@meridian/tree";
+import { hasDoors, type StoreRecord, unmetDoorNeed } from "@meridian/tree";
 import type { Encodable, IClosedDoor } from "@meridian/wire";
 
 import type { NodeConfig } from "../config/node-config.ts";
@@ -140,11 +140,21 @@ export class StoreDoors {
     }
   }
 
+  /** What the node's configuration lacks, of all that a store's door may need. */
+  get lacks(): Parameters<typeof unmetDoorNeed>[1] {
+    return {
+      lacksTls: this.#node.security.tls === undefined,
+      lacksDoorCertificates: this.#config.doors.certificates === undefined,
+    };
+  }
+
   async #apply(record: StoreRecord, old: Entry): Promise<Entry> {
     const node = this.#node;
     const { name: store, port, version } = record;
     let files: StoreFiles | undefined;
     try {
+      const unmet = unmetDoorNeed(record, this.lacks);
+      if (unmet !== undefined) throw new Error(unmet);
       files = await openFiles(record, this.#config.doors.certificates, node, old.files);
       const plan = this.#planOf(record, files);
       const open = await (old.open ? changeDoor(node, old.open, plan) : openDoor(node, plan));
@@ -191,16 +201,12 @@ function settingsOf({ version, allow, ownTls }: StoreRecord): string {
   return JSON.stringify([version, allow, ownTls]);
 }
 
-/** Who may connect to a store. @throws if that needs a certificate, and there is none. */
+/** Who may connect to a store. `unmetDoorNeed` has ensured the certificate that this needs. */
 function securityOf(
   { name, allow = [], noClientCerts = false }: StoreRecord,
   own: RenewedTls | undefined,
   tls: RenewedTls | undefined,
 ): NonNullable<DoorPlan["security"]> {
-  if ((allow.length > 0 || noClientCerts) && (own ?? tls) === undefined) {
-    const demand = noClientCerts ? "has TLS without client" : "allows only some";
-    throw new Error(`the store ${demand} certificates, but this node has no \`tls\``);
-  }
   // The store's authority may sign any name, also that of a node.
   const node = tls && identityOfPem(tls.current.certificate, tls);
   const client = { region: "any", role: "client", name: `store-${name}` } as const;

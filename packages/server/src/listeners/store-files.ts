@@ -14,6 +14,7 @@ export interface StoreFiles {
 
 /**
  * Opens the files that a store's settings need, except those that `known` has open.
+ * The caller has refused a store that needs files, if there is no `folder`.
  * @throws {Error} naming the file that cannot be used.
  */
 export async function openFiles(
@@ -23,11 +24,7 @@ export async function openFiles(
   known: StoreFiles = {},
 ): Promise<StoreFiles> {
   const { name, ownTls = false, sasl = false, noClientCerts = false } = store;
-  if (!ownTls && !sasl) return {};
-  if (folder === undefined) {
-    const what = ownTls ? "its own certificate" : "SASL logins";
-    throw new Error(`the store has ${what}, but this node has no \`doors.certificates\``);
-  }
+  if ((!ownTls && !sasl) || folder === undefined) return {};
   const files: { -readonly [Key in keyof StoreFiles]: StoreFiles[Key] } = {};
   try {
     const isKnown = known.tls?.hasAuthority === !noClientCerts;

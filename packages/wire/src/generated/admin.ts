@@ -4060,6 +4060,10 @@ export interface IDoorsResponse {
   readonly platformName: string;
   /** A digest of `doors` and of each other setting that the node runs with, by key. */
   readonly settingDigests: Readonly<Record<string, string>>;
+  /** Whether the node has no `tls`. An earlier release does not say. */
+  readonly lacksTls: boolean;
+  /** Whether the node has no `doors.certificates`. An earlier release does not say. */
+  readonly lacksDoorCertificates: boolean;
 }
 /** Codec of DoorsResponse. */
 export const DoorsResponse: Codec<IDoorsResponse> = codec(
@@ -4103,6 +4107,12 @@ export function writeDoorsResponse(m: Encodable<IDoorsResponse>, w: Writer): voi
       w.string(18, value ?? "");
       w.end(start);
     }
+  if (m.lacksTls !== undefined && m.lacksTls !== false) {
+    w.bool(96, m.lacksTls);
+  }
+  if (m.lacksDoorCertificates !== undefined && m.lacksDoorCertificates !== false) {
+    w.bool(104, m.lacksDoorCertificates);
+  }
 }
 
 export function readDoorsResponse(r: Reader): IDoorsResponse {
@@ -4113,6 +4123,8 @@ export function readDoorsResponse(r: Reader): IDoorsResponse {
   const usesValue: IResourceUse[] = [];
   let platformNameValue = "";
   const settingDigestsValue: Record<string, string> = Object.create(null);
+  let lacksTlsValue = false;
+  let lacksDoorCertificatesValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -4137,6 +4149,12 @@ export function readDoorsResponse(r: Reader): IDoorsResponse {
       case 90:
         readNested(r, (r) => readMapEntry(r, settingDigestsValue));
         break;
+      case 96:
+        lacksTlsValue = r.uint32() !== 0;
+        break;
+      case 104:
+        lacksDoorCertificatesValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -4149,6 +4167,8 @@ export function readDoorsResponse(r: Reader): IDoorsResponse {
     uses: usesValue,
     platformName: platformNameValue,
     settingDigests: settingDigestsValue,
+    lacksTls: lacksTlsValue,
+    lacksDoorCertificates: lacksDoorCertificatesValue,
   };
 }
 

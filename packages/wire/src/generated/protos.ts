@@ -579,6 +579,12 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 uses: { rule: "repeated", type: "ResourceUse", id: 5 },
                 platformName: { type: "string", id: 10, protoName: "platform_name" },
                 settingDigests: { rule: "repeated", type: "SettingDigestsEntry", id: 11 },
+                lacksTls: { type: "bool", id: 12, protoName: "lacks_tls" },
+                lacksDoorCertificates: {
+                  type: "bool",
+                  id: 13,
+                  protoName: "lacks_door_certificates",
+                },
               },
               nested: {
                 SettingDigestsEntry: {

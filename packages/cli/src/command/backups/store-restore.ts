@@ -27,5 +27,5 @@ export function withSources(command: Command): Command {
     .option("--key <file>", "with --from: key file of encrypted backups")
     .option("--from-store <name>", "take the content of this store; with --from, as backed up")
     .addOption(snapshot.conflicts(["from", "fromStore"]))
-    .option("--dry-run", "run the servers' checks, and show what would change; change nothing");
+    .option("--dry-run", "with a source: run the servers' checks, and only show what would change");
 }
