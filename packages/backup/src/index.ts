@@ -41,7 +41,7 @@ export {
 } from "./moments/choice.ts";
 export { type Gap, gapCauses, type Moments, momentsOf } from "./moments/moments.ts";
 export { lastMomentOf, type Target } from "./moments/spans.ts";
-export { type SavedZone, zonesOf } from "./moments/zones.ts";
+export { formerStores, type SavedZone, zonesOf } from "./moments/zones.ts";
 export { planPrune, prunable, type PruneRules } from "./prune.ts";
 export { type Beginning, recordBeginning, recordWriting, Restores } from "./restores.ts";
 export {

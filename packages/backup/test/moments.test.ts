@@ -191,6 +191,16 @@ test("a move is the cause of a gap only if it falls into it", () => {
   expect(timeline([backup("eu", 100, 200), moved(250)])[1]).toBe("moved");
 });
 
+test("a restore of an eventual zone names a region whose later writes it lacks", async () => {
+  const layout = layoutWith({ home: "" });
+  const eu = backup("eu", 100, 20_000, { layout });
+  const us = (ofEu: number) =>
+    backup("us", 100, 30_000, { layout, coveredMs: { eu: ofEu, us: 30_000 } });
+  const unmerged = async (ofEu: number) => (await planRestore([eu, us(ofEu)], "/"))[0]?.unmerged;
+  expect(await unmerged(10_000)).toEqual([{ region: "eu", sinceMs: 10_000, location: "memory" }]);
+  expect(await unmerged(19_900)).toEqual([]);
+});
+
 test("each gap has its cause", () => {
   const switches = [{ ...shop, fromMs: 420, untilMs: 430 }];
   const resyncs = [{ cluster: "eu", fromMs: 450, untilMs: 460 }];

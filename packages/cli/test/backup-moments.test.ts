@@ -90,6 +90,13 @@ test("ls shows the intervals and gaps of a store across the locations of its hom
   });
 });
 
+test("ls shows the past of a deleted store, and verify does not miss it", async () => {
+  const stores = layout.stores.map((it) => ({ ...it, untilMs: 8_000 }));
+  writePart("eu", 6_000, 9_000, { layout: { ...layout, stores } });
+  expect([await backup("verify", "eu"), await backup("ls", "eu")]).toEqual([0, 0]);
+  expect(written.out).toMatch(/store pay\n +restorable .*07.999Z\n +gap +the store was deleted\n/);
+});
+
 test("prune applies its rules to each location, and a sealed one stops no other", async () => {
   const kept = [writePart("global", 6_000, 9_000), writePart("eu", 7_000, 9_000)];
   writePart("global", 1_000, 6_000);

@@ -25,9 +25,21 @@ export interface Choice extends Backup {
   readonly atMs: number;
   /** Set if the backup does not know its age, so that the result may be older than `atMs`. */
   readonly mayBeOlder?: boolean;
+  /** For an eventual zone: the other regions whose own backups have writes that this one lacks. */
+  readonly unmerged?: readonly Unmerged[];
   /** Set if the target had left the backup by the moment that was asked for: the gap's cause. */
   readonly leftBy?: string | undefined;
 }
+
+/** A region's writes after a time, which only the backup in its location has. */
+interface Unmerged {
+  readonly region: string;
+  readonly sinceMs: number;
+  readonly location: string;
+}
+
+/** The lag of a healthy mirror, within which two regions' backups count as alike. */
+const mirrorLagMs = 2_000;
 
 /** The backups of some locations, oldest first, each with its layout and what it lacks. */
 export async function readBackups(stores: readonly BackupStore[]): Promise<readonly Backup[]> {
@@ -70,7 +82,24 @@ export async function chooseBackup(
   const moment = typeof asked === "number" ? Math.min(asked, span.cutMs - 1) : asked;
   const hasLeft = span.leftMs !== undefined && span.leftMs <= timeMs;
   const leftBy = hasLeft ? causeOfLeaving(span) : undefined;
-  return { ...span.backup, asked, moment, atMs, mayBeOlder: !span.isDated, leftBy };
+  const doubts = { mayBeOlder: !span.isDated, unmerged: unmergedIn(span, spans, timeMs), leftBy };
+  return { ...span.backup, asked, moment, atMs, ...doubts };
+}
+
+/** Regions that are cut off from each other all write an eventual zone, so no backup has it all. */
+function unmergedIn(chosen: Span, spans: readonly Span<Backup>[], timeMs: number): Unmerged[] {
+  const others = spans.filter(
+    (it) => chosen.isEventual && it.isEventual && it.home !== chosen.home,
+  );
+  return [...new Set(others.map(({ home }) => home))].flatMap((region) => {
+    const own = spanAt(
+      others.filter(({ home }) => home === region),
+      timeMs,
+    );
+    const sinceMs = chosen.backup.manifest.coveredMs?.[region] ?? Infinity;
+    if (own === undefined || Math.min(own.untilMs, timeMs) <= sinceMs + mirrorLagMs) return [];
+    return { region, sinceMs, location: own.backup.store.location };
+  });
 }
 
 /** A backup that had ended before its target left knows only why it ended itself. */
@@ -124,7 +153,8 @@ function sharesOf(choices: ReadonlyMap<string, Choice>): readonly Share[] {
       atMs: Math.min(atMs, choice.atMs),
       mayBeOlder: mayBeOlder || choice.mayBeOlder === true,
     };
-    shares[at] = { ...(shares[at] ?? choice), ...age, roots };
+    const unmerged = [...(shares[at]?.unmerged ?? []), ...(choice.unmerged ?? [])];
+    shares[at] = { ...(shares[at] ?? choice), ...age, unmerged, roots };
     owners.set(root, at);
   }
   const ownerOf = (it: string): number =>

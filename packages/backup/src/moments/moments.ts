@@ -71,7 +71,9 @@ export function momentsOf<Backup extends Described>(
   const near = backups.filter((it) => isNear(it, target));
   const whole = near.filter(({ manifest }) => manifest.isWhole);
   const endMs = whole.reduce((most, it) => Math.max(most, reachOf(it.manifest)), latestMs ?? 0);
-  const hasStayed = sound.some((it) => it.untilMs === latestMs && it.leftMs === undefined);
+  const hasStayed = sound.some(
+    (it) => it.untilMs === latestMs && it.leftMs === undefined && it.endedBy !== "deleted",
+  );
   const isCurrent = latestMs !== undefined && hasStayed && latestMs >= endMs - lagMsMax;
   const firstMs = near.reduce((least, it) => Math.min(least, beginsMs(it.manifest)), Infinity);
   const bounds = intervals.slice(1).map(({ fromMs }, at) => {

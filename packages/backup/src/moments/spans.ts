@@ -28,6 +28,8 @@ export interface Span<Backup extends Described = Described> {
   readonly isDated: boolean;
   /** Whether the target is a cluster, and the backup lacks one of its zones. */
   readonly isPartial: boolean;
+  /** Whether every region writes the target. The span then has it as `home` saw it. */
+  readonly isEventual: boolean;
   /** The cluster whose history the span follows; "" if that is unknown. */
   readonly home: string;
   /** Whether the backup was read from that cluster, and not from a mirror. */
@@ -82,6 +84,7 @@ export function spansOf<Backup extends Described>(
     isExact,
     isDated: isFresh || hasAge(manifest, home),
     isPartial: stay.isPartial === true,
+    isEventual: stay.home === "",
   };
   const spanOf = (fromMs: number, { fromMs: endMs, cause }: Hole): Span<Backup> | [] => {
     const untilMs = Math.min(coveredMs, endMs - 1);

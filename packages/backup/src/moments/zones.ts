@@ -43,6 +43,18 @@ export function zonesOf(
   });
 }
 
+/** The stores that some backup has, but that the newest table no longer names. */
+export function formerStores(backups: readonly Described[]): readonly SavedZone[] {
+  const present = new Set(zonesOf(backups).map(({ store }) => store));
+  const all = backups.flatMap(
+    ({ manifest }) => (manifest.isWhole && manifest.layout?.stores) || [],
+  );
+  const last = new Map(all.filter(({ name }) => !present.has(name)).map((it) => [it.name, it]));
+  return Array.from(last.values(), ({ path, name, id }) => {
+    return { path, home: undefined, store: name, storeId: id };
+  });
+}
+
 /** A cluster that is cut off goes on with an old table, so the last backup need not be the one. */
 function newestTable(manifests: readonly Manifest[], atMs: number): Manifest | undefined {
   const endMs = (it: Manifest): number => Math.min(reachOf(it), atMs);

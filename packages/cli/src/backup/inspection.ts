@@ -2,6 +2,7 @@ import {
   type Backup,
   chooseBackup,
   findLocations,
+  formerStores,
   type Gap,
   gapCauses,
   lackInWords,
@@ -31,7 +32,9 @@ type ZoneMoments = SavedZone & Moments<Backup>;
 export async function list(choice: StoreChoice): Promise<ExitCode> {
   const { to, output } = choice;
   const { backups, unread } = await readLocations(choice);
-  const { zones, elsewhere } = await judged(backups, choice);
+  const { zones: present, elsewhere } = await judged(backups, choice);
+  const former = formerStores(backups).map((it) => momentsFor(backups, it));
+  const zones = [...present, ...former.filter(({ intervals }) => intervals.length > 0)];
   if (output === "json") {
     const listed = backups.map((it) => ({ ...jsonOf(it.manifest), location: it.store.location }));
     await printJson({ backups: listed, zones: zones.map(zoneJson), unread });
@@ -113,10 +116,7 @@ async function latestOf(backups: readonly Backup[]): Promise<readonly Backup[]> 
  * answers for those that have moved out, unless their new home has a location beside it.
  */
 async function judged(backups: readonly Backup[], { to, timeout }: StoreChoice) {
-  const all = zonesOf(backups).map((zone): ZoneMoments => {
-    const { path, store } = zone;
-    return { ...zone, ...momentsOf(backups, store === undefined ? { path } : { store, path }) };
-  });
+  const all = zonesOf(backups).map((zone) => momentsFor(backups, zone));
   const last = backups.findLast(({ manifest }) => manifest.path === "/" && manifest.isWhole);
   if (last?.manifest.isPart !== true || to.includes(regionMark))
     return { zones: all, elsewhere: [] };
@@ -146,6 +146,11 @@ async function clustersBeside(
     note(`cannot look for ${pattern}: ${failureOf(error).message}`);
     return [];
   });
+}
+
+function momentsFor(backups: readonly Backup[], zone: SavedZone): ZoneMoments {
+  const { path, store } = zone;
+  return { ...zone, ...momentsOf(backups, store === undefined ? { path } : { store, path }) };
 }
 
 function noteElsewhere(paths: readonly string[]): void {

@@ -1,9 +1,11 @@
 import {
   BackupMoment,
   type Backup,
+  formerStores,
   type KnownStore,
   lackInWords,
   type Moment,
+  momentsOf,
   planRestore,
   type Share,
   stateAt,
@@ -57,9 +59,12 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
     const [{ manifest }] = sources;
     const chosen = parts.flatMap((it) => it.chosen);
     const lacks = parts.flatMap((it) => it.lacks);
-    if (chosen.length === 0 && parts.every(({ stores }) => stores.isEmpty))
+    const hasStores = parts.some(({ stores }) => !stores.isEmpty);
+    if (chosen.length <= 1 && !hasStores) refuseFormerStore(backups, path);
+    if (chosen.length === 0 && !hasStores)
       throw usageError(`${manifest.id} contains no znodes at or below ${path}`);
     for (const it of sources) noteMoment(`restoring ${rootsInWords(it, sources)}`, it, it.atMs);
+    const unmerged = noteUnmerged(sources);
     const margins = await countRestore(sources);
     const table = chosen.find((node) => node.path === zonesPath) ?? parts[0]?.table;
     const onProgress = (done: number): void => note(`${done} of ${chosen.length} znodes`);
@@ -92,7 +97,7 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
       choice,
     );
     const isSound = sources.every(({ backup }) => backup.fault === undefined);
-    const isAll = isSound && refused.length + lacks.length + unread.length === 0;
+    const isAll = isSound && refused.length + lacks.length + unread.length + unmerged === 0;
     return isAll ? exitCodes.ok : exitCodes.partial;
   });
 }
@@ -161,6 +166,30 @@ function sender(choice: RestoreChoice): Parameters<StoreRestores["run"]>[1]["sen
     for (const it of content.warnings) note(`store ${name}: ${it}`);
     tellFaults([await send(name, content, create, choice)]);
   };
+}
+
+/** A deleted store leaves its bare root behind, and restoring that would pass for a success. */
+function refuseFormerStore(backups: readonly Backup[], path: string): void {
+  const { store } = formerStores(backups).find((it) => it.path === path) ?? {};
+  const lastMs = store === undefined ? undefined : momentsOf(backups, { store }).latestMs;
+  if (lastMs === undefined) return;
+  const at = new Date(lastMs).toISOString();
+  throw usageError(
+    `store ${store} does not exist at that moment: for its last state, give --at ${at}`,
+  );
+}
+
+/** Names the regions whose writes to eventual zones the restore lacks. Returns their number. */
+function noteUnmerged(sources: readonly Share[]): number {
+  const regions = new Map(
+    sources.flatMap(({ unmerged = [] }) => unmerged).map((it) => [it.region, it]),
+  );
+  for (const { region, sinceMs, location } of regions.values())
+    note(
+      `eventual zones lack what ${region} wrote after ${new Date(sinceMs).toISOString()}: ` +
+        `for that, restore them from ${location}`,
+    );
+  return regions.size;
 }
 
 function rootsInWords({ roots: [first = "/", ...others] }: Share, all: readonly Share[]): string {
