@@ -109,7 +109,7 @@ async function succeed(
     .until(() => nowMs() - next.wholeMs >= overlapMs)
     .catch(async (error: unknown) => {
       // Do not wait: in a full location, the current backup needs the space.
-      await Promise.allSettled([next.discard()]);
+      await abandon(next, error);
       throw error;
     })
     .finally(() => {

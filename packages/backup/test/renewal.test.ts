@@ -67,6 +67,14 @@ test("a new snapshot that fails leaves nothing behind, and the old backup goes o
   expect(await countAt(Infinity)).toBe(platform.times.length - 1);
 });
 
+test("a new backup that falls behind after its snapshot keeps its moments", async () => {
+  const platform = new TickingPlatform({ endMs: 1.5 * minuteMs });
+  platform.lostStream = 2;
+  const { backups, failures } = await followed(platform);
+  expect(failures).toHaveLength(1);
+  expect(backups.map(({ endedBy }) => endedBy)).toEqual(["stopped", "behind"]);
+});
+
 test("a backup that is refused before it is whole leaves nothing behind", async () => {
   const refusal = Object.assign(new Error("a node is hidden"), { code: "PERMISSION_DENIED" });
   const platform = new TickingPlatform({ openError: () => refusal });

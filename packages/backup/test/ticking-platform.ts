@@ -17,6 +17,8 @@ export class TickingPlatform {
   readonly #skewMs: number;
   readonly #openError: (stream: number) => Error | undefined;
   #streams = 0;
+  /** The number of a stream that the platform cannot continue after its first changes. */
+  lostStream: number | undefined;
 
   constructor({
     endMs = 0,
@@ -65,6 +67,7 @@ export class TickingPlatform {
         const changes = [change("/count", String(index))];
         yield { kind: "transaction", timeMs: this.times[index], changes, ...placed(index) };
       }
+      if (stream === this.lostStream) yield { kind: "snapshot", resumeFrom: [] };
     }
     return undefined;
   }
