@@ -96,20 +96,20 @@ async function record(
 }
 
 /**
- * Records both backups until `next` can take over, and returns whether it can. If `next` fails, it
+ * Records both backups until `renewal` can take over, and returns whether it can. If it fails, it
  * is discarded and `current` continues.
  */
 async function succeed(
   current: Recording,
-  next: Recording,
+  renewal: Recording,
   { nowMs, onRenewalFailed }: CreateOptions,
 ): Promise<boolean> {
   let isReady = false;
-  const preparing = next
-    .until(() => nowMs() - next.wholeMs >= overlapMs)
+  const preparing = renewal
+    .until(() => nowMs() - renewal.wholeMs >= overlapMs)
     .catch(async (error: unknown) => {
       // Do not wait: in a full location, the current backup needs the space.
-      await abandon(next, error);
+      await abandon(renewal, error);
       throw error;
     })
     .finally(() => {
@@ -117,16 +117,16 @@ async function succeed(
     });
   const [prepared, continued] = await Promise.allSettled([
     preparing,
-    current.until(() => isReady && current.hasReached(next)),
+    current.until(() => isReady && current.hasReached(renewal)),
   ]);
   if (continued.status === "rejected") {
-    if (prepared.status === "fulfilled") await abandon(next, continued.reason);
+    if (prepared.status === "fulfilled") await abandon(renewal, continued.reason);
     throw continued.reason;
   }
   if (prepared.status === "rejected") onRenewalFailed?.(prepared.reason as Error);
   // Delete an interrupted backup, or a restore would mistake it for the latest state.
-  else if (next.wholeMs === Infinity) await next.discard();
-  return prepared.status === "fulfilled" && next.wholeMs < Infinity;
+  else if (renewal.wholeMs === Infinity) await renewal.discard();
+  return prepared.status === "fulfilled" && renewal.wholeMs < Infinity;
 }
 
 /**
