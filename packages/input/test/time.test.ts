@@ -147,3 +147,18 @@ test.each(["Europe/Berlin", "America/Santiago", "Australia/Lord_Howe"])(
     }
   },
 );
+
+test.each(["IST-5:30", "CET-1CEST,M3.5.0,M10.5.0/3", "<+03>-3", ":/no/such/file", "Berlin"])(
+  "a local time is refused under TZ=%s, which Node takes for UTC",
+  (zone) => {
+    expect(read("2026-03-03 12:30:45", zone).fault).toMatch("add an offset");
+    expect(read("2026-03-03 12:30:45+01:00", zone)).toEqual({ ms: moment });
+  },
+);
+
+test.each([":Europe/Berlin", "posix/Europe/Berlin", "/no/zoneinfo/Europe/Berlin"])(
+  "a local time has daylight saving under TZ=%s",
+  (zone) => {
+    expect(read("2025-07-01 12:00", zone)).toEqual({ ms: Date.UTC(2025, 6, 1, 10) });
+  },
+);

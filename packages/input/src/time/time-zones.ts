@@ -1,3 +1,5 @@
+import { isKnownZone, type LocalZone } from "./local-zone.ts";
+
 /** What a time says about its zone. With neither field, it is local. */
 export interface WrittenZone {
   /** An abbreviation or an IANA name. */
@@ -73,13 +75,15 @@ export function isAbbreviation(word: string): boolean {
 export function meaningsOf(
   wallMs: number,
   { name, offsetMs }: WrittenZone,
-  localZone: string | undefined,
+  local: LocalZone,
 ): Meanings {
   if (name !== undefined && !isAbbreviation(name) && !isZoneName(name))
     return { meanings: [], doubt: `${name} is no known time zone: write an offset, as in +01:00` };
   if (offsetMs === undefined) {
-    if (name === undefined || !isAbbreviation(name)) return inZone(wallMs, name ?? localZone);
-    return ofAbbreviation(wallMs, name, localZone);
+    if (name === undefined && local.doubt !== undefined)
+      return { meanings: [], doubt: local.doubt };
+    if (name === undefined || !isAbbreviation(name)) return inZone(wallMs, name ?? local.name);
+    return ofAbbreviation(wallMs, name, local.name);
   }
   if (Math.abs(offsetMs) > 14 * hourMs)
     return { meanings: [], doubt: "no time zone is more than 14 hours from UTC" };
@@ -127,13 +131,7 @@ function inZone(wallMs: number, zone: string | undefined): Meanings {
 
 /** `Intl` also takes Java's short ids, in which `ART` is Cairo and not Argentina. */
 function isZoneName(timeZone: string): boolean {
-  if (!timeZone.includes("/")) return false;
-  try {
-    return new Intl.DateTimeFormat("en-US", { timeZone }).resolvedOptions().timeZone !== "";
-  } catch (error) {
-    if (error instanceof RangeError) return false;
-    throw error;
-  }
+  return timeZone.includes("/") && isKnownZone(timeZone);
 }
 
 /** The process's own zone may have no name, as with `TZ=CST-8`. */

@@ -1,5 +1,6 @@
 import { millisecondsOf } from "../text/duration.ts";
 import { type CalendarDate, datesOf, faultOfDate, isoDate, midnightOf } from "./dates.ts";
+import { zoneOfVariable } from "./local-zone.ts";
 import { type Meaning, meaningsOf, type WrittenZone } from "./time-zones.ts";
 import { splitTime } from "./written-time.ts";
 
@@ -7,7 +8,7 @@ import { splitTime } from "./written-time.ts";
 export interface TimeContext {
   /** The present, in milliseconds since 1970. */
   readonly nowMs: number;
-  /** The IANA name of the local time zone. Defaults to the zone of this process. */
+  /** The local time zone, as the variable `TZ` names it. Defaults to the zone of this process. */
   readonly zone?: string | undefined;
 }
 
@@ -86,7 +87,8 @@ function momentIn(
   localZone: string | undefined,
 ): TimeReading {
   const wallMs = midnightOf(date) + sinceMidnightMs;
-  const { meanings, doubt } = meaningsOf(wallMs, written, localZone);
+  const local = zoneOfVariable(localZone ?? process.env["TZ"]);
+  const { meanings, doubt } = meaningsOf(wallMs, written, local);
   const [only] = meanings;
   if (doubt === undefined && only !== undefined) return { ms: wallMs - only.offsetMs };
   const choices = meanings.map((meaning) => choiceOf(wallMs, meaning)).join(" or ");
