@@ -42,15 +42,18 @@ export class ForwardInbox {
   #take(from: string, forward: Forward, term: number, propose: Propose): ForwardAnswer {
     const known = this.#members.get(from) ?? { epoch: 0, next: 1 };
     this.#members.set(from, known);
-    if (forward.epoch > known.epoch) {
+    const isNewer = isOfTerm(known.epoch, term)
+      ? isOfTerm(forward.epoch, term) && forward.epoch > known.epoch
+      : forward.epoch !== known.epoch;
+    if (isNewer) {
       known.epoch = forward.epoch;
       known.next = 1;
     }
-    if (termOfEpoch(known.epoch, term) !== term) known.next = closed;
+    if (!isOfTerm(known.epoch, term)) known.next = closed;
     // The refusal includes the known epoch, so that a restarted member, which starts from the
     // term's first epoch, can skip past it.
     const refused = { epoch: known.epoch, number: forward.number, accepted: false };
-    if (forward.epoch < known.epoch) return { ...refused, overloaded: false };
+    if (forward.epoch !== known.epoch) return { ...refused, overloaded: false };
     const { commands, traceparents } = forward;
     const intake = forward.number === known.next ? propose(commands, traceparents) : "refused";
     known.next = intake === "accepted" ? known.next + 1 : closed;
@@ -67,11 +70,16 @@ const wholeTermsMax = 2 ** 33;
 const termCycle = 8_000_000_000;
 
 /**
- * Returns the first epoch of a term. Epochs increase with the term, so a leader can recognize stale
- * forwards.
+ * Returns the first epoch of a term. An epoch names its term, so a leader can recognize stale
+ * forwards. Only the epochs of one term are ordered: a later term may lie in the next cycle.
  */
 export function firstEpochOf(term: number): number {
   return (term < wholeTermsMax ? term : term % termCycle) * epochsPerTerm;
+}
+
+/** Whether a member started an epoch in `term`. */
+export function isOfTerm(epoch: number, term: number): boolean {
+  return termOfEpoch(epoch, term) === term;
 }
 
 /** Term to which an epoch belongs. `nearTerm` tells in which cycle of terms that is. */

@@ -1,5 +1,5 @@
 import { type Forward, type ForwardAnswer, invariant } from "@meridian/transport";
-import { firstEpochOf, termOfEpoch } from "./forward-inbox.ts";
+import { firstEpochOf, isOfTerm, termOfEpoch } from "./forward-inbox.ts";
 import type { AcceptedWrite, WriteQueue } from "./write-queue.ts";
 
 /** Maximum number of forwards in flight, and maximum size of each. */
@@ -71,7 +71,7 @@ export class ForwardOutbox {
 
   /** Handles the leader's response to a forward. */
   answer(answer: ForwardAnswer, nowMs: number): void {
-    if (answer.epoch < this.#epoch) return;
+    if (answer.epoch < this.#epoch || !isOfTerm(answer.epoch, this.#term)) return;
     this.#heardAtMs = nowMs;
     if (answer.epoch > this.#epoch) {
       this.#epoch = answer.epoch;
@@ -98,7 +98,7 @@ export class ForwardOutbox {
   /** Resends all unapplied writes, because the new term's log may not contain them. */
   restart(term: number): void {
     this.#term = term;
-    this.#epoch = Math.max(this.#epoch, firstEpochOf(term));
+    if (!isOfTerm(this.#epoch, term)) this.#epoch = firstEpochOf(term);
     this.#pausedUntilMs = -Infinity;
     this.#beginEpoch();
     this.#queue.resendAll();

@@ -1,7 +1,7 @@
 import type { WriteOutcome } from "@meridian/serving";
 import type { Forward, ForwardAnswer } from "@meridian/transport";
 import { expect, test } from "vitest";
-import { ForwardInbox, type Intake } from "../../src/forwarding/forward-inbox.ts";
+import { firstEpochOf, ForwardInbox, type Intake } from "../../src/forwarding/forward-inbox.ts";
 import { ForwardOutbox } from "../../src/forwarding/forward-outbox.ts";
 import { AcceptedWrite, WriteQueue } from "../../src/forwarding/write-queue.ts";
 
@@ -232,4 +232,23 @@ test("an epoch that the leader has begun ends with its term", () => {
   for (const number of [1, 2]) pair.write(number);
   pair.forwards().forEach((forward, at) => pair.offer(forward, term + at));
   expect(pair.log).toEqual([1]);
+});
+
+test("forwarding goes on in a later term whose epochs are lower", () => {
+  // A member that restored two seconds later has raised the term.
+  const [before, after] = [1_903_999_999_000_001, 1_904_000_001_000_001];
+  expect(firstEpochOf(after)).toBeLessThan(firstEpochOf(before));
+  const pair = new Pair();
+  pair.outbox.restart(before);
+  pair.write(1);
+  const [stale] = pair.forwards();
+  if (stale === undefined) throw new Error("one");
+  pair.outbox.restart(after);
+  pair.answer(pair.offer(stale, after));
+  for (const forward of pair.forwards()) pair.answer(pair.offer(forward, after));
+  pair.answer(pair.offer(stale, after));
+  pair.nowMs += 100;
+  pair.write(2);
+  for (const forward of pair.forwards()) pair.answer(pair.offer(forward, after));
+  expect(pair.log).toEqual([1, 2]);
 });
