@@ -100,3 +100,10 @@ test("no user moves while versions would begin again", async () => {
   await done(users.create("ada"));
   await expect(done(users.move("ada", "apac"))).rejects.toThrow("fleet finalize");
 });
+
+test("the dry run of a move to a silent region fails, as the move does", async () => {
+  const { stage, zones, done } = await staged();
+  stage.cut("eu-west", true);
+  await expect(done(zones.planMove("/z", "eu-west"))).rejects.toThrow("eu-west is not responding");
+  await expect(done(zones.move("/z", "eu-west"))).rejects.toThrow("eu-west is not responding");
+});

@@ -109,6 +109,7 @@ export class ZoneMoves {
     const homes = { prefix, from: zone.home, to };
     const old = await asking().copy(zone.home, prefix, untilMs);
     await this.#rehearse(homes, old);
+    await asking().ask(to, { zoneDigest: { path: prefix } }, untilMs);
     if (!this.#hasGroup(homes) || isStoreZone(member.tree, prefix))
       return { ...homes, ...sizeOf(old) };
     const { stores } = arrived(zone, homes, old, member.tree.isGroup(to));
