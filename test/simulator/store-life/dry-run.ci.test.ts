@@ -51,7 +51,7 @@ test("a dry run is refused exactly as the real run is", async () => {
     ["s", { ...sound, revision: revisionMax + 1 }, undefined, "revisions up to"],
     ["absent", sound, undefined, "NO_NODE"],
     ["s", sound, {}, "NODE_EXISTS"],
-    ["removed", sound, {}, "NODE_EXISTS"],
+    ["removed", sound, {}, "BAD_ARGUMENTS: the removed"],
     ["No Name", sound, {}, "name"],
     ["n", sound, { port: 2_001 }, "2001"],
     ["n", sound, { port: 9 }, "no node allows port 9"],

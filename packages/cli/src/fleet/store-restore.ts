@@ -73,6 +73,12 @@ export async function create(
   }
   return await withMeridian(options, async (meridian) => {
     const present = await presentStores(meridian);
+    // The servers refuse this too, but only after the source was read, and as BAD_ARGUMENTS.
+    if (present.some((it) => it.name === name && it.state === "removed")) {
+      const remedy = `run \`meridian store rm ${name} --delete-data\` first`;
+      const message = `store ${name} is removed, and keeps its data: ${remedy}`;
+      throw new CommandError(exitCodes.conflict, "NODE_EXISTS", message);
+    }
     const read = await readSource(meridian, name, present, options);
     const source = await announce(meridian, read, { root, losses: [] }, options);
     if ((source.store?.allow ?? source.store?.ownTls) && !(options.allow ?? options.ownTls))

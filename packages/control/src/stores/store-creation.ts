@@ -87,8 +87,7 @@ function revivedBy(
   );
   const other = met.find((it) => !mayRevive || it.root !== root || it.protocol !== protocol);
   if (other === undefined) return met[0];
-  throw new MeridianError(
-    other.name === name && !mayRevive ? "NODE_EXISTS" : "BAD_ARGUMENTS",
+  throw refused(
     `the removed ${other.protocol} store ${other.name} keeps its data at ${other.root}: ` +
       `run \`meridian store rm ${other.name} --delete-data\` first`,
   );
