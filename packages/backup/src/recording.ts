@@ -211,8 +211,8 @@ export class Recording {
       // If a mirror is reseeded after the snapshot, its data arrives as ordinary changes.
       const { isWhole } = this.manifest;
       const later = withheld.filter(({ cause }) => cause !== "uncopied");
-      const sinceMs = this.#latestMs;
-      await this.#writer.lack(isWhole ? later.map((lack) => ({ ...lack, sinceMs })) : withheld);
+      const since = { sinceMs: this.#latestMs, coveredMs: this.#writer.coveredMs };
+      await this.#writer.lack(isWhole ? later.map((lack) => ({ ...lack, ...since })) : withheld);
       if (losses.length === 0) continue;
       const encoded = losses.map((loss) => Buffer.from(Loss.encode(loss)).toString("base64"));
       await this.#writer.add({ timeMs: this.#lastMs, position: "", nodes: [], losses: encoded });
@@ -274,6 +274,8 @@ export class Recording {
         // An undated bookmark may have waited in the queue, such as for a full location.
         this.#cover(event.timeMs ?? this.#bookmarkedMs, event.ages);
         if (this.#place) this.#writer.coverIndex(this.#place.cluster, this.#place.index);
+        // A resync does not tell its index.
+        for (const [cluster, index] of event.indexes) this.#writer.coverIndex(cluster, index);
         this.#bookmarkedMs = nowMs;
         return this.#options.onAges?.(event.ages);
     }

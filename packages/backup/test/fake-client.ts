@@ -12,7 +12,7 @@ export function clientWith(
       for (const event of (streams.length > 1 ? streams.shift() : streams[0]) ?? []) {
         if ("withheld" in event)
           onInventory?.({ reached: [], losses: [], numberings: [], ...event } as Inventory);
-        else yield { resumeFrom: [], ...event };
+        else yield { resumeFrom: [], indexes: new Map(), ...event };
       }
     }
     const list = played();

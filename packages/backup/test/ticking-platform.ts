@@ -61,7 +61,7 @@ export class TickingPlatform {
     yield { kind: "snapshot-end", ...placed(index) };
     while (this.nowMs < this.#endMs) {
       this.#tick();
-      yield { kind: "bookmark", ages: new Map(), ...placed(index) };
+      yield { kind: "bookmark", ages: new Map(), indexes: new Map(), ...placed(index) };
       while (index < this.times.length - 1) {
         index += 1;
         const changes = [change("/count", String(index))];

@@ -38,6 +38,8 @@ export interface Transaction {
 export type Lack = Inventory["withheld"][number] & {
   /** For a zone that the backup had at first: the time up to which it has its changes. */
   readonly sinceMs?: number;
+  /** The backup's coverage at that time. Later bookmarks say nothing of the zone. */
+  readonly coveredMs?: Manifest["coveredMs"] | undefined;
 };
 
 /** One data file of a backup. */

@@ -80,6 +80,11 @@ export class BackupWriter {
     return this.#manifest;
   }
 
+  /** Like `Manifest.coveredMs`, but including the transactions that are not yet written. */
+  get coveredMs(): Manifest["coveredMs"] {
+    return this.#coverage.coveredMs;
+  }
+
   /** Dates the backup by the platform's clock. It must precede the first transaction. */
   date(platformMs: number): void {
     this.#aheadMs = platformMs - this.#options.nowMs();
@@ -89,7 +94,7 @@ export class BackupWriter {
   /** Buffers a transaction, and flushes when the buffer is full. */
   async add(transaction: Transaction): Promise<void> {
     this.#waiting.push(transaction);
-    this.#survey.add(transaction, this.#coverage.coveredMs);
+    this.#survey.add(transaction, this.coveredMs ?? {});
     const { position, incarnation = 0, losses = [] } = transaction;
     const [cluster = "", index] = position.split("@");
     if (position !== "") this.reach({ cluster, incarnation, index: Number(index) });

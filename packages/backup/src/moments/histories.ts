@@ -48,10 +48,10 @@ export function isOneHistory(one: Span, other: Span): boolean {
   return isOneHome(one, other) && a === b;
 }
 
-/** The highest index of its home that a span's backup has. A resync does not tell its index. */
+/** The highest index of its home that a span's backup has. After a resync, bookmarks tell it. */
 export function indexOf({ backup, home }: Span): number | undefined {
-  const { indexes, layout } = backup.manifest;
-  return layout?.resyncs.some(({ cluster }) => cluster === home) ? undefined : indexes?.[home];
+  const { indexes, savedIndexes, layout } = backup.manifest;
+  return (layout?.resyncs.some(({ cluster }) => cluster === home) ? savedIndexes : indexes)?.[home];
 }
 
 /** The incarnation of a cluster whose history a backup has. */

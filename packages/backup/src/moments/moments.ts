@@ -104,6 +104,7 @@ export function spanAt<Backup extends Described>(
   const ranked = (timeMs === Infinity ? begun.toReversed() : begun).toSorted(
     (a, b) =>
       reachMs(b) - reachMs(a) ||
+      Number(b.untilMs >= timeMs) - Number(a.untilMs >= timeMs) ||
       Number(b.isExact) - Number(a.isExact) ||
       Number(b.isOwn) - Number(a.isOwn),
   );

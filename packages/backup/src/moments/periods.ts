@@ -1,4 +1,4 @@
-import { covers, isWithin, parentOf, regionTemplate, zoneOf } from "@meridian/tree";
+import { covers, globalCluster, isWithin, parentOf, regionTemplate, zoneOf } from "@meridian/tree";
 import type { Lack, Layout, Lifetime, Manifest } from "../archive/format.ts";
 
 /** A time `[fromMs, untilMs)` in which, according to one backup, a path has one home. */
@@ -10,6 +10,8 @@ export interface Period {
   readonly home: string | undefined;
   /** Set if the backup does not have the path in this period. */
   readonly lack?: Lack | undefined;
+  /** Set if the backup lacks the path in the end: see `Lack.coveredMs`. */
+  readonly coveredMs?: Lack["coveredMs"];
 }
 
 type Tenure = Layout["zones"][number];
@@ -25,17 +27,24 @@ export function periodsOf(manifest: Manifest, path: string): readonly Period[] {
   for (const fromMs of [-Infinity, ...changes.sort((a, b) => a - b)]) {
     const zone = zones.find((it) => isAlive(it, fromMs));
     const home = zone && homeAt(zone, path);
-    const lack = lacks.find(
-      (it) =>
-        (it.sinceMs === undefined || it.sinceMs < fromMs) &&
-        isWithin(it.path, rootOf(manifest, zone, path)),
-    );
+    const own = lacks.filter((it) => isWithin(it.path, rootOf(manifest, zone, path)));
+    const lack = own.find((it) => hasBegun(it, fromMs, zone));
     const last = periods.at(-1);
     if (last !== undefined && last.home === home && last.lack === lack) continue;
     if (last !== undefined) periods[periods.length - 1] = { ...last, untilMs: fromMs };
-    periods.push({ fromMs, untilMs: Infinity, home, lack });
+    periods.push({ fromMs, untilMs: Infinity, home, lack, coveredMs: own[0]?.coveredMs });
   }
   return periods;
+}
+
+/**
+ * Whether a lack holds at a time. Suppose a zone moves at 10, while us is cut off until 15. The
+ * backup of us lacks the zone from 15 on, and then gets the table of 10. It has nothing of the new
+ * home, so the lack holds from 10 on.
+ */
+function hasBegun({ sinceMs, coveredMs }: Lack, atMs: number, zone: Tenure | undefined): boolean {
+  if (sinceMs === undefined || sinceMs < atMs) return true;
+  return coveredMs !== undefined && (zone?.fromMs ?? 0) > (coveredMs[globalCluster] ?? 0);
 }
 
 /** Whether an entry of a layout holds at a time. Infinity stands for the end of the backup. */

@@ -70,9 +70,10 @@ export function spansOf<Backup extends Described>(
   stay: Stay,
   next: Stay | undefined,
 ): readonly Span<Backup>[] {
-  const { manifest } = backup;
-  const home = followedAt(manifest, stay.home);
-  const isOwn = home !== "" && home === sourceOf(manifest);
+  const home = followedAt(backup.manifest, stay.home);
+  const isOwn = home !== "" && home === sourceOf(backup.manifest);
+  // A cluster's own changes arrive in order, so it has them all until the lack begins.
+  const manifest = isOwn ? backup.manifest : coveringAtMost(backup.manifest, stay.coveredMs);
   const firstMs = beginsMs(manifest);
   const knownMs = coveredUntil(manifest, stay.home);
   // The cluster that lags most need not be the home, so it cannot date the snapshot.
@@ -125,6 +126,16 @@ export function lastMomentOf(manifest: Manifest): number {
 /** The time up to which a backup was recording. */
 export function reachOf({ coveredMs = {}, untilMs }: Manifest): number {
   return Math.floor(Math.max(untilMs, ...Object.values(coveredMs)));
+}
+
+/** A manifest whose coverage has not advanced beyond an earlier one. */
+function coveringAtMost(manifest: Manifest, earlier: Manifest["coveredMs"]): Manifest {
+  if (earlier === undefined) return manifest;
+  const times = Object.entries(manifest.coveredMs ?? {}).flatMap(([cluster, timeMs]) => {
+    const mostMs = earlier[cluster];
+    return mostMs === undefined ? [] : [[cluster, Math.min(timeMs, mostMs)] as const];
+  });
+  return { ...manifest, coveredMs: Object.fromEntries(times) };
 }
 
 /** A time `[fromMs, untilMs)` in which a backup mixes two states. */

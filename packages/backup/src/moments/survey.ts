@@ -28,10 +28,13 @@ export class Survey {
     return this.#layout;
   }
 
-  /** Takes a transaction or a part of the snapshot, and the backup's coverage before it. */
-  add({ position, timeMs, nodes }: Transaction, coveredMs: Manifest["coveredMs"] = {}): void {
+  /**
+   * Takes a transaction or a part of the snapshot, and the backup's coverage before it. A cluster
+   * that the coverage omits has an unknown age. Without any coverage, the snapshot counts as fresh.
+   */
+  add({ position, timeMs, nodes }: Transaction, coveredMs?: Manifest["coveredMs"]): void {
     const [cluster = "", index] = position.split("@");
-    if (index === "0") this.#resync(cluster, timeMs, coveredMs[cluster]);
+    if (index === "0") this.#resync(cluster, timeMs, coveredMs && (coveredMs[cluster] ?? 0));
     else if (nodes.length > 0) this.#lastMs.set(cluster, timeMs);
     const atMs = position === "" ? undefined : timeMs;
     for (const node of nodes) {

@@ -194,17 +194,21 @@ export class BookmarkEvent extends StreamEvent {
    * `onInventory`, and from servers that run earlier releases.
    */
   readonly timeMs: number | undefined;
+  /** For each cluster in `ages`, the index up to which its changes have been reported. */
+  readonly indexes: ReadonlyMap<string, number>;
 
   constructor(
     position: Position,
     ages: ReadonlyMap<string, number>,
     resumeFrom: readonly Position[],
     timeMs?: number,
+    indexes: ReadonlyMap<string, number> = new Map(),
   ) {
     super(resumeFrom);
     this.position = position;
     this.ages = ages;
     this.timeMs = timeMs;
+    this.indexes = indexes;
   }
 }
 

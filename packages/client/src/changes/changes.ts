@@ -351,7 +351,9 @@ export class Changes implements AsyncIterableIterator<ChangesEvent>, AsyncDispos
         return [origin, Math.max(ageMs, ...backends.map((backend) => backend.ageMs))];
       }),
     );
-    this.#put(new BookmarkEvent(position, byCluster, this.#progress.list, timeMs || undefined), 0);
+    const indexes = new Map(ages.map(({ origin, index }) => [origin, index]));
+    const { list } = this.#progress;
+    this.#put(new BookmarkEvent(position, byCluster, list, timeMs || undefined, indexes), 0);
   }
 
   #put(event: ChangesEvent, costBytes: number): void {

@@ -327,6 +327,7 @@ test("bookmarks move on without changes, and at most one waits to be read", asyn
   const { value } = await fleet.runtime.until(changes.next());
   expect(value).toMatchObject({ kind: "bookmark", position: { index: home.index } });
   expect(value?.kind === "bookmark" ? [...value.ages.keys()] : []).toEqual(["us-west"]);
+  expect(value).toMatchObject({ indexes: new Map([["us-west", home.index]]) });
   expect(value?.token).toBe(changes.token);
   const again = await opened(scene, { from: value?.token, prefix: top });
   home.seed(`${top}/n20`);
