@@ -1,11 +1,11 @@
-import { type Backup, type Manifest, momentsOf, readBackups, stateAt } from "@meridian/backup";
-import { isWithin } from "@meridian/tree";
+import { type Backup, momentsOf, readBackups } from "@meridian/backup";
 import type { Draw } from "../groups/shape.ts";
 import { Findings } from "../scenario.ts";
 import { reportMs } from "./commands.ts";
+import { lackingFromMs, LastStates } from "./last-states.ts";
 import type { Location, Locations } from "./location.ts";
 import type { Plot } from "./plot.ts";
-import { readIntact, restore, restoreCluster, type Restored, valuesIn } from "./restores.ts";
+import { readIntact, restore, restoreCluster, type Restored } from "./restores.ts";
 import type { World } from "./world.ts";
 
 /** The age above which the manual calls a moment too old. */
@@ -35,8 +35,7 @@ export class Judge {
   readonly #holdings = new Map<Plot, Holdings>();
   /** The moment that a cluster has last shown for a plot. */
   readonly #shown = new Map<string, number>();
-  /** The last state of each plot in a backup, by its files. */
-  readonly #finals = new Map<string, ReadonlyMap<Plot, number>>();
+  readonly #lastStates: LastStates;
   /** The plot of the last finding. */
   #suspect: Plot | undefined;
 
@@ -44,6 +43,7 @@ export class Judge {
     this.#draw = world.sideDraw;
     this.#world = world;
     this.#plots = plots;
+    this.#lastStates = new LastStates(plots);
     this.#locations = locations;
   }
 
@@ -173,7 +173,9 @@ export class Judge {
     const backups = all.filter(({ manifest }) => manifest.path === "/" && manifest.region === home);
     const latest = await this.#latestState(backups, plot);
     // A later backup of another region may lack the plot. The server then says so, and stops.
-    const isLacking = all.some(({ manifest }) => manifest.region !== home && lacks(manifest, plot));
+    const isLacking = all.some(
+      ({ manifest }) => manifest.region !== home && lackingFromMs(manifest, plot) < Infinity,
+    );
     if (latest < 0 || isLacking) return;
     const what = `a restore of ${home}`;
     const state = await this.#identify("latest", plot, what, restoreCluster(all, plot, home));
@@ -218,19 +220,9 @@ export class Judge {
   /** The latest state with which any complete backup ends, by its files alone; or -1. */
   async #latestState(backups: readonly Backup[], plot: Plot): Promise<number> {
     let latest = -1;
-    for (const { store, manifest } of backups) {
-      const { id, isWhole, segments } = manifest;
-      if (!isWhole || lacks(manifest, plot) || endsInResync(manifest)) continue;
-      const key = `${store.location} ${id} ${segments.at(-1)?.sha256} ${this.#plots.length}`;
-      let finals = this.#finals.get(key);
-      if (finals === undefined) {
-        const isWanted = (path: string) => this.#plots.some(({ root }) => isWithin(path, root));
-        const nodes = [...(await stateAt(store, manifest, Infinity, isWanted)).nodes.values()];
-        finals = new Map(this.#plots.map((it) => [it, it.identify(valuesIn(nodes, it)) ?? -1]));
-        this.#finals.set(key, finals);
-      }
-      latest = Math.max(latest, finals.get(plot) ?? -1);
-    }
+    for (const backup of backups)
+      if (backup.manifest.isWhole)
+        latest = Math.max(latest, await this.#lastStates.of(backup, plot));
     return latest;
   }
 
@@ -256,15 +248,4 @@ export class Judge {
 
 function intervalAt<Claim extends Interval>(claims: readonly Claim[], atMs: number) {
   return claims.find(({ fromMs, untilMs }) => fromMs <= atMs && atMs <= untilMs);
-}
-
-/** Whether a manifest says that it lacks a plot. That of a subtree knows no later store. */
-function lacks(manifest: Manifest, { root, store }: Plot): boolean {
-  const isUnnamed = store !== undefined && manifest.stores?.every(({ name }) => name !== store);
-  return isUnnamed === true || (manifest.lacks ?? []).some(({ path }) => path === root);
-}
-
-/** Until a bookmark follows a resync, no reader can know that all of it has arrived. */
-function endsInResync({ layout, coveredMs = {} }: Manifest): boolean {
-  return layout?.resyncs.some((it) => (coveredMs[it.cluster] ?? 0) <= it.untilMs) ?? false;
 }
