@@ -70,7 +70,7 @@ test("a bookmark does not vouch for a mirror's zone that was withheld before it"
   expect(await claims(...events)).toEqual([[1_000, 1_999]]);
 });
 
-test("a zone that is withheld before its table arrives has no moment under that table", async () => {
+test("a zone that is withheld before its table arrives has no moment under it", async () => {
   const cutOff = [bookmark(5_000, { ...fresh, global: 3_000 }), transaction("us", 2, 5_000)];
   const late = [withheld, transaction("global", 2, 3_000, table({ "/shop": "eu" }))];
   const events = [...snapshot({ "/shop": "us" }, fresh), ...cutOff, ...late, bookmark(6_000)];
