@@ -31,6 +31,7 @@ export {
 } from "./generated/fill.ts";
 export * from "./generated/index.ts";
 export { invalidArgument } from "./invalid-argument.ts";
+export { isKnownAge } from "./known-age.ts";
 export { PlainNodeReader } from "./plain-node.ts";
 export { plainNodeBytesMax, PlainNodeWriter } from "./plain-node-writer.ts";
 export { decodeValue } from "./replicated-value.ts";

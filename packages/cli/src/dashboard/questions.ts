@@ -1,4 +1,5 @@
 import type { Meridian } from "@meridian/client";
+import { isKnownAge } from "@meridian/wire";
 
 import { commandCredentials } from "../connection/certificates.ts";
 import { findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
@@ -38,7 +39,7 @@ export class DataQuestions {
       consistency: zone?.consistency ?? "",
       owner: node.receipt.position.cluster,
       readAtMs: Date.now(),
-      stalenessMs: Math.min(node.receipt.stalenessMs, 2 ** 40),
+      stalenessMs: isKnownAge(node.receipt.stalenessMs) ? node.receipt.stalenessMs : undefined,
     };
   }
 

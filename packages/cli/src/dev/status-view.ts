@@ -1,5 +1,5 @@
 import type { NodeState } from "@meridian/devnet";
-import type { IInspectResponse } from "@meridian/wire";
+import { type IInspectResponse, isKnownAge } from "@meridian/wire";
 import colors from "picocolors";
 import { padded } from "../output/table.ts";
 
@@ -64,6 +64,7 @@ function rowOf(name: string, all: readonly NodeState[]): string {
 }
 
 function ageOf(ms: number): string {
+  if (!isKnownAge(ms)) return "unknown";
   return ms < 10_000 ? `${ms} ms` : `${Math.min(9_999, Math.round(ms / 1000))} s`;
 }
 

@@ -1,6 +1,7 @@
 import type { HomeMovePlan, LostHome, Meridian, MoveStep } from "@meridian/client";
 import { counted, line } from "@meridian/input";
 import { effectOnZxids } from "@meridian/tree";
+import { isKnownAge } from "@meridian/wire";
 
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
@@ -107,9 +108,11 @@ async function giveUp(
   return exitCodes.ok;
 }
 
-function lossOf({ prefix, from, to, ephemerals, kept, isTorn }: LostHome): string {
+/** Says what a takeover loses. */
+export function lossOf({ prefix, from, to, ephemerals, kept, isTorn }: LostHome): string {
   const seconds = (kept.ageMs / 1_000).toFixed(1);
-  const position = `position ${kept.index} of ${from}, which is ${seconds} s old`;
+  const age = isKnownAge(kept.ageMs) ? `${seconds} s old` : "of unknown age";
+  const position = `position ${kept.index} of ${from}, which is ${age}`;
   const ends = ephemerals === 0 ? "" : `, along with ${counted(ephemerals, "ephemeral znode")}`;
   const torn = isTorn ? `; ${to} was resyncing ${from}, and may keep half of a multi` : "";
   return `${to} has ${prefix} up to ${position}: later writes will be lost${ends}${torn}`;

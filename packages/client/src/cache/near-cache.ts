@@ -1,5 +1,5 @@
 import { defaultConsistency, originsOf, ownerOf } from "@meridian/routing";
-import { MeridianError } from "@meridian/wire";
+import { isKnownAge, MeridianError } from "@meridian/wire";
 import { isWithin } from "@meridian/zones";
 import { type Position, PositionMap } from "../causality/position.ts";
 import { decodeToken } from "../causality/token.ts";
@@ -206,7 +206,8 @@ export class NearCache implements AsyncDisposable {
     const unsettled = this.#settling.whyNot();
     if (unsettled !== undefined) return unsettled;
     const staleMs = this.#ageMs(this.#context.runtime.nowMs());
-    if (!(staleMs <= maxStalenessMs)) return `may be ${Math.ceil(staleMs)} ms old`;
+    if (!(staleMs <= maxStalenessMs))
+      return isKnownAge(staleMs) ? `may be ${Math.ceil(staleMs)} ms old` : "is of unknown age";
     if (this.#context.token.version === this.#coveredVersion) return undefined;
     return this.#coversToken() ? undefined : "is older than data that the client has already seen";
   }

@@ -13,9 +13,9 @@ interface FoundNode {
   readonly consistency: string;
   readonly zone: string;
   readonly owner: string;
-  /** When the node was read, and how old the copy may have been then. */
+  /** When the node was read, and how old the copy may have been then, if that is known. */
   readonly readAtMs: number;
-  readonly stalenessMs: number;
+  readonly stalenessMs?: number;
   readonly stat: Readonly<Record<string, unknown>>;
   readonly siblings: readonly { readonly data: string; readonly region: string }[];
   readonly children: readonly string[];
@@ -74,7 +74,7 @@ function NodeDetails(props: {
   const { node, onPath } = props;
   const { children, data, encoding, siblings, stat, more } = node;
   const age =
-    node.stalenessMs < 2 ** 40 ? `at most ${duration(node.stalenessMs)} old` : "of unknown age";
+    node.stalenessMs !== undefined ? `at most ${duration(node.stalenessMs)} old` : "of unknown age";
   const read = `read at ${timeOfDay(node.readAtMs)} from a replica ${age}`;
   const below = node.path === "/" ? "" : node.path;
   return (

@@ -5,6 +5,7 @@ import {
   type IPosition,
   type IRequest,
   type IResponse,
+  isKnownAge,
 } from "@meridian/wire";
 import type { ServingNode } from "../serving-node.ts";
 import { awaitsFirstCopy } from "./missing-copy.ts";
@@ -88,7 +89,7 @@ export function refuseStale(
     return { code: "STALE", message, hint: ageOf };
   }
   if (maxStalenessMs === 0 || ageMs <= maxStalenessMs) return undefined;
-  const found = Number.isFinite(ageMs) ? `${Math.ceil(ageMs)} ms old` : "of unknown age";
+  const found = isKnownAge(ageMs) ? `${Math.ceil(ageMs)} ms old` : "of unknown age";
   const asked = `the read requires data at most ${maxStalenessMs} ms old`;
   return {
     code: "STALE",
