@@ -1,6 +1,8 @@
 import type { Manifest } from "./archive/format.ts";
 import { type Damage, verifyBackup } from "./archive/reader.ts";
 import { completed } from "./moments/choice.ts";
+import { openForks } from "./moments/forks.ts";
+import type { Fork } from "./moments/histories.ts";
 import { momentsOf, spanAt } from "./moments/moments.ts";
 import { type Described, reachOf, type Span, type Target } from "./moments/spans.ts";
 import { zonesOf } from "./moments/zones.ts";
@@ -13,10 +15,7 @@ export interface PruneRules {
   /** Prunes only backups that ended before this time, in milliseconds since 1970. */
   readonly endedBeforeMs?: number | undefined;
   readonly nowMs: number;
-  /**
-   * The backups in the other clusters' locations. Without them, a zone that has moved out of a
-   * cluster's part is taken to be in the part of its new home.
-   */
+  /** The backups in the other clusters' locations, which may have a zone that has moved out. */
   readonly elsewhere?: readonly Described[] | undefined;
 }
 
@@ -26,6 +25,8 @@ export interface PrunePlan {
   readonly going: readonly Manifest[];
   /** Damaged files in backups that would otherwise have counted toward the number to keep. */
   readonly damages: readonly Damage[];
+  /** While the location has a fork, all its backups are kept. */
+  readonly forks: readonly Fork[];
 }
 
 /**
@@ -39,6 +40,7 @@ export async function planPrune(
 ): Promise<PrunePlan> {
   const manifests: Manifest[] = [];
   for (const each of stored) manifests.push(await completed(store, each));
+  const forks = forksIn(manifests);
   const found = new Map<string, readonly Damage[]>();
   for (;;) {
     const judged = manifests.map((each) => {
@@ -50,7 +52,7 @@ export async function planPrune(
       const isKept = each.isWhole && !going.includes(each);
       return isKept && shrinking.has(each.path) && !found.has(each.id);
     });
-    if (unread.length === 0) return { going, damages: [...found.values()].flat() };
+    if (unread.length === 0) return { going, damages: [...found.values()].flat(), forks };
     for (const each of unread) found.set(each.id, await verifyBackup(store, each));
   }
 }
@@ -59,6 +61,7 @@ export async function planPrune(
  * Lists the backups of one location that can be deleted, oldest first. These are always kept:
  * - those from which the latest state of a zone, a store or a cluster would be restored;
  * - those that ended after the latest complete backup of their path;
+ * - all, while the location has two histories of a cluster, since either may be the true one;
  * - backups in progress;
  * - backups whose manifest is lost, because their path is unknown;
  * - the last backup that records a cluster's highest incarnation, since a restore must start a
@@ -66,6 +69,7 @@ export async function planPrune(
  */
 export function prunable(manifests: readonly Manifest[], rules: PruneRules): readonly Manifest[] {
   const deleted = manifests.filter(({ isDeleted }) => isDeleted === true);
+  if (forksIn(manifests).length > 0) return deleted;
   const there = manifests.filter(({ isDeleted }) => isDeleted !== true);
   const free = [...new Set(there.map(({ path }) => path))].flatMap((path) =>
     expendable(
@@ -83,6 +87,10 @@ export function prunable(manifests: readonly Manifest[], rules: PruneRules): rea
   for (const manifest of there) if (!going.has(manifest.id)) knowsMore(manifest);
   for (const manifest of free) if (knowsMore(manifest)) going.delete(manifest.id);
   return [...deleted, ...there.filter(({ id }) => going.has(id))];
+}
+
+function forksIn(manifests: readonly Manifest[]): readonly Fork[] {
+  return openForks(manifests.map((manifest) => ({ manifest })));
 }
 
 /** Returns the backups of one path that the retention rules allow to be deleted, newest first. */
@@ -110,7 +118,7 @@ function expendable(manifests: readonly Manifest[], rules: PruneRules): readonly
 function promised(
   backups: readonly Described[],
   target: Target,
-  { keep = 1, elsewhere }: PruneRules,
+  { keep = 1, elsewhere = [] }: PruneRules,
 ): readonly Manifest[] {
   const { spans } = momentsOf(backups, target);
   const latest = spanAt(spans, Infinity);
@@ -120,11 +128,9 @@ function promised(
     return [...latestOf(spans, keep), ...latestOf(own, keep)];
   }
   // The target has left this location. Its last state stays until another location has a later one.
-  const { manifest } = latest.backup;
-  if (isExcluded(backups, latest, target) || (elsewhere === undefined && manifest.isPart))
-    return [];
-  const { latestMs = 0 } = momentsOf(elsewhere ?? [], target);
-  return latestMs > latest.untilMs ? [] : [manifest];
+  if (isExcluded(backups, latest, target)) return [];
+  const { datedMs = 0 } = momentsOf(elsewhere, target);
+  return datedMs > latest.untilMs ? [] : [latest.backup.manifest];
 }
 
 /** Whether a new residency keeps the target out of the region of its latest backup. */

@@ -167,13 +167,32 @@ test("a home that was cut off and replaced does not beat its successor", async (
 test("an abandoned history ends where the next one of its platform begins", async () => {
   const of = (platform: string, eu: number) => ({ platform, incarnations: { eu } });
   const restored = backup("eu", 400, 600, of("a", 2));
-  const all = [backup("eu", 100, 900, of("a", 1)), restored];
+  const all = [backup("eu", 100, 350, of("a", 1)), restored];
   expect([await chosen(all, 300), await chosen(all, 500)]).toEqual(["eu-100", "eu-400"]);
   expect(await chosen(all, Infinity, { cluster: "eu" })).toBe("eu-400");
-  expect(going(all)).not.toContain("eu-400");
+  expect(going(all)).toEqual(["eu-100"]);
+  const undated = backup("eu", 700, 700, { ...of("a", 1), followed: { eu: 1 } });
+  expect(await chosen([restored, undated])).toBe("eu-400");
   const mirror = backup("us", 700, 800, { ...of("a", 2), followed: { eu: 1 } });
   expect(await chosen([restored, mirror])).toBe("eu-400");
   expect(await chosen([restored, backup("eu", 700, 800, of("b", 1))])).toBe("eu-700");
+});
+
+test.for(["eu", "us"])("two histories that both go on are refused, as %s saw them", async (at) => {
+  const rehearsal = backup(at, 400, 600, { incarnations: { eu: 2, us: 2 } });
+  const all = [backup(at, 10, 100), backup(at, 100, 700), rehearsal, backup(at, 700, 900)];
+  const names = new RegExp(`incarnation 1 is in .*${at}-700.*incarnation 2 is in ${at}-400`);
+  for (const target of [shop, { store: "shop" }, { cluster: "eu" }]) {
+    await expect(chosen(all, Infinity, target)).rejects.toThrow(names);
+    await expect(chosen(all, 650, target)).rejects.toThrow(names);
+    expect(await chosen(all, 300, target)).toBe(`${at}-100`);
+  }
+  expect(timeline(all)).toEqual([[10, at === "eu" ? 399 : 599], "ambiguous"]);
+  expect(going(all)).toEqual([]);
+  const next = backup(at, 950, 950, { incarnations: { eu: 3, us: 3 }, coveredMs: { eu: 950 } });
+  expect(await chosen([...all, next])).toBe(`${at}-950`);
+  await expect(chosen([...all, next], 650)).rejects.toThrow(names);
+  expect(going([...all, next])).toContain(`${at}-10`);
 });
 
 test("without a regional cluster, the global tier dates an eventual zone", () => {
@@ -249,7 +268,9 @@ test("prune keeps the last state of a store that has left, until another locatio
   const lacks = [{ ...shop, cause: "tier", home: "us", residency: [] }];
   const later = backup("eu", 300, 400, { layout, lacks, isPart: true });
   const all = [backup("eu", 10, 20), backup("eu", 100, 200, { isPart: true }), later];
-  expect(going(all, [])).toEqual(["eu-10"]);
+  expect([going(all), going(all, [])]).toEqual([["eu-10"], ["eu-10"]]);
+  const undated = backup("apac", 500, 500, { layout, incarnations: { us: 1, apac: 1 } });
+  expect(going(all, [undated])).toEqual(["eu-10"]);
   expect(going(all, [backup("us", 300, 400, { layout })])).toEqual(["eu-10", "eu-100"]);
 });
 

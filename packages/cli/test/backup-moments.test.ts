@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import type { Manifest } from "@meridian/backup";
+import { contentOfBackup, type Manifest, openStore } from "@meridian/backup";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 
-import { restoreRequest } from "../src/backup/source.ts";
+import { restoreRequest } from "../src/backup/restore-request.ts";
 import { main } from "../src/main.ts";
 import { collectOutput, type Printed } from "./support/printed.ts";
 
@@ -114,7 +114,107 @@ test("prune applies its rules to each location, and a sealed one stops no other"
 test("a server takes the continuous backup, not a single one that began after it", async () => {
   const id = writePart("eu", 1_000, 9_000);
   writePart("eu", 6_000, 6_000, { region: "us" });
-  const request = restoreRequest({ restore: join(directory, "{region}") });
-  const chosen = await request.choose(await request.openStore("eu"), "eu");
-  expect(chosen).toMatchObject({ manifest: { id }, moment: Infinity, atMs: 9_000 });
+  expect(await start("{region}")).toMatchObject({
+    manifest: { id },
+    moment: Infinity,
+    atMs: 9_000,
+  });
+});
+
+/** What `server --restore` chooses for eu, and its warnings. */
+async function start(location: string, at?: string) {
+  const request = restoreRequest({ restore: join(directory, location), at });
+  const warnings: string[] = [];
+  const warn = (text: string): void => void warnings.push(text);
+  return { ...(await request.choose(await request.openStore("eu"), "eu", warn)), warnings };
+}
+
+/** A region that mirrors the global tier and eu up to a time. */
+function writeMirror(fromMs: number, untilMs: number) {
+  const coveredMs = { global: untilMs + 1, eu: untilMs + 1, us: untilMs + 1 };
+  return writePart("us", fromMs, untilMs, { coveredMs });
+}
+
+test("a server and verify refuse if only a mirror has the latest state", async () => {
+  writePart("global", 1_000, 20_000);
+  const mirror = `${writeMirror(2_000, 20_000)} in ${join(directory, "us")} has /pay`;
+  for (const own of ["no backup of eu", "eu only as of 1970-01-01T00:00:09.000Z"]) {
+    const reason = `${join(directory, "eu")} has ${own}, but ${mirror}`;
+    await expect(start("{region}")).rejects.toThrow(reason);
+    expect([await backup("verify", "{region}"), written.out]).toEqual([
+      8,
+      expect.stringContaining(reason),
+    ]);
+    expect([await backup("ls", "{region}"), written.err]).toEqual([
+      0,
+      expect.stringContaining(reason),
+    ]);
+    writePart("eu", 6_000, 9_000);
+  }
+  const starts = [
+    await start("eu"),
+    await start("us"),
+    await start("{region}", "1970-01-01T00:00:08Z"),
+  ];
+  expect(starts.map(({ atMs }) => atMs)).toEqual([9_000, 20_000, 8_000]);
+  writePart("eu", 6_000, 19_000);
+  expect(await backup("verify", "{region}")).toBe(0);
+  expect(await start("{region}")).toMatchObject({
+    atMs: 19_000,
+    warnings: [expect.stringContaining(mirror)],
+  });
+});
+
+test("a server names the locations that it cannot see", async () => {
+  writePart("eu", 6_000, 9_000, { incarnations: { eu: 1, global: 1, us: 1, apac: 1 } });
+  writePart("global", 1_000, 9_000);
+  writeFileSync(
+    join(directory, "us", writeMirror(2_000, 20_000), "manifest.json"),
+    "MERIDIAN-SEALED1",
+  );
+  expect((await start("{region}")).warnings).toEqual([
+    expect.stringContaining("us cannot be read"),
+    expect.stringContaining(`no backups in ${join(directory, "apac")}`),
+  ]);
+});
+
+test("no command chooses between production and a rehearsal, until one is moved away", async () => {
+  writePart("eu", 5_000, 6_000);
+  const production = writePart("eu", 6_000, 9_000);
+  const rehearsal = writePart("eu", 7_000, 8_000, { incarnations: { eu: 2 } });
+  const names = new RegExp(`incarnation 1 is in ${production}.*incarnation 2 is in ${rehearsal}`);
+  await expect(start("eu")).rejects.toThrow(names);
+  for (const [command = "", ...args] of [
+    ["verify"],
+    ["restore"],
+    ["prune", "--keep", "1", "--yes"],
+  ]) {
+    expect(await backup(command, "eu", ...args)).toBe(8);
+    expect((written.out + written.err).replaceAll(/\s+/g, " ")).toMatch(names);
+  }
+  await backup("ls", "eu", "-o", "json");
+  expect(JSON.parse(written.out)).toMatchObject({
+    backups: { length: 3 },
+    forks: [{ histories: [{ backups: [{ id: production }] }, { backups: [{ id: rehearsal }] }] }],
+  });
+  rmSync(join(directory, "eu", rehearsal), { recursive: true });
+  expect([await backup("verify", "eu"), (await start("eu")).atMs]).toEqual([0, 9_000]);
+});
+
+test("the refusal of a damaged backup names an intact one, and its moment", async () => {
+  const file = { name: "1.jsonl.gz", sha256: "", kind: "snapshot", transactions: 1 } as const;
+  const segments = [{ ...file, fromMs: 6_000, toMs: 6_000 }];
+  writePart("eu", 6_000, 9_000, { segments });
+  for (const [untilMs, state] of [
+    [8_000, "the state of 1970-01-01T00:00:08.000Z"],
+    [9_000, "the same moment"],
+  ] as const) {
+    const id = writeMirror(2_000, untilMs);
+    const other = `${id} in ${join(directory, "us")} is intact, and has ${state}`;
+    expect(await backup("restore", "{region}", "--path", "/pay")).toBe(8);
+    expect(written.err).toContain(other);
+    expect(await (await start("{region}")).alternative?.()).toContain(other);
+    const stores = await Promise.all(["eu", "us"].map((it) => openStore(join(directory, it))));
+    await expect(contentOfBackup(stores, "pay")).rejects.toThrow(other);
+  }
 });

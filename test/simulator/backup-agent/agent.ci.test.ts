@@ -1,5 +1,5 @@
 /** The real agent on a platform on virtual time, one failure at a time. */
-import { backUpOnce, type BackupWorld, chooseBackup, stateAt } from "@meridian/backup";
+import { type Backup, backUpOnce, type BackupWorld, chooseBackup, stateAt } from "@meridian/backup";
 import { fleetStatus } from "@meridian/admin";
 import { standIn } from "@meridian/replica/harness";
 import { MeridianError } from "@meridian/wire";
@@ -290,4 +290,46 @@ test("the agent of a subtree reports the zones in it", async () => {
   await run(10_000);
   expect(shown()?.state).toBe("current");
   expect(treeOf("global").backups).toEqual([]);
+});
+
+/** Makes a machine see the platform as a restored copy of it. */
+function restored(world: BackupWorld): Partial<BackupWorld> {
+  return {
+    openChannel(address) {
+      const channel = world.openChannel(address);
+      return standIn(channel, {
+        status: async (options) => ({ ...(await channel.status(options)), incarnation: 2 }),
+      });
+    },
+  };
+}
+
+test("a restored copy stays out of a location until the original's backup has ended", async () => {
+  const { start, machine, done, stage, run, backups } = await agentStage();
+  const original = start(ofA);
+  await run(5_000);
+  const { world } = machine(restored);
+  const fleet = await done(fleetStatus({ nodes: stage.scene.topology }, world));
+  const options = { ...ofA, path: "/", isOfAll: true, signal: new AbortController().signal };
+  const once = async () => (await done(backUpOnce(world, options, fleet))).find(isOfA);
+  const isOfA = (it: { readonly cluster: string | undefined }): boolean => it.cluster === a;
+  const [{ manifest }] = (await backups()) as [Backup];
+  const refusal = new RegExp(`incarnation 1 still runs, and is being backed up to ${manifest.id}`);
+  expect(String((await once())?.error)).toMatch(refusal);
+  expect(String((await done(start(ofA, restored).ended)).find(isOfA)?.error)).toMatch(refusal);
+  expect(await backups()).toHaveLength(1);
+  original.kill();
+  expect((await once())?.made?.manifest.isWhole).toBe(true);
+});
+
+test("a restored cluster is shown no moment of the history that it has left", async () => {
+  const { start, run, shown, diskOf } = await agentStage();
+  const original = start(ofA);
+  await run(5_000);
+  await original.stop();
+  expect(shown()?.state).toBe("current");
+  diskOf(a).fill();
+  start(ofA, restored);
+  await run(10_000);
+  expect(shown()).toMatchObject({ state: "uncovered", untilMs: 0 });
 });

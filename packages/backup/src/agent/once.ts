@@ -9,10 +9,11 @@ import {
   type PartSource,
   warnOfPlainText,
 } from "./part-backup.ts";
+import { refuseOtherHistory } from "./other-history.ts";
 import { clustersOf, holdsData, type Part, partsOf } from "./parts.ts";
 import { Reporter } from "./reporter.ts";
 import { Restarts } from "./restarts.ts";
-import { savedZones } from "./saved-zones.ts";
+import { isForeign, savedZones } from "./saved-zones.ts";
 import {
   type BackupOptions,
   type BackupWorld,
@@ -62,6 +63,8 @@ async function backUp(
   const missing = await missingPath(client, path);
   if (missing !== undefined) throw missing;
   const store = await world.locate(cluster);
+  const writer = { store, source: cluster ?? client.region, note: noteOf(world, part), signal };
+  await refuseOtherHistory(world, fleet, writer);
   const restarts = new Restarts({
     nowMs: () => world.runtime.nowMs(),
     pause: (forMs) => pause(world, forMs, signal),
@@ -89,10 +92,11 @@ async function report(
   const holdings = { manifests: [manifest], path, source, topology };
   await Promise.all(
     clustersOf(part, fleet.nodes).map(async (cluster) => {
-      const zones = savedZones(holdings, cluster);
-      if (path !== "/" && zones.length === 0) return;
-      const content = { location: store.location, path, fault: "", zones };
-      await reporter.send({ ...part, cluster }, content);
+      if (isForeign(holdings, cluster)) return;
+      await reporter.send({ ...part, cluster }, (incarnation) => {
+        const zones = savedZones(holdings, cluster, incarnation);
+        return { location: store.location, path, fault: "", zones };
+      });
     }),
   );
 }

@@ -10,6 +10,7 @@ import { Claim, renewalMs } from "./claim.ts";
 import { Faults } from "./faults.ts";
 import { LocationError } from "./location-error.ts";
 import type { NodeList } from "./node-list.ts";
+import { OtherHistoryError, refuseOtherHistory } from "./other-history.ts";
 import { backUpPart, missingPath, noteOf, warnOfPlainText } from "./part-backup.ts";
 import { reportRegularly, type Subject } from "./part-reports.ts";
 import type { Part } from "./parts.ts";
@@ -151,10 +152,12 @@ export class PartAgent {
         if (made !== undefined) return { made };
       } catch (error) {
         if (signal.aborted) return error instanceof LocationError ? { error } : {};
-        this.#refusal = isRefusal(error) ? error : undefined;
+        const isFinal = error instanceof OtherHistoryError;
+        this.#refusal = isFinal || isRefusal(error) ? error : undefined;
         this.#faults.keep("backup", reasonOf(error));
         if (this.isRefused) onRefused();
-        if (signal.aborted) break;
+        // A retry would get in as soon as the other history's agent is restarted.
+        if (signal.aborted || isFinal) break;
         await restarts.after(reasonOf(error));
       }
     }
@@ -175,6 +178,8 @@ export class PartAgent {
     const claim = (this.#claim ??= new Claim(world, store, `${source}:${path}`));
     const series = { store, client, path, cluster, elsewhere: () => this.#context.elsewhere(this) };
     try {
+      const writer = { store, source, note: this.#note, signal };
+      await refuseOtherHistory(world, await list.look(source), writer);
       await claim.take(() => list.responds(source), this.#note, signal);
       if (signal.aborted) return undefined;
       const tenure: Tenure = { ...series, claim, over: new AbortController() };

@@ -5,7 +5,7 @@ import type { NodeList } from "./node-list.ts";
 import { clustersOf, type Part } from "./parts.ts";
 import { reasonOf } from "./refusal.ts";
 import { Reporter, reportMsDefault } from "./reporter.ts";
-import { savedZones } from "./saved-zones.ts";
+import { isForeign, savedZones } from "./saved-zones.ts";
 import { type AgentOptions, type BackupWorld, pause } from "./world.ts";
 
 /** What the reports are about. */
@@ -56,13 +56,15 @@ export async function reportRegularly(context: ReportContext, signal: AbortSigna
     const { part, store, source } = subject;
     const holdings = { manifests: catalog.manifests, path, source, topology: list.topology };
     for (const cluster of due) {
-      const zones = savedZones(holdings, cluster);
-      if (path !== "/" && zones.length === 0) {
+      if (isForeign(holdings, cluster)) {
         reporter.skip(cluster, newsOf(subject));
         continue;
       }
-      const content = { location: store.location, path, fault: faults.worst, zones };
-      const sent = reporter.send({ ...part, cluster }, content, newsOf(subject));
+      const contentFor = (incarnation: number) => {
+        const zones = savedZones(holdings, cluster, incarnation);
+        return { location: store.location, path, fault: faults.worst, zones };
+      };
+      const sent = reporter.send({ ...part, cluster }, contentFor, newsOf(subject));
       sending.add(sent);
       void sent.then(() => sending.delete(sent));
     }

@@ -52,15 +52,17 @@ export class Reporter {
   /** Sends a report. A failure is noted, once while it lasts, and never stops the backup. */
   async send(
     { cluster, region }: Part & { readonly cluster: string },
-    content: Omit<BackupReport, "periodMs">,
+    contentFor: (incarnation: number) => Omit<BackupReport, "periodMs">,
     news: string = "",
   ): Promise<void> {
     const before = this.#sent.get(cluster)?.failure ?? "";
     let outcome = { isOwed: false, failure: "" };
     this.#sent.set(cluster, { endedMs: Infinity, news, isOwed: false, failure: before });
     try {
+      const fleet = await this.#look(cluster);
+      const content = contentFor(fleet.clusters[cluster]?.incarnation || 1);
       const access = {
-        look: () => this.#look(cluster),
+        look: () => Promise.resolve(fleet),
         withChannel: <T>(address: string, work: (channel: WorldChannel) => Promise<T>) =>
           this.#withChannel(this.#world.openChannel(address, region), work),
       };

@@ -3,6 +3,7 @@ import { deleteBackup } from "../archive/deletion.ts";
 import type { Manifest } from "../archive/format.ts";
 import { storedBackups } from "../archive/reader.ts";
 import { completed } from "../moments/choice.ts";
+import { forkInWords } from "../moments/forks.ts";
 import { planPrune } from "../prune.ts";
 import type { BackupStore } from "../store/store.ts";
 import type { Faults } from "./faults.ts";
@@ -71,10 +72,15 @@ export class Retention {
     );
     const elsewhere = series.elsewhere()?.map((manifest) => ({ manifest }));
     const rules = { endedBeforeMs: nowMs - this.#keepMs, nowMs, elsewhere };
-    const { going, damages } = await planPrune(store, await this.#complete(store, stored), rules);
+    const manifests = await this.#complete(store, stored);
+    const { going, damages, forks } = await planPrune(store, manifests, rules);
     for (const manifest of going) {
       await deleteBackup(store, manifest);
       this.#note(`deleted ${manifest.id}, which is older than --keep`);
+    }
+    if (forks[0] !== undefined) {
+      this.#faults.raise("retention", `keeping all backups: ${forkInWords(forks[0])}`);
+      return restMs;
     }
     const [damage] = damages;
     if (damage === undefined) {

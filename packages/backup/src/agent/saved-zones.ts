@@ -2,6 +2,8 @@ import type { TopologySnapshot } from "@meridian/client";
 import { Directory } from "@meridian/client/rules";
 import { type BackupReport, isWithin } from "@meridian/tree";
 import type { Manifest } from "../archive/format.ts";
+import { openForks } from "../moments/forks.ts";
+import { incarnationOf } from "../moments/histories.ts";
 import { gapCauses, momentsOf } from "../moments/moments.ts";
 import type { Described } from "../moments/spans.ts";
 import { type SavedZone, zonesOf } from "../moments/zones.ts";
@@ -19,8 +21,29 @@ export interface Holdings {
 /** The lacks of a zone that has just come to a cluster. The next snapshot ends them. */
 const passingCauses: ReadonlySet<string> = new Set(["moved", "tier", "group", "uncopied"]);
 
-/** Lists how far each zone that a cluster writes can be restored. */
-export function savedZones(holdings: Holdings, cluster: string): BackupReport["zones"] {
+/**
+ * Lists how far each zone that a cluster writes can be restored. The backups of another
+ * incarnation than the cluster's have none of its present history, and so do not count.
+ */
+export function savedZones(
+  holdings: Holdings,
+  cluster: string,
+  incarnation: number,
+): BackupReport["zones"] {
+  const { manifests } = holdings;
+  const own = manifests.filter((it) => incarnationOf(it, cluster) === incarnation);
+  const zones = zonesIn({ ...holdings, manifests: own }, cluster);
+  const forks = openForks(manifests.map((manifest) => ({ manifest })));
+  if (!forks.some((it) => it.cluster === cluster)) return zones;
+  return zones.map((zone) => ({ ...zone, untilMs: 0, lack: gapCauses["ambiguous"] ?? "" }));
+}
+
+/** Whether the backups of a subtree have nothing to tell a cluster, whatever its incarnation. */
+export function isForeign(holdings: Holdings, cluster: string): boolean {
+  return holdings.path !== "/" && zonesIn(holdings, cluster).length === 0;
+}
+
+function zonesIn(holdings: Holdings, cluster: string): BackupReport["zones"] {
   const { manifests, path, source, topology } = holdings;
   const backups = manifests.map((manifest) => ({ manifest }));
   const directory = new Directory(topology, "", () => 0);

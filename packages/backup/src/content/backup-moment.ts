@@ -12,7 +12,13 @@ import {
 import type { Manifest, NodeRecord, Transaction } from "../archive/format.ts";
 import { type Damage, listBackups, lostManifest, type Moment, replay } from "../archive/reader.ts";
 import { lackInWords, lacksOf, subtreeOf } from "../lacks.ts";
-import { type Backup, type Choice, chooseBackup, readBackups } from "../moments/choice.ts";
+import {
+  alternativeTo,
+  type Backup,
+  type Choice,
+  chooseBackup,
+  readBackups,
+} from "../moments/choice.ts";
 import { momentsOf } from "../moments/moments.ts";
 import { coveredUntil } from "../moments/spans.ts";
 import type { BackupStore } from "../store/store.ts";
@@ -70,6 +76,8 @@ export class BackupMoment {
   #isLatest = false;
   /** The backups of all locations that the restore knows. */
   #others: readonly Backup[] = [];
+  /** For a damaged backup, the sentence that names an intact one. */
+  #alternative = "";
 
   private constructor(location: BackupStore, manifest: Manifest, moment: Moment) {
     this.manifest = manifest;
@@ -93,7 +101,11 @@ export class BackupMoment {
     // The root may have had its data before it became this store.
     const target = isNamed || root === undefined ? named : { path: root };
     const choice = await chooseBackup(backups, target, moment);
-    if (choice !== undefined) return await BackupMoment.of(choice, backups);
+    if (choice !== undefined) {
+      const backup = await BackupMoment.of(choice, backups);
+      if (backup.fault) backup.#alternative = await alternativeTo(choice, backups, target);
+      return backup;
+    }
     const isLater = spans.length > 0 || backups.some(({ manifest }) => manifest.path === "/");
     const which = isLater ? `that begins before --at${datesOf(moment, spans)}` : `of store ${name}`;
     throw new InputError(`there is no backup ${which}; see \`meridian backup ls\``);
@@ -298,7 +310,8 @@ export class BackupMoment {
   }
 
   #refuseDamage(): void {
-    if (this.fault) throw this.#refusal(`is incomplete: ${this.fault}; choose an earlier --at`);
+    if (this.fault === undefined) return;
+    throw this.#refusal(`is incomplete: ${this.fault}; choose an earlier --at${this.#alternative}`);
   }
 
   #doubts({ name, home, move }: KnownStore, endsInCopy: boolean): readonly string[] {

@@ -1,10 +1,18 @@
+import { OperatorError } from "@meridian/input";
 import { isWithin, parentOf } from "@meridian/tree";
 import type { Manifest } from "../archive/format.ts";
-import { beginsMs, listBackups, type Moment, timeOfTransaction } from "../archive/reader.ts";
+import {
+  beginsMs,
+  listBackups,
+  type Moment,
+  replay,
+  timeOfTransaction,
+} from "../archive/reader.ts";
 import { lacksOf } from "../lacks.ts";
 import type { BackupStore } from "../store/store.ts";
+import { forkInWords } from "./forks.ts";
 import { incarnationOf } from "./histories.ts";
-import { momentsOf, spanAt } from "./moments.ts";
+import { forkAt, momentsOf, spanAt } from "./moments.ts";
 import { reachOf, type Span, staysOf, type Target } from "./spans.ts";
 import { layoutOf } from "./survey.ts";
 import { zonesOf } from "./zones.ts";
@@ -39,7 +47,7 @@ interface Unmerged {
 }
 
 /** The lag of a healthy mirror, within which two regions' backups count as alike. */
-const mirrorLagMs = 2_000;
+export const mirrorLagMs = 2_000;
 
 /** The backups of some locations, oldest first, each with its layout and what it lacks. */
 export async function readBackups(stores: readonly BackupStore[]): Promise<readonly Backup[]> {
@@ -61,16 +69,19 @@ export async function completed(store: BackupStore, manifest: Manifest): Promise
  * Chooses the backup that has a target at a moment, or the last state before it. If none has the
  * target, it returns the latest one that should, so that the caller can name what is wrong with
  * it. Returns undefined if no backup that should have the target is old enough.
+ * @throws {OperatorError} INCOMPLETE if the backups have two histories of that moment.
  */
 export async function chooseBackup(
   backups: readonly Backup[],
   target: Target,
   asked: Moment = Infinity,
 ): Promise<Choice | undefined> {
-  const { spans } = momentsOf(backups, target);
+  const { spans, forks } = momentsOf(backups, target);
   const found = typeof asked === "string" ? await withTransaction(spans, asked) : undefined;
   if (found !== undefined) return found;
   const timeMs = typeof asked === "string" ? Infinity : asked;
+  const fork = forkAt(forks, timeMs);
+  if (fork !== undefined) throw new OperatorError("INCOMPLETE", forkInWords(fork));
   const span = spanAt(spans, timeMs);
   if (span === undefined) {
     const fitting = backups.filter(({ manifest }) =>
@@ -84,6 +95,36 @@ export async function chooseBackup(
   const leftBy = hasLeft ? causeOfLeaving(span) : undefined;
   const doubts = { mayBeOlder: !span.isDated, unmerged: unmergedIn(span, spans, timeMs), leftBy };
   return { ...span.backup, asked, moment, atMs, ...doubts };
+}
+
+/**
+ * Names the best intact backup besides a damaged choice, as a sentence to append to a refusal. It
+ * reads the candidates, and returns "" if none is intact. A restore never passes to it by itself.
+ */
+export async function alternativeTo(
+  damaged: Choice,
+  backups: readonly Backup[],
+  target: Target,
+): Promise<string> {
+  const timeMs = typeof damaged.asked === "string" ? damaged.atMs : damaged.asked;
+  let rest = momentsOf(backups, target).spans.filter(({ backup: { manifest }, isPartial }) => {
+    return manifest !== damaged.manifest && manifest.lost === undefined && !isPartial;
+  });
+  for (let span = spanAt(rest, timeMs); span !== undefined; span = spanAt(rest, timeMs)) {
+    const { backup } = span;
+    rest = rest.filter((it) => it.backup !== backup);
+    if (!(await isIntact(backup, timeMs))) continue;
+    const atMs = Math.min(span.untilMs, timeMs);
+    const isSame = atMs >= damaged.atMs && span.isDated;
+    const state = isSame ? "the same moment" : `the state of ${new Date(atMs).toISOString()}`;
+    return `. ${backup.manifest.id} in ${backup.store.location} is intact, and has ${state}`;
+  }
+  return "";
+}
+
+async function isIntact({ store, manifest }: Backup, timeMs: number): Promise<boolean> {
+  for await (const { damage } of replay(store, manifest, timeMs)) if (damage) return false;
+  return true;
 }
 
 /** Regions that are cut off from each other all write an eventual zone, so no backup has it all. */

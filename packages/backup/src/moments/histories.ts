@@ -13,14 +13,28 @@ import {
 } from "./spans.ts";
 
 /**
+ * The moments `[fromMs, untilMs)` for which a cluster has two histories. Suppose a copy of eu is
+ * restored for a rehearsal, and backed up beside the eu that goes on. The manifests look the same
+ * as if eu had been restored while its old machines were only cut off, so the operator must choose.
+ */
+export interface Fork<Backup extends Described = Described> {
+  readonly cluster: string;
+  readonly fromMs: number;
+  /** When a third history replaced both; otherwise Infinity. */
+  readonly untilMs: number;
+  /** The two histories, the earlier incarnation first, each with its backups of those moments. */
+  readonly histories: readonly { readonly incarnation: number; readonly backups: Backup[] }[];
+}
+
+/**
  * The spans that the backups have of a target, in the order of the backups, without the parts that
  * another backup shows to be outdated. A backup whose manifest is lost counts, so that a restore
- * fails on it and does not pass to an older state.
+ * fails on it and does not pass to an older state. The spans do not decide the moments of a fork.
  */
-export function trueSpans<Backup extends Described>(
+export function historiesOf<Backup extends Described>(
   backups: readonly Backup[],
   target: Target,
-): readonly Span<Backup>[] {
+): { readonly spans: readonly Span<Backup>[]; readonly forks: readonly Fork<Backup>[] } {
   const readable = backups.filter(({ manifest }) => manifest.isWhole || manifest.lost);
   const all = readable.map((backup) => ({ backup, stays: staysOf(backup.manifest, target) }));
   const homes = all.flatMap(({ backup, stays }) => stays.map((it) => claimOf(backup.manifest, it)));
@@ -37,15 +51,15 @@ export function trueSpans<Backup extends Described>(
       );
     }),
   );
-  const later = spans.filter((span) => incarnationOf(span.backup.manifest, span.home) > 1);
+  const later = spans.filter((span) => incarnationIn(span) > 1);
   const present = spans.flatMap((span) => endedAt(span, abandonedAt(span, later), "abandoned"));
-  return present.filter((span) => !isBehindEarlier(span, present));
+  const forks = forksAmong(spans, later);
+  return { spans: present.filter((span) => !isBehindEarlier(span, present)), forks };
 }
 
 /** Whether two spans follow one history of one home, so that their indexes can be compared. */
 export function isOneHistory(one: Span, other: Span): boolean {
-  const [a, b] = [one, other].map(({ backup, home }) => incarnationOf(backup.manifest, home));
-  return isOneHome(one, other) && a === b;
+  return isOneHome(one, other) && incarnationIn(one) === incarnationIn(other);
 }
 
 /** The highest index of its home that a span's backup has. After a resync, bookmarks tell it. */
@@ -118,16 +132,73 @@ function movedAt(own: Claim, claims: readonly Claim[]): number {
   }, Infinity);
 }
 
-/**
- * By when a later incarnation of the span's home had begun. The home's own backup has only one
- * incarnation, but that of a mirror may have passed to the later one at any time.
- */
+/** By when a later incarnation of the span's home had begun. */
 function abandonedAt(span: Span, spans: readonly Span[]): number {
-  const own = incarnationOf(span.backup.manifest, span.home);
-  return spans.reduce((firstMs, it) => {
-    const counts = incarnationOf(it.backup.manifest, it.home) > own && isOneHome(it, span);
-    return counts ? Math.min(firstMs, it.isOwn ? it.fromMs : it.untilMs) : firstMs;
-  }, Infinity);
+  return spans.reduce(
+    (firstMs, it) => (succeeds(it, span) ? Math.min(firstMs, begunBy(it)) : firstMs),
+    Infinity,
+  );
+}
+
+/** Whether a span follows a later incarnation of another span's home. */
+function succeeds(later: Span, span: Span): boolean {
+  return incarnationIn(later) > incarnationIn(span) && isOneHome(later, span);
+}
+
+function incarnationIn({ backup, home }: Span): number {
+  return incarnationOf(backup.manifest, home);
+}
+
+/**
+ * By when a span's incarnation had begun. The home's own backup has only one incarnation, but that
+ * of a mirror may have passed to the later one at any time.
+ */
+function begunBy({ isOwn, fromMs, untilMs }: Span): number {
+  return isOwn ? fromMs : untilMs;
+}
+
+function forksAmong<Backup extends Described>(
+  spans: readonly Span<Backup>[],
+  later: readonly Span<Backup>[],
+): readonly Fork<Backup>[] {
+  const forks = new Map<string, Fork<Backup>>();
+  for (const next of later.toSorted((a, b) => begunBy(a) - begunBy(b))) {
+    const rivals = spans.filter((it) => outlives(it, next));
+    for (const incarnation of new Set(rivals.map(incarnationIn))) {
+      const key = JSON.stringify([next.home, incarnation, incarnationIn(next)]);
+      if (forks.has(key)) continue;
+      const old = rivals.filter((it) => incarnationIn(it) === incarnation);
+      const lastMs = old.reduce((most, it) => Math.max(most, it.untilMs), 0);
+      const thirds = later.filter((it) => begunBy(it) >= lastMs);
+      const histories = [
+        { incarnation, backups: backupsOf(old) },
+        {
+          incarnation: incarnationIn(next),
+          backups: backupsOf(later.filter((it) => isOneHistory(it, next))),
+        },
+      ];
+      const times = { fromMs: begunBy(next), untilMs: abandonedAt(next, thirds) };
+      forks.set(key, { cluster: next.home, ...times, histories });
+    }
+  }
+  return [...forks.values()];
+}
+
+/**
+ * Whether a span shows that its history went on after a later one had begun. A mirror may not have
+ * heard of the later one yet, so it counts only if its own region has two histories too.
+ */
+function outlives(span: Span, later: Span): boolean {
+  if (!span.isDated || span.untilMs <= begunBy(later) || !succeeds(later, span)) return false;
+  const { manifest } = span.backup;
+  const { region = "" } = manifest;
+  return (
+    span.isOwn || incarnationOf(later.backup.manifest, region) > incarnationOf(manifest, region)
+  );
+}
+
+function backupsOf<Backup extends Described>(spans: readonly Span<Backup>[]): Backup[] {
+  return [...new Set(spans.map(({ backup }) => backup))];
 }
 
 function endedAt<Backup extends Described>(

@@ -1,6 +1,6 @@
 import { isWithin } from "@meridian/tree";
 import { beginsMs } from "../archive/reader.ts";
-import { indexOf, isOneHistory, trueSpans } from "./histories.ts";
+import { type Fork, historiesOf, indexOf, isOneHistory } from "./histories.ts";
 import { type Described, reachOf, type Span, staysOf, type Target } from "./spans.ts";
 
 /** The moments `[fromMs, untilMs]`, in milliseconds since 1970. */
@@ -22,6 +22,8 @@ export interface Moments<Backup extends Described = Described> {
   readonly gaps: readonly Gap[];
   /** The backups to read, in their given order. `spanAt` chooses among them. */
   readonly spans: readonly Span<Backup>[];
+  /** The times for which the backups have two histories. No interval includes them. */
+  readonly forks: readonly Fork<Backup>[];
   /** The last moment of the intervals. */
   readonly latestMs: number | undefined;
   /** The last moment that a backup can vouch for: see `Span.isDated`. */
@@ -38,6 +40,7 @@ export const gapCauses: Readonly<Record<string, string>> = {
   location: "the backup location was full or absent",
   stopped: "the backup was stopped",
   abandoned: "its cluster was restored or recovered",
+  ambiguous: "the backups have two histories of its cluster",
   stale: "its mirror was out of date",
   resync: "its mirror was resynced",
   switch: "the store was being restored",
@@ -64,8 +67,10 @@ export function momentsOf<Backup extends Described>(
   backups: readonly Backup[],
   target: Target,
 ): Moments<Backup> {
-  const spans = trueSpans(backups, target);
-  const sound = spans.filter((it) => it.backup.manifest.lost === undefined && !it.isPartial);
+  const { spans, forks } = historiesOf(backups, target);
+  const sound = spans
+    .filter((it) => it.backup.manifest.lost === undefined && !it.isPartial)
+    .flatMap((it) => outside(forks, it));
   const intervals = intervalsOf(sound);
   const latestMs = intervals.at(-1)?.untilMs;
   const near = backups.filter((it) => isNear(it, target));
@@ -74,7 +79,8 @@ export function momentsOf<Backup extends Described>(
   const hasStayed = sound.some(
     (it) => it.untilMs === latestMs && it.leftMs === undefined && it.endedBy !== "deleted",
   );
-  const isCurrent = latestMs !== undefined && hasStayed && latestMs >= endMs - lagMsMax;
+  const isDecided = forkAt(forks, Infinity) === undefined;
+  const isCurrent = isDecided && hasStayed && (latestMs ?? -Infinity) >= endMs - lagMsMax;
   const firstMs = near.reduce((least, it) => Math.min(least, beginsMs(it.manifest)), Infinity);
   const bounds = intervals.slice(1).map(({ fromMs }, at) => {
     return { fromMs: intervals[at]?.untilMs ?? fromMs, untilMs: fromMs };
@@ -84,10 +90,35 @@ export function momentsOf<Backup extends Described>(
   const tail = isCurrent || near.length === 0 ? [] : { fromMs: lastMs, untilMs: endMs };
   const gaps = inner.concat(tail).map((it) => {
     const gap = { fromMs: it.fromMs, untilMs: Math.max(it.fromMs, it.untilMs) };
-    return { ...gap, cause: causeOf(gap, sound, near, target) };
+    const isForked = forks.some((fork) => fork.fromMs <= gap.untilMs && gap.fromMs < fork.untilMs);
+    return { ...gap, cause: isForked ? "ambiguous" : causeOf(gap, sound, near, target) };
   });
   const datedMs = joined(sound.filter((it) => it.isDated)).at(-1)?.untilMs;
-  return { intervals, gaps, spans, latestMs, datedMs, isCurrent };
+  return { intervals, gaps, spans, forks, latestMs, datedMs, isCurrent };
+}
+
+/** The fork that leaves a moment undecided, if any. Infinity asks for the latest state. */
+export function forkAt<Backup extends Described>(
+  forks: readonly Fork<Backup>[],
+  timeMs: number,
+): Fork<Backup> | undefined {
+  return forks.find(
+    ({ fromMs, untilMs }) => fromMs <= timeMs && (timeMs < untilMs || untilMs === Infinity),
+  );
+}
+
+/** The parts of a span before and after the forks. */
+function outside(forks: readonly Fork[], span: Span): readonly Span[] {
+  return forks.reduce(
+    (parts, fork) =>
+      parts
+        .flatMap((it) => [
+          { ...it, untilMs: Math.min(it.untilMs, fork.fromMs - 1) },
+          { ...it, fromMs: Math.max(it.fromMs, fork.untilMs) },
+        ])
+        .filter(({ fromMs, untilMs }) => fromMs <= untilMs),
+    [span],
+  );
 }
 
 /**

@@ -2,6 +2,8 @@ import {
   type Backup,
   chooseBackup,
   findLocations,
+  type Fork,
+  forkInWords,
   formerStores,
   type Gap,
   gapCauses,
@@ -9,6 +11,7 @@ import {
   lastMomentOf,
   type Moments,
   momentsOf,
+  openForks,
   planRestore,
   type SavedZone,
   uncovered,
@@ -22,7 +25,8 @@ import { failureOf } from "../failure/report.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { jsonOf, noteLeaderless, type StoreChoice } from "./backup.ts";
-import { backupsNamed, readLocations } from "./locations.ts";
+import { refusedStarts } from "./cluster-start.ts";
+import { backupsNamed, type Locations, readLocations } from "./locations.ts";
 import { regionMark } from "./source.ts";
 
 /** A zone or a store, and the moments to which it can be restored. */
@@ -31,19 +35,22 @@ type ZoneMoments = SavedZone & Moments<Backup>;
 /** `meridian backup ls`: lists the backups, and the moments that they have of each zone. */
 export async function list(choice: StoreChoice): Promise<ExitCode> {
   const { to, output } = choice;
-  const { backups, unread } = await readLocations(choice);
+  const locations = await readLocations(choice);
+  const { backups, unread } = locations;
+  const obstacles = await obstaclesIn(locations, to);
   const { zones: present, elsewhere } = await judged(backups, choice);
   const former = formerStores(backups).map((it) => momentsFor(backups, it));
   const zones = [...present, ...former.filter(({ intervals }) => intervals.length > 0)];
   if (output === "json") {
     const listed = backups.map((it) => ({ ...jsonOf(it.manifest), location: it.store.location }));
-    await printJson({ backups: listed, zones: zones.map(zoneJson), unread });
+    await printJson({ backups: listed, zones: zones.map(zoneJson), ...obstacles.json, unread });
   } else if (backups.length === 0) {
     const hint = `; if they were taken with ${regionMark}, give it here too`;
     note(`no backups found in ${to}${to.includes(regionMark) ? "" : hint}`);
   } else {
     await print(backupTable(backups, to.includes(regionMark)));
     if (zones.length > 0) await print(`\n${momentLines(zones)}`);
+    for (const line of obstacles.lines) note(line);
     noteElsewhere(elsewhere);
   }
   return unread.length === 0 ? exitCodes.ok : exitCodes.partial;
@@ -51,30 +58,50 @@ export async function list(choice: StoreChoice): Promise<ExitCode> {
 
 /**
  * `meridian backup verify`: reads one backup, or all that a restore of the latest state would read.
- * Exits with code 8 if one is damaged or incomplete, or if a zone has left the backups.
+ * Exits with code 8 if one is damaged or incomplete, or if a zone has left the backups. So
+ * it does if a restore would refuse the locations.
  */
 export async function verify(id: string | undefined, choice: StoreChoice): Promise<ExitCode> {
-  const { backups: all, unread } = await readLocations(choice);
-  const backups = backupsNamed(all, id, choice.to);
+  const locations = await readLocations(choice);
+  const { unread } = locations;
+  const backups = backupsNamed(locations.backups, id, choice.to);
+  const obstacles = id === undefined ? await obstaclesIn(locations, choice.to) : undefined;
+  const { lines = [], forks = [] } = obstacles ?? {};
   const { zones, elsewhere } = await judged(backups, choice);
   const outdated = id === undefined ? zones.filter((it) => !it.isCurrent) : [];
   const saved = new Set(id === undefined ? zones.filter((it) => it.isCurrent).map(pathOf) : []);
   const results = [];
-  for (const backup of id === undefined ? await latestOf(backups) : backups)
+  for (const backup of id === undefined ? await latestOf(backups, forks) : backups)
     results.push(await verifyOne(backup, saved, choice));
   const damages = results.flatMap((it) => it.damages);
   const lacks = results.flatMap((it) => it.lacks);
   const whole = results.every((it) => it.whole);
   if (choice.output === "json") {
-    const more = { backups: results, outdated: outdated.map(zoneJson), unread };
+    const more = { backups: results, outdated: outdated.map(zoneJson), ...obstacles?.json, unread };
     await printJson({ id: results[0]?.id, whole, damages, lacks, ...more });
   } else {
     const untold = outdated.filter((zone) => !lacks.some(({ path }) => path === zone.path));
-    for (const zone of untold) await print(`${outdatedInWords(zone)}\n`);
+    for (const line of [...untold.map(outdatedInWords), ...lines]) await print(`${line}\n`);
   }
   noteElsewhere(elsewhere);
-  const isSound = whole && damages.length + lacks.length + outdated.length + unread.length === 0;
+  const isSound = whole && [damages, lacks, outdated, lines, unread].every((it) => it.length === 0);
   return isSound ? exitCodes.ok : exitCodes.partial;
+}
+
+/** Why a restore of the latest state would refuse the locations, although their files are sound. */
+async function obstaclesIn({ backups, places }: Locations, to: string) {
+  const forks = openForks(backups);
+  const starts = forks.length > 0 ? [] : await refusedStarts(backups, places, to);
+  const lines = [...forks.map(forkInWords), ...starts.map(({ reason }) => reason)];
+  return { forks, lines, json: { forks: forks.map(forkJson), refusedStarts: starts } };
+}
+
+function forkJson({ cluster, fromMs, histories }: Fork<Backup>): object {
+  const listed = histories.map(({ incarnation, backups }) => ({
+    incarnation,
+    backups: backups.map(({ manifest, store }) => ({ id: manifest.id, location: store.location })),
+  }));
+  return { cluster, from: timeText(fromMs), histories: listed };
 }
 
 /** Reads one backup. A zone that it lacks is no fault if it is `saved` in another. */
@@ -99,8 +126,16 @@ async function verifyOne(
   return { id, location: store.location, whole, damages, lacks };
 }
 
-/** The backups that a restore of all zones reads, and those from which the clusters start. */
-async function latestOf(backups: readonly Backup[]): Promise<readonly Backup[]> {
+/**
+ * The backups that a restore of all zones reads, and those from which the clusters start. With
+ * forks, they are the last ones of each history.
+ */
+async function latestOf(
+  backups: readonly Backup[],
+  forks: readonly Fork<Backup>[],
+): Promise<readonly Backup[]> {
+  const rivals = forks.flatMap(({ histories }) => histories.flatMap((it) => it.backups.slice(-1)));
+  if (rivals.length > 0) return [...new Set(rivals)];
   const chosen: Backup[] = [...(await planRestore(backups, "/"))];
   const parts = backups.filter(({ manifest }) => manifest.isPart);
   for (const [cluster = "", store] of new Map(parts.map((it) => [it.manifest.region, it.store]))) {

@@ -18,11 +18,14 @@ interface LocationOptions {
   readonly key?: string | undefined;
   /** Time limit for a response of a location, in milliseconds. */
   readonly timeout?: number | undefined;
+  /** A cluster whose location is left out. */
+  readonly except?: string;
 }
 
 /** The locations that a command has read. */
 export interface Locations {
-  readonly stores: readonly BackupStore[];
+  /** By the cluster that stands for `regionMark`, or at "" without it. */
+  readonly places: ReadonlyMap<string, BackupStore>;
   /** Their backups, oldest first. */
   readonly backups: readonly Backup[];
   /** The locations that could not be read. Each has been noted. */
@@ -35,20 +38,21 @@ export interface Locations {
  * @throws the error of the first location if none can be read.
  */
 export async function readLocations(
-  { to, key, timeout }: LocationOptions,
+  { to, key, timeout, except }: LocationOptions,
   known: readonly string[] = [],
+  warn: (text: string) => void = note,
 ): Promise<Locations> {
   const options = { silenceMs: timeout };
   if (!to.includes(regionMark)) {
     if (key?.includes(regionMark))
       throw usageError(`${regionMark} in --key requires ${regionMark} in the location`);
     const store = await openLocation(to, key, options);
-    return { stores: [store], backups: await backupsIn(store), unread: [] };
+    return { places: new Map([["", store]]), backups: await backupsIn(store), unread: [] };
   }
-  const stores: BackupStore[] = [];
+  const places = new Map<string, BackupStore>();
   const backups: Backup[] = [];
   const failures: { readonly location: string; readonly error: unknown }[] = [];
-  const tried = new Set<string>();
+  const tried = new Set([except]);
   const read = async (clusters: readonly string[]): Promise<void> => {
     for (const cluster of await findLocations(to, clusters, options)) {
       if (tried.has(cluster)) continue;
@@ -57,7 +61,7 @@ export async function readLocations(
       try {
         const store = await openLocation(location, key?.replaceAll(regionMark, cluster), options);
         backups.push(...(await backupsIn(store)));
-        stores.push(store);
+        places.set(cluster, store);
       } catch (error) {
         failures.push({ location, error });
       }
@@ -66,15 +70,15 @@ export async function readLocations(
   await read(known);
   const named = backups.flatMap(({ manifest }) => Object.keys(manifest.incarnations ?? {}));
   if (named.some((cluster) => !tried.has(cluster))) await read(named);
-  if (stores.length === 0 && failures[0] !== undefined) throw failures[0].error;
+  if (places.size === 0 && failures[0] !== undefined) throw failures[0].error;
   const unread = failures.map((it) => ({
     location: it.location,
     reason: failureOf(it.error).message,
   }));
   for (const { location, reason } of unread)
-    note(`${location} cannot be read, and may have later states: ${reason}`);
+    warn(`${location} cannot be read, and may have later states: ${reason}`);
   backups.sort((a, b) => a.manifest.startedMs - b.manifest.startedMs);
-  return { stores, backups, unread };
+  return { places, backups, unread };
 }
 
 /**

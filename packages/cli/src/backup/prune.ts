@@ -2,6 +2,7 @@ import {
   type Backup,
   type Damage,
   deleteBackup,
+  forkInWords,
   lastMomentOf,
   type Manifest,
   planPrune,
@@ -20,7 +21,6 @@ import { regionMark } from "./source.ts";
 /** Options for `backup prune`. */
 export interface PruneChoice extends StoreChoice {
   readonly keep?: number;
-  /** Minimum age of the backups to delete, in milliseconds. */
   /** A moment, in milliseconds since 1970. */
   readonly olderThan?: number;
   readonly dryRun?: true;
@@ -28,11 +28,13 @@ export interface PruneChoice extends StoreChoice {
 }
 
 /**
- * `meridian backup prune`: deletes old backups, oldest first. Exits with code 8 if it finds damage.
+ * `meridian backup prune`: deletes old backups, oldest first. Exits with code 8 if it finds damage,
+ * or two histories of a cluster.
  */
 export async function prune(choice: PruneChoice): Promise<ExitCode> {
   const { to, dryRun = false, yes = false, output } = choice;
-  const { going, damages, unread } = await plan(choice, rulesOf(choice));
+  const { going, damages, forks, unread } = await plan(choice, rulesOf(choice));
+  for (const fork of forks) note(fork);
   for (const { file, reason } of damages) note(`${file} is ${reason}; ignoring its backup`);
   if (going.length > 0 && !dryRun && !yes) {
     const what = `${counted(going.length, "backup")} would be deleted`;
@@ -47,27 +49,28 @@ export async function prune(choice: PruneChoice): Promise<ExitCode> {
       );
   }
   const deleted = going.map((it) => ({ ...jsonOf(it.manifest), location: it.store.location }));
-  if (output === "json") await printJson({ dryRun, deleted, damages, unread });
+  if (output === "json") await printJson({ dryRun, deleted, damages, forks, unread });
   else if (going.length === 0) await print("nothing to delete\n");
-  return damages.length + unread.length === 0 ? exitCodes.ok : exitCodes.partial;
+  return damages.length + forks.length + unread.length === 0 ? exitCodes.ok : exitCodes.partial;
 }
 
 /** Each location keeps what the rules promise, because its cluster starts from it alone. */
 async function plan(choice: PruneChoice, rules: PruneRules) {
-  const { stores, backups, unread } = await readLocations(choice);
+  const { places, backups, unread } = await readLocations(choice);
   const going: Backup[] = [];
   const damages: Damage[] = [];
-  for (const store of stores) {
+  const forks: string[] = [];
+  for (const store of places.values()) {
     const deleted = (await storedBackups(store)).filter(({ isDeleted }) => isDeleted);
     const own = backups.filter((it) => it.store === store).map(({ manifest }) => manifest);
-    const others = backups.filter((it) => it.store !== store);
-    const elsewhere = choice.to.includes(regionMark) ? others : undefined;
+    const elsewhere = backups.filter((it) => it.store !== store);
     const found = await planPrune(store, [...deleted, ...own], { ...rules, elsewhere });
     going.push(...found.going.map((manifest) => ({ store, manifest })));
     damages.push(...found.damages);
+    forks.push(...found.forks.map((it) => `keeping all of ${store.location}: ${forkInWords(it)}`));
   }
   if (backups.length + going.length === 0) throw usageError(`no backups found in ${choice.to}`);
-  return { going, damages, unread };
+  return { going, damages, forks, unread };
 }
 
 function rulesOf({ keep, olderThan }: PruneChoice): PruneRules {

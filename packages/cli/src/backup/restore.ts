@@ -1,4 +1,5 @@
 import {
+  alternativeTo,
   BackupMoment,
   type Backup,
   formerStores,
@@ -118,9 +119,10 @@ async function sourcesOf(
   for (const share of await planRestore(named, path, moment)) {
     const backup = await BackupMoment.of(share, all);
     if (backup.fault !== undefined && partial !== true) {
+      const other = await alternativeTo(share, all, { path: share.roots[0] ?? path });
       const message =
         `${share.manifest.id} is incomplete: ${backup.fault}; ` +
-        `use --partial to restore what is readable`;
+        `use --partial to restore what is readable${other}`;
       throw new CommandError(exitCodes.partial, "CORRUPT", message);
     }
     sources.push({ ...share, backup });

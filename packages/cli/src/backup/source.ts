@@ -2,57 +2,11 @@ import { readFileSync } from "node:fs";
 
 import type { Backup, BackupStore, Moment, StoreOptions } from "@meridian/backup";
 import { decodeText, readTime } from "@meridian/input";
-import type { RestoreRequest } from "@meridian/server";
 
 import { type CommandError, usageError } from "../failure/command-error.ts";
 
-/** Options that select the backup a server restores at startup. */
-export interface RestoreOptions {
-  /** A directory, or `s3://BUCKET/FOLDER`. It may contain `regionMark`. */
-  readonly restore: string;
-  readonly at?: string | undefined;
-  readonly incarnation?: number | undefined;
-  /** File with the backup encryption key. */
-  readonly key?: string | undefined;
-  /** Zones that may be missing from the backup, and so start empty. */
-  readonly without?: readonly string[] | undefined;
-}
-
 /** Placeholder in a backup location that stands for each cluster's name: a region or a group. */
 export const regionMark = "{region}";
-
-/**
- * Builds the request that a node without data uses to find its backup: the one that has its cluster
- * at `at`, or the latest state. It reads only that cluster's location: the others may still be
- * written, and all members have to choose alike.
- */
-export function restoreRequest(options: RestoreOptions): RestoreRequest {
-  const { restore, key, incarnation, without = [] } = options;
-  const moment = sharedMomentOf(options.at);
-  return {
-    openStore: (cluster) =>
-      openLocation(restore.replaceAll(regionMark, cluster), key?.replaceAll(regionMark, cluster)),
-    async choose(store, cluster) {
-      const { chooseBackup } = await import("@meridian/backup");
-      const all = await backupsIn(store);
-      const ofAll = all.filter(({ manifest }) => manifest.path === "/");
-      if (all.length > 0 && ofAll.length === 0) {
-        const advice = "start with an empty data directory and use `meridian backup restore`";
-        throw usageError(`${store.location} contains only subtree backups: ${advice}`);
-      }
-      const choice = await chooseBackup(ofAll, { cluster }, moment);
-      if (choice === undefined) throw noBackup(ofAll, store.location);
-      const { manifest } = choice;
-      if (!manifest.isWhole) throw usageError(`${manifest.id} is incomplete: it was interrupted`);
-      if (manifest.lost !== undefined) {
-        const advice =
-          "start with an empty data directory and use `meridian backup restore --partial`";
-        throw usageError(`${manifest.id}/manifest.json is ${manifest.lost}: ${advice}`);
-      }
-      return { ...choice, incarnation, without };
-    },
-  };
-}
 
 /**
  * Opens a backup store, encrypted if a key file is given.
@@ -104,12 +58,4 @@ export function momentOf(text: string | undefined): Moment {
   if (fault !== undefined) throw usageError(`--at must name one moment; found "${text}": ${fault}`);
   const times = 'a time such as 2030-01-31T12:00:00Z or "10m ago"';
   throw usageError(`--at must be ${times}, or a position such as eu-west@1234; found "${text}"`);
-}
-
-/** Like `momentOf`, for nodes that start at different times and must restore the same moment. */
-function sharedMomentOf(text: string | undefined): Moment {
-  const { ms, isRelative } = readTime(text ?? "", { nowMs: Date.now() });
-  if (ms === undefined || isRelative !== true) return momentOf(text);
-  const remedy = `give every node --at ${new Date(ms).toISOString()}`;
-  throw usageError(`--at "${text}" would be another moment at each node's start: ${remedy}`);
 }

@@ -1,7 +1,7 @@
 import type { SingleNodeOptions } from "@meridian/server/config";
 import { InvalidArgumentError, Option, type Command } from "commander";
 
-import type { RestoreOptions } from "../backup/source.ts";
+import type { RestoreOptions } from "../backup/restore-request.ts";
 import type { DevOptions } from "../dev/dev.ts";
 import { usageError } from "../failure/command-error.ts";
 import { collect, wholeNumber } from "./options.ts";

@@ -12,7 +12,7 @@ import {
 } from "@meridian/server/config";
 import type { ServerReport } from "@meridian/server/process";
 
-import { type RestoreOptions, restoreRequest } from "../backup/source.ts";
+import { type RestoreOptions, restoreRequest } from "../backup/restore-request.ts";
 import { usageError } from "../failure/command-error.ts";
 import type { ExitCode } from "../failure/exit-code.ts";
 import { failureOf, reportFailure } from "../failure/report.ts";

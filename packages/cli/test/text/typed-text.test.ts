@@ -4,7 +4,8 @@ import { bytesOf, listOf, millisecondsOf, wildcardAdvice } from "@meridian/input
 import { Command } from "commander";
 import { expect, onTestFinished, test, vi } from "vitest";
 
-import { momentOf, restoreRequest } from "../../src/backup/source.ts";
+import { restoreRequest } from "../../src/backup/restore-request.ts";
+import { momentOf } from "../../src/backup/source.ts";
 import { checkOptionPaths } from "../../src/command/option-paths.ts";
 import { momentOrAge, wholeNumber } from "../../src/command/options.ts";
 import { checkPath } from "../../src/command/path-check.ts";

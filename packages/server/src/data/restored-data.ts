@@ -50,6 +50,8 @@ export interface RestoreSource {
   readonly incarnation: number | undefined;
   /** Roots of the zones that may start empty if the backup lacks them. */
   readonly without: readonly string[];
+  /** Names an intact backup, as a sentence to append to the refusal of a damaged one. */
+  readonly alternative?: () => Promise<string>;
 }
 
 /** The state with which a cluster restarts. All members compute the same state. */
@@ -269,7 +271,8 @@ interface Copy {
   readonly term: number;
 }
 
-async function copyOf(cluster: string, { store, manifest, moment }: RestoreSource): Promise<Copy> {
+async function copyOf(cluster: string, source: RestoreSource): Promise<Copy> {
+  const { store, manifest, moment, alternative } = source;
   const losses = new Map<string, Loss>();
   let own = manifest.incarnations?.[cluster] || 1;
   const tree = Tree.mirrorOf("", 1);
@@ -282,7 +285,8 @@ async function copyOf(cluster: string, { store, manifest, moment }: RestoreSourc
       const what = `${damage.file} is ${damage.reason}`;
       const advice =
         "start with an empty data directory and use `meridian backup restore --partial`";
-      throw new InputError(`${manifest.id} is incomplete: ${what}. To restore the rest, ${advice}`);
+      const remedies = `To restore the rest, ${advice}${(await alternative?.()) ?? ""}`;
+      throw new InputError(`${manifest.id} is incomplete: ${what}. ${remedies}`);
     }
     digest.update(`${sha256} ${transactions.length}`);
     for (const { position, incarnation = 1, timeMs, nodes, losses: lost = [] } of transactions) {

@@ -24,8 +24,12 @@ import { placeOf } from "./tier-options.ts";
 export interface RestoreRequest {
   /** Opens the store that holds a cluster's backups. */
   openStore(cluster: string): Promise<BackupStore>;
-  /** Selects a cluster's backup from a store. */
-  choose(store: BackupStore, cluster: string): Promise<RestoreSource & Choice>;
+  /** Selects a cluster's backup from its store. `warn` gets what the choice may miss. */
+  choose(
+    store: BackupStore,
+    cluster: string,
+    warn: (text: string) => void,
+  ): Promise<RestoreSource & Choice>;
 }
 
 /**
@@ -80,7 +84,8 @@ async function restore(
   const { node, data = "" } = config;
   const place = placeOf(config);
   const { cluster } = place;
-  const source = await request.choose(await request.openStore(cluster), cluster);
+  const warn = (text: string): void => log.warn({ cluster }, text);
+  const source = await request.choose(await request.openStore(cluster), cluster, warn);
   const backup = source.manifest.id;
   const at = new Date(source.atMs).toISOString();
   const ageText = durationText(Math.max(1, Date.now() - source.atMs));

@@ -1,0 +1,125 @@
+import {
+  alternativeTo,
+  type Backup,
+  type BackupStore,
+  type Choice,
+  missedInWords,
+  type Moment,
+  startOf,
+  zoneStates,
+} from "@meridian/backup";
+import { OperatorError } from "@meridian/input";
+
+import { usageError } from "../failure/command-error.ts";
+import { failureOf } from "../failure/report.ts";
+import { readLocations } from "./locations.ts";
+import { backupsIn, noBackup, regionMark } from "./source.ts";
+
+/** A cluster that starts empty, and where it looks for its backup. */
+interface StartRequest {
+  /** The value of `--restore`. */
+  readonly to: string;
+  readonly key: string | undefined;
+  /** The cluster's own location. */
+  readonly store: BackupStore;
+  readonly cluster: string;
+  readonly moment: Moment;
+  readonly warn: (text: string) => void;
+}
+
+/** How long another cluster's location may delay a start by each request. */
+const silenceMs = 10_000;
+/** How far a running backup may trail another one: locations are flushed and read in turn. */
+const runningLagMs = 60_000;
+
+/**
+ * Chooses the backup from which a cluster starts, in its own location. With `regionMark`, it reads
+ * the manifests of the other locations too, as `backup ls` does.
+ * @throws {OperatorError} INCOMPLETE if another location has a later state of one of its zones.
+ */
+export async function chooseStart(
+  request: StartRequest,
+): Promise<Choice & { readonly alternative: () => Promise<string> }> {
+  const { to, store, cluster, moment, warn } = request;
+  const { location } = store;
+  const own = await backupsIn(store);
+  const all = [...own, ...(await backupsBeside(request, own))];
+  all.sort((a, b) => a.manifest.startedMs - b.manifest.startedMs);
+  const states = zoneStates(all, typeof moment === "number" ? moment : Infinity);
+  const { choice, later, missed } = await startOf(cluster, own, states, moment);
+  const catchUp = `\`meridian backup restore --to '${to}' --path ZONE\``;
+  const [best] = missed;
+  if (best !== undefined) {
+    const mirror = `start ${cluster} with --restore ${best.store.location}`;
+    const older = choice ? `with --restore ${location}` : "empty";
+    const remedy =
+      `Unless that backup has a zone that must stay out of ${cluster}, ${mirror}. ` +
+      `Otherwise start it ${older}, and run ${catchUp}`;
+    throw new OperatorError("INCOMPLETE", `${missedInWords(missed, choice, location)}. ${remedy}`);
+  }
+  if (choice === undefined) throw noStart(own, location);
+  const { manifest } = choice;
+  const alternative = () => alternativeTo(choice, all, { cluster });
+  if (!manifest.isWhole) throw usageError(`${manifest.id} is incomplete: it was interrupted`);
+  if (manifest.lost !== undefined) {
+    const advice = "start with an empty data directory and use `meridian backup restore --partial`";
+    const remedies = `${advice}${await alternative()}`;
+    throw usageError(`${manifest.id}/manifest.json is ${manifest.lost}: ${remedies}`);
+  }
+  if (later.length > 0)
+    warn(`${missedInWords(later, choice, location)}; to get that state, run ${catchUp}`);
+  return { ...choice, alternative };
+}
+
+/** Says for which clusters `server --restore` would refuse the locations that `to` stands for. */
+export async function refusedStarts(
+  backups: readonly Backup[],
+  places: ReadonlyMap<string, BackupStore>,
+  to: string,
+): Promise<readonly { readonly cluster: string; readonly reason: string }[]> {
+  if (!to.includes(regionMark)) return [];
+  const states = zoneStates(backups);
+  const refused = [];
+  for (const cluster of new Set(states.map((it) => it.cluster))) {
+    const store = places.get(cluster);
+    const own = backups.filter((it) => it.store === store);
+    const { choice, missed } = await startOf(cluster, own, states);
+    const isRunning = (choice?.manifest.openUntilMs ?? 0) > Date.now();
+    const fromMs = choice && isRunning ? choice.atMs + runningLagMs : -Infinity;
+    if (!missed.some(({ atMs }) => atMs > fromMs)) continue;
+    const what = missedInWords(missed, choice, to.replaceAll(regionMark, cluster));
+    refused.push({ cluster, reason: `\`server --restore\` refuses ${cluster}: ${what}` });
+  }
+  return refused;
+}
+
+/** A residency or a key may keep a node from the other locations, so they are not required. */
+async function backupsBeside(
+  { to, key, cluster, warn }: StartRequest,
+  own: readonly Backup[],
+): Promise<readonly Backup[]> {
+  if (!to.includes(regionMark)) return [];
+  const known = own.flatMap(({ manifest }) => Object.keys(manifest.incarnations ?? {}));
+  try {
+    const options = { to, key, timeout: silenceMs, except: cluster };
+    const { backups, places, unread } = await readLocations(options, known, warn);
+    for (const other of new Set(known)) {
+      const location = to.replaceAll(regionMark, other);
+      const isTold = other === cluster || unread.some((it) => it.location === location);
+      if (!isTold && !places.has(other))
+        warn(`this node sees no backups in ${location}, which may have later states`);
+    }
+    return backups;
+  } catch (error) {
+    const { message } = failureOf(error);
+    warn(`the other locations cannot be read, and may have later states: ${message}`);
+    return [];
+  }
+}
+
+function noStart(own: readonly Backup[], location: string): Error {
+  const ofAll = own.filter(({ manifest }) => manifest.path === "/");
+  if (own.length === 0 || ofAll.length > 0) return noBackup(ofAll, location);
+  const advice = "start with an empty data directory and use `meridian backup restore`";
+  return usageError(`${location} contains only subtree backups: ${advice}`);
+}
