@@ -205,11 +205,15 @@ export class World {
 
   readonly #make = (given: GroupMemberOptions): Part => {
     const { node, tier } = given.place;
-    const options = { ...given, operate: this.scene.operate(node) };
+    const options = {
+      ...given,
+      operate: this.scene.operate(node),
+      follow: this.scene.follow(node),
+    };
     return withDoors(
       tier === "global"
         ? new GlobalMember({ ...options, timing: electionTiming(0) })
-        : new RegionalMember({ ...options, timing, follow: this.scene.follow(node) }),
+        : new RegionalMember({ ...options, timing }),
     );
   };
 }
