@@ -35,6 +35,10 @@ function bookmark(timeMs: number, ages: Ages = fresh): object {
 }
 
 const shop = { path: "/shop" };
+const homes = [
+  { path: "/all/shop", home: "eu" },
+  { path: "/all/mail", home: "us" },
+];
 const fresh = { global: 0, eu: 0, us: 0 };
 const withheld = {
   withheld: [{ path: "/shop", cause: "residency", home: "eu", residency: ["eu"] }],
@@ -43,7 +47,7 @@ const withheld = {
 /** Records a stream of us. */
 async function backup(events: readonly object[], path = "/") {
   const store = new MemoryStore();
-  const options = { path, region: "us", follow: true, nowMs: () => 0 };
+  const options = { path, homes, platform: "a", region: "us", follow: true, nowMs: () => 0 };
   return { store, manifest: await createBackup(clientWith(events), store, options) };
 }
 
@@ -98,4 +102,30 @@ test("a backup that has a moment beats one that only has later changes", async (
   ];
   const all = [await backup(events(3_000), shop.path), await backup(events(0), shop.path)];
   expect((await chooseBackup(all, shop, 3_000))?.store).toBe(all[1]?.store);
+});
+
+test("a change of one zone does not make a subtree's stale mirror of another current", async () => {
+  const shopAt = (timeMs: number) => transaction("eu", 2, timeMs, change("/all/shop", ""));
+  const mail = transaction("us", 2, 9_000, change("/all/mail", ""));
+  const own = await backup([...snapshot({ "/all/shop": "eu" }, fresh), bookmark(5_000)]);
+  const winsWith = async (timeMs: number) => {
+    const events = [...snapshot({}, fresh, [change("/all", "")]), shopAt(timeMs), mail];
+    const subtree = await backup(events, "/all");
+    return (await chooseBackup([own, subtree], { path: "/all/shop" }))?.store === subtree.store;
+  };
+  expect([await winsWith(2_000), await winsWith(6_000)]).toEqual([false, true]);
+});
+
+test("a snapshot that is further in the log beats a subtree's continuous backup", async () => {
+  const start = snapshot({}, fresh, [change("/all", "")]);
+  const winsOver = async (cluster: string, index: number) => {
+    const last = transaction(cluster, index, 2_000, change("/all/shop", ""));
+    const subtree = await backup([...start, bookmark(1_500), last], "/all");
+    const { store, manifest } = await backup(snapshot({ "/all/shop": "eu" }, fresh));
+    const single = { store, manifest: { ...manifest, savedIndexes: { eu: 7 } } };
+    return (await chooseBackup([subtree, single], { path: "/all/shop" }))?.store === store;
+  };
+  expect([await winsOver("eu", 6), await winsOver("eu", 8)]).toEqual([true, false]);
+  // The zone has moved to us, so the log of eu says nothing.
+  expect(await winsOver("us", 6)).toBe(false);
 });

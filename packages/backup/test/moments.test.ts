@@ -306,3 +306,12 @@ test("a survey follows the homes of zones, and the resyncs of mirrors", () => {
     "/shop eu",
   ]);
 });
+
+test("the backup of a subtree has no moment of a store that was still being created", () => {
+  const during = (state: string) => {
+    const stores = [{ name: "shop", root: "/shop", home: "eu", state }] as Manifest["stores"] & {};
+    const { layout: _, ...manifest } = backup("eu", 100, 500, { ...shop, stores }).manifest;
+    return momentsOf([{ manifest }], { store: "shop" }).latestMs;
+  };
+  expect([during("serving"), during("creating")]).toEqual([500, undefined]);
+});

@@ -50,7 +50,8 @@ function openResyncs({ layout, coveredMs = {} }: Manifest) {
 
 /** The time after which a manifest says that it lacks a plot. A subtree's knows no later store. */
 export function lackingFromMs({ stores, lacks }: Manifest, { root, store }: Plot): number {
-  if (store !== undefined && stores?.every(({ name }) => name !== store)) return -Infinity;
+  const isUnknown = stores?.every(({ name, state }) => name !== store || state === "creating");
+  if (store !== undefined && isUnknown === true) return -Infinity;
   const lack = lacks?.find(({ path }) => path === root);
   return lack === undefined ? Infinity : (lack.sinceMs ?? -Infinity);
 }

@@ -138,6 +138,8 @@ export interface Manifest {
   readonly stores?: readonly KnownStore[];
   /** For the backup of a subtree: the homes of the zones, by prefix, when the command began. */
   readonly homes?: Layout["zones"] | undefined;
+  /** For the backup of a subtree: by root, when each of those zones and stores last changed. */
+  readonly changedMs?: Readonly<Record<string, number>> | undefined;
   /** Absent in old backups; see `completed`. */
   readonly layout?: Layout;
   readonly segments: readonly Segment[];

@@ -10,6 +10,7 @@ import {
   type Segment,
   type Transaction,
 } from "./format.ts";
+import { LastChanges } from "./last-changes.ts";
 
 /** Approximate uncompressed size at which pending transactions are flushed. */
 const segmentBytesMax = 8 * 1024 * 1024;
@@ -50,6 +51,8 @@ export class BackupWriter {
   /** When the manifest is next written if nothing changes, on the platform's clock. */
   #dueMs = Infinity;
   readonly #survey = new Survey();
+  /** Set once the snapshot of a subtree is complete. */
+  #lastChanges: LastChanges | undefined;
   #manifest: Manifest;
   #waiting: Transaction[] = [];
   #waitingBytes = 0;
@@ -95,6 +98,7 @@ export class BackupWriter {
   async add(transaction: Transaction): Promise<void> {
     this.#waiting.push(transaction);
     this.#survey.add(transaction, this.coveredMs ?? {});
+    this.#lastChanges?.add(transaction);
     const { position, incarnation = 0, losses = [] } = transaction;
     const [cluster = "", index] = position.split("@");
     if (position !== "") this.reach({ cluster, incarnation, index: Number(index) });
@@ -159,6 +163,7 @@ export class BackupWriter {
   async endSnapshot(stores?: Manifest["stores"]): Promise<void> {
     await this.flush();
     await this.#describe({ isWhole: true, ...(stores && { stores }) });
+    if (this.#manifest.path !== "/") this.#lastChanges = new LastChanges(this.#manifest);
   }
 
   /**
@@ -218,7 +223,8 @@ export class BackupWriter {
   async #describe(change: Partial<Manifest>): Promise<void> {
     const nowMs = this.#nowMs();
     const { layout } = this.#survey;
-    const coverage = this.#waiting.length === 0 && { ...this.#coverage, layout };
+    const changes = this.#lastChanges && { changedMs: this.#lastChanges.times };
+    const coverage = this.#waiting.length === 0 && { ...this.#coverage, layout, ...changes };
     const manifest = { ...this.#manifest, openUntilMs: nowMs + openMs, ...coverage, ...change };
     const text = `${JSON.stringify(manifest, undefined, 2)}\n`;
     // A snapshot is whole only once its manifest says so. Until then a failure discards it.

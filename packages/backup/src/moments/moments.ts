@@ -143,7 +143,7 @@ export function spanAt<Backup extends Described>(
   if (first === undefined || timeMs < Infinity) return first;
   const best = ranked.reduce((most, it) => (isAsGood(it, most) ? it : most));
   const isVouched = best !== first && first.isDated && !first.isPartial;
-  return isVouched ? { ...best, untilMs: first.untilMs } : best;
+  return isVouched ? { ...best, untilMs: Math.max(first.untilMs, best.untilMs) } : best;
 }
 
 /**
@@ -152,18 +152,26 @@ export function spanAt<Backup extends Described>(
  * backup, which knows the revisions, may have ended a moment before that of an idle mirror.
  */
 function isAsGood(span: Span, later: Span): boolean {
-  if (span.cutMs < Infinity || !isOneHistory(span, later)) return false;
+  if (span.cutMs < Infinity || !isOneHistory(span, { ...later, home: later.home || span.home }))
+    return false;
   const { savedIndexes } = span.backup.manifest;
   const saved = savedIndexes === undefined ? indexOf(span) : savedIndexes[span.home];
-  const lead = (saved ?? 0) - (indexOf(later) ?? Infinity);
+  const lead = (saved ?? 0) - (indexIn(later, span.home) ?? Infinity);
   if (lead > 0 && span.untilMs <= beginsMs(span.backup.manifest)) return true;
   return lead >= 0 && span.isOwn && !later.isOwn && span.untilMs >= later.untilMs - lagMsMax;
 }
 
+/** How far a span is in a home's log. A subtree's may follow another home, if that is ahead. */
+function indexIn(span: Span, home: string): number | undefined {
+  if (span.home === home) return indexOf(span);
+  const { coveredMs, savedIndexes } = span.backup.manifest;
+  return (coveredMs?.[home] ?? 0) >= lastStateMs(span) ? savedIndexes?.[home] : undefined;
+}
+
 /** A subtree's unknown home is at least as far as its last change, even if other clusters lag. */
-function lastStateMs({ home, cutMs, untilMs, backup: { manifest } }: Span): number {
-  if (home !== "" || manifest.segments.at(-1)?.kind !== "changes") return untilMs;
-  return Math.max(untilMs, Math.min(manifest.untilMs, cutMs - 1));
+function lastStateMs({ changedMs, cutMs, untilMs, backup: { manifest } }: Span): number {
+  if (changedMs === undefined || manifest.segments.at(-1)?.kind !== "changes") return untilMs;
+  return Math.max(untilMs, Math.min(changedMs, cutMs - 1));
 }
 
 function intervalsOf(spans: readonly Span[]): readonly Interval[] {

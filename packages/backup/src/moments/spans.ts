@@ -1,6 +1,8 @@
 import { globalCluster, isWithin } from "@meridian/tree";
 import type { Lifetime, Manifest } from "../archive/format.ts";
+import { lastChangeMs } from "../archive/last-changes.ts";
 import { beginsMs } from "../archive/reader.ts";
+import { hasContent } from "../content/known-stores.ts";
 import { type Period, periodsOf } from "./periods.ts";
 
 /**
@@ -32,6 +34,8 @@ export interface Span<Backup extends Described = Described> {
   readonly isEventual: boolean;
   /** The cluster whose history the span follows; "" if that is unknown. */
   readonly home: string;
+  /** If the home is unknown: the time of the target's last change in the backup, or a later one. */
+  readonly changedMs?: number | undefined;
   /** Whether the backup was read from that cluster, and not from a mirror. */
   readonly isOwn: boolean;
   /** From this time on, a restore must not apply the backup's changes. It may be Infinity. */
@@ -86,6 +90,7 @@ export function spansOf<Backup extends Described>(
     isDated: isFresh || hasAge(manifest, home),
     isPartial: stay.isPartial === true,
     isEventual: stay.home === "",
+    ...(home === "" && { changedMs: lastChangeMs(manifest, stay.path) }),
   };
   const spanOf = (fromMs: number, { fromMs: endMs, cause }: Hole): Span<Backup> | [] => {
     const untilMs = Math.min(coveredMs, endMs - 1);
@@ -197,8 +202,11 @@ function livesOf(
   name: string,
   root: string | undefined,
 ): readonly (Lifetime & { readonly path: string })[] {
+  // The backup of a subtree does not see when a store that is being created becomes complete.
   if (stores !== undefined)
-    return stores.filter((it) => it.name === name).map((it) => ({ path: it.root }));
+    return stores
+      .filter((it) => it.name === name && hasContent(it))
+      .map((it) => ({ path: it.root }));
   if (layout?.firstTableMs !== undefined) return layout.stores.filter((it) => it.name === name);
   // A backup of all whose tables are unreadable may have the store, and a restore has to say so.
   return root === undefined && path !== "/" ? [] : [{ path: root ?? "/" }];
