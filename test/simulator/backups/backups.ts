@@ -13,6 +13,7 @@ export const backups: Scenario = {
     "latest states of a cluster": 0.8,
     "single backups": 0.5,
     "backups deleted by prune": 0.03,
+    "a prune after a foreign backup": 0.1,
     "moves to a new region": 0.1,
     "large transactions": 0.01,
     "an agent dies": 0.1,

@@ -60,10 +60,9 @@ export class Commands {
     return this.#follow(this.#drawNarrowScope());
   }
 
-  /** `backup create`, of any scope. */
-  takeSingle(): Machine {
+  /** `backup create`, by default of any scope. */
+  takeSingle(scope: Scope = this.#drawScope()): Machine {
     const world = this.#world;
-    const scope = world.draw([true, false, false]) ? { path: "/" } : this.#drawNarrowScope();
     const { machine, surroundings, options } = this.#prepare("single", scope);
     const take = async (): Promise<void> => {
       const fleet = await machine.look();
@@ -77,10 +76,10 @@ export class Commands {
     return machine;
   }
 
-  /** `backup prune` of one location, by count, by age or both. */
-  prune(): Machine {
+  /** `backup prune` of one cluster's location, by count, by age or both. */
+  prune(cluster: string = this.#world.draw(this.#world.clusters)): Machine {
     const [world, machine] = [this.#world, new Machine(this.#world, "prune")];
-    const location = this.#locations.of(world.draw(world.clusters));
+    const location = this.#locations.of(cluster);
     const olderThanMs = world.draw([undefined, 0, 5_000, 15_000]);
     const keep = world.draw(olderThanMs === undefined ? [1, 2] : [undefined, 1, 2]);
     const others = world.draw([[], this.#locations.all.filter((it) => it !== location)]);
@@ -125,6 +124,10 @@ export class Commands {
     const surroundings = machine.surroundings((it) => this.#locations.of(it ?? into), region);
     const options = { path, isOfAll: region === undefined, signal: machine.stop.signal };
     return { machine, surroundings, options };
+  }
+
+  #drawScope(): Scope {
+    return this.#world.draw([true, false, false]) ? { path: "/" } : this.#drawNarrowScope();
   }
 
   #drawNarrowScope(): Scope {

@@ -1,3 +1,4 @@
+import { dirname } from "node:path";
 import type { BackupStore } from "@meridian/backup";
 import { hasCode } from "@meridian/input";
 import { memoryStore } from "../zones/backups.ts";
@@ -25,6 +26,8 @@ export class Location {
   readonly files: BackupStore;
   /** When the location last lost its files. */
   wipedMs = 0;
+  /** The backups whose deletion began while there was no space to mark them as deleted. */
+  readonly unmarked = new Set<string>();
   readonly #files = new Map<string, Buffer>();
 
   constructor(name: string) {
@@ -41,18 +44,19 @@ export class Location {
   /** The location as a process sees it. Each call first awaits `travel`, which may never end. */
   open(travel: () => Promise<void>): BackupStore {
     const { files } = this;
-    const arrive = async (isWrite: boolean): Promise<BackupStore> => {
+    const arrive = async (written?: { name: string; content: Buffer }): Promise<BackupStore> => {
       await travel();
       if (this.trouble === "absent") throw failure("EIO", `i/o error, open '${this.name}'`);
-      if (this.trouble === "full" && isWrite) throw failure("ENOSPC", "no space left on device");
-      return files;
+      if (this.trouble !== "full" || written === undefined) return files;
+      if (written.content.includes('"isDeleted": true')) this.unmarked.add(dirname(written.name));
+      throw failure("ENOSPC", "no space left on device");
     };
     return {
       location: this.name,
-      write: async (name, content) => (await arrive(true)).write(name, content),
-      read: async (name) => (await arrive(false)).read(name),
-      delete: async (name) => (await arrive(false)).delete(name),
-      list: async () => (await arrive(false)).list(),
+      write: async (name, content) => (await arrive({ name, content })).write(name, content),
+      read: async (name) => (await arrive()).read(name),
+      delete: async (name) => (await arrive()).delete(name),
+      list: async () => (await arrive()).list(),
     };
   }
 }

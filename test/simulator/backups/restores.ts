@@ -23,14 +23,15 @@ export interface Restored {
 }
 
 /**
- * The backups in some locations. A command may add to a backup whose first files were wiped. No
- * manifest shows that, so those that `backup verify` rejects are left out.
+ * The backups in some locations. A command may add to a backup whose first files were wiped, or
+ * delete one from a full location. No manifest can show either, so those of them that
+ * `backup verify` rejects are left out.
  */
 export async function readIntact(locations: readonly Location[]): Promise<readonly Backup[]> {
-  const views = locations.map(async ({ files, wipedMs }) => {
+  const views = locations.map(async ({ files, wipedMs, unmarked }) => {
     const lost = new Set<string | undefined>();
-    for (const manifest of wipedMs === 0 ? [] : await listBackups(files)) {
-      const isSuspect = manifest.startedMs <= wipedMs;
+    for (const manifest of wipedMs + unmarked.size === 0 ? [] : await listBackups(files)) {
+      const isSuspect = manifest.startedMs <= wipedMs || unmarked.has(manifest.id);
       if (isSuspect && (await verifyBackup(files, manifest)).length > 0) lost.add(manifest.id);
     }
     const list = async () => (await files.list()).filter((name) => !lost.has(name.split("/")[0]));

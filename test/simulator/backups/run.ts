@@ -92,12 +92,24 @@ export class Run {
       "a single backup": [10, () => this.#mayDie(commands.takeSingle(), [5, 60, 400])],
       "a narrow agent": [2, () => this.#mayDie(commands.startNarrowAgent(), [3_000, 9_000])],
       "a prune": [8, () => this.#mayDie(commands.prune(), [10, 200, 2_000])],
+      "a prune after a foreign backup": [3, () => this.#world.done(this.#pruneAfterForeign())],
       "a second agent": [2, () => commands.agents.length < 2 && commands.startAgent()],
       "an agent dies": [2, () => commands.agents.shift()?.freeze()],
       "an agent is stopped": [4, () => commands.agents.shift()?.stop.abort()],
       "an agent is paused": [1, () => commands.agents[0]?.freeze(draw([5_000, 25_000]))],
       "an agent is cut off": [2, () => commands.agents[0]?.isolate()],
     };
+  }
+
+  /** Prunes a location whose newest backup is another region's, which may lack its zones. */
+  async #pruneAfterForeign(): Promise<void> {
+    const [{ draw, pause }, commands] = [this.#world, this.#commands];
+    for (const agent of commands.agents.splice(0)) agent.stop.abort();
+    await pause(1_000);
+    const into = draw(["global", "west"]);
+    commands.takeSingle({ path: "/", region: "east", into });
+    await pause(2_000);
+    commands.prune(into);
   }
 
   #faults(): Events {
