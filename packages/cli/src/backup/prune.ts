@@ -34,8 +34,8 @@ export interface PruneChoice extends StoreChoice {
 export async function prune(choice: PruneChoice): Promise<ExitCode> {
   const { to, dryRun = false, yes = false, output } = choice;
   const { going, damages, forks, unread } = await plan(choice, rulesOf(choice));
-  for (const fork of forks) note(fork);
-  for (const { file, reason } of damages) note(`${file} is ${reason}; ignoring its backup`);
+  const ignored = damages.map(({ file, reason }) => `${file} is ${reason}; ignoring its backup`);
+  for (const text of [...forks, ...ignored]) note(text);
   if (going.length > 0 && !dryRun && !yes) {
     const what = `${counted(going.length, "backup")} would be deleted`;
     throw usageError(`${what}; list them with --dry-run, or confirm with --yes`);
