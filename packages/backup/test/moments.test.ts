@@ -128,6 +128,8 @@ test("an index that a backup has heard of, but not saved, does not count for it"
   const own = backup("eu", 100, 500, { indexes: { eu: 9 }, savedIndexes: { eu: 7 } });
   const mirror = backup("us", 100, 600, { indexes: { eu: 9 } });
   expect(await chosen([own, mirror])).toBe("us-100");
+  const single = backup("us", 900, 900, { coveredMs: { eu: 400, us: 900 }, indexes: { eu: 8 } });
+  expect(await chosen([own, single])).toBe("us-900");
 });
 
 test("the index of a mirror that was resynced does not count against it", async () => {

@@ -62,10 +62,11 @@ export function isOneHistory(one: Span, other: Span): boolean {
   return isOneHome(one, other) && incarnationIn(one) === incarnationIn(other);
 }
 
-/** The highest index of its home that a span's backup has. After a resync, bookmarks tell it. */
+/** The highest index of its home that a span's backup has. An old one loses count in a resync. */
 export function indexOf({ backup, home }: Span): number | undefined {
   const { indexes, savedIndexes, layout } = backup.manifest;
-  return (layout?.resyncs.some(({ cluster }) => cluster === home) ? savedIndexes : indexes)?.[home];
+  const isResynced = layout?.resyncs.some(({ cluster }) => cluster === home) ?? false;
+  return savedIndexes?.[home] ?? (isResynced ? undefined : indexes?.[home]);
 }
 
 /** The incarnation of a cluster whose history a backup has. */
