@@ -203,6 +203,21 @@ test("without a regional cluster, the global tier dates an eventual zone", () =>
   expect(timeline(all)).toEqual([[100, hourMs]]);
 });
 
+test("a snapshot just after a move has all writes of the old home, whatever its age", async () => {
+  const after = (firstTableMs: number, more: Partial<Manifest> = {}) => {
+    const layout = { ...layoutWith({ home: "us" }), firstTableMs, lastTableMs: firstTableMs };
+    return backup("ap", 510, 510, { layout, coveredMs: { ap: 510, eu: 505, us: 300 }, ...more });
+  };
+  const old = backup("eu", 100, 450);
+  expect(await chooseBackup([old, after(500)], shop)).toMatchObject({
+    manifest: { id: "ap-510" },
+    atMs: 450,
+  });
+  expect(await chosen([old, after(500)], 400)).toBe("eu-100");
+  const lacks = [{ ...shop, home: "us", cause: "uncopied" }] as unknown as Manifest["lacks"];
+  expect(await chosen([old, after(500, { lacks })])).toBe("eu-100");
+});
+
 test("a move is the cause of a gap only if it falls into it", () => {
   const moved = (atMs: number) => {
     const layout = layoutWith({ home: "eu", untilMs: atMs }, { home: "us", fromMs: atMs });

@@ -1,6 +1,6 @@
 import { isWithin } from "@meridian/tree";
 import { beginsMs } from "../archive/reader.ts";
-import { type Fork, historiesOf, indexOf, isOneHistory } from "./histories.ts";
+import { type Fork, historiesOf, indexOf, isOneHistory, isOnePlatform } from "./histories.ts";
 import { type Described, reachOf, type Span, staysOf, type Target } from "./spans.ts";
 
 /** The moments `[fromMs, untilMs]`, in milliseconds since 1970. */
@@ -141,7 +141,7 @@ export function spanAt<Backup extends Described>(
   );
   const [first] = ranked;
   if (first === undefined || timeMs < Infinity) return first;
-  const best = ranked.reduce((most, it) => (isAsGood(it, most) ? it : most));
+  const best = ranked.reduce((most, it) => (isAsGood(it, most) || succeeds(it, most) ? it : most));
   const isVouched = best !== first && first.isDated && !first.isPartial;
   return isVouched ? { ...best, untilMs: Math.max(first.untilMs, best.untilMs) } : best;
 }
@@ -159,6 +159,19 @@ function isAsGood(span: Span, later: Span): boolean {
   const lead = (saved ?? 0) - (indexIn(later, span.home) ?? Infinity);
   if (lead > 0 && span.untilMs <= beginsMs(span.backup.manifest)) return true;
   return lead >= 0 && span.isOwn && !later.isOwn && span.untilMs >= later.untilMs - lagMsMax;
+}
+
+/**
+ * Whether a span has a target under the home that followed that of an `old` span. Its mirror of the
+ * new home may be older than the move. It still has every write of the old home, because a cluster
+ * reports a moved zone as lacking until its copy is complete.
+ */
+function succeeds(span: Span, old: Span): boolean {
+  const { manifest } = span.backup;
+  const isAfter = (manifest.layout?.firstTableMs ?? 0) >= (old.leftMs ?? Infinity);
+  const isSound = span.isDated && !span.isPartial && span.cutMs === Infinity;
+  const isOther = span.home !== "" && span.home !== old.home;
+  return isAfter && isSound && isOther && isOnePlatform(manifest, old.backup.manifest);
 }
 
 /** How far a span is in a home's log. A subtree's may follow another home, if that is ahead. */
