@@ -32,6 +32,8 @@ export interface CreateOptions extends RecordingOptions {
 const overlapMs = 10_000;
 /** Delay before a failed renewal is retried, capped at `renewMs`. */
 const retryMs = 600_000;
+/** The first such delay while the running backup lacks a zone. It doubles up to `retryMs`. */
+const firstRetryMs = 5_000;
 /** Maximum number of snapshot attempts without `follow`. */
 const attemptsMax = 3;
 
@@ -68,21 +70,25 @@ async function record(
     new Recording(meridian, store, { ...options, incarnations });
   let current = begin();
   let dueMs = follow ? nowMs() + renewMs : -Infinity;
-  let hasFailed = false;
+  let improveMs = -Infinity;
+  let delayMs = firstRetryMs;
   const isDue = (): boolean =>
-    current.wholeMs < Infinity && (nowMs() >= dueMs || (current.isImprovable && !hasFailed));
+    current.wholeMs < Infinity &&
+    (nowMs() >= dueMs || (current.isImprovable && nowMs() >= improveMs));
   try {
     while ((await current.until(isDue)) && follow) {
       const next = begin(current.manifest.incarnations);
-      const hasSucceeded = await succeed(current, next, options);
-      if (hasSucceeded) {
+      if (await succeed(current, next, options)) {
         const former = current;
         current = next;
         options.onRenewed?.(next.manifest);
         await former.finish();
+        [dueMs, improveMs, delayMs] = [nowMs() + renewMs, -Infinity, firstRetryMs];
+      } else {
+        dueMs = nowMs() + Math.min(renewMs, retryMs);
+        improveMs = nowMs() + delayMs;
+        delayMs *= 2;
       }
-      hasFailed = !hasSucceeded;
-      dueMs = nowMs() + (hasSucceeded ? renewMs : Math.min(renewMs, retryMs));
     }
     return await current.finish(follow ? "stopped" : undefined);
   } catch (error) {

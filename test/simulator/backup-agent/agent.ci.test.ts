@@ -122,6 +122,23 @@ test("a new snapshot that does not fit is deleted, and the running backup goes o
   expect(treeOf().backups[0]?.report.fault).toMatch(/cannot take a new snapshot.* is full/);
 });
 
+test("a zone that arrives while the location is absent is saved soon after", async () => {
+  const { start, run, done, client, diskOf, treeOf, nowMs } = await agentStage();
+  const stateOfZone = () =>
+    treeOf("global")
+      .backupCoverage(nowMs())
+      .find(({ prefix }) => prefix === "/z")?.state;
+  start({ isOfAll: true, reportMs: 5_000 });
+  await run(10_000);
+  diskOf("global").fault = () => "EIO";
+  await done(client.zones.move("/z", "global"));
+  await run(8_000);
+  expect(stateOfZone()).toBe("uncovered");
+  diskOf("global").mend();
+  await run(45_000);
+  expect(stateOfZone()).toBe("current");
+});
+
 test.for(["wiped", "deleted", "emptied", "altered"])("a %s snapshot is replaced", async (how) => {
   const made = await agentStage();
   const agent = made.start({ ...ofA, reportMs: 5_000 });
