@@ -83,7 +83,9 @@ async function record(
         current = next;
         options.onRenewed?.(next.manifest);
         await former.finish();
-        [dueMs, improveMs, delayMs] = [nowMs() + renewMs, -Infinity, firstRetryMs];
+        dueMs = nowMs() + renewMs;
+        improveMs = -Infinity;
+        delayMs = firstRetryMs;
       } else {
         dueMs = nowMs() + Math.min(renewMs, retryMs);
         improveMs = nowMs() + delayMs;

@@ -129,3 +129,32 @@ test("a snapshot that is further in the log beats a subtree's continuous backup"
   // The zone has moved to us, so the log of eu says nothing.
   expect(await winsOver("us", 6)).toBe(false);
 });
+
+test("a mirror has no moment in a resync during which the zone moved", async () => {
+  const begun = [...snapshot({ "/shop": "eu" }, fresh), bookmark(2_000)];
+  const late = [transaction("global", 0, 6_000, table({ "/shop": "global" })), bookmark(7_000)];
+  const moves = [
+    transaction("global", 2, 3_000, table({ "/shop": "global" })),
+    transaction("global", 3, 4_000, table({ "/shop": "eu" })),
+    transaction("eu", 0, 6_000, change("/shop", "")),
+    bookmark(7_000),
+  ];
+  for (const events of [late, moves])
+    expect(await claims(...begun, ...events)).toEqual([
+      [1_000, 2_000],
+      [6_000, 6_999],
+    ]);
+});
+
+test("a lack under an old zone table does not pass for a move", async () => {
+  const own = transaction("us", 2, 5_000, change("/own", ""));
+  const cutOff = await backup([
+    ...snapshot({ "/shop": "eu" }, fresh),
+    own,
+    withheld,
+    bookmark(5_500),
+  ]);
+  const moved = transaction("global", 2, 3_000, table({ "/shop": "us" }));
+  const home = await backup([...snapshot({ "/shop": "eu" }, fresh), moved, bookmark(9_000)]);
+  expect(momentsOf([cutOff, home], shop).latestMs).toBe(8_999);
+});

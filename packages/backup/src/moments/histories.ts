@@ -37,7 +37,9 @@ export function historiesOf<Backup extends Described>(
 ): { readonly spans: readonly Span<Backup>[]; readonly forks: readonly Fork<Backup>[] } {
   const readable = backups.filter(({ manifest }) => manifest.isWhole || manifest.lost);
   const all = readable.map((backup) => ({ backup, stays: staysOf(backup.manifest, target) }));
-  const homes = all.flatMap(({ backup, stays }) => stays.map((it) => claimOf(backup.manifest, it)));
+  const homes = all.flatMap(({ backup, stays }) =>
+    stays.flatMap((it, at) => (isLackOf(stays[at - 1], it) ? [] : claimOf(backup.manifest, it))),
+  );
   const distinct = [...new Map(homes.map((it) => [it.key, it])).values()];
   const spans = all.flatMap(({ backup, stays }) =>
     stays.flatMap((stay, at) => {
@@ -98,6 +100,11 @@ interface Claim {
   readonly tableMs: number;
   /** The incarnation of the global tier, whose restore takes the table back in time. */
   readonly incarnation: number;
+}
+
+/** Whether a stay begins only with a lack, whose time is not that of a zone table. */
+function isLackOf(before: Stay | undefined, stay: Stay): boolean {
+  return stay.lack !== undefined && before !== undefined && before.home === stay.home;
 }
 
 function claimOf(manifest: Manifest, { home, fromMs }: Stay): Claim {

@@ -1,5 +1,5 @@
 import { globalCluster, isWithin } from "@meridian/tree";
-import type { Lifetime, Manifest } from "../archive/format.ts";
+import type { Layout, Lifetime, Manifest } from "../archive/format.ts";
 import { lastChangeMs } from "../archive/last-changes.ts";
 import { beginsMs } from "../archive/reader.ts";
 import { hasContent } from "../content/known-stores.ts";
@@ -102,7 +102,8 @@ export function spansOf<Backup extends Described>(
     return { backup, fromMs: startMs, untilMs, home, isOwn, ...traits, ...end };
   };
   const end = { fromMs: stay.untilMs, untilMs: Infinity, cause: causeOfEnd(manifest, stay, next) };
-  const holes = holesOf(manifest, stay.path, home).filter((it) => it.fromMs < stay.untilMs);
+  const moves = isOwn ? [] : movesOf(manifest, stay.path);
+  const holes = holesOf(manifest, stay.path, home, moves).filter((it) => it.fromMs < stay.untilMs);
   let { fromMs } = stay;
   return [...holes, end].flatMap((hole) => {
     const span = spanOf(fromMs, hole);
@@ -150,9 +151,35 @@ interface Hole {
   readonly cause: string | undefined;
 }
 
-function holesOf({ layout }: Manifest, path: string, home: string): readonly Hole[] {
+/** A change of a zone's home, with the clusters from which a mirror must hear to follow it. */
+interface Move {
+  readonly atMs: number;
+  readonly clusters: readonly (string | undefined)[];
+}
+
+function movesOf(manifest: Manifest, path: string): readonly Move[] {
+  const periods = periodsOf(manifest, path);
+  return periods.slice(1).flatMap(({ fromMs, home }, at) => {
+    const former = periods[at]?.home;
+    return home === former ? [] : { atMs: fromMs, clusters: [former, home, globalCluster] };
+  });
+}
+
+/**
+ * The home's resyncs are holes, and so is a resync in which a mirror skipped a move. Suppose us is
+ * cut off while a zone moves from eu to apac. The mirror in us then misses eu's last writes, or
+ * learns of the move late, so that it has a right state under neither home.
+ */
+function holesOf(
+  { layout }: Manifest,
+  path: string,
+  home: string,
+  moves: readonly Move[],
+): readonly Hole[] {
+  const skipsMove = ({ cluster, fromMs, untilMs }: Layout["resyncs"][number]): boolean =>
+    moves.some((it) => it.clusters.includes(cluster) && fromMs <= it.atMs && it.atMs <= untilMs);
   const resyncs = (layout?.resyncs ?? [])
-    .filter(({ cluster }) => cluster === home || home === "")
+    .filter((it) => it.cluster === home || home === "" || skipsMove(it))
     .map(({ fromMs, untilMs }) => ({ fromMs, untilMs, cause: "resync" }));
   const switches = (layout?.switches ?? [])
     .filter((it) => isWithin(path, it.path))
