@@ -23,6 +23,8 @@ export interface FleetStatusOptions {
   readonly deadlineMs?: number | undefined;
   /** Whether a node that misses the deadline is asked again if others show that it runs. */
   readonly isPatient?: boolean | undefined;
+  /** Whether the nodes also report on the stores, for `FleetHealth.stores`. */
+  readonly withStores?: boolean | undefined;
 }
 
 /** The status of all nodes and clusters at the time of a poll. */

@@ -91,3 +91,10 @@ export {
   type StoreContent,
 } from "./store-content.ts";
 export { forgetBackup, reportBackup } from "./backup-reports.ts";
+export {
+  alarmText,
+  type StoreAlarm,
+  type StoreAlarmKind,
+  storeAlarmKinds,
+  type StoreHealth,
+} from "@meridian/control/health";

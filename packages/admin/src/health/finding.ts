@@ -26,6 +26,7 @@ export type FindingKind =
   | (typeof faultKinds)[number]
   | "backend-differs"
   | "backup"
+  | "store"
   | "residue"
   | "region-silent"
   | "node-silent"

@@ -1,3 +1,4 @@
+import type { StoreHealth } from "@meridian/control/health";
 import type { IBackupStatus } from "@meridian/wire";
 import { isGroup } from "../cluster-status.ts";
 import type { FleetStatus } from "../fleet-status.ts";
@@ -29,6 +30,8 @@ export interface FleetHealth extends Judgement {
   readonly zones: readonly ZoneHealth[] | undefined;
   /** How far each zone and store can be restored. Absent if no continuous backup has reported. */
   readonly backups?: IBackupStatus;
+  /** The stores, by name. Absent unless the poll was made `withStores`. */
+  readonly stores?: readonly StoreHealth[];
   /**
    * Whether the global tier would survive the loss of its leader's region without losing a write.
    * Undefined without a global tier. It does not affect the platform's verdict.

@@ -5719,6 +5719,8 @@ export interface IStore {
    * most. Ignored in requests.
    */
   readonly uses: readonly IResourceUse[];
+  /** Its figures and alarms. Absent for a store without doors. Ignored in requests. */
+  readonly health: IStoreHealth | undefined;
 }
 /** Codec of Store. */
 export const Store: Codec<IStore> = codec("Store", writeStore, readStore);
@@ -5807,6 +5809,11 @@ export function writeStore(m: Encodable<IStore>, w: Writer): void {
       writeResourceUse(item, w);
       w.end(start);
     }
+  if (m.health !== undefined) {
+    const start = w.begin(322);
+    writeStoreHealth(m.health, w);
+    w.end(start);
+  }
 }
 
 export function readStore(r: Reader): IStore {
@@ -5835,6 +5842,7 @@ export function readStore(r: Reader): IStore {
   let connectionsMaxValue = 0;
   let watchesMaxValue = 0;
   const usesValue: IResourceUse[] = [];
+  let healthValue: IStoreHealth | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -5913,6 +5921,9 @@ export function readStore(r: Reader): IStore {
       case 202:
         usesValue.push(readNested(r, readResourceUse));
         break;
+      case 322:
+        healthValue = readNested(r, readStoreHealth);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -5943,6 +5954,7 @@ export function readStore(r: Reader): IStore {
     connectionsMax: connectionsMaxValue,
     watchesMax: watchesMaxValue,
     uses: usesValue,
+    health: healthValue,
   };
 }
 
@@ -6130,6 +6142,505 @@ export function readStoresResponse(r: Reader): IStoresResponse {
     }
   }
   return { stores: storesValue };
+}
+
+/** The figures and the alarms of a store. A figure that is not known is absent. */
+export interface IStoreHealth {
+  /** Name of the store. */
+  readonly name: string;
+  /** Protocol of its doors: etcd or zookeeper. */
+  readonly protocol: string;
+  /** Region or group that owns its zone. */
+  readonly home: string;
+  /** The first that applies: bad or warning (it has such an alarm), unknown (see `unknowns`), good. */
+  readonly verdict: string;
+  /** What is wrong, most severe first. Each kind appears once. */
+  readonly alarms: readonly IStoreAlarm[];
+  /** Why figures are missing, a sentence for each cause. */
+  readonly unknowns: readonly string[];
+  /** Its size. Absent unless a member of its home responds and has a leader. */
+  readonly data: IStoreData | undefined;
+  /** What its clients do at all doors together. Absent unless all nodes have reported. */
+  readonly traffic: IStoreTraffic | undefined;
+  /** Its doors, by node. A node that has not reported may have one, and is listed. */
+  readonly doors: readonly IStoreDoor[];
+  /** When the first certificate of its doors expires, in Unix milliseconds; 0 if none is known. */
+  readonly certificateEndMs: number;
+}
+/** Codec of StoreHealth. */
+export const StoreHealth: Codec<IStoreHealth> = codec(
+  "StoreHealth",
+  writeStoreHealth,
+  readStoreHealth,
+);
+
+export function writeStoreHealth(m: Encodable<IStoreHealth>, w: Writer): void {
+  if (m.name !== undefined && m.name !== "") {
+    w.string(10, m.name);
+  }
+  if (m.protocol !== undefined && m.protocol !== "") {
+    w.string(18, m.protocol);
+  }
+  if (m.home !== undefined && m.home !== "") {
+    w.string(26, m.home);
+  }
+  if (m.verdict !== undefined && m.verdict !== "") {
+    w.string(34, m.verdict);
+  }
+  if (m.alarms !== undefined)
+    for (const item of m.alarms) {
+      const start = w.begin(42);
+      writeStoreAlarm(item, w);
+      w.end(start);
+    }
+  if (m.unknowns !== undefined)
+    for (const item of m.unknowns) {
+      w.string(50, item);
+    }
+  if (m.data !== undefined) {
+    const start = w.begin(58);
+    writeStoreData(m.data, w);
+    w.end(start);
+  }
+  if (m.traffic !== undefined) {
+    const start = w.begin(66);
+    writeStoreTraffic(m.traffic, w);
+    w.end(start);
+  }
+  if (m.doors !== undefined)
+    for (const item of m.doors) {
+      const start = w.begin(74);
+      writeStoreDoor(item, w);
+      w.end(start);
+    }
+  if (m.certificateEndMs !== undefined && m.certificateEndMs !== 0) {
+    w.uint64(80, m.certificateEndMs);
+  }
+}
+
+export function readStoreHealth(r: Reader): IStoreHealth {
+  let nameValue = "";
+  let protocolValue = "";
+  let homeValue = "";
+  let verdictValue = "";
+  const alarmsValue: IStoreAlarm[] = [];
+  const unknownsValue: string[] = [];
+  let dataValue: IStoreData | undefined;
+  let trafficValue: IStoreTraffic | undefined;
+  const doorsValue: IStoreDoor[] = [];
+  let certificateEndMsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        nameValue = readString(r);
+        break;
+      case 18:
+        protocolValue = readString(r);
+        break;
+      case 26:
+        homeValue = readString(r);
+        break;
+      case 34:
+        verdictValue = readString(r);
+        break;
+      case 42:
+        alarmsValue.push(readNested(r, readStoreAlarm));
+        break;
+      case 50:
+        unknownsValue.push(readString(r));
+        break;
+      case 58:
+        dataValue = readNested(r, readStoreData);
+        break;
+      case 66:
+        trafficValue = readNested(r, readStoreTraffic);
+        break;
+      case 74:
+        doorsValue.push(readNested(r, readStoreDoor));
+        break;
+      case 80:
+        certificateEndMsValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    name: nameValue,
+    protocol: protocolValue,
+    home: homeValue,
+    verdict: verdictValue,
+    alarms: alarmsValue,
+    unknowns: unknownsValue,
+    data: dataValue,
+    traffic: trafficValue,
+    doors: doorsValue,
+    certificateEndMs: certificateEndMsValue,
+  };
+}
+
+/** Something that is wrong with a store. */
+export interface IStoreAlarm {
+  /**
+   * Kind of alarm: full, torn, backup, door-down, certificate-expiring, throttled, nearly-full or
+   * uncompacted.
+   */
+  readonly kind: string;
+  /** The level: bad if clients or data are affected, and otherwise warning. */
+  readonly level: string;
+  /** What is wrong, as a clause that names the store. */
+  readonly cause: string;
+  /** What to do about it. */
+  readonly remedy: string;
+}
+/** Codec of StoreAlarm. */
+export const StoreAlarm: Codec<IStoreAlarm> = codec("StoreAlarm", writeStoreAlarm, readStoreAlarm);
+
+export function writeStoreAlarm(m: Encodable<IStoreAlarm>, w: Writer): void {
+  if (m.kind !== undefined && m.kind !== "") {
+    w.string(10, m.kind);
+  }
+  if (m.level !== undefined && m.level !== "") {
+    w.string(18, m.level);
+  }
+  if (m.cause !== undefined && m.cause !== "") {
+    w.string(26, m.cause);
+  }
+  if (m.remedy !== undefined && m.remedy !== "") {
+    w.string(34, m.remedy);
+  }
+}
+
+export function readStoreAlarm(r: Reader): IStoreAlarm {
+  let kindValue = "";
+  let levelValue = "";
+  let causeValue = "";
+  let remedyValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        kindValue = readString(r);
+        break;
+      case 18:
+        levelValue = readString(r);
+        break;
+      case 26:
+        causeValue = readString(r);
+        break;
+      case 34:
+        remedyValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { kind: kindValue, level: levelValue, cause: causeValue, remedy: remedyValue };
+}
+
+/** The content of a store, as a member of its home has it. */
+export interface IStoreData {
+  /** Number of its znodes. */
+  readonly nodes: number;
+  /** Size of their paths and data. The quota limits this. */
+  readonly bytes: number;
+  /** Size of its old revisions on this member. The quota does not count them. */
+  readonly historyBytes: number;
+  /** Limit on `bytes`, or 0 for none. */
+  readonly quotaBytes: number;
+  /** The revision or zxid that its doors report. */
+  readonly revision: number;
+  /** Number of its sessions or leases. */
+  readonly sessions: number;
+  /** How far it can be restored. Absent if no continuous backup has reported to its home. */
+  readonly backup: IZoneBackup | undefined;
+  /** Limit on `nodes`, or 0 for none. */
+  readonly quotaNodes: number;
+  /** Whether it has ever been compacted at this home. */
+  readonly wasCompacted: boolean;
+  /** Time since its last compaction, or since the member started if that is shorter. */
+  readonly uncompactedMs: number;
+  /** Whether the servers compact it. */
+  readonly isAutoCompacted: boolean;
+  /** Whether the member has dropped revisions for lack of space since the last compaction. */
+  readonly hasDroppedRevisions: boolean;
+  /** Whether a restore lost its home halfway. */
+  readonly isTorn: boolean;
+}
+/** Codec of StoreData. */
+export const StoreData: Codec<IStoreData> = codec("StoreData", writeStoreData, readStoreData);
+
+export function writeStoreData(m: Encodable<IStoreData>, w: Writer): void {
+  if (m.nodes !== undefined && m.nodes !== 0) {
+    w.uint64(8, m.nodes);
+  }
+  if (m.bytes !== undefined && m.bytes !== 0) {
+    w.uint64(16, m.bytes);
+  }
+  if (m.historyBytes !== undefined && m.historyBytes !== 0) {
+    w.uint64(24, m.historyBytes);
+  }
+  if (m.quotaBytes !== undefined && m.quotaBytes !== 0) {
+    w.uint64(32, m.quotaBytes);
+  }
+  if (m.revision !== undefined && m.revision !== 0) {
+    w.uint64(40, m.revision);
+  }
+  if (m.sessions !== undefined && m.sessions !== 0) {
+    w.uint64(48, m.sessions);
+  }
+  if (m.backup !== undefined) {
+    const start = w.begin(58);
+    writeZoneBackup(m.backup, w);
+    w.end(start);
+  }
+  if (m.quotaNodes !== undefined && m.quotaNodes !== 0) {
+    w.uint64(64, m.quotaNodes);
+  }
+  if (m.wasCompacted !== undefined && m.wasCompacted !== false) {
+    w.bool(72, m.wasCompacted);
+  }
+  if (m.uncompactedMs !== undefined && m.uncompactedMs !== 0) {
+    w.uint64(80, m.uncompactedMs);
+  }
+  if (m.isAutoCompacted !== undefined && m.isAutoCompacted !== false) {
+    w.bool(88, m.isAutoCompacted);
+  }
+  if (m.hasDroppedRevisions !== undefined && m.hasDroppedRevisions !== false) {
+    w.bool(96, m.hasDroppedRevisions);
+  }
+  if (m.isTorn !== undefined && m.isTorn !== false) {
+    w.bool(104, m.isTorn);
+  }
+}
+
+export function readStoreData(r: Reader): IStoreData {
+  let nodesValue = 0;
+  let bytesValue = 0;
+  let historyBytesValue = 0;
+  let quotaBytesValue = 0;
+  let revisionValue = 0;
+  let sessionsValue = 0;
+  let backupValue: IZoneBackup | undefined;
+  let quotaNodesValue = 0;
+  let wasCompactedValue = false;
+  let uncompactedMsValue = 0;
+  let isAutoCompactedValue = false;
+  let hasDroppedRevisionsValue = false;
+  let isTornValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        nodesValue = readUint64(r);
+        break;
+      case 16:
+        bytesValue = readUint64(r);
+        break;
+      case 24:
+        historyBytesValue = readUint64(r);
+        break;
+      case 32:
+        quotaBytesValue = readUint64(r);
+        break;
+      case 40:
+        revisionValue = readUint64(r);
+        break;
+      case 48:
+        sessionsValue = readUint64(r);
+        break;
+      case 58:
+        backupValue = readNested(r, readZoneBackup);
+        break;
+      case 64:
+        quotaNodesValue = readUint64(r);
+        break;
+      case 72:
+        wasCompactedValue = r.uint32() !== 0;
+        break;
+      case 80:
+        uncompactedMsValue = readUint64(r);
+        break;
+      case 88:
+        isAutoCompactedValue = r.uint32() !== 0;
+        break;
+      case 96:
+        hasDroppedRevisionsValue = r.uint32() !== 0;
+        break;
+      case 104:
+        isTornValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    nodes: nodesValue,
+    bytes: bytesValue,
+    historyBytes: historyBytesValue,
+    quotaBytes: quotaBytesValue,
+    revision: revisionValue,
+    sessions: sessionsValue,
+    backup: backupValue,
+    quotaNodes: quotaNodesValue,
+    wasCompacted: wasCompactedValue,
+    uncompactedMs: uncompactedMsValue,
+    isAutoCompacted: isAutoCompactedValue,
+    hasDroppedRevisions: hasDroppedRevisionsValue,
+    isTorn: isTornValue,
+  };
+}
+
+/** What the clients of a store do at its doors. Rates and latencies are those of the last minute. */
+export interface IStoreTraffic {
+  /** Requests that change nothing, per second. */
+  readonly readsPerSecond: number;
+  /** Requests that may change something, per second. */
+  readonly writesPerSecond: number;
+  /** Refusals for lack of space or of another resource, per second. */
+  readonly refusalsPerSecond: number;
+  /** Upper bound on the median duration of a request, in microseconds; 0 without requests. */
+  readonly latencyP50Us: number;
+  /** The same for the 99th percentile. */
+  readonly latencyP99Us: number;
+  /** Number of connected clients. */
+  readonly connections: number;
+  /** Number of their watches. */
+  readonly watches: number;
+}
+/** Codec of StoreTraffic. */
+export const StoreTraffic: Codec<IStoreTraffic> = codec(
+  "StoreTraffic",
+  writeStoreTraffic,
+  readStoreTraffic,
+);
+
+export function writeStoreTraffic(m: Encodable<IStoreTraffic>, w: Writer): void {
+  if (m.readsPerSecond !== undefined && m.readsPerSecond !== 0) {
+    w.double(9, m.readsPerSecond);
+  }
+  if (m.writesPerSecond !== undefined && m.writesPerSecond !== 0) {
+    w.double(17, m.writesPerSecond);
+  }
+  if (m.refusalsPerSecond !== undefined && m.refusalsPerSecond !== 0) {
+    w.double(25, m.refusalsPerSecond);
+  }
+  if (m.latencyP50Us !== undefined && m.latencyP50Us !== 0) {
+    w.uint32(32, m.latencyP50Us);
+  }
+  if (m.latencyP99Us !== undefined && m.latencyP99Us !== 0) {
+    w.uint32(40, m.latencyP99Us);
+  }
+  if (m.connections !== undefined && m.connections !== 0) {
+    w.uint64(48, m.connections);
+  }
+  if (m.watches !== undefined && m.watches !== 0) {
+    w.uint64(56, m.watches);
+  }
+}
+
+export function readStoreTraffic(r: Reader): IStoreTraffic {
+  let readsPerSecondValue = 0;
+  let writesPerSecondValue = 0;
+  let refusalsPerSecondValue = 0;
+  let latencyP50UsValue = 0;
+  let latencyP99UsValue = 0;
+  let connectionsValue = 0;
+  let watchesValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 9:
+        readsPerSecondValue = r.double();
+        break;
+      case 17:
+        writesPerSecondValue = r.double();
+        break;
+      case 25:
+        refusalsPerSecondValue = r.double();
+        break;
+      case 32:
+        latencyP50UsValue = r.uint32();
+        break;
+      case 40:
+        latencyP99UsValue = r.uint32();
+        break;
+      case 48:
+        connectionsValue = readUint64(r);
+        break;
+      case 56:
+        watchesValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    readsPerSecond: readsPerSecondValue,
+    writesPerSecond: writesPerSecondValue,
+    refusalsPerSecond: refusalsPerSecondValue,
+    latencyP50Us: latencyP50UsValue,
+    latencyP99Us: latencyP99UsValue,
+    connections: connectionsValue,
+    watches: watchesValue,
+  };
+}
+
+/** The door of a store on one node. */
+export interface IStoreDoor {
+  /** Name of the node. */
+  readonly node: string;
+  /** One of serving, down and unknown. */
+  readonly state: string;
+  /** host:port, if it listens. */
+  readonly address: string;
+  /** Why it does not serve with the store's settings, or is not known. */
+  readonly reason: string;
+}
+/** Codec of StoreDoor. */
+export const StoreDoor: Codec<IStoreDoor> = codec("StoreDoor", writeStoreDoor, readStoreDoor);
+
+export function writeStoreDoor(m: Encodable<IStoreDoor>, w: Writer): void {
+  if (m.node !== undefined && m.node !== "") {
+    w.string(10, m.node);
+  }
+  if (m.state !== undefined && m.state !== "") {
+    w.string(18, m.state);
+  }
+  if (m.address !== undefined && m.address !== "") {
+    w.string(26, m.address);
+  }
+  if (m.reason !== undefined && m.reason !== "") {
+    w.string(34, m.reason);
+  }
+}
+
+export function readStoreDoor(r: Reader): IStoreDoor {
+  let nodeValue = "";
+  let stateValue = "";
+  let addressValue = "";
+  let reasonValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        nodeValue = readString(r);
+        break;
+      case 18:
+        stateValue = readString(r);
+        break;
+      case 26:
+        addressValue = readString(r);
+        break;
+      case 34:
+        reasonValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { node: nodeValue, state: stateValue, address: addressValue, reason: reasonValue };
 }
 
 /** Creates a store. */
@@ -7467,6 +7978,8 @@ export interface IPlatformStatusResponse {
   readonly zones: readonly IZoneReport[];
   /** The continuous backups of all clusters. Absent if none has reported. */
   readonly backups: IBackupStatus | undefined;
+  /** The health of each store that the caller may read, by name. */
+  readonly stores: readonly IStoreHealth[];
 }
 /** Codec of PlatformStatusResponse. */
 export const PlatformStatusResponse: Codec<IPlatformStatusResponse> = codec(
@@ -7530,6 +8043,12 @@ export function writePlatformStatusResponse(
     writeBackupStatus(m.backups, w);
     w.end(start);
   }
+  if (m.stores !== undefined)
+    for (const item of m.stores) {
+      const start = w.begin(90);
+      writeStoreHealth(item, w);
+      w.end(start);
+    }
 }
 
 export function readPlatformStatusResponse(r: Reader): IPlatformStatusResponse {
@@ -7543,6 +8062,7 @@ export function readPlatformStatusResponse(r: Reader): IPlatformStatusResponse {
   const membersValue: IMemberLag[] = [];
   const zonesValue: IZoneReport[] = [];
   let backupsValue: IBackupStatus | undefined;
+  const storesValue: IStoreHealth[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -7576,6 +8096,9 @@ export function readPlatformStatusResponse(r: Reader): IPlatformStatusResponse {
       case 82:
         backupsValue = readNested(r, readBackupStatus);
         break;
+      case 90:
+        storesValue.push(readNested(r, readStoreHealth));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -7591,6 +8114,7 @@ export function readPlatformStatusResponse(r: Reader): IPlatformStatusResponse {
     members: membersValue,
     zones: zonesValue,
     backups: backupsValue,
+    stores: storesValue,
   };
 }
 

@@ -789,6 +789,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 connectionsMax: { type: "uint32", id: 23, protoName: "connections_max" },
                 watchesMax: { type: "uint32", id: 24, protoName: "watches_max" },
                 uses: { rule: "repeated", type: "ResourceUse", id: 25 },
+                health: { type: "StoreHealth", id: 40 },
               },
             },
             ResourceUse: {
@@ -810,6 +811,64 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               },
             },
             StoresResponse: { fields: { stores: { rule: "repeated", type: "Store", id: 1 } } },
+            StoreHealth: {
+              fields: {
+                name: { type: "string", id: 1 },
+                protocol: { type: "string", id: 2 },
+                home: { type: "string", id: 3 },
+                verdict: { type: "string", id: 4 },
+                alarms: { rule: "repeated", type: "StoreAlarm", id: 5 },
+                unknowns: { rule: "repeated", type: "string", id: 6 },
+                data: { type: "StoreData", id: 7 },
+                traffic: { type: "StoreTraffic", id: 8 },
+                doors: { rule: "repeated", type: "StoreDoor", id: 9 },
+                certificateEndMs: { type: "uint64", id: 10, protoName: "certificate_end_ms" },
+              },
+            },
+            StoreAlarm: {
+              fields: {
+                kind: { type: "string", id: 1 },
+                level: { type: "string", id: 2 },
+                cause: { type: "string", id: 3 },
+                remedy: { type: "string", id: 4 },
+              },
+            },
+            StoreData: {
+              fields: {
+                nodes: { type: "uint64", id: 1 },
+                bytes: { type: "uint64", id: 2 },
+                historyBytes: { type: "uint64", id: 3, protoName: "history_bytes" },
+                quotaBytes: { type: "uint64", id: 4, protoName: "quota_bytes" },
+                revision: { type: "uint64", id: 5 },
+                sessions: { type: "uint64", id: 6 },
+                backup: { type: "ZoneBackup", id: 7 },
+                quotaNodes: { type: "uint64", id: 8, protoName: "quota_nodes" },
+                wasCompacted: { type: "bool", id: 9, protoName: "was_compacted" },
+                uncompactedMs: { type: "uint64", id: 10, protoName: "uncompacted_ms" },
+                isAutoCompacted: { type: "bool", id: 11, protoName: "is_auto_compacted" },
+                hasDroppedRevisions: { type: "bool", id: 12, protoName: "has_dropped_revisions" },
+                isTorn: { type: "bool", id: 13, protoName: "is_torn" },
+              },
+            },
+            StoreTraffic: {
+              fields: {
+                readsPerSecond: { type: "double", id: 1, protoName: "reads_per_second" },
+                writesPerSecond: { type: "double", id: 2, protoName: "writes_per_second" },
+                refusalsPerSecond: { type: "double", id: 3, protoName: "refusals_per_second" },
+                latencyP50Us: { type: "uint32", id: 4, protoName: "latency_p50_us" },
+                latencyP99Us: { type: "uint32", id: 5, protoName: "latency_p99_us" },
+                connections: { type: "uint64", id: 6 },
+                watches: { type: "uint64", id: 7 },
+              },
+            },
+            StoreDoor: {
+              fields: {
+                node: { type: "string", id: 1 },
+                state: { type: "string", id: 2 },
+                address: { type: "string", id: 3 },
+                reason: { type: "string", id: 4 },
+              },
+            },
             CreateStoreRequest: { fields: { store: { type: "Store", id: 1 } } },
             RemoveStoreRequest: {
               fields: {
@@ -972,6 +1031,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 members: { rule: "repeated", type: "MemberLag", id: 8 },
                 zones: { rule: "repeated", type: "ZoneReport", id: 9 },
                 backups: { type: "BackupStatus", id: 10 },
+                stores: { rule: "repeated", type: "StoreHealth", id: 11 },
               },
             },
             HealthFinding: {
