@@ -40,3 +40,11 @@ test("the block size that `stat` reports fits this disk", async () => {
   const { blocks, bsize } = statfsSync(tmpdir());
   expect(free.bytes(0)).toBeLessThanOrEqual(blocks * bsize);
 });
+
+test("free blocks count only while inodes are left", async () => {
+  const disk = { bavail: 1_000_000, bsize: 4096 };
+  expect(await found({ ...disk, files: 5_000, ffree: 4_000 })).toBe(4_096_000_000);
+  expect(await found({ ...disk, files: 5_000, ffree: 74 })).toBe(40 * mebibyte);
+  expect(await found({ ...disk, files: 5_000, ffree: 3 })).toBe(0);
+  expect(await found({ ...disk, files: 0, ffree: 0 })).toBe(4_096_000_000);
+});

@@ -4,6 +4,7 @@ import { getHeapStatistics } from "node:v8";
 import type { MemoryBudget } from "@meridian/replica";
 
 import type { NodeConfig } from "../config/node-config.ts";
+import { cgroupLimitBytes } from "./cgroup-limit.ts";
 
 const mebibyte = 1024 * 1024;
 /** Memory that a node uses in addition to its tree: code, history and buffers. */
@@ -24,11 +25,10 @@ const bufferShare = 0.1;
 /** The fraction for the tree and the changes of the command that is being applied. */
 const commandShare = 0.6;
 
-/** The memory available to this process: the container's limit, or else the machine's total. */
+/** The memory available to this process: the limit of its cgroups, or else the machine's total. */
 export function memoryLimitBytes(): number {
   // Without a limit, Node.js reports either 0 or more than the physical memory.
-  const limit = process.constrainedMemory();
-  return limit > 0 ? Math.min(limit, totalmem()) : totalmem();
+  return Math.min(process.constrainedMemory() || Infinity, cgroupLimitBytes(), totalmem());
 }
 
 /** Returns the tree sizes at which this node rejects writes that add data. */

@@ -10,6 +10,10 @@ export interface FileSystemCounters {
   readonly bsize: number;
   /** The block size in which `bavail` is counted. Node.js reports it from version 24 on. */
   readonly frsize?: number;
+  /** Number of inodes. A file system without a bound, such as btrfs, reports 0. */
+  readonly files?: number;
+  /** Number of free inodes. */
+  readonly ffree?: number;
 }
 
 /** A recommended transfer size of up to one memory page is assumed to equal the block size. */
@@ -18,6 +22,10 @@ const plainBytesMax = 4096;
  * Smallest block size that file systems count in. This guess never overestimates the free space.
  */
 const blockBytesMin = 512;
+/** Inodes that stay free for the files of a start, a snapshot and a compaction. */
+const spareInodes = 64;
+/** What one free inode is worth. `mke2fs -T largefile4`, the sparsest profile, plans for this. */
+const inodeBytes = 4 * 1024 * 1024;
 /** Time to wait for the block size before guessing it. */
 const askMsMax = 2_000;
 
@@ -56,14 +64,16 @@ export class FreeSpace {
 
   /**
    * Returns the number of free bytes, or `unknown` if there are no counters. The counters are in
-   * memory, so the call does not wait for the disk.
+   * memory, so the call does not wait for the disk. Blocks count only while inodes are left for the
+   * files that would hold them.
    */
   bytes(unknown: number): number {
     const found = this.#look();
     if (found === undefined) return unknown;
-    const { bavail, bsize, frsize } = found;
+    const { bavail, bsize, frsize, files = 0, ffree = 0 } = found;
     const plainBytes = bsize <= plainBytesMax ? bsize : blockBytesMin;
-    return bavail * (frsize ?? this.#blockBytes ?? plainBytes);
+    const bytes = bavail * (frsize ?? this.#blockBytes ?? plainBytes);
+    return files > 0 ? Math.min(bytes, Math.max(0, ffree - spareInodes) * inodeBytes) : bytes;
   }
 
   #look(): FileSystemCounters | undefined {
