@@ -49,6 +49,7 @@ tests:
             exp_annotations:
               summary: apac-3 has a slow disk
               description: Stop other work on the disk, or move to a faster one.
+              runbook_url: docs/operating/when-things-go-wrong.md#the-disk-of-a-member-is-slow
       - eval_time: 6m
         alertname: MeridianSiteSlow
         exp_alerts:
@@ -56,6 +57,7 @@ tests:
             exp_annotations:
               summary: apac-3 has slow links, and avoids the lead
               description: Check the links of its site for lost or delayed packets.
+              runbook_url: docs/operating/when-things-go-wrong.md#a-site-has-slow-links
       - eval_time: 6m
         alertname: MeridianSyncsSlow
         exp_alerts:
@@ -63,6 +65,7 @@ tests:
             exp_annotations:
               summary: apac-3 takes over 0.5 s for one sync in a hundred
               description: Its disk pauses, or it lacks processor time.
+              runbook_url: docs/operating/when-things-go-wrong.md#the-disk-of-a-member-is-slow
       - eval_time: 6m
         alertname: MeridianDnsFailing
         exp_alerts:
@@ -70,6 +73,7 @@ tests:
             exp_annotations:
               summary: apac-3 cannot resolve the names of other nodes
               description: It dials their last known addresses; `meridian status` has the cause.
+              runbook_url: docs/operating/when-things-go-wrong.md#names-do-not-resolve
       - eval_time: 6m
         alertname: MeridianRunningFull
         exp_alerts:
@@ -77,6 +81,7 @@ tests:
             exp_annotations:
               summary: apac-3 is running full (disk-low)
               description: Delete data, or give the node more disk space or memory.
+              runbook_url: docs/operating/when-things-go-wrong.md#disk-or-memory-runs-low
       - eval_time: 4m
         alertname: MeridianCopiesOld
         exp_alerts:
@@ -84,6 +89,7 @@ tests:
             exp_annotations:
               summary: apac is behind eu-west
               description: Its mirror is older than ten seconds, missing, or resyncing.
+              runbook_url: docs/operating/when-things-go-wrong.md#a-mirror-is-old
       - eval_time: 4m
         alertname: MeridianNodeBehind
         exp_alerts:
@@ -91,6 +97,7 @@ tests:
             exp_annotations:
               summary: apac-3 does not keep up with its cluster (behind)
               description: Look at its network and its disk; `meridian status` says how far behind it is.
+              runbook_url: docs/operating/when-things-go-wrong.md#a-member-or-an-edge-is-behind
       - eval_time: 6m
         alertname: MeridianClockApart
         exp_alerts:
@@ -98,6 +105,7 @@ tests:
             exp_annotations:
               summary: The clock of apac-1 is wrong
               description: The node uses its cluster's time instead. Check its time source.
+              runbook_url: docs/operating/clocks.md#clocks
       - eval_time: 2m
         alertname: MeridianDiskStalled
         exp_alerts:
@@ -105,6 +113,7 @@ tests:
             exp_annotations:
               summary: apac-2 cannot write to its disk
               description: The disk is full or hangs. The node neither leads nor serves until it works again.
+              runbook_url: docs/operating/when-things-go-wrong.md#the-disk-of-a-member-is-full-or-hangs
       - eval_time: 4m
         alertname: MeridianConsistencyBroken
         exp_alerts:
@@ -112,6 +121,7 @@ tests:
             exp_annotations:
               summary: A consistency promise was broken in apac
               description: "`meridian events -o json` has what was expected, what came, and from which node."
+              runbook_url: docs/operating/when-things-go-wrong.md#a-consistency-check-fails
       - eval_time: 4m
         alertname: MeridianBackendAway
         exp_alerts:
@@ -119,6 +129,7 @@ tests:
             exp_annotations:
               summary: us-west cannot use etcd://10.0.0.8:2379
               description: "`meridian backends check` says why, and whether writes wait for it."
+              runbook_url: docs/operating/when-things-go-wrong.md#a-backend-is-unreachable
       - eval_time: 90s
         alertname: MeridianNodeDown
         exp_alerts: []
@@ -129,6 +140,7 @@ tests:
             exp_annotations:
               summary: eu-west-2 is not responding
               description: A cluster goes on while a majority of its voters answers.
+              runbook_url: docs/operating/when-things-go-wrong.md#one-member-is-down
       - eval_time: 4m
         alertname: MeridianNoLeader
         exp_alerts:
@@ -136,6 +148,7 @@ tests:
             exp_annotations:
               summary: "eu-west has no leader: it cannot accept writes"
               description: Bring a majority of its voters back; `meridian status` names those that are down.
+              runbook_url: docs/operating/when-things-go-wrong.md#a-majority-of-the-voters-is-down
       - eval_time: 4m
         alertname: MeridianRegionCutOff
         exp_alerts:
@@ -143,6 +156,7 @@ tests:
             exp_annotations:
               summary: apac is cut off from the global tier
               description: Its own data goes on; strict operations fail there until the network is back.
+              runbook_url: docs/operating/when-things-go-wrong.md#a-region-is-cut-off-or-lost
       - eval_time: 1m
         alertname: MeridianCertificateEnds
         exp_alerts:
@@ -150,6 +164,7 @@ tests:
             exp_annotations:
               summary: The certificate of eu-west-1 ends within two weeks
               description: "`meridian certs renew` replaces it; the node takes the new one by itself."
+              runbook_url: docs/operating/certificates.md#renewing
   - interval: 1m
     input_series:
       - series: 'meridian_alarm{node="apac-1", kind="connections-full"}'
@@ -167,6 +182,7 @@ tests:
             exp_annotations:
               summary: apac-1 lacks headroom for connections (connections-full)
               description: Look for a client that leaks connections, or raise the limit of open files.
+              runbook_url: docs/operating/when-things-go-wrong.md#a-node-runs-out-of-connections
       - eval_time: 8m
         alertname: MeridianLogLinesDropped
         exp_alerts:
@@ -174,6 +190,7 @@ tests:
             exp_annotations:
               summary: apac-1 drops log lines
               description: The program that reads its log is stalled or too slow.
+              runbook_url: docs/operating/sizing.md#the-log
   - interval: 1m
     input_series:
       - series: meridian_file_damages_total{node="apac-1"}
@@ -191,10 +208,12 @@ tests:
             exp_annotations:
               summary: apac-1 has found damage in its files
               description: Check its disk. Do not restart it while `meridian status` shows the alarm.
+              runbook_url: docs/operating/when-things-go-wrong.md#files-are-damaged
           - exp_labels: { node: apac-2, kind: files-damaged, severity: warning }
             exp_annotations:
               summary: apac-2 has found damage in its files
               description: Check its disk. Do not restart it while `meridian status` shows the alarm.
+              runbook_url: docs/operating/when-things-go-wrong.md#files-are-damaged
   - interval: 1m
     input_series:
       - series: meridian_alarm{kind="data-rebuilt",node="apac-1"}
@@ -209,6 +228,7 @@ tests:
             exp_annotations:
               summary: The data of apac-1 has differed from another member's (data-rebuilt)
               description: Clients may have read wrong data. `meridian status` says whether it still differs.
+              runbook_url: docs/operating/when-things-go-wrong.md#members-hold-different-data
   - interval: 1m
     input_series:
       - series: meridian_failover_ready{cluster="global"}
@@ -229,6 +249,7 @@ tests:
             exp_annotations:
               summary: Another region could not take over europe without loss
               description: Bring the secondary back before the primary is touched.
+              runbook_url: docs/operating/when-things-go-wrong.md#failover-is-not-ready
       - eval_time: 8m
         alertname: MeridianGroupCutOff
         exp_alerts:
@@ -236,6 +257,7 @@ tests:
             exp_annotations:
               summary: Group europe is cut off from the global tier
               description: It serves its zones, but misses changes to zones and access rules.
+              runbook_url: docs/operating/when-things-go-wrong.md#a-group-is-cut-off
   # The region eu is lost. It held the leadership of the group jobs, and read a zone of global.
   - interval: 15s
     input_series:
@@ -266,6 +288,7 @@ tests:
             exp_annotations:
               summary: apac-1 limits the watches of store payments
               description: "`meridian status` names the largest caller. Look for a leak or a flood there."
+              runbook_url: docs/operating/when-things-go-wrong.md#a-store-is-at-its-limit
   # The agent of eu dies and returns. A member of us lags, and so has an old report.
   - interval: 15s
     input_series:
@@ -283,6 +306,7 @@ tests:
             exp_annotations:
               summary: The backup of eu is too old
               description: "`meridian status` names the zones and the cause. Check the backup agent and its location."
+              runbook_url: docs/operating/when-things-go-wrong.md#a-backup-is-too-old-or-missing
       - { eval_time: 1m, alertname: MeridianBackupTooOld, exp_alerts: [] }
   # Backups begin after two minutes. The agent of eu may not read a zone, and apac has no agent.
   - interval: 1m

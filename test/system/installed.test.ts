@@ -64,6 +64,20 @@ test("the packed command runs on every Node that is supported, and needs no regi
   expect(lines.filter((line) => /[\u0080-\u00ff]/.test(line))).toEqual([]);
 });
 
+test("the packed command renders the rules and the boards of the repository", async () => {
+  const command = join(scratch.path, "packed/bin/meridian");
+  for (const words of ["fleet init", "fleet render --to out --format monitoring"]) {
+    const ended = await run(process.execPath, [command, ...words.split(" ")], scratch.path);
+    expect(ended).toMatchObject({ code: 0 });
+  }
+  const textOf = (...path: readonly string[]): string => readFileSync(join(...path), "utf8");
+  const out = join(scratch.path, "out/monitoring");
+  const rules = "meridian.rules.yaml";
+  expect(textOf(out, rules)).toContain(textOf(root, "deploy/prometheus", rules));
+  const boards = readdirSync(join(root, "deploy/grafana")).filter((name) => name !== "README.md");
+  expect(readdirSync(join(out, "grafana"))).toEqual(boards);
+});
+
 test("the packed command compares Meridian with the floor", async () => {
   const command = join(scratch.path, "packed/bin/meridian");
   const place = ["--data", scratch.path, "--base-port", `${await claimPorts("comparison")}`];

@@ -1,5 +1,6 @@
 export { backupAgentsOf } from "./deployment/backup/agent.ts";
 export {
+  type Fleet,
   type FleetNode,
   hostsOf,
   impossibleStores,

@@ -49,12 +49,14 @@ test("members are replaced, and a lost cluster is restored", async () => {
 
 test("an etcd application moves in by a copy, and metrics are served", async (context) => {
   context.skip(!hasEtcd, "needs etcd and etcdctl: apt-get install etcd-server etcd-client");
+  context.skip(!succeeds("promtool", "--version"), "needs promtool: apt-get install prometheus");
   await using scratch = new Scratch("procedures-copy");
   using fleet = await besideEtcd(scratch);
   const metrics = (language: string) => blocksOf("operating/metrics.md", "Open the port", language);
   fleet.configure(metrics("yaml").join(""));
   const door = blocksOf("front-doors/etcd.md", "Open a door", "console");
   await fleet.type(...door, ...metrics("console"));
+  await fleet.type(...blocksOf("operating/metrics.md", "Set up Prometheus and Grafana", "console"));
   await fleet.type(...blocksOf(moving, "Before you begin", "console"));
   const [follow = "", ...steps] = blocksOf(moving, "By a copy", "console");
   await fleet.type(`${follow.trimEnd()} >follow.log 2>&1 </dev/null &`, ...steps);

@@ -100,6 +100,8 @@ test("a restricted namespace accepts the manifests, and the same pods from the c
     expect(servicePortsIn(charted)).toEqual(servicePortsIn(plain));
     expect(/name: store-23889\s+port: 23889/.test(charted)).toBe(name === "other");
   }
+  const monitoring = readFileSync(join(scratch.path, "page/monitoring/kubernetes.yaml"), "utf8");
+  await apply(client, "monitoring", manifestsIn(monitoring));
 });
 
 test("the chart's values change the backup, or are refused with a remedy", async ({ skip }) => {

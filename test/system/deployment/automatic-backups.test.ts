@@ -1,12 +1,10 @@
 /** Runs the page on automatic backups, while a client of etcd writes to the page's store. */
-import { appendFileSync, copyFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 
-import { root } from "../support/program.ts";
 import { at, block, expectSteps, shell, type } from "./page-reader.ts";
 import { exchangesOf, sectionOf } from "./transcript.ts";
 
@@ -40,8 +38,6 @@ test("a restore has every write up to the moment that status showed last", async
   await expectSteps(page, grow);
   const movedMs = Date.now();
 
-  copyFileSync(join(root, "deploy/prometheus/meridian.rules.yaml"), at("meridian.rules.yaml"));
-  writeFileSync(at("prometheus.yaml"), block(page, kill));
   await expectSteps(page, kill);
   // The page's loop would also end if Prometheus stopped answering, or the metric disappeared.
   const [, url] = /query instant (\S+)/.exec(block(page, kill, "console")) ?? [];

@@ -3,11 +3,18 @@ import { Option, type Command } from "commander";
 import type { PlatformChoice } from "../connection/whereabouts.ts";
 import type { InitChoice, RenderChoice } from "../deployment/fleet-commands.ts";
 import type { UpgradeChoice } from "../deployment/upgrade.ts";
-import { collect, outputOption, platformOptions, wholeNumber, type Output } from "./options.ts";
+import {
+  collect,
+  outputOption,
+  platformOptions,
+  webAddress,
+  wholeNumber,
+  type Output,
+} from "./options.ts";
 
 const load = () => import("../deployment/fleet-commands.ts");
 /** Output formats, duplicated from `rendering.ts` so that the module can be loaded lazily. */
-const formats = ["config", "systemd", "compose", "kubernetes", "helm"];
+const formats = ["config", "systemd", "compose", "kubernetes", "helm", "monitoring"];
 
 /** Adds `fleet …`, which manages a whole platform from one file. */
 export function addDeploymentCommands(program: Command): void {
@@ -54,12 +61,17 @@ Examples:
   });
   fleet
     .command("render [file]")
-    .description("generate node configurations, systemd units and manifests")
+    .description("generate node configurations, systemd units, manifests and monitoring")
     .requiredOption("--to <dir>", "output directory")
     .addOption(
       new Option("--format <format...>", "formats to generate (default: all)").choices(formats),
     )
     .option("--image <image>", "container image (default: meridian:VERSION)")
+    .option(
+      "--manual <url>",
+      "URL of the folder docs, for links from alerts to runbooks",
+      webAddress,
+    )
     .action(async (file: string | undefined, options: RenderChoice) => {
       process.exitCode = (await load()).render(file ?? "fleet.yaml", options);
     });

@@ -114,3 +114,9 @@ export function outputOption(command: Command): Command {
     new Option("-o, --output <format>", "output format").choices(["text", "json"]).default("text"),
   );
 }
+
+/** Validates an HTTP or HTTPS URL. */
+export function webAddress(text: string): string {
+  if (/^https?:\/\/./.test(text) && URL.canParse(text)) return text;
+  throw new InvalidArgumentError("Expected a URL such as http://127.0.0.1:4318.");
+}

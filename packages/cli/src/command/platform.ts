@@ -4,7 +4,7 @@ import { InvalidArgumentError, Option, type Command } from "commander";
 import type { RestoreOptions } from "../backup/restore-request.ts";
 import type { DevOptions } from "../dev/dev.ts";
 import { usageError } from "../failure/command-error.ts";
-import { collect, wholeNumber } from "./options.ts";
+import { collect, webAddress, wholeNumber } from "./options.ts";
 
 interface ServerOptions extends SingleNodeOptions, Partial<RestoreOptions> {
   readonly config?: readonly string[];
@@ -76,12 +76,6 @@ Examples:
       process.exit();
     });
   addServer(program);
-}
-
-/** Validates an HTTP or HTTPS URL. */
-function webAddress(text: string): string {
-  if (/^https?:\/\/./.test(text) && URL.canParse(text)) return text;
-  throw new InvalidArgumentError("Expected a URL such as http://127.0.0.1:4318.");
 }
 
 function addServer(program: Command): void {
