@@ -6,7 +6,8 @@ import { utf8Text } from "@meridian/merge";
 import { accessPath, parseZones, placementsKey, zonesPath, type ZoneTable } from "@meridian/zones";
 import { absencesPath } from "./zones/absences.ts";
 import { regionsPath } from "./zones/region-list.ts";
-import { storesPath } from "./stores/store-table.ts";
+import { laterSettings } from "./stores/store-record.ts";
+import { parseStores, storesPath } from "./stores/store-table.ts";
 import { withoutNull } from "./nodes/without-null.ts";
 
 /**
@@ -45,6 +46,7 @@ export const abilities = [
   "sequence-start",
   "site-commits",
   "sizes",
+  "store-settings",
   "store-states",
   "stores",
   "transactions",
@@ -173,7 +175,8 @@ function neededBy(operation: Operation | NodeOperation): readonly Ability[] {
   if (operation.kind === "check") return [];
   if (operation.kind === "values") return neededByValues(operation);
   const meaning = "path" in operation ? tables.get(operation.path) : undefined;
-  if (meaning !== undefined) return [meaning, ...neededByStarts(operation)];
+  if (meaning !== undefined)
+    return [meaning, ...neededByStarts(operation), ...neededByStores(operation)];
   if (operation.kind === "create") {
     const needed: Ability[] = operation.mode === "value" ? ["values"] : [];
     if (operation.acl !== undefined) needed.push("access");
@@ -186,6 +189,14 @@ function neededBy(operation: Operation | NodeOperation): readonly Ability[] {
 function neededByStarts(operation: Operation): readonly Ability[] {
   const needed: Ability[] = "sequenceStart" in operation ? ["sequence-start"] : [];
   return "versionStart" in operation ? [...needed, "version-start"] : needed;
+}
+
+function neededByStores(operation: Operation): readonly Ability[] {
+  if (operation.kind !== "create" && operation.kind !== "set") return [];
+  const table = operation.path === storesPath ? parseStores(utf8Text(operation.data)) : [];
+  if (typeof table === "string") return [];
+  const records = table.flatMap((it) => [it, it.creation?.revives ?? it]);
+  return records.some((it) => laterSettings.some((key) => key in it)) ? ["store-settings"] : [];
 }
 
 function neededByValues({

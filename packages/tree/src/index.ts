@@ -197,6 +197,7 @@ export {
 export { isOfServer, type Writer } from "./records/record-write.ts";
 export { markersOf, recordAt, systemRecords } from "./records/records.ts";
 export {
+  type AutoCompaction,
   contentIdOf,
   type Creation,
   type DoorSettings,

@@ -27,6 +27,12 @@ import { askHome } from "./store-messages.ts";
 import { formerPort, withSettings } from "./store-settings.ts";
 
 /**
+ * The automatic compaction of a new etcd store. Kubernetes keeps five to ten minutes by its own
+ * compactions, and one of them would fail if the store had compacted further.
+ */
+const usualCompaction = { retentionMs: 3_600_000 };
+
+/**
  * Records the desired states of stores, in the cluster that has the tables. Each change is one
  * write, and may be stated twice. `StoreReconciler` does the rest.
  */
@@ -62,6 +68,7 @@ export class DesiredStates {
     const around: Omit<Surroundings, "tree"> = {
       nodes: await new DoorsAsked(this.#context).all(),
       groups: [...sitesOf(this.#context.topology(), []).groups.keys()],
+      compaction: this.#context.member.lacking?.has("store-settings") ? undefined : usualCompaction,
     };
     await this.#edit((tree) => {
       if (tree.stores.table.some(({ id }) => id === spec.id)) return undefined;

@@ -15,7 +15,7 @@ import type { TableEdit } from "../platform/tables.ts";
 import type { DoorsAsked } from "./node-doors.ts";
 import { creation } from "./store-creation.ts";
 import { named, withQuota, withRecords, withZone } from "./store-edits.ts";
-import { doorFields } from "./store-settings.ts";
+import { doorFields, settingsIn } from "./store-settings.ts";
 
 /** The keys of a record in format 5. */
 const keys = ["name", "protocol", "root", "port", "allow", "ownTls"];
@@ -39,7 +39,8 @@ export class EarlierFormat {
 
   /** Whether the format can hold a store's settings. */
   static holds(store: IStore): boolean {
-    return doorFields.every((field) => keys.includes(field) || !store[field]);
+    const settings = settingsIn(store, doorFields);
+    return doorFields.every((field) => keys.includes(field) || !settings[field]);
   }
 
   async create(spec: IStore): Promise<StoreRecord> {

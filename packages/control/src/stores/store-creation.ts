@@ -1,5 +1,6 @@
 import {
   areNested,
+  type AutoCompaction,
   faultOfStore,
   isPrivate,
   type Restore,
@@ -13,13 +14,15 @@ import type { TableEdit } from "../platform/tables.ts";
 import type { NodeDoors } from "./node-doors.ts";
 import { withRecords, withZone } from "./store-edits.ts";
 import { choosePort } from "./store-ports.ts";
-import { settingsOver } from "./store-settings.ts";
+import { firstCompaction, settingsOver } from "./store-settings.ts";
 
 /** What a new store must fit. */
 export interface Surroundings {
   readonly tree: Tree;
   readonly nodes: readonly NodeDoors[];
   readonly groups: readonly string[];
+  /** The default for an etcd store, if the platform can record one. */
+  readonly compaction?: AutoCompaction | undefined;
 }
 
 /** Keeps the table well below the size of a node, so that no later step fails for lack of room. */
@@ -41,7 +44,8 @@ export function creation(around: Surroundings, spec: IStore, restore?: Restore):
   const port = choosePort(spec.port || (isFree ? revives.port : 0), table, nodes);
   // A door of an earlier store of this name must not pass for one of the new store.
   const version = 1 + Math.max(0, ...table.map((it) => (it.name === name && it.version) || 0));
-  const settings = { ...settingsOver(revives, spec), port, version };
+  const autoCompaction = firstCompaction(revives, spec, around.compaction);
+  const settings = { ...settingsOver(revives, spec), autoCompaction, port, version };
   const store = { id, name, protocol, root, ...settings, state: "creating" } as const;
   const fault = faultOfStore(store, others) ?? faultOfPlace(around, store);
   if (fault !== undefined) throw refused(fault);

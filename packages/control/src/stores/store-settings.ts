@@ -1,4 +1,10 @@
-import { type DoorSettings, faultOfStore, type StoreRecord, type Tree } from "@meridian/tree";
+import {
+  type AutoCompaction,
+  type DoorSettings,
+  faultOfStore,
+  type StoreRecord,
+  type Tree,
+} from "@meridian/tree";
 import { blocked, type IStore } from "@meridian/wire";
 import type { ZoneChange } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
@@ -20,6 +26,7 @@ export const doorFields: readonly (keyof DoorSettings)[] = [
   "percentMax",
   "connectionsMax",
   "watchesMax",
+  "autoCompaction",
 ];
 
 const settable: readonly string[] = [...doorFields, "quotaBytes", "strictReads"];
@@ -34,11 +41,36 @@ export function fieldsIn(names: readonly string[]): readonly string[] {
 }
 
 /** Some settings of a request, as a record has them. */
-function settingsIn(spec: IStore, fields: readonly string[]): Partial<DoorSettings> {
-  const valueOf = (field: keyof DoorSettings): unknown =>
-    field === "allow" && spec.allow.length === 0 ? undefined : spec[field] || undefined;
+export function settingsIn(spec: IStore, fields: readonly string[]): Partial<DoorSettings> {
+  const valueOf = (field: keyof DoorSettings): unknown => {
+    if (field === "autoCompaction") return compactionIn(spec);
+    return field === "allow" && spec.allow.length === 0 ? undefined : spec[field] || undefined;
+  };
   const chosen = doorFields.filter((field) => fields.includes(field));
   return Object.fromEntries(chosen.map((field) => [field, valueOf(field)]));
+}
+
+function compactionIn({ autoCompaction }: IStore): AutoCompaction | undefined {
+  const { retentionMs, retentionRevisions } = autoCompaction ?? {};
+  if (!retentionMs && !retentionRevisions) return undefined;
+  return {
+    retentionMs: retentionMs || undefined,
+    retentionRevisions: retentionRevisions || undefined,
+  };
+}
+
+/**
+ * The automatic compaction of a new store. A request can turn it off, so unlike other settings it
+ * is left to the removed store or the default only if the request has no such field.
+ */
+export function firstCompaction(
+  removed: StoreRecord | undefined,
+  spec: IStore,
+  usual: AutoCompaction | undefined,
+): AutoCompaction | undefined {
+  if (spec.autoCompaction !== undefined) return compactionIn(spec);
+  if (removed !== undefined) return removed.autoCompaction;
+  return spec.protocol === "etcd" ? usual : undefined;
 }
 
 /** A removed store returns with the settings that a request leaves out, so it stays as private. */

@@ -19,6 +19,13 @@ export const storeStates = [
 /** See `storeStates`. */
 type StoreState = (typeof storeStates)[number];
 
+/** The old revisions that an etcd store's automatic compaction keeps. Exactly one key is set. */
+export interface AutoCompaction {
+  readonly retentionMs?: number | undefined;
+  /** The number of the store's own revisions before its last write. */
+  readonly retentionRevisions?: number | undefined;
+}
+
 /** The settings of a store's doors. Defaults are left out. */
 export interface DoorSettings {
   /** The port of its doors, on every node that allows it. 0 once a creation has been undone. */
@@ -41,7 +48,12 @@ export interface DoorSettings {
   readonly connectionsMax?: number | undefined;
   /** The same for watches. */
   readonly watchesMax?: number | undefined;
+  /** Undefined if only its clients compact it. */
+  readonly autoCompaction?: AutoCompaction | undefined;
 }
+
+/** The settings that need the ability `store-settings`. Earlier releases reject their keys. */
+export const laterSettings: readonly (keyof DoorSettings)[] = ["autoCompaction"];
 
 /** What a store needs to finish its creation, or to undo it. */
 export interface Creation {

@@ -19,6 +19,7 @@ const types: Readonly<Record<string, string>> = {
   percentMax: "number",
   connectionsMax: "number",
   watchesMax: "number",
+  autoCompaction: "object",
   version: "number",
   creation: "object",
   restore: "object",
@@ -55,7 +56,11 @@ export type StoreDraft = Omit<StoreRecord, "id" | "state"> & Partial<StoreRecord
 /** Describes why a store cannot exist beside others; undefined if it can. */
 export function faultOfStore(store: StoreDraft, others: readonly StoreDraft[]): string | undefined {
   const fault =
-    faultOfTypes(store) ?? faultOfFields(store) ?? faultOfDoors(store) ?? faultOfCaps(store);
+    faultOfTypes(store) ??
+    faultOfFields(store) ??
+    faultOfDoors(store) ??
+    faultOfCaps(store) ??
+    faultOfCompaction(store);
   if (fault !== undefined) return fault;
   const { name, root, port } = store;
   if (others.length >= storesMax) return `a platform may have at most ${storesMax} stores`;
@@ -123,6 +128,21 @@ function faultOfCaps({ percentMax, connectionsMax, watchesMax }: StoreDraft): st
   if (!isUpTo(100, percentMax)) return "the cap on a store's share must be 1 to 100 percent";
   if (isUpTo(1e9, connectionsMax) && isUpTo(1e9, watchesMax)) return undefined;
   return "a cap on connections or watches must be 1 to 1000000000";
+}
+
+function faultOfCompaction({ protocol, autoCompaction }: StoreDraft): string | undefined {
+  if (autoCompaction === undefined) return undefined;
+  if (protocol !== "etcd") return "only an etcd store has automatic compaction";
+  const { retentionMs, retentionRevisions, ...others } = autoCompaction;
+  if (
+    (retentionMs === undefined) === (retentionRevisions === undefined) ||
+    Object.keys(others).length > 0
+  )
+    return "automatic compaction keeps either a time or a number of revisions";
+  const [retention = 0, least] =
+    retentionMs === undefined ? [retentionRevisions, 1] : [retentionMs, 1_000];
+  if (Number.isSafeInteger(retention) && retention >= least) return undefined;
+  return "the retention of automatic compaction must be at least 1 s, or 1 revision";
 }
 
 function faultOfRoot(root: unknown): string | undefined {

@@ -5719,6 +5719,11 @@ export interface IStore {
    * most. Ignored in requests.
    */
   readonly uses: readonly IResourceUse[];
+  /**
+   * When an etcd store drops its old revisions by itself. Absent if it does not. If a creation
+   * leaves it out, the store keeps an hour; an empty message turns it off.
+   */
+  readonly autoCompaction: IAutoCompaction | undefined;
   /** Its figures and alarms. Absent for a store without doors. Ignored in requests. */
   readonly health: IStoreHealth | undefined;
 }
@@ -5809,6 +5814,11 @@ export function writeStore(m: Encodable<IStore>, w: Writer): void {
       writeResourceUse(item, w);
       w.end(start);
     }
+  if (m.autoCompaction !== undefined) {
+    const start = w.begin(210);
+    writeAutoCompaction(m.autoCompaction, w);
+    w.end(start);
+  }
   if (m.health !== undefined) {
     const start = w.begin(322);
     writeStoreHealth(m.health, w);
@@ -5842,6 +5852,7 @@ export function readStore(r: Reader): IStore {
   let connectionsMaxValue = 0;
   let watchesMaxValue = 0;
   const usesValue: IResourceUse[] = [];
+  let autoCompactionValue: IAutoCompaction | undefined;
   let healthValue: IStoreHealth | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
@@ -5921,6 +5932,9 @@ export function readStore(r: Reader): IStore {
       case 202:
         usesValue.push(readNested(r, readResourceUse));
         break;
+      case 210:
+        autoCompactionValue = readNested(r, readAutoCompaction);
+        break;
       case 322:
         healthValue = readNested(r, readStoreHealth);
         break;
@@ -5954,8 +5968,51 @@ export function readStore(r: Reader): IStore {
     connectionsMax: connectionsMaxValue,
     watchesMax: watchesMaxValue,
     uses: usesValue,
+    autoCompaction: autoCompactionValue,
     health: healthValue,
   };
+}
+
+/** The old revisions that automatic compaction keeps. At most one field is set. */
+export interface IAutoCompaction {
+  /** Keeps the revisions of this time, as etcd's mode `periodic` does. At least 1000. */
+  readonly retentionMs: number;
+  /** Keeps this many revisions before the store's last write, as etcd's mode `revision` does. */
+  readonly retentionRevisions: number;
+}
+/** Codec of AutoCompaction. */
+export const AutoCompaction: Codec<IAutoCompaction> = codec(
+  "AutoCompaction",
+  writeAutoCompaction,
+  readAutoCompaction,
+);
+
+export function writeAutoCompaction(m: Encodable<IAutoCompaction>, w: Writer): void {
+  if (m.retentionMs !== undefined && m.retentionMs !== 0) {
+    w.uint64(8, m.retentionMs);
+  }
+  if (m.retentionRevisions !== undefined && m.retentionRevisions !== 0) {
+    w.uint64(16, m.retentionRevisions);
+  }
+}
+
+export function readAutoCompaction(r: Reader): IAutoCompaction {
+  let retentionMsValue = 0;
+  let retentionRevisionsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        retentionMsValue = readUint64(r);
+        break;
+      case 16:
+        retentionRevisionsValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { retentionMs: retentionMsValue, retentionRevisions: retentionRevisionsValue };
 }
 
 /** What one store uses of one resource of a node. */

@@ -166,6 +166,8 @@ export {
   type IClosedDoor,
   Store,
   type IStore,
+  AutoCompaction,
+  type IAutoCompaction,
   ResourceUse,
   type IResourceUse,
   StoresRequest,

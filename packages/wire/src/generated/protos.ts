@@ -789,7 +789,14 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 connectionsMax: { type: "uint32", id: 23, protoName: "connections_max" },
                 watchesMax: { type: "uint32", id: 24, protoName: "watches_max" },
                 uses: { rule: "repeated", type: "ResourceUse", id: 25 },
+                autoCompaction: { type: "AutoCompaction", id: 26, protoName: "auto_compaction" },
                 health: { type: "StoreHealth", id: 40 },
+              },
+            },
+            AutoCompaction: {
+              fields: {
+                retentionMs: { type: "uint64", id: 1, protoName: "retention_ms" },
+                retentionRevisions: { type: "uint64", id: 2, protoName: "retention_revisions" },
               },
             },
             ResourceUse: {
