@@ -27,6 +27,15 @@ test("what several nodes saw is one event, and lasts as long as one of them says
   expect(merged[1]?.seenBy).toEqual(["a", "b"]);
 });
 
+test("a step in a store's life happens once, when the first member sees it", () => {
+  const step = { key: "store/shop/created/1", kind: "store" };
+  const merged = mergeEvents([
+    event({ ...step, fromMs: 900_000, toMs: 900_000, node: "late" }),
+    event({ ...step, toMs: 100_000 }),
+  ]);
+  expect(merged).toMatchObject([{ fromMs: 100_000, toMs: 100_000 }]);
+});
+
 test("an election lasted as long as those saw who knew of it first", () => {
   const election = { key: "election/global/3/", kind: "failover", fromMs: 100_000 };
   const text = "b in eu became the leader of global after c, term 4";

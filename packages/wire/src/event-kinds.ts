@@ -9,6 +9,7 @@ export const eventKinds: readonly string[] = [
   "operator",
   "partition",
   "session",
+  "store",
   "violation",
   "zones",
 ];

@@ -14,6 +14,9 @@ test("a store's keys keep their revisions through a restore, and the move after 
     await door.put(`/own/before-${home}`, "");
     await platform.must("store", "move", "moved", "--to", home);
   }
+  const life = /created in [^]*moved from \w+ to america\n.*moved from america to eu\n$/;
+  const isTold = async () => life.exec(await platform.must("events", "--kind", "store"))?.[0];
+  await until("events has the creation and both moves", 20_000, isTold);
   const last = await door.put("/own/last", "");
   const keys = await door.list("/own/");
   const place = join(platform.scratch.path, "backups/{region}");

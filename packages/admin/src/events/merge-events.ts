@@ -43,7 +43,9 @@ export function mergeEvents(seen: readonly SeenEvent[]): readonly FleetEvent[] {
     const known = chains.get(event.key) ?? [];
     chains.set(event.key, known);
     const last = known.at(-1);
-    if (last !== undefined && event.fromMs <= endOf(last) + slackMs) last.push(event);
+    // Each step in a store's life has a key of its own, and a member that was down reports it late.
+    const gapMsMax = event.kind === "store" ? Infinity : slackMs;
+    if (last !== undefined && event.fromMs <= endOf(last) + gapMsMax) last.push(event);
     else known.push([event]);
   }
   const merged = [...chains.values()].flat().map(merge);
@@ -61,7 +63,7 @@ function merge(events: Chain): FleetEvent {
   const [first] = events;
   const isElection = events.some(({ kind }) => kind === "election" || kind === "failover");
   const { kind, level, text, region, fromMs, toMs } = isElection ? elected(events) : first;
-  const endMs = isElection && toMs > 0 ? toMs : endOf(events);
+  const endMs = (isElection || kind === "store") && toMs > 0 ? toMs : endOf(events);
   const given = (field: "cause" | "evidence"): string =>
     events.find((event) => event[field] !== "")?.[field] ?? "";
   return {

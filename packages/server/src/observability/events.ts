@@ -1,10 +1,11 @@
 import { join } from "node:path";
 
 import { type Configuration, votersOf } from "@meridian/consensus";
-import { ElectionWatch, EventJournal, StateWatch } from "@meridian/metrics";
+import { ElectionWatch, EventJournal, StateWatch, StoreWatch } from "@meridian/metrics";
 import type { GroupMember } from "@meridian/replica";
 import { inStep, mirrorsOf, systemClock } from "@meridian/serving";
 import type { EventHandlers, Services } from "@meridian/transport";
+import { storesPath } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
 
 import type { NodeConfig } from "../config/node-config.ts";
@@ -52,6 +53,7 @@ export function watchEvents(
     return member.topology.find((each) => each.node === name)?.region ?? region;
   };
   const states = new StateWatch(journal, regionOf);
+  const stores = new StoreWatch(journal);
   const silenceMs = (): number => member.replica.contact.silenceMs;
   const elections = new ElectionWatch({ journal, node, cluster, regionOf, wallMs, silenceMs });
   member.replica.listen({
@@ -66,9 +68,20 @@ export function watchEvents(
     elections.look(member.replica.soft);
     const members = memberRoles(member.replica.configuration);
     states.look({ status: briefStatus(member), members, zones: member.tree.zones() });
+    lookAtStores(stores, member);
     onLook(member);
   };
   return { elections, stop: inStep(systemClock, periodMs, look) };
+}
+
+/** Only the cluster that keeps the table of stores tells of its changes. A mirror may be old. */
+function lookAtStores(watch: StoreWatch, { tree, holdsState }: GroupMember): void {
+  if (!holdsState || tree.ownership(storesPath).cluster !== tree.cluster) return;
+  const stores = tree.stores.table.map((record) => {
+    const { cluster: home = "", zone } = tree.ownership(record.root);
+    return { ...record, home, moved: zone.moved };
+  });
+  watch.look(stores);
 }
 
 /**

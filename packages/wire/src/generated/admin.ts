@@ -4470,7 +4470,7 @@ export interface IEvent {
   readonly key: string;
   /**
    * Kind of event: alarm, election, failover, membership, node, note, operator, partition, session,
-   * violation or zones.
+   * store, violation or zones.
    */
   readonly kind: string;
   /** Severity: info, warning or bad. */

@@ -1,0 +1,76 @@
+import { expect, test } from "vitest";
+import type { SeenStore } from "../src/events/store-watch.ts";
+import { EventJournal, StoreWatch } from "../src/index.ts";
+
+const shop = { id: "1", name: "shop", protocol: "etcd", port: 23_790, home: "eu" };
+const created = "store shop was created in eu: etcd on port 23790";
+
+/** Shows a watch one table for each change of the store, or an empty one, and returns its events. */
+function eventsOf(...changes: readonly (Partial<SeenStore> | undefined)[]): readonly string[] {
+  let nowMs = 1;
+  const journal = new EventJournal({
+    node: "a",
+    cluster: "global",
+    file: undefined,
+    wallMs: () => (nowMs += 1),
+    onFailure: (error) => expect.fail(error.message),
+  });
+  const watch = new StoreWatch(journal);
+  let store: SeenStore = { ...shop, state: "serving" };
+  for (const change of changes) {
+    store = { ...store, ...change };
+    watch.look(change === undefined ? [] : [store]);
+  }
+  const { events = [] } = journal.list({ sinceMs: 0, after: 0, limit: 0 });
+  return events.map(({ text = "", cause }) => (cause ? `${text} (${cause})` : text));
+}
+
+test("each step of a store's life is told once", () => {
+  expect(
+    eventsOf(
+      undefined,
+      { state: "creating" },
+      { state: "serving" },
+      { port: 23_791 },
+      { state: "restoring" },
+      { state: "serving", restored: { id: "r" } },
+      { home: "us", moved: { from: "eu", since: 7 } },
+      { home: "eu", moved: { from: "us", since: 7 } },
+      {},
+      { state: "removed" },
+      { state: "deleting" },
+      { state: "deleted" },
+      {},
+    ),
+  ).toEqual([
+    created,
+    "store shop was restored",
+    "store shop moved from eu to us",
+    "store shop moved from us to eu",
+    "store shop was removed, and its data is kept",
+    "store shop was deleted",
+  ]);
+});
+
+test("a member that starts tells nothing of the past", () => {
+  expect(eventsOf({ restored: { id: "r" } }, {})).toEqual([]);
+});
+
+test("a restore that is given up is not told as one", () => {
+  expect(eventsOf({}, { state: "restoring" }, { state: "serving" })).toEqual([]);
+});
+
+test("a store on earlier data does not repeat that data's restore and move", () => {
+  const past = { restored: { id: "r" }, moved: { from: "us", since: 7 } };
+  const events = eventsOf({ ...past, state: "removed" }, { id: "2", state: "serving" }, {});
+  expect(events).toEqual([created]);
+});
+
+test.for([{ state: "deleted", port: 0 }, { state: "removed" }])(
+  "a creation that ends as $state is told with its cause",
+  (end) => {
+    expect(eventsOf({ state: "creating" }, { ...end, fault: "the port is in use" })).toEqual([
+      "store shop could not be created (the port is in use)",
+    ]);
+  },
+);
