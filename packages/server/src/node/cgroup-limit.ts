@@ -17,7 +17,7 @@ export function cgroupLimitBytes(read: (path: string) => string | undefined = re
   return Math.min(...limits.filter((bytes) => bytes > 0));
 }
 
-/** The files that bind a line of `/proc/self/cgroup`: `0::/a/b`, or `4:memory:/a/b` in version 1. */
+/** The files for a line of `/proc/self/cgroup`: `0::/a/b`, or `4:memory:/a/b` in version 1. */
 function limitFilesOf(line: string): readonly string[] {
   const [, controllers, path] = /^\d+:([^:]*):(\/.*)$/.exec(line) ?? [];
   // A group outside this process's cgroup namespace begins with "/..", and is not mounted.
