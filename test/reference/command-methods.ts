@@ -76,6 +76,8 @@ const counterparts: Readonly<Record<string, Counterpart>> = {
   events: ["FollowEvents"],
   check: load,
   cost: ["Usage"],
+  debug: ["Diagnostics", "Status", "Members", "Doors", "Usage", "Events", "Stores"],
+  "log-level": ["SetLogLevel", "Status"],
   status: ["PlatformStatus"],
   topology: ["Topology"],
   zones: ["Zones"],

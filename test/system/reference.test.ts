@@ -91,7 +91,7 @@ test.concurrent.for(pages.filter(({ programs }) => programs.length > 0))(
  * slowly while all pages run at once. These commands are therefore retried a limited number of
  * times.
  */
-const asksAgain = /--consistency eventual|^meridian status/;
+const asksAgain = /--consistency eventual|^meridian (?:status|debug|log-level)/;
 const asksMax = 20;
 
 test.concurrent.for(pages.filter(({ lines }) => lines.length > 0))(

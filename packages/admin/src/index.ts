@@ -26,6 +26,8 @@ export { ConsistencyChecker } from "./checks/consistency-checker.ts";
 export type { Coverage } from "./checks/coverage.ts";
 export type { ConsistencyScore, Violation } from "./checks/tally.ts";
 export { type CountedNode, fleetCost, type FleetCost, type ShareCost } from "./cost/fleet-cost.ts";
+export { type BugReport, bugReport, type Unanswered } from "./debug/bug-report.ts";
+export { withListedText } from "./debug/listed-text.ts";
 export { EventNews } from "./events/event-news.ts";
 export { mergeEvents, type FleetEvent, type SeenEvent } from "./events/merge-events.ts";
 export { type EventsChannel, type FleetEventList, FleetEvents } from "./events/fleet-events.ts";

@@ -8,6 +8,7 @@ import { addChaosCommands } from "./command/chaos.ts";
 import { addCompletionCommands } from "./command/completion.ts";
 import { addConflictCommands } from "./command/conflict.ts";
 import { addDataCommands } from "./command/data.ts";
+import { addDebugCommands } from "./command/debug.ts";
 import { addDeploymentCommands } from "./command/deployment.ts";
 import { addDnsCommand } from "./command/dns.ts";
 import { addEventCommands } from "./command/events.ts";
@@ -83,6 +84,7 @@ export function createProgram(output: Output): Command {
   addQuotaCommands(program);
   program.commandsGroup("Monitoring and failures:");
   addFleetCommands(program);
+  addDebugCommands(program);
   addChaosCommands(program);
   addGamedayCommands(program);
   program.commandsGroup("Operations:");

@@ -148,6 +148,8 @@ const rows: Readonly<Record<string, Row>> = {
     "ForcePromote",
     "NoteEvent",
     "Audit",
+    "Diagnostics",
+    "SetLogLevel",
     "Sessions",
     "Doors",
     "Stores",
@@ -347,6 +349,7 @@ async function openNode() {
   const ofSomeNodes = {
     audit: nothing,
     changeAuthority: nothing,
+    debug: { diagnostics: nothing, setLogLevel: nothing },
     forcePromote: nothing,
     raiseRevisions: nothing,
     retireKey: nothing,

@@ -16,6 +16,7 @@ import type {
   IClientFrame,
   IDelayRequest,
   ICreateStoreRequest,
+  IDiagnosticsResponse,
   IDoorsResponse,
   IRemoveStoreRequest,
   IRestoreStoreRequest,
@@ -70,6 +71,8 @@ import type {
   IServerFrame,
   ISessionsRequest,
   ISessionsResponse,
+  ISetLogLevelRequest,
+  ISetLogLevelResponse,
   IStandForElectionRequest,
   IStandForElectionResponse,
   IStatusResponse,
@@ -259,6 +262,15 @@ export interface EventHandlers {
   note(request: INoteEventRequest, caller: Caller): Eventually<Encodable<INoteEventResponse>>;
 }
 
+/** Handlers for the Admin service's methods for debugging. */
+export interface DebugHandlers {
+  diagnostics(caller: Caller): Eventually<Encodable<IDiagnosticsResponse>>;
+  setLogLevel(
+    request: ISetLogLevelRequest,
+    caller: Caller,
+  ): Eventually<Encodable<ISetLogLevelResponse>>;
+}
+
 /** The handlers of the Admin service. */
 export interface AdminHandlers {
   status(caller: Caller): Eventually<Encodable<IStatusResponse>>;
@@ -273,6 +285,8 @@ export interface AdminHandlers {
   doors?(caller: Caller): Eventually<Encodable<IDoorsResponse>>;
   /** Lists audit records. Present on nodes that keep them. */
   audit?(request: IAuditRequest, caller: Caller): Eventually<Encodable<IAuditResponse>>;
+  /** The methods for debugging. Present on servers; otherwise they are not served. */
+  readonly debug?: DebugHandlers;
   /** Reports usage. Present on nodes that meter their work; otherwise the method is not served. */
   readonly usage?: (
     caller: Caller,

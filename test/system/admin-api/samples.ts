@@ -31,6 +31,8 @@ export function adminSamples(
     events: {},
     usage: {},
     audit: {},
+    diagnostics: {},
+    setLogLevel: {},
     measureStore: { root: path },
     planZone: { zone },
     putZone: { zone },

@@ -33,6 +33,7 @@ const reading: ReadonlySet<keyof typeof AdminService> = new Set([
   "events",
   "usage",
   "audit",
+  "diagnostics",
   "platformStatus",
   "listQuotas",
 ] as const);

@@ -1,6 +1,7 @@
 import type { TraceSettings } from "@meridian/metrics";
 import type { TokenSettings } from "@meridian/security";
 import { globalCluster, parseZones } from "@meridian/tree";
+import { logLevels } from "@meridian/wire/log-levels";
 import * as z from "zod";
 
 import { backendPolicySchema, backendsSchema } from "./backend-schema.ts";
@@ -130,9 +131,9 @@ const traces = z.strictObject({
 
 const log = z.strictObject({
   level: z
-    .enum(["trace", "debug", "info", "warn", "error", "silent"])
+    .enum(logLevels)
     .default("info")
-    .describe("Minimum severity to log."),
+    .describe("Minimum severity to log. `meridian log-level` changes it until the next start."),
 });
 
 const members = z.array(member).default([]);

@@ -1,6 +1,7 @@
 import type { ConflictPolicy } from "@meridian/merge";
 import type { MappedTlsFiles } from "@meridian/security";
 import type { CallerLimitsTable, GivenAdmissionLimits } from "@meridian/serving";
+import type { logLevels } from "@meridian/wire/log-levels";
 
 import type { Role } from "./role.ts";
 
@@ -190,4 +191,4 @@ export interface BackendPolicy {
 }
 
 /** Minimum severity to log. */
-export type LogLevel = "trace" | "debug" | "info" | "warn" | "error" | "silent";
+export type LogLevel = (typeof logLevels)[number];

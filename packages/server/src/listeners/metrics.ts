@@ -6,6 +6,7 @@ import type { StoreUses } from "@meridian/control";
 import { parseAddress } from "@meridian/input";
 import {
   type EventJournal,
+  type Family,
   nodeFamilies,
   serveMetrics,
   type ProcessFacts,
@@ -65,24 +66,31 @@ export async function openMetrics(
       },
       acceptor: metrics.certificates === "required" ? acceptorOf(node) : undefined,
       guard: (server) => guardPort(server, httpPortRules, node.pipeline.admission),
-      families: async () => {
-        const status = await statusOf(node);
-        const usage = await node.services.admin?.usage?.(ownCaller());
-        const facts = {
-          ...factsOf(config, node),
-          health: healthOf(status, node),
-          hasSecondSite:
-            config.memberOf !== undefined &&
-            config.cluster.some(({ region }) => region !== config.region),
-          syncs,
-          links: usage?.links,
-          admission: node.pipeline.admission.counts(),
-          stores: { uses: node.uses.all(), busyMs: node.uses.busyMs() },
-        };
-        return nodeFamilies(status, node.meter, facts);
-      },
+      families: () => familiesOf(config, node),
     },
   );
+}
+
+/** Collects a node's metrics. */
+export async function familiesOf(
+  config: NodeConfig,
+  node: MeasuredNode,
+): Promise<readonly Family[]> {
+  const syncs = node.member?.replica.diskPace.timings;
+  const status = await statusOf(node);
+  const usage = await node.services.admin?.usage?.(ownCaller());
+  const facts = {
+    ...factsOf(config, node),
+    health: healthOf(status, node),
+    hasSecondSite:
+      config.memberOf !== undefined &&
+      config.cluster.some(({ region }) => region !== config.region),
+    syncs,
+    links: usage?.links,
+    admission: node.pipeline.admission.counts(),
+    stores: { uses: node.uses.all(), busyMs: node.uses.busyMs() },
+  };
+  return nodeFamilies(status, node.meter, facts);
 }
 
 function ownCaller() {

@@ -22,11 +22,12 @@ import { openData } from "../data/member-data.ts";
 import { withPlatformMethods } from "../listeners/admin-api.ts";
 import { Doors, withDoors } from "../listeners/doors.ts";
 import { serveAtOwnAddress } from "../listeners/own-address.ts";
-import { openMetrics } from "../listeners/metrics.ts";
+import { type MeasuredNode, openMetrics } from "../listeners/metrics.ts";
 import { RelayedDoors } from "../listeners/relayed-doors.ts";
 import { createDeclaredStores } from "../listeners/declared-stores.ts";
 import { withZones } from "../listeners/zones.ts";
 import { operatorAudit, withAudit } from "../observability/audit.ts";
+import { withDebugging } from "../observability/debugging.ts";
 import { withSettingsReport } from "../observability/settings-report.ts";
 import { logUnapplied } from "../observability/unapplied-log.ts";
 import { watchEvents, withEvents } from "../observability/events.ts";
@@ -93,7 +94,10 @@ export async function startServer(
   const uses = new StoreUses(pipeline);
   const parts = { ...context, doors, uses, relayed, events, storage: data?.storage };
   const withAlarms = watchProcess(config, tier, parts, disposers);
-  const services = withAlarms(servicesOf(config, tier, parts, disposers));
+  const services = withAlarms(servicesOf(config, tier, parts, disposers, () => measured));
+  let isRetired = false;
+  const isReady = (): boolean => tier.ready && !isRetired && doors.stores?.hasOpened !== false;
+  const measured: MeasuredNode = { ...parts, services, pipeline, isReady, member };
   const grpc = await serveAtOwnAddress(config, log, {
     ...services,
     ...(relayed && hasData && { relay: relayed.accept }),
@@ -115,9 +119,7 @@ export async function startServer(
   const links = { security: { tls, onRefusal }, connectionTo: channels.connectionTo, log };
   if (member && hasData) await doors.open({ ...links, services, pipeline, member, platformId });
 
-  let isRetired = false;
-  const isReady = (): boolean => tier.ready && !isRetired && doors.stores?.hasOpened !== false;
-  const metrics = await openMetrics(config, { ...parts, services, pipeline, isReady, member });
+  const metrics = await openMetrics(config, measured);
   disposers.defer(() => metrics.close());
 
   tier.greet?.();
@@ -177,6 +179,7 @@ function servicesOf(
     readonly events: ReturnType<typeof watchEvents>;
   },
   disposers: Disposers,
+  measured: () => MeasuredNode,
 ): Services {
   const { channels, doors, meter, growth, journal, events, audit } = context;
   const tables = followSecurityTables(config, tier, context);
@@ -215,6 +218,7 @@ function servicesOf(
   services = withUsage(services, config, { meter, growth, member, traffic: channels.traffic });
   services = withEvents(services, journal, events.elections);
   services = withAudit(services, audit);
+  services = withDebugging(services, config, { log, journal, measured });
   if (services.admin === undefined) return services;
   const admin = withOperatorRules(
     services.admin,

@@ -28,6 +28,12 @@ export function alarmingLog(log: Log, journal: EventJournal): Log {
     journal.add({ key: `alarm/${message}`, kind: "alarm", level, text: message, cause });
   };
   return {
+    get level() {
+      return log.level;
+    },
+    set level(level) {
+      log.level = level;
+    },
     debug: (fields, message) => log.debug(fields, message),
     info: (fields, message) => log.info(fields, message),
     warn(fields, message) {

@@ -10,6 +10,8 @@ import { LogBuffer, type LogOutlet } from "./log-buffer.ts";
 /** A node's structured logger. Each method takes fields, then a constant message. */
 export interface Log extends ServingLog {
   debug(fields: object, message: string): void;
+  /** The minimum severity to log, a `LogLevel`. An assignment takes effect at once. */
+  level: string;
 }
 
 /**

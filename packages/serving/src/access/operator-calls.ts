@@ -38,6 +38,8 @@ export const operatorCalls: {
   usage: { admits: "anyone" },
   doors: { admits: "admins" },
   audit: { admits: "admins" },
+  diagnostics: { at: ["debug", "diagnostics"], admits: "admins" },
+  setLogLevel: { at: ["debug", "setLogLevel"], admits: "admins", subjectOf: (it) => it.level },
   transferLeadership: { admits: "fleet" },
   standForElection: { admits: "fleet" },
   forcePromote: { admits: "fleet" },

@@ -2,6 +2,7 @@ import { AdminService, LocalPlatformService, MeridianError, type Method } from "
 import {
   type AdminHandlers,
   type BackupHandlers,
+  type DebugHandlers,
   type EventHandlers,
   type MembershipHandlers,
   type PlatformHandlers,
@@ -66,6 +67,7 @@ function servedCalls(handlers: AdminHandlers): readonly UnaryCall[] {
       ? []
       : [operatorCall(AdminService.usage, (request, caller) => usage(caller, request))]),
     ...(events === undefined ? [] : eventCalls(events)),
+    ...(handlers.debug === undefined ? [] : debugCalls(handlers.debug)),
     ...(management === undefined ? [] : managementCalls(management)),
     ...(overview === undefined ? [] : [operatorCall(AdminService.platformStatus, overview.status)]),
     operatorCall(AdminService.standForElection, (request, caller) => {
@@ -152,6 +154,14 @@ function backupCalls({ report, forget }: BackupHandlers): readonly UnaryCall[] {
   return [
     operatorCall(AdminService.reportBackup, report),
     operatorCall(AdminService.forgetBackup, forget),
+  ];
+}
+
+function debugCalls(handlers: DebugHandlers): readonly UnaryCall[] {
+  const { diagnostics, setLogLevel } = AdminService;
+  return [
+    operatorCall(diagnostics, (_, caller) => handlers.diagnostics(caller)),
+    operatorCall(setLogLevel, (request, caller) => handlers.setLogLevel(request, caller)),
   ];
 }
 

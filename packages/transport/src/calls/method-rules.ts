@@ -113,6 +113,8 @@ export const methodRules: MethodRules = {
     events: observing,
     usage: observing,
     audit: forAdmins(report),
+    diagnostics: forAdmins(report),
+    setLogLevel: forAdmins(ownChange),
     measureStore: forAdmins(report),
     planZone: forAdmins(read),
     putZone: forAdmins(change),

@@ -22,6 +22,7 @@ const optionalFields: Readonly<Record<string, readonly string[]>> = {
   PartitionRequest: ["from"],
   PlaceHomeRequest: ["home"],
   RevokeCertificateRequest: ["reason"],
+  SetLogLevelRequest: ["level"],
   StoresRequest: ["name"],
   TransferLeadershipRequest: ["node", "region"],
   ZonesRequest: ["path"],

@@ -247,6 +247,8 @@ export interface IStatusResponse {
   readonly backends: readonly IBackendStatus[];
   /** Edges with a memory limit only: the subtrees that the edge holds. */
   readonly parts: readonly string[];
+  /** Minimum severity that the node logs. Empty if its release does not report it. */
+  readonly logLevel: string;
   /** Whether the node encrypts its data on disk. */
   readonly encrypted: boolean;
   /** Active alarms. */
@@ -420,6 +422,9 @@ export function writeStatusResponse(m: Encodable<IStatusResponse>, w: Writer): v
     for (const item of m.parts) {
       w.string(514, item);
     }
+  if (m.logLevel !== undefined && m.logLevel !== "") {
+    w.string(522, m.logLevel);
+  }
   if (m.encrypted !== undefined && m.encrypted !== false) {
     w.bool(640, m.encrypted);
   }
@@ -503,6 +508,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
   const unpurgedValue: string[] = [];
   const backendsValue: IBackendStatus[] = [];
   const partsValue: string[] = [];
+  let logLevelValue = "";
   let encryptedValue = false;
   const alarmsValue: IAlarm[] = [];
   let writeRefusalValue = "";
@@ -645,6 +651,9 @@ export function readStatusResponse(r: Reader): IStatusResponse {
       case 514:
         partsValue.push(readString(r));
         break;
+      case 522:
+        logLevelValue = readString(r);
+        break;
       case 640:
         encryptedValue = r.uint32() !== 0;
         break;
@@ -723,6 +732,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
     unpurged: unpurgedValue,
     backends: backendsValue,
     parts: partsValue,
+    logLevel: logLevelValue,
     encrypted: encryptedValue,
     alarms: alarmsValue,
     writeRefusal: writeRefusalValue,
@@ -4763,6 +4773,154 @@ export function readAuditResponse(r: Reader): IAuditResponse {
     }
   }
   return { records: recordsValue, node: nodeValue, more: moreValue };
+}
+
+/** Requests a node's part of a bug report. */
+export type IDiagnosticsRequest = Readonly<Record<never, never>>;
+/** Codec of DiagnosticsRequest. */
+export const DiagnosticsRequest: Codec<IDiagnosticsRequest> = codec(
+  "DiagnosticsRequest",
+  writeDiagnosticsRequest,
+  readDiagnosticsRequest,
+);
+
+export function writeDiagnosticsRequest(_m: Encodable<IDiagnosticsRequest>, _w: Writer): void {}
+
+export function readDiagnosticsRequest(r: Reader): IDiagnosticsRequest {
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {};
+}
+
+/** What a bug report needs of a node, beside the answers of the other methods. */
+export interface IDiagnosticsResponse {
+  /** The versions of Node.js and of the operating system, and the machine's size, as JSON. */
+  readonly runtime: string;
+  /** The configuration that the node started with, as JSON. Text that may be secret is left out. */
+  readonly configuration: string;
+  /** The metrics in Prometheus's text format, even if the node has no port for them. */
+  readonly metrics: string;
+}
+/** Codec of DiagnosticsResponse. */
+export const DiagnosticsResponse: Codec<IDiagnosticsResponse> = codec(
+  "DiagnosticsResponse",
+  writeDiagnosticsResponse,
+  readDiagnosticsResponse,
+);
+
+export function writeDiagnosticsResponse(m: Encodable<IDiagnosticsResponse>, w: Writer): void {
+  if (m.runtime !== undefined && m.runtime !== "") {
+    w.string(10, m.runtime);
+  }
+  if (m.configuration !== undefined && m.configuration !== "") {
+    w.string(18, m.configuration);
+  }
+  if (m.metrics !== undefined && m.metrics !== "") {
+    w.string(26, m.metrics);
+  }
+}
+
+export function readDiagnosticsResponse(r: Reader): IDiagnosticsResponse {
+  let runtimeValue = "";
+  let configurationValue = "";
+  let metricsValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        runtimeValue = readString(r);
+        break;
+      case 18:
+        configurationValue = readString(r);
+        break;
+      case 26:
+        metricsValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { runtime: runtimeValue, configuration: configurationValue, metrics: metricsValue };
+}
+
+/** Changes a node's log level. */
+export interface ISetLogLevelRequest {
+  /** One of trace, debug, info, warn, error and silent. If empty, the configuration's `log.level`. */
+  readonly level: string;
+}
+/** Codec of SetLogLevelRequest. */
+export const SetLogLevelRequest: Codec<ISetLogLevelRequest> = codec(
+  "SetLogLevelRequest",
+  writeSetLogLevelRequest,
+  readSetLogLevelRequest,
+);
+
+export function writeSetLogLevelRequest(m: Encodable<ISetLogLevelRequest>, w: Writer): void {
+  if (m.level !== undefined && m.level !== "") {
+    w.string(10, m.level);
+  }
+}
+
+export function readSetLogLevelRequest(r: Reader): ISetLogLevelRequest {
+  let levelValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        levelValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { level: levelValue };
+}
+
+/** Confirms a change of the log level. */
+export interface ISetLogLevelResponse {
+  /** The level in force. */
+  readonly level: string;
+  /** The level before the call. */
+  readonly previous: string;
+}
+/** Codec of SetLogLevelResponse. */
+export const SetLogLevelResponse: Codec<ISetLogLevelResponse> = codec(
+  "SetLogLevelResponse",
+  writeSetLogLevelResponse,
+  readSetLogLevelResponse,
+);
+
+export function writeSetLogLevelResponse(m: Encodable<ISetLogLevelResponse>, w: Writer): void {
+  if (m.level !== undefined && m.level !== "") {
+    w.string(10, m.level);
+  }
+  if (m.previous !== undefined && m.previous !== "") {
+    w.string(18, m.previous);
+  }
+}
+
+export function readSetLogLevelResponse(r: Reader): ISetLogLevelResponse {
+  let levelValue = "";
+  let previousValue = "";
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        levelValue = readString(r);
+        break;
+      case 18:
+        previousValue = readString(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { level: levelValue, previous: previousValue };
 }
 
 /** Requests usage data. */
@@ -9031,6 +9189,10 @@ export const AdminService: {
   readonly retireKey: Method<IRetireKeyRequest, IRetireKeyResponse>;
   /** Returns this node's audit records. */
   readonly audit: Method<IAuditRequest, IAuditResponse>;
+  /** Returns this node's runtime, configuration and metrics, without secrets, for a bug report. */
+  readonly diagnostics: Method<IDiagnosticsRequest, IDiagnosticsResponse>;
+  /** Changes the minimum severity that this node logs, until it restarts. `Status` reports it. */
+  readonly setLogLevel: Method<ISetLogLevelRequest, ISetLogLevelResponse>;
   /** Asks all nodes for their state, and judges the platform's health, lag and readiness. */
   readonly platformStatus: Method<IPlatformStatusRequest, IPlatformStatusResponse>;
   /** Streams the merged events of all nodes: first the past ones, then each as it starts or ends. */
@@ -9340,6 +9502,20 @@ export const AdminService: {
     path: "/meridian.v1.Admin/Audit",
     request: AuditRequest,
     response: AuditResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  diagnostics: {
+    path: "/meridian.v1.Admin/Diagnostics",
+    request: DiagnosticsRequest,
+    response: DiagnosticsResponse,
+    requestStream: false,
+    responseStream: false,
+  },
+  setLogLevel: {
+    path: "/meridian.v1.Admin/SetLogLevel",
+    request: SetLogLevelRequest,
+    response: SetLogLevelResponse,
     requestStream: false,
     responseStream: false,
   },

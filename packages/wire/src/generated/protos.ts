@@ -81,6 +81,14 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 },
                 RetireKey: { requestType: "RetireKeyRequest", responseType: "RetireKeyResponse" },
                 Audit: { requestType: "AuditRequest", responseType: "AuditResponse" },
+                Diagnostics: {
+                  requestType: "DiagnosticsRequest",
+                  responseType: "DiagnosticsResponse",
+                },
+                SetLogLevel: {
+                  requestType: "SetLogLevelRequest",
+                  responseType: "SetLogLevelResponse",
+                },
                 PlatformStatus: {
                   requestType: "PlatformStatusRequest",
                   responseType: "PlatformStatusResponse",
@@ -205,6 +213,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 unpurged: { rule: "repeated", type: "string", id: 124 },
                 backends: { rule: "repeated", type: "BackendStatus", id: 63 },
                 parts: { rule: "repeated", type: "string", id: 64 },
+                logLevel: { type: "string", id: 65, protoName: "log_level" },
                 encrypted: { type: "bool", id: 80 },
                 alarms: { rule: "repeated", type: "Alarm", id: 81 },
                 writeRefusal: { type: "string", id: 82, protoName: "write_refusal" },
@@ -658,6 +667,18 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 node: { type: "string", id: 2 },
                 more: { type: "bool", id: 3 },
               },
+            },
+            DiagnosticsRequest: { fields: {} },
+            DiagnosticsResponse: {
+              fields: {
+                runtime: { type: "string", id: 1 },
+                configuration: { type: "string", id: 2 },
+                metrics: { type: "string", id: 3 },
+              },
+            },
+            SetLogLevelRequest: { fields: { level: { type: "string", id: 1 } } },
+            SetLogLevelResponse: {
+              fields: { level: { type: "string", id: 1 }, previous: { type: "string", id: 2 } },
             },
             UsageRequest: { fields: { growth: { type: "bool", id: 1 } } },
             UsageResponse: {
