@@ -1,8 +1,8 @@
-import { faultKinds } from "@meridian/admin";
+import { faultKinds, storeAlarmKinds } from "@meridian/admin";
 import { type Family, nodeFamilies, type NodeStatus, type ProcessFacts } from "@meridian/metrics";
 import { OperationMeter } from "@meridian/serving";
 import { poolOf, type Resource } from "@meridian/transport";
-import { ErrorCode } from "@meridian/wire";
+import { ErrorCode, StoreHealth } from "@meridian/wire";
 
 import { read } from "../tidy/repository.ts";
 import { code, entry, prose, type Sections, sentence } from "./markdown.ts";
@@ -35,6 +35,19 @@ const facts: ProcessFacts = {
     }),
     busyMs: new Map([[open, 0]]),
   },
+  storeHealths: [
+    {
+      health: {
+        ...StoreHealth.decode(
+          StoreHealth.encode({ name: open, data: { quotaBytes: 1 }, traffic: {}, doors: [{}] }),
+        ),
+        verdict: "good",
+        alarms: [],
+      },
+      kinds: storeAlarmKinds,
+      counts: { reads: 1, writes: 0, spaceRefusals: 0, buckets: [1], seconds: 0 },
+    },
+  ],
   admission: {
     inFlightBytes: 0,
     answerBytes: 0,

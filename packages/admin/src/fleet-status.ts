@@ -1,6 +1,8 @@
 import type { ClientChannel, TopologySnapshot } from "@meridian/client";
 import { hasReplaced } from "@meridian/wire/member-name";
 import {
+  type IStatusRequest,
+  type IStatusResponse,
   type ITopologyResponse,
   type IZone,
   MeridianError,
@@ -11,7 +13,12 @@ import { clusterStatuses, type ClusterStatus, isGroupMember } from "./cluster-st
 import type { NodeView } from "./node-view.ts";
 
 /** A connection for reading one node's status and topology. */
-export type StatusChannel = Pick<ClientChannel, "status" | "topology" | "close">;
+export interface StatusChannel extends Pick<ClientChannel, "topology" | "close"> {
+  status(
+    options: { readonly deadlineMs: number },
+    request?: IStatusRequest,
+  ): Promise<IStatusResponse>;
+}
 
 /** Options for `fleetStatus`. */
 export interface FleetStatusOptions {
@@ -220,7 +227,10 @@ async function look(place: Place, options: FleetStatusOptions): Promise<NodeView
   const limitMs = options.deadlineMs ?? deadlineMs;
   const channel = options.openChannel(place.address);
   try {
-    const status = await channel.status({ deadlineMs: limitMs });
+    const status = await channel.status(
+      { deadlineMs: limitMs },
+      { withStores: options.withStores === true },
+    );
     return { ...place, status, error: undefined };
   } catch (cause) {
     const error =

@@ -20,7 +20,12 @@ export {
   isGroup,
   isGroupMember,
 } from "./cluster-status.ts";
-export { fleetStatus, type FleetStatus, type StatusChannel } from "./fleet-status.ts";
+export {
+  fleetStatus,
+  type FleetStatus,
+  type FleetStatusOptions,
+  type StatusChannel,
+} from "./fleet-status.ts";
 export type { CheckedClient } from "./checks/checked-client.ts";
 export { ConsistencyChecker } from "./checks/consistency-checker.ts";
 export type { Coverage } from "./checks/coverage.ts";

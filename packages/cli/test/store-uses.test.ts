@@ -1,19 +1,13 @@
 import { Store } from "@meridian/wire";
 import { expect, test } from "vitest";
 
-import { limitNotes, usesTable } from "../src/fleet/store-uses.ts";
+import { usesTable } from "../src/fleet/store-uses.ts";
 
 const caller = `etcd:\n\u001b[2J${"x".repeat(60)}`;
 const uses = [1, 2, 3, 4, 5].map((at) => {
   return { node: `eu-west-${at}`, resource: "watches", count: 100_000, caller, isAtLimit: true };
 });
 const store = Store.decode(Store.encode({ name: "payments", uses }));
-
-test("a limit on many nodes is one line, whatever its caller is called", () => {
-  expect(limitNotes(store)).toEqual([
-    expect.stringMatching(/watches on eu-west-1, eu-west-2, eu-west-3 and 2 more.*:\\n\\x1b\[2Jx/),
-  ]);
-});
 
 test("the table of uses fits 80 columns", () => {
   const lines = usesTable(store, 80).trimEnd().split("\n");

@@ -32,14 +32,19 @@ export class FleetObserver {
   }
 
   /**
-   * Polls the status of every node.
+   * Polls the status of every node and, with `withStores`, its reports on the stores.
    * @throws {Error} if no node responds.
    */
-  async look(): Promise<FleetStatus> {
+  async look(withStores: boolean = false): Promise<FleetStatus> {
     const [{ fleetStatus }, open] = await Promise.all([import("@meridian/admin"), this.#opener()]);
     const { region } = this.#access;
     const known = await this.#access.knownNodes();
-    const fleet = await fleetStatus(known, { openChannel: open, region, deadlineMs: answerMsMax });
+    const fleet = await fleetStatus(known, {
+      openChannel: open,
+      region,
+      deadlineMs: answerMsMax,
+      withStores,
+    });
     if (fleet.unreachable.length === fleet.nodes.length) throw new Error("no node is responding");
     this.#fleet = fleet;
     this.#known = known;

@@ -25,7 +25,7 @@ export function withAdminApi(
   const standing = { ...context, node, startedAtMs: context.clock.nowMs() };
   const zones = admin.zones && { zones: guardedZones(admin.zones, standing) };
   const management = coordination && { management: lazyManagement({ ...standing, coordination }) };
-  const overview = lazyOverview(context);
+  const overview = lazyOverview(standing);
   return { ...services, admin: { ...admin, ...zones, ...management, overview, referral } };
 }
 
@@ -42,7 +42,7 @@ function lazyManagement(context: TreeContext): ManagementHandlers {
   return Object.fromEntries(entries) as ManagementHandlers;
 }
 
-function lazyOverview(context: AdminContext): OverviewHandlers {
+function lazyOverview(context: AdminContext & Pick<TreeContext, "node">): OverviewHandlers {
   let status: Promise<OverviewHandlers["status"]> | undefined;
   return {
     async status(request, caller) {

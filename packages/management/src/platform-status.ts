@@ -7,35 +7,39 @@ import {
   type NodeView,
   type StatusChannel,
 } from "@meridian/admin";
-import { backupsForTenants } from "@meridian/serving";
+import { backupsForTenants, shownReports } from "@meridian/serving";
 import type { OverviewHandlers } from "@meridian/transport";
 import { isTenant } from "@meridian/tree";
 import type { Encodable, IPlatformStatusResponse } from "@meridian/wire";
-import type { AdminContext } from "./admin-context.ts";
+import type { AdminContext, TreeContext } from "./admin-context.ts";
 
 /**
  * The handler of `PlatformStatus`. Calls that overlap share one poll of the nodes, so callers
  * cannot multiply their load by the size of the platform.
  */
-export function platformStatus({
-  self,
-  topology,
-  channelTo,
-}: AdminContext): OverviewHandlers["status"] {
+export function platformStatus(
+  context: AdminContext & Pick<TreeContext, "node">,
+): OverviewHandlers["status"] {
+  const { self, topology, channelTo } = context;
   const openChannel = (address: string): StatusChannel => ({
-    status: (options) => channelTo(address).status(options),
+    status: (options, request) => channelTo(address).status(options, request),
     topology: (options) => channelTo(address).topology(options),
     close: () => undefined,
   });
+  const options = { openChannel, region: self.region, withStores: true };
   let poll: Promise<FleetStatus> | undefined;
   return async (_, { identities = [] }) => {
-    poll ??= fleetStatus({ nodes: topology() }, { openChannel, region: self.region }).finally(
-      () => {
-        poll = undefined;
-      },
-    );
+    poll ??= fleetStatus({ nodes: topology() }, options).finally(() => {
+      poll = undefined;
+    });
     const whole = await poll;
-    const fleet = isTenant(identities) ? { ...whole, nodes: whole.nodes.map(forTenants) } : whole;
+    const { tree } = context.node;
+    const nodes = whole.nodes.map((view): NodeView => {
+      const { status } = view;
+      const stores = status?.stores && shownReports(tree, identities, status.stores);
+      return { ...view, status: status && { ...status, stores } };
+    });
+    const fleet = { ...whole, nodes: isTenant(identities) ? nodes.map(forTenants) : nodes };
     return { toldBy: self.node, ...reportOf(fleet, fleetHealth(fleet)) };
   };
 }
@@ -45,7 +49,11 @@ function forTenants(view: NodeView): NodeView {
   const { node, status } = view;
   if (status === undefined) return view;
   const alarms = status.alarms.map(({ kind }) => {
-    return { kind, text: `${node} has the alarm ${kind}: call its Status for the cause` };
+    return {
+      kind,
+      store: "",
+      text: `${node} has the alarm ${kind}: call its Status for the cause`,
+    };
   });
   const backups = status.backups && backupsForTenants(status.backups);
   return { ...view, status: { ...status, alarms, backups } };
@@ -63,7 +71,8 @@ function reportOf(fleet: FleetStatus, health: FleetHealth): Encodable<IPlatformS
       return { ...cluster, failoverVerdict: verdict, failoverReason: reason };
     }),
     nodes: fleet.nodes.map((view, at) => {
-      return { ...view, ...health.nodes[at], error: view.error?.description };
+      const status = view.status && { ...view.status, stores: undefined };
+      return { ...view, ...health.nodes[at], status, error: view.error?.description };
     }),
     mirrors: health.mirrors.map(({ ageMs = Infinity, behind = -1, ...mirror }) => {
       return { ...mirror, ageMs: Number.isFinite(ageMs) ? ageMs : -1, behind };
@@ -71,6 +80,7 @@ function reportOf(fleet: FleetStatus, health: FleetHealth): Encodable<IPlatformS
     members: memberLags(fleet.nodes),
     zones: health.zones,
     backups: health.backups,
+    stores: health.stores,
   };
 }
 

@@ -1,4 +1,4 @@
-import type { Timings } from "@meridian/serving";
+import { durationBoundsSeconds, type Timings } from "@meridian/serving";
 import type { Metric } from "prom-client";
 
 /** One measured value. `suffix` selects a histogram series: `_bucket`, `_sum` or `_count`. */
@@ -52,6 +52,23 @@ export function histogramOf(timings: Timings, labels: Sample["labels"] = {}): re
     })),
     { labels, value: seconds, suffix: "_sum" },
     { labels, value: count, suffix: "_count" },
+  ];
+}
+
+/** The series of a histogram that an `OperationMeter` has counted. */
+export function durationsOf(
+  { buckets, seconds }: { readonly buckets: readonly number[]; readonly seconds: number },
+  labels: Sample["labels"] = {},
+): readonly Sample[] {
+  let sum = 0;
+  const bounded = buckets.map((count, at): Sample => {
+    const le = durationBoundsSeconds[at] ?? "+Inf";
+    return { labels: { ...labels, le }, value: (sum += count), suffix: "_bucket" };
+  });
+  return [
+    ...bounded,
+    { labels, value: seconds, suffix: "_sum" },
+    { labels, value: sum, suffix: "_count" },
   ];
 }
 

@@ -10,3 +10,4 @@ export { type MetricsServer, serveMetrics } from "./metrics-server.ts";
 export { NodeTraces } from "./traces/node-traces.ts";
 export { planTraces, type TraceSettings } from "./traces/trace-plan.ts";
 export { nodeFamilies, type NodeStatus, type ProcessFacts } from "./node-families.ts";
+export type { MeasuredStore } from "./store-health-families.ts";

@@ -1,15 +1,15 @@
 import {
   type AdmissionCounts,
   alarmKinds,
-  durationBoundsSeconds,
   type OperationMeter,
   type Timings,
 } from "@meridian/serving";
 import { errorCodeName, type Encodable, type IStatusResponse } from "@meridian/wire";
 import { backupFamilies } from "./backup-families.ts";
 import { transferPrices } from "./cost/transfer-prices.ts";
-import { type Family, histogramOf, type Sample } from "./family.ts";
+import { durationsOf, type Family, histogramOf, type Sample } from "./family.ts";
 import { type StoreFigures, storeFamilies } from "./store-families.ts";
+import { type MeasuredStore, storeHealthFamilies } from "./store-health-families.ts";
 
 /** The status that a node reports. */
 export type NodeStatus = Encodable<IStatusResponse>;
@@ -36,6 +36,8 @@ export interface ProcessFacts {
   readonly admission?: AdmissionCounts | undefined;
   /** What the stores use of the node. */
   readonly stores?: StoreFigures | undefined;
+  /** The stores, as this node alone sees them. */
+  readonly storeHealths?: readonly MeasuredStore[] | undefined;
   /** The clients on all ports of the process. `clientsMax` is Infinity if it is unknown. */
   readonly connections?: Readonly<Record<"clients" | "clientsMax" | "refused", number>> | undefined;
   /** Number of log lines that the process has dropped. */
@@ -75,6 +77,7 @@ export function nodeFamilies(
     ...operationFamilies(meter),
     ...(facts.admission === undefined ? [] : admissionFamilies(facts.admission)),
     ...storeFamilies(facts.stores),
+    ...storeHealthFamilies(facts.storeHealths ?? []),
     ...healthFamilies(facts.health),
     ...consensusFamilies(status, facts),
     {
@@ -95,19 +98,7 @@ export function nodeFamilies(
 
 function operationFamilies(meter: OperationMeter): readonly Family[] {
   const counts = meter.counts();
-  const durations = counts.flatMap(({ operation, buckets, seconds }): Sample[] => {
-    let sum = 0;
-    const cumulative = buckets.map((count) => (sum += count));
-    const bounds = [...durationBoundsSeconds, "+Inf"];
-    return [
-      ...cumulative.map((value, index): Sample => {
-        const labels = { operation, le: bounds[index] ?? "+Inf" };
-        return { labels, value, suffix: "_bucket" };
-      }),
-      { labels: { operation }, value: seconds, suffix: "_sum" },
-      { labels: { operation }, value: sum, suffix: "_count" },
-    ];
-  });
+  const durations = counts.flatMap((it) => durationsOf(it, { operation: it.operation }));
   return [
     {
       name: "meridian_operations_total",

@@ -18,7 +18,12 @@ function stage() {
   const storeAt = (root: string) => records.get(root) as StoreRecord | undefined;
   const clock = { nowMs: () => nowMs, defer: () => {}, after: () => () => {} };
   const admission = new AdmissionController(clock, admissionLimits(undefined), storeAt);
-  const uses = new StoreUses({ admission, storeAt, writes: { dataUses: () => [] } });
+  const uses = new StoreUses({
+    admission,
+    storeAt,
+    writes: { dataUses: () => [] },
+    storeMeters: { keep() {} },
+  });
   const lines: object[] = [];
   const write = (fields: object, text: string): void => void lines.push({ ...fields, text });
   const log = { debug: write, info: write, warn: write, error: write };

@@ -1,5 +1,5 @@
 import { backupAgeMsMax, type Tree } from "@meridian/tree";
-import type { Encodable, IBackupStatus, IZoneBackup } from "@meridian/wire";
+import type { Encodable, IBackupStatus, IStoreReports, IZoneBackup } from "@meridian/wire";
 
 /** What a cluster knows of its continuous backups; undefined if none has reported. */
 export function backupStatus(tree: Tree, wallMs: number): IBackupStatus | undefined {
@@ -25,6 +25,17 @@ export function backupsForTenants({ reports, zones }: IBackupStatus): IBackupSta
 /** The same for one zone. */
 export function zoneBackupForTenants<Zone extends Encodable<IZoneBackup>>(zone: Zone): Zone {
   return { ...zone, location: "", store: "", cause: hidden(zone.cause ?? "") };
+}
+
+/** The same for the reports on stores. */
+export function storeReportsForTenants(reports: IStoreReports): IStoreReports {
+  const stores = reports.stores.map(({ data, ...report }) => {
+    return {
+      ...report,
+      data: data && { ...data, backup: data.backup && zoneBackupForTenants(data.backup) },
+    };
+  });
+  return { ...reports, stores };
 }
 
 function hidden(text: string): string {

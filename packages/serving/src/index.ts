@@ -7,7 +7,13 @@ export {
   withOperatorRules,
 } from "./access/operator-rules.ts";
 export { refuseOutdated } from "./access/outdated-rules.ts";
-export { aclPermits, refuseByStores, refuseVerb, rulesShow } from "./access/visibility.ts";
+export {
+  aclPermits,
+  refuseByStores,
+  refuseVerb,
+  rulesShow,
+  shownReports,
+} from "./access/visibility.ts";
 export { ChangeFeed } from "./changes/change-feed.ts";
 export {
   ChangeFollower,
@@ -112,6 +118,12 @@ export {
   type Sites,
   sitesOf,
 } from "./writes/zone-sites.ts";
+export type { StoreCounts } from "./store-meter.ts";
 export type { NodeFacilities } from "./node-facilities.ts";
-export { backupsForTenants, backupStatus, zoneBackupForTenants } from "./backup-status.ts";
+export {
+  backupsForTenants,
+  backupStatus,
+  storeReportsForTenants,
+  zoneBackupForTenants,
+} from "./backup-status.ts";
 export { backupStates } from "@meridian/tree";

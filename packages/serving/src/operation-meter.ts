@@ -69,6 +69,11 @@ export class OperationMeter {
     return () => counter.observe((this.#nowMs() - startedAtMs) / 1000);
   }
 
+  /** Has the next operation timed, so that rare operations have a duration too. */
+  timeNext(): void {
+    this.#untilTimed = 0;
+  }
+
   /** Counts a refusal. */
   refuse(code: number): void {
     this.#refusals.set(code, (this.#refusals.get(code) ?? 0) + 1);

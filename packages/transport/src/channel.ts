@@ -10,6 +10,7 @@ import type {
   IChangeMembersResponse,
   IClientFrame,
   IDelayRequest,
+  IDoorsRequest,
   IDoorsResponse,
   IEventsRequest,
   IEventsResponse,
@@ -47,6 +48,7 @@ import type {
   IServerFrame,
   ISessionsRequest,
   ISessionsResponse,
+  IStatusRequest,
   IStatusResponse,
   ITopologyResponse,
   ITransferLeadershipRequest,
@@ -80,10 +82,10 @@ export interface Channel {
   forwardWatch(handler: FrameHandler<IWatchResponse>): FrameStream<Encodable<IForwardedCall>>;
   /** Passes a caller's encoded calls and streams on to this node, a member of `cluster`. */
   passOn(cluster: string, caller: Caller): Pick<ChannelConnector, "call" | "open">;
-  status(options?: CallOptions): Promise<IStatusResponse>;
+  status(options?: CallOptions, request?: IStatusRequest): Promise<IStatusResponse>;
   topology(options?: CallOptions): Promise<ITopologyResponse>;
   quotas(options?: CallOptions): Promise<IQuotasResponse>;
-  doors(options?: CallOptions): Promise<IDoorsResponse>;
+  doors(options?: CallOptions, request?: IDoorsRequest): Promise<IDoorsResponse>;
   audit(request: Encodable<IAuditRequest>, options?: CallOptions): Promise<IAuditResponse>;
   usage(options?: CallOptions): Promise<IUsageResponse>;
   /** Calls any method of the Admin service with a request of the matching type. */

@@ -64,12 +64,14 @@ export class ConnectedChannel implements Channel {
     };
   };
 
-  status: Channel["status"] = (options) => this.#call(AdminService.status, {}, options);
+  status: Channel["status"] = (options, request) =>
+    this.#call(AdminService.status, request ?? {}, options);
 
   topology: Channel["topology"] = (options) =>
     this.#call(AdminService.topology, { withGroups: true }, options);
 
-  doors: Channel["doors"] = (options) => this.#call(AdminService.doors, {}, options);
+  doors: Channel["doors"] = (options, request) =>
+    this.#call(AdminService.doors, request ?? {}, options);
 
   audit: Channel["audit"] = (request, options) => this.#call(AdminService.audit, request, options);
 

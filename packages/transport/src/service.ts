@@ -76,6 +76,7 @@ import type {
   IStandForElectionRequest,
   IStandForElectionResponse,
   IStatusResponse,
+  IStoreReports,
   ITopologyResponse,
   ITransferLeadershipRequest,
   ITransferLeadershipResponse,
@@ -283,6 +284,8 @@ export interface AdminHandlers {
   quotas?(caller: Caller): Eventually<Encodable<IQuotasResponse>>;
   /** Lists the doors. Present on nodes with doors for clients of other systems. */
   doors?(caller: Caller): Eventually<Encodable<IDoorsResponse>>;
+  /** Reports on the stores that a caller may read. Present on members with data. */
+  storeReports?(caller: Caller): Encodable<IStoreReports>;
   /** Lists audit records. Present on nodes that keep them. */
   audit?(request: IAuditRequest, caller: Caller): Eventually<Encodable<IAuditResponse>>;
   /** The methods for debugging. Present on servers; otherwise they are not served. */

@@ -40,11 +40,12 @@ test("a cap refuses, shows everywhere, outlasts a restart, and can be lifted", a
   expect(text).toContain('meridian_store_refused_total{store="s",resource="watches"} 1\n');
   expect(text).toMatch(/^meridian_store_busy_seconds_total\{store="s"\} /m);
   const alarm = "limits the watches of store s, whose largest caller is ip:127.0.0.1";
-  expect(await run("status")).toMatchObject({ code: 0, stderr: expect.stringContaining(alarm) });
+  const told = /^meridian: store s is at its limit for watches on local-1; .* ip:127.0.0.1: .*\n$/;
+  expect(await run("status")).toMatchObject({ code: 0, stderr: expect.stringMatching(told) });
   expect(await must("events")).toContain(alarm);
   expect(await run("store ls")).toMatchObject({
     code: 0,
-    stdout: expect.stringMatching(/AT-LIMIT\ns .* watches\n/),
+    stdout: expect.stringMatching(/HEALTH\ns .* throttled\n/),
     stderr: expect.stringContaining("store s is at its limit for watches on local-1"),
   });
   expect(await must("store show s")).toMatch(/max watches +2 .*\nwatches +local-1 +2 .* yes/s);
@@ -60,7 +61,7 @@ test("a cap refuses, shows everywhere, outlasts a restart, and can be lifted", a
   await put.end();
   await watch.upTo("served");
   await measured(/^meridian_alarm\{kind="store-limited"\} 0$/m);
-  expect(await must("store ls")).not.toContain("AT-LIMIT");
+  expect(await must("store ls")).not.toContain("throttled");
 
   await must("store rm s --delete-data");
   const isGone = async () => !/store="(s|\/stores\/s)"/.test(await page()) || undefined;

@@ -116,10 +116,7 @@ test("an etcd door keeps the clients that new settings admit, and is monitored",
   await once(squatter.listen(port + 1, host), "listening");
   cluster.nodes[0]?.start();
   await measured(/kind="door-failing".* 1$/m);
-  const warned = {
-    code: 0,
-    stderr: expect.stringContaining("cannot open or change its door of s"),
-  };
+  const warned = { code: 8, stderr: expect.stringContaining("the door of store s is down on") };
   expect(await meridian(["status"], { environment })).toMatchObject(warned);
   squatter.close();
   await measured(/kind="door-failing".* 0$/m);

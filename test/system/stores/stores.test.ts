@@ -32,7 +32,7 @@ test("a store serves at the printed line, and keeps its data unless that is dele
   expect(await new LineProgram(command, [...args, "put", "/a/b", "c"]).ended).toBe(0);
   const door = new Gateway(args[1]?.split(",")[2] ?? "");
   expect(await platform.must("store", "ls")).toMatch(
-    /^shop +etcd +\d+ +eu +none +3 +serving +\d+$/m,
+    /^shop +etcd +\d+ +eu +none +3 +serving +\d+ +0 B +good$/m,
   );
   expect(await platform.must("store", "show", "shop")).toMatch(/^root +\/stores\/shop$/m);
   expect((await platform.command("zone", "rm", "/stores/shop")).stderr).toMatch(/store shop needs/);

@@ -1,4 +1,5 @@
 import { Directory } from "@meridian/client/rules";
+import { backupRemedy } from "@meridian/control/health";
 import { backupCoverage } from "@meridian/tree";
 import type { IBackupStatus, IReportedBackup, IZoneBackup } from "@meridian/wire";
 import { isGroup } from "../cluster-status.ts";
@@ -6,7 +7,12 @@ import type { FleetStatus } from "../fleet-status.ts";
 import type { NodeView } from "../node-view.ts";
 import { durationText, fault, type Finding, notice } from "./finding.ts";
 
-const holderRoles: readonly string[] = ["global-voter", "regional-voter", "regional-observer"];
+/** The roles of the nodes that have data, and may have doors. */
+export const holderRoles: readonly string[] = [
+  "global-voter",
+  "regional-voter",
+  "regional-observer",
+];
 /** Number of zones that a finding names. */
 const namedMax = 3;
 
@@ -63,10 +69,7 @@ function problemOf(zones: readonly [IZoneBackup, ...IZoneBackup[]]): Finding {
   const age = oldestMs === 0 ? "too" : durationText(oldestMs);
   const what =
     state === "old" ? `the backup of ${subject} is ${age} old` : `no backup covers ${subject}`;
-  const remedy =
-    location === ""
-      ? `run a backup agent that reads ${cluster}`
-      : `check the agent that writes to ${location}`;
+  const remedy = backupRemedy({ cluster, location });
   return fault("backup", cluster, `${what}: ${cause && `${cause}; `}${remedy}`);
 }
 

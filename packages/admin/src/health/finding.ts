@@ -43,7 +43,7 @@ export interface Finding {
   readonly verdict: "bad" | "unknown";
   /** Whether it is only advice: nothing is impaired yet, and it changes no verdict or exit code. */
   readonly isNotice: boolean;
-  /** Name of the node, cluster or region, or the prefix of the zone. */
+  /** Name of the node, cluster, region or store, or the prefix of the zone. */
   readonly subject: string;
   /** One sentence that names the subject, the cause and, if there is one, the remedy. */
   readonly text: string;

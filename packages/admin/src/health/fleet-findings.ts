@@ -1,3 +1,4 @@
+import type { StoreHealth } from "@meridian/control/health";
 import type { IBackupStatus } from "@meridian/wire";
 import { backendRoots } from "../backend-roots.ts";
 import type { FleetStatus } from "../fleet-status.ts";
@@ -14,6 +15,7 @@ import {
 import { type MirrorHealth, speakerOf } from "./mirror-health.ts";
 import { type NodeHealth, silenceOf } from "./node-health.ts";
 import { ownHealth } from "./own-health.ts";
+import { repeatedAlarms, storeFindings } from "./store-findings.ts";
 import type { ZoneHealth } from "./zone-health.ts";
 
 /** The judged parts of a platform. */
@@ -23,6 +25,7 @@ interface Parts {
   readonly mirrors: readonly MirrorHealth[];
   readonly zones: readonly ZoneHealth[] | undefined;
   readonly backups?: IBackupStatus;
+  readonly stores?: readonly StoreHealth[];
 }
 
 /** The kinds that a region's leader reports for the whole region. */
@@ -30,7 +33,8 @@ const regionKinds: readonly FindingKind[] = ["cut-off", "backend-away", "backend
 
 /** Lists what is wrong or not known, most severe first. Omits what follows from another finding. */
 export function fleetFindings(fleet: FleetStatus, parts: Parts): readonly Finding[] {
-  const { nodes, clusters, zones = [] } = parts;
+  const { nodes, clusters, zones = [], stores = [] } = parts;
+  const repeated = repeatedAlarms(fleet, stores);
   const regions = silentRegions(fleet, nodes);
   const isTold = (name: string | undefined) => regions.some(({ subject }) => subject === name);
   const ofNodes = nodes.flatMap(({ findings }, at) => {
@@ -54,7 +58,8 @@ export function fleetFindings(fleet: FleetStatus, parts: Parts): readonly Findin
     ...regions,
     ...clusters.flatMap((it) => (isTold(it.name) ? [] : findingsOf("writes", it.name, it))),
     ...ofZones.flatMap((zone) => findingsOf("zone", zone.prefix, zone)),
-    ...ofNodes.filter(({ kind }) => kind === "alarm"),
+    ...ofNodes.filter(({ kind, text }) => kind === "alarm" && !repeated.has(text)),
+    ...storeFindings(stores),
     ...otherPlatforms(fleet),
     ...clusters.flatMap((cluster) => {
       const status = speakerOf(cluster, fleet);

@@ -9,6 +9,7 @@ import { fleetFindings } from "./fleet-findings.ts";
 import { stopsWithout } from "./margin.ts";
 import { type MirrorHealth, mirrorHealths } from "./mirror-health.ts";
 import { type NodeHealth, nodeHealth } from "./node-health.ts";
+import { platformStores } from "./store-findings.ts";
 import { type ZoneHealth, zoneHealths } from "./zone-health.ts";
 
 /** Whether a group would survive the loss of its leader's region. */
@@ -30,7 +31,7 @@ export interface FleetHealth extends Judgement {
   readonly zones: readonly ZoneHealth[] | undefined;
   /** How far each zone and store can be restored. Absent if no continuous backup has reported. */
   readonly backups?: IBackupStatus;
-  /** The stores, by name. Absent unless the poll was made `withStores`. */
+  /** The stores, by name. Absent unless the poll was made `withStores`, and a node reported. */
   readonly stores?: readonly StoreHealth[];
   /**
    * Whether the global tier would survive the loss of its leader's region without losing a write.
@@ -51,7 +52,9 @@ export function fleetHealth(fleet: FleetStatus): FleetHealth {
   const mirrors = mirrorHealths(clusters, fleet);
   const zones = fleet.zones && zoneHealths(fleet.zones, { fleet, clusters, mirrors });
   const backups = platformBackups(fleet);
-  const parts = { nodes, clusters, mirrors, zones, ...(backups && { backups }) };
+  const stores = platformStores(fleet);
+  const optional = { ...(backups && { backups }), ...(stores && { stores }) };
+  const parts = { nodes, clusters, mirrors, zones, ...optional };
   const findings = fleetFindings(fleet, parts);
   const global = clusterOf("global");
   const failover = global && failoverHealth(global, nodes, fleet);

@@ -30,6 +30,7 @@ export function addFleetCommands(program: Command): void {
   addObservingCommands(program);
   fleetCommand(program, "status", "show problems, clusters, nodes and backups")
     .option("--nodes", "list every node, even on a large platform")
+    .option("--stores", "list every store, even if many")
     .option("--backups", "list the backup of every zone and store, even if many")
     .action(async (options: Options & StatusChoice) => {
       process.exitCode = await (await loadStatus()).status(options, options.output);

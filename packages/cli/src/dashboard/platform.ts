@@ -68,7 +68,7 @@ function platformOf(choice: PlatformChoice): Platform {
   const observer = new FleetObserver({ ...access, channelOpener });
   const data = new DataQuestions(choice);
   return {
-    look: () => observer.look(),
+    look: () => observer.look(true),
     events: (fleet) => observer.events(fleet),
     usage: async (node) => await (await observer.channelTo(node)).usage({ deadlineMs }),
     async membership(node) {

@@ -35,7 +35,7 @@ export async function logLevel(
 ): Promise<ExitCode> {
   if (level !== undefined && options.reset) throw usageError("give a level or --reset, not both");
   const isChange = level !== undefined || options.reset === true;
-  const chosen = chosenOf((await lookAtFleet(options, true)).nodes, options.node);
+  const chosen = chosenOf((await lookAtFleet(options, { isPatient: true })).nodes, options.node);
   const nodes = isChange
     ? await Promise.all(chosen.map((node) => change(node, level, options)))
     : chosen.map(reported);

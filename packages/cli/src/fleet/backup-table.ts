@@ -45,8 +45,9 @@ export function backupText({ facts }: IStore): string {
   return `${state}, restorable to ${momentText(untilMs)} (${ageText(ageMs)} ago)`;
 }
 
-/** Names the cause of a problem with a store's backup, if it is known. */
-export function backupNotes({ name, facts }: IStore): readonly string[] {
+/** Names the cause of a problem with a store's backup, if it is known and is no alarm yet. */
+export function backupNotes({ name, facts, health }: IStore): readonly string[] {
+  if (health?.alarms.some(({ kind }) => kind === "backup")) return [];
   const { cause = "" } = facts?.backup ?? {};
   return cause === "" ? [] : [`the backup of store ${name} has a problem: ${cause}`];
 }

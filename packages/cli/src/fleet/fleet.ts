@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { FleetStatus } from "@meridian/admin";
+import type { FleetStatus, FleetStatusOptions } from "@meridian/admin";
 import type { TopologySnapshot } from "@meridian/client";
 import type { Directory } from "@meridian/client/rules";
 import type { Topology } from "@meridian/server/topology";
@@ -33,7 +33,7 @@ const noneResponds = "no node of the platform is responding";
  */
 export async function lookAtFleet(
   choice: PlatformChoice,
-  isPatient: boolean = false,
+  options: Pick<FleetStatusOptions, "isPatient" | "withStores"> = {},
 ): Promise<FleetStatus> {
   // Route through a region only if the caller named it: a guessed region might be down.
   const { asked: region } = findPlatform(choice);
@@ -44,7 +44,7 @@ export async function lookAtFleet(
   const known = await knownNodes(choice);
   let reasons: readonly Reason[] = [];
   for (const deadlineMs of [answerMsMax, searchMs(choice) - answerMsMax].filter((ms) => ms > 0)) {
-    const fleet = await fleetStatus(known, { openChannel, region, deadlineMs, isPatient });
+    const fleet = await fleetStatus(known, { ...options, openChannel, region, deadlineMs });
     if (fleet.unreachable.length < fleet.nodes.length) return fleet;
     reasons = fleet.nodes.flatMap(({ error }) =>
       error ? { code: error.code, message: error.description } : [],

@@ -17,6 +17,7 @@ import { wrapped } from "../plan/paragraphs.ts";
 import { backendTable } from "./backend-table.ts";
 import { backupTable } from "./backup-table.ts";
 import { lookAtFleet } from "./fleet.ts";
+import { storesTable } from "./store-health.ts";
 
 /** Options for `status`. */
 export interface StatusChoice extends PlatformChoice {
@@ -24,6 +25,8 @@ export interface StatusChoice extends PlatformChoice {
   readonly nodes?: boolean | undefined;
   /** Lists the backup of every zone and store, regardless of their number. */
   readonly backups?: boolean | undefined;
+  /** Lists every store, regardless of their number. */
+  readonly stores?: boolean | undefined;
 }
 
 /** Maximum number of nodes listed without `--nodes`, so that the output fits on a screen. */
@@ -62,21 +65,27 @@ const nodeColumns: readonly Column<NodeView>[] = [
 
 /**
  * `meridian status`: prints the findings of the health model on stderr, then the clusters, their
- * backends, the nodes if there are few or `--nodes` is set, and the backups. Exits with code 3
+ * backends, the nodes if there are few or `--nodes` is set, the stores and the backups.
+ * Exits with code 3
  * (unavailable) if all nodes respond but a cluster refuses writes, and with code 8 (partial) if
  * anything else is wrong or not known.
  */
 export async function status(choice: StatusChoice, output: Output): Promise<ExitCode> {
-  const fleet = await lookAtFleet(choice, true);
+  const fleet = await lookAtFleet(choice, { isPatient: true, withStores: true });
   const { nodes, clusters, failoverReady, unreachable } = fleet;
   const { backendRoots, fleetHealth } = await import("@meridian/admin");
-  const { backups, ...health } = fleetHealth(fleet);
+  const { backups, stores, ...health } = fleetHealth(fleet);
   const problems = health.findings.map(({ text }) => text);
   const backends = backendRoots(fleet);
   const exitCode = exitCodeOf(health, fleet);
   if (output === "json") {
     const summary = { clusters, failoverReady, unreachable, problems, backends, health };
-    await printJson({ nodes: nodes.map(jsonOf), ...summary, backups: backups ?? null });
+    await printJson({
+      nodes: nodes.map(jsonOf),
+      ...summary,
+      backups: backups ?? null,
+      stores: stores ?? null,
+    });
     return exitCode;
   }
   for (const problem of problems.slice(0, problemsMax)) note(problem);
@@ -95,6 +104,7 @@ export async function status(choice: StatusChoice, output: Output): Promise<Exit
     const up = nodes.length - unreachable.length;
     await print(`\n${up} of ${nodes.length} nodes are responding; use --nodes to list them\n`);
   }
+  if (stores?.length) await print(`\n${storesTable(stores, choice.stores === true, width)}`);
   await print(`\n${backupTable(backups, choice.backups === true, width)}`);
   if (health.failover !== undefined && backups !== undefined) await print("\n");
   const failovers = {
@@ -142,8 +152,9 @@ export async function lag(choice: PlatformChoice, output: Output): Promise<ExitC
 
 function jsonOf({ status: state, error, ...node }: NodeView): object {
   const failure = error === undefined ? {} : { error: error.description };
-  // All members of a cluster repeat its backups.
-  return { ...node, reachable: state !== undefined, ...state, backups: undefined, ...failure };
+  // All members of a cluster repeat its backups, and all nodes the stores.
+  const repeated = { backups: undefined, stores: undefined };
+  return { ...node, reachable: state !== undefined, ...state, ...repeated, ...failure };
 }
 
 function leaderOf({ health }: ClusterRow): string {

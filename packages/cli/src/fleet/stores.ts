@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 
 import { counted, durationText, hasCode } from "@meridian/input";
-import type { Encodable, IStore, IStoresResponse } from "@meridian/wire";
+import type { Encodable, IStore, IStoreData, IStoreFacts, IStoresResponse } from "@meridian/wire";
 
 import { findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
 import type { DataOptions } from "../data/options.ts";
@@ -12,8 +12,9 @@ import { note, print, printJson } from "../output/print.ts";
 import { table } from "../output/table.ts";
 import { backupNotes, backupText } from "./backup-table.ts";
 import { askTopology, withChannel } from "./fleet.ts";
+import { healthNotes, healthRows, healthText, historyText } from "./store-health.ts";
 import { type SettingFlags, settingsOf } from "./store-settings.ts";
-import { limitedResources, limitNotes, usesTable } from "./store-uses.ts";
+import { usesTable } from "./store-uses.ts";
 import { move as moveZone, type MoveFlags } from "./zone-move.ts";
 
 /** Options for `store create`. */
@@ -69,14 +70,11 @@ export async function list(options: ListOptions): Promise<ExitCode> {
     options,
   )) as IStoresResponse;
   const stores = all.filter(({ state }) => options.all === true || state !== "removed");
-  const limits = stores.flatMap(limitNotes);
-  const shown = limits.length > 0 ? [...columns, limitColumn] : columns;
   if (options.output === "json") await printJson({ stores: stores.map(jsonOf) });
-  else await print(fittingTable(shown, stores, terminalWidth()));
-  for (const limit of limits) note(limit);
+  else await print(fittingTable(columns, stores, terminalWidth()));
   const hidden = all.length - stores.length;
   if (hidden > 0) note(`the data of ${counted(hidden, "removed store")} is kept; see --all`);
-  return tellFaults(stores);
+  return tellFaults(stores, healthNotes);
 }
 
 const columns: readonly Column<IStore>[] = [
@@ -87,15 +85,15 @@ const columns: readonly Column<IStore>[] = [
   { head: "QUOTA", cell: (it) => it.quotaBytes || "none" },
   { head: "DOORS", cell: (it) => it.endpoints.length, expendable: 3 },
   { head: "STATE", cell: (it) => it.state || "unknown" },
-  { head: "BYTES", cell: (it) => it.facts?.bytes ?? "unknown" },
+  { head: "BYTES", cell: (it) => figuresOf(it)?.bytes ?? "unknown" },
+  { head: "HISTORY", cell: (it) => historyText(it.health), expendable: 4 },
+  { head: "HEALTH", cell: (it) => (it.state === "removed" ? "-" : healthText(it.health)) },
 ];
 
-/** On a narrow terminal it gives way to the notes, which say the same. */
-const limitColumn: Column<IStore> = {
-  head: "AT-LIMIT",
-  cell: (it) => limitedResources(it).join() || "none",
-  expendable: 1,
-};
+/** A store without doors has no health, nor has one on servers of an earlier release. */
+function figuresOf({ health, facts }: IStore): IStoreData | IStoreFacts | undefined {
+  return health?.data ?? facts;
+}
 
 /** `meridian store set`: shows the store with its new settings. */
 export async function set(name: string, options: DataOptions & SettingFlags): Promise<ExitCode> {
@@ -107,8 +105,6 @@ export async function set(name: string, options: DataOptions & SettingFlags): Pr
     { store: { name, ...settings }, fields },
     options,
   )) as IStore;
-  if (options.quota && (store.facts?.bytes ?? 0) > options.quota)
-    note(`store ${name} is above its quota, and refuses growth until data is deleted`);
   return await tell(store, options);
 }
 
@@ -120,22 +116,25 @@ export async function show(name: string, options: DataOptions): Promise<ExitCode
 async function tell(store: IStore, options: DataOptions): Promise<ExitCode> {
   const { name, state, protocol, root, home, quotaBytes, facts } = store;
   const isEtcd = protocol === "etcd";
+  const figures = figuresOf(store);
   const rows = [
     ["state", state || "unknown"],
+    ["health", healthText(store.health)],
     ["protocol", protocol],
     ["root", root],
     ["home", home],
-    ["bytes", `${facts?.bytes ?? "unknown"}${quotaBytes > 0 ? ` of ${quotaBytes}` : ""}`],
-    [isEtcd ? "revision" : "zxid", facts?.revision ?? "unknown"],
-    [isEtcd ? "leases" : "sessions", facts?.sessions ?? "unknown"],
+    ["bytes", `${figures?.bytes ?? "unknown"}${quotaBytes > 0 ? ` of ${quotaBytes}` : ""}`],
+    [isEtcd ? "revision" : "zxid", figures?.revision ?? "unknown"],
+    [isEtcd ? "leases" : "sessions", figures?.sessions ?? "unknown"],
+    ...healthRows(store),
     ["backup", backupText(store)],
     ...settingRows(store),
   ];
   const uses = usesTable(store, terminalWidth());
   if (options.output === "json") await printJson(jsonOf(store));
   else await print(`${table(["store", name], rows)}\n${uses}${connectionOf(store)}\n`);
-  for (const text of [...limitNotes(store), ...backupNotes(store)]) note(text);
-  const exitCode = tellFaults([store]);
+  for (const text of backupNotes(store)) note(text);
+  const exitCode = tellFaults([store], healthNotes);
   return facts === undefined ? exitCodes.partial : exitCode;
 }
 
@@ -255,9 +254,11 @@ export function jsonOf({ facts, quotaBytes, ...store }: IStore): object {
   return { ...store, ...limits, ...(facts && { facts: figures }) };
 }
 
-/** Prints the faults of stores, and returns the exit code for them. */
-export function tellFaults(stores: readonly IStore[]): ExitCode {
-  const faults = new Set(stores.flatMap((store) => store.faults));
-  for (const fault of faults) note(fault);
-  return faults.size === 0 ? exitCodes.ok : exitCodes.partial;
+/** Prints the faults of stores, or other notes, and returns the exit code for the faults. */
+export function tellFaults(
+  stores: readonly IStore[],
+  notesOf: (store: IStore) => readonly string[] = ({ faults }) => faults,
+): ExitCode {
+  for (const text of new Set(stores.flatMap(notesOf))) note(text);
+  return stores.every(({ faults }) => faults.length === 0) ? exitCodes.ok : exitCodes.partial;
 }

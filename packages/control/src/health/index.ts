@@ -1,7 +1,11 @@
+export { sizeText } from "./size-text.ts";
 export {
   alarmText,
+  backupRemedy,
+  isAtQuota,
+  judgedKinds,
   type StoreAlarm,
   type StoreAlarmKind,
   storeAlarmKinds,
 } from "./store-alarms.ts";
-export type { StoreHealth } from "./store-health.ts";
+export { ownStoreHealth, PlatformReports, type StoreHealth } from "./store-health.ts";

@@ -24,9 +24,9 @@ export class DoorsAsked {
     this.#context = context;
   }
 
-  all(): Promise<readonly NodeDoors[]> {
+  all(withStores: boolean = false): Promise<readonly NodeDoors[]> {
     const hosts = this.#context.topology().filter(({ role }) => !/witness|edge/.test(role));
-    return Promise.all(hosts.map((host) => this.#ask(host)));
+    return Promise.all(hosts.map((host) => this.#ask(host, withStores)));
   }
 
   /** Waits a while for every node that responds to pass a test. Returns their last answers. */
@@ -50,11 +50,11 @@ export class DoorsAsked {
     );
   }
 
-  async #ask(host: TopologyNode): Promise<NodeDoors> {
+  async #ask(host: TopologyNode, withStores: boolean): Promise<NodeDoors> {
     const { node } = host;
     try {
       const channel = this.#silent.has(node) ? undefined : this.#context.others.channelOf(host);
-      return { node, doors: await channel?.doors({ deadlineMs: answerMs }) };
+      return { node, doors: await channel?.doors({ deadlineMs: answerMs }, { withStores }) };
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
       this.#silent.add(node);

@@ -1,6 +1,6 @@
 import { defaultDeadlineMs, sleep } from "@meridian/serving";
 import type { Caller } from "@meridian/transport";
-import { type StoreRecord, storesPath } from "@meridian/tree";
+import { isTenant, type StoreRecord, storesPath } from "@meridian/tree";
 import {
   blocked,
   type Encodable,
@@ -41,9 +41,12 @@ export class StoreCall {
   readonly #signal: AbortSignal;
   readonly #untilMs: number;
   readonly #doors: DoorsAsked;
+  readonly #isTenant: boolean;
   #tableVersion = 0;
 
-  constructor(context: PlatformContext, { signal, deadlineMs = defaultDeadlineMs }: Caller) {
+  constructor(context: PlatformContext, caller: Caller) {
+    const { signal, deadlineMs = defaultDeadlineMs, identities = [] } = caller;
+    this.#isTenant = isTenant(identities);
     this.#context = context;
     this.#signal = signal;
     this.#untilMs = context.clock.nowMs() + waitShare * deadlineMs;
@@ -54,7 +57,7 @@ export class StoreCall {
     const shown = (await this.#table())
       .filter(({ state }) => state !== "deleted" && (withRemoved || state !== "removed"))
       .sort((a, b) => a.name.localeCompare(b.name));
-    return await viewsOf(this.#context, name ? [named(shown, name)] : shown, this.#doors.all());
+    return await this.#views(name ? [named(shown, name)] : shown);
   }
 
   async create(create: IStore): Promise<View> {
@@ -103,7 +106,14 @@ export class StoreCall {
       if (doors === undefined) return `${node}: not responding`;
       return doors.doors.some(isOwn) ? `${node}: its door is still open` : [];
     });
-    return { ...view, state: "removed", facts: undefined, endpoints: [], faults };
+    return {
+      ...view,
+      state: "removed",
+      facts: undefined,
+      health: undefined,
+      endpoints: [],
+      faults,
+    };
   }
 
   async restore(restore: IRestoreStoreRequest): Promise<Encodable<IRestoreStoreResponse>> {
@@ -213,7 +223,11 @@ export class StoreCall {
   }
 
   async #view(record: StoreRecord): Promise<View> {
-    return (await viewsOf(this.#context, [record], this.#doors.all()))[0] ?? {};
+    return (await this.#views([record]))[0] ?? {};
+  }
+
+  #views(records: readonly StoreRecord[]): Promise<readonly View[]> {
+    return viewsOf(this.#context, records, this.#doors.all(true), this.#isTenant);
   }
 
   /** This node's own table may be too old to name the home of a new store. */

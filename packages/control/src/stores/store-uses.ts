@@ -1,6 +1,7 @@
 import { type Alarm, alarmOf, type Pipeline } from "@meridian/serving";
 import type { ResourceUse } from "@meridian/transport";
 import type { IResourceUse } from "@meridian/wire";
+import { limitRemedy } from "../health/store-alarms.ts";
 import type { NodeDoors } from "./node-doors.ts";
 
 /** A row of the ledger, as operators see it. */
@@ -14,6 +15,7 @@ export interface StoreUse extends ResourceUse {
 /** The parts of a node that know what its stores use. */
 type Measured = Pick<Pipeline, "admission" | "storeAt"> & {
   readonly writes: Pick<Pipeline["writes"], "dataUses">;
+  readonly storeMeters: Pick<Pipeline["storeMeters"], "keep">;
 };
 
 /** Stands for the callers of the native port. It is neither a name nor a path. */
@@ -54,28 +56,34 @@ export class StoreUses {
 
   /** Drops the counters of idle roots that have no record and are not among `doorRoots`. */
   forgetGone(doorRoots: readonly string[]): void {
-    const { admission, storeAt } = this.#pipeline;
+    const { admission, storeAt, storeMeters } = this.#pipeline;
     const uses = admission.uses();
     const active = uses.filter(({ size, isAtLimit }) => size > 0 || isAtLimit);
     const kept = new Set(["", ...doorRoots, ...active.map(({ store }) => store)]);
+    const isKept = (root: string): boolean => kept.has(root) || storeAt(root) !== undefined;
     for (const root of new Set([...admission.busyMs.keys(), ...uses.map(({ store }) => store)]))
-      if (!kept.has(root) && storeAt(root) === undefined) admission.forget(root);
+      if (!isKept(root)) admission.forget(root);
+    storeMeters.keep(isKept);
   }
 
   /** The alarm for a use that is at its limit. Its text has the name that a caller has chosen. */
   alarmOf({ root, resource, caller }: StoreUse, node: string): Alarm {
     const record = this.#pipeline.storeAt(root);
     const door = root === "" ? "the native port" : `the door at ${root}`;
-    const countMax =
-      (resource === "watches" && record?.watchesMax) ||
-      (resource === "connections" && record?.connectionsMax);
-    const isCapped = countMax || (resource !== "time" && resource !== "data" && record?.percentMax);
     const text =
       `the ${resource} of ${record ? `store ${record.name}` : door}` +
       (caller === "" ? "" : `, whose largest caller is ${caller}`) +
-      (resource === "data" ? ": delete some, or " : ": look for a leak or a flood, or ") +
-      (isCapped ? "raise the cap with `meridian store set`" : "use more or larger nodes");
+      `: ${limitRemedy({ resource, isCapped: this.isCapped({ root, resource }) })}`;
     return alarmOf("store-limited", node, text);
+  }
+
+  /** Whether a store has a cap on a resource. */
+  isCapped({ root, resource }: Pick<StoreUse, "root" | "resource">): boolean {
+    const record = this.#pipeline.storeAt(root);
+    const countMax =
+      (resource === "watches" && record?.watchesMax) ||
+      (resource === "connections" && record?.connectionsMax);
+    return Boolean(countMax || (resource !== "time" && resource !== "data" && record?.percentMax));
   }
 
   #nameOf(root: string): string {

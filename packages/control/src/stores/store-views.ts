@@ -1,8 +1,9 @@
 import { utf8Text } from "@meridian/merge";
-import { RemoteTree } from "@meridian/serving";
+import { RemoteTree, storeReportsForTenants } from "@meridian/serving";
 import { hasDoors, parseQuotas, parseStores, type StoreRecord, storesPath } from "@meridian/tree";
 import { type Encodable, type IStore, type IStoreFacts, MeridianError } from "@meridian/wire";
 import { parseZones, quotasPath, zonesPath } from "@meridian/zones";
+import { PlatformReports } from "../health/store-health.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
 import { faultAt, type NodeDoors } from "./node-doors.ts";
 import { measureStore } from "./store-messages.ts";
@@ -18,11 +19,12 @@ export async function readStores(
   return await readTable(context, storesPath, parseStores);
 }
 
-/** Describes stores with their homes, quotas, figures and doors. */
+/** Describes stores with their homes, quotas, figures, doors and health. */
 export async function viewsOf(
   context: PlatformContext,
   records: readonly StoreRecord[],
   asking: Promise<readonly NodeDoors[]>,
+  isForTenant: boolean,
 ): Promise<readonly Encodable<IStore>[]> {
   const [{ table: zones }, { table: quotas }] = await Promise.all([
     readTable(context, zonesPath, parseZones),
@@ -32,6 +34,13 @@ export async function viewsOf(
   const [figures, nodes] = await Promise.all([measureAll(context, records, homeOf), asking]);
   const open = nodes.flatMap(({ doors }) => doors?.doors ?? []);
   const uses = shownUses(nodes);
+  const reports = new PlatformReports(
+    nodes.map(({ node, doors }) => {
+      const reported =
+        doors?.stores && (isForTenant ? storeReportsForTenants(doors.stores) : doors.stores);
+      return { node, isSilent: doors === undefined, reports: reported };
+    }),
+  );
   return records.map((record) => {
     const { root, name, state, creation } = record;
     const home = homeOf(root);
@@ -47,6 +56,7 @@ export async function viewsOf(
       strictReads,
       quotaBytes: creation?.quotaBytes || quotas.find(({ path }) => path === root)?.bytesMax,
       facts,
+      health: hasDoors(record) ? reports.healthOf({ ...record, home }) : undefined,
       uses: uses.get(name),
       endpoints: own.map(({ address }) => address),
       hasTls: own.some(({ hasTls }) => hasTls),

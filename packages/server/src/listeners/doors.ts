@@ -59,7 +59,7 @@ export class Doors {
   }
 
   /** What is monitored of the stores' doors; undefined if the node opens none. */
-  get stores(): Pick<StoreDoors, "alarm" | "certificates" | "hasOpened"> | undefined {
+  get stores(): Pick<StoreDoors, "alarm" | "at" | "certificates" | "hasOpened"> | undefined {
     return this.#stores;
   }
 

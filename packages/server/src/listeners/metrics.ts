@@ -1,4 +1,3 @@
-import { X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
 
 import { faultKinds, ownHealth, ownMirrors } from "@meridian/admin";
@@ -27,6 +26,7 @@ import { type IStatusResponse, StatusResponse } from "@meridian/wire";
 import type { NodeConfig } from "../config/node-config.ts";
 import type { GrowthWatch } from "../observability/growth.ts";
 import { droppedLogLines } from "../observability/log.ts";
+import { certificateEndMs, type StoreReporter } from "../observability/store-reporter.ts";
 import { isOpen } from "./certificates.ts";
 import type { Doors } from "./doors.ts";
 
@@ -36,6 +36,8 @@ export interface MeasuredNode {
   readonly meter: OperationMeter;
   readonly pipeline: Pipeline;
   readonly uses: StoreUses;
+  /** Undefined for a node without data. */
+  readonly reporter: StoreReporter | undefined;
   /** Undefined for an edge. */
   readonly member: GroupMember | undefined;
   readonly tls: RenewedTls | undefined;
@@ -89,6 +91,7 @@ export async function familiesOf(
     links: usage?.links,
     admission: node.pipeline.admission.counts(),
     stores: { uses: node.uses.all(), busyMs: node.uses.busyMs() },
+    storeHealths: node.reporter?.measured(),
   };
   return nodeFamilies(status, node.meter, facts);
 }
@@ -122,8 +125,7 @@ function acceptorOf({ tls, onRefusal, pipeline: { admission } }: MeasuredNode) {
 
 function factsOf(config: NodeConfig, { tls, doors, journal, growth }: MeasuredNode): ProcessFacts {
   const { user, system } = process.cpuUsage();
-  const endOf = ({ current }: RenewedTls): number =>
-    Date.parse(new X509Certificate(current.certificate).validTo) / 1000;
+  const endOf = (own: RenewedTls): number => certificateEndMs(own) / 1000;
   return {
     cpuSeconds: (user + system) / 1e6,
     diskFreeBytes: growth?.diskFreeBytes,

@@ -39,6 +39,7 @@ export class StoreDoors {
   readonly #entries = new Map<string, Entry>();
   /** Doors whose clients have yet to hang up. Other doors do not wait for them. */
   readonly #closing = new Set<Promise<void>>();
+  readonly #ports: readonly [first: number, last: number];
   readonly #stop: () => void;
   #records: readonly StoreRecord[] | undefined;
   #retryAtMs = Infinity;
@@ -50,6 +51,7 @@ export class StoreDoors {
     this.#config = config;
     this.#node = node;
     this.#onClosed = onClosed;
+    this.#ports = portRange(config.doors.ports ?? "") ?? [0, 0];
     this.#stop = inStep(node.member.clock, lookMs, () => this.#look());
   }
 
@@ -80,6 +82,16 @@ export class StoreDoors {
     return { ...alarm, level: "warning", fields: { stores } };
   }
 
+  /** The door of a store; undefined if this node does not allow its port. */
+  at(record: StoreRecord): Pick<Entry, "open" | "files" | "fault"> | undefined {
+    if (!this.#allows(record)) return undefined;
+    if (this.#node.member.isWithheld) return { fault: "its data differs from the other members'" };
+    const entry = this.#entries.get(record.name);
+    if (entry?.record.id !== record.id) return {};
+    // A creation reports its own faults, and is undone.
+    return entry.fault && record.state === "creating" ? {} : entry;
+  }
+
   /** The stores' own certificates, by name. */
   get certificates(): readonly (readonly [string, RenewedTls])[] {
     return [...this.#entries].flatMap(([name, { files }]) =>
@@ -89,9 +101,7 @@ export class StoreDoors {
 
   /** The stores whose ports this node allows. */
   get wanted(): readonly StoreRecord[] {
-    const [first, last] = portRange(this.#config.doors.ports ?? "") ?? [0, 0];
-    const { records } = this.#node.member.tree.stores;
-    return records.filter(hasDoors).filter(({ port }) => port >= first && port <= last);
+    return this.#node.member.tree.stores.records.filter((it) => hasDoors(it) && this.#allows(it));
   }
 
   async close(): Promise<void> {
@@ -99,6 +109,11 @@ export class StoreDoors {
     await this.#work;
     for (const entry of this.#entries.values()) this.#close(entry);
     await Promise.all(this.#closing);
+  }
+
+  #allows({ port }: StoreRecord): boolean {
+    const [first, last] = this.#ports;
+    return port >= first && port <= last;
   }
 
   #look(): void {

@@ -33,6 +33,7 @@ import { logUnapplied } from "../observability/unapplied-log.ts";
 import { watchEvents, withEvents } from "../observability/events.ts";
 import { PeerNames } from "../observability/peer-names.ts";
 import { crowdingOf, limitedStoresOf, ProcessAlarm } from "../observability/process-alarm.ts";
+import { StoreReporter, withStoreReports } from "../observability/store-reporter.ts";
 import { withUsage } from "../observability/usage.ts";
 import { Channels, neighbours } from "./channels.ts";
 import type { Disposers } from "./disposers.ts";
@@ -92,7 +93,8 @@ export async function startServer(
   const hasData = config.role !== "witness";
   const relayed = member && new RelayedDoors(member);
   const uses = new StoreUses(pipeline);
-  const parts = { ...context, doors, uses, relayed, events, storage: data?.storage };
+  const reporter = member && hasData ? new StoreReporter(member, { doors, uses, tls }) : undefined;
+  const parts = { ...context, doors, uses, reporter, relayed, events, storage: data?.storage };
   const withAlarms = watchProcess(config, tier, parts, disposers);
   const services = withAlarms(servicesOf(config, tier, parts, disposers, () => measured));
   let isRetired = false;
@@ -140,6 +142,7 @@ function watchProcess(
   outlets: Pick<TierContext, "log" | "journal"> & {
     readonly doors: Doors;
     readonly uses: StoreUses;
+    readonly reporter: StoreReporter | undefined;
   },
   disposers: Disposers,
 ): (services: Services) => Services {
@@ -152,6 +155,7 @@ function watchProcess(
     crowding.set(crowdingOf(connectionAccount, config.node));
     doors.set(outlets.doors.stores?.alarm);
     outlets.uses.forgetGone(outlets.doors.roots);
+    outlets.reporter?.sample();
     limits.set(...limitedStoresOf(outlets.uses, config.node));
     const nodes = (tier.member ?? tier).topology ?? [];
     dns.set(names.look(nodes.map((node) => addressFor(node, config.region))));
@@ -174,6 +178,7 @@ function servicesOf(
   context: TierContext & {
     readonly doors: Doors;
     readonly uses: StoreUses;
+    readonly reporter: StoreReporter | undefined;
     readonly storage: Server["storage"];
     readonly relayed: RelayedDoors | undefined;
     readonly events: ReturnType<typeof watchEvents>;
@@ -206,6 +211,7 @@ function servicesOf(
     disposers.defer(createDeclaredStores(declared, member, stores, context.log));
   if (member) disposers.defer(logUnapplied(config, member, context.log));
   services = withDoors(services, doors, context.relayed, context.uses);
+  if (context.reporter) services = withStoreReports(services, context.reporter);
   services = withSettingsReport(services, config, context.tls);
   services = withEncryption(services, config);
   const { storage, log } = context;

@@ -17,6 +17,8 @@ export interface Condition extends Alarm {
   readonly fields: object;
   /** Tells it from other conditions of its kind that may hold at the same time. */
   readonly about?: string;
+  /** The store that it is about. */
+  readonly store?: string;
   /** Replaces `text` for tenants, who may read the status but not each other's callers. */
   readonly tenantText?: string;
 }
@@ -68,8 +70,8 @@ export class ProcessAlarm {
     if (admin === undefined) return services;
     const status: typeof admin.status = async (caller) => {
       const own = await admin.status(caller);
-      const raised = [...this.#raised.values()].map(({ kind, text, tenantText = text }) => {
-        return { kind, text: isTenant(caller.identities ?? []) ? tenantText : text };
+      const raised = [...this.#raised.values()].map(({ kind, text, store, tenantText = text }) => {
+        return { kind, store, text: isTenant(caller.identities ?? []) ? tenantText : text };
       });
       return raised.length > 0 ? { ...own, alarms: [...(own.alarms ?? []), ...raised] } : own;
     };
@@ -94,6 +96,6 @@ export function limitedStoresOf(uses: StoreUses, node: string): readonly Conditi
     const fields = { store, resource, caller, count };
     const { kind, text } = uses.alarmOf(use, node);
     const tenantText = uses.alarmOf({ ...use, caller: "" }, node).text;
-    return { kind, text: visible(text), tenantText, level: "warning", about, fields };
+    return { kind, text: visible(text), tenantText, level: "warning", about, store, fields };
   });
 }

@@ -1,4 +1,5 @@
 import {
+  isTenant,
   type AccessRules,
   type Change,
   type Loss,
@@ -13,6 +14,8 @@ import {
   type Verb,
   zonesPath,
 } from "@meridian/tree";
+import type { IStoreReports } from "@meridian/wire";
+import { storeReportsForTenants } from "../backup-status.ts";
 import type { Refusal } from "../refusal.ts";
 import { refuseOutside } from "../residency.ts";
 
@@ -169,6 +172,20 @@ export function refuseVerb(
     (rules && refuseByRules(rules, identities, verb, path)) ??
     stores.guard?.refuse(identities, verb, path)
   );
+}
+
+/** The reports on the stores that a caller may read. A tree that lacks a store cannot tell. */
+export function shownReports(
+  tree: Tree,
+  identities: readonly string[],
+  reports: IStoreReports,
+): IStoreReports {
+  const stores = reports.stores.filter(
+    ({ id, root }) =>
+      tree.stores.at(root)?.id === id && !refuseVerb(tree, identities, "read", root),
+  );
+  const shown = { ...reports, stores };
+  return isTenant(identities) ? storeReportsForTenants(shown) : shown;
 }
 
 /**

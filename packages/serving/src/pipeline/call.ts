@@ -3,6 +3,7 @@ import type { AuditedCaller, CallAudit } from "../access/call-audit.ts";
 import type { CallerAccount, RequestCost } from "../callers/caller-account.ts";
 import type { OperationMeter, OperationName } from "../operation-meter.ts";
 import type { Refusal } from "../refusal.ts";
+import type { StoreMeter } from "../store-meter.ts";
 import type { Traces, TraceSpan } from "../traces/traces.ts";
 
 /**
@@ -21,6 +22,8 @@ export interface Principal extends AuditedCaller {
   readonly region: string;
   /** The caller's usage against its limits; undefined if it has no limits. */
   readonly account: CallerAccount | undefined;
+  /** The meter of the store whose door the caller came through, if any. */
+  readonly storeMeter?: StoreMeter | undefined;
 }
 
 /** Adapts the requests and responses of one wire protocol to the pipeline. */
@@ -68,6 +71,7 @@ export class Call<Request, Response> {
   readonly #recorders: CallRecorders;
   readonly #protocol: Protocol<Request, Response>;
   readonly #timed: (() => void) | undefined;
+  readonly #timedForStore: (() => void) | undefined;
   #span: TraceSpan | undefined;
 
   constructor(
@@ -83,6 +87,7 @@ export class Call<Request, Response> {
     this.caller = caller;
     this.request = request;
     this.#timed = recorders.meter?.begin(operation);
+    this.#timedForStore = caller.storeMeter?.begin(operation);
     this.#span = recorders.traces?.request(operation, traceparent, caller.way);
     this.traceparent = this.#span?.traceparent ?? traceparent;
   }
@@ -98,7 +103,11 @@ export class Call<Request, Response> {
     const protocol = this.#protocol;
     const code = protocol.errorOf(response);
     this.#timed?.();
-    if (code !== undefined) meter?.refuse(code);
+    this.#timedForStore?.();
+    if (code !== undefined) {
+      meter?.refuse(code);
+      this.caller.storeMeter?.refuse(code);
+    }
     this.#span?.end(code === undefined ? undefined : errorCodeName(code));
     this.#span = undefined;
     this.caller.account?.received(protocol.bytesOf(response));

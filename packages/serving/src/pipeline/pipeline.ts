@@ -9,6 +9,7 @@ import type { OperationMeter } from "../operation-meter.ts";
 import { Reads } from "../reads/reads.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ServingNode } from "../serving-node.ts";
+import { type StoreMeter, StoreMeters } from "../store-meter.ts";
 import { soundTraceparent, type Traces } from "../traces/traces.ts";
 import { Writes } from "../writes/writes.ts";
 import { Call, type CallRecorders, type Principal, type Protocol, type WayIn } from "./call.ts";
@@ -48,6 +49,7 @@ export class Pipeline implements CallRecorders {
   readonly writes: Writes;
   readonly settlement: Settlement;
   readonly meter: OperationMeter | undefined;
+  readonly storeMeters: StoreMeters;
   readonly traces: Traces | undefined;
   readonly audit: CallAudit | undefined;
   /** Usage by caller; undefined when there are no per-caller limits. */
@@ -73,14 +75,24 @@ export class Pipeline implements CallRecorders {
     this.writes = new Writes(member, clock, random, this.admission.ledger, limits.commandBytes);
     this.settlement = new Settlement(member, clock);
     this.meter = meter;
+    this.storeMeters = new StoreMeters(member, clock);
     this.traces = traces;
     this.audit = record && new CallAudit(member, record);
     this.accounts = callers && new CallerAccounts(callers, () => clock.nowMs());
   }
 
-  /** Identifies a caller by its authenticated identities, as `scheme:id`, and by its host:port. */
-  identify(way: WayIn, identities: readonly string[], address: string, region: string): Principal {
-    return { way, identities, address, region, account: this.accounts?.of(identities, address) };
+  /**
+   * Identifies a caller by its authenticated identities, as `scheme:id`, and by its host:port.
+   */
+  identify(
+    way: WayIn,
+    identities: readonly string[],
+    address: string,
+    region: string,
+    storeMeter?: StoreMeter,
+  ): Principal {
+    const account = this.accounts?.of(identities, address);
+    return { way, identities, address, region, account, storeMeter };
   }
 
   /** Begins a call. The port executes it unless it has a `refusal`, and always ends it. */

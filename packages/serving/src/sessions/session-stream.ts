@@ -202,8 +202,11 @@ export class SessionStream
     const visitor = mayBringVisitors(this.peer) ? hello.visitor : undefined;
     const own = visitor?.identities ?? identities;
     const region = regionOf(this.peer, hello.region);
-    this.#principal = this.#host.pipeline.identify(way, own, address, region);
+    const { pipeline } = this.#host;
     const isDoor = (this.peer.door ?? visitor) !== undefined;
+    const root = isDoor ? hello.doorRoot || hello.store : "";
+    const meter = root === "" ? undefined : pipeline.storeMeters.of(root);
+    this.#principal = pipeline.identify(way, own, address, region, meter);
     const refused = this.#principal.account?.enter(this) ?? this.client.enter(hello, own, isDoor);
     this.store = this.client.store;
     if (refused === undefined) this.#host.open(this, hello);

@@ -44,7 +44,10 @@ function servedCalls(handlers: AdminHandlers): readonly UnaryCall[] {
   const { status, topology, transferLeadership } = AdminService;
   const { membership, roster, events, usage, zones, management, overview } = handlers;
   return [
-    operatorCall(status, (_, caller) => handlers.status(caller)),
+    operatorCall(status, async ({ withStores }, caller) => {
+      const own = await handlers.status(caller);
+      return withStores ? { ...own, stores: handlers.storeReports?.(caller) } : own;
+    }),
     operatorCall(topology, ({ withGroups }, caller) => handlers.topology(caller, withGroups)),
     operatorCall(transferLeadership, (request, caller) =>
       handlers.transferLeadership(request, caller),
@@ -58,7 +61,10 @@ function servedCalls(handlers: AdminHandlers): readonly UnaryCall[] {
       if (handlers.quotas !== undefined) return handlers.quotas(caller);
       throw new MeridianError("UNSUPPORTED", "this node is not a member of a cluster");
     }),
-    operatorCall(AdminService.doors, (_, caller) => handlers.doors?.(caller) ?? { doors: [] }),
+    operatorCall(AdminService.doors, async ({ withStores }, caller) => {
+      const own = (await handlers.doors?.(caller)) ?? { doors: [] };
+      return withStores ? { ...own, stores: handlers.storeReports?.(caller) } : own;
+    }),
     operatorCall(AdminService.audit, (request, caller) => {
       if (handlers.audit !== undefined) return handlers.audit(request, caller);
       throw new MeridianError("UNSUPPORTED", "this node keeps no audit records");

@@ -102,6 +102,19 @@ export class StoreVersions {
     return stores.length === 0 ? undefined : exportSealedHistory(this.#state, stores);
   }
 
+  /** The space that a store's old revisions keep. It grows and shrinks by pages. */
+  bytesOf(root: string): number {
+    return this.#stores.get(root)?.bytes ?? 0;
+  }
+
+  /** 0 for a store without a compaction at its present home; undefined if there is no store. */
+  compactionOf(root: string): number | undefined {
+    const { nodes } = this.#state;
+    if (nodes.get(joinPath(root, storeMark)) === undefined) return undefined;
+    const mark = nodes.get(joinPath(root, compactionMark));
+    return mark === undefined || mark.former?.mzxid ? 0 : Number(utf8Text(mark.data)) || 0;
+  }
+
   /** See `ValueReader.floorAt`. */
   floorAt(root: string): number {
     const { floor = Infinity, cut } = this.#stores.get(root) ?? {};
@@ -136,7 +149,7 @@ export class StoreVersions {
     const { nodes, appliedIndex } = this.#state;
     for (const [root, store] of this.#stores.entries()) {
       const { compaction } = store;
-      store.compaction = this.#compactionOf(root);
+      store.compaction = this.compactionOf(root);
       if (store.cut === "bound" && (store.compaction ?? 0) > store.floor) store.cut = "compaction";
       if (compaction === undefined) continue;
       const isLeft = store.bytes > 0 && !nodes.versioned.covers(root);
@@ -211,14 +224,6 @@ export class StoreVersions {
     const { heeds } = this.#state.nodes.versioned;
     const all = [...this.#stores.entries()];
     this.limited = all.flatMap(([root, { cut }]) => (cut === "bound" && heeds(root) ? root : []));
-  }
-
-  /** 0 for a store without a compaction at its present home; undefined if there is no store. */
-  #compactionOf(root: string): number | undefined {
-    const { nodes } = this.#state;
-    if (nodes.get(joinPath(root, storeMark)) === undefined) return undefined;
-    const mark = nodes.get(joinPath(root, compactionMark));
-    return mark === undefined || mark.former?.mzxid ? 0 : Number(utf8Text(mark.data)) || 0;
   }
 
   /** Whether a root of this cluster has never had a child, except for the records of doors. */

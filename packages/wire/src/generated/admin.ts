@@ -114,7 +114,10 @@ import {
 } from "./common.ts";
 
 /** Requests the state of a node. */
-export type IStatusRequest = Readonly<Record<never, never>>;
+export interface IStatusRequest {
+  /** Whether to add `stores`. */
+  readonly withStores: boolean;
+}
 /** Codec of StatusRequest. */
 export const StatusRequest: Codec<IStatusRequest> = codec(
   "StatusRequest",
@@ -122,17 +125,25 @@ export const StatusRequest: Codec<IStatusRequest> = codec(
   readStatusRequest,
 );
 
-export function writeStatusRequest(_m: Encodable<IStatusRequest>, _w: Writer): void {}
+export function writeStatusRequest(m: Encodable<IStatusRequest>, w: Writer): void {
+  if (m.withStores !== undefined && m.withStores !== false) {
+    w.bool(8, m.withStores);
+  }
+}
 
 export function readStatusRequest(r: Reader): IStatusRequest {
+  let withStoresValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
+      case 8:
+        withStoresValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return {};
+  return { withStores: withStoresValue };
 }
 
 /** State of a node. */
@@ -269,6 +280,8 @@ export interface IStatusResponse {
   readonly strictReads: IStrictReadCounts | undefined;
   /** Members with data only: the cluster's continuous backups. Absent if none has reported. */
   readonly backups: IBackupStatus | undefined;
+  /** The stores that the caller may read, if they were asked for. Absent on edges and witnesses. */
+  readonly stores: IStoreReports | undefined;
 }
 /** Codec of StatusResponse. */
 export const StatusResponse: Codec<IStatusResponse> = codec(
@@ -462,6 +475,11 @@ export function writeStatusResponse(m: Encodable<IStatusResponse>, w: Writer): v
     writeBackupStatus(m.backups, w);
     w.end(start);
   }
+  if (m.stores !== undefined) {
+    const start = w.begin(1042);
+    writeStoreReports(m.stores, w);
+    w.end(start);
+  }
 }
 
 export function readStatusResponse(r: Reader): IStatusResponse {
@@ -519,6 +537,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
   let zonesVersionValue = 0;
   let strictReadsValue: IStrictReadCounts | undefined;
   let backupsValue: IBackupStatus | undefined;
+  let storesValue: IStoreReports | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -684,6 +703,9 @@ export function readStatusResponse(r: Reader): IStatusResponse {
       case 1002:
         backupsValue = readNested(r, readBackupStatus);
         break;
+      case 1042:
+        storesValue = readNested(r, readStoreReports);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -743,6 +765,7 @@ export function readStatusResponse(r: Reader): IStatusResponse {
     zonesVersion: zonesVersionValue,
     strictReads: strictReadsValue,
     backups: backupsValue,
+    stores: storesValue,
   };
 }
 
@@ -757,6 +780,8 @@ export interface IAlarm {
   readonly kind: string;
   /** One sentence that names the node, the cause and the remedy. */
   readonly text: string;
+  /** Name of the store that a store-limited alarm is about, if any. */
+  readonly store: string;
 }
 /** Codec of Alarm. */
 export const Alarm: Codec<IAlarm> = codec("Alarm", writeAlarm, readAlarm);
@@ -768,11 +793,15 @@ export function writeAlarm(m: Encodable<IAlarm>, w: Writer): void {
   if (m.text !== undefined && m.text !== "") {
     w.string(18, m.text);
   }
+  if (m.store !== undefined && m.store !== "") {
+    w.string(26, m.store);
+  }
 }
 
 export function readAlarm(r: Reader): IAlarm {
   let kindValue = "";
   let textValue = "";
+  let storeValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -782,11 +811,14 @@ export function readAlarm(r: Reader): IAlarm {
       case 18:
         textValue = readString(r);
         break;
+      case 26:
+        storeValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { kind: kindValue, text: textValue };
+  return { kind: kindValue, text: textValue, store: storeValue };
 }
 
 /** Counts since startup, in zones with local strict reads. */
@@ -4033,7 +4065,10 @@ export function readEndSessionResponse(r: Reader): IEndSessionResponse {
 }
 
 /** Requests the doors of a node. */
-export type IDoorsRequest = Readonly<Record<never, never>>;
+export interface IDoorsRequest {
+  /** Whether to add `stores`. */
+  readonly withStores: boolean;
+}
 /** Codec of DoorsRequest. */
 export const DoorsRequest: Codec<IDoorsRequest> = codec(
   "DoorsRequest",
@@ -4041,17 +4076,25 @@ export const DoorsRequest: Codec<IDoorsRequest> = codec(
   readDoorsRequest,
 );
 
-export function writeDoorsRequest(_m: Encodable<IDoorsRequest>, _w: Writer): void {}
+export function writeDoorsRequest(m: Encodable<IDoorsRequest>, w: Writer): void {
+  if (m.withStores !== undefined && m.withStores !== false) {
+    w.bool(8, m.withStores);
+  }
+}
 
 export function readDoorsRequest(r: Reader): IDoorsRequest {
+  let withStoresValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
+      case 8:
+        withStoresValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return {};
+  return { withStores: withStoresValue };
 }
 
 /** Doors of a node. */
@@ -4074,6 +4117,8 @@ export interface IDoorsResponse {
   readonly lacksTls: boolean;
   /** Whether the node has no `doors.certificates`. An earlier release does not say. */
   readonly lacksDoorCertificates: boolean;
+  /** What the node knows of each store, if that was asked for. */
+  readonly stores: IStoreReports | undefined;
 }
 /** Codec of DoorsResponse. */
 export const DoorsResponse: Codec<IDoorsResponse> = codec(
@@ -4123,6 +4168,11 @@ export function writeDoorsResponse(m: Encodable<IDoorsResponse>, w: Writer): voi
   if (m.lacksDoorCertificates !== undefined && m.lacksDoorCertificates !== false) {
     w.bool(104, m.lacksDoorCertificates);
   }
+  if (m.stores !== undefined) {
+    const start = w.begin(162);
+    writeStoreReports(m.stores, w);
+    w.end(start);
+  }
 }
 
 export function readDoorsResponse(r: Reader): IDoorsResponse {
@@ -4135,6 +4185,7 @@ export function readDoorsResponse(r: Reader): IDoorsResponse {
   const settingDigestsValue: Record<string, string> = Object.create(null);
   let lacksTlsValue = false;
   let lacksDoorCertificatesValue = false;
+  let storesValue: IStoreReports | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -4165,6 +4216,9 @@ export function readDoorsResponse(r: Reader): IDoorsResponse {
       case 104:
         lacksDoorCertificatesValue = r.uint32() !== 0;
         break;
+      case 162:
+        storesValue = readNested(r, readStoreReports);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -4179,6 +4233,7 @@ export function readDoorsResponse(r: Reader): IDoorsResponse {
     settingDigests: settingDigestsValue,
     lacksTls: lacksTlsValue,
     lacksDoorCertificates: lacksDoorCertificatesValue,
+    stores: storesValue,
   };
 }
 
@@ -6582,6 +6637,10 @@ export interface IStoreData {
   readonly hasDroppedRevisions: boolean;
   /** Whether a restore lost its home halfway. */
   readonly isTorn: boolean;
+  /** Whether the member has refused a write for the quota, and its size has not changed since. */
+  readonly isRefusing: boolean;
+  /** Why the member has no memory or disk space for it to grow, or empty. */
+  readonly growthRefusal: string;
 }
 /** Codec of StoreData. */
 export const StoreData: Codec<IStoreData> = codec("StoreData", writeStoreData, readStoreData);
@@ -6628,6 +6687,12 @@ export function writeStoreData(m: Encodable<IStoreData>, w: Writer): void {
   if (m.isTorn !== undefined && m.isTorn !== false) {
     w.bool(104, m.isTorn);
   }
+  if (m.isRefusing !== undefined && m.isRefusing !== false) {
+    w.bool(112, m.isRefusing);
+  }
+  if (m.growthRefusal !== undefined && m.growthRefusal !== "") {
+    w.string(122, m.growthRefusal);
+  }
 }
 
 export function readStoreData(r: Reader): IStoreData {
@@ -6644,6 +6709,8 @@ export function readStoreData(r: Reader): IStoreData {
   let isAutoCompactedValue = false;
   let hasDroppedRevisionsValue = false;
   let isTornValue = false;
+  let isRefusingValue = false;
+  let growthRefusalValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -6686,6 +6753,12 @@ export function readStoreData(r: Reader): IStoreData {
       case 104:
         isTornValue = r.uint32() !== 0;
         break;
+      case 112:
+        isRefusingValue = r.uint32() !== 0;
+        break;
+      case 122:
+        growthRefusalValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -6704,6 +6777,8 @@ export function readStoreData(r: Reader): IStoreData {
     isAutoCompacted: isAutoCompactedValue,
     hasDroppedRevisions: hasDroppedRevisionsValue,
     isTorn: isTornValue,
+    isRefusing: isRefusingValue,
+    growthRefusal: growthRefusalValue,
   };
 }
 
@@ -6856,6 +6931,265 @@ export function readStoreDoor(r: Reader): IStoreDoor {
     }
   }
   return { node: nodeValue, state: stateValue, address: addressValue, reason: reasonValue };
+}
+
+/** What one node knows of the stores. A `StoreHealth` is computed from those of all nodes. */
+export interface IStoreReports {
+  /** Version of the node's table of stores. */
+  readonly tableVersion: number;
+  /** The stores that should have doors. */
+  readonly stores: readonly IStoreReport[];
+}
+/** Codec of StoreReports. */
+export const StoreReports: Codec<IStoreReports> = codec(
+  "StoreReports",
+  writeStoreReports,
+  readStoreReports,
+);
+
+export function writeStoreReports(m: Encodable<IStoreReports>, w: Writer): void {
+  if (m.tableVersion !== undefined && m.tableVersion !== 0) {
+    w.uint32(8, m.tableVersion);
+  }
+  if (m.stores !== undefined)
+    for (const item of m.stores) {
+      const start = w.begin(18);
+      writeStoreReport(item, w);
+      w.end(start);
+    }
+}
+
+export function readStoreReports(r: Reader): IStoreReports {
+  let tableVersionValue = 0;
+  const storesValue: IStoreReport[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        tableVersionValue = r.uint32();
+        break;
+      case 18:
+        storesValue.push(readNested(r, readStoreReport));
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { tableVersion: tableVersionValue, stores: storesValue };
+}
+
+/** What one node knows of one store. */
+export interface IStoreReport {
+  /** Name of the store. */
+  readonly name: string;
+  /** Tells it from earlier stores of its name. */
+  readonly id: string;
+  /** Protocol of its doors: etcd or zookeeper. */
+  readonly protocol: string;
+  /** Subtree that its clients see. */
+  readonly root: string;
+  /** Region or group that owns its zone. */
+  readonly home: string;
+  /** Absent unless the node is a member of the home, and has a leader. */
+  readonly data: IStoreData | undefined;
+  /** Absent if the node does not allow the store's port. */
+  readonly door: IStoreDoor | undefined;
+  /** What its clients do at this node, without the latencies. */
+  readonly traffic: IStoreTraffic | undefined;
+  /** The timed requests of the last minute, by duration. Empty buckets are left out. */
+  readonly latencies: readonly ILatencyBucket[];
+  /** The resources for which it is at its limit on this node. */
+  readonly limits: readonly IStoreLimit[];
+  /** When the certificate of its door expires, in Unix milliseconds; 0 without TLS. */
+  readonly certificateEndMs: number;
+  /** Whether that certificate is the store's own, and not the node's. */
+  readonly ownTls: boolean;
+  /** The node's time, in Unix milliseconds. */
+  readonly timeMs: number;
+}
+/** Codec of StoreReport. */
+export const StoreReport: Codec<IStoreReport> = codec(
+  "StoreReport",
+  writeStoreReport,
+  readStoreReport,
+);
+
+export function writeStoreReport(m: Encodable<IStoreReport>, w: Writer): void {
+  if (m.name !== undefined && m.name !== "") {
+    w.string(10, m.name);
+  }
+  if (m.id !== undefined && m.id !== "") {
+    w.string(18, m.id);
+  }
+  if (m.protocol !== undefined && m.protocol !== "") {
+    w.string(26, m.protocol);
+  }
+  if (m.root !== undefined && m.root !== "") {
+    w.string(34, m.root);
+  }
+  if (m.home !== undefined && m.home !== "") {
+    w.string(42, m.home);
+  }
+  if (m.data !== undefined) {
+    const start = w.begin(50);
+    writeStoreData(m.data, w);
+    w.end(start);
+  }
+  if (m.door !== undefined) {
+    const start = w.begin(58);
+    writeStoreDoor(m.door, w);
+    w.end(start);
+  }
+  if (m.traffic !== undefined) {
+    const start = w.begin(66);
+    writeStoreTraffic(m.traffic, w);
+    w.end(start);
+  }
+  if (m.latencies !== undefined)
+    for (const item of m.latencies) {
+      const start = w.begin(74);
+      writeLatencyBucket(item, w);
+      w.end(start);
+    }
+  if (m.limits !== undefined)
+    for (const item of m.limits) {
+      const start = w.begin(82);
+      writeStoreLimit(item, w);
+      w.end(start);
+    }
+  if (m.certificateEndMs !== undefined && m.certificateEndMs !== 0) {
+    w.uint64(88, m.certificateEndMs);
+  }
+  if (m.ownTls !== undefined && m.ownTls !== false) {
+    w.bool(96, m.ownTls);
+  }
+  if (m.timeMs !== undefined && m.timeMs !== 0) {
+    w.uint64(104, m.timeMs);
+  }
+}
+
+export function readStoreReport(r: Reader): IStoreReport {
+  let nameValue = "";
+  let idValue = "";
+  let protocolValue = "";
+  let rootValue = "";
+  let homeValue = "";
+  let dataValue: IStoreData | undefined;
+  let doorValue: IStoreDoor | undefined;
+  let trafficValue: IStoreTraffic | undefined;
+  const latenciesValue: ILatencyBucket[] = [];
+  const limitsValue: IStoreLimit[] = [];
+  let certificateEndMsValue = 0;
+  let ownTlsValue = false;
+  let timeMsValue = 0;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        nameValue = readString(r);
+        break;
+      case 18:
+        idValue = readString(r);
+        break;
+      case 26:
+        protocolValue = readString(r);
+        break;
+      case 34:
+        rootValue = readString(r);
+        break;
+      case 42:
+        homeValue = readString(r);
+        break;
+      case 50:
+        dataValue = readNested(r, readStoreData);
+        break;
+      case 58:
+        doorValue = readNested(r, readStoreDoor);
+        break;
+      case 66:
+        trafficValue = readNested(r, readStoreTraffic);
+        break;
+      case 74:
+        latenciesValue.push(readNested(r, readLatencyBucket));
+        break;
+      case 82:
+        limitsValue.push(readNested(r, readStoreLimit));
+        break;
+      case 88:
+        certificateEndMsValue = readUint64(r);
+        break;
+      case 96:
+        ownTlsValue = r.uint32() !== 0;
+        break;
+      case 104:
+        timeMsValue = readUint64(r);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return {
+    name: nameValue,
+    id: idValue,
+    protocol: protocolValue,
+    root: rootValue,
+    home: homeValue,
+    data: dataValue,
+    door: doorValue,
+    traffic: trafficValue,
+    latencies: latenciesValue,
+    limits: limitsValue,
+    certificateEndMs: certificateEndMsValue,
+    ownTls: ownTlsValue,
+    timeMs: timeMsValue,
+  };
+}
+
+/** A resource of a node for which a store is at its limit. */
+export interface IStoreLimit {
+  /** As in `ResourceUse`. */
+  readonly resource: string;
+  /** Identity or host of the store's largest caller, or empty. */
+  readonly caller: string;
+  /** Whether the store has a cap on the resource. */
+  readonly isCapped: boolean;
+}
+/** Codec of StoreLimit. */
+export const StoreLimit: Codec<IStoreLimit> = codec("StoreLimit", writeStoreLimit, readStoreLimit);
+
+export function writeStoreLimit(m: Encodable<IStoreLimit>, w: Writer): void {
+  if (m.resource !== undefined && m.resource !== "") {
+    w.string(10, m.resource);
+  }
+  if (m.caller !== undefined && m.caller !== "") {
+    w.string(18, m.caller);
+  }
+  if (m.isCapped !== undefined && m.isCapped !== false) {
+    w.bool(24, m.isCapped);
+  }
+}
+
+export function readStoreLimit(r: Reader): IStoreLimit {
+  let resourceValue = "";
+  let callerValue = "";
+  let isCappedValue = false;
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        resourceValue = readString(r);
+        break;
+      case 18:
+        callerValue = readString(r);
+        break;
+      case 24:
+        isCappedValue = r.uint32() !== 0;
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { resource: resourceValue, caller: callerValue, isCapped: isCappedValue };
 }
 
 /** Creates a store. */
@@ -8193,7 +8527,7 @@ export interface IPlatformStatusResponse {
   readonly zones: readonly IZoneReport[];
   /** The continuous backups of all clusters. Absent if none has reported. */
   readonly backups: IBackupStatus | undefined;
-  /** The health of each store that the caller may read, by name. */
+  /** The health of each store that the caller may read, by name. A witness lists none. */
   readonly stores: readonly IStoreHealth[];
 }
 /** Codec of PlatformStatusResponse. */

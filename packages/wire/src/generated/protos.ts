@@ -162,7 +162,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 },
               },
             },
-            StatusRequest: { fields: {} },
+            StatusRequest: {
+              fields: { withStores: { type: "bool", id: 1, protoName: "with_stores" } },
+            },
             StatusResponse: {
               fields: {
                 node: { type: "string", id: 1 },
@@ -224,9 +226,16 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 zonesVersion: { type: "uint64", id: 122, protoName: "zones_version" },
                 strictReads: { type: "StrictReadCounts", id: 123, protoName: "strict_reads" },
                 backups: { type: "BackupStatus", id: 125 },
+                stores: { type: "StoreReports", id: 130 },
               },
             },
-            Alarm: { fields: { kind: { type: "string", id: 1 }, text: { type: "string", id: 2 } } },
+            Alarm: {
+              fields: {
+                kind: { type: "string", id: 1 },
+                text: { type: "string", id: 2 },
+                store: { type: "string", id: 3 },
+              },
+            },
             StrictReadCounts: {
               fields: {
                 local: { type: "uint64", id: 1 },
@@ -578,7 +587,9 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               fields: { sessionId: { type: "uint64", id: 1, protoName: "session_id" } },
             },
             EndSessionResponse: { fields: { ended: { type: "bool", id: 1 } } },
-            DoorsRequest: { fields: {} },
+            DoorsRequest: {
+              fields: { withStores: { type: "bool", id: 1, protoName: "with_stores" } },
+            },
             DoorsResponse: {
               fields: {
                 doors: { rule: "repeated", type: "DoorStatus", id: 1 },
@@ -594,6 +605,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                   id: 13,
                   protoName: "lacks_door_certificates",
                 },
+                stores: { type: "StoreReports", id: 20 },
               },
               nested: {
                 SettingDigestsEntry: {
@@ -876,6 +888,8 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 isAutoCompacted: { type: "bool", id: 11, protoName: "is_auto_compacted" },
                 hasDroppedRevisions: { type: "bool", id: 12, protoName: "has_dropped_revisions" },
                 isTorn: { type: "bool", id: 13, protoName: "is_torn" },
+                isRefusing: { type: "bool", id: 14, protoName: "is_refusing" },
+                growthRefusal: { type: "string", id: 15, protoName: "growth_refusal" },
               },
             },
             StoreTraffic: {
@@ -895,6 +909,36 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 state: { type: "string", id: 2 },
                 address: { type: "string", id: 3 },
                 reason: { type: "string", id: 4 },
+              },
+            },
+            StoreReports: {
+              fields: {
+                tableVersion: { type: "uint32", id: 1, protoName: "table_version" },
+                stores: { rule: "repeated", type: "StoreReport", id: 2 },
+              },
+            },
+            StoreReport: {
+              fields: {
+                name: { type: "string", id: 1 },
+                id: { type: "string", id: 2 },
+                protocol: { type: "string", id: 3 },
+                root: { type: "string", id: 4 },
+                home: { type: "string", id: 5 },
+                data: { type: "StoreData", id: 6 },
+                door: { type: "StoreDoor", id: 7 },
+                traffic: { type: "StoreTraffic", id: 8 },
+                latencies: { rule: "repeated", type: "LatencyBucket", id: 9 },
+                limits: { rule: "repeated", type: "StoreLimit", id: 10 },
+                certificateEndMs: { type: "uint64", id: 11, protoName: "certificate_end_ms" },
+                ownTls: { type: "bool", id: 12, protoName: "own_tls" },
+                timeMs: { type: "uint64", id: 13, protoName: "time_ms" },
+              },
+            },
+            StoreLimit: {
+              fields: {
+                resource: { type: "string", id: 1 },
+                caller: { type: "string", id: 2 },
+                isCapped: { type: "bool", id: 3, protoName: "is_capped" },
               },
             },
             CreateStoreRequest: { fields: { store: { type: "Store", id: 1 } } },

@@ -45,7 +45,9 @@ export class EtcdCalls {
 
   /** Identifies a caller. */
   identify(caller: Caller, { identities }: Login = this.#guard.authenticate(caller)): Principal {
-    return this.#pipeline.identify(caller.way, identities, caller.address, this.#node.place.region);
+    const { region } = this.#node.place;
+    const meter = this.#pipeline.storeMeters.of(this.#store.root);
+    return this.#pipeline.identify(caller.way, identities, caller.address, region, meter);
   }
 
   /**

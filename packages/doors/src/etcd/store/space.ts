@@ -1,3 +1,4 @@
+import { isAtQuota } from "@meridian/control/health";
 import type { ClusterView, Pipeline } from "@meridian/serving";
 import type { Tree } from "@meridian/tree";
 
@@ -9,14 +10,9 @@ interface Measured {
   readonly pipeline: Pipeline;
 }
 
-/** The share of a quota from which a member raises the alarm without having refused a write. */
-const fullShare = 0.99;
-
 /** The size of a store, and whether it may grow. */
 export class Space {
   readonly #store: Measured;
-  /** The quota and its use when it last refused a write through this member. */
-  #refused: string | undefined;
 
   constructor(store: Measured) {
     this.#store = store;
@@ -25,6 +21,11 @@ export class Space {
   /** Size of the store's paths and values. */
   get bytes(): number {
     return this.#store.tree.stores.sizeOf(this.#store.root).bytes;
+  }
+
+  /** etcd's `dbSize`, which includes the old revisions. The quota does not count them. */
+  get totalBytes(): number {
+    return this.bytes + this.#store.tree.versions.bytesOf(this.#store.root);
   }
 
   /** The limit of the root's quota or, without one, the size that would fill the node's memory. */
@@ -36,10 +37,10 @@ export class Space {
   /** Why writes that add data are refused, or soon will be. */
   get alarm(): string | undefined {
     const { root, node, pipeline } = this.#store;
-    const { bytes = 0, bytesMax = Infinity } = this.#quota() ?? {};
-    const hasRefused = this.#refused !== undefined && this.#refused === this.#use();
-    const isAtQuota = hasRefused || bytes >= fullShare * bytesMax;
-    const own = isAtQuota ? `the quota of ${root} is used up` : undefined;
+    const { bytes = 0, bytesMax = 0, nodes = 0, nodesMax = 0 } = this.#quota() ?? {};
+    const { isRefusing } = pipeline.storeMeters.of(root);
+    const use = { bytes, quotaBytes: bytesMax, nodes, quotaNodes: nodesMax, isRefusing };
+    const own = isAtQuota(use) ? `the quota of ${root} is used up` : undefined;
     return node.growthRefusal ?? pipeline.writes.refuseStoreGrowth(root) ?? own;
   }
 
@@ -47,16 +48,6 @@ export class Space {
   get isUsedUp(): boolean {
     const { bytes = 0, bytesMax = Infinity, nodes = 0, nodesMax = Infinity } = this.#quota() ?? {};
     return bytes >= bytesMax || nodes >= nodesMax;
-  }
-
-  /** Records that a write was refused for lack of space. */
-  noteRefusal(): void {
-    this.#refused = this.#use();
-  }
-
-  #use(): string | undefined {
-    const quota = this.#quota();
-    return quota && `${quota.bytes}/${quota.bytesMax} ${quota.nodes}/${quota.nodesMax}`;
   }
 
   #quota() {

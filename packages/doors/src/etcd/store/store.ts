@@ -491,7 +491,6 @@ export class Store {
     return new Promise((resolve, reject) => {
       this.pipeline.writes.propose(write, untilMs, (outcome) => {
         const applied = appliedOf(outcome, this.revision);
-        if (isOverQuota(applied)) this.space.noteRefusal();
         if (!(applied instanceof Error)) return resolve(applied);
         if (applied.code === StatusCode.UNAVAILABLE) this.failedWrites += 1;
         reject(applied);
@@ -536,9 +535,4 @@ function appliedOf(outcome: UnnumberedOutcome, index: number): Applied | EtcdErr
  */
 export function refuse({ result }: Applied): void {
   if (result.kind === "failed") throw errorOfRefusal(result);
-}
-
-function isOverQuota(outcome: Applied | EtcdError): boolean {
-  if (outcome instanceof Error) return outcome.meridianCode === "QUOTA_EXCEEDED";
-  return outcome.result.kind === "failed" && outcome.result.code === "QUOTA_EXCEEDED";
 }
