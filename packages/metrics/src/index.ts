@@ -3,6 +3,7 @@ export { transferPrices } from "./cost/transfer-prices.ts";
 export { ElectionWatch } from "./events/election-watch.ts";
 export { EventJournal } from "./events/event-journal.ts";
 export { StateWatch } from "./events/state-watch.ts";
+export { StoreAlarmWatch } from "./events/store-alarm-watch.ts";
 export { StoreWatch } from "./events/store-watch.ts";
 export { expose, type Family } from "./family.ts";
 export { GrowthHistory, type GrowthSample } from "./growth/growth-history.ts";

@@ -1,20 +1,24 @@
 import { expect, test } from "vitest";
 import type { SeenStore } from "../src/events/store-watch.ts";
-import { EventJournal, StoreWatch } from "../src/index.ts";
+import { EventJournal, StoreAlarmWatch, StoreWatch } from "../src/index.ts";
 
 const shop = { id: "1", name: "shop", protocol: "etcd", port: 23_790, home: "eu" };
 const created = "store shop was created in eu: etcd on port 23790";
 
-/** Shows a watch one table for each change of the store, or an empty one, and returns its events. */
-function eventsOf(...changes: readonly (Partial<SeenStore> | undefined)[]): readonly string[] {
+function openJournal(): EventJournal {
   let nowMs = 1;
-  const journal = new EventJournal({
+  return new EventJournal({
     node: "a",
     cluster: "global",
     file: undefined,
     wallMs: () => (nowMs += 1),
     onFailure: (error) => expect.fail(error.message),
   });
+}
+
+/** Shows a watch a table for each change of the store, and returns its events. */
+function eventsOf(...changes: readonly (Partial<SeenStore> | undefined)[]): readonly string[] {
+  const journal = openJournal();
   const watch = new StoreWatch(journal);
   let store: SeenStore = { ...shop, state: "serving" };
   for (const change of changes) {
@@ -74,3 +78,26 @@ test.for([{ state: "deleted", port: 0 }, { state: "removed" }])(
     ]);
   },
 );
+
+const full = { kind: "full", level: "bad", cause: "it is full", remedy: "delete data" } as const;
+const filling = { ...full, kind: "nearly-full", level: "warning" } as const;
+
+test("an alarm is one event, which lasts as long as the alarm", () => {
+  const journal = openJournal();
+  const watch = new StoreAlarmWatch(journal);
+  for (const alarm of [filling, filling, full]) watch.look([{ name: "shop", alarms: [alarm] }]);
+  expect(journal.counts.get("alarm")).toBe(2);
+  expect(journal.open("")).toEqual(["store/shop/alarm/full/bad/"]);
+  watch.look([]);
+  expect(journal.open("")).toEqual([]);
+});
+
+test("alarms of all stores leave room in the journal, and the bad ones come first", () => {
+  const journal = openJournal();
+  const watch = new StoreAlarmWatch(journal);
+  const stores = Array.from({ length: 499 }, (_, at) => ({ name: `s${at}`, alarms: [filling] }));
+  const all = [...stores, { name: "shop", alarms: [full] }];
+  for (const order of [all, all.toReversed()]) watch.look(order);
+  expect(journal.counts.get("alarm")).toBe(50);
+  expect(journal.open("store/shop/")).toHaveLength(1);
+});

@@ -69,9 +69,19 @@ test("each store and resource at its limit has an alarm, which ends with its cau
   expect(await look(1_000)).toEqual([capped, expect.stringMatching(/requests of store b.*nodes$/)]);
   watches.release();
   await look(1_000);
-  expect(events()).toEqual(["store/eu-1/requests of b/"]);
   requests.release();
-  expect([await look(4_000), events(), lines.length]).toEqual([[], [], 4]);
+  expect([await look(4_000), lines.length]).toEqual([[], 4]);
+});
+
+test("the node records a limit as an event unless a store's own alarm does", async () => {
+  const { fill, look, events } = stage();
+  fill("/a", "watches", 100);
+  const requests = fill("/door", "requests", 2 ** 20);
+  expect(await look(1_000)).toHaveLength(2);
+  expect(events()).toEqual(["store/eu-1/requests of /door/"]);
+  requests.release();
+  await look(5_000);
+  expect(events()).toEqual([]);
 });
 
 test("a changed cap holds for the next item, and takes nothing back", async () => {

@@ -42,7 +42,9 @@ test("a cap refuses, shows everywhere, outlasts a restart, and can be lifted", a
   const alarm = "limits the watches of store s, whose largest caller is ip:127.0.0.1";
   const told = /^meridian: store s is at its limit for watches on local-1; .* ip:127.0.0.1: .*\n$/;
   expect(await run("status")).toMatchObject({ code: 0, stderr: expect.stringMatching(told) });
-  expect(await must("events")).toContain(alarm);
+  expect((await must("events")).match(/alarm .*store s\b.*/g)).toEqual([
+    expect.stringContaining("limit for watches on local-1; its largest caller is ip:127.0.0.1"),
+  ]);
   expect(await run("store ls")).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(/HEALTH\ns .* throttled\n/),

@@ -48,6 +48,11 @@ export class StoreUses {
     });
   }
 
+  /** Whether a use is that of a store of the table, not of the native port or a door in a file. */
+  hasRecord({ root }: StoreUse): boolean {
+    return this.#pipeline.storeAt(root) !== undefined;
+  }
+
   /** The time that each store's work has taken, by `StoreUse.store`. */
   busyMs(): ReadonlyMap<string, number> {
     const { busyMs } = this.#pipeline.admission;

@@ -79,7 +79,7 @@ export class StoreDoors {
     );
     if (stores.length === 0) return undefined;
     const alarm = alarmOf("door-failing", this.#config.node, stores.join(", "));
-    return { ...alarm, level: "warning", fields: { stores } };
+    return { ...alarm, level: "warning", fields: { stores }, hasStoreEvent: true };
   }
 
   /** The door of a store; undefined if this node does not allow its port. */

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { forwardedAccess, withDetours, withRecipes, withRouting } from "@meridian/calls";
 import { StoreUses } from "@meridian/control";
+import { StoreAlarmWatch } from "@meridian/metrics";
 import type { MemberData } from "@meridian/replica";
 import {
   addressFor,
@@ -150,12 +151,14 @@ function watchProcess(
   const dns = new ProcessAlarm("dns", config, outlets);
   const doors = new ProcessAlarm("door", config, outlets);
   const limits = new ProcessAlarm("store", config, outlets);
+  const stores = new StoreAlarmWatch(outlets.journal);
   const names = new PeerNames(machineNames, config.node);
   const look = (): void => {
     crowding.set(crowdingOf(connectionAccount, config.node));
     doors.set(outlets.doors.stores?.alarm);
     outlets.uses.forgetGone(outlets.doors.roots);
     outlets.reporter?.sample();
+    stores.look(outlets.reporter?.health() ?? []);
     limits.set(...limitedStoresOf(outlets.uses, config.node));
     const nodes = (tier.member ?? tier).topology ?? [];
     dns.set(names.look(nodes.map((node) => addressFor(node, config.region))));

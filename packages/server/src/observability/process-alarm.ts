@@ -19,6 +19,8 @@ export interface Condition extends Alarm {
   readonly about?: string;
   /** The store that it is about. */
   readonly store?: string;
+  /** Whether a store has an alarm for the same cause, whose event stands for both. */
+  readonly hasStoreEvent?: boolean;
   /** Replaces `text` for tenants, who may read the status but not each other's callers. */
   readonly tenantText?: string;
 }
@@ -57,10 +59,10 @@ export class ProcessAlarm {
       this.#journal.end(key);
       this.#log.info({ alarm: kind, ...(about && { about }) }, "alarm cleared");
     }
-    for (const [key, { kind, text, level, fields }] of this.#raised) {
+    for (const [key, { kind, text, level, fields, hasStoreEvent }] of this.#raised) {
       if (before.has(key)) continue;
       this.#log.warn({ alarm: kind, ...fields }, text);
-      this.#journal.begin({ key, kind: "alarm", level, text, region });
+      if (!hasStoreEvent) this.#journal.begin({ key, kind: "alarm", level, text, region });
     }
   }
 
@@ -96,6 +98,7 @@ export function limitedStoresOf(uses: StoreUses, node: string): readonly Conditi
     const fields = { store, resource, caller, count };
     const { kind, text } = uses.alarmOf(use, node);
     const tenantText = uses.alarmOf({ ...use, caller: "" }, node).text;
-    return { kind, text: visible(text), tenantText, level: "warning", about, store, fields };
+    const condition = { kind, text: visible(text), tenantText, about, store, fields };
+    return { ...condition, level: "warning", hasStoreEvent: uses.hasRecord(use) };
   });
 }
