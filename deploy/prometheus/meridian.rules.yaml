@@ -209,19 +209,67 @@ groups:
           summary: "The certificate of {{ $labels.node }} ends within two weeks"
           description: "`meridian certs renew` replaces it; the node takes the new one by itself."
           runbook_url: docs/operating/certificates.md#renewing
+      - alert: MeridianStoreFull
+        # A member that lags judges old data, here and in the next three alerts.
+        expr: >-
+          max by (store) (meridian_store_alarm{kind="full"}
+          unless on (node) meridian_problem{kind="behind"} == 1) == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "Store {{ $labels.store }} is full, and refuses new data"
+          description: Delete keys, or raise its quota with `meridian store set`.
+          runbook_url: docs/operating/when-things-go-wrong.md#a-store-reports-nospace
+      - alert: MeridianStoreNearlyFull
+        expr: >-
+          max by (store) (meridian_store_alarm{kind="nearly-full"}
+          unless on (node) meridian_problem{kind="behind"} == 1) == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Store {{ $labels.store }} is near its quota"
+          description: Delete keys, or raise its quota with `meridian store set`.
+          runbook_url: docs/operating/when-things-go-wrong.md#a-store-is-nearly-full
+      - alert: MeridianStoreUncompacted
+        expr: >-
+          max by (store) (meridian_store_alarm{kind="uncompacted"}
+          unless on (node) meridian_problem{kind="behind"} == 1) == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Store {{ $labels.store }} piles up old revisions"
+          description: Turn on automatic compaction with `meridian store set`.
+          runbook_url: docs/operating/when-things-go-wrong.md#a-store-is-never-compacted
+      - alert: MeridianStoreTorn
+        expr: >-
+          max by (store) (meridian_store_alarm{kind="torn"}
+          unless on (node) meridian_problem{kind="behind"} == 1) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Store {{ $labels.store }} has only part of a restore"
+          description: Run `meridian store restore` again.
+          runbook_url: docs/operating/when-things-go-wrong.md#a-store-has-only-part-of-a-restore
       - alert: MeridianStoreCertificateEnds
-        expr: meridian_store_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        expr: max without (kind) (meridian_store_alarm{kind="certificate-expiring"}) == 1
         labels: { severity: warning }
         annotations:
           summary: "The certificate of store {{ $labels.store }} on {{ $labels.node }} ends within two weeks"
           description: Replace its files in `doors.certificates`; the node reloads them.
           runbook_url: docs/operating/when-things-go-wrong.md#a-stores-certificate-expires
+      - alert: MeridianStoreDown
+        expr: max by (store) (meridian_store_door_up) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "No door of store {{ $labels.store }} serves"
+          description: "`meridian store show` has the cause at each node."
+          runbook_url: docs/operating/when-things-go-wrong.md#a-door-does-not-open
       - alert: MeridianDoorFailing
-        expr: meridian_alarm{kind="door-failing"} == 1
+        expr: meridian_store_alarm{kind="door-down"} == 1
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.node }} cannot open or change the door of a store"
+          summary: "{{ $labels.node }} cannot open or change the door of store {{ $labels.store }}"
           description: "`meridian store ls` has the cause."
           runbook_url: docs/operating/when-things-go-wrong.md#a-door-does-not-open
       - alert: MeridianStoreLimited

@@ -328,3 +328,22 @@ tests:
         exp_samples:
           - { labels: '{cluster="eu"}', value: 1 }
           - { labels: '{cluster="apac"}', value: 1 }
+  # Stores. eu-3 lags, and still judges data that has been deleted.
+  - interval: 1m
+    input_series:
+      - { series: 'meridian_problem{kind="behind",node="eu-3"}', values: 1x2 }
+      - { series: 'meridian_store_alarm{kind="full",store="emptied",node="eu-3"}', values: 1x2 }
+      - { series: 'meridian_store_alarm{kind="full",store="emptied",node="eu-1"}', values: 0x2 }
+      - { series: 'meridian_store_alarm{kind="full",store="shop",node="eu-1"}', values: 1x2 }
+      - { series: 'meridian_store_alarm{kind="full",store="shop",node="eu-2"}', values: 1x2 }
+      - { series: 'meridian_store_alarm{kind="torn",store="jobs",node="eu-1"}', values: 1x2 }
+      - { series: 'meridian_store_door_up{store="shop",node="eu-1"}', values: 0x2 }
+      - { series: 'meridian_store_door_up{store="shop",node="eu-2"}', values: 1x2 }
+      - { series: 'meridian_store_door_up{store="kafka",node="eu-1"}', values: 0x2 }
+    promql_expr_test:
+      - expr: count by (alertname, store) (ALERTS{alertstate="firing",severity="critical"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="MeridianStoreFull",store="shop"}', value: 1 }
+          - { labels: '{alertname="MeridianStoreTorn",store="jobs"}', value: 1 }
+          - { labels: '{alertname="MeridianStoreDown",store="kafka"}', value: 1 }

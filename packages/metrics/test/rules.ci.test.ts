@@ -17,21 +17,23 @@ test("each alert fires when it should", (context) => {
   expect(status, `${stdout}${stderr}`).toBe(0);
 });
 
-test.each(["prometheus/meridian.rules.yaml", "grafana/platform.json", "grafana/nodes.json"])(
-  "%s uses metrics that a node has",
-  (file) => {
-    const facts = { cpuSeconds: 0, isOpen: false };
-    const meter = new OperationMeter(() => 0);
-    const families = nodeFamilies({ partitionState: "CONNECTED" }, meter, facts);
-    const known = new Set(families.map(({ name }) => name));
-    const text = readFileSync(`${folder}../${file}`, "utf8");
-    const used = [...text.matchAll(/(?<![\w:])meridian_[a-z0-9_]+(?!:)\b/g)].map(([name]) => name);
-    expect(used.length).toBeGreaterThan(8);
-    for (const name of used) {
-      expect(known.has(name.replace(/_bucket$/, "")), `${name} exists`).toBe(true);
-    }
-  },
-);
+test.each([
+  "prometheus/meridian.rules.yaml",
+  "grafana/platform.json",
+  "grafana/nodes.json",
+  "grafana/store.json",
+])("%s uses metrics that a node has", (file) => {
+  const facts = { cpuSeconds: 0, isOpen: false };
+  const meter = new OperationMeter(() => 0);
+  const families = nodeFamilies({ partitionState: "CONNECTED" }, meter, facts);
+  const known = new Set(families.map(({ name }) => name));
+  const text = readFileSync(`${folder}../${file}`, "utf8");
+  const used = [...text.matchAll(/(?<![\w:])meridian_[a-z0-9_]+(?!:)\b/g)].map(([name]) => name);
+  expect(used.length).toBeGreaterThan(8);
+  for (const name of used) {
+    expect(known.has(name.replace(/_bucket$/, "")), `${name} exists`).toBe(true);
+  }
+});
 
 test("each query of a board is one that Prometheus understands", (context) => {
   context.skip(!existsSync(promtool), "needs promtool: apt-get install prometheus");
