@@ -86,3 +86,16 @@ test("a client without a certificate stays refused when it resumes its TLS sessi
   const [session] = await once(dial({ ALPNProtocols: ["http/1.1"] }).resume(), "session");
   expect(await names(dial({ session }))).toBe("closed");
 });
+
+test.for([
+  ["ZooKeeper's greeting", Buffer.concat([Buffer.from([0, 0, 0, 44]), Buffer.alloc(44)])],
+  ["a four-letter command", "ruok"],
+  ["HTTP/1.1", "POST /v3/kv/range HTTP/1.1\r\n\r\n"],
+] as const)("%s in plain text at a TLS port is closed without a byte", async ([, first]) => {
+  const reasons: string[] = [];
+  const { dial } = await opened({ ...usual, onRefusal: ({ reason }) => reasons.push(reason) });
+  const socket = dial();
+  socket.write(first);
+  expect(await socket.toArray()).toEqual([]);
+  expect(reasons).toEqual([expect.stringContaining("used plain text")]);
+});

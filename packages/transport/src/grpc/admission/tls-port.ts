@@ -9,6 +9,8 @@ import type { OnRefusal } from "./refusal.ts";
 
 /** The first byte of every TLS connection: a handshake record. */
 const tlsHandshake = 0x16;
+/** The first bytes of every HTTP/2 connection. */
+const http2Preface = "PRI * HTTP/2.0";
 /** A handshake's signatures take about as long as a request of this size. */
 const handshakeCost = 64 * 1024;
 
@@ -28,7 +30,7 @@ interface TlsPortEvents {
 
 /**
  * Monitors the handshakes on a TLS port: limits their number and duration, explains to plaintext
- * callers why they are rejected, and reports failed handshakes.
+ * HTTP/2 callers why they are rejected, and reports failed handshakes.
  */
 export class TlsPort {
   readonly #limits: HandshakeLimits;
@@ -97,7 +99,10 @@ export class TlsPort {
         return this.#onPlain(socket, from);
       }
       this.#onRefusal({ from, reason: plainReason });
-      this.#explainer.explain(socket, plainReason);
+      // A client of another protocol, such as ZooKeeper's, would parse HTTP/2 frames as its own.
+      if (http2Preface.startsWith(first.toString("latin1", 0, http2Preface.length)))
+        this.#explainer.explain(socket, plainReason);
+      else socket.destroy();
     };
     socket.on("readable", look);
   }
