@@ -55,7 +55,7 @@ const counterparts: Readonly<Record<string, Counterpart>> = {
   "store ls": ["Stores"],
   "store show": ["Stores"],
   "store move": ["MoveZone"],
-  "store rm": ["RemoveStore"],
+  "store rm": ["RemoveStore", "PlanStoreRemoval"],
   "homes ls": ["ListHomes"],
   "homes show": ["GetHome"],
   "homes create": ["CreateHome"],

@@ -199,6 +199,8 @@ export interface BackendConnection {
   readonly size: number;
   /** Set if the backend may silently hide nodes. Describes the cause and the remedy. */
   readonly incomplete?: string | undefined;
+  /** Whether the system admits only its own users, which a copy of its nodes does not have. */
+  hasAuthentication?(): Promise<boolean>;
   /** The paths that the last `readAll` left out, because Meridian reserves their names. */
   readonly reserved?: readonly string[];
   /** The delivered nodes without an owner that have flags, which only this backend stores. */

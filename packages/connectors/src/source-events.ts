@@ -1,4 +1,4 @@
-import type { Backend, BackendChange, BackendNode } from "@meridian/backends";
+import type { Backend, BackendChange, BackendConnection, BackendNode } from "@meridian/backends";
 import { durationText } from "@meridian/input";
 
 /** A node copied from another system. */
@@ -43,6 +43,8 @@ export interface Snapshot {
   readonly flagged?: readonly string[];
   /** The paths that are left out, because Meridian reserves their names. */
   readonly reserved?: readonly string[];
+  /** Set if the source admits only its own users. */
+  readonly hasAuthentication?: true;
 }
 
 /** An event from a followed system, delivered in source order. */
@@ -92,15 +94,7 @@ export async function* sourceEventsOf(
         for (const node of page) nodes.push(sourceNodeOf(node));
         onRead(nodes.length);
       }
-      const { incomplete, flagged, reserved = [], position: revision } = connection;
-      const remarks = { ...(incomplete && { incomplete }), ...(flagged && { flagged }) };
-      yield {
-        kind: "whole",
-        nodes,
-        revision,
-        ...remarks,
-        ...(reserved.length > 0 && { reserved }),
-      };
+      yield { kind: "whole", nodes, ...(await within(answerMsMax, remarksOf(connection))) };
       const renewAtMs = system.isTree ? performance.now() + renewMs : Infinity;
       while (!signal.aborted && performance.now() < renewAtMs) {
         const beganMs = performance.now();
@@ -117,6 +111,19 @@ export async function* sourceEventsOf(
     signal.removeEventListener("abort", alarm.ring);
     connection.close();
   }
+}
+
+/** What a snapshot has besides its nodes, once they are read. */
+async function remarksOf(connection: BackendConnection): Promise<Omit<Snapshot, "kind" | "nodes">> {
+  const { incomplete, flagged, reserved = [], position: revision } = connection;
+  const hasAuthentication = await connection.hasAuthentication?.();
+  return {
+    revision,
+    ...(incomplete && { incomplete }),
+    ...(flagged && { flagged }),
+    ...(reserved.length > 0 && { reserved }),
+    ...(hasAuthentication === true && { hasAuthentication }),
+  };
 }
 
 /** Closing the connection ends the work that this has given up on. */

@@ -1,7 +1,7 @@
 import { desiredStores } from "@meridian/server/config";
 import { expect, test } from "vitest";
 
-import { impossibleStores, nodeConfig, parseFleet } from "../src/deployment/fleet.ts";
+import { impossibleStores, nodeConfig, parseFleet, warningsOf } from "../src/deployment/fleet.ts";
 import { rendered, type Rendering } from "../src/deployment/rendering.ts";
 import { weaknesses } from "../src/deployment/survival.ts";
 import { fleetTemplate } from "../src/deployment/template.ts";
@@ -40,6 +40,7 @@ test.each<[string, object, object?]>([
   ["eventual zone", { root: "/shared/a" }],
   ["`allow` needs TLS", { allow: ["web"] }],
   ["cannot allow only some", { allow: ["web"], clientCerts: "none" }],
+  ["both --plain-text and --own-tls", { plainText: true, ownTls: true }],
   ["`ownTls` needs `doors.certificates`", { ownTls: true }],
   ["`sasl` needs `doors.certificates`", { protocol: "zookeeper", sasl: true }],
   ["only a ZooKeeper store", { superUser: "ann" }],
@@ -113,6 +114,26 @@ test.each([
   const stores = "stores: { a: { protocol: etcd, port: 23790 } }";
   const text = fleetTemplate("shop", regions, layout) + stores;
   expect(impossibleStores(parseFleet("fleet.yaml", text))).toBeUndefined();
+  expect(warningsOf(parseFleet("fleet.yaml", text)).join()).not.toContain("no door");
+});
+
+const regions = (apac: object) => ({ eu: { voters: 1 }, apac: { voters: 1, ...apac } });
+
+test.each<[string, object, object]>([
+  [
+    "regions.apac: apac has no door for stores",
+    {},
+    { regions: regions({ doors: {} }), doors: undefined, sets: { eu: { doors: { ports } } } },
+  ],
+  [
+    "stores.app: apac has no door for store app",
+    { home: "apac" },
+    { regions: regions({ doors: { ports: "23900-23909" } }) },
+  ],
+  ["groups.asia: asia has no door for stores", {}, { groups: { asia: { primary: site("ap") } } }],
+])("the check names a home without a door: %s", (warning, app, more) => {
+  const warnings = warningsOf(fleetOf(app, more)).filter((it) => it.includes("no door"));
+  expect(warnings).toEqual([expect.stringContaining(warning)]);
 });
 
 function textOf(kind: Rendering, doors: object): string {

@@ -35,6 +35,7 @@ const serversOf: Partial<Record<Method, Servers>> = {
   measureStore: holders,
   createStore: holders,
   removeStore: holders,
+  planStoreRemoval: holders,
   setStore: holders,
   restoreStore: holders,
   workOnStore: holders,

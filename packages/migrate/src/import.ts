@@ -12,11 +12,14 @@ import { readSource } from "./move.ts";
 import { named, type Omission, omissionsOf } from "./omissions.ts";
 import { refusePartial } from "./partial-source.ts";
 import { restoreGuarded } from "./restore.ts";
+import { refuseOpenCopy, refuseProtectedTarget } from "./target-guards.ts";
 
 /** Options for `importSource`. */
 export interface CopyOptions extends SourceOptions {
   /** Also deletes target nodes that are not in the source. */
   readonly delete?: boolean;
+  /** Copies from an etcd with authentication even to a target that admits every client. */
+  readonly acceptOpen?: boolean;
   /** Called with the number of nodes read so far. */
   readonly onRead: (count: number) => void;
   /** Called with the number of nodes written so far. */
@@ -64,11 +67,13 @@ export async function importSource(
   if (refused !== undefined) {
     throw new MigrationError("CONFLICT", `nothing was copied: ${refused.path} ${refused.refusal}`);
   }
+  await refuseOpenCopy(meridian, snapshot, { to, acceptOpen: options.acceptOpen });
   const omissions = omissionsOf(address, snapshot);
   options.onOmissions(omissions);
   const start = startOf(source, to);
   const others = async () => (options.delete ? await othersIn(meridian, to, start, nodes) : []);
   const [changing, going] = await Promise.all([overwrittenBy(meridian, nodes), others()]);
+  if (changing.length + going.length > 0) await refuseProtectedTarget(meridian, to);
   const unfit = nodes.filter(isOverLimit).map(({ path }) => path);
   if (unfit.length > 0) options.onLoss(`a path or value is over the limits at ${named(unfit)}`);
   if (changing.length > 0) options.onLoss(`overwriting ${named(changing)}`);

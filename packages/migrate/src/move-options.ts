@@ -9,6 +9,8 @@ import type { Move } from "./move.ts";
 interface MoveChoice extends SourceOptions {
   readonly overwrite?: boolean;
   /** See `Move`. */
+  readonly acceptOpen?: boolean;
+  /** See `Move`. */
   readonly answerMsMax?: number | undefined;
 }
 
@@ -24,11 +26,11 @@ export function moveOf(
   onRead: (count: number) => void,
 ): Move {
   const source = parseSource(address);
-  const { overwrite = false, answerMsMax } = choice;
+  const { overwrite = false, acceptOpen, answerMsMax } = choice;
   const to = path ?? usualTarget(source, meridian.region);
   if (to === "/") throw new InputError("the root cannot be a target: specify a path below it");
   const events = (signal: AbortSignal): AsyncIterable<SourceEvent> => {
     return followSystem(source, to, { ...choice, onRead }, signal);
   };
-  return { address, source, to, overwrite, answerMsMax, events };
+  return { address, source, to, overwrite, acceptOpen, answerMsMax, events };
 }

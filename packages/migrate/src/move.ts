@@ -18,6 +18,7 @@ import { mergedChanges } from "./merged-changes.ts";
 import { Mirror, TargetMovedError } from "./mirror.ts";
 import { named, type Omission, omissionsOf } from "./omissions.ts";
 import { encodeRecord, readRecord, recordPath, type StoredRecord } from "./record.ts";
+import { refuseOpenCopy, refuseProtectedTarget } from "./target-guards.ts";
 
 /** A migration's source and target. */
 export interface Move {
@@ -27,6 +28,8 @@ export interface Move {
   readonly to: string;
   /** Overwrites changes that other clients made in the target. */
   readonly overwrite: boolean;
+  /** Copies from an etcd with authentication even to a target that admits every client. */
+  readonly acceptOpen?: boolean | undefined;
   /** Limits each wait for either side, and how long failures are retried. By default, nothing. */
   readonly answerMsMax?: number | undefined;
   /** Streams a snapshot of the source, then each change. */
@@ -74,8 +77,10 @@ export async function followSource(
       let touchedMs = 0;
       // Open the mirror after the first event, so an unreadable source leaves the target untouched.
       for await (const event of mergedChanges(sourceEvents(move, signal))) {
-        if (!hasBegun && event.kind === "whole")
+        if (!hasBegun && event.kind === "whole") {
+          await refuseUnfitTarget(meridian, move, event);
           listener.onOmissions(omissionsOf(move.address, event));
+        }
         hasBegun = true;
         mirror ??= await openMirror(meridian, move, await beginMove(meridian, move), listener);
         const written = await withTarget(mirror, mirror.apply(event));
@@ -98,6 +103,21 @@ export async function followSource(
       await mirror?.[Symbol.asyncDispose]();
     }
   }
+}
+
+/**
+ * Runs the checks before a command's first write. A migration that has begun goes on if its source
+ * gets authentication, since that is how an operator stops etcd's writers for the cutover.
+ * @throws {MigrationError} CONFLICT
+ */
+export async function refuseUnfitTarget(
+  meridian: Meridian,
+  move: Move,
+  snapshot: Snapshot,
+): Promise<void> {
+  if (move.overwrite) await refuseProtectedTarget(meridian, move.to);
+  if (snapshot.hasAuthentication && (await readRecord(meridian, move.to)) === undefined)
+    await refuseOpenCopy(meridian, snapshot, move);
 }
 
 /** Returns a function that reports the target's nodes that the source lacks, each once. */

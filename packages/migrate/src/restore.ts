@@ -16,6 +16,7 @@ export {
   visibleStores,
 } from "./restore-stores.ts";
 export { refuseWiderResidency } from "./restore-zones.ts";
+export { refuseProtectedTarget } from "./target-guards.ts";
 
 /** The client methods needed to set access control lists. */
 type GuardingClient = Pick<Meridian, "exists" | "session">;

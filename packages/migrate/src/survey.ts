@@ -4,7 +4,7 @@ import type { Snapshot, SourceNode } from "@meridian/connectors";
 import { diagnose, hasCode } from "@meridian/input";
 import { dataBytesMax, isWithin, parentOf, validatePath } from "@meridian/tree";
 
-import { type Move, readSource, recordFor } from "./move.ts";
+import { type Move, readSource, recordFor, refuseUnfitTarget } from "./move.ts";
 import { type Omission, omissionsOf } from "./omissions.ts";
 import { refusePartial } from "./partial-source.ts";
 import { recordNameRefusal, recordPath } from "./record.ts";
@@ -114,6 +114,7 @@ async function obstaclesTo(
   try {
     const stored = await recordFor(meridian, move);
     await tryRecordWrite(meridian, recordPath(move.to), stored !== undefined);
+    await refuseUnfitTarget(meridian, move, snapshot);
     refusePartial(snapshot, move.to, "a cutover would be refused");
     return [];
   } catch (error) {

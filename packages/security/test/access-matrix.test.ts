@@ -156,6 +156,7 @@ const rows: Readonly<Record<string, Row>> = {
     "MeasureStore",
     "CreateStore",
     "RemoveStore",
+    "PlanStoreRemoval",
     "SetStore",
     "WorkOnStore",
     "Events",

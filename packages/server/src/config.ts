@@ -19,6 +19,6 @@ export { unappliedStores, unappliedZones } from "./config/unapplied.ts";
 export { timingOf } from "./config/timing.ts";
 export { allowsPort, portRange } from "./config/port-range.ts";
 export { settingDigests } from "./config/setting-digests.ts";
-export { storeFaults } from "./config/store-rules.ts";
+export { homeOfStore, storeFaults } from "./config/store-rules.ts";
 export { desiredStores } from "./config/desired-store.ts";
-export { storesMax } from "@meridian/tree";
+export { doorlessHome, homesWithoutDoor, storesMax } from "@meridian/tree";

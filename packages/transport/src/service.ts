@@ -367,6 +367,7 @@ export interface StoreHandlers {
   measure(request: IStoreFactsRequest, caller: Caller): Eventually<Encodable<IStoreFacts>>;
   create(request: ICreateStoreRequest, caller: Caller): Eventually<Encodable<IStore>>;
   remove(request: IRemoveStoreRequest, caller: Caller): Eventually<Encodable<IStore>>;
+  planRemoval(request: IRemoveStoreRequest, caller: Caller): Eventually<Encodable<IStore>>;
   work(request: IStoreWorkRequest, caller: Caller): Eventually<Encodable<IStoreWorkResponse>>;
   set(request: ISetStoreRequest, caller: Caller): Eventually<Encodable<IStore>>;
   restore(

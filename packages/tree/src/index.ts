@@ -53,7 +53,8 @@ export { type HistoryRead, type LastMerge, isMerged } from "./history/history.ts
 export { ViewLostError } from "./nodes/node-view.ts";
 export type { ArchivedPage, PageArchive } from "./history/page-archive.ts";
 export { dataBytesMax, exceedsFirstBounds, hasLongPath, leaseSecondsMax } from "./bounds.ts";
-export { unmetDoorNeed } from "./stores/door-needs.ts";
+export { protectionAgainst } from "./stores/deletion-protection.ts";
+export { doorlessHome, homesWithoutDoor, unmetDoorNeed } from "./stores/door-needs.ts";
 export { faultOfOrder } from "./stores/store-commands.ts";
 export type { HeldNode, PlainNode } from "./nodes/plain-node.ts";
 export { receiptOf } from "./provisional/provisional-commands.ts";

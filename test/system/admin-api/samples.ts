@@ -44,6 +44,7 @@ export function adminSamples(
     removeGroup: { group: "g" },
     createStore: { store: { name: "s", protocol: "etcd" } },
     removeStore: { name: "s" },
+    planStoreRemoval: { name: "s" },
     setStore: { store: { name: "s" }, fields: ["quotaBytes"] },
     restoreStore: { name: "s", id: "a", begin: {} },
     workOnStore: { step: { root: path, action: "check" } },

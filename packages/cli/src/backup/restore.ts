@@ -13,6 +13,7 @@ import {
   subtreeOf,
 } from "@meridian/backup";
 import {
+  refuseProtectedTarget,
   restoreBackup,
   type RestoredStore,
   StoreRestores,
@@ -55,6 +56,8 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
   const sources = await sourcesOf(backupsNamed(backups, id, choice.to), backups, moment, choice);
   return await withMeridian(choice, async (meridian) => {
     const present = (await visibleStores(meridian)) ?? [];
+    // The servers judge the restore of a whole store.
+    if (present.every(({ root }) => root !== path)) await refuseProtectedTarget(meridian, path);
     const parts = [];
     for (const source of sources) parts.push(await load(source, path, present));
     const [{ manifest }] = sources;

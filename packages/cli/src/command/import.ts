@@ -2,7 +2,7 @@ import type { Command } from "commander";
 
 import type { ImportOptions } from "../import/import.ts";
 import { dataCommand } from "./data-command.ts";
-import { sourceOptions } from "./options.ts";
+import { acceptOpenFlag, sourceOptions } from "./options.ts";
 
 /** Adds the `import` command. */
 export function addImportCommand(program: Command): void {
@@ -16,6 +16,7 @@ export function addImportCommand(program: Command): void {
   ]);
   sourceOptions(command)
     .option("--delete", "delete znodes under the path that are not in the source")
+    .option(...acceptOpenFlag)
     .addHelpText(
       "after",
       `

@@ -5,7 +5,7 @@ import type { CutoverOptions } from "../migrate/cutover.ts";
 import type { FollowOptions } from "../migrate/follow.ts";
 import type { targetOf } from "../migrate/store-root.ts";
 import { dataCommand } from "./data-command.ts";
-import { duration, sourceOptions } from "./options.ts";
+import { acceptOpenFlag, duration, sourceOptions } from "./options.ts";
 
 const target: typeof targetOf = async (...given) =>
   await (await import("../migrate/store-root.ts")).targetOf(...given);
@@ -29,16 +29,19 @@ are unaffected until then. To cancel a migration, delete the copy.`,
     );
   sourceCommand(migrate, "plan", "report the data size, incompatibilities and expected downtime", [
     "migrate plan etcd://10.0.0.8:2379 --region us-west -o json",
-  ]).action(async (source: string, path: string | undefined, options: FollowOptions) => {
-    const { plan } = await import("../migrate/plan.ts");
-    process.exitCode = await plan(source, await target(source, path, options), options);
-  });
+  ])
+    .option(...acceptOpenFlag)
+    .action(async (source: string, path: string | undefined, options: FollowOptions) => {
+      const { plan } = await import("../migrate/plan.ts");
+      process.exitCode = await plan(source, await target(source, path, options), options);
+    });
   sourceCommand(migrate, "follow", "copy all data, then replicate changes until interrupted", [
     "migrate follow etcd://10.0.0.8:2379 --region us-west",
     "migrate follow zookeeper://10.0.0.7:2181/app /regions/us-west/app",
   ])
     .alias("start")
     .option(...overwriteFlag)
+    .option(...acceptOpenFlag)
     .addHelpText(
       "after",
       `
@@ -74,6 +77,7 @@ function addCutover(migrate: Command): void {
   ])
     .alias("cut-over")
     .option(...overwriteFlag)
+    .option(...acceptOpenFlag)
     .option("--yes", "confirm that all writers to the source have stopped; do not prompt")
     .option("--quiet <time>", "how long the source must be free of writes", duration(0), 3_000)
     .option(

@@ -94,6 +94,12 @@ export function sourceOptions(command: Command): Command {
     .option("--store <name>", "the store that gets the data, in place of a path");
 }
 
+/** The flag of the commands that begin a copy. */
+export const acceptOpenFlag: readonly [string, string] = [
+  "--accept-open",
+  "copy from an etcd with authentication even if the target admits every client",
+];
+
 /** Adds the options that select the platform and the caller's region. */
 export function platformOptions(command: Command): Command {
   return placeOptions(command).option(...callerRegionFlag);

@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 
 import type { DataOptions } from "../data/options.ts";
 import type { CreateOptions, ListOptions } from "../fleet/stores.ts";
+import type { RemoveOptions } from "../fleet/store-removal.ts";
 import type { SettingFlags } from "../fleet/store-settings.ts";
 import type { MoveFlags } from "../fleet/zone-move.ts";
 import { addStoreRestore, withSources } from "./backups/store-restore.ts";
@@ -61,10 +62,19 @@ export function addStoreCommands(program: Command): void {
     .action(async (name: string, options: DataOptions & MoveFlags) => {
       process.exitCode = await (await load()).move(name, options);
     });
-  dataCommand(store, "rm <name>", "close a store's doors, and remove it", ["store rm payments"])
+  addRemove(store);
+}
+
+function addRemove(store: Command): void {
+  dataCommand(store, "rm <name>", "close a store's doors, and remove it", [
+    "store rm payments",
+    "store rm payments --delete-data --dry-run",
+  ])
     .option("--delete-data", "delete its data, zone and quota, also after an earlier removal")
-    .action(async (name: string, options: DataOptions & { readonly deleteData?: boolean }) => {
-      process.exitCode = await (await load()).remove(name, options);
+    .option("--dry-run", "run the servers' checks, and only show what would be removed")
+    .option("--yes", "with --delete-data: do not ask at a terminal")
+    .action(async (name: string, options: RemoveOptions) => {
+      process.exitCode = await (await import("../fleet/store-removal.ts")).remove(name, options);
     });
 }
 
@@ -75,8 +85,9 @@ function addSet(store: Command): void {
     "store set payments --max-share 25% --max-watches none",
   ]).option("--port <n>", "new port of its doors; open connections stay", wholeNumber(1, 65_535));
   withSettings(set)
-    .addOption(new Option("--allow-all", "admit every certificate").conflicts("allow"))
     .option("--no-own-tls", "use the nodes' certificate and CA")
+    .option("--no-plain-text", "use TLS, if the nodes have it")
+    .option("--no-deletion-protection", "permit its removal and restore")
     .option("--no-sasl", "turn SASL logins off")
     .option("--no-super-user", "have no SASL superuser")
     .option("--no-super-digest", "have no super digest")
@@ -92,8 +103,11 @@ function withSettings(command: Command): Command {
   return command
     .option("--quota <size>", "maximum size of keys and values, such as 2GiB, or `none`", quotaFrom)
     .option("--allow <names...>", "common names or identities of the certificates that may connect")
+    .addOption(new Option("--allow-all", "admit every certificate").conflicts("allow"))
     .option("--own-tls", "use the certificate and CA in the nodes' `doors.certificates`")
     .addOption(certs.choices(["required", "none"]))
+    .option("--plain-text", "use no TLS at its doors; any program that reaches them may connect")
+    .option("--deletion-protection", "refuse to remove it, or to restore over it")
     .addOption(reads.choices(["owner", "local"]))
     .option("--watch-progress <time>", "etcd: interval of progress notifications", duration(100))
     .option("--sasl", "ZooKeeper: accept the logins of NAME.sasl in `doors.certificates`")

@@ -12,7 +12,9 @@ import { refuseWiderResidency } from "@meridian/migrate/restore";
 import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { confirmLoss, shouldAsk } from "../output/confirmation.ts";
 import { note, print, printJson } from "../output/print.ts";
+import { inheritedPrivacy, lostPrivacy } from "./store-privacy.ts";
 import { check, differenceInWords, readingOptions, send } from "./store-sending.ts";
 import { hasSource, readSource, type Source, type SourceOptions } from "./store-source.ts";
 import {
@@ -23,6 +25,11 @@ import {
   tellFaults,
   desiredStore,
 } from "./stores.ts";
+
+/** Options for `store restore`. */
+export interface RestoreOptions extends SourceOptions {
+  readonly yes?: true;
+}
 
 /** A source, with sentences on what the store will have differently, or will lose. */
 interface Announced extends Source {
@@ -35,7 +42,7 @@ const listedMax = 20;
 const snapshotAlteration = "the snapshot's history is dropped, and the next revision skips 2^30";
 
 /** `meridian store restore`: replaces a store's content with that of a source. */
-export async function restore(name: string, options: SourceOptions): Promise<ExitCode> {
+export async function restore(name: string, options: RestoreOptions): Promise<ExitCode> {
   if (!hasSource(options)) throw usageError(`name a source with ${sources}`);
   return await withMeridian(options, async (meridian) => {
     const present = await presentStores(meridian);
@@ -45,15 +52,25 @@ export async function restore(name: string, options: SourceOptions): Promise<Exi
       throw new CommandError(exitCodes.noNode, "NO_NODE", message);
     }
     const read = await readSource(meridian, name, present, options);
-    const losses = await lossesOf(meridian, target, read);
+    const losses = [
+      ...(await lossesOf(meridian, target, read)),
+      ...lostPrivacy(target, read.store),
+    ];
     const source = await announce(meridian, read, { root: target.root, losses }, options);
     if (options.dryRun) {
       const isChecked = await check(name, source, undefined, options);
       const now = await contentOfStore(meridian, name, readingOptions(options));
       return await tellPlan(source, now, isChecked, options);
     }
-    const store = await send(name, source, undefined, options);
     const facts = factsOf(source);
+    if (shouldAsk(options)) {
+      // A refusal that does not depend on the content comes before the question.
+      await check(name, { ...source, nodes: [], leases: [] }, undefined, options);
+      const origin = options.fromSnapshot ?? `store ${facts.store ?? options.fromStore ?? name}`;
+      const moment = facts.at ? ` as of ${facts.at}` : "";
+      await confirmLoss(name, `this replaces all that store ${name} holds with ${origin}${moment}`);
+    }
+    const store = await send(name, source, undefined, options);
     if (options.output === "json") await printJson({ ...jsonOf(store), source: facts });
     else await print(`store ${name} is restored${facts.at ? ` as of ${facts.at}` : ""}\n`);
     return tellFaults([store]);
@@ -81,9 +98,9 @@ export async function create(
     }
     const read = await readSource(meridian, name, present, options);
     const source = await announce(meridian, read, { root, losses: [] }, options);
-    if ((source.store?.allow ?? source.store?.ownTls) && !(options.allow ?? options.ownTls))
-      note(`unlike its source, store ${name} admits every certificate: see --allow`);
-    const desired = desiredStore(name, options);
+    const privacy = inheritedPrivacy(name, source.store, options);
+    if (privacy) note(privacy.sentence);
+    const desired = { ...desiredStore(name, options), ...privacy?.settings };
     if (!dryRun) return await tellCreated(await send(name, source, desired, options), options);
     return await tellPlan(source, undefined, await check(name, source, desired, options), options);
   });

@@ -10,6 +10,8 @@ export interface SettingFlags {
   readonly allowAll?: true;
   readonly ownTls?: boolean;
   readonly clientCerts?: "required" | "none";
+  readonly plainText?: boolean;
+  readonly deletionProtection?: boolean;
   readonly strictReads?: "local" | "owner";
   readonly watchProgress?: number;
   readonly sasl?: boolean;
@@ -31,6 +33,8 @@ export function settingsOf(flags: SettingFlags): Encodable<IStore> {
     quotaBytes: flags.quota,
     allow: flags.allowAll ? [] : flags.allow?.flatMap(namesIn),
     noClientCerts: clientCerts && clientCerts === "none",
+    plainText: flags.plainText,
+    deletionProtection: flags.deletionProtection,
     progressMs: flags.watchProgress,
     superUser: (superUser ?? sasl) === false ? "" : superUser,
     superDigest: superDigest === false ? "" : superDigest,

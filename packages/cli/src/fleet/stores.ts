@@ -1,6 +1,5 @@
-import { setTimeout as pause } from "node:timers/promises";
-
-import { counted, durationText, hasCode } from "@meridian/input";
+import { counted, durationText } from "@meridian/input";
+import { doorlessHome } from "@meridian/tree";
 import type { Encodable, IStore, IStoreData, IStoreFacts, IStoresResponse } from "@meridian/wire";
 
 import { findPlatform, type PlatformChoice } from "../connection/whereabouts.ts";
@@ -29,10 +28,7 @@ export interface ListOptions extends DataOptions {
   readonly all?: true;
 }
 
-const progressMs = 2_000;
-
-/** Default timeout. Deleting the data of a large store takes minutes. */
-const timeoutMs = { usual: 30_000, deleting: 600_000 };
+const usualTimeoutMs = 30_000;
 
 /** `meridian store create`: prints the line with which to connect. */
 export async function create(name: string, options: CreateOptions): Promise<ExitCode> {
@@ -59,6 +55,7 @@ export async function tellCreated(store: IStore, options: DataOptions): Promise<
     note(`store ${name} is at ${store.root}, and its home is ${store.home}`);
     await print(`${connectionOf(store)}\n`);
   }
+  warnOfDoorless(store, store.home);
   return tellFaults([store]);
 }
 
@@ -134,6 +131,7 @@ async function tell(store: IStore, options: DataOptions): Promise<ExitCode> {
   if (options.output === "json") await printJson(jsonOf(store));
   else await print(`${table(["store", name], rows)}\n${uses}${connectionOf(store)}\n`);
   for (const text of backupNotes(store)) note(text);
+  warnOfDoorless(store, store.home);
   const exitCode = tellFaults([store], healthNotes);
   return facts === undefined ? exitCodes.partial : exitCode;
 }
@@ -144,6 +142,8 @@ function settingRows(store: IStore): readonly (readonly unknown[])[] {
   return [
     ["allows", store.allow.join(", ") || (isAsked ? "every certificate" : "every client")],
     ["authority", store.ownTls && "its own"],
+    ["TLS", store.plainText && "off: plain text"],
+    ["protected", store.deletionProtection && "from deletion"],
     ["strict reads", store.strictReads === "local" && "local"],
     ["watch progress", store.progressMs > 0 && durationText(store.progressMs)],
     ["logins", store.sasl && "SASL"],
@@ -157,57 +157,35 @@ function settingRows(store: IStore): readonly (readonly unknown[])[] {
 
 /** `meridian store move`: moves the store's zone. */
 export async function move(name: string, options: DataOptions & MoveFlags): Promise<ExitCode> {
-  return await moveZone((await find(name, options)).root, { ...options, isStore: true }, options);
+  const store = await find(name, options);
+  const onHome = (home: string): void => warnOfDoorless(store, home);
+  return await moveZone(store.root, { ...options, isStore: true, onHome }, options);
 }
 
-/** Implements `meridian store rm`. */
-export async function remove(
-  name: string,
-  { deleteData = false, ...options }: DataOptions & { readonly deleteData?: boolean },
-): Promise<ExitCode> {
-  const timeout = options.timeout ?? (deleteData ? timeoutMs.deleting : timeoutMs.usual);
-  if (deleteData) note(`closing the doors of ${name}, and deleting its data`);
-  const ended = new AbortController();
-  const progress = deleteData ? tellDeletion(name, options, ended.signal) : undefined;
-  const removal = callStores("removeStore", { name, deleteData }, { ...options, timeout });
-  await Promise.allSettled([removal.finally(() => ended.abort()), progress]);
-  const store = (await removal.catch((error: unknown) => {
-    if (deleteData && !hasCode(error, "NO_NODE") && !hasCode(error, "BAD_ARGUMENTS"))
-      note("the servers finish a deletion that has begun; see `meridian store ls`");
-    throw error;
-  })) as IStore;
-  const data = deleteData ? "with its data" : `but its data stays at ${store.root}`;
-  if (options.output === "json") await printJson(jsonOf(store));
-  else await print(`store ${name} is removed, ${data}\n`);
-  return tellFaults([store]);
+function warnOfDoorless(store: IStore, home: string): void {
+  if (store.homesWithoutDoor.includes(home)) note(`warning: ${doorlessHome(home, store)}`);
 }
 
-/** Reports a deletion until `signal` aborts or the store is gone. Its own call reports errors. */
-async function tellDeletion(
-  name: string,
-  options: DataOptions,
-  signal: AbortSignal,
-): Promise<void> {
-  await pause(progressMs, undefined, { signal });
-  const { facts, home } = await find(name, options);
-  signal.throwIfAborted();
-  note(facts ? `${counted(facts.bytes, "byte")} left` : `waiting for ${home}, which has the data`);
-  await tellDeletion(name, options, signal);
-}
-
-async function find(name: string, options: DataOptions): Promise<IStore> {
+/** The store of a name, unless it is removed. */
+export async function find(name: string, options: DataOptions): Promise<IStore> {
   const { stores } = (await callStores("stores", { name }, options)) as IStoresResponse;
   return stores[0] as IStore;
 }
 
 /** Calls a node, by default `nearestVoter`. The call is sent once. */
 export async function callStores(
-  method: "stores" | "createStore" | "removeStore" | "setStore" | "restoreStore",
+  method:
+    | "stores"
+    | "createStore"
+    | "removeStore"
+    | "planStoreRemoval"
+    | "setStore"
+    | "restoreStore",
   request: object,
   options: PlatformChoice,
   address?: string,
 ): Promise<object> {
-  const deadlineMs = options.timeout ?? timeoutMs.usual;
+  const deadlineMs = options.timeout ?? usualTimeoutMs;
   return await withChannel(address ?? (await nearestVoter(options)), (channel) =>
     channel.admin(method, request, { deadlineMs }),
   );

@@ -17,6 +17,8 @@ export interface MoveFlags {
   readonly yes?: boolean;
   /** Whether the zone is known to be a store, which keeps its zxids. */
   readonly isStore?: boolean;
+  /** Called with the new home, before anything changes. */
+  readonly onHome?: (home: string) => void;
 }
 
 const steps: Readonly<Record<MoveStep, string>> = {
@@ -38,6 +40,7 @@ export async function move(
     return await withMeridian(options, (meridian) => giveUp(meridian, prefix, flags, options));
   }
   if (to === undefined) throw usageError("specify the destination with --to REGION or --to GROUP");
+  flags.onHome?.(to);
   if (flags.dryRun === true) return await preview(prefix, to, options);
   const done: MoveStep[] = [];
   const onStep = (step: MoveStep): void => {
@@ -91,11 +94,12 @@ async function preview(prefix: string, to: string, options: DataOptions): Promis
 async function giveUp(
   { zones }: Meridian,
   prefix: string,
-  { to, yes = false, isStore = false }: MoveFlags,
+  { to, yes = false, isStore = false, onHome }: MoveFlags,
   { output }: DataOptions,
 ): Promise<ExitCode> {
   const plan = await zones.planLost(prefix, to);
   const told = lossOf(plan);
+  onHome?.(plan.to);
   if (!isStore) note(effectOnZxids);
   if (!yes) throw usageError(`${told}; confirm with --yes`);
   note(told);

@@ -105,6 +105,10 @@ class EtcdLink implements BackendConnection {
     return this.#known.size;
   }
 
+  hasAuthentication(): Promise<boolean> {
+    return this.#connection.hasAuthentication();
+  }
+
   async readNote(): Promise<StoredNote | undefined> {
     const { note, notePlace } = this.#keys;
     const { found } = await this.#connection.get(note).catch(naming(notePlace));

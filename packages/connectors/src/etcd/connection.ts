@@ -35,6 +35,7 @@ const keepaliveMs = 10_000;
 const pageMax = 500;
 /** Errors that make etcd's own client authenticate again. */
 const staleToken = /invalid auth token|revision of auth store is old/;
+const noAuthentication = "authentication is not enabled";
 
 /** The releases whose progress responses can overtake events: before 3.4.25 and 3.5.8. */
 const earlyProgress = /^3\.(4\.(1?\d|2[0-4])|5\.[0-7])\b/;
@@ -53,9 +54,11 @@ export class EtcdConnection implements Disposable {
   readonly #methods = loadMethods();
   readonly #metadata = new Metadata();
   readonly #auth: string | undefined;
+  readonly #hasCertificate: boolean;
 
   private constructor({ host, port, auth, tls }: ServerPlace) {
     this.#auth = auth;
+    this.#hasCertificate = tls?.cert !== undefined;
     // This makes a member without a leader refuse calls and cancel watches, instead of hanging.
     this.#metadata.set("hasleader", "true");
     // SNI does not allow an IP address, even though the certificate may list one.
@@ -173,6 +176,23 @@ export class EtcdConnection implements Disposable {
     return this.#ask("KV/Txn", request);
   }
 
+  /** Whether the server has authentication enabled. */
+  async hasAuthentication(): Promise<boolean> {
+    // `open` has read a key, which takes a token or a certificate's name if it is enabled.
+    if (this.#auth !== undefined || !this.#hasCertificate)
+      return this.#metadata.get("token").length > 0;
+    try {
+      // `AuthStatus` is for root only, and etcd 3.4 lacks it. No user has an empty name.
+      await this.#call("Auth/Authenticate", {}, proofMsMax);
+      return true;
+    } catch (error) {
+      const { message, cause } = error as Error & { readonly cause?: ServiceError };
+      if (message.includes("authentication failed")) return true;
+      if (message.includes(noAuthentication) || cause?.code === status.UNIMPLEMENTED) return false;
+      throw error;
+    }
+  }
+
   /** The server's release, or "" if it does not tell. Those with early progress tell any user. */
   async #version(): Promise<string> {
     try {
@@ -199,7 +219,7 @@ export class EtcdConnection implements Disposable {
       this.#metadata.set("token", answer.token);
     } catch (error) {
       // With authentication disabled, no token is needed.
-      if (!(error as Error).message.includes("authentication is not enabled")) throw error;
+      if (!(error as Error).message.includes(noAuthentication)) throw error;
     }
   }
 

@@ -1,5 +1,6 @@
 import { refuseLacking, sitesOf } from "@meridian/serving";
 import {
+  protectionAgainst,
   revisionMax,
   type StoreRecord,
   storesPath,
@@ -91,6 +92,7 @@ export class DesiredStates {
       if (old === undefined || old.state === "deleting") return undefined;
       if (old.state === "creating" && !deleteData)
         return withRecords(tree, id, undone(old, "it was removed meanwhile"));
+      refuseProtected("be removed", old);
       if (deleteData) refuseSplit(tree, old);
       else refuseSwitching(old);
       const state = deleteData ? "deleting" : "removed";
@@ -110,6 +112,8 @@ export class DesiredStates {
     await this.#edit((tree) => {
       const old = storeIn(tree, store, name);
       if (old.restore?.id !== id || old.restore.isCommitted === true) return undefined;
+      // The protection may have been turned on during the upload.
+      if (commit && old.state !== "creating") refuseProtected("be restored", old);
       const restore = { ...old.restore, isCommitted: true };
       const next = commit ? { ...old, restore } : unrestored(old, "its caller has given up");
       return withRecords(tree, store, next);
@@ -134,6 +138,7 @@ export class DesiredStates {
       if (old.restore?.id === id || old.restored?.id === id) return undefined;
       if (old.state !== "serving" && old.state !== "restoring")
         throw blocked(`store ${name} is ${old.state}, and cannot be restored`);
+      refuseProtected("be restored", old);
       refuseSwitching(old);
       refuseSplit(tree, old);
       // Each earlier restore may have skipped numbers, which clients have then seen.
@@ -169,6 +174,11 @@ function storeIn({ stores }: Tree, id: string, name: string): StoreRecord {
     stores.records.filter((it) => it.id === id),
     name,
   );
+}
+
+function refuseProtected(action: string, record: StoreRecord): void {
+  const cause = protectionAgainst(action, record);
+  if (cause !== undefined) throw blocked(cause);
 }
 
 function refuseSwitching({ name, restore }: StoreRecord): void {

@@ -1,5 +1,5 @@
 import { sleep, type TopologyNode } from "@meridian/serving";
-import type { StoreRecord } from "@meridian/tree";
+import { homesWithoutDoor, type StoreRecord } from "@meridian/tree";
 import { type IDoorsResponse, MeridianError } from "@meridian/wire";
 import type { PlatformContext } from "../platform/platform-context.ts";
 
@@ -66,6 +66,18 @@ export class DoorsAsked {
 /** Whether a node opens the doors of stores on a port. */
 export function allows({ firstPort, lastPort }: IDoorsResponse, port: number): boolean {
   return port >= firstPort && port <= lastPort;
+}
+
+/** The homes in whose regions no node allows a port. */
+export function homesWithoutPort(
+  topology: readonly TopologyNode[],
+  nodes: readonly NodeDoors[],
+  port: number,
+): readonly string[] {
+  const answers = new Map(nodes.map(({ node, doors }) => [node, doors && allows(doors, port)]));
+  return homesWithoutDoor(
+    topology.map((it) => ({ ...it, hasDoor: answers.has(it.node) && answers.get(it.node) })),
+  );
 }
 
 /** Why a node has no door with a store's present settings, if it should have one. */

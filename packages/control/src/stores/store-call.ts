@@ -91,10 +91,7 @@ export class StoreCall {
 
   async remove(remove: IRemoveStoreRequest): Promise<View> {
     const { name, deleteData } = remove;
-    const known = (await this.#table()).filter(({ state }) => deleteData || state !== "removed");
-    const old = named(known, name);
-    if (old.state === "deleting" && !deleteData)
-      throw blocked(`store ${name} is being deleted: add --delete-data to wait for that`);
+    const old = await this.#removable(remove);
     const view = await this.#view(old);
     if (!(await this.#isRecorded({ id: old.id, remove }, true)))
       await this.#earlier.remove(old, deleteData);
@@ -114,6 +111,24 @@ export class StoreCall {
       endpoints: [],
       faults,
     };
+  }
+
+  /** Runs the checks of `remove`, and changes nothing. */
+  async planRemoval(remove: IRemoveStoreRequest): Promise<View> {
+    const old = await this.#removable(remove);
+    const checkWish = { id: old.id, remove };
+    // The earlier format has no further checks.
+    if (this.#context.member.lacking?.has("store-states") !== true)
+      await sendWork(this.#context, storesPath, { checkWish });
+    return await this.#view(old);
+  }
+
+  async #removable({ name, deleteData }: IRemoveStoreRequest): Promise<StoreRecord> {
+    const known = (await this.#table()).filter(({ state }) => deleteData || state !== "removed");
+    const old = named(known, name);
+    if (old.state === "deleting" && !deleteData)
+      throw blocked(`store ${name} is being deleted: add --delete-data to wait for that`);
+    return old;
   }
 
   async restore(restore: IRestoreStoreRequest): Promise<Encodable<IRestoreStoreResponse>> {

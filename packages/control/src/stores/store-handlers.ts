@@ -28,6 +28,7 @@ export function storeHandlers(
     create: ({ store }, caller) => call(caller).create(required(store)),
     set: ({ store, fields }, caller) => call(caller).set(required(store), fields),
     remove: (request, caller) => call(caller).remove(request),
+    planRemoval: (request, caller) => call(caller).planRemoval(request),
     restore: (request, caller) => call(caller).restore(request),
     measure(request) {
       const { tree, place, vouches } = context.member;

@@ -19,6 +19,8 @@ export const doorFields: readonly (keyof DoorSettings)[] = [
   "allow",
   "ownTls",
   "noClientCerts",
+  "plainText",
+  "deletionProtection",
   "progressMs",
   "sasl",
   "superUser",
@@ -79,7 +81,12 @@ export function settingsOver(
   spec: IStore,
 ): Partial<DoorSettings> {
   const given = settingsIn(spec, doorFields);
-  const kept = { ...removed, ...(given.allow && { noClientCerts: undefined }) };
+  const needsTls = given.allow ?? given.ownTls ?? given.noClientCerts;
+  const kept = {
+    ...removed,
+    ...(given.allow && { noClientCerts: undefined }),
+    ...(needsTls && { plainText: undefined }),
+  };
   return Object.fromEntries(doorFields.map((field) => [field, given[field] ?? kept[field]]));
 }
 

@@ -5,7 +5,7 @@ import { type Encodable, type IStore, type IStoreFacts, MeridianError } from "@m
 import { parseZones, quotasPath, zonesPath } from "@meridian/zones";
 import { PlatformReports } from "../health/store-health.ts";
 import type { PlatformContext } from "../platform/platform-context.ts";
-import { faultAt, type NodeDoors } from "./node-doors.ts";
+import { faultAt, homesWithoutPort, type NodeDoors } from "./node-doors.ts";
 import { measureStore } from "./store-messages.ts";
 import { shownUses } from "./store-uses.ts";
 
@@ -60,6 +60,7 @@ export async function viewsOf(
       uses: uses.get(name),
       endpoints: own.map(({ address }) => address),
       hasTls: own.some(({ hasTls }) => hasTls),
+      homesWithoutDoor: homesWithoutPort(context.topology(), nodes, record.port),
       faults: [...faultsOfHome(record, home, facts), ...doorFaults],
     };
   });

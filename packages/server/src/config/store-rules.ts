@@ -35,13 +35,18 @@ export function storeFaults(nodes: readonly NodeConfig[]): readonly StoreFault[]
       const { home: _home, quotaBytes: _quota, strictReads: _reads, ...record } = spec;
       const message =
         faultOfStore(record, specs.slice(0, at)) ??
-        faultOfHome(spec, config, zones) ??
+        faultOfHome(spec, config) ??
         faultOfRoot(spec, nodes, zones) ??
         faultOfNodes(spec, nodes, zones);
       if (message) faults.set(spec.name, { node: config.node, store: spec.name, message });
     }
   }
   return [...faults.values()];
+}
+
+/** The first home of a store in a node's file. Undefined if its root is in an eventual zone. */
+export function homeOfStore({ home, root }: DesiredStore, config: NodeConfig): string | undefined {
+  return home ?? zonesOf(config).ownership(root).cluster;
 }
 
 function zonesOf(config: NodeConfig): ZoneTable {
@@ -51,8 +56,9 @@ function zonesOf(config: NodeConfig): ZoneTable {
   return table;
 }
 
-function faultOfHome(spec: DesiredStore, config: NodeConfig, zones: ZoneTable): string | undefined {
-  const { root, home = zones.ownership(root).cluster, strictReads } = spec;
+function faultOfHome(spec: DesiredStore, config: NodeConfig): string | undefined {
+  const { root, strictReads } = spec;
+  const home = homeOfStore(spec, config);
   if (home === undefined)
     return `${root} is in an eventual zone, which has no home: name a home or another root`;
   const regions = Object.keys(config.regions);

@@ -22,6 +22,8 @@ export interface StoreConfig {
   readonly allow?: readonly string[] | undefined;
   readonly ownTls?: boolean | undefined;
   readonly clientCerts?: "required" | "none" | undefined;
+  readonly plainText?: boolean | undefined;
+  readonly deletionProtection?: boolean | undefined;
   readonly strictReads?: "local" | "owner" | undefined;
   readonly watchProgress?: string | undefined;
   readonly sasl?: boolean | undefined;
@@ -65,6 +67,14 @@ export const storesSchema: z.ZodType<Readonly<Record<string, StoreConfig>>> = z.
       .enum(["required", "none"])
       .optional()
       .describe("Whether its TLS clients need a certificate. By default, they do."),
+    plainText: z
+      .boolean()
+      .optional()
+      .describe("Whether its doors use no TLS, even on nodes that have it."),
+    deletionProtection: z
+      .boolean()
+      .optional()
+      .describe("Whether the servers refuse to remove it, or to restore over it."),
     strictReads: z
       .enum(["owner", "local"])
       .optional()

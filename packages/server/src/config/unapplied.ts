@@ -59,6 +59,11 @@ const storeSettings: Readonly<Record<string, StoreSetting>> = {
     usual: "false",
     flags: (_, it) => `--client-certs ${it.noClientCerts ? "none" : "required"}`,
   },
+  plainText: { usual: "false", flags: (_, it) => `--${it.plainText ? "" : "no-"}plain-text` },
+  deletionProtection: {
+    usual: "false",
+    flags: (_, it) => `--${it.deletionProtection ? "" : "no-"}deletion-protection`,
+  },
   strictReads: { usual: "owner", flags: (where) => `--strict-reads ${where}` },
   progressMs: { usual: "600000", flags: (ms) => `--watch-progress ${ms}ms` },
   sasl: { usual: "false", flags: (_, it) => (it.sasl ? "--sasl" : "--no-sasl") },

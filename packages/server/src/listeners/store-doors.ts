@@ -218,7 +218,7 @@ function settingsOf({ version, allow, ownTls }: StoreRecord): string {
 
 /** Who may connect to a store. `unmetDoorNeed` has ensured the certificate that this needs. */
 function securityOf(
-  { name, allow = [], noClientCerts = false }: StoreRecord,
+  { name, allow = [], noClientCerts = false, plainText = false }: StoreRecord,
   own: RenewedTls | undefined,
   tls: RenewedTls | undefined,
 ): NonNullable<DoorPlan["security"]> {
@@ -226,6 +226,7 @@ function securityOf(
   const node = tls && identityOfPem(tls.current.certificate, tls);
   const client = { region: "any", role: "client", name: `store-${name}` } as const;
   const actAs = node ? [identityUri({ ...node, ...client })] : [];
+  if (plainText) return tls ? { tls: undefined, actAs } : {};
   return {
     ...(own && { tls: own, actAs }),
     ...(noClientCerts && { noClientCerts, actAs }),
@@ -233,11 +234,13 @@ function securityOf(
   };
 }
 
-/** An earlier plan without the certificates and superusers that a record has taken away. */
+/** An earlier plan without the clients and superusers that a record has taken away. */
 function narrowed(plan: DoorPlan, record: StoreRecord): DoorPlan {
-  const { security, accounts } = plan;
+  const { security: before = {}, accounts } = plan;
+  const wasPlain = "tls" in before && before.tls === undefined;
+  const security = wasPlain && record.plainText !== true ? {} : before;
   const { allow: wanted = [] } = record;
-  const allow = wanted.filter((name) => security?.allow?.includes(name) !== false);
+  const allow = wanted.filter((name) => security.allow?.includes(name) !== false);
   const kept = (key: "superUser" | "superDigest") =>
     accounts?.[key] === record[key] ? record[key] : undefined;
   return {

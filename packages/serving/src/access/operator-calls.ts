@@ -67,6 +67,7 @@ export const operatorCalls: {
     subjectOf: (it) => it.store?.name ?? "",
   },
   removeStore: { at: ["stores", "remove"], admits: "admins", subjectOf: (it) => it.name },
+  planStoreRemoval: { at: ["stores", "planRemoval"], admits: "admins", subjectOf: (it) => it.name },
   setStore: { at: ["stores", "set"], admits: "admins", subjectOf: (it) => it.store?.name ?? "" },
   restoreStore: { at: ["stores", "restore"], admits: "admins", subjectOf: (it) => it.name },
   workOnStore: { at: ["stores", "work"], admits: "fleet", subjectOf: (it) => it.step?.root ?? "" },

@@ -135,6 +135,9 @@ function storeCalls(handlers: StoreHandlers): readonly UnaryCall[] {
     operatorCall(measureStore, (request, caller) => handlers.measure(request, caller)),
     operatorCall(createStore, (request, caller) => handlers.create(request, caller)),
     operatorCall(removeStore, (request, caller) => handlers.remove(request, caller)),
+    operatorCall(AdminService.planStoreRemoval, (request, caller) =>
+      handlers.planRemoval(request, caller),
+    ),
     operatorCall(AdminService.setStore, (request, caller) => handlers.set(request, caller)),
     operatorCall(AdminService.restoreStore, (request, caller) => handlers.restore(request, caller)),
     operatorCall(AdminService.workOnStore, (request, caller) => handlers.work(request, caller)),

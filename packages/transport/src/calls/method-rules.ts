@@ -126,6 +126,7 @@ export const methodRules: MethodRules = {
     removeGroup: forAdmins(change),
     createStore: forAdmins(change),
     removeStore: forAdmins(change),
+    planStoreRemoval: forAdmins(work),
     setStore: forAdmins(change),
     restoreStore: forAdmins(change),
     workOnStore: forAdmins(work),

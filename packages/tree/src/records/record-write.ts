@@ -9,7 +9,7 @@ import { hasKey } from "../keys/key-range.ts";
 import type { State } from "../state.ts";
 import type { ValueOperation } from "../values/operation.ts";
 import { markersOf, recordAt, recordsNear, type SystemRecord, systemRecords } from "./records.ts";
-import { refuseStoreWrite } from "./store-write.ts";
+import { refuseStoreWrite, refuseSubtreeDeletion } from "./store-write.ts";
 
 /** The origin of a write. */
 export interface Writer {
@@ -50,7 +50,7 @@ export function refuseRecordWrite(
     const refusal = ofStore ?? refuseStep(state, step, operation.kind, writer);
     if (refusal !== undefined) return { ...refusal, part };
   }
-  return undefined;
+  return hasStores ? refuseSubtreeDeletion(state, whole, writer.identities) : undefined;
 }
 
 /** Whether a write is a server's work. Other superusers, such as ZooKeeper's, are callers. */

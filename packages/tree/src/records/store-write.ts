@@ -1,9 +1,11 @@
 import { isWithin, joinPath, quote, tablesPath } from "@meridian/zones";
 import { refuseWrite } from "../access/access-check.ts";
+import { issuedIn } from "../access/tenants.ts";
 import { formerBackendsPath } from "../authority/former-backends.ts";
-import type { AccessOperation, NodeOperation } from "../command.ts";
+import type { AccessOperation, NodeOperation, Operation } from "../command.ts";
 import type { Failure } from "../failure.ts";
 import type { State } from "../state.ts";
+import { faultOfSubtreeDeletion } from "../stores/deletion-protection.ts";
 import type { StoreRecord } from "../stores/store-record.ts";
 import { switchMark } from "../values/versioned-roots.ts";
 import { isDoorRecord } from "../keys/key-path.ts";
@@ -29,6 +31,18 @@ export function refuseStoreWrite(
     guard?.refuseWrite({ identities }, write, node) ??
     damage
   );
+}
+
+/** Refuses a recursive delete in a protected store, unless it comes from a client of a door. */
+export function refuseSubtreeDeletion(
+  { stores }: State,
+  operation: Operation | NodeOperation,
+  identities: readonly string[] = [],
+): (Failure & { readonly part: number }) | undefined {
+  if (operation.kind !== "multi") return undefined;
+  const message = faultOfSubtreeDeletion(stores.records, operation.operations);
+  if (message === undefined || issuedIn(identities).length < identities.length) return undefined;
+  return { code: "BAD_ARGUMENTS", message, part: 0 };
 }
 
 /** Refuses to change a store's bookkeeping or to delete its root, even for an admin. */

@@ -13,3 +13,27 @@ export function unmetDoorNeed(
   const demand = noClientCerts ? "has TLS without client" : "allows only some";
   return `the store ${demand} certificates, but this node has no \`tls\``;
 }
+
+/** A node of the platform. `hasDoor` is undefined if that is not known. */
+export interface DoorHost extends Readonly<Record<"cluster" | "region" | "role", string>> {
+  readonly hasDoor: boolean | undefined;
+}
+
+/** The regions and groups that certainly have no door in any region of their voters. */
+export function homesWithoutDoor(nodes: readonly DoorHost[]): readonly string[] {
+  const served = new Set(nodes.flatMap((it) => (it.hasDoor === false ? [] : it.region)));
+  const voters = nodes.filter(({ role }) => role.endsWith("voter"));
+  const near = new Set(voters.flatMap((it) => (served.has(it.region) ? it.cluster : [])));
+  return [...new Set(voters.map(({ cluster }) => cluster))].filter((it) => !near.has(it)).sort();
+}
+
+/** Says what it means that a home has no door for a store, or for any store, and the remedy. */
+export function doorlessHome(home: string, store?: Pick<StoreRecord, "name" | "port">): string {
+  const [what, ports] = store
+    ? [`store ${store.name}, so every call to it`, `port ${store.port}`]
+    : ["stores, so every call to a store there", "their ports"];
+  return (
+    `${home} has no door for ${what} crosses regions: ` +
+    `allow ${ports} in \`doors.ports\` of nodes in ${home}`
+  );
+}

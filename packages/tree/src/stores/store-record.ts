@@ -36,6 +36,10 @@ export interface DoorSettings {
   readonly ownTls?: boolean | undefined;
   /** Whether its TLS doors admit clients without a certificate. */
   readonly noClientCerts?: boolean | undefined;
+  /** Whether its doors use no TLS, even on nodes that have it. */
+  readonly plainText?: boolean | undefined;
+  /** Whether the servers refuse to remove it, to restore over it, and to delete its subtrees. */
+  readonly deletionProtection?: boolean | undefined;
   /** Interval of the progress notifications of etcd's watches. */
   readonly progressMs?: number | undefined;
   /** Whether ZooKeeper's clients may log in with the users in the nodes' file for the store. */
@@ -53,7 +57,11 @@ export interface DoorSettings {
 }
 
 /** The settings that need the ability `store-settings`. Earlier releases reject their keys. */
-export const laterSettings: readonly (keyof DoorSettings)[] = ["autoCompaction"];
+export const laterSettings: readonly (keyof DoorSettings)[] = [
+  "autoCompaction",
+  "plainText",
+  "deletionProtection",
+];
 
 /** What a store needs to finish its creation, or to undo it. */
 export interface Creation {

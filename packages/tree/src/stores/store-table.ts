@@ -12,6 +12,8 @@ const types: Readonly<Record<string, string>> = {
   id: "string",
   ownTls: "boolean",
   noClientCerts: "boolean",
+  plainText: "boolean",
+  deletionProtection: "boolean",
   progressMs: "number",
   sasl: "boolean",
   superUser: "string",
@@ -58,6 +60,7 @@ export function faultOfStore(store: StoreDraft, others: readonly StoreDraft[]): 
   const fault =
     faultOfTypes(store) ??
     faultOfFields(store) ??
+    faultOfTls(store) ??
     faultOfDoors(store) ??
     faultOfCaps(store) ??
     faultOfCompaction(store);
@@ -104,11 +107,23 @@ function faultOfFields(store: StoreDraft): string | undefined {
   return faultOfRoot(root);
 }
 
-/** Describes which settings do not go together. */
-function faultOfDoors(store: StoreDraft): string | undefined {
-  const { protocol, allow, noClientCerts, progressMs, sasl, superUser, superDigest } = store;
+/** Describes which settings on who may connect do not go together. */
+function faultOfTls({ allow, ownTls, noClientCerts, plainText }: StoreDraft): string | undefined {
   if (noClientCerts === true && allow !== undefined)
     return "a store that admits clients without certificates cannot allow only some certificates";
+  if (plainText !== true) return undefined;
+  const [flag, opposite] =
+    (allow && ["--allow", "--allow-all"]) ||
+    (ownTls && ["--own-tls", "--no-own-tls"]) ||
+    (noClientCerts && ["--client-certs none", "--client-certs required"]) ||
+    [];
+  const remedy = `\`meridian store set\` takes --no-plain-text or ${opposite}`;
+  return flag && `a store cannot have both --plain-text and ${flag}, which needs TLS; ${remedy}`;
+}
+
+/** Describes which settings do not go with the protocol. */
+function faultOfDoors(store: StoreDraft): string | undefined {
+  const { protocol, progressMs, sasl, superUser, superDigest } = store;
   if (protocol === "etcd") {
     if (sasl || superUser || superDigest) return "only a ZooKeeper store has SASL and superusers";
     const isValid = progressMs === undefined || (progressMs >= 100 && progressMs < 2 ** 31);

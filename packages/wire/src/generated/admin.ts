@@ -5937,6 +5937,15 @@ export interface IStore {
    * leaves it out, the store keeps an hour; an empty message turns it off.
    */
   readonly autoCompaction: IAutoCompaction | undefined;
+  /** Whether its doors use no TLS, even on nodes that have it. Any program may then connect. */
+  readonly plainText: boolean;
+  /** Whether the servers refuse to remove it, to restore over it, and to delete its subtrees. */
+  readonly deletionProtection: boolean;
+  /**
+   * The regions and groups in whose regions no node allows its port. With such a home, every call
+   * to the store crosses regions. Ignored in requests.
+   */
+  readonly homesWithoutDoor: readonly string[];
   /** Its figures and alarms. Absent for a store without doors. Ignored in requests. */
   readonly health: IStoreHealth | undefined;
 }
@@ -6032,6 +6041,16 @@ export function writeStore(m: Encodable<IStore>, w: Writer): void {
     writeAutoCompaction(m.autoCompaction, w);
     w.end(start);
   }
+  if (m.plainText !== undefined && m.plainText !== false) {
+    w.bool(216, m.plainText);
+  }
+  if (m.deletionProtection !== undefined && m.deletionProtection !== false) {
+    w.bool(224, m.deletionProtection);
+  }
+  if (m.homesWithoutDoor !== undefined)
+    for (const item of m.homesWithoutDoor) {
+      w.string(234, item);
+    }
   if (m.health !== undefined) {
     const start = w.begin(322);
     writeStoreHealth(m.health, w);
@@ -6066,6 +6085,9 @@ export function readStore(r: Reader): IStore {
   let watchesMaxValue = 0;
   const usesValue: IResourceUse[] = [];
   let autoCompactionValue: IAutoCompaction | undefined;
+  let plainTextValue = false;
+  let deletionProtectionValue = false;
+  const homesWithoutDoorValue: string[] = [];
   let healthValue: IStoreHealth | undefined;
   while (r.pos < r.len) {
     const tag = r.tag();
@@ -6148,6 +6170,15 @@ export function readStore(r: Reader): IStore {
       case 210:
         autoCompactionValue = readNested(r, readAutoCompaction);
         break;
+      case 216:
+        plainTextValue = r.uint32() !== 0;
+        break;
+      case 224:
+        deletionProtectionValue = r.uint32() !== 0;
+        break;
+      case 234:
+        homesWithoutDoorValue.push(readString(r));
+        break;
       case 322:
         healthValue = readNested(r, readStoreHealth);
         break;
@@ -6182,6 +6213,9 @@ export function readStore(r: Reader): IStore {
     watchesMax: watchesMaxValue,
     uses: usesValue,
     autoCompaction: autoCompactionValue,
+    plainText: plainTextValue,
+    deletionProtection: deletionProtectionValue,
+    homesWithoutDoor: homesWithoutDoorValue,
     health: healthValue,
   };
 }
@@ -7431,7 +7465,10 @@ export interface IRestoreBegin {
   readonly protocol: string;
   /** The highest revision or zxid that the source's clients may have seen. Later ones exceed it. */
   readonly revision: number;
-  /** Set to create the store. It is deleted again unless the restore is committed. */
+  /**
+   * Set to create the store. It is deleted again unless the restore is committed. The servers do
+   * not know the source, so a clone of a private store needs its `allow` and `own_tls` here.
+   */
   readonly create: IStore | undefined;
   /** How many margins to add to ZooKeeper's sequence counters, which the source may have advanced. */
   readonly sequenceGaps: number;
@@ -9491,6 +9528,8 @@ export const AdminService: {
   readonly createStore: Method<ICreateStoreRequest, IStore>;
   /** Removes a store, which closes its doors. */
   readonly removeStore: Method<IRemoveStoreRequest, IStore>;
+  /** Runs the checks of `RemoveStore`, returns the store that it would remove, and changes nothing. */
+  readonly planStoreRemoval: Method<IRemoveStoreRequest, IStore>;
   /** Changes the settings of a store while it serves, and waits for its doors. */
   readonly setStore: Method<ISetStoreRequest, IStore>;
   /** Takes one step of replacing a store's content, or of creating a store with content. */
@@ -9764,6 +9803,13 @@ export const AdminService: {
   },
   removeStore: {
     path: "/meridian.v1.Admin/RemoveStore",
+    request: RemoveStoreRequest,
+    response: Store,
+    requestStream: false,
+    responseStream: false,
+  },
+  planStoreRemoval: {
+    path: "/meridian.v1.Admin/PlanStoreRemoval",
     request: RemoveStoreRequest,
     response: Store,
     requestStream: false,

@@ -62,6 +62,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 MeasureStore: { requestType: "StoreFactsRequest", responseType: "StoreFacts" },
                 CreateStore: { requestType: "CreateStoreRequest", responseType: "Store" },
                 RemoveStore: { requestType: "RemoveStoreRequest", responseType: "Store" },
+                PlanStoreRemoval: { requestType: "RemoveStoreRequest", responseType: "Store" },
                 SetStore: { requestType: "SetStoreRequest", responseType: "Store" },
                 RestoreStore: {
                   requestType: "RestoreStoreRequest",
@@ -823,6 +824,14 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 watchesMax: { type: "uint32", id: 24, protoName: "watches_max" },
                 uses: { rule: "repeated", type: "ResourceUse", id: 25 },
                 autoCompaction: { type: "AutoCompaction", id: 26, protoName: "auto_compaction" },
+                plainText: { type: "bool", id: 27, protoName: "plain_text" },
+                deletionProtection: { type: "bool", id: 28, protoName: "deletion_protection" },
+                homesWithoutDoor: {
+                  rule: "repeated",
+                  type: "string",
+                  id: 29,
+                  protoName: "homes_without_door",
+                },
                 health: { type: "StoreHealth", id: 40 },
               },
             },

@@ -1,6 +1,6 @@
 import { type Command, Option } from "commander";
 
-import type { SourceOptions } from "../../fleet/store-source.ts";
+import type { RestoreOptions } from "../../fleet/store-restore.ts";
 import { dataCommand } from "../data-command.ts";
 
 /** Adds `store restore`. */
@@ -10,9 +10,13 @@ export function addStoreRestore(store: Command): void {
     "store restore staging --from-store payments",
     "store restore legacy --from-snapshot etcd.db",
   ]);
-  withSources(restore).action(async (name: string, options: SourceOptions) => {
-    process.exitCode = await (await import("../../fleet/store-restore.ts")).restore(name, options);
-  });
+  withSources(restore)
+    .option("--yes", "do not ask at a terminal")
+    .action(async (name: string, options: RestoreOptions) => {
+      process.exitCode = await (
+        await import("../../fleet/store-restore.ts")
+      ).restore(name, options);
+    });
 }
 
 /** Adds the options that say where a store's content comes from. */

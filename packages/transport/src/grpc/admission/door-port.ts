@@ -122,7 +122,9 @@ export class DoorPort {
 function faultOf(socket: Socket, before: PortSecurity, now: PortSecurity): string | undefined {
   const owner = ownerOfSocket(socket);
   const takesPlain = now.tls === undefined || now.tls.onPlain !== undefined;
-  if (owner === undefined ? takesPlain : isStillProved(before, now))
+  // A plain connection keeps the identities of the `actAs` that it began with.
+  const isStillPlain = takesPlain && (owner === undefined || now.tls === undefined);
+  if (socket instanceof TLSSocket ? isStillProved(before, now) : isStillPlain)
     return unlistedFault(owner?.names ?? [], now.allow);
   return "the TLS settings of this store have changed; see `meridian store show`";
 }

@@ -28,7 +28,7 @@ export interface SocketServerOptions {
   readonly onRefusal: OnRefusal;
   /** Common names or identities of the certificates that may connect. By default, all may. */
   readonly allow?: readonly string[] | undefined;
-  /** Replaces the identities in certificates, if the platform does not trust their authority. */
+  /** The identities of all callers, if they have no certificate that the platform trusts. */
   readonly actAs?: readonly string[] | undefined;
   /** Whether callers are not asked for a certificate. They then have the identities of `actAs`. */
   readonly noClientCerts?: boolean | undefined;
@@ -57,7 +57,11 @@ export function createSocketServer(options: SocketServerOptions): Server {
 /** Like `createSocketServer`, for connections that a guarded port has accepted. */
 export function unguardedServer(options: SocketServerOptions): Server {
   const { tls, onSocket, onRefusal, allow, actAs, noClientCerts, takesHttp2 = true } = options;
-  if (tls === undefined) return createServer({ noDelay: true }, onSocket);
+  const admitUnproved = (socket: Socket): void => {
+    owners.set(socket, { subject: "", names: [], identities: actAs ?? [] });
+    onSocket(socket);
+  };
+  if (tls === undefined) return createServer({ noDelay: true }, actAs ? admitUnproved : onSocket);
   const explainer = new Explainer();
   const terms = new CertificateTerms(tls, onRefusal);
   const contextOf = ({ authority: ca, certificate: cert, key }: Tls) => ({ ca, cert, key });
@@ -66,10 +70,7 @@ export function unguardedServer(options: SocketServerOptions): Server {
   const server = createTlsServer({ ...contextOf(tls.current), ...settings, ...protocols });
   server.on("secureConnection", (socket) => {
     socket.on("error", () => socket.destroy());
-    if (noClientCerts === true) {
-      owners.set(socket, { subject: "", names: [], identities: actAs ?? [] });
-      return onSocket(socket);
-    }
+    if (noClientCerts === true) return admitUnproved(socket);
     const { identity, fault: unproved = foreignFault(identity, tls) } = judge(socket, tls);
     const names = unproved === undefined ? [...commonNamesOf(socket), ...provedBy(identity)] : [];
     const fault = unproved ?? unlistedFault(names, allow);
@@ -149,7 +150,7 @@ export interface SocketOwner {
 /** Owners, cached per connection because parsing a certificate takes longer than a request. */
 const owners = new WeakMap<Socket, SocketOwner>();
 
-/** The owner of a connection's certificate, or undefined over plaintext. */
+/** The owner of a connection's certificate, or undefined over plaintext without `actAs`. */
 export function ownerOfSocket(socket: Socket): SocketOwner | undefined {
   return owners.get(socket);
 }

@@ -1,0 +1,64 @@
+import type { Meridian } from "@meridian/client";
+import type { Snapshot } from "@meridian/connectors";
+import { hasCode } from "@meridian/input";
+import {
+  accountsName,
+  isPrivate,
+  isWithin,
+  joinPath,
+  parseJson,
+  protectionAgainst,
+  type StoreRecord,
+} from "@meridian/tree";
+
+import { MigrationError } from "./migration-error.ts";
+import { visibleStores } from "./restore-stores.ts";
+
+/**
+ * Guards the data of an etcd with authentication, whose users no copy can read.
+ * @throws {MigrationError} CONFLICT unless the target is known to admit only some clients too.
+ */
+export async function refuseOpenCopy(
+  meridian: Meridian,
+  { hasAuthentication }: Snapshot,
+  { to, acceptOpen }: { readonly to: string; readonly acceptOpen?: boolean | undefined },
+): Promise<void> {
+  if (hasAuthentication !== true || acceptOpen === true) return;
+  const store = await storeAround(meridian, to);
+  if (store !== undefined && isPrivate(store) && store.noClientCerts !== true) return;
+  const hasUsers = await hasAuthenticationAt(meridian, store?.root ?? to);
+  if (hasUsers === true) return;
+  const state = hasUsers === false ? "would be open" : "may be open (you may not read its users)";
+  throw new MigrationError(
+    "CONFLICT",
+    `the source has authentication, but a copy lacks its users, so ${to} ${state}: ` +
+      "run `etcdctl auth enable` at its door first, copy to a private store, or add --accept-open",
+  );
+}
+
+/**
+ * Guards a step that overwrites or deletes what a target has. The servers cannot tell its writes
+ * from those of any other client.
+ * @throws {MigrationError} CONFLICT if the target is in a protected store.
+ */
+export async function refuseProtectedTarget(meridian: Meridian, to: string): Promise<void> {
+  const store = await storeAround(meridian, to);
+  const cause = store && protectionAgainst("be overwritten", store);
+  if (cause !== undefined) throw new MigrationError("CONFLICT", cause);
+}
+
+async function storeAround(meridian: Meridian, path: string): Promise<StoreRecord | undefined> {
+  return (await visibleStores(meridian))?.find(({ root }) => isWithin(path, root));
+}
+
+/** Whether the etcd door at a root asks for a login; undefined if the caller may not know. */
+async function hasAuthenticationAt(meridian: Meridian, root: string): Promise<boolean | undefined> {
+  try {
+    const { text } = await meridian.get(joinPath(root, accountsName), { consistency: "strict" });
+    return (parseJson(text) as { readonly enabled?: unknown } | undefined)?.enabled === true;
+  } catch (error) {
+    if (hasCode(error, "NO_NODE")) return false;
+    if (hasCode(error, "PERMISSION_DENIED")) return undefined;
+    throw error;
+  }
+}

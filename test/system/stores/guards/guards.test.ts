@@ -1,0 +1,119 @@
+/** A plain store, a private clone and the questions at a terminal, on a platform with TLS. */
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+
+import { filesIn, tlsIn } from "../../certificates/certificate-files.ts";
+import { Cluster } from "../../support/cluster.ts";
+import { until } from "../../support/condition.ts";
+import { succeeds } from "../../support/installed.ts";
+import { meridian, meridianOk, program } from "../../support/program.ts";
+import { claimPorts, Scratch } from "../../support/scratch.ts";
+import { base64, callEtcd } from "../../backends/real-etcd.ts";
+import { LineProgram } from "../line-program.ts";
+import { openSession } from "../zookeeper-client.ts";
+
+let scratch: Scratch;
+let cluster: Cluster;
+let contexts: string;
+
+const command = (line: string) =>
+  meridian(line.split(" "), { environment: { MERIDIAN_CONTEXTS: contexts } });
+const must = (line: string) =>
+  meridianOk(line.split(" "), { environment: { MERIDIAN_CONTEXTS: contexts } });
+const json = async (line: string) => JSON.parse(await must(`${line} -o json`)) as object;
+const doorOf = async (line: string) =>
+  ((await json(line)) as { endpoints: string[] }).endpoints[0] ?? "";
+
+beforeAll(async () => {
+  scratch = new Scratch("store-guards");
+  contexts = join(scratch.path, "contexts.json");
+  const dir = join(scratch.path, "shop");
+  await must(`certs init --platform shop --dir ${dir}`);
+  await must(`certs issue local-1 --role node --region local --host 127.0.0.1 --dir ${dir}`);
+  await must(`certs issue ann --role admin --dir ${dir}`);
+  const port = await claimPorts("servers");
+  const settings = { tls: filesIn(dir, "local-1"), doors: { ports: `${port}-${port + 7}` } };
+  cluster = await Cluster.start(scratch, 1, settings, { tls: tlsIn(dir, "ann") });
+  const flags = Object.entries(filesIn(dir, "ann")).map(([flag, path]) => `--${flag} ${path}`);
+  const address = cluster.nodes[0]?.address;
+  await must(`context add ann --endpoints ${address} --region local ${flags.join(" ")}`);
+});
+
+afterAll(async () => {
+  for (const part of [cluster, scratch]) await part[Symbol.asyncDispose]();
+});
+
+test("a plain store serves clients without TLS, under the identity of the store", async () => {
+  const etcd = await doorOf(
+    "store create plain --protocol etcd --plain-text --deletion-protection",
+  );
+  await callEtcd(etcd, "kv/put", { key: base64("/key"), value: base64("value") });
+  expect(await must("get /stores/plain/key")).toMatch(/^value/);
+  const all = { key: base64("/"), range_end: base64("0") };
+  expect(await callEtcd(etcd, "kv/deleterange", all)).toMatchObject({ deleted: "1" });
+
+  const zookeeper = await doorOf("store create search --protocol zookeeper");
+  await expect(openSession(zookeeper)).rejects.toThrow("has closed the connection");
+  expect(await must("store set search --plain-text")).toMatch(/TLS +off: plain text/);
+  using session = await openSession(zookeeper);
+  expect(String(await session.ask("whoAmI"))).toContain("shop/any/client/store-search");
+  const open = [[31, "world", "anyone"]];
+  expect(await session.ask("create", "/a", Buffer.alloc(0), open, 0)).toEqual(["/a"]);
+
+  // A door's own client may send what is a recursive delete at the native port.
+  await must("store set search --deletion-protection");
+  const [check, deletion] = [13, 2].map((type) => [type, false, -1, "/a", -1]);
+  await session.ask("multi", ...check!, ...deletion!, -1, true, -1);
+  const noNode = -101;
+  expect(await session.ask("exists", "/a", false)).toBe(noNode);
+
+  await must("store set search --no-plain-text");
+  await until("the session's connection ends", 20_000, async () => {
+    return (await session.ask("ping")) === "disconnected" || undefined;
+  });
+  await expect(openSession(zookeeper)).rejects.toThrow("has closed the connection");
+});
+
+test("the clone of a private store is private, unless its flags say otherwise", async () => {
+  await must("store create payments --protocol etcd --allow web api");
+  const clone = (name: string) => `store create ${name} --from-store payments`;
+  expect(await json(clone("staging"))).toMatchObject({ allow: ["web", "api"] });
+  expect(await json(`${clone("other")} --allow job`)).toMatchObject({ allow: ["job"] });
+  expect((await command(`${clone("open")} --plain-text`)).stderr).toContain("--allow-all");
+  expect(await json(`${clone("open")} --allow-all`)).toMatchObject({ allow: [] });
+  const { stderr } = await command("store restore open --from-store payments --dry-run");
+  expect(stderr).toContain("the source is private, but store open is not");
+});
+
+test("a command that destroys data asks at a terminal, and only there", async (context) => {
+  context.skip(!succeeds("script", "--version"), "needs `script` of util-linux");
+  const atTerminal = async (line: string, answer?: string) => {
+    const shell = `MERIDIAN_CONTEXTS=${contexts} ${process.execPath} ${program} ${line}`;
+    using terminal = new LineProgram("script", ["-qefc", shell, "/dev/null"]);
+    if (answer !== undefined) {
+      await terminal.printed("Type the name of the store");
+      terminal.tell(answer);
+    }
+    return { code: await terminal.ended, output: terminal.output };
+  };
+  const hasKey = async () => (await command("get /stores/doomed/key")).code === 0;
+  await must("store create blank --protocol etcd");
+  await must("store create doomed --protocol etcd --deletion-protection");
+  await must("put /stores/doomed/key value");
+  const [restore, remove] = ["restore doomed --from-store blank", "rm doomed --delete-data"];
+  for (const line of [restore, remove]) {
+    const { code, output } = await atTerminal(`store ${line}`);
+    expect([code, output]).toEqual([2, expect.stringContaining("is protected from deletion")]);
+  }
+  await must("store set doomed --no-deletion-protection");
+  expect(await must(`store ${remove} --dry-run`)).toContain("would be removed, with its data");
+  expect(await atTerminal(`store ${restore}`, "yes")).toMatchObject({ code: 1 });
+  expect(await atTerminal(`store ${remove}`, "\u0003")).toMatchObject({ code: 1 });
+  expect(await hasKey()).toBe(true);
+
+  expect(await atTerminal(`store ${restore}`, "doomed")).toMatchObject({ code: 0 });
+  expect(await hasKey()).toBe(false);
+  expect(await atTerminal(`store ${remove} --yes`)).toMatchObject({ code: 0 });
+  await must("store rm blank --delete-data");
+  expect(await must("store ls --all")).not.toMatch(/doomed|blank/);
+});
