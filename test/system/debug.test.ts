@@ -126,6 +126,7 @@ test("the archive has every node that runs, names the other, and has no secret",
   expect(json("summary.json")).toMatchObject({
     unanswered: [{ node: "local-3", method: "status" }],
   });
+  expect(json("health.json")).toMatchObject({ stores: [{ name: "shop", protocol: "zookeeper" }] });
   expect(json("stores.json")).toMatchObject([{ name: "shop", connectionsMax: 50 }]);
   expect(json("nodes/local-1/configuration.json")).toMatchObject({
     listen: first.address,

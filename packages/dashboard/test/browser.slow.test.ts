@@ -123,20 +123,22 @@ test("the overview leads to the node with a full disk in two clicks", async () =
   await page.close();
 });
 
-test("the page of stores shows states, sizes, settings, faults and kept data", async () => {
+test("stores without a health show states, sizes, settings, faults and kept data", async () => {
   if (isMissing) return console.log(`skipped: ${why}`);
   const { page, faults, url } = await open(7, 1280);
   await page.goto(`${url}#stores`);
   const text = await page.innerText("table.stores");
-  expect(text).toMatch(/payments.*2.15 GB of 2.15 GB, full.*allows web, api; own TLS; watch/);
-  expect(text).toMatch(/watches at limit on eu-west-2.*at most 10,000 watches a node/);
+  expect(text).toMatch(/payments\s+not known\s+serving\s+2 GiB of 2 GiB/);
   expect(await page.innerText("table.stores-uses")).toMatch(
     /payments\s+watches, at its limit\s+eu-west-2\s+10,000\s+12.0 %\s+312\s+ip:.*<b>web<\/b>/s,
   );
-  expect(text).toMatch(/orders\s+restoring: 12,000 keys received/);
-  expect(text).toMatch(/carts\s+restoring: calls wait, 300 keys/);
-  expect(await page.locator("tr:has-text('trips') .good").count()).toBe(0);
-  expect(await page.innerText("main")).toMatch(/in use \(payments\).*Removed.*legacy.*500 kB/s);
+  expect(text).toMatch(/orders\s+not known\s+restoring: 12,000 keys received/);
+  expect(text).toMatch(/carts\s+not known\s+restoring: calls wait, 300 keys/);
+  expect(await page.locator("table.stores .good").count()).toBe(0);
+  expect(await page.innerText("main")).toMatch(/Removed.*legacy.*488 KiB/s);
+  await page.click("table.stores a:text-is('payments')");
+  await page.waitForSelector(".facts >> text=/allows web, api; own TLS; watch.*10,000 watches a/");
+  expect(await page.innerText("main .banner")).toContain("port 23790 is in use");
   expect(faults).toEqual([]);
   await page.close();
 });

@@ -99,6 +99,11 @@ const stores = [
   );
 });
 
+const clients = ["<img src=x onerror=alert(1)>", ""].map((program, at) => {
+  const counts = { sessionId: 0, connectedMs: 4_200_000, requests: 91_000 - at, watches: 3 };
+  return { node: "eu-west-1", address: `10.1.2.3:5012${at}`, program, ...counts };
+});
+
 const sessions = [
   {
     cluster: "global",
@@ -189,6 +194,7 @@ export function fakePlatform(fleet: FleetStatus, done: string[] = []): Platform 
       journal: () => Promise.resolve({ entries }),
       sessions: () => Promise.resolve({ sessions, unreachable: fleet.unreachable }),
       stores: () => Promise.resolve({ stores }),
+      clients: () => Promise.resolve({ clients, count: 1_201, unreachable: fleet.unreachable }),
       cost: () => Promise.resolve(cost),
     },
     gateway: {

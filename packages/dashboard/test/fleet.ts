@@ -1,5 +1,5 @@
 import type { FleetStatus } from "@meridian/admin";
-import { StatusResponse } from "@meridian/wire";
+import { type IStoreReport, StatusResponse } from "@meridian/wire";
 
 const regions = ["us-east", "eu-central", "us-west", "eu-west", "apac", "sa-east", "us-central"];
 
@@ -20,6 +20,8 @@ interface FleetOptions {
   readonly full?: string;
   /** The region whose backup location is full. If it is set, all regions have backups. */
   readonly unsaved?: string;
+  /** Returns what a node reports on the stores. */
+  readonly storesAt?: (node: string) => readonly IStoreReport[];
 }
 
 const zone = { residency: [], acks: "" };
@@ -101,6 +103,7 @@ function statusOf(region: string, number: number, options: FleetOptions): object
     appliedIndex: 123_456,
     backends: region === options.failedOver && number === 1 ? [awayIn(region)] : [],
     backups: options.unsaved && backupsOf(region, region === options.unsaved),
+    stores: options.storesAt && { tableVersion: 1, stores: options.storesAt(node) },
     znodes: 100,
     memoryBytes: 90 * 2 ** 20,
     loopDelayP99Us: 3000,

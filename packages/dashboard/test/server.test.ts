@@ -14,7 +14,9 @@ beforeEach(async () => {
 afterEach(() => dashboard.close());
 
 test("the page and all that it loads are below 100 kB", async () => {
-  const files = ["", "api/map", ...assetNames.map((name) => `assets/${name}`)];
+  // Only the server reads the atlas. The page loads the map that is drawn from it.
+  const loaded = assetNames.filter((name) => name !== "land.json");
+  const files = ["", "api/map", ...loaded.map((name) => `assets/${name}`)];
   let bytes = 0;
   for (const file of files) {
     const length = await new Promise<number>((resolve, reject) => {

@@ -6,6 +6,7 @@ import type {
   SessionList,
 } from "@meridian/admin";
 import type { TopologySnapshot } from "@meridian/client";
+import { hasCode } from "@meridian/input";
 import type { Channel } from "@meridian/transport";
 import type { IStoresResponse } from "@meridian/wire";
 
@@ -13,6 +14,7 @@ import type { FleetAccess } from "./access.ts";
 
 const dayMs = 86_400_000;
 const answerMsMax = 2_000;
+const clientsMax = 200;
 
 /** Polls a fleet over persistent connections. */
 export class FleetObserver {
@@ -79,8 +81,8 @@ export class FleetObserver {
     return await listSessions(nodes, { openChannel, deadlineMs: answerMsMax });
   }
 
-  /** The stores, as the nearest voter that responded to the last poll lists them. */
-  async stores(): Promise<object> {
+  /** All stores or the named one, as the nearest voter that responded lists them. */
+  async stores(name: string): Promise<object> {
     const { nodes, unreachable } = this.#fleet ?? (await this.look());
     const isNear = ({ region }: { readonly region: string }) => region === this.#access.region;
     const [voter] = nodes
@@ -88,10 +90,41 @@ export class FleetObserver {
       .toSorted((a, b) => Number(isNear(b)) - Number(isNear(a)));
     if (voter === undefined) throw new Error("no voter is responding");
     const channel = await this.channelTo(voter.node);
-    const asked = channel.admin("stores", { withRemoved: true }, { deadlineMs: 3 * answerMsMax });
+    const asked = channel.admin(
+      "stores",
+      { name, withRemoved: true },
+      { deadlineMs: 3 * answerMsMax },
+    );
     const { stores } = (await asked) as IStoresResponse;
     // A browser has no use for the hash of a password.
     return { stores: stores.map((it) => ({ ...it, superDigest: it.superDigest.split(":")[0] })) };
+  }
+
+  /**
+   * The busiest clients at the doors of a store, the number of all, and the nodes that did not say.
+   * @throws {MeridianError} PERMISSION_DENIED if the caller may not list clients.
+   */
+  async clients(store: string): Promise<object> {
+    const { nodes } = this.#fleet ?? (await this.look());
+    const holders = nodes.filter(({ role }) => role !== "edge" && role !== "witness");
+    const unreachable: string[] = [];
+    const lists = holders.map(async ({ node }) => {
+      try {
+        const { doors } = await (await this.channelTo(node)).doors({ deadlineMs: answerMsMax });
+        const own = doors.filter((door) => door.store === store);
+        return own.flatMap((door) => door.clients.map((client) => ({ ...client, node })));
+      } catch (error) {
+        if (hasCode(error, "PERMISSION_DENIED")) throw error;
+        unreachable.push(node);
+        return [];
+      }
+    });
+    const all = (await Promise.all(lists)).flat().sort((a, b) => b.requests - a.requests);
+    return {
+      clients: all.slice(0, clientsMax),
+      count: all.length,
+      unreachable: unreachable.sort(),
+    };
   }
 
   /** Computes the cost of cross-region traffic since the nodes started. */

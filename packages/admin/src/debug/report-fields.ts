@@ -13,15 +13,18 @@ type Answer = "status" | "members" | "doors" | "usage" | "zones" | "stores";
 
 const use = "node store resource";
 const zoneBackup = "prefix cluster store state";
+const storeReport = `
+  name id protocol root home door.node door.state door.address limits.resource data.growthRefusal
+  ${below("data.backup", zoneBackup)}`;
 
 /** The listed fields of each answer, as `withListedText` takes them. */
 export const reportFields: Readonly<Record<Answer, string>> = {
   status: `
     node region role group cluster state leader partitionState version digest admission platform
     unmirrored lacking laggingMembers away unpurged writeRefusal heldBy logLevel
-    mirrors.origin members.node members.state alarms.kind alarms.text
+    mirrors.origin members.node members.state alarms.kind alarms.text alarms.store
     ${below("backends", "name root state authority successor")}
-    ${below("backups.zones", zoneBackup)}`,
+    ${below("backups.zones", zoneBackup)} ${below("stores.stores", storeReport)}`,
   members: below(
     "membership",
     `cluster toldBy leader heldBy heardRegions

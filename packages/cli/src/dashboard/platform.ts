@@ -78,7 +78,8 @@ function platformOf(choice: PlatformChoice): Platform {
     questions: {
       data: (about) => data.node(about.get("path") ?? "/"),
       journal: async () => await data.losses(await observer.regions()),
-      stores: () => observer.stores(),
+      stores: (about) => observer.stores(about.get("name") ?? ""),
+      clients: (about) => observer.clients(about.get("store") ?? ""),
       cost: () => observer.cost(),
       sessions: async () => {
         const { sessions: all, unreachable } = await observer.sessions();

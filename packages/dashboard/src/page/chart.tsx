@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { Charted } from "../server/history.ts";
-import { timeOfDay, unknown } from "./format.ts";
+import type { Timeline } from "../server/history.ts";
+import { binaryBytes, timeOfDay, unknown } from "./format.ts";
 
 /** One line of a chart. A null value is a gap. */
 export interface Series {
@@ -28,6 +28,8 @@ type Format = (value: number) => string;
 
 const height = 170;
 const stepsMs = [1, 2, 5, 10, 15, 30, 60].map((minutes) => minutes * 60_000);
+/** Steps of an axis that are round in binary units. */
+const binarySteps = { incrs: Array.from({ length: 50 }, (_, power) => 2 ** power) };
 /** The legend shows no value if the newest sample is older than this. */
 const currentMs = 15_000;
 const colours = "#3b82f6 #f59e0b #10b981 #8b5cf6 #ec4899 #06b6d4 #84a30d #a16207 #64748b".split(
@@ -38,7 +40,7 @@ const colours = "#3b82f6 #f59e0b #10b981 #8b5cf6 #ec4899 #06b6d4 #84a30d #a16207
  * A line chart over time. Its legend shows the values under the pointer, or else the newest values.
  */
 export function Chart(props: {
-  readonly charted: Charted;
+  readonly charted: Timeline;
   readonly series: readonly Series[];
   readonly format: Format;
 }): JSX.Element {
@@ -118,7 +120,7 @@ function optionsOf(
     scales: { y: { range } },
     axes: [
       { ...axis, size: 30, space: 40, incrs: stepsMs, values: labels(minuteOf) },
-      { ...axis, size: 66, values: labels(format) },
+      { ...axis, size: 66, values: labels(format), ...(format === binaryBytes && binarySteps) },
     ],
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false } },

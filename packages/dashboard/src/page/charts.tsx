@@ -7,7 +7,9 @@ import { amount, bytes, duration } from "./format.ts";
 import { Note, useAnswer } from "./query.tsx";
 import { linkTo } from "./route.ts";
 
-const spans = { "5 min": 300_000, "15 min": 900_000, "1 h": 3_600_000 };
+/** The time spans that charts offer, in milliseconds. */
+export const spans = { "5 min": 300_000, "15 min": 900_000, "1 h": 3_600_000 };
+
 const percentiles = { p50: "p50Ms", p99: "p99Ms", "p99.9": "p999Ms" } as const;
 
 /** The charts page: a line for each region, or for each node of one region. */
@@ -87,7 +89,7 @@ export function Charts(props: {
 }
 
 /** A row of buttons that selects one key of an object. */
-function Choice<Key extends string>(props: {
+export function Choice<Key extends string>(props: {
   readonly name: string;
   readonly of: Readonly<Record<Key, unknown>>;
   readonly chosen: Key;

@@ -40,6 +40,11 @@ export function isLogged({ id }: FleetEvent): boolean {
   return id.startsWith("alarm/");
 }
 
+/** Whether an event is an alarm that still holds. A page that shows alarms leaves it out. */
+export function isOngoingAlarm({ kind, toMs }: FleetEvent): boolean {
+  return kind === "alarm" && toMs === undefined;
+}
+
 /** Splits a text into possible node names and the text between them. */
 export function wordsOf(text: string): readonly string[] {
   return text.split(/([\w-]+(?:\.[\w-]+)*)/);

@@ -18,6 +18,15 @@ export function bytes(size: number | undefined): string {
   return `${Number((size / 1_000 ** power).toPrecision(3))} ${units[power]}`;
 }
 
+/** Formats a store's size in the units of its quota and its alarms: `1.5 GiB`. */
+export function binaryBytes(size: number | undefined): string {
+  if (size === undefined) return unknown;
+  const units = ["B", "KiB", "MiB", "GiB", "TiB"];
+  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, size)) / 10));
+  const scaled = size / 1_024 ** power;
+  return `${Number(scaled.toFixed(scaled < 100 ? 1 : 0))} ${units[power]}`;
+}
+
 /** Formats a count or a rate: `12,345`, `0.25`. */
 export function amount(value: number | undefined): string {
   const maximumFractionDigits = value !== undefined && value < 10 ? 2 : 0;

@@ -17,6 +17,7 @@ import { Score } from "./score.tsx";
 import { Nodes } from "./sections.tsx";
 import type { Message, Seen } from "./state.ts";
 import { Backups } from "./backups.tsx";
+import { StorePage } from "./store-page.tsx";
 import { Stores } from "./stores.tsx";
 
 const reloadMs = 2_000;
@@ -80,7 +81,8 @@ function Page(): JSX.Element {
     replication: () => <Replication view={view} />,
     events: () => <Events seen={seen} />,
     data: () => <DataBrowser />,
-    stores: () => <Stores />,
+    stores: () =>
+      subject === "" ? <Stores view={view} /> : <StorePage seen={seen} name={subject} />,
     backups: () => <Backups view={view} />,
     conflicts: () => <Conflicts />,
     cost: () => <Cost />,

@@ -28,6 +28,7 @@ export function RegionMap(props: {
 }): JSX.Element | null {
   const { view, onRegion } = props;
   const map = useWorldMap(view);
+  if (view.regions.length < 2) return null;
   // Regions with custom names have no known coordinates.
   if (map === undefined || Object.keys(map.places).length === 0) return null;
   const leader = view.clusters.find(({ name }) => name === "global")?.leaderRegion;

@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import type { NodeReport, NodeRow, View } from "../server/view.ts";
 import { Charts } from "./charts.tsx";
-import { concerns, filterEvents } from "./event-filter.ts";
+import { concerns, filterEvents, isOngoingAlarm } from "./event-filter.ts";
 import { TimeLine } from "./events.tsx";
 import { amount, bytes, duration, unknown } from "./format.ts";
 import { Linked } from "./names.tsx";
@@ -18,7 +18,12 @@ export function NodePage(props: { readonly seen: Seen; readonly name: string }):
   const { view } = seen;
   const node = view.nodes.find((each) => each.name === name);
   if (node === undefined) return <p class="bad note">{`The platform has no node ${name}.`}</p>;
-  const events = filterEvents(seen.events, {}).filter((event) => concerns(event, name));
+  const events = filterEvents(seen.events, {}).filter((event) => {
+    return (
+      concerns(event, name) &&
+      !node.report?.alarms.some(({ text }) => isOngoingAlarm(event) && text === event.text)
+    );
+  });
   return (
     <>
       <section class="wide">

@@ -1,18 +1,19 @@
 import type { JSX } from "preact";
 import { aftermath } from "./aftermath.ts";
 import { Backends } from "./backends.tsx";
-import { filterEvents } from "./event-filter.ts";
+import { filterEvents, isOngoingAlarm } from "./event-filter.ts";
 import { EventBand, TimeLine } from "./events.tsx";
 import { RegionMap } from "./map.tsx";
 import { Linked } from "./names.tsx";
 import { ScoreGaps } from "./score.tsx";
 import { Clusters, HealthMatrix } from "./sections.tsx";
 import type { Seen } from "./state.ts";
+import { StoreSummary } from "./stores.tsx";
 import { Table } from "./table.tsx";
 
 const listedMax = 6;
 
-/** The overview page: current problems, the map, health by region, clusters and recent events. */
+/** The overview page: problems, stores, the map, health by region, clusters and recent events. */
 export function Overview(props: {
   readonly seen: Seen;
   readonly onRegion: (name: string) => void;
@@ -20,10 +21,12 @@ export function Overview(props: {
   const { seen, onRegion } = props;
   const { view, checks, events } = seen;
   const after = aftermath(seen);
+  const recent = filterEvents(events, {}).filter((event) => !isOngoingAlarm(event));
   return (
     <>
       <Problems seen={seen} />
       <Stranded seen={seen} />
+      <StoreSummary view={view} />
       <RegionMap view={view} onRegion={onRegion} />
       <section>
         <h2>Health by region</h2>
@@ -35,25 +38,26 @@ export function Overview(props: {
         <Clusters view={view} />
         <ScoreGaps seen={seen} />
       </section>
-      <section>
+      <section class={view.regions.length > 1 ? "" : "wide"}>
         <h2 class="title">
           Recent events <a href="#events">all events</a>
         </h2>
         <EventBand events={events} nowMs={view.atMs} />
         {after === undefined ? null : <p>{after}</p>}
-        <TimeLine events={filterEvents(events, {}).slice(0, listedMax)} seen={seen} />
+        <TimeLine events={recent.slice(0, listedMax)} seen={seen} />
       </section>
     </>
   );
 }
 
 function Problems({ seen: { view } }: { readonly seen: Seen }): JSX.Element | null {
-  const listed = view.findings.filter(({ kind, subject }) => {
+  const listed = view.findings.filter(({ kind, subject, text }) => {
+    if (view.sentence.includes(text)) return false;
     return kind !== "zone" || !view.stranded?.some(({ prefix }) => prefix === subject);
   });
   if (listed.length === 0) return null;
-  const items = listed.map(({ text, verdict }) => (
-    <li class={verdict === "unknown" ? verdict : ""}>
+  const items = listed.map(({ text, verdict, isNotice }) => (
+    <li class={verdict === "unknown" ? verdict : isNotice ? "notice" : "fault"}>
       <Linked text={text} view={view} />
     </li>
   ));

@@ -3,12 +3,12 @@ import { useEffect, useState } from "preact/hooks";
 /** The pages in the navigation bar. */
 export const pages = [
   "overview",
+  "stores",
   "charts",
   "nodes",
   "replication",
   "events",
   "data",
-  "stores",
   "backups",
   "conflicts",
   "sessions",
@@ -18,7 +18,7 @@ export const pages = [
 /** The name of a page. */
 export type PageName = (typeof pages)[number];
 
-/** A page and its subject: a node for `nodes`, a region for `charts`, or "". */
+/** A page and its subject: a store, a node, a region for `charts`, or "". */
 export interface Route {
   readonly page: PageName;
   readonly subject: string;

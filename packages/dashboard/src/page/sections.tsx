@@ -8,7 +8,14 @@ import { Table } from "./table.tsx";
 /** Checks that measure delay. They have their own colour, so a slow region never appears down. */
 const delays = new Set(["copies", "load"]);
 
-/** Shows every health check for every region, with details in tooltips. */
+const redundancies = {
+  "any region": "survives any region",
+  "any node": "survives any node",
+  "no failure": "none: one failure can stop writes",
+  "not known": "not known",
+};
+
+/** Shows each health check that applies to some region, with details in tooltips. */
 export function HealthMatrix(props: {
   readonly view: View;
   readonly checks: readonly string[];
@@ -16,7 +23,9 @@ export function HealthMatrix(props: {
 }): JSX.Element {
   const { view, checks, onRegion } = props;
   // Alarms come first, so that they are visible on a phone without scrolling.
-  const columns = ["alarms", ...checks.filter((check) => check !== "alarms")];
+  const columns = ["alarms", ...checks.filter((check) => check !== "alarms")].filter((check) => {
+    return view.regions.some(({ health }) => health[checks.indexOf(check)] !== "none");
+  });
   return (
     <Table class="matrix" heads={["region", ...columns, "SDK clients"]}>
       {view.regions.map(({ name, health, labels, details, ...count }) => (
@@ -46,12 +55,13 @@ export function HealthMatrix(props: {
 /** Lists the clusters with their leaders, and the failures that each can tolerate. */
 export function Clusters({ view }: { readonly view: View }): JSX.Element {
   return (
-    <Table heads={["cluster", "leader", "up", "survives", "term", "commit", "sessions"]}>
+    <Table heads={["cluster", "leader", "up", "redundancy", "term", "commit", "sessions"]}>
       {view.clusters.map((cluster) => {
         // Without a leader, the members that respond may be far behind.
         const known = (value: number): string => (cluster.leader === "" ? unknown : amount(value));
         const isUnknown = cluster.state === "unknown";
-        const margin = cluster.warning === undefined ? "" : "warning";
+        const isExposed = cluster.leader !== "" && cluster.survives === "no failure";
+        const margin = isExposed || cluster.warning !== undefined ? "words warning" : "";
         return (
           <tr>
             <th scope="row">{cluster.name}</th>
@@ -66,7 +76,7 @@ export function Clusters({ view }: { readonly view: View }): JSX.Element {
             </td>
             <td class="number">{`${cluster.up}/${cluster.members}`}</td>
             <td class={cluster.survives === "not known" ? "unknown" : margin}>
-              {cluster.leader === "" && !isUnknown ? unknown : cluster.survives}
+              {cluster.leader === "" && !isUnknown ? unknown : redundancies[cluster.survives]}
             </td>
             <td class="number">{known(cluster.term)}</td>
             <td class="number">{known(cluster.commitIndex)}</td>

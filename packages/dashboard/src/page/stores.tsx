@@ -1,134 +1,117 @@
 import type { JSX } from "preact";
-import { amount, bytes, duration, unknown } from "./format.ts";
-import { Note, useAnswer } from "./query.tsx";
-import { Table } from "./table.tsx";
+import { useState } from "preact/hooks";
+import type { View } from "../server/view.ts";
+import { amount, binaryBytes } from "./format.ts";
+import { type ListedStore, type Use, useStores } from "./listed-store.ts";
+import { NodeLink, StoreLink } from "./names.tsx";
+import { Note } from "./query.tsx";
+import { linkTo } from "./route.ts";
+import { storeRows, StoreTable } from "./store-table.tsx";
+import { type Column, ColumnTable, Table } from "./table.tsx";
 
-/** A `Store` of the admin API. */
-interface ListedStore {
-  readonly name: string;
-  readonly protocol: string;
-  readonly root: string;
-  readonly port: number;
-  readonly home: string;
-  /** Empty from releases without states. */
-  readonly state: string;
-  readonly quotaBytes: number;
-  readonly allow: readonly string[];
-  readonly ownTls: boolean;
-  readonly noClientCerts: boolean;
-  readonly strictReads: string;
-  readonly progressMs: number;
-  readonly sasl: boolean;
-  readonly superUser: string;
-  /** The user of the super digest, without the hash. */
-  readonly superDigest: string;
-  readonly percentMax: number;
-  readonly connectionsMax: number;
-  readonly watchesMax: number;
-  /** Limits come first, then large shares. */
-  readonly uses: readonly Use[];
-  readonly endpoints: readonly string[];
-  /** What is wrong, each beginning with the name of a node or of the home. */
-  readonly faults: readonly string[];
-  /** Absent if the home does not respond. */
-  readonly facts?: {
-    readonly bytes: number;
-    readonly incomingNodes: number;
-    readonly isSwitching: boolean;
-    readonly isTorn: boolean;
-  };
-}
-
-/** A `ResourceUse` of the admin API. */
-interface Use {
-  readonly node: string;
-  readonly resource: string;
-  readonly count: number;
-  readonly share: number;
-  readonly caller: string;
-  readonly refused: number;
-  readonly isAtLimit: boolean;
-}
-
-/** The share of its quota from which a store's doors list `NOSPACE`. */
-const fullShare = 0.99;
-/** Maximum number of rows in the table of uses. */
+/** Maximum number of stores on the overview. A longer list gets a filter. */
+const overviewMax = 8;
+/** Maximum number of rows in a table of uses. */
 const usesMax = 50;
 
-/** Lists the stores with their faults, and the removed stores that keep data. */
-export function Stores(): JSX.Element {
-  const { answer, error } = useAnswer<{ readonly stores: readonly ListedStore[] }>("ask/stores");
+/** The stores on the overview, if the platform has any. */
+export function StoreSummary({ view }: { readonly view: View }): JSX.Element | null {
+  const rows = storeRows(view);
+  if (rows.length === 0) return null;
+  const rest = rows.slice(overviewMax);
+  const unwell = rest.filter(({ health }) => health?.verdict !== "good").length;
+  return (
+    <section class="wide tall">
+      <h2 class="title">
+        Stores <a href={linkTo("stores")}>all stores</a>
+      </h2>
+      <StoreTable rows={rows.slice(0, overviewMax)} view={view} />
+      {rest.length === 0 ? null : (
+        <p class="more">
+          <a href={linkTo("stores")}>{`${rest.length} more`}</a>
+          {unwell === 0 ? ", all ok" : `, ${unwell} of them not ok`}
+        </p>
+      )}
+    </section>
+  );
+}
+
+/** Lists all stores, what they use of the nodes, and the removed stores that keep data. */
+export function Stores({ view }: { readonly view: View }): JSX.Element {
+  const { answer, error } = useStores();
+  const [filter, setFilter] = useState("");
   const { stores: all = [] } = answer ?? {};
-  const stores = all.filter(({ state }) => state !== "removed");
-  const faults = [...new Set(all.flatMap((store) => store.faults))];
-  const namesWith = (fault: string): string =>
-    all.flatMap((store) => (store.faults.includes(fault) ? store.name : [])).join(", ");
+  const listed = all.filter(({ state }) => state !== "removed");
+  const rows = storeRows(view, listed);
+  const shown = rows.filter(({ name }) => name.toLowerCase().includes(filter.trim().toLowerCase()));
   return (
     <>
       <section class="wide">
         <h2>Stores</h2>
+        {rows.length <= overviewMax && filter === "" ? null : (
+          <div class="controls">
+            <input
+              type="search"
+              aria-label="name"
+              placeholder="Filter by name"
+              onInput={({ currentTarget }) => setFilter(currentTarget.value)}
+            />
+            <span class="quiet">{`${shown.length} of ${rows.length}`}</span>
+          </div>
+        )}
         <Note
           error={error}
-          isEmpty={answer !== undefined && stores.length === 0}
+          isEmpty={answer !== undefined && rows.length === 0}
           empty="No stores. Create one with meridian store create."
         />
-        {stores.length === 0 ? null : (
-          <Table
-            class="stores"
-            heads={[
-              "store",
-              "state",
-              "protocol",
-              "port",
-              "home",
-              "size",
-              "doors",
-              "largest use",
-              "settings",
-            ]}
-          >
-            {stores.map(rowOf)}
-          </Table>
-        )}
-        {faults.map((fault) => (
-          <p class="warning note">{`${fault} (${namesWith(fault)})`}</p>
-        ))}
+        {shown.length === 0 ? null : <StoreTable rows={shown} view={view} />}
       </section>
-      <Uses stores={stores} />
+      <Uses
+        title="What stores use of their busiest nodes"
+        stores={shown.flatMap((row) => row.listed ?? [])}
+        isNamed
+      />
       <Removed stores={all.filter(({ state }) => state === "removed")} />
     </>
   );
 }
 
-/** Lists what the stores hold. Those at a limit come first. */
-function Uses({ stores }: { readonly stores: readonly ListedStore[] }): JSX.Element | null {
+/** Lists what stores hold. Those at a limit come first. */
+export function Uses(props: {
+  readonly title: string;
+  readonly stores: readonly ListedStore[];
+  /** Whether each row names its store. */
+  readonly isNamed?: boolean;
+}): JSX.Element | null {
+  const { title, stores, isNamed = false } = props;
   const rows = stores
     .flatMap(({ name, uses }) => uses.map((use) => ({ ...use, name })))
+    .filter(({ count, share, refused }) => count > 0 || share > 0 || refused > 0)
     .sort((a, b) => Number(b.isAtLimit) - Number(a.isAtLimit) || b.share - a.share);
   if (rows.length === 0) return null;
+  const columns: readonly (Column<Use & { readonly name: string }> | false)[] = [
+    isNamed && { head: "store", cell: ({ name }) => <StoreLink name={name} /> },
+    {
+      head: "resource",
+      cell: ({ resource, isAtLimit }) =>
+        isAtLimit ? <span class="warning">{`${resource}, at its limit`}</span> : resource,
+    },
+    { head: "node", cell: ({ node }) => <NodeLink name={node} /> },
+    { head: "held", class: "figure", cell: ({ count }) => amount(count) },
+    { head: "share", class: "figure", cell: ({ share }) => `${(100 * share).toFixed(1)} %` },
+    { head: "refused", class: "figure", cell: ({ refused }) => amount(refused) },
+    rows.some(({ caller }) => caller !== "") && {
+      head: "largest caller",
+      class: "words",
+      cell: ({ caller }) => caller,
+    },
+  ];
   return (
     <section class="wide">
-      <h2>What stores use of their busiest nodes</h2>
-      <Table
-        class="stores-uses"
-        heads={["store", "resource", "node", "held", "share", "refused", "largest caller"]}
-      >
-        {rows.slice(0, usesMax).map((use) => (
-          <tr>
-            <th scope="row">{use.name}</th>
-            <td class={use.isAtLimit ? "warning" : ""}>
-              {use.isAtLimit ? `${use.resource}, at its limit` : use.resource}
-            </td>
-            <td>{use.node}</td>
-            <td>{amount(use.count)}</td>
-            <td>{percentOf(use)}</td>
-            <td>{amount(use.refused)}</td>
-            <td>{use.caller}</td>
-          </tr>
-        ))}
-      </Table>
+      <h2>{title}</h2>
+      <ColumnTable class="stores-uses" columns={columns} rows={rows.slice(0, usesMax)} />
       {rows.length <= usesMax ? null : (
-        <p class="note">{`${amount(rows.length - usesMax)} more: see meridian store show.`}</p>
+        <p class="more">{`${amount(rows.length - usesMax)} more, each on its store's page`}</p>
       )}
     </section>
   );
@@ -146,7 +129,7 @@ function Removed({ stores }: { readonly stores: readonly ListedStore[] }): JSX.E
             <td>{protocol}</td>
             <td>{root}</td>
             <td>{home}</td>
-            <td>{bytes(facts?.bytes)}</td>
+            <td>{binaryBytes(facts?.bytes)}</td>
             <td>
               <code>{`meridian store rm ${name} --delete-data`}</code>
             </td>
@@ -155,68 +138,4 @@ function Removed({ stores }: { readonly stores: readonly ListedStore[] }): JSX.E
       </Table>
     </section>
   );
-}
-
-function rowOf(store: ListedStore): JSX.Element {
-  const { name, protocol, root, port, home, quotaBytes, endpoints, faults, facts } = store;
-  const isFull = quotaBytes > 0 && (facts?.bytes ?? 0) >= fullShare * quotaBytes;
-  const isOfHome = (fault: string): boolean => fault.startsWith(`${home}:`);
-  return (
-    <tr>
-      <th scope="row" title={root}>
-        {name}
-      </th>
-      {stateOf(store)}
-      <td>{protocol}</td>
-      <td>{port}</td>
-      <td class={faults.some(isOfHome) ? "bad" : ""}>{home}</td>
-      <td class={isFull ? "bad" : ""}>
-        {bytes(facts?.bytes)}
-        {quotaBytes > 0 ? ` of ${bytes(quotaBytes)}` : ", no quota"}
-        {isFull ? ", full" : ""}
-      </td>
-      <td class={faults.every(isOfHome) ? "" : "warning"} title={endpoints.join("\n")}>
-        {endpoints.length}
-      </td>
-      {largestUseOf(store)}
-      <td>{settingsOf(store).join("; ") || "defaults"}</td>
-    </tr>
-  );
-}
-
-function largestUseOf({ uses: [use] }: ListedStore): JSX.Element {
-  if (use === undefined) return <td>none</td>;
-  if (use.isAtLimit) return <td class="warning">{`${use.resource} at limit on ${use.node}`}</td>;
-  return <td title={use.node}>{`${use.resource}, ${percentOf(use)}`}</td>;
-}
-
-function percentOf({ share }: Use): string {
-  return `${(100 * share).toFixed(1)} %`;
-}
-
-function stateOf({ state, facts }: ListedStore): JSX.Element {
-  if (facts === undefined || state === "") return <td class="unknown">{state || unknown}</td>;
-  if (facts.isTorn) return <td class="bad">partly restored</td>;
-  if (state === "serving") return <td class="good">{state}</td>;
-  const keys = `${amount(facts.incomingNodes)} keys`;
-  const progress = facts.isSwitching ? `calls wait, ${keys} to put in place` : `${keys} received`;
-  const hasProgress = state === "restoring" || (state === "creating" && facts.incomingNodes > 0);
-  return <td class="warning">{hasProgress ? `${state}: ${progress}` : state}</td>;
-}
-
-/** The settings that differ from their defaults. */
-function settingsOf(store: ListedStore): readonly string[] {
-  return [
-    store.allow.length > 0 && `allows ${store.allow.join(", ")}`,
-    store.ownTls && "own TLS",
-    store.noClientCerts && "no client certificates",
-    store.strictReads === "local" && "local strict reads",
-    store.progressMs > 0 && `watch progress ${duration(store.progressMs)}`,
-    store.sasl && "SASL",
-    store.superUser !== "" && `superuser ${store.superUser}`,
-    store.superDigest !== "" && `super digest of ${store.superDigest}`,
-    store.percentMax > 0 && `at most ${store.percentMax} % of a node`,
-    store.connectionsMax > 0 && `at most ${amount(store.connectionsMax)} connections a node`,
-    store.watchesMax > 0 && `at most ${amount(store.watchesMax)} watches a node`,
-  ].filter((text) => text !== false);
 }

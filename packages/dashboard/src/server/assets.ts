@@ -31,6 +31,7 @@ const modules = [
   "main route state format query table names overview aftermath map sections score backends",
   "chart charts node-page replication matrices events event-filter heat-map stores",
   "data-browser lists dialogs cost backups",
+  "listed-store store-table store-page store-charts store-clients",
 ]
   .flatMap((names) => names.split(" "))
   .map((name) => `${name}.js`);

@@ -1,5 +1,6 @@
-import type { FleetStatus, NodeView } from "@meridian/admin";
+import type { FleetStatus, NodeView, StoreHealth } from "@meridian/admin";
 import { type LatencyBucket, percentileMs, sumBuckets } from "./latency.ts";
+import { type StoreLines, storeLines, type StoreSamples, storeSamples } from "./store-samples.ts";
 
 /** The counters of a node since it started. Nodes of earlier releases report no `vitals`. */
 export interface NodeUsage {
@@ -34,12 +35,21 @@ interface Series extends Readonly<Record<Figure, readonly (number | null)[]>> {
   readonly isPartial: readonly boolean[];
 }
 
-/** The response of `/api/history`. */
-export interface Charted {
+/** The span of a chart, and the times of its samples. */
+export interface Timeline {
   readonly fromMs: number;
   readonly toMs: number;
   readonly atMs: readonly number[];
+}
+
+/** The response of `/api/history`. */
+export interface Charted extends Timeline {
   readonly lines: readonly Series[];
+}
+
+/** The response of `/api/history` for a store. */
+export interface StoreChart extends Timeline {
+  readonly figures: StoreLines;
 }
 
 /** Selects one node or the nodes of one region. With neither, there is one line per region. */
@@ -64,6 +74,7 @@ interface Sample {
 interface Tick {
   readonly atMs: number;
   readonly samples: readonly Sample[];
+  readonly stores: StoreSamples;
 }
 
 /** Interval between samples. */
@@ -82,7 +93,8 @@ const neverMs = 2 ** 40;
 const expectedCodes = new Set(["NO_NODE", "NODE_EXISTS", "BAD_VERSION", "NOT_EMPTY"]);
 
 /**
- * Keeps the last hour of each node's metrics in memory. An unknown value is never shown as zero.
+ * Keeps the last hour of the nodes' and the stores' metrics in memory. An unknown value is never
+ * shown as zero.
  */
 export class MetricHistory {
   #ticks: readonly Tick[] = [];
@@ -99,18 +111,24 @@ export class MetricHistory {
     return nowMs < lastMs || nowMs - lastMs >= samplePeriodMs - earlyMs;
   }
 
-  /** Adds a sample of every node. `usages` omits the nodes that did not respond. */
-  record({ nodes }: FleetStatus, usages: ReadonlyMap<string, NodeUsage>, atMs: number): void {
+  /** Adds a sample of every node and store. `usages` omits the nodes that did not respond. */
+  record(
+    { nodes }: FleetStatus,
+    usages: ReadonlyMap<string, NodeUsage>,
+    atMs: number,
+    stores: readonly StoreHealth[] = [],
+  ): void {
     const kept = this.#ticks.filter((tick) => tick.atMs > atMs - historyMs && tick.atMs < atMs);
     const lastMs = kept.at(-1)?.atMs ?? -Infinity;
     const isAdjacent = atMs - lastMs <= gapMs;
-    if (!isAdjacent && kept.length > 0) kept.push({ atMs: lastMs + samplePeriodMs, samples: [] });
+    if (!isAdjacent && kept.length > 0)
+      kept.push({ atMs: lastMs + samplePeriodMs, samples: [], stores: new Map() });
     const samples = nodes.map((node): Sample => {
       const usage = usages.get(node.node);
       const before = isAdjacent ? this.#usages.get(node.node) : undefined;
       return { ...gaugesOf(node, usage), ...(usage && before && ratesOf(before, usage)) };
     });
-    this.#ticks = [...kept, { atMs, samples }];
+    this.#ticks = [...kept, { atMs, samples, stores: storeSamples(stores) }];
     this.#usages = usages;
   }
 
@@ -131,6 +149,13 @@ export class MetricHistory {
     }
     const lines = [...groups].map(([name, group]) => lineOf(name, atMs, group));
     return { fromMs, toMs, atMs, lines };
+  }
+
+  /** Returns the lines of a store between two times. */
+  chartStore(name: string, fromMs: number, toMs: number): StoreChart {
+    const ticks = this.#ticks.filter(({ atMs }) => atMs >= fromMs - samplePeriodMs);
+    const series = ticks.map(({ stores }) => stores);
+    return { fromMs, toMs, atMs: ticks.map(({ atMs }) => atMs), figures: storeLines(name, series) };
   }
 }
 

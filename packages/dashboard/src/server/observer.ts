@@ -1,12 +1,19 @@
-import type {
-  ConsistencyScore,
-  Coverage,
-  FleetEvent,
-  FleetEventList,
-  FleetStatus,
-  Membership,
+import {
+  type ConsistencyScore,
+  type Coverage,
+  type FleetEvent,
+  type FleetEventList,
+  fleetHealth,
+  type FleetStatus,
+  type Membership,
 } from "@meridian/admin";
-import { type Charted, MetricHistory, type NodeUsage, type Scope } from "./history.ts";
+import {
+  type Charted,
+  MetricHistory,
+  type NodeUsage,
+  type Scope,
+  type StoreChart,
+} from "./history.ts";
 import { checks } from "./region-health.ts";
 import { outdated, type View, viewOf } from "./view.ts";
 
@@ -100,6 +107,12 @@ export class FleetPoller {
     return this.#history.chart(scope, nowMs - spanMs, nowMs);
   }
 
+  /** Returns the recorded figures of a store for the last `spanMs`. */
+  chartStore(name: string, spanMs: number): StoreChart {
+    const nowMs = this.#options.nowMs();
+    return this.#history.chartStore(name, nowMs - spanMs, nowMs);
+  }
+
   /** Starts the consistency checks, unless they are already running. */
   check(): void {
     // If the checks cannot start, the page still shows everything else.
@@ -173,7 +186,7 @@ export class FleetPoller {
         if (found !== undefined) usages.set(node, found);
       }),
     );
-    this.#history.record(fleet, usages, atMs);
+    this.#history.record(fleet, usages, atMs, fleetHealth(fleet).stores);
   }
 
   /**

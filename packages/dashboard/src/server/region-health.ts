@@ -54,7 +54,7 @@ export function regionRow(name: string, fleet: FleetStatus, model: FleetHealth):
     checkConnection(name, nodes, model),
     checkCopies(name, model),
     checkLoad(nodes),
-    checkAlarms(nodes),
+    checkAlarms(nodes, model),
   ];
   const health = results.map(([each]) => each);
   return {
@@ -149,8 +149,11 @@ function checkLoad(nodes: readonly JudgedNode[]): Result {
   return unlessSilent(nodes, ["good", "ok", detail]);
 }
 
-function checkAlarms(nodes: readonly JudgedNode[]): Result {
-  const alarms = nodes.flatMap((node) => alarmsOf(node, node.status));
+function checkAlarms(nodes: readonly JudgedNode[], { findings }: FleetHealth): Result {
+  // The findings leave out a node's alarm if a store has it too.
+  const alarms = nodes
+    .flatMap((node) => alarmsOf(node, node.status))
+    .filter((alarm) => findings.some(({ text }) => text === alarm.text));
   const first = alarms.find(({ level }) => level === "bad") ?? alarms[0];
   if (first !== undefined) return [first.level, first.kind, first.text];
   return unlessSilent(nodes, ["good", "ok", "no alarms"]);

@@ -13,6 +13,7 @@ import {
   type Membership,
   type NodeHealth,
   type NodeView,
+  type StoreHealth,
   type ZoneHealth,
 } from "@meridian/admin";
 import { diskFreeBytesOf, type NodeUsage, type NodeVitals } from "./history.ts";
@@ -77,6 +78,8 @@ export interface View extends Headline {
   readonly findings: readonly Finding[];
   /** The zones whose owner is lost, each with its repair. Undefined without a zone table. */
   readonly stranded: readonly ZoneHealth[] | undefined;
+  /** The stores, by name. Undefined if no node reports on stores. */
+  readonly stores: readonly StoreHealth[] | undefined;
   readonly clusters: readonly ClusterRow[];
   readonly backends: readonly BackendRoot[];
   /** Undefined if no continuous backup has reported. */
@@ -109,6 +112,7 @@ export function viewOf(fleet: FleetStatus, atMs: number, readings: Readings = {}
     findings: health.findings,
     stranded: health.zones?.filter(({ isStranded }) => isStranded),
     clusters: health.clusters.flatMap((judged) => clusterRow(judged, fleet, health, membership)),
+    stores: health.stores,
     backends: backendRoots(fleet),
     backups: health.backups,
     regions: regions.map((region) => regionRow(region, fleet, health)),
@@ -148,19 +152,50 @@ function outageOf({ clusters, zones = [] }: FleetHealth): Headline | undefined {
   return { level: isBad ? "bad" : "unknown", sentence: sentences.join(" ") };
 }
 
-/** Sums up a platform whose clusters all accept writes. */
-function headlineOf({ verdict, reason, nodes, findings }: FleetHealth): Headline {
+/** Sums up a platform whose clusters all accept writes. The findings have the details. */
+function headlineOf({ verdict, reason, nodes, findings, stores = [] }: FleetHealth): Headline {
   const zone = findings.find((it) => it.kind === "zone" && it.verdict === "bad");
   if (zone !== undefined) return { level: "bad", sentence: `All clusters run, but ${zone.text}.` };
   const absent = nodes.filter(({ presence }) => presence !== "up").length;
   const silent = `${absent} of ${nodes.length} nodes ${absent === 1 ? "is" : "are"} not responding`;
-  const problem = absent > 0 ? silent : reason || findings[0]?.text;
-  if (problem !== undefined) {
-    const level = verdict === "unknown" ? verdict : "warning";
-    return { level, sentence: `All clusters accept writes, but ${problem}.` };
+  const alarmed = stores.filter(({ alarms }) => alarms.length > 0);
+  const others = findings.filter(({ kind }) => kind !== "store").length;
+  const counted = others === 1 ? "there is a problem" : `there are ${others} problems`;
+  const ofPlatform = absent > 0 ? silent : others > 0 ? counted : undefined;
+  const problems = [
+    ...(alarmed.length > 0 ? [alarmedText(alarmed)] : []),
+    ...(ofPlatform ? [ofPlatform] : []),
+  ];
+  if (problems.length > 0 || reason !== "") {
+    const isBad = alarmed.some((it) => it.verdict === "bad");
+    const level = isBad
+      ? "bad"
+      : verdict === "unknown" && alarmed.length === 0
+        ? verdict
+        : "warning";
+    const start = alarmed.length > 0 ? "All clusters run" : "All clusters accept writes";
+    return { level, sentence: `${start}, but ${problems.join(", and ") || reason}.` };
   }
-  const all = nodes.length === 1 ? "The node is" : `All ${nodes.length} nodes are`;
-  return { level: "good", sentence: `${all} up, and every cluster accepts writes.` };
+  return calmHeadline(nodes.length, stores);
+}
+
+/** Sums up a platform without findings. */
+function calmHeadline(nodes: number, stores: readonly StoreHealth[]): Headline {
+  const all = nodes === 1 ? "The node is" : `All ${nodes} nodes are`;
+  if (stores.length === 0)
+    return { level: "good", sentence: `${all} up, and every cluster accepts writes.` };
+  const unknown = stores.filter((it) => it.verdict !== "good").length;
+  if (unknown > 0) {
+    const some = unknown === 1 ? "a store" : `${unknown} stores`;
+    return { level: "unknown", sentence: `${all} up, but the health of ${some} is not known.` };
+  }
+  const healthy = stores.length === 1 ? "the store is" : `all ${stores.length} stores are`;
+  return { level: "good", sentence: `${all} up, and ${healthy} healthy.` };
+}
+
+function alarmedText(stores: readonly StoreHealth[]): string {
+  const [{ name = "" } = {}] = stores;
+  return stores.length === 1 ? `store ${name} has an alarm` : `${stores.length} stores have alarms`;
 }
 
 function clusterRow(

@@ -180,6 +180,8 @@ export class VisitorApi {
     if (!(spanMs > 0 && spanMs <= historyMs)) {
       throw new HttpRefusal(400, `spanMs must be a number above 0 and at most ${historyMs}`);
     }
+    const store = about.get("store");
+    if (store !== null) return sendGzipped(response, this.#observer.chartStore(store, spanMs));
     const region = about.get("region") ?? undefined;
     const node = about.get("node") ?? undefined;
     sendGzipped(response, this.#observer.chart({ region, node }, spanMs));
