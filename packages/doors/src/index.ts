@@ -1,3 +1,4 @@
+export { AutoCompactor } from "./etcd/compaction/auto-compactor.ts";
 export { EtcdDoor } from "./etcd/door.ts";
 export { RelayHost } from "./etcd/relay/relay-host.ts";
 export { loadMethods as etcdMethods, type Method as EtcdMethod } from "./etcd/protocol/protocol.ts";

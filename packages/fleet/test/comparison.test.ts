@@ -41,7 +41,10 @@ const saying = (...texts: readonly string[]) =>
 test("defaults, the order of names, and removed stores are no differences", async () => {
   const usual = { quota: "none", clientCerts: "required", watchProgress: "10m", sasl: false };
   const stores = { app: { ...app, ...usual, allow: ["b", "a"] } };
-  const running = having({ allow: ["a", "b"] }, { name: "old", state: "removed" });
+  const running = having(
+    { allow: ["a", "b"], autoCompaction: { retentionMs: 1_000 } },
+    { name: "old", state: "removed" },
+  );
   expect(await found({ stores }, running)).toEqual({});
 });
 
@@ -56,6 +59,13 @@ test.each([
   [{ superDigest: "a:secret" }, { superDigest: "b:secret" }, "--super-digest USER:HASH`"],
   [{ maxShare: "25%", maxWatches: 9 }, { watchesMax: 8 }, "--max-share 25 --max-watches 9`"],
   [{ maxShare: "none" }, { connectionsMax: 5 }, "store set app --max-connections none`"],
+  [{ autoCompactionRetention: "90m" }, {}, "app --auto-compaction-retention 90m`"],
+  [{ autoCompactionRetention: 0 }, { autoCompaction: { retentionMs: 1_000 } }, "-retention 0`"],
+  [
+    { autoCompactionMode: "revision", autoCompactionRetention: 9 },
+    {},
+    "mode revision --auto-compaction-retention 9`",
+  ],
   [{ home: "us" }, {}, "meridian store move app --to us"],
   [{ root: "/a" }, {}, "no command changes that"],
   [{}, { state: "removed" }, "its state is removed"],

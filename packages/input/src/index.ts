@@ -34,5 +34,13 @@ export { nearest } from "./text/nearest.ts";
 export { dotted, type Placeholder, placeholdersIn } from "./text/placeholders.ts";
 export { bytesOf, sizeForm } from "./text/size.ts";
 export { readTime } from "./time/time.ts";
+export {
+  type CompactionMode,
+  compactionModes,
+  type Retention,
+  retentionForms,
+  retentionOf,
+  retentionText,
+} from "./text/retention.ts";
 export { escapeJson, line, visible, visibleLines } from "./text/visible.ts";
 export { wildcardAdvice } from "./text/wildcard.ts";

@@ -3,7 +3,7 @@ import { type Meridian, MeridianError } from "@meridian/client";
 import {
   accessPath,
   accountsName,
-  compactionMark,
+  compactionRecords,
   isWithin,
   nameOf,
   parseQuotas,
@@ -54,7 +54,7 @@ export async function keptRules(
 
 /** Whether a node holds an index of a log, which may mean another revision now. */
 export function isBookkeeping({ path }: NodeRecord): boolean {
-  return [compactionMark, `${compactionMark}-at`].includes(nameOf(path));
+  return compactionRecords.includes(nameOf(path));
 }
 
 /** Gives the backup's table of quotas the present ones of all stores, whose settings stay. */

@@ -118,7 +118,9 @@ export { revisionsOf } from "./values/revisions.ts";
 export {
   accountsName,
   compactionIn,
+  compactionAgeMark,
   compactionMark,
+  compactionRecords,
   grantsName,
   storeMark,
   switchMark,
@@ -207,6 +209,7 @@ export {
   type Restore,
   type StoreRecord,
 } from "./stores/store-record.ts";
+export type { WriteSearch } from "./versions/store-history.ts";
 export type { ContentPart, IncomingProgress } from "./stores/incoming.ts";
 export { sealedEntriesMax } from "./stores/store-move.ts";
 export {

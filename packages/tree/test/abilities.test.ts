@@ -6,6 +6,7 @@ import {
   type NodeOperation,
   nullData,
   readableBy,
+  storesPath,
   zonesPath,
 } from "../src/index.ts";
 import { bytes } from "./support/bytes.ts";
@@ -68,4 +69,13 @@ test("fields that do no harm by their absence are left out, and all else stays",
     hasEarlierMerges: true,
     operation: { kind: "multi", operations: [created] },
   });
+});
+
+test("only a table of stores with a later setting waits for its ability", () => {
+  const lacking = new Set(["store-settings"] as const);
+  const store = { name: "s", protocol: "etcd", root: "/s", port: 1 };
+  const later = { ...store, autoCompaction: { retentionMs: 1_000 } };
+  const needOf = (record: object) =>
+    lackingFor({ ...created, path: storesPath, data: bytes(JSON.stringify([record])) }, lacking);
+  expect([store, later].map(needOf)).toEqual([undefined, "store-settings"]);
 });

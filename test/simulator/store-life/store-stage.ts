@@ -37,8 +37,8 @@ export function withDoors(part: Part): Part {
 }
 
 /** The smallest platform, and an operator of its stores. */
-export async function storeStage() {
-  const made = await staged(undefined, { wrap: withDoors });
+export async function storeStage(wrap: (part: Part) => Part = withDoors) {
+  const made = await staged(undefined, { wrap });
   const { stage, done } = made;
   const channel = stage.scene.network.openChannel("operator", stage.group(b).names[0]!);
   const send = <T = IStore>(method: Parameters<typeof channel.admin>[0], request: object) =>

@@ -26,6 +26,7 @@ import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
+import { compactionOf } from "../fleet/store-settings.ts";
 import { differenceInWords, readingOptions, send } from "../fleet/store-sending.ts";
 import { tellFaults } from "../fleet/stores.ts";
 import { note, print, printJson } from "../output/print.ts";
@@ -169,7 +170,9 @@ function sender(choice: RestoreChoice): Parameters<StoreRestores["run"]>[1]["sen
         `as \`meridian store ${create ? "create --from" : "restore"}\` does`,
     );
     for (const it of content.warnings) note(`store ${name}: ${it}`);
-    tellFaults([await send(name, content, create, choice)]);
+    tellFaults([
+      await send(name, content, create && { ...create, ...compactionOf(create) }, choice),
+    ]);
   };
 }
 

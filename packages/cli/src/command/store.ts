@@ -1,4 +1,4 @@
-import { capForms, capOf, type CapUnit } from "@meridian/input";
+import { capForms, capOf, type CapUnit, compactionModes } from "@meridian/input";
 import { type Command, InvalidArgumentError, Option } from "commander";
 
 import type { DataOptions } from "../data/options.ts";
@@ -82,6 +82,7 @@ function addSet(store: Command): void {
   const set = dataCommand(store, "set <name>", "change a store's settings while it serves", [
     "store set payments --quota 4GiB --allow web --allow api",
     "store set payments --watch-progress 5s",
+    "store set payments --auto-compaction-retention 30m",
     "store set payments --max-share 25% --max-watches none",
   ]).option("--port <n>", "new port of its doors; open connections stay", wholeNumber(1, 65_535));
   withSettings(set)
@@ -100,6 +101,10 @@ function withSettings(command: Command): Command {
   const quotaFrom = (text: string): number => (text === "none" ? 0 : sizeFrom(text));
   const certs = new Option("--client-certs <mode>", "whether TLS clients need a certificate");
   const reads = new Option("--strict-reads <where>", "where linearizable reads are served");
+  const mode = new Option(
+    "--auto-compaction-mode <mode>",
+    "etcd: compact by age (default) or count",
+  );
   return command
     .option("--quota <size>", "maximum size of keys and values, such as 2GiB, or `none`", quotaFrom)
     .option("--allow <names...>", "common names or identities of the certificates that may connect")
@@ -110,6 +115,11 @@ function withSettings(command: Command): Command {
     .option("--deletion-protection", "refuse to remove it, or to restore over it")
     .addOption(reads.choices(["owner", "local"]))
     .option("--watch-progress <time>", "etcd: interval of progress notifications", duration(100))
+    .addOption(mode.choices(compactionModes))
+    .option(
+      "--auto-compaction-retention <amount>",
+      "etcd: time or revisions to keep, or 0 for off; a new store keeps 1h",
+    )
     .option("--sasl", "ZooKeeper: accept the logins of NAME.sasl in `doors.certificates`")
     .option("--super-user <name>", "ZooKeeper: SASL user that bypasses ACLs")
     .option("--super-digest <user:hash>", "ZooKeeper: digest identity that bypasses ACLs")

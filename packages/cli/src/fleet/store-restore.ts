@@ -15,6 +15,7 @@ import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { confirmLoss, shouldAsk } from "../output/confirmation.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { inheritedPrivacy, lostPrivacy } from "./store-privacy.ts";
+import { compactionOf } from "./store-settings.ts";
 import { check, differenceInWords, readingOptions, send } from "./store-sending.ts";
 import { hasSource, readSource, type Source, type SourceOptions } from "./store-source.ts";
 import {
@@ -100,7 +101,8 @@ export async function create(
     const source = await announce(meridian, read, { root, losses: [] }, options);
     const privacy = inheritedPrivacy(name, source.store, options);
     if (privacy) note(privacy.sentence);
-    const desired = { ...desiredStore(name, options), ...privacy?.settings };
+    const compaction = source.store && compactionOf(source.store);
+    const desired = { ...compaction, ...desiredStore(name, options), ...privacy?.settings };
     if (!dryRun) return await tellCreated(await send(name, source, desired, options), options);
     return await tellPlan(source, undefined, await check(name, source, desired, options), options);
   });

@@ -1,5 +1,7 @@
+import { type CompactionMode, type Retention, retentionForms, retentionOf } from "@meridian/input";
 import type { Encodable, IStore } from "@meridian/wire";
 
+import { usageError } from "../failure/command-error.ts";
 import { note } from "../output/print.ts";
 
 /** The flags that `store create` and `store set` share. 0 and false reset a setting. */
@@ -14,6 +16,8 @@ export interface SettingFlags {
   readonly deletionProtection?: boolean;
   readonly strictReads?: "local" | "owner";
   readonly watchProgress?: number;
+  readonly autoCompactionMode?: CompactionMode;
+  readonly autoCompactionRetention?: string;
   readonly sasl?: boolean;
   readonly superUser?: string | false;
   readonly superDigest?: string | false;
@@ -36,6 +40,7 @@ export function settingsOf(flags: SettingFlags): Encodable<IStore> {
     plainText: flags.plainText,
     deletionProtection: flags.deletionProtection,
     progressMs: flags.watchProgress,
+    autoCompaction: retentionIn(flags),
     superUser: (superUser ?? sasl) === false ? "" : superUser,
     superDigest: superDigest === false ? "" : superDigest,
     percentMax: flags.maxShare,
@@ -43,6 +48,22 @@ export function settingsOf(flags: SettingFlags): Encodable<IStore> {
     watchesMax: flags.maxWatches,
   };
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+}
+
+/** Gives a new store the automatic compaction of its source, even if that is off. */
+export function compactionOf(source: {
+  readonly autoCompaction?: Retention | undefined;
+}): Encodable<IStore> {
+  return { autoCompaction: source.autoCompaction ?? {} };
+}
+
+/** @throws {CommandError} if the retention is missing, or does not fit its mode. */
+function retentionIn(flags: SettingFlags): Retention | undefined {
+  const { autoCompactionMode: mode, autoCompactionRetention: text } = flags;
+  if (text === undefined && mode === undefined) return undefined;
+  const retention = retentionOf(text ?? "", mode);
+  if (retention !== undefined) return retention;
+  throw usageError(`--auto-compaction-retention must be ${retentionForms[mode ?? "periodic"]}`);
 }
 
 /** Splits `web,api`, and drops the comma of `web, api`. A common name may be `Acme, Inc.` too. */

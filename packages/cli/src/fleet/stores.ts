@@ -1,4 +1,4 @@
-import { counted, durationText } from "@meridian/input";
+import { counted, durationText, retentionText } from "@meridian/input";
 import { doorlessHome } from "@meridian/tree";
 import type { Encodable, IStore, IStoreData, IStoreFacts, IStoresResponse } from "@meridian/wire";
 
@@ -48,7 +48,7 @@ export function desiredStore(name: string, options: CreateOptions): Encodable<IS
 }
 
 /** Prints how to connect to a new store. */
-export async function tellCreated(store: IStore, options: DataOptions): Promise<ExitCode> {
+export async function tellCreated(store: IStore, options: CreateOptions): Promise<ExitCode> {
   const { name } = store;
   if (options.output === "json") await printJson(jsonOf(store));
   else {
@@ -56,7 +56,11 @@ export async function tellCreated(store: IStore, options: DataOptions): Promise<
     await print(`${connectionOf(store)}\n`);
   }
   warnOfDoorless(store, store.home);
-  return tellFaults([store]);
+  if (retentionText(settingsOf(options).autoCompaction) === "off" || store.autoCompaction)
+    return tellFaults([store]);
+  const cause = "a node of an earlier release has ignored --auto-compaction-retention";
+  const fault = `${cause}: run \`meridian store set\` once the upgrade is finalized`;
+  return tellFaults([{ ...store, faults: [...store.faults, fault] }]);
 }
 
 /** `meridian store ls`. Exits with code 8 if a door is missing, or a home is silent. */
@@ -146,6 +150,7 @@ function settingRows(store: IStore): readonly (readonly unknown[])[] {
     ["protected", store.deletionProtection && "from deletion"],
     ["strict reads", store.strictReads === "local" && "local"],
     ["watch progress", store.progressMs > 0 && durationText(store.progressMs)],
+    ["auto compaction", store.protocol === "etcd" && retentionText(store.autoCompaction)],
     ["logins", store.sasl && "SASL"],
     ["superuser", store.superUser],
     ["super digest", store.superDigest.split(":")[0]],
@@ -228,6 +233,7 @@ export function jsonOf({ facts, quotaBytes, ...store }: IStore): object {
     percentMax: store.percentMax || null,
     connectionsMax: store.connectionsMax || null,
     watchesMax: store.watchesMax || null,
+    autoCompaction: store.autoCompaction ?? null,
   };
   return { ...store, ...limits, ...(facts && { facts: figures }) };
 }

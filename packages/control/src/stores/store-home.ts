@@ -1,10 +1,12 @@
 import { refuseLacking, sleep, type Writes } from "@meridian/serving";
 import {
+  compactionRecords,
   type ContentPart,
   contentIdOf,
   faultOfOrder,
   isWithin,
   type StoreRecord,
+  storeMark,
   storesPath,
   switchMark,
   type Tree,
@@ -166,7 +168,7 @@ export class StoreHome {
 
 /** Whether a root has nothing but what any etcd door writes by itself. */
 function isEmpty(tree: Tree, { root, creation }: Pick<StoreRecord, "root" | "creation">): boolean {
-  const idle = ["%!members", "%!compacted", "%!compacted-at"];
+  const idle = [storeMark, ...compactionRecords];
   // Only the servers' own marks are born blank.
   const isIdle = ({ name }: { readonly name: string }): boolean =>
     idle.includes(name) && (!creation?.needsEmptyRoot || tree.stat(`${root}/${name}`)?.czxid === 0);

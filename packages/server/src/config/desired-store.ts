@@ -1,9 +1,9 @@
-import { bytesOf, capOf, listOf, millisecondsOf } from "@meridian/input";
+import { bytesOf, capOf, listOf, millisecondsOf, retentionOf } from "@meridian/input";
 import type { StoreDraft } from "@meridian/tree";
 
 import type { StoreConfig } from "./stores-schema.ts";
 
-/** A store of a file, with the fields of the admin API. */
+/** A store of a file, with the fields of the admin API. An empty `autoCompaction` means off. */
 export interface DesiredStore extends StoreDraft {
   readonly home?: string | undefined;
   readonly quotaBytes?: number | undefined;
@@ -16,7 +16,8 @@ export function desiredStores(
 ): readonly DesiredStore[] {
   return Object.entries(stores).map(([name, store]) => {
     const { root = `/stores/${name}`, quota, allow, clientCerts, watchProgress, ...rest } = store;
-    const { maxShare = "none", maxConnections = "none", maxWatches = "none", ...same } = rest;
+    const { maxShare = "none", maxConnections = "none", maxWatches = "none", ...more } = rest;
+    const { autoCompactionMode: mode, autoCompactionRetention: retention, ...same } = more;
     return {
       ...same,
       name,
@@ -25,6 +26,7 @@ export function desiredStores(
       allow: allow?.flatMap(listOf),
       noClientCerts: clientCerts === "none",
       progressMs: watchProgress === undefined ? undefined : millisecondsOf(watchProgress),
+      autoCompaction: retention === undefined ? undefined : retentionOf(retention, mode),
       percentMax: capOf(maxShare, "percent") || undefined,
       connectionsMax: capOf(maxConnections, "count") || undefined,
       watchesMax: capOf(maxWatches, "count") || undefined,

@@ -32,7 +32,9 @@ export function storeFaults(nodes: readonly NodeConfig[]): readonly StoreFault[]
     const specs = desiredStores(config.stores);
     const zones = zonesOf(config);
     for (const [at, spec] of specs.entries()) {
-      const { home: _home, quotaBytes: _quota, strictReads: _reads, ...record } = spec;
+      const { home: _home, quotaBytes: _quota, strictReads: _reads, ...given } = spec;
+      const isOff = Object.keys(spec.autoCompaction ?? {}).length === 0;
+      const record = isOff ? { ...given, autoCompaction: undefined } : given;
       const message =
         faultOfStore(record, specs.slice(0, at)) ??
         faultOfHome(spec, config) ??

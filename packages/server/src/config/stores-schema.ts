@@ -3,8 +3,12 @@ import {
   capForms,
   capOf,
   type CapUnit,
+  type CompactionMode,
+  compactionModes,
   durationForm,
   millisecondsOf,
+  retentionForms,
+  retentionOf,
   sizeForm,
 } from "@meridian/input";
 import * as z from "zod";
@@ -26,6 +30,8 @@ export interface StoreConfig {
   readonly deletionProtection?: boolean | undefined;
   readonly strictReads?: "local" | "owner" | undefined;
   readonly watchProgress?: string | undefined;
+  readonly autoCompactionMode?: CompactionMode | undefined;
+  readonly autoCompactionRetention?: string | undefined;
   readonly sasl?: boolean | undefined;
   readonly superUser?: string | undefined;
   readonly superDigest?: string | undefined;
@@ -48,51 +54,68 @@ const cap = (unit: CapUnit) =>
 /** The `stores` section of a node's configuration. */
 export const storesSchema: z.ZodType<Readonly<Record<string, StoreConfig>>> = z.record(
   name,
-  z.strictObject({
-    protocol: z.enum(["etcd", "zookeeper"]).describe("What its clients speak."),
-    port: z.int().min(1).max(65_535).describe("Port of its doors, one of `doors.ports`."),
-    home: z.string().optional().describe("Its first home: a region, a group or `global`."),
-    quota: scalar(sizeForm, (text) => text === "none" || (bytesOf(text) ?? 0) > 0)
-      .optional()
-      .describe("Maximum size of its keys and values, such as `2GiB`, or `none`."),
-    root: pathPrefix
-      .optional()
-      .describe("Subtree that holds its data. Defaults to `/stores/NAME`."),
-    allow: z
-      .array(z.string().min(1))
-      .optional()
-      .describe("Common names or identities of the certificates that may connect; all by default."),
-    ownTls: z.boolean().optional().describe("Whether it uses the files in `doors.certificates`."),
-    clientCerts: z
-      .enum(["required", "none"])
-      .optional()
-      .describe("Whether its TLS clients need a certificate. By default, they do."),
-    plainText: z
-      .boolean()
-      .optional()
-      .describe("Whether its doors use no TLS, even on nodes that have it."),
-    deletionProtection: z
-      .boolean()
-      .optional()
-      .describe("Whether the servers refuse to remove it, or to restore over it."),
-    strictReads: z
-      .enum(["owner", "local"])
-      .optional()
-      .describe("Where its linearizable reads are served, as for a zone."),
-    watchProgress: scalar(durationForm, (text) => (millisecondsOf(text) ?? 0) > 0)
-      .optional()
-      .describe("etcd: interval of progress notifications, such as `5s`."),
-    sasl: z
-      .boolean()
-      .optional()
-      .describe("ZooKeeper: whether the users of `NAME.sasl` in `doors.certificates` may log in."),
-    superUser: z.string().optional().describe("ZooKeeper: SASL user that bypasses ACLs."),
-    superDigest: z
-      .string()
-      .optional()
-      .describe("ZooKeeper: digest identity that bypasses ACLs, as `USER:HASH`."),
-    maxShare: cap("percent").describe("Cap on its share of each node, such as `25%`, or `none`."),
-    maxConnections: cap("count").describe("Cap on its connections at each node, or `none`."),
-    maxWatches: cap("count").describe("Cap on its watches at each node, or `none`."),
-  }),
+  z
+    .strictObject({
+      protocol: z.enum(["etcd", "zookeeper"]).describe("What its clients speak."),
+      port: z.int().min(1).max(65_535).describe("Port of its doors, one of `doors.ports`."),
+      home: z.string().optional().describe("Its first home: a region, a group or `global`."),
+      quota: scalar(sizeForm, (text) => text === "none" || (bytesOf(text) ?? 0) > 0)
+        .optional()
+        .describe("Maximum size of its keys and values, such as `2GiB`, or `none`."),
+      root: pathPrefix
+        .optional()
+        .describe("Subtree that holds its data. Defaults to `/stores/NAME`."),
+      allow: z
+        .array(z.string().min(1))
+        .optional()
+        .describe(
+          "Common names or identities of the certificates that may connect; all by default.",
+        ),
+      ownTls: z.boolean().optional().describe("Whether it uses the files in `doors.certificates`."),
+      clientCerts: z
+        .enum(["required", "none"])
+        .optional()
+        .describe("Whether its TLS clients need a certificate. By default, they do."),
+      plainText: z
+        .boolean()
+        .optional()
+        .describe("Whether its doors use no TLS, even on nodes that have it."),
+      deletionProtection: z
+        .boolean()
+        .optional()
+        .describe("Whether the servers refuse to remove it, or to restore over it."),
+      strictReads: z
+        .enum(["owner", "local"])
+        .optional()
+        .describe("Where its linearizable reads are served, as for a zone."),
+      watchProgress: scalar(durationForm, (text) => (millisecondsOf(text) ?? 0) > 0)
+        .optional()
+        .describe("etcd: interval of progress notifications, such as `5s`."),
+      autoCompactionMode: z
+        .enum(compactionModes)
+        .optional()
+        .describe("etcd: whether it is compacted by age, which is the default, or by count."),
+      autoCompactionRetention: scalar(retentionForms.periodic, () => true)
+        .optional()
+        .describe("etcd: time or revisions to keep, or `0` for off. A new store keeps `1h`."),
+      sasl: z
+        .boolean()
+        .optional()
+        .describe(
+          "ZooKeeper: whether the users of `NAME.sasl` in `doors.certificates` may log in.",
+        ),
+      superUser: z.string().optional().describe("ZooKeeper: SASL user that bypasses ACLs."),
+      superDigest: z
+        .string()
+        .optional()
+        .describe("ZooKeeper: digest identity that bypasses ACLs, as `USER:HASH`."),
+      maxShare: cap("percent").describe("Cap on its share of each node, such as `25%`, or `none`."),
+      maxConnections: cap("count").describe("Cap on its connections at each node, or `none`."),
+      maxWatches: cap("count").describe("Cap on its watches at each node, or `none`."),
+    })
+    .superRefine(({ autoCompactionMode: mode, autoCompactionRetention: text }, context) => {
+      if ((text ?? mode) === undefined || retentionOf(text ?? "", mode) !== undefined) return;
+      const message = retentionForms[mode ?? "periodic"];
+      context.addIssue({ code: "custom", path: ["autoCompactionRetention"], message });
+    }),
 );

@@ -1,3 +1,5 @@
+import { type Retention, retentionText } from "@meridian/input";
+
 import type { NodeConfig } from "./node-config.ts";
 import type { ZoneConfig } from "./settings.ts";
 import { type DesiredStore, desiredStores } from "./desired-store.ts";
@@ -66,6 +68,13 @@ const storeSettings: Readonly<Record<string, StoreSetting>> = {
   },
   strictReads: { usual: "owner", flags: (where) => `--strict-reads ${where}` },
   progressMs: { usual: "600000", flags: (ms) => `--watch-progress ${ms}ms` },
+  autoCompaction: {
+    usual: "off",
+    flags: (text, { autoCompaction: { retentionRevisions: count } = {} }) =>
+      count
+        ? `--auto-compaction-mode revision --auto-compaction-retention ${count}`
+        : `--auto-compaction-retention ${text === "off" ? 0 : text}`,
+  },
   sasl: { usual: "false", flags: (_, it) => (it.sasl ? "--sasl" : "--no-sasl") },
   superUser: {
     usual: "not set",
@@ -98,9 +107,12 @@ function unappliedOf(desired: DesiredStore, there: RunningStore): readonly strin
   if (state === "removed" || state === "deleting")
     return [`its state is ${state}, and nodes that run with this file create it again`];
   const defaults = Object.entries(storeSettings).map(([key, { usual }]) => [key, usual] as const);
+  // A file that names no retention accepts any, since the default depends on the store's age.
+  const found = retentionText(there.autoCompaction as Retention | undefined);
+  const autoCompaction = desired.autoCompaction ? retentionText(desired.autoCompaction) : found;
   const all = compare(
-    { ...desired, home: desired.home ?? there.home },
-    there,
+    { ...desired, home: desired.home ?? there.home, autoCompaction },
+    { ...there, autoCompaction: found },
     Object.fromEntries(defaults),
   );
   const flagsOf = ({ key, wanted }: Mismatch) => storeSettings[key]?.flags?.(wanted, desired);

@@ -25,6 +25,7 @@ import { Doors, withDoors } from "../listeners/doors.ts";
 import { serveAtOwnAddress } from "../listeners/own-address.ts";
 import { type MeasuredNode, openMetrics } from "../listeners/metrics.ts";
 import { RelayedDoors } from "../listeners/relayed-doors.ts";
+import { compactStores } from "../listeners/auto-compaction.ts";
 import { createDeclaredStores } from "../listeners/declared-stores.ts";
 import { withZones } from "../listeners/zones.ts";
 import { operatorAudit, withAudit } from "../observability/audit.ts";
@@ -118,6 +119,7 @@ export async function startServer(
   });
 
   disposers.defer(() => relayed?.close());
+  if (member && hasData) disposers.defer(compactStores(member, log));
   disposers.defer(() => doors.close());
   const links = { security: { tls, onRefusal }, connectionTo: channels.connectionTo, log };
   if (member && hasData) await doors.open({ ...links, services, pipeline, member, platformId });

@@ -11,7 +11,7 @@ import { heapBytesPerStored } from "../nodes/stored-value.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { Session } from "../sessions/session-table.ts";
 import type { AccessRules } from "../access/access-rules.ts";
-import { compactionMark, storeMark } from "../values/versioned-roots.ts";
+import { compactionRecords, storeMark } from "../values/versioned-roots.ts";
 import type { Incoming } from "./incoming.ts";
 import { RootMap } from "./root-map.ts";
 import {
@@ -30,7 +30,7 @@ import { parseStores, storesPath } from "./store-table.ts";
 type State = MoveState &
   Parameters<typeof footprintOf>[0] & { readonly rules: AccessRules | undefined };
 
-const compactionEnds = [`/${compactionMark}`, `/${compactionMark}-at`];
+const compactionEnds = compactionRecords.map((name) => `/${name}`);
 
 /** The stores that a tree knows: those of the table, and those of doors in nodes' files. */
 export class Stores {

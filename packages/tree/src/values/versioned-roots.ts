@@ -13,6 +13,16 @@ export const storeMark = "%!members";
 /** Name of the node below a store's root that holds the log index of its last compaction. */
 export const compactionMark = "%!compacted";
 
+/** Name of the node below a store's root that says how old one of its writes is at least. */
+export const compactionAgeMark = "%!compacted-age";
+
+/** Names of all records of a store's compactions. Each holds an index of its home's log. */
+export const compactionRecords: readonly string[] = [
+  compactionMark,
+  "%!compacted-at",
+  compactionAgeMark,
+];
+
 /** Name of the node below a root that has the store's users and roles. No key maps to it. */
 export const accountsName = "%!accounts";
 

@@ -1,4 +1,4 @@
-import type { Transaction } from "../change.ts";
+import type { Change, Transaction } from "../change.ts";
 import { sizeOf } from "../history/history.ts";
 import { OpenedPage } from "../history/opened-page.ts";
 import type { PageCache } from "../history/page-cache.ts";
@@ -8,6 +8,7 @@ import {
   pageBytes,
   TransactionPage,
 } from "../history/transaction-page.ts";
+import { isDoorRecord } from "../keys/key-path.ts";
 import { dataLengthOf, type ValueStore } from "../nodes/stored-value.ts";
 import { heapOfPage, openPage, sealPage, type VersionPage } from "./version-page.ts";
 
@@ -22,6 +23,14 @@ export interface HistoryGround {
   readonly nodes: { readonly valueStore: ValueStore | undefined };
   readonly opened: PageCache;
   readonly total: HistorySize;
+}
+
+/** A search for one of a store's writes of keys, backwards through the indexes `(after, upTo]`. */
+export interface WriteSearch {
+  readonly after: number;
+  readonly upTo: number;
+  /** Number of later writes to pass over. */
+  readonly skipped: number;
 }
 
 /** A quiet store has a small buffer, so that a thousand of them take little memory. */
@@ -108,6 +117,46 @@ export class StoreHistory implements HistorySize {
       }
     }
     return { entries, through: end };
+  }
+
+  /** Returns the index of a write, if the history has it. Yields after each page that it reads. */
+  *findWrite(root: string, search: WriteSearch): Generator<void, number | undefined> {
+    let { upTo, skipped } = search;
+    // Pages may be sealed or dropped at each yield, so each round finds its page by the index.
+    while (upTo > Math.max(search.after, this.floor)) {
+      const at = this.pages.findLastIndex(({ lastIndex }) => lastIndex < upTo) + 1;
+      const start = Math.max(search.after, this.pages[at - 1]?.lastIndex ?? this.floor);
+      const page = this.pages[at];
+      const whole = page?.lastIndex === upTo && start > search.after ? page : undefined;
+      let count = whole?.writes;
+      if (count === undefined || count > skipped) {
+        const writes = this.#writesIn(page, root).filter((it) => it > start && it <= upTo);
+        if (writes.length > skipped) return writes.at(-1 - skipped);
+        count = writes.length;
+        if (whole) whole.writes = count;
+        yield;
+      }
+      skipped -= count;
+      upTo = start;
+    }
+    return undefined;
+  }
+
+  /** The indexes at which keys were written in a full page, or else in the open one. */
+  #writesIn(full: VersionPage | undefined, root: string): readonly number[] {
+    const { opened } = this.#ground;
+    const open = this.#open;
+    const page = full
+      ? opened.get(full, () => new OpenedPage(openPage(full)))
+      : open && opened.get(open, () => new OpenedPage(open));
+    const isKey = ({ path }: Change): boolean =>
+      path.startsWith(`${root}/`) && !isDoorRecord(root, path);
+    const writes = new Set<number>();
+    for (let place = 0; page !== undefined && place < page.page.count; place += 1) {
+      const { index, transaction } = page.at(place);
+      if (transaction.changes.some(isKey)) writes.add(index);
+    }
+    return [...writes];
   }
 
   *#pagesAfter(index: number, path: string): Generator<OpenedPage> {

@@ -12,7 +12,12 @@ import type { HistoryPart } from "../history/transaction-page.ts";
 import { withStored } from "../nodes/stored-value.ts";
 import { RootMap } from "../stores/root-map.ts";
 import { compactionMark, storeMark, switchMark } from "../values/versioned-roots.ts";
-import { type HistoryGround, type HistorySize, StoreHistory } from "./store-history.ts";
+import {
+  type HistoryGround,
+  type HistorySize,
+  StoreHistory,
+  type WriteSearch,
+} from "./store-history.ts";
 import type { VersionPage } from "./version-page.ts";
 
 /** The limit on each store's old revisions. */
@@ -133,6 +138,12 @@ export class StoreVersions {
       return store.cut === undefined ? history.partAt(path, index, store.floor) : undefined;
     const source = store === undefined || history.hasVersionsAfter(index) ? history : store;
     return source.partAt(path, index, appliedIndex);
+  }
+
+  /** See `StoreHistory.findWrite`. */
+  *findWrite(root: string, search: WriteSearch): Generator<void, number | undefined> {
+    const store = this.#stores.get(root);
+    return store && (yield* store.findWrite(root, search));
   }
 
   /** Bounds all stores together. The largest loses its oldest revisions first. */

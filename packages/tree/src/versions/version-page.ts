@@ -24,6 +24,8 @@ export interface VersionPage {
   readonly bytes: number;
   /** Unknown for a page from a snapshot, until it is read. */
   paths?: PathFilter;
+  /** The number of its writes of keys, once a search has counted them. */
+  writes?: number;
 }
 
 const headBytes = 8;

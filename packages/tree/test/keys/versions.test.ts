@@ -196,3 +196,33 @@ test("the earlier release's revisions begin after a delete too large to read at 
     history: { floor: index, pages: [[expect.any(Number), 1, index + 1, index + 1]] },
   });
 });
+
+test("a search finds exactly the writes of keys, in full pages and after a restart", () => {
+  const values = new MemoryValues();
+  const cluster = new Cluster("global", { values });
+  put(cluster, `${storeMark}/n1`, "url");
+  const writes = Array.from({ length: 60 }, (_, count) => {
+    put(cluster, `${storeMark}/n1`, `url ${count}`);
+    return put(cluster, "k", "x".repeat(count % 2 === 0 ? 1_000_000 : 10));
+  });
+  const [first, last] = [writes[0]!, writes.at(-1)!];
+  const found = ({ versions }: Tree, after: number, upTo: number, skipped: number) => {
+    const steps = versions.findWrite(root, { after, upTo, skipped });
+    for (let pages = 0; ; pages += 1) {
+      const step = steps.next();
+      if (step.done === true) return { index: step.value, pages };
+    }
+  };
+  expect(found(cluster.tree, 0, last, 59).pages).toBeGreaterThan(2);
+  // The writes of a full page are counted once.
+  expect(found(cluster.tree, 0, last, 59).pages).toBe(0);
+  for (const tree of [cluster.tree, restarted(cluster.tree, values)]) {
+    for (const [at, index] of writes.entries()) {
+      expect(found(tree, 0, last, 59 - at).index).toBe(index);
+      expect(found(tree, index, last, 59 - at).index).toBeUndefined();
+      expect(found(tree, 0, index + 1, 0).index).toBe(index);
+      expect(found(tree, 0, index, at).index).toBe(first);
+    }
+    expect(found(tree, 0, last, 60).index).toBeUndefined();
+  }
+});
