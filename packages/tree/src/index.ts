@@ -210,6 +210,7 @@ export {
   type StoreRecord,
 } from "./stores/store-record.ts";
 export type { WriteSearch } from "./versions/store-history.ts";
+export { storesText } from "./stores/stored-record.ts";
 export type { ContentPart, IncomingProgress } from "./stores/incoming.ts";
 export { sealedEntriesMax } from "./stores/store-move.ts";
 export {

@@ -6,7 +6,9 @@ import {
   type NodeOperation,
   nullData,
   readableBy,
+  type StoreRecord,
   storesPath,
+  storesText,
   zonesPath,
 } from "../src/index.ts";
 import { bytes } from "./support/bytes.ts";
@@ -76,6 +78,9 @@ test("only a table of stores with a later setting waits for its ability", () => 
   const store = { name: "s", protocol: "etcd", root: "/s", port: 1 };
   const later = { ...store, autoCompaction: { retentionMs: 1_000 } };
   const needOf = (record: object) =>
-    lackingFor({ ...created, path: storesPath, data: bytes(JSON.stringify([record])) }, lacking);
+    lackingFor(
+      { ...created, path: storesPath, data: bytes(storesText([record as StoreRecord])) },
+      lacking,
+    );
   expect([store, later].map(needOf)).toEqual([undefined, "store-settings"]);
 });

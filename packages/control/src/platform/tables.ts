@@ -16,7 +16,9 @@ import {
   type NodeOperation,
   type Operation,
   type Position,
+  type StoreRecord,
   storesPath,
+  storesText,
   zonesPath,
 } from "@meridian/tree";
 import { MeridianError, type MeridianErrorCode } from "@meridian/wire";
@@ -123,7 +125,8 @@ export class Tables {
   #writeOf(tables: TableEdit): Extract<Operation, { kind: "multi" }> {
     const { tree } = this.#member;
     const operations = Object.entries(tables).map(([path, table]): NodeOperation => {
-      const data = utf8Bytes(JSON.stringify(table));
+      const isStores = path === storesPath;
+      const data = utf8Bytes(isStores ? storesText(table as StoreRecord[]) : JSON.stringify(table));
       const version = tree.stat(path)?.version;
       return version === undefined
         ? { kind: "create", path, data, mode: "persistent", ttlMs: 0, parents: false }

@@ -56,7 +56,7 @@ export interface DoorSettings {
   readonly autoCompaction?: AutoCompaction | undefined;
 }
 
-/** The settings that need the ability `store-settings`. Earlier releases reject their keys. */
+/** The settings that need the ability `store-settings`. See `StoredRecord` for their place. */
 export const laterSettings: readonly (keyof DoorSettings)[] = [
   "autoCompaction",
   "plainText",

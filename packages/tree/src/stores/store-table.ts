@@ -1,6 +1,7 @@
 import { parseJson } from "@meridian/merge";
 import { isWithin, quote, tablesPath, validatePrefix } from "@meridian/zones";
 import { type StoreRecord, storeStates } from "./store-record.ts";
+import { fromStored, type StoredRecord } from "./stored-record.ts";
 
 /** Path of the table of stores, stored as JSON. */
 export const storesPath = "/meridian/stores";
@@ -41,7 +42,8 @@ export function parseStores(text: string): readonly StoreRecord[] | string {
   if (!Array.isArray(table)) return "the table of stores must be a JSON array";
   const stores: StoreRecord[] = [];
   const present: StoreRecord[] = [];
-  for (const given of table as readonly StoreDraft[]) {
+  for (const stored of table as readonly StoredRecord[]) {
+    const given: StoreDraft = fromStored(stored);
     const fault = faultOfStore(given, given?.state === "deleted" ? [] : present);
     if (fault !== undefined) return fault;
     // Records of format 5 have neither an id nor a state.
