@@ -119,7 +119,6 @@ export async function startServer(
   });
 
   disposers.defer(() => relayed?.close());
-  if (member && hasData) disposers.defer(compactStores(member, log));
   disposers.defer(() => doors.close());
   const links = { security: { tls, onRefusal }, connectionTo: channels.connectionTo, log };
   if (member && hasData) await doors.open({ ...links, services, pipeline, member, platformId });
@@ -214,7 +213,10 @@ function servicesOf(
   const stores = services.admin?.stores;
   if (declared && member && stores)
     disposers.defer(createDeclaredStores(declared, member, stores, context.log));
-  if (member) disposers.defer(logUnapplied(config, member, context.log));
+  if (member) {
+    disposers.defer(logUnapplied(config, member, context.log));
+    disposers.defer(compactStores(member, context.log));
+  }
   services = withDoors(services, doors, context.relayed, context.uses);
   if (context.reporter) services = withStoreReports(services, context.reporter);
   services = withSettingsReport(services, config, context.tls);
