@@ -6,12 +6,12 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 
-import { etcdReleases, startEtcd } from "../backends/real-etcd.ts";
-import { Cluster } from "../support/cluster.ts";
-import { meridianOk } from "../support/program.ts";
-import { claimPorts, Scratch } from "../support/scratch.ts";
-import { base64, Gateway } from "./gateway.ts";
-import { type Message, openCall } from "./grpc-client.ts";
+import { etcdReleases, startEtcd } from "../../backends/real-etcd.ts";
+import { Cluster } from "../../support/cluster.ts";
+import { meridianOk } from "../../support/program.ts";
+import { claimPorts, Scratch } from "../../support/scratch.ts";
+import { base64, Gateway } from "../gateway.ts";
+import { type Message, openCall } from "../grpc-client.ts";
 
 const minuteMs = 60_000;
 const minutes = 20;

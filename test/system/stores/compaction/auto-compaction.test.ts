@@ -2,11 +2,11 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
-import { Cluster } from "../support/cluster.ts";
-import { until } from "../support/condition.ts";
-import { meridian, meridianOk } from "../support/program.ts";
-import { claimPorts, Scratch } from "../support/scratch.ts";
-import { base64, Gateway } from "./gateway.ts";
+import { Cluster } from "../../support/cluster.ts";
+import { until } from "../../support/condition.ts";
+import { meridian, meridianOk } from "../../support/program.ts";
+import { claimPorts, Scratch } from "../../support/scratch.ts";
+import { base64, Gateway } from "../gateway.ts";
 
 test("the setting outlasts a restart, and goes with a clone and a backup", async () => {
   await using scratch = new Scratch("auto-compaction");

@@ -4,9 +4,9 @@ import { Scene } from "@meridian/replica/harness";
 import { silentLog } from "@meridian/serving";
 import { type AutoCompaction, type Operation, storeMark, storesPath } from "@meridian/tree";
 import { expect, test } from "vitest";
-import { AutoCompactor } from "../../src/etcd/compaction/auto-compactor.ts";
-import { nodeOf } from "./support/door-node.ts";
-import { servicesAt } from "./support/services.ts";
+import { AutoCompactor } from "../../../src/etcd/compaction/auto-compactor.ts";
+import { nodeOf } from "../support/door-node.ts";
+import { servicesAt } from "../support/services.ts";
 
 const root = "/global/s";
 const key = Buffer.from("/k");
@@ -81,7 +81,7 @@ async function started(voters: number, first: AutoCompaction | undefined) {
   };
 }
 
-test("by age, a store keeps one to about two retentions, and is compacted once in each", async () => {
+test("by age, a store keeps up to about two retentions, and is compacted in each", async () => {
   const { scene, put, compacted, keptMs, read, warnings } = await started(1, { retentionMs });
   const first = await put();
   const compactions = new Set<number>();

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { IndexAges } from "../../src/etcd/compaction/index-ages.ts";
+import { IndexAges } from "../../../src/etcd/compaction/index-ages.ts";
 
 test("an age is never too high and at most a twentieth too low, with a bounded memory", () => {
   const ages = new IndexAges();
