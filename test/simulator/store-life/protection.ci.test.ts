@@ -1,7 +1,7 @@
 /** The servers keep a protected store from every operation that would destroy it. */
 import type { StoreContent } from "@meridian/admin";
 import type { IStore } from "@meridian/wire";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { a } from "../zones/staged.ts";
 import { storeStage } from "./store-stage.ts";
 
@@ -97,4 +97,12 @@ test("a plain store is never private, and a private one never returns as plain",
   expect(await create("s", { allow: ["web"] })).toMatchObject({ plainText: false });
   await remove("s", false);
   await expect(create("s", { plainText: true })).rejects.toThrow("both --plain-text and --allow");
+});
+
+test("neither setting is taken while a member might ignore it", async () => {
+  const { stage, set } = await withStore({});
+  const leader = await stage.group("global").led();
+  vi.spyOn(leader, "lacking", "get").mockReturnValue(new Set(["store-settings"]));
+  for (const setting of [{ plainText: true }, { deletionProtection: true }])
+    await expect(set("s", setting)).rejects.toMatchObject({ code: "UNSUPPORTED" });
 });

@@ -17,7 +17,7 @@ import { wrapped } from "../plan/paragraphs.ts";
 import { backendTable } from "./backend-table.ts";
 import { backupTable } from "./backup-table.ts";
 import { lookAtFleet } from "./fleet.ts";
-import { storesTable } from "./store-health.ts";
+import { plainStoresLine, storesTable } from "./store-health.ts";
 
 /** Options for `status`. */
 export interface StatusChoice extends PlatformChoice {
@@ -104,7 +104,10 @@ export async function status(choice: StatusChoice, output: Output): Promise<Exit
     const up = nodes.length - unreachable.length;
     await print(`\n${up} of ${nodes.length} nodes are responding; use --nodes to list them\n`);
   }
-  if (stores?.length) await print(`\n${storesTable(stores, choice.stores === true, width)}`);
+  if (stores?.length)
+    await print(
+      `\n${storesTable(stores, choice.stores === true, width)}${plainStoresLine(stores)}`,
+    );
   await print(`\n${backupTable(backups, choice.backups === true, width)}`);
   if (health.failover !== undefined && backups !== undefined) await print("\n");
   const failovers = {

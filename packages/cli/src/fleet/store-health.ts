@@ -40,6 +40,12 @@ export function storesTable(
   return `${rows}${well} are healthy; use --stores to list all\n`;
 }
 
+/** Names every store that is set to plain text, however many stores there are. */
+export function plainStoresLine(stores: readonly IStoreHealth[]): string {
+  const names = stores.flatMap(({ name, plainText }) => (plainText ? name : []));
+  return names.length === 0 ? "" : `plain text, without TLS: ${names.join(", ")}\n`;
+}
+
 /** The kinds of a store's alarms, or else its verdict. */
 export function healthText(health: IStoreHealth | undefined): string {
   return health?.alarms.map(({ kind }) => kind).join() || (health?.verdict ?? unknown);

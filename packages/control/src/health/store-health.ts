@@ -22,7 +22,9 @@ export interface NodeReports {
   readonly reports: IStoreReports | undefined;
 }
 
-type Subject = Pick<IStoreReport, "id" | "name" | "protocol" | "home">;
+type Subject = Pick<IStoreReport, "id" | "name" | "protocol" | "home"> & {
+  readonly plainText?: boolean | undefined;
+};
 
 /** A node that has no report on a store, and why. */
 interface Gap {
@@ -68,7 +70,7 @@ export function ownStoreHealth(node: string, report: IStoreReport): StoreHealth 
 }
 
 function storeHealth(
-  { name, protocol, home }: Subject,
+  { name, protocol, home, plainText = false }: Subject,
   reports: Evidence["reports"],
   gaps: readonly Gap[],
   isWhole: boolean,
@@ -98,6 +100,7 @@ function storeHealth(
     traffic,
     doors,
     certificateEndMs,
+    plainText,
   };
 }
 

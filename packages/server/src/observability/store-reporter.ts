@@ -89,7 +89,7 @@ export class StoreReporter {
     const usesAt = this.#usesByRoot();
     const dataOf = this.#dataReader(timeMs);
     return records.map((record) => {
-      const { id, name, protocol, root } = record;
+      const { id, name, protocol, root, plainText = false } = record;
       const home = member.tree.ownership(root).cluster ?? "";
       const own = usesAt.get(root) ?? [];
       const { rates, latencies } = this.#activity.of(
@@ -106,6 +106,7 @@ export class StoreReporter {
         root,
         home,
         timeMs,
+        plainText,
         latencies,
         ...door,
         data: home === member.place.cluster && member.vouches ? dataOf(record) : undefined,

@@ -6470,6 +6470,8 @@ export interface IStoreHealth {
   readonly doors: readonly IStoreDoor[];
   /** When the first certificate of its doors expires, in Unix milliseconds; 0 if none is known. */
   readonly certificateEndMs: number;
+  /** Whether it is set to use no TLS, even on nodes that have it. */
+  readonly plainText: boolean;
 }
 /** Codec of StoreHealth. */
 export const StoreHealth: Codec<IStoreHealth> = codec(
@@ -6520,6 +6522,9 @@ export function writeStoreHealth(m: Encodable<IStoreHealth>, w: Writer): void {
   if (m.certificateEndMs !== undefined && m.certificateEndMs !== 0) {
     w.uint64(80, m.certificateEndMs);
   }
+  if (m.plainText !== undefined && m.plainText !== false) {
+    w.bool(88, m.plainText);
+  }
 }
 
 export function readStoreHealth(r: Reader): IStoreHealth {
@@ -6533,6 +6538,7 @@ export function readStoreHealth(r: Reader): IStoreHealth {
   let trafficValue: IStoreTraffic | undefined;
   const doorsValue: IStoreDoor[] = [];
   let certificateEndMsValue = 0;
+  let plainTextValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -6566,6 +6572,9 @@ export function readStoreHealth(r: Reader): IStoreHealth {
       case 80:
         certificateEndMsValue = readUint64(r);
         break;
+      case 88:
+        plainTextValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -6581,6 +6590,7 @@ export function readStoreHealth(r: Reader): IStoreHealth {
     traffic: trafficValue,
     doors: doorsValue,
     certificateEndMs: certificateEndMsValue,
+    plainText: plainTextValue,
   };
 }
 
@@ -7040,6 +7050,8 @@ export interface IStoreReport {
   readonly ownTls: boolean;
   /** The node's time, in Unix milliseconds. */
   readonly timeMs: number;
+  /** Whether it is set to use no TLS, even on nodes that have it. */
+  readonly plainText: boolean;
 }
 /** Codec of StoreReport. */
 export const StoreReport: Codec<IStoreReport> = codec(
@@ -7100,6 +7112,9 @@ export function writeStoreReport(m: Encodable<IStoreReport>, w: Writer): void {
   if (m.timeMs !== undefined && m.timeMs !== 0) {
     w.uint64(104, m.timeMs);
   }
+  if (m.plainText !== undefined && m.plainText !== false) {
+    w.bool(112, m.plainText);
+  }
 }
 
 export function readStoreReport(r: Reader): IStoreReport {
@@ -7116,6 +7131,7 @@ export function readStoreReport(r: Reader): IStoreReport {
   let certificateEndMsValue = 0;
   let ownTlsValue = false;
   let timeMsValue = 0;
+  let plainTextValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -7158,6 +7174,9 @@ export function readStoreReport(r: Reader): IStoreReport {
       case 104:
         timeMsValue = readUint64(r);
         break;
+      case 112:
+        plainTextValue = r.uint32() !== 0;
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -7176,6 +7195,7 @@ export function readStoreReport(r: Reader): IStoreReport {
     certificateEndMs: certificateEndMsValue,
     ownTls: ownTlsValue,
     timeMs: timeMsValue,
+    plainText: plainTextValue,
   };
 }
 

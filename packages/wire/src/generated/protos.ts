@@ -872,6 +872,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 traffic: { type: "StoreTraffic", id: 8 },
                 doors: { rule: "repeated", type: "StoreDoor", id: 9 },
                 certificateEndMs: { type: "uint64", id: 10, protoName: "certificate_end_ms" },
+                plainText: { type: "bool", id: 11, protoName: "plain_text" },
               },
             },
             StoreAlarm: {
@@ -941,6 +942,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 certificateEndMs: { type: "uint64", id: 11, protoName: "certificate_end_ms" },
                 ownTls: { type: "bool", id: 12, protoName: "own_tls" },
                 timeMs: { type: "uint64", id: 13, protoName: "time_ms" },
+                plainText: { type: "bool", id: 14, protoName: "plain_text" },
               },
             },
             StoreLimit: {

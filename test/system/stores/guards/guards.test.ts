@@ -54,6 +54,7 @@ test("a plain store serves clients without TLS, under the identity of the store"
 
   const zookeeper = await doorOf("store create search --protocol zookeeper");
   await expect(openSession(zookeeper)).rejects.toThrow("has closed the connection");
+  expect(await must("status")).toContain("plain text, without TLS: plain\n");
   expect(await must("store set search --plain-text")).toMatch(/TLS +off: plain text/);
   using session = await openSession(zookeeper);
   expect(String(await session.ask("whoAmI"))).toContain("shop/any/client/store-search");
