@@ -361,6 +361,7 @@ async function openNode() {
     measure: nothing,
     create: nothing,
     remove: nothing,
+    planRemoval: nothing,
     set: nothing,
     restore: nothing,
     work: nothing,
