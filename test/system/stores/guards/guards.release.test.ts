@@ -39,9 +39,8 @@ test.for(["f158a394", "b59ce3dc"] as const)(
       const child = spawn(process.execPath, [program, ...line.split(" ")], { env });
       const { code, stderr } = await untilEnd(child);
       expect(code, `meridian ${line}`).not.toBe(0);
-      // The command of 0.6.0 reads the table of stores for a restore, and cannot parse it.
       expect(stderr, `meridian ${line}`).toMatch(
-        /protected from|holds store s|bookkeeping|needs this zone|upgrade this program/,
+        /protected from|holds store s|bookkeeping|needs this zone/,
       );
     }
     const all = { key: base64("/"), range_end: base64("0"), count_only: true };
