@@ -1,0 +1,92 @@
+/** Stores fill, pile up history and lose their home, and each place shows the same health. */
+import { openChannel } from "@meridian/transport";
+import type { IPlatformStatusResponse, IStore, IStoreHealth, IStoresResponse } from "@meridian/wire";
+import { expect, onTestFinished, test } from "vitest";
+
+import { until } from "../support/condition.ts";
+import { Gateway } from "./gateway.ts";
+import { StorePlatform } from "./store-platform.ts";
+import { openSession } from "./zookeeper-client.ts";
+
+const plan = {
+  global: { primary: { region: "us", voters: 1 } },
+  regions: { eu: { voters: 1 }, us: { voters: 1 } },
+  processes: { us: ["us-1", "us-global-1"], eu: ["eu-1"] },
+  hasMetrics: true,
+};
+const mebi = 2 ** 20;
+
+test("status, the store commands, the admin API and the metrics agree", async () => {
+  await using platform = await StorePlatform.start(plan);
+  const channel = openChannel(platform.endpoints[0] ?? "");
+  onTestFinished(() => channel.close());
+  const listed = async () => ((await channel.admin("stores", {})) as IStoresResponse).stores;
+  const healthOf = async (name: string) => (await listed()).find((it) => it.name === name)?.health;
+  const reaches = (name: string, verdict: string) =>
+    until(`${name} is ${verdict}`, 60_000, async () => {
+      const health = await healthOf(name);
+      return health?.verdict === verdict ? health : undefined;
+    });
+  const scrape = async (node: string) =>
+    await (await fetch(`http://${platform.hostOf(node)}:${platform.sparePort}/metrics`)).text();
+
+  // All clients use the doors in us, which pass their requests on to the home.
+  const untended = [] as string[];
+  const old = new Gateway((await platform.create("old", "etcd", "--home", "eu", ...untended))("us-1"));
+  const zoo = await platform.create("zoo", "zookeeper", "--home", "eu", "--quota", "100KiB");
+  await platform.create("well", "etcd", "--home", "us");
+  using session = await openSession(zoo("us-1"));
+  const create = (path: string, kibi: number) =>
+    session.ask("create", path, Buffer.alloc(kibi * 1_024), [[31, "world", "anyone"]], 0);
+
+  await create("/a", 85);
+  expect((await reaches("zoo", "warning")).alarms).toMatchObject([{ kind: "nearly-full" }]);
+  expect((await platform.command("status")).code).toBe(0);
+  await create("/b", 30);
+  await old.must("lease/grant", { TTL: 600 });
+  let revision = 0;
+  for (let at = 0; at < 40; at += 1) revision = await old.put("/k/a", Buffer.alloc(mebi, at));
+  await old.list("/k/", { keys_only: true });
+
+  const { data, traffic } = await reaches("old", "warning");
+  expect(data).toMatchObject({ sessions: 1, bytes: expect.closeTo(mebi, -4) });
+  expect(data?.historyBytes).toBeGreaterThan(32 * mebi);
+  expect(traffic?.writesPerSecond).toBeGreaterThan(0);
+  expect(traffic?.latencyP99Us).toBeGreaterThan(0);
+  expect(Number((await old.must("maintenance/status"))["dbSize"])).toBeGreaterThan(33 * mebi);
+  expect(await healthOf("zoo")).toMatchObject({ data: { sessions: 1 }, traffic: { connections: 1 } });
+
+  const kindsOf = (stores: readonly (IStoreHealth | undefined)[]) =>
+    stores.map((it) => `${it?.name} ${it?.alarms.map(({ kind }) => kind).join() || it?.verdict}`);
+  const expected = ["old uncompacted", "well good", "zoo full"];
+  const status = await platform.command("status");
+  expect(status).toMatchObject({ code: 8, stderr: expect.stringContaining("store zoo is full") });
+  for (const table of [status.stdout, await platform.must("store", "ls")])
+    for (const row of expected) expect(table).toMatch(new RegExp(`^${row.replace(" ", " .* ")}$`, "m"));
+  const overview = (await channel.admin("platformStatus", {})) as IPlatformStatusResponse;
+  expect(kindsOf(overview.stores)).toEqual(expected);
+  const shown = JSON.parse(await platform.must("store", "show", "zoo", "-o", "json")) as IStore;
+  expect(kindsOf([shown.health])).toEqual(["zoo full"]);
+  const pages = (await scrape("eu-1")) + (await scrape("us-1"));
+  expect(pages.match(/^meridian_store_alarm.* 1$/gm)?.toSorted()).toEqual([
+    'meridian_store_alarm{store="old",kind="uncompacted"} 1',
+    'meridian_store_alarm{store="zoo",kind="full"} 1',
+  ]);
+  // A request is counted once, although it passes two nodes.
+  expect(pages.match(/^meridian_store_(requests|space_refusals)_total.* [1-9]\d*$/gm)?.toSorted()).toEqual([
+    'meridian_store_requests_total{store="old",kind="read"} 1',
+    'meridian_store_requests_total{store="old",kind="write"} 40',
+    'meridian_store_requests_total{store="zoo",kind="write"} 2',
+    'meridian_store_space_refusals_total{store="zoo"} 1',
+  ]);
+
+  await platform.must("store", "set", "zoo", "--quota", "1MiB");
+  await old.must("kv/compaction", { revision });
+  for (const name of ["zoo", "old"]) await reaches(name, "good");
+
+  await platform.stop("eu");
+  const lost = JSON.parse((await platform.command("status", "-o", "json")).stdout) as typeof overview;
+  expect(kindsOf(lost.stores)).toEqual(["old unknown", "well unknown", "zoo unknown"]);
+  expect(lost.stores.map((it) => it.data !== undefined)).toEqual([false, true, false]);
+  expect(await scrape("us-1")).not.toContain('store="zoo",kind="full"');
+}, 300_000);
