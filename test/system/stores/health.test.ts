@@ -5,13 +5,13 @@ import { expect, onTestFinished, test } from "vitest";
 
 import { until } from "../support/condition.ts";
 import { Gateway } from "./gateway.ts";
-import { StorePlatform } from "./store-platform.ts";
+import { StorePlatform, threeHomes } from "./store-platform.ts";
 import { openSession } from "./zookeeper-client.ts";
 
 const plan = {
-  global: { primary: { region: "us", voters: 1 } },
+  global: threeHomes["global"],
   regions: { eu: { voters: 1 }, us: { voters: 1 } },
-  processes: { us: ["us-1", "us-global-1"], eu: ["eu-1"] },
+  processes: { us: ["us-1", "us-global-1", "ap-global-1", "sa-witness-1"], eu: ["eu-1"] },
   hasMetrics: true,
 };
 const mebi = 2 ** 20;
