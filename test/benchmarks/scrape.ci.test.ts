@@ -19,13 +19,21 @@ const ofLedger = /^meridian_store_(held|share|refused_total|limited)\{/;
 test("a scrape grows linearly with the number of stores", async () => {
   await using scratch = new Scratch("scrape");
   const port = await claimPorts("platform");
-  const [doors, metrics] = [{ ports: `${port + 1}-${port + 100}` }, { listen: `127.0.0.1:${port}` }];
+  const [doors, metrics] = [
+    { ports: `${port + 1}-${port + 100}` },
+    { listen: `127.0.0.1:${port}` },
+  ];
   const file = join(scratch.path, "calls");
-  await using cluster = await Cluster.start(scratch, 1, { doors, metrics }, {
-    launcher: ["sh", "-c", `exec "$0" ${loaders.join(" ")} "$@"`],
-    programOf: () => `${import.meta.dirname}/counts/signalled-server.ts`,
-    environmentOf: () => ({ CALLS_FILE: file }),
-  });
+  await using cluster = await Cluster.start(
+    scratch,
+    1,
+    { doors, metrics },
+    {
+      launcher: ["sh", "-c", `exec "$0" ${loaders.join(" ")} "$@"`],
+      programOf: () => `${import.meta.dirname}/counts/signalled-server.ts`,
+      environmentOf: () => ({ CALLS_FILE: file }),
+    },
+  );
   const [{ address = "", pid = NaN } = {}] = cluster.nodes;
   await (await cluster.client()).close();
   const channel = openChannel(address);
@@ -34,13 +42,21 @@ test("a scrape grows linearly with the number of stores", async () => {
   const takeCalls = async (): Promise<number> => {
     writeFileSync(file, "");
     process.kill(pid, "SIGUSR2");
-    return await until("the node has counted", 30_000, () => Number(readFileSync(file, "utf8")) || undefined);
+    return await until(
+      "the node has counted",
+      30_000,
+      () => Number(readFileSync(file, "utf8")) || undefined,
+    );
   };
   let stores = 0;
   const measureWith = async (wanted: number) => {
     for (; stores < wanted; stores += 1) {
       const store = { name: `team-${stores}`, protocol: "etcd", quotaBytes: 2 ** 20 };
-      const created = (await channel.admin("createStore", { store }, { deadlineMs: 60_000 })) as IStore;
+      const created = (await channel.admin(
+        "createStore",
+        { store },
+        { deadlineMs: 60_000 },
+      )) as IStore;
       await new Gateway(`127.0.0.1:${created.port}`).put("/key", "value");
     }
     // The node's timers only add calls, so the least of several counts is the scrape's own.
@@ -49,7 +65,9 @@ test("a scrape grows linearly with the number of stores", async () => {
       await takeCalls();
       const page = await (await fetch(`http://${metrics.listen}/metrics`)).text();
       calls = Math.min(calls, await takeCalls());
-      series = page.split("\n").filter((line) => line.includes('store="team-') && !ofLedger.test(line)).length;
+      series = page
+        .split("\n")
+        .filter((line) => line.includes('store="team-') && !ofLedger.test(line)).length;
     }
     return { series, calls };
   };

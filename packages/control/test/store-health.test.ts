@@ -40,8 +40,16 @@ test.each<[string, Given, string]>([
   ["a history like its data", { data: { ...history, bytes: 17 * mebi } }, ""],
   ["automatic compaction", { data: { ...history, isAutoCompacted: true } }, ""],
   ["a recent compaction", { data: { ...history, wasCompacted: true } }, ""],
-  ["a compaction an hour ago", { data: { ...history, wasCompacted: true, uncompactedMs: hourMs } }, "warning uncompacted"],
-  ["dropped revisions", { data: { isAutoCompacted: true, hasDroppedRevisions: true } }, "warning uncompacted"],
+  [
+    "a compaction an hour ago",
+    { data: { ...history, wasCompacted: true, uncompactedMs: hourMs } },
+    "warning uncompacted",
+  ],
+  [
+    "dropped revisions",
+    { data: { isAutoCompacted: true, hasDroppedRevisions: true } },
+    "warning uncompacted",
+  ],
   ["half a restore", { data: { isTorn: true } }, "bad torn"],
   ["an old backup", { data: { backup: { state: "old" } } }, "bad backup"],
   ["no backup", { data: { backup: { state: "uncovered" } } }, "bad backup"],
@@ -56,7 +64,11 @@ test.each<[string, Given, string]>([
   const { alarms, verdict } = judge({ data: undefined }, given);
   expect(alarms.map(({ level, kind }) => `${level} ${kind}`).join()).toBe(expected);
   expect(verdict).toBe(expected.split(" ")[0] || "good");
-  for (const { cause, remedy } of alarms) expect([cause, remedy]).toEqual([expect.stringContaining("store pay"), expect.stringMatching(/\w/)]);
+  for (const { cause, remedy } of alarms)
+    expect([cause, remedy]).toEqual([
+      expect.stringContaining("store pay"),
+      expect.stringMatching(/\w/),
+    ]);
 });
 
 test.each(["silent", "earlier"] as const)("a %s node makes traffic and its door unknown", (gap) => {
@@ -92,7 +104,9 @@ test("doors that are down are bad once none is known to listen", () => {
 
 test("one member's refusal makes a store full", () => {
   const data = { bytes: 50, quotaBytes: 100, revision: 5 };
-  expect(judge({ data }, { data: { ...data, isRefusing: true } }).alarms).toMatchObject([{ kind: "full" }]);
+  expect(judge({ data }, { data: { ...data, isRefusing: true } }).alarms).toMatchObject([
+    { kind: "full" },
+  ]);
 });
 
 test("traffic is the sum of all nodes, and so is the histogram behind the latencies", () => {
@@ -130,5 +144,10 @@ test("a node without a door or the data does not judge them", () => {
 });
 
 test("sizes are in the units of a quota", () => {
-  expect([0, 1_023, 1_536, 200 * mebi].map(sizeText)).toEqual(["0 B", "1023 B", "1.5 KiB", "200 MiB"]);
+  expect([0, 1_023, 1_536, 200 * mebi].map(sizeText)).toEqual([
+    "0 B",
+    "1023 B",
+    "1.5 KiB",
+    "200 MiB",
+  ]);
 });

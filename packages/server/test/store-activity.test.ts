@@ -13,7 +13,9 @@ test("rates and latencies cover the last minute, and then return to nothing", ()
     activity.sample(1_000 * seconds, () => new Map([["a", tallyAt(seconds)]]));
     return activity.of("a", tallyAt(seconds), 1_000 * seconds);
   });
-  expect(new Set(seen.slice(1, 121).map(({ rates }) => rates.writesPerSecond))).toEqual(new Set([5]));
+  expect(new Set(seen.slice(1, 121).map(({ rates }) => rates.writesPerSecond))).toEqual(
+    new Set([5]),
+  );
   expect(seen[120]?.latencies).toEqual([{ boundUs: 1_000, count: 250 }]);
   expect(seen[180]).toMatchObject({ rates: { writesPerSecond: 0 }, latencies: [] });
 });

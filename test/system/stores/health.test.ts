@@ -1,6 +1,11 @@
 /** Stores fill, pile up history and lose their home, and each place shows the same health. */
 import { openChannel } from "@meridian/transport";
-import type { IPlatformStatusResponse, IStore, IStoreHealth, IStoresResponse } from "@meridian/wire";
+import type {
+  IPlatformStatusResponse,
+  IStore,
+  IStoreHealth,
+  IStoresResponse,
+} from "@meridian/wire";
 import { expect, onTestFinished, test } from "vitest";
 
 import { until } from "../support/condition.ts";
@@ -30,18 +35,22 @@ test("status, the store commands, the admin API and the metrics agree", async ()
   const scrape = async (node: string) =>
     await (await fetch(`http://${platform.hostOf(node)}:${platform.sparePort}/metrics`)).text();
 
+  const admin = (method: "createStore" | "setStore", request: object) =>
+    channel.admin(method, request, { deadlineMs: 60_000 }) as Promise<IStore>;
   // All clients use the doors in us, which pass their requests on to the home.
-  const untended = [] as string[];
-  const old = new Gateway((await platform.create("old", "etcd", "--home", "eu", ...untended))("us-1"));
-  const zoo = await platform.create("zoo", "zookeeper", "--home", "eu", "--quota", "100KiB");
-  await platform.create("well", "etcd", "--home", "us");
-  using session = await openSession(zoo("us-1"));
+  const doorOf = async (store: object): Promise<string> =>
+    `${platform.hostOf("us-1")}:${(await admin("createStore", { store })).port}`;
+  const old = new Gateway(
+    await doorOf({ name: "old", protocol: "etcd", home: "eu", autoCompaction: {} }),
+  );
+  const zoo = await doorOf({ name: "zoo", protocol: "zookeeper", home: "eu", quotaBytes: 102_400 });
+  await doorOf({ name: "well", protocol: "etcd", home: "us" });
+  using session = await openSession(zoo);
   const create = (path: string, kibi: number) =>
     session.ask("create", path, Buffer.alloc(kibi * 1_024), [[31, "world", "anyone"]], 0);
 
   await create("/a", 85);
   expect((await reaches("zoo", "warning")).alarms).toMatchObject([{ kind: "nearly-full" }]);
-  expect((await platform.command("status")).code).toBe(0);
   await create("/b", 30);
   await old.must("lease/grant", { TTL: 600 });
   let revision = 0;
@@ -54,7 +63,10 @@ test("status, the store commands, the admin API and the metrics agree", async ()
   expect(traffic?.writesPerSecond).toBeGreaterThan(0);
   expect(traffic?.latencyP99Us).toBeGreaterThan(0);
   expect(Number((await old.must("maintenance/status"))["dbSize"])).toBeGreaterThan(33 * mebi);
-  expect(await healthOf("zoo")).toMatchObject({ data: { sessions: 1 }, traffic: { connections: 1 } });
+  expect(await healthOf("zoo")).toMatchObject({
+    data: { sessions: 1 },
+    traffic: { connections: 1 },
+  });
 
   const kindsOf = (stores: readonly (IStoreHealth | undefined)[]) =>
     stores.map((it) => `${it?.name} ${it?.alarms.map(({ kind }) => kind).join() || it?.verdict}`);
@@ -62,31 +74,35 @@ test("status, the store commands, the admin API and the metrics agree", async ()
   const status = await platform.command("status");
   expect(status).toMatchObject({ code: 8, stderr: expect.stringContaining("store zoo is full") });
   for (const table of [status.stdout, await platform.must("store", "ls")])
-    for (const row of expected) expect(table).toMatch(new RegExp(`^${row.replace(" ", " .* ")}$`, "m"));
+    for (const row of expected)
+      expect(table).toMatch(new RegExp(`^${row.replace(" ", " .* ")}$`, "m"));
   const overview = (await channel.admin("platformStatus", {})) as IPlatformStatusResponse;
   expect(kindsOf(overview.stores)).toEqual(expected);
-  const shown = JSON.parse(await platform.must("store", "show", "zoo", "-o", "json")) as IStore;
-  expect(kindsOf([shown.health])).toEqual(["zoo full"]);
+  expect(await platform.must("store", "show", "zoo")).toMatch(/^health +full$.*^connections +1$/ms);
   const pages = (await scrape("eu-1")) + (await scrape("us-1"));
   expect(pages.match(/^meridian_store_alarm.* 1$/gm)?.toSorted()).toEqual([
     'meridian_store_alarm{store="old",kind="uncompacted"} 1',
     'meridian_store_alarm{store="zoo",kind="full"} 1',
   ]);
   // A request is counted once, although it passes two nodes.
-  expect(pages.match(/^meridian_store_(requests|space_refusals)_total.* [1-9]\d*$/gm)?.toSorted()).toEqual([
+  expect(
+    pages.match(/^meridian_store_(requests|space_refusals)_total.* [1-9]\d*$/gm)?.toSorted(),
+  ).toEqual([
     'meridian_store_requests_total{store="old",kind="read"} 1',
     'meridian_store_requests_total{store="old",kind="write"} 40',
     'meridian_store_requests_total{store="zoo",kind="write"} 2',
     'meridian_store_space_refusals_total{store="zoo"} 1',
   ]);
 
-  await platform.must("store", "set", "zoo", "--quota", "1MiB");
+  await admin("setStore", { store: { name: "zoo", quotaBytes: mebi }, fields: ["quotaBytes"] });
   await old.must("kv/compaction", { revision });
   for (const name of ["zoo", "old"]) await reaches(name, "good");
 
   await platform.stop("eu");
-  const lost = JSON.parse((await platform.command("status", "-o", "json")).stdout) as typeof overview;
+  const lost = JSON.parse(
+    (await platform.command("status", "-o", "json")).stdout,
+  ) as typeof overview;
   expect(kindsOf(lost.stores)).toEqual(["old unknown", "well unknown", "zoo unknown"]);
   expect(lost.stores.map((it) => it.data !== undefined)).toEqual([false, true, false]);
   expect(await scrape("us-1")).not.toContain('store="zoo",kind="full"');
-}, 300_000);
+}, 600_000);

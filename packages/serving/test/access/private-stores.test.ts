@@ -1,6 +1,7 @@
 import { type Operation, verbs } from "@meridian/tree";
-import { WatchKind } from "@meridian/wire";
+import { StoreReports, WatchKind } from "@meridian/wire";
 import { expect, test } from "vitest";
+import { shownReports } from "../../src/access/visibility.ts";
 import { certified, GuardedNode } from "./guarded-node.ts";
 
 const [ann, bob] = [certified("eu", "client", "ann"), certified("eu", "client", "bob")];
@@ -129,4 +130,15 @@ test("only admins and nodes learn which paths are popular", async () => {
   const all = [bob, admin].map((caller) => node.follow(caller, 0, open));
   await node.settle();
   expect(all.map(({ text }) => text.includes("POPULAR"))).toEqual([false, true]);
+});
+
+test("a tenant gets the reports on its own store only, without the backup's location", () => {
+  const { tree } = nodeWith();
+  const own = { id: tree.stores.at(root)?.id, root, data: { backup: { location: "s3://all" } } };
+  const stores = [own, { id: "new", root: "/not/known/here" }];
+  const reports = StoreReports.decode(StoreReports.encode({ stores }));
+  const locations = [admin, ann, bob].map(({ identities = [] }) =>
+    shownReports(tree, identities, reports).stores.map(({ data }) => data?.backup?.location),
+  );
+  expect(locations).toEqual([["s3://all"], [""], []]);
 });
