@@ -70,6 +70,7 @@ test("of 100 stores, one is flooded and filled, and the others get no error", as
       { value: base64("first") },
     ]);
     expect(await door.must("maintenance/alarm")).not.toHaveProperty("alarms");
-    expect(Number((await door.must("maintenance/status"))["dbSize"])).toBeLessThan(1_000);
+    // It has the store's own old revisions, but none of the flood's.
+    expect(Number((await door.must("maintenance/status"))["dbSize"])).toBeLessThan(MiB);
   }
 }, 400_000);
