@@ -6,7 +6,7 @@ import type { IStore } from "@meridian/wire";
 import { expect, onTestFinished, test } from "vitest";
 
 import { Gateway } from "../system/stores/gateway.ts";
-import { Cluster } from "../system/support/cluster.ts";
+import { Cluster, type Server } from "../system/support/cluster.ts";
 import { until } from "../system/support/condition.ts";
 import { claimPorts, Scratch } from "../system/support/scratch.ts";
 import { loaders } from "./counts/child.ts";
@@ -34,7 +34,7 @@ test("a scrape grows linearly with the number of stores", async () => {
       environmentOf: () => ({ CALLS_FILE: file }),
     },
   );
-  const [{ address = "", pid = NaN } = {}] = cluster.nodes;
+  const { address, pid = NaN } = cluster.nodes[0] as Server;
   await (await cluster.client()).close();
   const channel = openChannel(address);
   onTestFinished(() => channel.close());

@@ -1,4 +1,4 @@
-/** Runs the `meridian` command from source. SIGUSR2 appends the calls since the last one to a file. */
+/** Runs `meridian` from source. SIGUSR2 appends the calls since the last one to a file. */
 import { appendFileSync } from "node:fs";
 import { CallMeter } from "./call-meter.ts";
 

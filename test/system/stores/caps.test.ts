@@ -39,7 +39,6 @@ test("a cap refuses, shows everywhere, outlasts a restart, and can be lifted", a
   expect(text).toContain('meridian_store_held{store="s",resource="watches"} 2\n');
   expect(text).toContain('meridian_store_refused_total{store="s",resource="watches"} 1\n');
   expect(text).toMatch(/^meridian_store_busy_seconds_total\{store="s"\} /m);
-  const alarm = "limits the watches of store s, whose largest caller is ip:127.0.0.1";
   const told = /^meridian: store s is at its limit for watches on local-1; .* ip:127.0.0.1: .*\n$/;
   expect(await run("status")).toMatchObject({ code: 0, stderr: expect.stringMatching(told) });
   expect((await must("events")).match(/alarm .*store s\b.*/g)).toEqual([

@@ -66,9 +66,8 @@ const nodeColumns: readonly Column<NodeView>[] = [
 /**
  * `meridian status`: prints the findings of the health model on stderr, then the clusters, their
  * backends, the nodes if there are few or `--nodes` is set, the stores and the backups.
- * Exits with code 3
- * (unavailable) if all nodes respond but a cluster refuses writes, and with code 8 (partial) if
- * anything else is wrong or not known.
+ * Exits with code 3 (unavailable) if all nodes respond but a cluster refuses writes, and with code
+ * 8 (partial) if anything else is wrong or not known.
  */
 export async function status(choice: StatusChoice, output: Output): Promise<ExitCode> {
   const fleet = await lookAtFleet(choice, { isPatient: true, withStores: true });
@@ -110,17 +109,22 @@ export async function status(choice: StatusChoice, output: Output): Promise<Exit
     );
   await print(`\n${backupTable(backups, choice.backups === true, width)}`);
   if (health.failover !== undefined && backups !== undefined) await print("\n");
+  await printFailovers(health, width);
+  return exitCode;
+}
+
+async function printFailovers(health: FleetHealth, width: number | undefined): Promise<void> {
   const failovers = {
     ...(health.failover && { global: health.failover }),
     ...health.groupFailovers,
   };
   for (const [name, { verdict, reason, stops }] of Object.entries(failovers)) {
     const remark = stops === undefined ? reason : `but ${stops.join(", ")} would stop`;
-    const why = remark === "" || problems.includes(remark) ? "" : ` (${remark})`;
+    const isKnown = remark === "" || health.findings.some(({ text }) => text === remark);
+    const why = isKnown ? "" : ` (${remark})`;
     const answer = `ready to lose the ${name} leader's region: ${verdictWords[verdict]}${why}`;
     await print(wrapped(answer, width, "  "));
   }
-  return exitCode;
 }
 
 function exitCodeOf({ clusters, findings }: FleetHealth, { unreachable }: FleetStatus): ExitCode {

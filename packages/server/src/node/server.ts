@@ -85,8 +85,7 @@ export async function startServer(
   const tier = data === undefined ? startEdge(config, context) : startMember(config, data, context);
   const stopTier = disposers.defer(() => tier.stop());
   const { member, pipeline } = tier;
-  const platformId = identityOf(tier);
-  channels.platformId = platformId;
+  const platformId = (channels.platformId = identityOf(tier));
   if (member !== undefined) new PlatformIdentity(member, config, channels.to).watch();
   const events = watchEvents(journal, member, (it) => growth?.look(it, meter));
   const stopEvents = disposers.defer(() => events.stop());

@@ -8,10 +8,13 @@ import type { GroupMember } from "@meridian/replica";
 import { type Pipeline, shownReports } from "@meridian/serving";
 import type { RenewedTls, Services } from "@meridian/transport";
 import { hasDoors, shownAt, type StoreRecord, storesPath } from "@meridian/tree";
-import type { IStoreData, IStoreReport, IStoreReports } from "@meridian/wire";
+import type { IStoreData, IStoreDoor, IStoreReport, IStoreReports } from "@meridian/wire";
 
 import type { Doors } from "../listeners/doors.ts";
+import type { StoreDoors } from "../listeners/store-doors.ts";
 import { StoreActivity, type Tally } from "./store-activity.ts";
+
+type DoorEntry = NonNullable<ReturnType<StoreDoors["at"]>>;
 
 /** The parts of a node that know about its stores. */
 interface Sources {
@@ -156,14 +159,11 @@ export class StoreReporter {
   #doorOf(record: StoreRecord) {
     const { member, doors, tls } = this.#sources;
     const entry = doors.stores?.at(record);
-    const { open, files, fault } = entry ?? {};
+    const { open, files } = entry ?? {};
     const clients = open?.door.clients() ?? [];
-    const state = fault ? "down" : open ? "serving" : "unknown";
-    const reason = fault ?? (open ? "" : "has not opened its door yet");
-    const address = open?.plan.advertise ?? open?.door.address ?? "";
     const presented = open?.hasTls ? (files?.tls ?? tls) : undefined;
     return {
-      door: entry && { node: member.place.node, state, address, reason },
+      door: entry && { node: member.place.node, ...stateOf(entry) },
       certificateEndMs: presented ? certificateEndMs(presented) : 0,
       ownTls: files?.tls !== undefined,
       connections: clients.length,
@@ -193,6 +193,13 @@ export class StoreReporter {
       byRoot.set(use.root, [...(byRoot.get(use.root) ?? []), use]);
     return byRoot;
   }
+}
+
+function stateOf({ open, fault }: DoorEntry): Omit<IStoreDoor, "node"> {
+  const address = open?.plan.advertise ?? open?.door.address ?? "";
+  if (fault) return { state: "down", address, reason: fault };
+  if (open) return { state: "serving", address, reason: "" };
+  return { state: "unknown", address, reason: "has not opened its door yet" };
 }
 
 /** Extends a node's services to report on its stores. */

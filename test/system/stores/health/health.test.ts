@@ -1,5 +1,5 @@
 /** Stores fill, pile up history and lose their home, and each place shows the same health. */
-import { openChannel } from "@meridian/transport";
+import { type Channel, openChannel } from "@meridian/transport";
 import type {
   IPlatformStatusResponse,
   IStore,
@@ -8,10 +8,10 @@ import type {
 } from "@meridian/wire";
 import { expect, onTestFinished, test } from "vitest";
 
-import { until } from "../support/condition.ts";
-import { Gateway } from "./gateway.ts";
-import { StorePlatform, threeHomes } from "./store-platform.ts";
-import { openSession } from "./zookeeper-client.ts";
+import { until } from "../../support/condition.ts";
+import { Gateway } from "../gateway.ts";
+import { StorePlatform, threeHomes } from "../store-platform.ts";
+import { openSession } from "../zookeeper-client.ts";
 
 const plan = {
   global: threeHomes["global"],
@@ -32,8 +32,6 @@ test("status, the store commands, the admin API and the metrics agree", async ()
       const health = await healthOf(name);
       return health?.verdict === verdict ? health : undefined;
     });
-  const scrape = async (node: string) =>
-    await (await fetch(`http://${platform.hostOf(node)}:${platform.sparePort}/metrics`)).text();
 
   const admin = (method: "createStore" | "setStore", request: object) =>
     channel.admin(method, request, { deadlineMs: 60_000 }) as Promise<IStore>;
@@ -68,8 +66,23 @@ test("status, the store commands, the admin API and the metrics agree", async ()
     traffic: { connections: 1 },
   });
 
-  const kindsOf = (stores: readonly (IStoreHealth | undefined)[]) =>
-    stores.map((it) => `${it?.name} ${it?.alarms.map(({ kind }) => kind).join() || it?.verdict}`);
+  await expectAgreement(platform, channel);
+
+  await admin("setStore", { store: { name: "zoo", quotaBytes: mebi }, fields: ["quotaBytes"] });
+  await old.must("kv/compaction", { revision });
+  for (const name of ["zoo", "old"]) await reaches(name, "good");
+
+  await platform.stop("eu");
+  const lost = JSON.parse(
+    (await platform.command("status", "-o", "json")).stdout,
+  ) as IPlatformStatusResponse;
+  expect(kindsOf(lost.stores)).toEqual(["old unknown", "well unknown", "zoo unknown"]);
+  expect(lost.stores.map((it) => it.data !== undefined)).toEqual([false, true, false]);
+  expect(await scrape(platform, "us-1")).not.toContain('store="zoo",kind="full"');
+}, 600_000);
+
+/** Checks that each place shows `old` uncompacted, `zoo` full and `well` healthy. */
+async function expectAgreement(platform: StorePlatform, channel: Channel): Promise<void> {
   const expected = ["old uncompacted", "well good", "zoo full"];
   const status = await platform.command("status");
   expect(status).toMatchObject({ code: 8, stderr: expect.stringContaining("store zoo is full") });
@@ -79,7 +92,7 @@ test("status, the store commands, the admin API and the metrics agree", async ()
   const overview = (await channel.admin("platformStatus", {})) as IPlatformStatusResponse;
   expect(kindsOf(overview.stores)).toEqual(expected);
   expect(await platform.must("store", "show", "zoo")).toMatch(/^health +full$.*^connections +1$/ms);
-  const pages = (await scrape("eu-1")) + (await scrape("us-1"));
+  const pages = (await scrape(platform, "eu-1")) + (await scrape(platform, "us-1"));
   expect(pages.match(/^meridian_store_alarm.* 1$/gm)?.toSorted()).toEqual([
     'meridian_store_alarm{store="old",kind="uncompacted"} 1',
     'meridian_store_alarm{store="zoo",kind="full"} 1',
@@ -93,16 +106,13 @@ test("status, the store commands, the admin API and the metrics agree", async ()
     'meridian_store_requests_total{store="zoo",kind="write"} 2',
     'meridian_store_space_refusals_total{store="zoo"} 1',
   ]);
+}
 
-  await admin("setStore", { store: { name: "zoo", quotaBytes: mebi }, fields: ["quotaBytes"] });
-  await old.must("kv/compaction", { revision });
-  for (const name of ["zoo", "old"]) await reaches(name, "good");
+function kindsOf(stores: readonly IStoreHealth[]): readonly string[] {
+  return stores.map((it) => `${it.name} ${it.alarms.map(({ kind }) => kind).join() || it.verdict}`);
+}
 
-  await platform.stop("eu");
-  const lost = JSON.parse(
-    (await platform.command("status", "-o", "json")).stdout,
-  ) as typeof overview;
-  expect(kindsOf(lost.stores)).toEqual(["old unknown", "well unknown", "zoo unknown"]);
-  expect(lost.stores.map((it) => it.data !== undefined)).toEqual([false, true, false]);
-  expect(await scrape("us-1")).not.toContain('store="zoo",kind="full"');
-}, 600_000);
+async function scrape(platform: StorePlatform, node: string): Promise<string> {
+  const response = await fetch(`http://${platform.hostOf(node)}:${platform.sparePort}/metrics`);
+  return await response.text();
+}
