@@ -9,6 +9,8 @@ export interface Series {
   readonly values: readonly (number | null)[];
   /** For each value, whether it leaves out nodes that did not respond. */
   readonly isPartial?: readonly boolean[];
+  /** Whether the line shows a limit or its refusals. It is then red. */
+  readonly isLimit?: boolean;
   /** URL that the line's legend entry links to. */
   readonly link?: string;
 }
@@ -52,7 +54,7 @@ export function Chart(props: {
   useEffect(() => {
     const target = place.current as HTMLDivElement;
     const empty = [[], ...series.map(() => [])];
-    const made = new uPlot(optionsOf(series.length, format, target, setPointed), empty, target);
+    const made = new uPlot(optionsOf(series, format, target, setPointed), empty, target);
     plot.current = made;
     const resizing = new ResizeObserver(() => made.setSize({ width: target.clientWidth, height }));
     resizing.observe(target);
@@ -74,13 +76,13 @@ export function Chart(props: {
         {isEmpty ? <p class="quiet">No data</p> : null}
       </div>
       <ul class="legend">
-        {series.map(({ name, values, link, isPartial }, line) => {
+        {series.map(({ name, values, link, isPartial, isLimit }, line) => {
           const value = values[index] ?? undefined;
           return (
             <li>
               <i
                 class={isDashed(line) ? "line dashed" : "line"}
-                style={{ color: colourOf(line) }}
+                style={{ color: colourOf(line, isLimit) }}
               />
               {link === undefined ? name : <a href={link}>{name}</a>}
               <b class="number">{value === undefined ? unknown : format(value)}</b>
@@ -96,16 +98,16 @@ export function Chart(props: {
 }
 
 function optionsOf(
-  lines: number,
+  lines: readonly Series[],
   format: Format,
   target: HTMLElement,
   onPoint: (index: number | undefined) => void,
 ): object {
-  const series = Array.from({ length: lines }, (_, line) => ({
-    stroke: colourOf(line),
+  const series = lines.map(({ isLimit }, line) => ({
+    stroke: colourOf(line, isLimit),
     width: 1.5,
     dash: isDashed(line) ? [5, 4] : undefined,
-    points: { show: false, size: 4, fill: colourOf(line), filter: isolatedPoints },
+    points: { show: false, size: 4, fill: colourOf(line, isLimit), filter: isolatedPoints },
   }));
   const grid = { stroke: "rgba(128,128,128,.2)", width: 1 };
   const axis = { stroke: getComputedStyle(target).color, grid, ticks: grid };
@@ -141,8 +143,8 @@ function minuteOf(ms: number): string {
   return timeOfDay(ms).slice(0, 5);
 }
 
-function colourOf(line: number): string {
-  return colours[line % colours.length] ?? "";
+function colourOf(line: number, isLimit: boolean = false): string {
+  return isLimit ? "#ef4444" : (colours[line % colours.length] ?? "");
 }
 
 /** Whether a line is dashed. Dashes distinguish lines once the colours repeat. */

@@ -83,6 +83,8 @@ export function TimeLine(props: {
   readonly seen: Seen;
   /** Whether to show the evidence. */
   readonly isWhole?: boolean;
+  /** Whether the page shows the ongoing alarms elsewhere, and `events` lacks them. */
+  readonly hasAlarmsApart?: boolean;
 }): JSX.Element {
   const { events, seen, isWhole = false } = props;
   const { view, unheard, eventsRefusal } = seen;
@@ -93,7 +95,8 @@ export function TimeLine(props: {
       <p class="unknown note">{`Not known: ${eventsRefusal}`}</p>
     );
   if (events.length === 0) {
-    return unheard.length > 0 || eventsRefusal ? lacking : <p class="quiet">No events.</p>;
+    const none = props.hasAlarmsApart ? "No events, apart from any ongoing alarms." : "No events.";
+    return unheard.length > 0 || eventsRefusal ? lacking : <p class="quiet">{none}</p>;
   }
   return (
     <>

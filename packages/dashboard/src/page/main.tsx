@@ -125,6 +125,9 @@ function Header(props: {
         <p role="status">
           <Linked text={sentence} view={view} />
         </p>
+        {page !== "overview" && view.findings.length > 0 ? (
+          <a href={linkTo("overview")}>all problems</a>
+        ) : null}
         {seen.isChecked && failure === undefined ? <Score seen={seen} /> : null}
       </header>
       <nav>

@@ -44,7 +44,7 @@ export function NodePage(props: { readonly seen: Seen; readonly name: string }):
       <Charts scope={{ node: name }} />
       <section>
         <h2>Events</h2>
-        <TimeLine events={events.slice(0, eventsMax)} seen={seen} />
+        <TimeLine events={events.slice(0, eventsMax)} seen={seen} hasAlarmsApart />
       </section>
     </>
   );

@@ -38,13 +38,13 @@ export function Overview(props: {
         <Clusters view={view} />
         <ScoreGaps seen={seen} />
       </section>
-      <section class={view.regions.length > 1 ? "" : "wide"}>
+      <section class="recent">
         <h2 class="title">
           Recent events <a href="#events">all events</a>
         </h2>
         <EventBand events={events} nowMs={view.atMs} />
         {after === undefined ? null : <p>{after}</p>}
-        <TimeLine events={recent.slice(0, listedMax)} seen={seen} />
+        <TimeLine events={recent.slice(0, listedMax)} seen={seen} hasAlarmsApart />
       </section>
     </>
   );

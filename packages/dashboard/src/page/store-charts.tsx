@@ -46,7 +46,8 @@ export function StoreCharts(props: {
         <div class="wide pairs">
           {charts.map(([title, lines, format]) => {
             const series = Object.entries(lines).flatMap(([figure, name]) => {
-              return name ? { name, values: answer.figures[figure as StoreFigure] } : [];
+              const isLimit = figure === "refusals" || figure === "quotaBytes";
+              return name ? { name, isLimit, values: answer.figures[figure as StoreFigure] } : [];
             });
             return (
               <section>

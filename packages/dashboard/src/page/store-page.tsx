@@ -46,7 +46,7 @@ export function StorePage(props: { readonly seen: Seen; readonly name: string })
           {factsOf(row, view.atMs)
             .filter((fact) => fact !== false)
             .map(([label, value]) => (
-              <div class={label === "settings" ? "wide" : ""}>
+              <div class={label === "settings" ? "long" : ""}>
                 <dt>{label}</dt>
                 <dd>{value}</dd>
               </div>
@@ -59,7 +59,7 @@ export function StorePage(props: { readonly seen: Seen; readonly name: string })
       <Uses title="What it uses of its busiest nodes" stores={row.listed ? [row.listed] : []} />
       <section class="wide">
         <h2>Events</h2>
-        <TimeLine events={events.slice(0, eventsMax)} seen={seen} />
+        <TimeLine events={events.slice(0, eventsMax)} seen={seen} hasAlarmsApart />
       </section>
     </>
   );
@@ -131,7 +131,9 @@ function Endpoints({ row: { health, listed } }: { readonly row: StoreRow }): JSX
       <h2>Endpoints</h2>
       {endpoints.length === 0 ? null : (
         <p class="endpoints">
-          <code>{endpoints.join(",")}</code>
+          <code>
+            {endpoints.map((address, at) => (at === 0 ? address : [",", <wbr />, address]))}
+          </code>
           <span class="quiet">{hasTls ? "TLS" : "plain text"}</span>
         </p>
       )}

@@ -46,7 +46,7 @@ export function Stores({ view }: { readonly view: View }): JSX.Element {
   const shown = rows.filter(({ name }) => name.toLowerCase().includes(filter.trim().toLowerCase()));
   return (
     <>
-      <section class="wide">
+      <section class="wide tall">
         <h2>Stores</h2>
         {rows.length <= overviewMax && filter === "" ? null : (
           <div class="controls">
