@@ -34,7 +34,7 @@ export async function debug(given: string | undefined, options: DebugOptions): P
   const folder = `meridian-debug-${time.replaceAll(/[-:]|\.\d+/g, "")}`;
   const file = given ?? `${folder}.tar.gz`;
   if (existsSync(file)) throw usageError(`${file} exists already; name another file`);
-  const fleet = await lookAtFleet(options, { isPatient: true });
+  const fleet = await lookAtFleet(options, { isPatient: true, withStores: true });
   const { files, unanswered } = await collect(fleet, options);
   const answering = fleet.nodes.length - fleet.unreachable.length;
   const denied = unanswered.filter(
