@@ -80,7 +80,7 @@ test("a platform without stores shows none, nor the columns that it cannot fill"
   await page.waitForSelector("text=The platform has no store gone.");
 });
 
-test("healthy stores are green on the overview, with a home only if there are several", async () => {
+test("healthy stores are green, and show their home only if there are several", async () => {
   const page = await open(regionWith(3, false));
   expect(await page.innerText("header.good p")).toMatch(/all 3 stores are healthy/);
   expect(await page.locator("table.stores .good").count()).toBe(3);
@@ -93,7 +93,7 @@ test("healthy stores are green on the overview, with a home only if there are se
   expect(await headsOf(wide, ".matrix")).toContain("copies");
 });
 
-test("an alarm is told once on the overview, and once on its store's page", async () => {
+test("an alarm appears once on the overview, and once on its store's page", async () => {
   const page = await open(regionWith(3, true));
   const told = async () => (await page.innerText("#page")).split(fullText).length - 1;
   expect(await page.innerText("header.bad p")).toMatch(/3 stores have alarms/);
@@ -157,7 +157,7 @@ test.for([
     await page.goto(new URL(`#${name}`, page.url()).href);
     await page.waitForSelector(`nav a[aria-current][href="#${name.split("?")[0]}"]`);
     await page.waitForSelector(`main ${element}`);
-    expect(await page.evaluate("document.documentElement.scrollWidth"), name).toBe(width);
+    expect(await page.evaluate("document.documentElement.scrollWidth"), `${name} fits`).toBe(width);
     const path = join(pictures ?? "", `${name}-${count}-stores-${width}.png`);
     if (pictures !== undefined) await page.screenshot({ path, fullPage: true });
   }

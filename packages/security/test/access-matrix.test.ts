@@ -297,6 +297,8 @@ afterAll(() => stop());
 
 const management = Object.fromEntries(managementMethods.map((name) => [name, () => ({})]));
 const overview = { status: () => ({}), events: () => [{}] };
+const debug = { diagnostics: () => ({}), setLogLevel: () => ({}) };
+const stubs = { management, overview, debug };
 
 /** A single-member node with the access rules, whose clock runs in real time. */
 async function openNode() {
@@ -350,7 +352,6 @@ async function openNode() {
   const ofSomeNodes = {
     audit: nothing,
     changeAuthority: nothing,
-    debug: { diagnostics: nothing, setLogLevel: nothing },
     forcePromote: nothing,
     raiseRevisions: nothing,
     retireKey: nothing,
@@ -367,7 +368,7 @@ async function openNode() {
     work: nothing,
   };
   const all = { ...ofSomeNodes, ...admin, events, zones, stores, usage: nothing, doors: nothing };
-  const inspected = withOperatorRules({ ...all, management, overview }, () => member.tree.rules);
+  const inspected = withOperatorRules({ ...all, ...stubs }, () => member.tree.rules);
   return { services: { ...services, platform, admin: inspected }, end };
 }
 

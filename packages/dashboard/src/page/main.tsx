@@ -17,8 +17,8 @@ import { Score } from "./score.tsx";
 import { Nodes } from "./sections.tsx";
 import type { Message, Seen } from "./state.ts";
 import { Backups } from "./backups.tsx";
-import { StorePage } from "./store-page.tsx";
-import { Stores } from "./stores.tsx";
+import { StorePage } from "./stores/store-page.tsx";
+import { Stores } from "./stores/stores.tsx";
 
 const reloadMs = 2_000;
 /** A poll of silent nodes takes several seconds. After this long, the server itself is silent. */

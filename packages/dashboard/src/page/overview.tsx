@@ -8,7 +8,7 @@ import { Linked } from "./names.tsx";
 import { ScoreGaps } from "./score.tsx";
 import { Clusters, HealthMatrix } from "./sections.tsx";
 import type { Seen } from "./state.ts";
-import { StoreSummary } from "./stores.tsx";
+import { StoreSummary } from "./stores/stores.tsx";
 import { Table } from "./table.tsx";
 
 const listedMax = 6;

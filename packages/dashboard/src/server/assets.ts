@@ -29,9 +29,10 @@ const libraries: Readonly<Record<string, string>> = {
 /** The page's modules, by the file names that `tsc` emits. */
 const modules = [
   "main route state format query table names overview aftermath map sections score backends",
-  "chart charts node-page replication matrices events event-filter heat-map stores",
+  "chart charts node-page replication matrices events event-filter heat-map",
   "data-browser lists dialogs cost backups",
-  "listed-store store-table store-page store-charts store-clients",
+  "stores/stores stores/listed-store stores/store-table stores/store-page",
+  "stores/store-charts stores/store-clients",
 ]
   .flatMap((names) => names.split(" "))
   .map((name) => `${name}.js`);

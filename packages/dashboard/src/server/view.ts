@@ -153,30 +153,30 @@ function outageOf({ clusters, zones = [] }: FleetHealth): Headline | undefined {
 }
 
 /** Sums up a platform whose clusters all accept writes. The findings have the details. */
-function headlineOf({ verdict, reason, nodes, findings, stores = [] }: FleetHealth): Headline {
+function headlineOf(health: FleetHealth): Headline {
+  const { verdict, reason, nodes, findings, stores = [] } = health;
   const zone = findings.find((it) => it.kind === "zone" && it.verdict === "bad");
   if (zone !== undefined) return { level: "bad", sentence: `All clusters run, but ${zone.text}.` };
-  const absent = nodes.filter(({ presence }) => presence !== "up").length;
-  const silent = `${absent} of ${nodes.length} nodes ${absent === 1 ? "is" : "are"} not responding`;
   const alarmed = stores.filter(({ alarms }) => alarms.length > 0);
-  const others = findings.filter(({ kind }) => kind !== "store").length;
-  const counted = others === 1 ? "there is a problem" : `there are ${others} problems`;
-  const ofPlatform = absent > 0 ? silent : others > 0 ? counted : undefined;
-  const problems = [
-    ...(alarmed.length > 0 ? [alarmedText(alarmed)] : []),
-    ...(ofPlatform ? [ofPlatform] : []),
-  ];
-  if (problems.length > 0 || reason !== "") {
-    const isBad = alarmed.some((it) => it.verdict === "bad");
-    const level = isBad
-      ? "bad"
-      : verdict === "unknown" && alarmed.length === 0
-        ? verdict
-        : "warning";
-    const start = alarmed.length > 0 ? "All clusters run" : "All clusters accept writes";
-    return { level, sentence: `${start}, but ${problems.join(", and ") || reason}.` };
+  const trouble = troubleOf(health);
+  if (alarmed.length > 0) {
+    const level = alarmed.some((it) => it.verdict === "bad") ? "bad" : "warning";
+    const more = trouble === "" ? "" : `, and ${trouble}`;
+    return { level, sentence: `All clusters run, but ${alarmedText(alarmed)}${more}.` };
   }
-  return calmHeadline(nodes.length, stores);
+  if (trouble === "" && reason === "") return calmHeadline(nodes.length, stores);
+  const level = verdict === "unknown" ? verdict : "warning";
+  return { level, sentence: `All clusters accept writes, but ${trouble || reason}.` };
+}
+
+/** Counts the silent nodes, or else the findings that are not about stores; "" if none. */
+function troubleOf({ nodes, findings }: FleetHealth): string {
+  const absent = nodes.filter(({ presence }) => presence !== "up").length;
+  if (absent > 0)
+    return `${absent} of ${nodes.length} nodes ${absent === 1 ? "is" : "are"} not responding`;
+  const count = findings.filter(({ kind }) => kind !== "store").length;
+  if (count === 0) return "";
+  return `the platform has ${count === 1 ? "a problem" : `${count} problems`}`;
 }
 
 /** Sums up a platform without findings. */

@@ -1,10 +1,10 @@
 import type { StoreHealth } from "@meridian/admin";
 import type { JSX } from "preact";
-import type { View } from "../server/view.ts";
-import { amount, binaryBytes, duration, unknown } from "./format.ts";
+import type { View } from "../../server/view.ts";
+import { amount, binaryBytes, duration, unknown } from "../format.ts";
 import { type ListedStore, stateOf } from "./listed-store.ts";
-import { StoreLink } from "./names.tsx";
-import { type Column, ColumnTable } from "./table.tsx";
+import { StoreLink } from "../names.tsx";
+import { type Column, ColumnTable } from "../table.tsx";
 
 /** A store in a table. It has no health before it has doors, or on nodes of an earlier release. */
 export interface StoreRow {

@@ -1,8 +1,8 @@
 import type { JSX } from "preact";
-import { amount, duration } from "./format.ts";
-import { NodeLink } from "./names.tsx";
-import { Lacking, Note, useAnswer } from "./query.tsx";
-import { type Column, ColumnTable } from "./table.tsx";
+import { amount, duration } from "../format.ts";
+import { NodeLink } from "../names.tsx";
+import { Lacking, Note, useAnswer } from "../query.tsx";
+import { type Column, ColumnTable } from "../table.tsx";
 
 /** A `DoorClient` of the admin API, with its node. */
 interface Client {

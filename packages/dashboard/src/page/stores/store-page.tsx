@@ -1,18 +1,18 @@
 import type { JSX } from "preact";
-import type { View } from "../server/view.ts";
-import { isOngoingAlarm } from "./event-filter.ts";
-import { TimeLine } from "./events.tsx";
-import { amount, binaryBytes, duration, unknown } from "./format.ts";
+import type { View } from "../../server/view.ts";
+import { isOngoingAlarm } from "../event-filter.ts";
+import { TimeLine } from "../events.tsx";
+import { amount, binaryBytes, duration, unknown } from "../format.ts";
 import { settingsOf, stateOf, useStores } from "./listed-store.ts";
-import { Linked, NodeLink } from "./names.tsx";
-import { Note } from "./query.tsx";
-import { linkTo } from "./route.ts";
-import type { Seen } from "./state.ts";
+import { Linked, NodeLink } from "../names.tsx";
+import { Note } from "../query.tsx";
+import { linkTo } from "../route.ts";
+import type { Seen } from "../state.ts";
 import { StoreCharts } from "./store-charts.tsx";
 import { StoreClients } from "./store-clients.tsx";
 import { Size, type StoreRow, storeRows } from "./store-table.tsx";
 import { Uses } from "./stores.tsx";
-import { type Column, ColumnTable } from "./table.tsx";
+import { type Column, ColumnTable } from "../table.tsx";
 
 type Fact = readonly [label: string, value: JSX.Element | string] | false;
 type Door = NonNullable<StoreRow["health"]>["doors"][number];
@@ -87,8 +87,7 @@ function Alarms({ row, view }: { readonly row: StoreRow; readonly view: View }):
 
 function factsOf(row: StoreRow, nowMs: number): readonly Fact[] {
   const { protocol, home, health, listed } = row;
-  const { data, certificateEndMs = 0 } = health ?? {};
-  const isEtcd = protocol === "etcd";
+  const { certificateEndMs = 0 } = health ?? {};
   const leftMs = certificateEndMs - nowMs;
   const settings = listed ? settingsOf(listed) : [];
   return [
@@ -96,17 +95,25 @@ function factsOf(row: StoreRow, nowMs: number): readonly Fact[] {
     ["protocol", protocol],
     ["home", home],
     ["root", listed?.root ?? unknown],
-    ["size", <Size row={row} />],
-    isEtcd && ["history", binaryBytes(data?.historyBytes)],
-    ["znodes", amount(data?.nodes)],
-    [isEtcd ? "revision" : "zxid", String(data?.revision ?? unknown)],
-    [isEtcd ? "leases" : "sessions", amount(data?.sessions)],
+    ...dataFactsOf(row),
     certificateEndMs > 0 && ["certificate", leftMs > 0 ? `${duration(leftMs)} left` : "expired"],
-    data?.backup !== undefined && [
-      "backup",
-      data.backup.untilMs > 0 ? `${duration(data.backup.ageMs)} old` : data.backup.state,
-    ],
     settings.length > 0 && ["settings", settings.join("; ")],
+  ];
+}
+
+function dataFactsOf(row: StoreRow): readonly Fact[] {
+  const { historyBytes, nodes, revision, sessions, backup } = row.health?.data ?? {};
+  const isEtcd = row.protocol === "etcd";
+  return [
+    ["size", <Size row={row} />],
+    isEtcd && ["history", binaryBytes(historyBytes)],
+    ["znodes", amount(nodes)],
+    [isEtcd ? "revision" : "zxid", String(revision ?? unknown)],
+    [isEtcd ? "leases" : "sessions", amount(sessions)],
+    backup !== undefined && [
+      "backup",
+      backup.untilMs > 0 ? `${duration(backup.ageMs)} old` : backup.state,
+    ],
   ];
 }
 

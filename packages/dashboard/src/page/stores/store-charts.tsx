@@ -1,11 +1,11 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import type { StoreChart } from "../server/history.ts";
-import type { StoreFigure } from "../server/store-samples.ts";
-import { Chart } from "./chart.tsx";
-import { Choice, spans } from "./charts.tsx";
-import { amount, binaryBytes, duration } from "./format.ts";
-import { Note, useAnswer } from "./query.tsx";
+import type { StoreChart } from "../../server/history.ts";
+import type { StoreFigure } from "../../server/store-samples.ts";
+import { Chart } from "../chart.tsx";
+import { Choice, spans } from "../charts.tsx";
+import { amount, binaryBytes, duration } from "../format.ts";
+import { Note, useAnswer } from "../query.tsx";
 
 /** The name in the legend of each line of a chart. */
 type Lines = Readonly<Partial<Record<StoreFigure, string | false>>>;

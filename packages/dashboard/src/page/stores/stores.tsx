@@ -1,13 +1,13 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import type { View } from "../server/view.ts";
-import { amount, binaryBytes } from "./format.ts";
+import type { View } from "../../server/view.ts";
+import { amount, binaryBytes } from "../format.ts";
 import { type ListedStore, type Use, useStores } from "./listed-store.ts";
-import { NodeLink, StoreLink } from "./names.tsx";
-import { Note } from "./query.tsx";
-import { linkTo } from "./route.ts";
+import { NodeLink, StoreLink } from "../names.tsx";
+import { Note } from "../query.tsx";
+import { linkTo } from "../route.ts";
 import { storeRows, StoreTable } from "./store-table.tsx";
-import { type Column, ColumnTable, Table } from "./table.tsx";
+import { type Column, ColumnTable, Table } from "../table.tsx";
 
 /** Maximum number of stores on the overview. A longer list gets a filter. */
 const overviewMax = 8;

@@ -1,5 +1,5 @@
-import { amount, duration } from "./format.ts";
-import { type Answer, useAnswer } from "./query.tsx";
+import { amount, duration } from "../format.ts";
+import { type Answer, useAnswer } from "../query.tsx";
 
 /** A `Store` of the admin API. Its health comes with the view, which is newer. */
 export interface ListedStore {
@@ -69,22 +69,31 @@ export function stateOf({ state, facts }: ListedStore): string {
 
 /** The settings that a store has turned on. */
 export function settingsOf(store: ListedStore): readonly string[] {
-  const { retentionMs = 0, retentionRevisions = 0 } = store.autoCompaction ?? {};
+  return [...accessOf(store), ...behaviourOf(store)].filter((text) => text !== false);
+}
+
+function accessOf(store: ListedStore): readonly (string | false)[] {
   return [
     store.allow.length > 0 && `allows ${store.allow.join(", ")}`,
     store.ownTls && "own TLS",
     store.plainText && "plain text",
     store.noClientCerts && "no client certificates",
+    store.sasl && "SASL",
+    store.superUser !== "" && `superuser ${store.superUser}`,
+    store.superDigest !== "" && `super digest of ${store.superDigest}`,
     store.deletionProtection && "protected from deletion",
+  ];
+}
+
+function behaviourOf(store: ListedStore): readonly (string | false)[] {
+  const { retentionMs = 0, retentionRevisions = 0 } = store.autoCompaction ?? {};
+  return [
     retentionMs > 0 && `keeps ${duration(retentionMs)} of history`,
     retentionRevisions > 0 && `keeps ${amount(retentionRevisions)} revisions`,
     store.strictReads === "local" && "local strict reads",
     store.progressMs > 0 && `watch progress ${duration(store.progressMs)}`,
-    store.sasl && "SASL",
-    store.superUser !== "" && `superuser ${store.superUser}`,
-    store.superDigest !== "" && `super digest of ${store.superDigest}`,
     store.percentMax > 0 && `at most ${store.percentMax} % of a node`,
     store.connectionsMax > 0 && `at most ${amount(store.connectionsMax)} connections a node`,
     store.watchesMax > 0 && `at most ${amount(store.watchesMax)} watches a node`,
-  ].filter((text) => text !== false);
+  ];
 }
