@@ -194,7 +194,7 @@ function calmHeadline(nodes: number, stores: readonly StoreHealth[]): Headline {
 }
 
 function alarmedText(stores: readonly StoreHealth[]): string {
-  const [{ name = "" } = {}] = stores;
+  const name = stores[0]?.name;
   return stores.length === 1 ? `store ${name} has an alarm` : `${stores.length} stores have alarms`;
 }
 
