@@ -300,6 +300,18 @@ const overview = { status: () => ({}), events: () => [{}] };
 const debug = { diagnostics: () => ({}), setLogLevel: () => ({}) };
 const stubs = { management, overview, debug };
 
+const nothing = () => ({});
+const stores = {
+  list: nothing,
+  measure: nothing,
+  create: nothing,
+  remove: nothing,
+  planRemoval: nothing,
+  set: nothing,
+  restore: nothing,
+  work: nothing,
+};
+
 /** A single-member node with the access rules, whose clock runs in real time. */
 async function openNode() {
   const plan = { cluster: "global", voters: 1 };
@@ -325,7 +337,6 @@ async function openNode() {
     const { response } = await coordination.execute(request, root);
     expect(response.error).toBeUndefined();
   }
-  const nothing = () => ({});
   const platform = {
     inspect: nothing,
     kill: nothing,
@@ -356,16 +367,6 @@ async function openNode() {
     raiseRevisions: nothing,
     retireKey: nothing,
     standForElection: nothing,
-  };
-  const stores = {
-    list: nothing,
-    measure: nothing,
-    create: nothing,
-    remove: nothing,
-    planRemoval: nothing,
-    set: nothing,
-    restore: nothing,
-    work: nothing,
   };
   const all = { ...ofSomeNodes, ...admin, events, zones, stores, usage: nothing, doors: nothing };
   const inspected = withOperatorRules({ ...all, ...stubs }, () => member.tree.rules);

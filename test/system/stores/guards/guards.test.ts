@@ -32,7 +32,7 @@ beforeAll(async () => {
   await must(`certs issue local-1 --role node --region local --host 127.0.0.1 --dir ${dir}`);
   await must(`certs issue ann --role admin --dir ${dir}`);
   const port = await claimPorts("servers");
-  const settings = { tls: filesIn(dir, "local-1"), doors: { ports: `${port}-${port + 7}` } };
+  const settings = { tls: filesIn(dir, "local-1"), doors: { ports: `${port}-${port + 8}` } };
   cluster = await Cluster.start(scratch, 1, settings, { tls: tlsIn(dir, "ann") });
   const flags = Object.entries(filesIn(dir, "ann")).map(([flag, path]) => `--${flag} ${path}`);
   const address = cluster.nodes[0]?.address;
@@ -117,4 +117,17 @@ test("a command that destroys data asks at a terminal, and only there", async (c
   expect(await atTerminal(`store ${remove} --yes`)).toMatchObject({ code: 0 });
   await must("store rm blank --delete-data");
   expect(await must("store ls --all")).not.toMatch(/doomed|blank/);
+});
+
+test("a backup is restored neither over a protected store nor into it", async () => {
+  const location = `--to ${join(scratch.path, "backups")}`;
+  await must("store create saved --protocol etcd --deletion-protection");
+  await must("put /stores/saved/key old");
+  await must(`backup create ${location} --path /stores/saved`);
+  await must("put /stores/saved/key new");
+  for (const path of ["/stores/saved", "/stores/saved/key"]) {
+    const { stdout, stderr } = await command(`backup restore ${location} --path ${path}`);
+    expect(stdout + stderr).toContain("store saved is protected from deletion");
+  }
+  expect(await must("get /stores/saved/key")).toMatch(/^new/);
 });
