@@ -29,7 +29,7 @@ function eventsOf(...changes: readonly (Partial<SeenStore> | undefined)[]): read
   return events.map(({ text = "", cause }) => (cause ? `${text} (${cause})` : text));
 }
 
-test("each step of a store's life is told once", () => {
+test("each step of a store's life is one event", () => {
   expect(
     eventsOf(
       undefined,
@@ -60,7 +60,7 @@ test("a member that starts tells nothing of the past", () => {
   expect(eventsOf({ restored: { id: "r" } }, {})).toEqual([]);
 });
 
-test("a restore that is given up is not told as one", () => {
+test("a restore that is given up has no event", () => {
   expect(eventsOf({}, { state: "restoring" }, { state: "serving" })).toEqual([]);
 });
 
@@ -71,7 +71,7 @@ test("a store on earlier data does not repeat that data's restore and move", () 
 });
 
 test.for([{ state: "deleted", port: 0 }, { state: "removed" }])(
-  "a creation that ends as $state is told with its cause",
+  "a creation that ends as $state has an event with its cause",
   (end) => {
     expect(eventsOf({ state: "creating" }, { ...end, fault: "the port is in use" })).toEqual([
       "store shop could not be created (the port is in use)",

@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 
 import { at, block, expectSteps, shell, type } from "./page-reader.ts";
+import { Prometheus } from "./prometheus.ts";
 import { exchangesOf, sectionOf } from "./transcript.ts";
 
 const page = "operating/backups/automatic-backups.md";
@@ -40,9 +41,9 @@ test("a restore has every write up to the moment that status showed last", async
 
   await expectSteps(page, kill);
   // The page's loop would also end if Prometheus stopped answering, or the metric disappeared.
-  const [, url] = /query instant (\S+)/.exec(block(page, kill, "console")) ?? [];
-  const current = `meridian_backup_zones{state="current"} > 0`;
-  await type({ command: `promtool query instant ${url} '${current}'`, output: ["…eu-west-1…"] });
+  const [, address = ""] = /listen-address (\S+)/.exec(block(page, kill, "console")) ?? [];
+  const current = 'meridian_backup_zones{state="current", node="eu-west-1"} > 0';
+  expect(await new Prometheus(address).query(current)).toHaveLength(1);
 
   // The disks are lost right after the last look, while the client still writes.
   const [look, loss] = exchangesOf(sectionOf(page, lose));
