@@ -60,6 +60,10 @@ test("a member that starts tells nothing of the past", () => {
   expect(eventsOf({ restored: { id: "r" } }, {})).toEqual([]);
 });
 
+test("the record that reserves a store's former port is not a deletion", () => {
+  expect(eventsOf({}, { id: "port 23790", state: "deleted" })).toEqual([]);
+});
+
 test("a restore that is given up has no event", () => {
   expect(eventsOf({}, { state: "restoring" }, { state: "serving" })).toEqual([]);
 });

@@ -55,6 +55,8 @@ function stepsOf(store: SeenStore): readonly Step[] {
     return [{ ...step("undone", "could not be created"), level: "warning", cause: fault }];
   }
   if (state === "removed") return [step("removed", "was removed, and its data is kept")];
+  // A store that changes its port leaves a deleted record, which only reserves the old one.
+  if (id === `port ${port}`) return [];
   if (state === "deleted") return [step("deleted", "was deleted")];
   return [
     step("created", `was created in ${home}: ${protocol} on port ${port}`),
