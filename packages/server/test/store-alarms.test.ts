@@ -56,7 +56,7 @@ function stage() {
 }
 
 test("each store and resource at its limit has an alarm, which ends with its cause", async () => {
-  const { fill, look, lines, events } = stage();
+  const { fill, look, lines } = stage();
   const watches = fill("/a", "watches", 100);
   const capped =
     "eu-1 limits the watches of store a, whose largest caller is etcd:web: " +
