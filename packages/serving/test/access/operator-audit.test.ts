@@ -13,7 +13,7 @@ const reads =
   "status topology quotas usage doors audit members " +
   "zones planZone stores measureStore sessions events " +
   "platformStatus followEvents listQuotas getAccessRules testAccess listRevocations listTokens " +
-  "listHomes getHome listJournal listProvisionalWrites";
+  "listHomes getHome listJournal listProvisionalWrites diagnostics";
 /** An agent calls it every minute, which would push other records out. */
 const routine = "reportBackup";
 
