@@ -1,3 +1,5 @@
+import { readdirSync } from "node:fs";
+import { shippedBoards } from "../src/deployment/monitoring/shipped.ts";
 import { yaml } from "@meridian/input";
 import { expect, test } from "vitest";
 
@@ -82,4 +84,10 @@ test("every link to a runbook begins with the manual's URL, which stays text", (
   const text = rules["monitoring/meridian.rules.yaml"] ?? "";
   const links = text.match(/runbook_url: "https:\/\/example.net\/%7B%7Bx%7D%7D%20\$&\/docs\/\w/g);
   expect(links).toHaveLength(text.split("- alert:").length - 1);
+});
+
+test("every board of the repository is rendered", () => {
+  const files = readdirSync(new URL("../../../deploy/grafana/", import.meta.url));
+  const boards = files.filter((name) => name.endsWith(".json"));
+  expect(Object.keys(shippedBoards())).toEqual(boards.toSorted());
 });

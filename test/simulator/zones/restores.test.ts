@@ -1,5 +1,7 @@
 /** What a restore into a running platform leaves alone, and what it brings back. */
 import type { NodeRecord } from "@meridian/backup";
+// A restore loads this package on first use, and virtual time would not wait for that.
+import "@meridian/backup";
 import { draftRequest, FencedNode, StaleTokenError } from "@meridian/client";
 import { restoreBackup } from "@meridian/migrate/restore";
 import { Change, CreateMode } from "@meridian/wire";

@@ -1,7 +1,9 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 
 /** The package ships these folders of `deploy` at the paths that they have in the repository. */
 const deploy = new URL("../../../../../deploy/", import.meta.url);
+
+const boardNames = ["nodes.json", "platform.json", "store.json"];
 
 /** The name of the file with Prometheus' rules. */
 export const rulesName: string = "meridian.rules.yaml";
@@ -24,8 +26,7 @@ export function shippedRules(manual: string | undefined): string {
 /** Returns the text of each of Grafana's boards, by the name of its file. */
 export function shippedBoards(): Readonly<Record<string, string>> {
   const folder = new URL("grafana/", deploy);
-  const names = readdirSync(folder).filter((name) => name.endsWith(".json"));
   return Object.fromEntries(
-    names.toSorted().map((name) => [name, readFileSync(new URL(name, folder), "utf8")]),
+    boardNames.map((name) => [name, readFileSync(new URL(name, folder), "utf8")]),
   );
 }
