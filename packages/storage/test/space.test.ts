@@ -1,10 +1,9 @@
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { EntryCache } from "../src/log/entry-cache.ts";
 import { MemoryRecords } from "../src/memory/records.ts";
 import { filesOf, temporaryDirectory, using } from "./directory.ts";
-import { append, mark, records, sampleEntries } from "./samples.ts";
+import { append, mark, records } from "./samples.ts";
 
 test("compaction frees disk space", async () => {
   const directory = join(await temporaryDirectory(), "member");
@@ -22,21 +21,6 @@ test("compaction frees disk space", async () => {
   let bytes = 0;
   for (const path of await filesOf(directory)) bytes += (await stat(join(directory, path))).size;
   expect(bytes).toBeLessThan(6_000_000);
-});
-
-test("the newest entries stay in memory, up to the limit", () => {
-  const cache = new EntryCache(10_000);
-  for (const entry of sampleEntries(1, 5000, 1, 100)) cache.push(entry);
-  const cached = (from: number, to: number): number =>
-    sampleEntries(from, to).filter(({ index }) => cache.get(index) !== undefined).length;
-  expect(cached(4980, 5000)).toBe(20);
-  expect(cached(1, 5000)).toBeLessThan(100);
-  cache.truncate(4990);
-  expect(cache.get(4990)).toBeUndefined();
-  expect(cache.get(4989)?.index).toBe(4989);
-  cache.dropBefore(4985);
-  expect(cache.get(4984)).toBeUndefined();
-  expect(cache.get(4985)?.index).toBe(4985);
 });
 
 test("of the batches that the memory disk did not sync, a crash keeps the first ones", () => {

@@ -1,5 +1,6 @@
 import { Buffer, isUtf8 } from "node:buffer";
 import protobuf, { type Reader } from "protobufjs/minimal.js";
+import type { Allocator } from "./byte-pool.ts";
 import { WireError } from "./wire-error.ts";
 import { Writer } from "./writer.ts";
 
@@ -22,6 +23,8 @@ export interface Codec<T> {
    * @throws {WireError} BAD_INTEGER if a number does not fit its field.
    */
   encode(message: Encodable<T>): Buffer;
+  /** Like `encode`, for a message that is kept: a small one is a slice of `pool`. */
+  encodeIn(pool: Allocator, message: Encodable<T>): Buffer;
   /**
    * Encodes a message into several parts, in order, with the same bytes as `encode`. Large values
    * are referenced rather than copied, and must not change until all parts are sent. The first part
@@ -65,6 +68,7 @@ export function codec<T>(
   return Object.freeze({
     name,
     encode: (message: Encodable<T>) => written(message, write).take(),
+    encodeIn: (pool: Allocator, message: Encodable<T>) => written(message, write).take(pool),
     encodeParts: (message: Encodable<T>, roomBytes = 0) =>
       written(message, write).takeParts(roomBytes),
     decode: (bytes: Uint8Array, budget?: PartsBudget) => decode(name, bytes, read, budget),

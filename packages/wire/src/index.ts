@@ -33,6 +33,7 @@ export * from "./generated/index.ts";
 export { invalidArgument } from "./invalid-argument.ts";
 export { isKnownAge } from "./known-age.ts";
 export { PlainNodeReader } from "./plain-node.ts";
+export { type Allocator, BytePool } from "./byte-pool.ts";
 export { plainNodeBytesMax, PlainNodeWriter } from "./plain-node-writer.ts";
 export { decodeValue } from "./replicated-value.ts";
 export { STATUS_DETAILS_KEY, decodeStatusDetails, encodeStatusDetails } from "./status-details.ts";

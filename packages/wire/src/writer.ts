@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import protobuf from "protobufjs/minimal.js";
+import type { Allocator } from "./byte-pool.ts";
 import { badInteger } from "./integers.ts";
 
 /** Values smaller than this are copied, because a separate part would be no cheaper. */
@@ -126,8 +127,8 @@ export class Writer {
   }
 
   /** Takes the message as one new buffer. The writer is then empty. */
-  take(): Buffer {
-    if (this.#largeBytes === 0) return this.#takeOwn(0);
+  take(allocator: Allocator = Buffer): Buffer {
+    if (this.#largeBytes === 0) return this.#takeOwn(0, allocator);
     return Buffer.concat(this.takeParts(0));
   }
 
@@ -136,7 +137,7 @@ export class Writer {
    * with `roomBytes` for the caller to fill. The writer is then empty.
    */
   takeParts(roomBytes: number): Buffer[] {
-    const own = this.#takeOwn(roomBytes);
+    const own = this.#takeOwn(roomBytes, Buffer);
     if (this.#largeBytes === 0) return [own];
     const parts: Buffer[] = [];
     let from = 0;
@@ -151,8 +152,8 @@ export class Writer {
     return parts;
   }
 
-  #takeOwn(roomBytes: number): Buffer {
-    const own = Buffer.allocUnsafe(roomBytes + this.#at);
+  #takeOwn(roomBytes: number, allocator: Allocator): Buffer {
+    const own = allocator.allocUnsafe(roomBytes + this.#at);
     own.set(new Uint8Array(this.#bytes.buffer, 0, this.#at), roomBytes);
     this.#at = 0;
     return own;

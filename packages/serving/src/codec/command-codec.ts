@@ -10,6 +10,7 @@ import {
   type TreeErrorCode,
 } from "@meridian/tree";
 import {
+  BytePool,
   Command as CommandMessage,
   type Encodable,
   type ICommand,
@@ -34,6 +35,9 @@ import {
 import { encodeAccess } from "../reads/read-access.ts";
 import { encodeValues, valuesOf } from "./value-codec.ts";
 
+/** The log's cache, the tree and its history all keep slices of the newest commands. */
+const pool = new BytePool();
+
 /**
  * Encodes a command for the log, in a form readable by members that lack the features in `lacking`.
  */
@@ -48,11 +52,11 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   if (large || tracksParents || (decided ?? call ?? identity) !== undefined) {
     const issued = { session, sequence, acknowledged, timeMs, attachment, identities, large };
     const rare = { tracksConflicts, tracksParents, decided, call, identity };
-    return CommandMessage.encode({ ...issued, ...rare, ...encodeOperation(operation) });
+    return CommandMessage.encodeIn(pool, { ...issued, ...rare, ...encodeOperation(operation) });
   }
   // Special-case the most common command, because an object spread would dominate its cost.
   if (operation.kind === "set") {
-    return CommandMessage.encode({
+    return CommandMessage.encodeIn(pool, {
       session,
       sequence,
       acknowledged,
@@ -63,7 +67,7 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
       set: encodeSet(operation),
     });
   }
-  return CommandMessage.encode({
+  return CommandMessage.encodeIn(pool, {
     session,
     sequence,
     acknowledged,

@@ -37,7 +37,8 @@ const countAt = 9 + uint53Bytes;
 const entryHeaderBytes = 1 + uint53Bytes + 4;
 const noState = Buffer.alloc(0);
 const none: readonly undefined[] = [];
-const kinds: readonly EntryKind[] = ["command", "empty", "configuration"];
+/** The kinds of entries, each at the number that stands for it. */
+export const kinds: readonly EntryKind[] = ["command", "empty", "configuration"];
 
 /**
  * Packs consecutive entries into as few records as the size limit allows. Numbers are big-endian.

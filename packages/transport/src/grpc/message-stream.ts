@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import type { Http2Stream } from "node:http2";
-import type { Codec, Encodable } from "@meridian/wire";
+import type { Allocator, Codec, Encodable } from "@meridian/wire";
 import { largeMessageBytes } from "../flow.ts";
 import { BegunMessage } from "./input/begun-message.ts";
 import { removeReader } from "./internals.ts";
@@ -37,15 +37,22 @@ export class MessageStream {
   readonly #stream: Http2Stream;
   readonly #bytesMax: number;
   readonly #events: MessageEvents;
+  readonly #allocator: Allocator;
   #bufferedBytes = 0;
   readonly #begun = new BegunMessage();
   #isReading = false;
 
   /**
    * Creates a stream that reads nothing until `read` is called. `bytesMax` is the maximum message
-   * size.
+   * size. Received messages are copied into buffers from `allocator`.
    */
-  constructor(stream: Http2Stream, bytesMax: number, events: MessageEvents) {
+  constructor(
+    stream: Http2Stream,
+    bytesMax: number,
+    events: MessageEvents,
+    allocator: Allocator = Buffer,
+  ) {
+    this.#allocator = allocator;
     this.#stream = stream;
     this.#bytesMax = bytesMax;
     this.#events = events;
@@ -119,7 +126,7 @@ export class MessageStream {
       let message = bytes.subarray(at + prefixBytes, at + wanted);
       // Received bytes are part of a larger buffer, which a message must not keep alive.
       if (!isOwn || wanted < largeMessageBytes || wanted * 2 < bytes.byteLength) {
-        const copy = Buffer.allocUnsafe(message.byteLength);
+        const copy = this.#allocator.allocUnsafe(message.byteLength);
         copy.set(message);
         message = copy;
       }

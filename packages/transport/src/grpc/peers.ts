@@ -5,7 +5,7 @@ import grpc, {
   type UntypedServiceImplementation,
   type sendUnaryData,
 } from "@grpc/grpc-js";
-import { PeerGoodbye } from "@meridian/wire";
+import { BytePool, PeerGoodbye } from "@meridian/wire";
 import { machineClock } from "../clock.ts";
 import { PeerInboxes } from "../peers/peer-inbox.ts";
 import { internalError, refusalOf } from "../refusal.ts";
@@ -15,7 +15,7 @@ import { ForeignPeerError } from "../peers/foreign-peer.ts";
 import { reportForeignPeer } from "./admission/foreign-peers.ts";
 import { identityOfCall } from "./guarded-handlers.ts";
 import { resetCall, serverInternals } from "./internals.ts";
-import { MessageStream } from "./message-stream.ts";
+import { type MessageEvents, MessageStream } from "./message-stream.ts";
 import type { Serving } from "./serving.ts";
 import { faultStatus, statusOf } from "./status.ts";
 
@@ -86,7 +86,7 @@ function connect(
     inbox.close();
     callback(status);
   };
-  const messages = new MessageStream(stream, messageBytesMax, {
+  const events: MessageEvents = {
     received: (bytes) => {
       if (over) return;
       try {
@@ -98,7 +98,9 @@ function connect(
     },
     refused: (why) => close(faultStatus(why, messageBytesMax)),
     drained: () => undefined,
-  });
+  };
+  // The entries of the log are slices of these messages, and outlive the clients' requests.
+  const messages = new MessageStream(stream, messageBytesMax, events, new BytePool());
   stream.once("end", () => {
     if (!over) callback(null, PeerGoodbye.encode({}));
     over = true;
