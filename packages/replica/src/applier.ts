@@ -1,6 +1,6 @@
 import type { Entry, Raft } from "@meridian/consensus";
 import { type Command, type Operation, type Tree, zonesPath } from "@meridian/tree";
-import { decodeCommand } from "@meridian/serving";
+import { decodeCommand, sleep } from "@meridian/serving";
 import { invariant } from "@meridian/transport";
 import type { ExpiryProposer } from "./session-expiry/expiry-proposer.ts";
 import type { LeaderContact } from "./leader-contact/leader-contact.ts";
@@ -40,6 +40,8 @@ const stepChanges = 5_000;
 const pauseMs = 5;
 /** The least time for which reads that are under way can still use compacted revisions. */
 const compactedMs = 10_000;
+/** A planned stop waits this long for its snapshot, a third of what the rendered files allow. */
+const stopWait = { msMax: 10_000, pollMs: 20 };
 
 /**
  * Keeps the tree of a member: applies committed entries, takes snapshots, and restores the leader's
@@ -126,7 +128,7 @@ export class Applier {
         traced?.apply(entry, replica.isLeader, this.tree, command) ??
         this.tree.apply(index, entry.term, command);
       for (const session of applied.endedSessions) contact.liveness.forget(session);
-      changes += applied.transactions[0]?.changes.length ?? 0;
+      for (const transaction of applied.transactions) changes += transaction.changes.length;
       listeners.applied(index, applied);
       this.tickets.applied(command, applied, entry.data.byteLength);
       queue.applied(command, applied);
@@ -136,7 +138,7 @@ export class Applier {
     this.appliedBytes += bytes;
     this.tickets.reached(this.appliedTerm, index);
     expiry.applied(index);
-    this.snapshots.consider(this.#applied, contact.safeIndex, bytes);
+    this.snapshots.consider(this.#applied, contact.safeIndex, bytes, changes);
   }
 
   #mustPause(index: number, command: Command | undefined, changes: number): boolean {
@@ -228,6 +230,23 @@ export class Applier {
     this.snapshots.leaderResidueIndex = this.#parts.contact.residueIndex;
     if (!this.restoring)
       this.snapshots.sweep(this.#applied, this.#parts.contact.safeIndex, isStalled);
+  }
+
+  /** Takes a snapshot before a planned stop. Returns undefined if the log is short enough. */
+  shortenReplay(): Promise<void> | undefined {
+    if (!this.restoring) this.snapshots.planStop();
+    return this.snapshots.delaysStop ? this.#awaitSnapshot() : undefined;
+  }
+
+  async #awaitSnapshot(): Promise<void> {
+    const { clock, log } = this.#options;
+    const untilMs = clock.nowMs() + stopWait.msMax;
+    log.info({}, "taking a snapshot before the stop");
+    // oxlint-disable-next-line no-await-in-loop -- this polls
+    while (this.snapshots.delaysStop && clock.nowMs() < untilMs)
+      await sleep(clock, stopWait.pollMs);
+    if (this.snapshots.delaysStop)
+      log.warn({}, "stopping without a new snapshot: the next start replays the log");
   }
 
   stop(): void {

@@ -281,6 +281,11 @@ export class Replica {
   /** Writes all files anew from memory; see `SnapshotTaker.rewrite`. */
   readonly rewrite = (): Promise<void> => this.#applier.snapshots.rewrite();
 
+  /** See `Applier.shortenReplay`. */
+  shortenReplay(): Promise<void> | undefined {
+    return this.#applier.shortenReplay();
+  }
+
   /** Whether the disk has not completed a write for several seconds. */
   get isDiskFailing(): boolean {
     return this.#persister.isFailing;

@@ -18,11 +18,16 @@ import { ValueBalance } from "./value-balance.ts";
 /** Maximum number of entries that a witness keeps, even if a full member is further behind. */
 const witnessEntriesMax = 1_000_000;
 /**
- * Number of entries between snapshots, per tree node. A snapshot's cost is proportional to the
- * number of nodes, so the amortized cost per write is at most two nodes, and a restart replays at
- * most half as many entries as it reads nodes.
+ * Number of changes between snapshots, per tree node. A snapshot's cost is proportional to the
+ * number of nodes, so the amortized cost per change is at most two nodes, and a restart replays at
+ * most half as many changes as it reads nodes.
  */
-const entriesPerNode = 0.5;
+const changesPerNode = 0.5;
+/**
+ * Number of changes that trigger a snapshot, however few entries they are in. A replay takes about
+ * a second for them.
+ */
+const changesMax = 50_000;
 /**
  * Total entry size that triggers a snapshot, regardless of the number of entries. LevelDB maps its
  * tables into memory when it deletes them, so the log on disk must stay small.
@@ -35,8 +40,8 @@ const entryBytesMax = 8 * 1024 * 1024;
 const largeBytesMax = 64 * 1024 * 1024;
 /**
  * Total entry size that is enough to retain for slightly lagging members, even if that is only a
- * few entries. For a large tree, the log may grow as large as the data, because sending a snapshot
- * would cost as much.
+ * few entries. For a large tree, the log may grow as large as the snapshot's file. Large values do
+ * not count: a member gets them much faster with a snapshot than by applying their entries.
  */
 const keptBytesMin = 256 * 1024 * 1024;
 /**
@@ -50,11 +55,13 @@ const entryBytesPerDataByte = 4;
  */
 const paidBytes = 64 * 1024 * 1024;
 /**
- * A large tree is snapshotted early if at most `entriesMax` entries arrive within `ms`. Doing so
- * while idle delays no clients and speeds up restarts, since replaying an entry takes several times
+ * A large tree is snapshotted early if at most `changesMax` changes arrive within `ms`. Doing so
+ * while idle delays no clients and speeds up restarts, since replaying a change takes several times
  * longer than reading a node.
  */
-const quiet = { ms: 2_000, entriesMax: 1_000 };
+const quiet = { ms: 2_000, changesMax: 1_000 };
+/** Before a planned stop, a snapshot is worth taking if the log weighs this share of it. */
+const stopShare = 1 / 4;
 /**
  * Maximum pause after a slice. The pause yields the CPU to other work for twice as long as the
  * slice took.
@@ -114,6 +121,10 @@ export class SnapshotTaker {
   #stopped = false;
   /** Size of the entries applied since the newest snapshot. */
   #entryBytes = 0;
+  /** Number of znodes that those entries have changed. */
+  #changes = 0;
+  /** The index that a snapshot should reach before the member stops, or 0. */
+  #stopIndex = 0;
   /** The storage's `largeBytes` at the time of the newest snapshot. */
   #largeBytesBefore = 0;
   /** Estimated size of the newest snapshot. */
@@ -141,12 +152,25 @@ export class SnapshotTaker {
     return this.disk === "full" || this.disk === "exhausted";
   }
 
+  /** Whether the snapshot that `planStop` asks for is not complete yet. */
+  get delaysStop(): boolean {
+    if (this.#stopIndex === 0 || this.#stopped) return false;
+    if (this.#busy) return true;
+    return (this.#options.storage.log.snapshot()?.index ?? 0) < this.#stopIndex && this.#isLong();
+  }
+
+  /** Asks for a snapshot without pauses, if that would shorten the next start noticeably. */
+  planStop(): void {
+    if (this.#isLong()) this.#stopIndex = this.#tree().appliedIndex;
+  }
+
   /**
-   * Starts a snapshot or compaction if one is due. Call this after applying `entryBytes` of
-   * entries. `safeIndex` is the index up to which witnesses may drop the log.
+   * Starts a snapshot or compaction if one is due. Call this after applying `entryBytes` of entries
+   * with so many `changes`. `safeIndex` is the index up to which witnesses may drop the log.
    */
-  consider(applied: AppliedLog, safeIndex: number, entryBytes: number = 0): void {
+  consider(applied: AppliedLog, safeIndex: number, entryBytes = 0, changes = 0): void {
     this.#entryBytes += entryBytes;
+    this.#changes += changes;
     this.#hold.grow(entryBytes);
     if (this.#busy || this.#stopped) return;
     if (this.#rewrite !== undefined) return this.#beginRewrite(this.#rewrite, applied, safeIndex);
@@ -166,14 +190,16 @@ export class SnapshotTaker {
     }
     if (this.holdsResidue) return this.#purge(applied);
     if (this.disk !== "ample" && this.#reclaim(applied)) return;
+    if (this.#stopIndex > 0 && this.delaysStop) return this.#begin(applied);
     if (!this.#isDue()) return;
-    if (this.#grown() >= nodeCount * entriesPerNode) this.#begin(applied);
+    if (this.#replayed() >= nodeCount * changesPerNode) this.#begin(applied);
     else this.#awaitQuiet(applied);
   }
 
   /** Called when the leader's snapshot has replaced the tree and the log. */
   onInstalled(): void {
     this.#balance.begin()();
+    this.#changes = 0;
     this.#savedBytes = this.#tree().footprint.snapshotBytes;
   }
 
@@ -198,7 +224,7 @@ export class SnapshotTaker {
   sweep(applied: AppliedLog, safeIndex: number, isFull: boolean): void {
     this.#release(applied, isFull);
     const isWanted = this.#rewrite !== undefined || this.holdsResidue || this.disk !== "ample";
-    if (isWanted) this.consider(applied, safeIndex);
+    if (isWanted || this.#stopIndex > 0) this.consider(applied, safeIndex);
     const { putBytes, listed } = this.#options.storage.values;
     if (putBytes + listed.length > 0) this.#tendValues(applied);
   }
@@ -293,8 +319,12 @@ export class SnapshotTaker {
 
   /** The minimum space that a snapshot must free to be worth taking early. */
   #reclaimedBytes(): number {
-    const snapshotBytes = this.#balance.referringBytes ?? this.#tree().footprint.snapshotBytes;
-    return Math.max(reclaimedBytesMin, (1 + snapshotBytes) * reclaimedShares[this.disk]);
+    return Math.max(reclaimedBytesMin, (1 + this.#fileBytes()) * reclaimedShares[this.disk]);
+  }
+
+  /** The size that the file of a snapshot would have. */
+  #fileBytes(): number {
+    return this.#balance.referringBytes ?? this.#tree().footprint.snapshotBytes;
   }
 
   /** Number of entries applied since the newest snapshot. */
@@ -303,23 +333,44 @@ export class SnapshotTaker {
     return this.#tree().appliedIndex - (storage.log.snapshot()?.index ?? 0);
   }
 
+  /** The data that a snapshot would write. It only refers to the values that are in files. */
+  #writtenBytes(): number {
+    return this.#balance.referringBytes ?? this.#tree().dataBytes;
+  }
+
+  /** The steps of a replay: a change is one, and so is an entry that changes nothing. */
+  #replayed(): number {
+    return Math.max(this.#grown(), this.#changes);
+  }
+
+  /** The entries or changes since the newest snapshot, as a share of those that trigger one. */
+  #progress(): number {
+    return Math.max(this.#grown() / this.#options.snapshotEntries, this.#changes / changesMax);
+  }
+
+  /** Whether a start would spend a noticeable part of its time on the log. */
+  #isLong(): boolean {
+    if (this.#options.witness || this.#isFull) return false;
+    const logBytes = this.#entryBytes + (paidBytes * this.#replayed()) / changesMax;
+    return logBytes >= Math.max(entryBytesMax, this.#fileBytes() * stopShare);
+  }
+
   /**
    * Whether enough was written to pay for writing all data again. Entries that only add data pay
    * little: a restart would read as much from the new snapshot as from the old one and the log.
    */
   #isPaid(): boolean {
     const { footprint } = this.#tree();
-    const dataBytes = this.#balance.referringBytes ?? this.#tree().dataBytes;
     const obsoleteBytes = Math.max(
       0,
       this.#savedBytes + this.#entryBytes - footprint.snapshotBytes,
     );
-    return obsoleteBytes + (paidBytes * this.#grown()) / this.#options.snapshotEntries >= dataBytes;
+    return obsoleteBytes + paidBytes * this.#progress() >= this.#writtenBytes();
   }
 
   /** Whether a snapshot of a tree with few nodes is due. */
   #isDue(): boolean {
-    if (this.#grown() >= this.#options.snapshotEntries && this.#isPaid()) return true;
+    if (this.#progress() >= 1 && this.#isPaid()) return true;
     const enoughBytes = this.#tree().dataBytes * entryBytesPerDataByte;
     const largeBytes = this.#options.storage.largeBytes - this.#largeBytesBefore;
     const smallBytes = this.#entryBytes - largeBytes;
@@ -371,11 +422,13 @@ export class SnapshotTaker {
   #awaitQuiet(applied: AppliedLog): void {
     if (this.#cancelWait !== undefined) return;
     const { appliedIndex } = this.#tree();
+    const changes = this.#changes;
     const { clock } = this.#options;
     this.#cancelWait = clock.after(quiet.ms, () => {
       this.#cancelWait = undefined;
       if (this.#busy || this.#stopped || !this.#isDue()) return;
-      if (this.#tree().appliedIndex - appliedIndex > quiet.entriesMax) this.#awaitQuiet(applied);
+      const arrived = Math.max(this.#tree().appliedIndex - appliedIndex, this.#changes - changes);
+      if (arrived > quiet.changesMax) this.#awaitQuiet(applied);
       else this.#begin(applied);
     });
   }
@@ -415,6 +468,7 @@ export class SnapshotTaker {
     const erases = (storage.log.snapshot()?.index ?? 0) < this.#tree().residueIndex;
     const values = storage.values.list({ erases });
     const entryBytes = this.#entryBytes;
+    const changes = this.#changes;
     const { snapshotBytes } = this.#tree().footprint;
     const { largeBytes } = storage;
     this.#hold.mark(snapshot.index);
@@ -424,13 +478,14 @@ export class SnapshotTaker {
     try {
       if (isInline && storage.pages?.keepEarlier)
         await this.#keepWayBack(labelOf({ index, term }), erases);
-      const encoded = records(snapshot, values, isInline, clock);
+      const encoded = records(snapshot, values, isInline, clock, () => this.#stopIndex > 0);
       await store({ mark: { index, term, configuration }, records: encoded, values });
     } finally {
       snapshot.release();
     }
     settle();
     this.#entryBytes -= entryBytes;
+    this.#changes = Math.max(0, this.#changes - changes);
     this.#largeBytesBefore = largeBytes;
     this.#savedBytes = snapshotBytes;
   }
@@ -450,7 +505,7 @@ export class SnapshotTaker {
    */
   #dispensable(snapshotIndex: number): number {
     if (this.#isFull) return snapshotIndex;
-    const usualBytes = Math.max(keptBytesMin, this.#tree().dataBytes);
+    const usualBytes = Math.max(keptBytesMin, this.#writtenBytes());
     const bytes = Math.min(usualBytes, this.#reclaimedBytes());
     return Math.max(snapshotIndex - this.#options.keptEntries, this.#hold.followedBy(bytes));
   }
@@ -516,6 +571,7 @@ async function* records(
   list: ValueList,
   isInline: boolean,
   clock: Clock,
+  isHurried: () => boolean,
 ): AsyncGenerator<PackedRecords> {
   const encoder = new SnapshotEncoder(list, isInline);
   for (;;) {
@@ -523,7 +579,7 @@ async function* records(
     if (!snapshot.pour(encoder)) break;
     const tookMs = clock.nowMs() - startedMs;
     yield encoder.take();
-    await rest(clock, Math.min(2 * tookMs, restMsMax));
+    await rest(clock, isHurried() ? 0 : Math.min(2 * tookMs, restMsMax));
   }
   // Earlier releases ignore the list, so its last value can have what they cannot read.
   const annex = encoder.annex?.take().bytes;

@@ -1,6 +1,7 @@
 import { silentLog } from "@meridian/serving";
 import { type Tree, ViewLostError } from "@meridian/tree";
 import { expect, test } from "vitest";
+import { withAbilities } from "../../src/membership/abilities-note.ts";
 import { type AppliedLog, SnapshotTaker } from "../../src/snapshots/snapshot-taker.ts";
 
 test("a snapshot that is read too slowly is given up, and the member continues", async () => {
@@ -149,6 +150,39 @@ test.each([
   const tree = (): Tree => Object.assign(lostTree(), { residueIndex: 5 });
   new SnapshotTaker(known, tree, () => expect.unreachable()).consider(appliedLog(1), 0);
   expect({ attempts, compacted }).toEqual(expected);
+});
+
+test("the log does not grow with the values that a snapshot only refers to", async () => {
+  const MiB = 1024 * 1024;
+  const compacted: number[] = [];
+  const known = { ...options(), snapshotEntries: 50_000, keptEntries: 10_000 };
+  const tree = Object.assign(lostTree(), {
+    residueIndex: 0,
+    footprint: { snapshotBytes: 0, storedBytes: 0 },
+    versions: { total: { bytes: 0, heapBytes: 0 } },
+    snapshot: () => ({ index: tree.appliedIndex, release() {} }),
+  });
+  const failures: unknown[] = [];
+  const compact = (to: number) => Promise.resolve(void compacted.push(to));
+  Object.assign(known.storage, { compact, saveSnapshot: () => Promise.resolve() });
+  const taker = new SnapshotTaker(
+    known,
+    () => tree,
+    (error) => failures.push(error),
+  );
+  const finalized = withAbilities(configuration);
+  const applied = { ...appliedLog(1), configurationAt: () => finalized };
+  // Each step adds 100 MiB of large values in ten entries.
+  for (let step = 1; step <= 10; step++) {
+    const dataBytes = step * 100 * MiB;
+    const footprint = { snapshotBytes: dataBytes + MiB, storedBytes: dataBytes };
+    Object.assign(tree, { appliedIndex: 10 * step, dataBytes, footprint });
+    Object.assign(known.storage.values, { putBytes: dataBytes });
+    taker.consider(applied, 0, 100 * MiB);
+    taker.sweep(applied, 0, false);
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  expect([failures, compacted.at(-1)]).toEqual([[], 70]);
 });
 
 let attempts = 0;

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { forwardedAccess, withDetours, withRecipes, withRouting } from "@meridian/calls";
 import { StoreUses } from "@meridian/control";
 import { StoreAlarmWatch } from "@meridian/metrics";
-import type { MemberData } from "@meridian/replica";
+import type { GroupMember, MemberData } from "@meridian/replica";
 import {
   addressFor,
   inStep,
@@ -130,10 +130,17 @@ export async function startServer(
   const retire: Server["retire"] = async (leaving) => {
     isRetired = true;
     grpc.setServing(false);
-    await member?.retire(leaving);
+    if (member) await retireMember(member, leaving);
   };
   const hasLeader = (): boolean => member?.leader !== undefined;
   return { storage: data?.storage, stop, isReady, hasLeader, retire };
+}
+
+/** The lead moves at once, but callers are served until a last snapshot is complete. */
+async function retireMember(member: GroupMember, leaving: readonly string[]): Promise<void> {
+  const snapshot = member.replica.shortenReplay();
+  if (snapshot) await Promise.all([member.handOver(leaving), snapshot]);
+  await member.retire(leaving);
 }
 
 /** Starts the alarms for connections, DNS, doors and stores. The result reports them. */
