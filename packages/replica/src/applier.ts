@@ -66,6 +66,8 @@ export class Applier {
   #pausedIndex = 0;
   /** The moving zones that are yet to be counted before the zone table at an index. */
   #uncounted = { index: 0, prefixes: [] as string[] };
+  /** The end of the entries that were in the log when the tree was last restored. */
+  #replayIndex: number;
   #dropsAtMs = 0;
   #stopped = false;
 
@@ -74,6 +76,7 @@ export class Applier {
     this.#parts = parts;
     const { raft, exchange, onFailure } = parts;
     this.tree = options.tree;
+    this.#replayIndex = options.storage.log.lastIndex();
     this.tickets = new TicketBook(options, this.tree.appliedIndex);
     this.snapshots = new SnapshotTaker(options, () => this.tree, onFailure);
     this.#applied = {
@@ -143,7 +146,10 @@ export class Applier {
 
   #mustPause(index: number, command: Command | undefined, changes: number): boolean {
     // A replay is faster than the disk that takes its values, which would fill the memory.
-    if (this.#options.storage.values.isBehind) return true;
+    const { storage } = this.#options;
+    if (storage.values.isBehind) return true;
+    // It would also lose the history. New writes do not wait for that.
+    if (index <= this.#replayIndex && storage.pages?.isBehind === true) return true;
     if (command === undefined) return false;
     const { tree } = this;
     const { operation } = command;
@@ -204,6 +210,7 @@ export class Applier {
     if (this.#stopped) return;
     log.info({ index: mark.index, term: mark.term }, "snapshot installed");
     raft.applied(mark.index);
+    this.#replayIndex = raft.lastIndex;
     storage.values.releaseFormer();
     this.snapshots.onInstalled();
     const committed = this.#committed.filter((entry) => entry.index > mark.index);

@@ -68,6 +68,7 @@ test("the cache has the same entries, whatever buffers they are slices of", () =
     const read: [Entry | undefined, Entry][] = [];
     let model: Entry[] = [];
     let next = 1;
+    let mostPinned = 0;
     let pool = new Uint8Array(0);
     for (const [number, it] of steps.entries()) {
       if ("truncate" in it) {
@@ -87,7 +88,7 @@ test("the cache has the same entries, whatever buffers they are slices of", () =
         model.push(entry);
         const bytes = () => model.reduce((sum, kept) => sum + kept.data.length + 96, 0);
         while (bytes() > bytesMax) model.shift();
-        expect(pinnedBytes(cache, model)).toBeLessThanOrEqual(bytesMax / 2);
+        mostPinned = Math.max(mostPinned, pinnedBytes(cache, model));
       }
       const [first] = model;
       expect(cache.firstIndex).toBe(first?.index);
@@ -97,6 +98,7 @@ test("the cache has the same entries, whatever buffers they are slices of", () =
       expect(cache.slice(first.index, next, Infinity)?.map(plain)).toEqual(model.map(plain));
       read.push([cache.get(first.index), first]);
     }
+    expect(mostPinned).toBeLessThanOrEqual(bytesMax / 2);
     // An entry that was read does not change when the cache uses its memory again.
     for (const [got, expected] of read) expect(plain(got!)).toEqual(plain(expected));
   });

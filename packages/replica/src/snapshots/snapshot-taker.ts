@@ -174,26 +174,28 @@ export class SnapshotTaker {
     this.#hold.grow(entryBytes);
     if (this.#busy || this.#stopped) return;
     if (this.#rewrite !== undefined) return this.#beginRewrite(this.#rewrite, applied, safeIndex);
-    const { storage, witness, snapshotEntries, keptEntries } = this.#options;
-    const lastIndex = storage.log.lastIndex();
-    const firstIndex = storage.log.firstIndex();
-    const { appliedIndex, nodeCount } = this.#tree();
-    if (witness) {
-      this.#purgeWitness(applied, Math.min(safeIndex, appliedIndex));
-      if (this.#busy) return;
-      const wanted = Math.max(safeIndex - keptEntries, lastIndex - witnessEntriesMax);
-      const floor = Math.min(wanted, appliedIndex, lastIndex);
-      if (floor - firstIndex <= snapshotEntries || !this.#isStored(applied, floor)) return;
-      const known = applied.configurationAt(floor);
-      if (known !== undefined) void this.#run(() => this.#forget(floor, known));
-      return;
-    }
+    if (this.#options.witness) return this.#trimWitness(applied, safeIndex);
     if (this.holdsResidue) return this.#purge(applied);
     if (this.disk !== "ample" && this.#reclaim(applied)) return;
     if (this.#stopIndex > 0 && this.delaysStop) return this.#begin(applied);
     if (!this.#isDue()) return;
-    if (this.#replayed() >= nodeCount * changesPerNode) this.#begin(applied);
+    if (this.#replayed() >= this.#tree().nodeCount * changesPerNode) this.#begin(applied);
     else this.#awaitQuiet(applied);
+  }
+
+  /** Drops the entries that a witness need not keep, once there are enough of them. */
+  #trimWitness(applied: AppliedLog, safeIndex: number): void {
+    const { storage, snapshotEntries, keptEntries } = this.#options;
+    const lastIndex = storage.log.lastIndex();
+    const firstIndex = storage.log.firstIndex();
+    const { appliedIndex } = this.#tree();
+    this.#purgeWitness(applied, Math.min(safeIndex, appliedIndex));
+    if (this.#busy) return;
+    const wanted = Math.max(safeIndex - keptEntries, lastIndex - witnessEntriesMax);
+    const floor = Math.min(wanted, appliedIndex, lastIndex);
+    if (floor - firstIndex <= snapshotEntries || !this.#isStored(applied, floor)) return;
+    const known = applied.configurationAt(floor);
+    if (known !== undefined) void this.#run(() => this.#forget(floor, known));
   }
 
   /** Called when the leader's snapshot has replaced the tree and the log. */

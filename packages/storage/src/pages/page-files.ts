@@ -111,6 +111,10 @@ export class PageFiles implements Pages {
     return this.#next;
   }
 
+  get isBehind(): boolean {
+    return 4 * this.#waitingBytes > waitingBytesMax;
+  }
+
   add(bytes: readonly Uint8Array[], text: string): number {
     const number = this.#next;
     this.#next += 1;

@@ -18,6 +18,8 @@ export interface Pages {
   readonly first: number;
   /** Number that the next page gets. */
   readonly end: number;
+  /** Whether so much waits for the disk that pages will soon be dropped. */
+  readonly isBehind?: boolean;
   /** Adds a page and returns its number. The parts of `bytes` are concatenated. */
   add(bytes: readonly Uint8Array[], text: string): number;
   /** Returns a page, or undefined if it is lost, in which case `first` advances past its number. */
