@@ -73,7 +73,7 @@ export async function importSource(
   const start = startOf(source, to);
   const others = async () => (options.delete ? await othersIn(meridian, to, start, nodes) : []);
   const [changing, going] = await Promise.all([overwrittenBy(meridian, nodes), others()]);
-  if (changing.length + going.length > 0) await refuseProtectedTarget(meridian, to);
+  await refuseProtectedTarget(meridian, { znodes: changing, subtrees: going });
   const unfit = nodes.filter(isOverLimit).map(({ path }) => path);
   if (unfit.length > 0) options.onLoss(`a path or value is over the limits at ${named(unfit)}`);
   if (changing.length > 0) options.onLoss(`overwriting ${named(changing)}`);

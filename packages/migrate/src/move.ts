@@ -115,7 +115,7 @@ export async function refuseUnfitTarget(
   move: Move,
   snapshot: Snapshot,
 ): Promise<void> {
-  if (move.overwrite) await refuseProtectedTarget(meridian, move.to);
+  if (move.overwrite) await refuseProtectedTarget(meridian, { subtrees: [move.to] });
   if (snapshot.hasAuthentication && (await readRecord(meridian, move.to)) === undefined)
     await refuseOpenCopy(meridian, snapshot, move);
 }

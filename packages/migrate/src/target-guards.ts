@@ -36,15 +36,29 @@ export async function refuseOpenCopy(
   );
 }
 
+/** What a step overwrites or deletes: single znodes, and anything in whole subtrees. */
+interface Reach {
+  readonly znodes?: readonly string[];
+  readonly subtrees?: readonly string[];
+}
+
 /**
  * Guards a step that overwrites or deletes what a target has. The servers cannot tell its writes
- * from those of any other client.
- * @throws {MigrationError} CONFLICT if the target is in a protected store.
+ * from those of any other client. A caller that may not read the table of stores is not guarded.
+ * @throws {MigrationError} CONFLICT if the step reaches a protected store.
  */
-export async function refuseProtectedTarget(meridian: Meridian, to: string): Promise<void> {
-  const store = await storeAround(meridian, to);
-  const cause = store && protectionAgainst("be overwritten", store);
-  if (cause !== undefined) throw new MigrationError("CONFLICT", cause);
+export async function refuseProtectedTarget(
+  meridian: Meridian,
+  { znodes = [], subtrees = [] }: Reach,
+): Promise<void> {
+  if (znodes.length + subtrees.length === 0) return;
+  for (const store of (await visibleStores(meridian)) ?? []) {
+    const cause = protectionAgainst("be overwritten", store);
+    if (cause === undefined) continue;
+    const isInside = (path: string): boolean => isWithin(path, store.root);
+    if (znodes.some(isInside) || subtrees.some((it) => isInside(it) || isWithin(store.root, it)))
+      throw new MigrationError("CONFLICT", cause);
+  }
 }
 
 async function storeAround(meridian: Meridian, path: string): Promise<StoreRecord | undefined> {

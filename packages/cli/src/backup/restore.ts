@@ -57,12 +57,12 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
   const sources = await sourcesOf(backupsNamed(backups, id, choice.to), backups, moment, choice);
   return await withMeridian(choice, async (meridian) => {
     const present = (await visibleStores(meridian)) ?? [];
-    // The servers judge the restore of a whole store.
-    if (present.every(({ root }) => root !== path)) await refuseProtectedTarget(meridian, path);
     const parts = [];
     for (const source of sources) parts.push(await load(source, path, present));
     const [{ manifest }] = sources;
     const chosen = parts.flatMap((it) => it.chosen);
+    // These are plain writes. The servers judge the restore of a whole store.
+    await refuseProtectedTarget(meridian, { znodes: chosen.map((node) => node.path) });
     const lacks = parts.flatMap((it) => it.lacks);
     const hasStores = parts.some(({ stores }) => !stores.isEmpty);
     if (chosen.length <= 1 && !hasStores) refuseFormerStore(backups, path);

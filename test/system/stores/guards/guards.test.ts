@@ -32,7 +32,7 @@ beforeAll(async () => {
   await must(`certs issue local-1 --role node --region local --host 127.0.0.1 --dir ${dir}`);
   await must(`certs issue ann --role admin --dir ${dir}`);
   const port = await claimPorts("servers");
-  const settings = { tls: filesIn(dir, "local-1"), doors: { ports: `${port}-${port + 8}` } };
+  const settings = { tls: filesIn(dir, "local-1"), doors: { ports: `${port}-${port + 12}` } };
   cluster = await Cluster.start(scratch, 1, settings, { tls: tlsIn(dir, "ann") });
   const flags = Object.entries(filesIn(dir, "ann")).map(([flag, path]) => `--${flag} ${path}`);
   const address = cluster.nodes[0]?.address;
@@ -130,4 +130,37 @@ test("a backup is restored neither over a protected store nor into it", async ()
     expect(stdout + stderr).toContain("store saved is protected from deletion");
   }
   expect(await must("get /stores/saved/key")).toMatch(/^new/);
+});
+
+test("a backup of one key is not restored into a protected store, whatever the path", async () => {
+  const location = `--to ${join(scratch.path, "backups-of-a-key")}`;
+  await must("store create partial --protocol etcd --deletion-protection");
+  await must("put /stores/partial/key old");
+  await must(`backup create ${location} --path /stores/partial/key`);
+  await must("put /stores/partial/key new");
+  for (const flag of ["", " --path /stores", " --path /stores/partial"]) {
+    const { stderr } = await command(`backup restore ${location}${flag}`);
+    expect(stderr, `with "${flag}"`).toContain("store partial is protected from deletion");
+  }
+  expect(await must("get /stores/partial/key")).toMatch(/^new/);
+});
+
+test("a copy to a path above a protected store does not overwrite it", async () => {
+  const door = await doorOf("store create origin --protocol zookeeper --plain-text");
+  const source = `zookeeper://${door}`;
+  await must("store create below --protocol zookeeper --root /teams/below --deletion-protection");
+  await must("put /teams/below/key new");
+  await must("put /stores/origin/below/key old");
+  for (const line of ["import", "migrate cutover --yes --quiet 0 --overwrite"]) {
+    const { stderr } = await command(`${line} ${source} /teams`);
+    expect(stderr, `meridian ${line}`).toContain("store below is protected from deletion");
+  }
+  expect(await must("get /teams/below/key")).toMatch(/^new/);
+
+  // A copy that overwrites only the store's neighbours is no concern of the store.
+  await must("put /stores/origin/below/key new");
+  await must("put /stores/origin/beside copied");
+  await must("put /teams/beside own");
+  await must(`import ${source} /teams`);
+  expect(await must("get /teams/beside")).toMatch(/^copied/);
 });
