@@ -35,6 +35,9 @@ test("a store serves at the printed line, and keeps its data unless that is dele
     /^shop +etcd +\d+ +eu +none +3 +serving +\d+ +0 B +good$/m,
   );
   expect(await platform.must("store", "show", "shop")).toMatch(/^root +\/stores\/shop$/m);
+  await door.put("/a/b", "c");
+  const show = () => platform.must("store", "show", "shop");
+  await expect.poll(show, { timeout: 30_000 }).toMatch(/^history +17 B$/m);
   expect((await platform.command("zone", "rm", "/stores/shop")).stderr).toMatch(/store shop needs/);
   await platform.must("store", "rm", "shop");
   await expect(door.list("/a/")).rejects.toThrow("fetch failed");

@@ -313,6 +313,21 @@ export class TransactionPage {
     return this.#number((this.#starts[place * startLength] ?? 0) + 1);
   }
 
+  /** The size of the paths and data that the transactions after a local index have replaced. */
+  replacedBytesAfter(index: number, isCounted: (path: string) => boolean): number {
+    let bytes = 0;
+    for (let place = this.count - 1; place >= 0 && this.localIndex(place) > index; place -= 1) {
+      const head = this.#starts[place * startLength] ?? 0;
+      const firstPath = (this.#starts[place * startLength + 1] ?? 0) + 1;
+      for (let each = 0; each < this.#number(head + 4); each += 1) {
+        const at = head + headLength + each * changeLength;
+        const path = this.#texts[firstPath + each] ?? "";
+        if (this.#isReplaced(at) && isCounted(path)) bytes += path.length + this.#number(at + 10);
+      }
+    }
+    return bytes;
+  }
+
   /** Summarises a full page. */
   summary(): PageSummary {
     const ends: { cluster: string; incarnation: number; index: number }[] = [];
@@ -396,6 +411,10 @@ export class TransactionPage {
     return this.#bytes.byteLength - this.#number(first + 13) + this.#number(first + 14);
   }
 
+  #isReplaced(at: number): boolean {
+    return Math.floor(this.#number(at) / 2) % 4 === replacedKind;
+  }
+
   #number(at: number): number {
     return this.#numbers[at] ?? 0;
   }
@@ -421,8 +440,7 @@ export class TransactionPage {
       const begin = this.#bytes.byteLength - this.#number(at + 13) - from;
       const isNull = this.#number(at) % storedUnit >= nullFlag;
       const data = isNull ? nullData : bytes.subarray(begin, begin + this.#number(at + 14));
-      const isReplaced = Math.floor(this.#number(at) / 2) % 4 === replacedKind;
-      const list = isReplaced ? (replaced ??= []) : changes;
+      const list = this.#isReplaced(at) ? (replaced ??= []) : changes;
       const change = this.#change(at, this.#texts[text] ?? "", data, traits);
       const stored = Math.floor(this.#number(at) / storedUnit);
       list.push(stored === 0 ? change : withStored(change, this.values[stored - 1]));

@@ -1,4 +1,4 @@
-import type { Change, Transaction } from "../change.ts";
+import type { Transaction } from "../change.ts";
 import { sizeOf } from "../history/history.ts";
 import { OpenedPage } from "../history/opened-page.ts";
 import type { PageCache } from "../history/page-cache.ts";
@@ -68,6 +68,11 @@ export class StoreHistory implements HistorySize {
     for (let at = 0; replaced !== undefined && at < replaced.length; at += 1)
       this.#replacedBytes += replaced[at]?.stored?.byteLength ?? 0;
     if (bytes > pageBytes || this.#replacedBytes > replacedBytesMax) this.seal();
+  }
+
+  /** The size of the keys' old revisions in the open page that a compaction has left. */
+  openBytesAfter(compaction: number, root: string): number {
+    return this.#open?.replacedBytesAfter(compaction, (path) => isKey(root, path)) ?? 0;
   }
 
   /** Makes the open page a full one. */
@@ -149,12 +154,10 @@ export class StoreHistory implements HistorySize {
     const page = full
       ? opened.get(full, () => new OpenedPage(openPage(full)))
       : open && opened.get(open, () => new OpenedPage(open));
-    const isKey = ({ path }: Change): boolean =>
-      path.startsWith(`${root}/`) && !isDoorRecord(root, path);
     const writes = new Set<number>();
     for (let place = 0; page !== undefined && place < page.page.count; place += 1) {
       const { index, transaction } = page.at(place);
-      if (transaction.changes.some(isKey)) writes.add(index);
+      if (transaction.changes.some(({ path }) => isKey(root, path))) writes.add(index);
     }
     return [...writes];
   }
@@ -195,6 +198,10 @@ export class StoreHistory implements HistorySize {
       size.heapBytes += sign * heapOfPage(page);
     }
   }
+}
+
+function isKey(root: string, path: string): boolean {
+  return path.startsWith(`${root}/`) && !isDoorRecord(root, path);
 }
 
 /** The size of a transaction's events, with their stored values. */

@@ -107,9 +107,13 @@ export class StoreVersions {
     return stores.length === 0 ? undefined : exportSealedHistory(this.#state, stores);
   }
 
-  /** The space that a store's old revisions keep. It grows and shrinks by pages. */
+  /** The size of a store's old revisions. A full page counts whole, until it is dropped. */
   bytesOf(root: string): number {
-    return this.#stores.get(root)?.bytes ?? 0;
+    const store = this.#stores.get(root);
+    if (store === undefined) return 0;
+    // A mirrored mark has an index of the home's log.
+    const compaction = this.#state.nodes.versioned.heeds(root) ? this.compactionOf(root) : 0;
+    return store.bytes + store.openBytesAfter(compaction ?? 0, root);
   }
 
   /** 0 for a store without a compaction at its present home; undefined if there is no store. */

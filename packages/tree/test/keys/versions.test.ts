@@ -136,6 +136,24 @@ test("compacted revisions go at the second look, and the compaction's own events
   expect(versionsOf(tree, "k", indexes[15]! - 1)).toHaveLength(5);
 });
 
+test.for([10, 100_000])("a history of a few values of %i bytes has their size", (size) => {
+  const cluster = new Cluster("global", { values: new MemoryValues() });
+  const historyBytes = (): number => cluster.tree.versions.bytesOf(root);
+  const write = (): number => put(cluster, "k", "x".repeat(size));
+  const revisionBytes = `${root}/k`.length + size;
+  for (const url of ["first", "second"]) put(cluster, `${storeMark}/n1`, url);
+  write();
+  expect(historyBytes()).toBe(0);
+  const [second, third] = [write(), write()];
+  expect(historyBytes()).toBe(2 * revisionBytes);
+  put(cluster, compactionMark, String(second));
+  expect(historyBytes()).toBe(revisionBytes);
+  put(cluster, compactionMark, String(third));
+  expect(historyBytes()).toBe(0);
+  cluster.apply({ kind: "delete", path: `${root}/k`, version: -1 });
+  expect(historyBytes()).toBe(revisionBytes);
+});
+
 test("at its bound a store loses its oldest revisions, and says so until a compaction", () => {
   const { cluster } = overwritten(new MemoryValues(), { versionBytesMax: 11_000_000 });
   const { tree } = cluster;
