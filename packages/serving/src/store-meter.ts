@@ -49,14 +49,14 @@ export class StoreMeters {
 
 /** Counts the requests of one store's clients, and remembers whether its quota refuses them. */
 export class StoreMeter extends OperationMeter {
-  readonly #root: string;
+  readonly root: string;
   readonly #member: Member;
   /** The quota and its use when it last refused a write through this node. */
   #refusedAt: string | undefined;
 
   constructor(root: string, member: Member, clock: Clock) {
     super(() => clock.nowMs());
-    this.#root = root;
+    this.root = root;
     this.#member = member;
   }
 
@@ -89,7 +89,7 @@ export class StoreMeter extends OperationMeter {
   }
 
   #use(): string | undefined {
-    const quota = this.#member.tree.quotas().find(({ path }) => path === this.#root);
+    const quota = this.#member.tree.quotas().find(({ path }) => path === this.root);
     return quota && `${quota.bytes}/${quota.bytesMax} ${quota.nodes}/${quota.nodesMax}`;
   }
 }

@@ -6,6 +6,7 @@ import type { Encodable, IDoorClient } from "@meridian/wire";
 import { noRole } from "@meridian/tree";
 
 import type { Channels } from "../node/channels.ts";
+import type { DebugLog } from "../observability/debug-log.ts";
 import type { Log } from "../observability/log.ts";
 import { platformOf } from "./door-owner.ts";
 import { zookeeperState } from "./zookeeper-state.ts";
@@ -21,6 +22,7 @@ export interface DoorNode {
   /** Returns the platform id, or "" if there is none. */
   readonly platformId: () => string;
   readonly log: Log;
+  readonly debugLog: Pick<DebugLog, "connection">;
 }
 
 /** Where a door listens, and what it serves. */
@@ -57,7 +59,7 @@ export interface OpenDoor {
 
 /** Opens a door. Rejects if its address is in use. */
 export async function openDoor(node: DoorNode, plan: DoorPlan): Promise<OpenDoor> {
-  const security = { ...node.security, ...plan.security };
+  const security = securityOf(node, plan);
   const open = plan.system === "etcd" ? openEtcd : openZookeeper;
   const door = await open({ ...node, security }, plan);
   const { store, root, system } = plan;
@@ -72,9 +74,17 @@ export async function changeDoor(
   { door }: OpenDoor,
   plan: DoorPlan,
 ): Promise<OpenDoor> {
-  const security = { ...node.security, ...plan.security };
+  const security = securityOf(node, plan);
   await door.change({ ...plan, security });
   return { plan, door, hasTls: security.tls !== undefined };
+}
+
+function securityOf({ security, debugLog }: DoorNode, plan: DoorPlan): PortSecurity {
+  return {
+    ...security,
+    ...plan.security,
+    onConnection: (client, event) => debugLog.connection(plan, client, event),
+  };
 }
 
 async function openEtcd(

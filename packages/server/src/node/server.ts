@@ -29,6 +29,7 @@ import { compactStores } from "../listeners/auto-compaction.ts";
 import { createDeclaredStores } from "../listeners/declared-stores.ts";
 import { withZones } from "../listeners/zones.ts";
 import { operatorAudit, withAudit } from "../observability/audit.ts";
+import { DebugLog } from "../observability/debug-log.ts";
 import { withDebugging } from "../observability/debugging.ts";
 import { withSettingsReport } from "../observability/settings-report.ts";
 import { logUnapplied } from "../observability/unapplied-log.ts";
@@ -93,9 +94,10 @@ export async function startServer(
   const doors = new Doors(config);
   const hasData = config.role !== "witness";
   const relayed = member && new RelayedDoors(member);
-  const uses = new StoreUses(pipeline);
-  const reporter = member && hasData ? new StoreReporter(member, { doors, uses, tls }) : undefined;
-  const parts = { ...context, doors, uses, reporter, relayed, events, storage: data?.storage };
+  const debugLog = new DebugLog(log, pipeline, systemClock);
+  const security = { tls, onRefusal };
+  const stores = observeStores(tier, hasData, { doors, tls, debugLog });
+  const parts = { ...context, ...stores, doors, debugLog, relayed, events, storage: data?.storage };
   const withAlarms = watchProcess(config, tier, parts, disposers);
   const services = withAlarms(servicesOf(config, tier, parts, disposers, () => measured));
   let isRetired = false;
@@ -104,8 +106,7 @@ export async function startServer(
   const grpc = await serveAtOwnAddress(config, log, {
     ...services,
     ...(relayed && hasData && { relay: relayed.accept }),
-    tls,
-    onRefusal,
+    ...security,
     tokens,
     platformId,
     neighbours,
@@ -119,7 +120,7 @@ export async function startServer(
 
   disposers.defer(() => relayed?.close());
   disposers.defer(() => doors.close());
-  const links = { security: { tls, onRefusal }, connectionTo: channels.connectionTo, log };
+  const links = { security, connectionTo: channels.connectionTo, log, debugLog };
   if (member && hasData) await doors.open({ ...links, services, pipeline, member, platformId });
 
   const metrics = await openMetrics(config, measured);
@@ -141,6 +142,17 @@ async function retireMember(member: GroupMember, leaving: readonly string[]): Pr
   const snapshot = member.replica.shortenReplay();
   if (snapshot) await Promise.all([member.handOver(leaving), snapshot]);
   await member.retire(leaving);
+}
+
+/** Counts what stores use of a node. Only a member with data reports on them. */
+function observeStores(
+  { member, pipeline }: Tier,
+  hasData: boolean,
+  sources: Pick<TierContext, "tls"> & { readonly doors: Doors; readonly debugLog: DebugLog },
+): { readonly uses: StoreUses; readonly reporter: StoreReporter | undefined } {
+  const uses = new StoreUses(pipeline);
+  const reporter = member && hasData ? new StoreReporter(member, { ...sources, uses }) : undefined;
+  return { uses, reporter };
 }
 
 /** Starts the alarms for connections, DNS, doors and stores. The result reports them. */
@@ -192,6 +204,7 @@ function servicesOf(
     readonly storage: Server["storage"];
     readonly relayed: RelayedDoors | undefined;
     readonly events: ReturnType<typeof watchEvents>;
+    readonly debugLog: DebugLog;
   },
   disposers: Disposers,
   measured: () => MeasuredNode,
@@ -237,7 +250,7 @@ function servicesOf(
   services = withUsage(services, config, { meter, growth, member, traffic: channels.traffic });
   services = withEvents(services, journal, events.elections);
   services = withAudit(services, audit);
-  services = withDebugging(services, config, { log, journal, measured });
+  services = withDebugging(services, config, { ...context, measured });
   if (services.admin === undefined) return services;
   const admin = withOperatorRules(
     services.admin,

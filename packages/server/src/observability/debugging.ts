@@ -8,11 +8,13 @@ import { logLevels } from "@meridian/wire/log-levels";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { familiesOf, type MeasuredNode } from "../listeners/metrics.ts";
+import type { DebugLog } from "./debug-log.ts";
 import type { Log } from "./log.ts";
 
 /** The parts of a node that its methods for debugging use. */
 export interface DebugSources {
   readonly log: Log;
+  readonly debugLog: Pick<DebugLog, "followLevel">;
   readonly journal: Pick<EventJournal, "add">;
   /** Has the services that are being built, so it exists only afterwards. */
   readonly measured: () => MeasuredNode;
@@ -55,7 +57,7 @@ export function withDebugging(
 }
 
 function setLevel(level: string, node: string, sources: DebugSources): ISetLogLevelResponse {
-  const { log, journal } = sources;
+  const { log, debugLog, journal } = sources;
   const levels: readonly string[] = logLevels;
   if (!levels.includes(level))
     throw new MeridianError("BAD_ARGUMENTS", `the level must be one of ${levels.join(", ")}`);
@@ -65,6 +67,7 @@ function setLevel(level: string, node: string, sources: DebugSources): ISetLogLe
   if (levels.indexOf(level) < levels.indexOf(previous)) log.level = level;
   log.info({ from: previous, to: level }, "an operator changed the log level");
   log.level = level;
+  debugLog.followLevel();
   const text = `an operator set the log level of ${node} to ${level}`;
   journal.add({ key: `operator/log-level/${node}/${level}`, kind: "operator", text });
   return { level, previous };

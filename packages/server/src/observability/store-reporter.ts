@@ -12,6 +12,7 @@ import type { IStoreData, IStoreDoor, IStoreReport, IStoreReports } from "@merid
 
 import type { Doors } from "../listeners/doors.ts";
 import type { StoreDoors } from "../listeners/store-doors.ts";
+import type { DebugLog } from "./debug-log.ts";
 import { StoreActivity, type Tally } from "./store-activity.ts";
 
 type DoorEntry = NonNullable<ReturnType<StoreDoors["at"]>>;
@@ -23,6 +24,7 @@ interface Sources {
   readonly doors: Pick<Doors, "stores">;
   readonly uses: StoreUses;
   readonly tls: RenewedTls | undefined;
+  readonly debugLog: Pick<DebugLog, "compaction">;
 }
 
 /** Gathers what a node knows of each store. It judges nothing: `@meridian/control/health` does. */
@@ -178,12 +180,18 @@ export class StoreReporter {
     return { ...counts, refusals: counts.spaceRefusals + others };
   }
 
-  #compactionOf({ id, root }: StoreRecord) {
-    const { tree, clock } = this.#sources.member;
+  #compactionOf({ id, name, root }: StoreRecord) {
+    const { tree, clock, place } = this.#sources.member;
     const revision = tree.versions.compactionOf(root) ?? 0;
     const known = this.#compactions.get(id);
     const seen = known?.revision === revision ? known : { revision, sinceMs: clock.nowMs() };
     this.#compactions.set(id, seen);
+    if (
+      known !== undefined &&
+      revision > known.revision &&
+      tree.ownership(root).cluster === place.cluster
+    )
+      this.#sources.debugLog.compaction(name, shownAt(tree.jumps, revision));
     return seen;
   }
 

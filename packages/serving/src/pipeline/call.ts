@@ -47,6 +47,10 @@ export interface CallRecorders {
   readonly meter: OperationMeter | undefined;
   readonly traces: Traces | undefined;
   readonly audit: CallAudit | undefined;
+  /** Called with each request that ends in an error, and the error's numeric code. */
+  readonly onRefusal:
+    | ((caller: Principal, operation: OperationName, code: number) => void)
+    | undefined;
 }
 
 /** The requests of one frame. Any of them may keep all of the frame's bytes alive. */
@@ -107,6 +111,7 @@ export class Call<Request, Response> {
     if (code !== undefined) {
       meter?.refuse(code);
       this.caller.storeMeter?.refuse(code);
+      this.#recorders.onRefusal?.(this.caller, protocol.operationOf(this.request), code);
     }
     this.#span?.end(code === undefined ? undefined : errorCodeName(code));
     this.#span = undefined;

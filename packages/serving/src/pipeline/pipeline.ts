@@ -52,6 +52,8 @@ export class Pipeline implements CallRecorders {
   readonly storeMeters: StoreMeters;
   readonly traces: Traces | undefined;
   readonly audit: CallAudit | undefined;
+  /** Set only while refused requests are logged. */
+  onRefusal: CallRecorders["onRefusal"] = undefined;
   /** Usage by caller; undefined when there are no per-caller limits. */
   readonly accounts: CallerAccounts | undefined;
   readonly #member: ServingNode;

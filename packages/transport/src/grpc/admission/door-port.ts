@@ -95,7 +95,10 @@ export class DoorPort {
   #accept(socket: Socket): void {
     const gate = this.#gate;
     gate.sockets.set(socket, undefined);
+    const client = `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;
+    gate.security.onConnection?.(client, "opened");
     socket.once("close", () => {
+      gate.security.onConnection?.(client, "closed");
       gate.sockets.delete(socket);
       this.#dropIfSpent(gate);
     });

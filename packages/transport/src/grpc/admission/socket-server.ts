@@ -40,8 +40,14 @@ export interface SocketServerOptions {
   readonly admission?: AdmissionControl;
 }
 
-/** Who may connect to a port, and a callback for rejected callers. */
-export type PortSecurity = Omit<SocketServerOptions, "onSocket" | "rules" | "admission">;
+/** Who may connect to a port, and callbacks that report its callers. */
+export interface PortSecurity extends Omit<
+  SocketServerOptions,
+  "onSocket" | "rules" | "admission"
+> {
+  /** A `DoorPort` calls this for each TCP connection, admitted or not, with its host:port. */
+  readonly onConnection?: ((client: string, event: "opened" | "closed") => void) | undefined;
+}
 
 /** Creates a plaintext or TLS server for protocols other than Meridian's own. */
 export function createSocketServer(options: SocketServerOptions): Server {
