@@ -217,7 +217,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Store {{ $labels.store }} is full, and refuses new data"
-          description: Delete keys, or raise its quota with `meridian store set`.
+          description: Delete keys, or raise the limit that `meridian status` names.
           runbook_url: docs/operating/when-things-go-wrong.md#a-store-reports-nospace
       - alert: MeridianStoreNearlyFull
         expr: >-

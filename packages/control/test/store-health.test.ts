@@ -151,3 +151,16 @@ test("sizes are in the units of a quota", () => {
     "200 MiB",
   ]);
 });
+
+test("a refusal by a quota above the store names that quota, and hides no warning", () => {
+  const data = { bytes: 85, quotaBytes: 100 };
+  const refused = { data: { ...data, refusingQuotaAbove: "/stores" } };
+  expect(judge({ data }, refused).alarms).toMatchObject([
+    {
+      kind: "full",
+      cause: expect.stringContaining("the quota on /stores "),
+      remedy: expect.stringContaining("`meridian quota set /stores`"),
+    },
+    { kind: "nearly-full" },
+  ]);
+});

@@ -1,3 +1,4 @@
+import { isRefusalBy, isWithin, type QuotaUsage } from "@meridian/tree";
 import { errorCodeNumber } from "@meridian/wire";
 import type { Clock } from "./clock.ts";
 import { durationBoundsSeconds, OperationMeter, type OperationName } from "./operation-meter.ts";
@@ -15,7 +16,14 @@ export interface StoreCounts {
   readonly seconds: number;
 }
 
-type Member = Pick<ServingNode, "tree" | "growthRefusal">;
+type Member = Pick<ServingNode, "tree">;
+
+/** A quota, and the size of a store, at the moment when the quota refused the store a write. */
+interface QuotaRefusal {
+  readonly quota: QuotaUsage;
+  readonly nodes: number;
+  readonly bytes: number;
+}
 
 const overQuota = errorCodeNumber("QUOTA_EXCEEDED");
 const reading: readonly OperationName[] = ["get", "exists", "children", "sync"];
@@ -47,12 +55,12 @@ export class StoreMeters {
   }
 }
 
-/** Counts the requests of one store's clients, and remembers whether its quota refuses them. */
+/** Counts the requests of one store's clients, and remembers which quota refuses them. */
 export class StoreMeter extends OperationMeter {
   readonly root: string;
   readonly #member: Member;
-  /** The quota and its use when it last refused a write through this node. */
-  #refusedAt: string | undefined;
+  /** The last refusal through this node by a quota that covers the whole store. */
+  #refusal: QuotaRefusal | undefined;
 
   constructor(root: string, member: Member, clock: Clock) {
     super(() => clock.nowMs());
@@ -60,18 +68,23 @@ export class StoreMeter extends OperationMeter {
     this.#member = member;
   }
 
-  override refuse(code: number): void {
+  /** Counts a refusal. A full disk has a quota's code, so only `message` tells them apart. */
+  override refuse(code: number, message: string = ""): void {
     super.refuse(code);
-    // A full disk has the same code, and its end does not change the quota's use.
-    if (code === overQuota && this.#member.growthRefusal === undefined)
-      this.#refusedAt = this.#use();
+    if (code !== overQuota) return;
+    const { tree } = this.#member;
+    const quota = tree
+      .quotas()
+      .find((it) => isWithin(this.root, it.path) && isRefusalBy(it, message));
+    if (quota === undefined) return;
+    const { nodes, bytes } = tree.stores.sizeOf(this.root);
+    this.#refusal = { quota, nodes, bytes };
   }
 
-  /** Whether the quota has refused a write, and neither it nor its use has changed since. */
-  get isRefusing(): boolean {
-    if (this.#refusedAt !== undefined && this.#refusedAt !== this.#use())
-      this.#refusedAt = undefined;
-    return this.#refusedAt !== undefined;
+  /** The path of the quota, at or above the root, that has refused a write and still would. */
+  get refusingQuota(): string | undefined {
+    if (this.#refusal !== undefined && !this.#stands(this.#refusal)) this.#refusal = undefined;
+    return this.#refusal?.quota.path;
   }
 
   /** Heartbeats, watches and calls about sessions, leases or users are left out. */
@@ -88,8 +101,13 @@ export class StoreMeter extends OperationMeter {
     return { ...totals, buckets, spaceRefusals: this.refusals.get(overQuota) ?? 0 };
   }
 
-  #use(): string | undefined {
-    const quota = this.#member.tree.quotas().find(({ path }) => path === this.root);
-    return quota && `${quota.bytes}/${quota.bytesMax} ${quota.nodes}/${quota.nodesMax}`;
+  /** A refusal ends when the store or the limits change, or a neighbour frees space. */
+  #stands({ quota: then, nodes, bytes }: QuotaRefusal): boolean {
+    const { tree } = this.#member;
+    const now = tree.quotas().find(({ path }) => path === then.path);
+    if (now === undefined || now.bytes < then.bytes || now.nodes < then.nodes) return false;
+    if (now.bytesMax !== then.bytesMax || now.nodesMax !== then.nodesMax) return false;
+    const size = tree.stores.sizeOf(this.root);
+    return size.nodes === nodes && size.bytes === bytes;
   }
 }

@@ -66,7 +66,7 @@ export {
   settledMax,
 } from "./provisional/provisional-writes.ts";
 export { identityLengthMax, type WriteIdentity } from "./provisional/write-identities.ts";
-export type { QuotaRecord, QuotaUsage } from "./quotas/quota-meter.ts";
+export { isRefusalBy, type QuotaRecord, type QuotaUsage } from "./quotas/quota-meter.ts";
 export { parseQuotas, type Quota } from "./quotas/quota-table.ts";
 export type {
   Applied,

@@ -15,7 +15,7 @@ const use = "node store resource";
 const zoneBackup = "prefix cluster store state";
 const storeReport = `
   name id protocol root home door.node door.state door.address limits.resource data.growthRefusal
-  ${below("data.backup", zoneBackup)}`;
+  data.refusingQuotaAbove ${below("data.backup", zoneBackup)}`;
 
 /** The listed fields of each answer, as `withListedText` takes them. */
 export const reportFields: Readonly<Record<Answer, string>> = {

@@ -127,6 +127,12 @@ function full({ name, data }: Evidence): Finding {
     const cause = `store ${name} is full, with ${tightest(data).text}, and refuses growth`;
     return { level: "bad", cause, remedy: quotaRemedy(name, data) };
   }
+  const { refusingQuotaAbove: path } = data;
+  if (path !== "") {
+    const cause = `store ${name} refuses growth, because the quota on ${path} has no room`;
+    const remedy = `delete data below it, or raise it with \`meridian quota set ${path}\``;
+    return { level: "bad", cause, remedy };
+  }
   if (data.growthRefusal === "") return undefined;
   const cause = `store ${name} refuses growth, because its home has no room`;
   return { level: "bad", cause, remedy: data.growthRefusal };

@@ -115,6 +115,7 @@ function dataOf(reports: Evidence["reports"]): IStoreData | undefined {
     uncompactedMs: Math.max(...all.map(({ uncompactedMs }) => uncompactedMs)),
     hasDroppedRevisions: all.some(({ hasDroppedRevisions }) => hasDroppedRevisions),
     isRefusing: all.some(({ isRefusing }) => isRefusing),
+    refusingQuotaAbove: all.find((it) => it.refusingQuotaAbove)?.refusingQuotaAbove ?? "",
     growthRefusal: all.find(({ growthRefusal }) => growthRefusal)?.growthRefusal ?? "",
   };
 }

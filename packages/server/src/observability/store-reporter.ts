@@ -138,6 +138,7 @@ export class StoreReporter {
       const quota = quotas.get(root);
       const { nodes, bytes } = quota?.isCounting === false ? quota : tree.stores.sizeOf(root);
       const { revision: compacted, sinceMs } = this.#compactionOf(record);
+      const { refusingQuota = "" } = pipeline.storeMeters.of(root);
       return {
         nodes,
         bytes,
@@ -152,7 +153,8 @@ export class StoreReporter {
         isAutoCompacted: record.autoCompaction !== undefined,
         hasDroppedRevisions: tree.versions.limited.includes(root),
         isTorn: state === "serving" && tree.stores.switchingAt(root) !== undefined,
-        isRefusing: pipeline.storeMeters.of(root).isRefusing,
+        isRefusing: refusingQuota === root,
+        refusingQuotaAbove: refusingQuota === root ? "" : refusingQuota,
         growthRefusal: member.growthRefusal ?? pipeline.writes.refuseStoreGrowth(root) ?? "",
       };
     };

@@ -254,6 +254,16 @@ function isTightFor(quotas: QuotaMeter, operation: Operation): boolean {
   });
 }
 
+/** Whether the message of a `QUOTA_EXCEEDED` comes from a quota, and not from another limit. */
+export function isRefusalBy(quota: Quota, message: string): boolean {
+  return message.startsWith(openingOf(quota));
+}
+
+/** The first words of each refusal by a quota. */
+function openingOf({ path }: Quota): string {
+  return `the quota of ${quote(path)} is`;
+}
+
 interface Meter {
   readonly quota: Quota;
   nodes: number;
@@ -295,7 +305,7 @@ function refuseExcess(
 ): Failure | undefined {
   if (countedTo !== undefined) return undefined;
   const { nodesMax = Infinity, bytesMax = Infinity } = quota;
-  const of = `the quota of ${quote(quota.path)} is`;
+  const of = openingOf(quota);
   const left = "the multi would bring the total to";
   if (moreNodes > 0 && nodes > nodesMax) {
     return { code: "QUOTA_EXCEEDED", message: `${of} ${nodesMax} nodes: ${left} ${nodes}` };
@@ -312,7 +322,7 @@ function refuse(
 ): Failure | undefined {
   if (countedTo !== undefined) return undefined;
   const { nodesMax = Infinity, bytesMax = Infinity } = quota;
-  const of = `the quota of ${quote(quota.path)} is`;
+  const of = openingOf(quota);
   if (moreNodes > 0 && nodes + moreNodes > nodesMax) {
     const message =
       `${of} ${nodesMax} nodes and ${nodes} already exist, ` +

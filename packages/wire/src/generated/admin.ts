@@ -6681,10 +6681,12 @@ export interface IStoreData {
   readonly hasDroppedRevisions: boolean;
   /** Whether a restore lost its home halfway. */
   readonly isTorn: boolean;
-  /** Whether the member has refused a write for the quota, and its size has not changed since. */
+  /** Whether the member has refused a write for its own quota, and still would. */
   readonly isRefusing: boolean;
   /** Why the member has no memory or disk space for it to grow, or empty. */
   readonly growthRefusal: string;
+  /** The path of a quota above its root that has refused it a write, and still would. Or empty. */
+  readonly refusingQuotaAbove: string;
 }
 /** Codec of StoreData. */
 export const StoreData: Codec<IStoreData> = codec("StoreData", writeStoreData, readStoreData);
@@ -6737,6 +6739,9 @@ export function writeStoreData(m: Encodable<IStoreData>, w: Writer): void {
   if (m.growthRefusal !== undefined && m.growthRefusal !== "") {
     w.string(122, m.growthRefusal);
   }
+  if (m.refusingQuotaAbove !== undefined && m.refusingQuotaAbove !== "") {
+    w.string(130, m.refusingQuotaAbove);
+  }
 }
 
 export function readStoreData(r: Reader): IStoreData {
@@ -6755,6 +6760,7 @@ export function readStoreData(r: Reader): IStoreData {
   let isTornValue = false;
   let isRefusingValue = false;
   let growthRefusalValue = "";
+  let refusingQuotaAboveValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -6803,6 +6809,9 @@ export function readStoreData(r: Reader): IStoreData {
       case 122:
         growthRefusalValue = readString(r);
         break;
+      case 130:
+        refusingQuotaAboveValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -6823,6 +6832,7 @@ export function readStoreData(r: Reader): IStoreData {
     isTorn: isTornValue,
     isRefusing: isRefusingValue,
     growthRefusal: growthRefusalValue,
+    refusingQuotaAbove: refusingQuotaAboveValue,
   };
 }
 

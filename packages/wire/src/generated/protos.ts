@@ -900,6 +900,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 isTorn: { type: "bool", id: 13, protoName: "is_torn" },
                 isRefusing: { type: "bool", id: 14, protoName: "is_refusing" },
                 growthRefusal: { type: "string", id: 15, protoName: "growth_refusal" },
+                refusingQuotaAbove: { type: "string", id: 16, protoName: "refusing_quota_above" },
               },
             },
             StoreTraffic: {

@@ -9,8 +9,8 @@ import type {
 import { expect, onTestFinished, test } from "vitest";
 
 import { until } from "../../support/condition.ts";
-import { Gateway } from "../gateway.ts";
-import { StorePlatform, threeHomes } from "../store-platform.ts";
+import { base64, Gateway } from "../gateway.ts";
+import { StorePlatform, threeHomes, threeNodes } from "../store-platform.ts";
 import { openSession } from "../zookeeper-client.ts";
 
 const plan = {
@@ -80,6 +80,51 @@ test("status, the store commands, the admin API and the metrics agree", async ()
   expect(lost.stores.map((it) => it.data !== undefined)).toEqual([false, true, false]);
   expect(await scrape(platform, "us-1")).not.toContain('store="zoo",kind="full"');
 }, 600_000);
+
+test("a refusal is blamed on the quota that made it, and the alarm ends with that", async () => {
+  const processes = { all: Object.values(threeNodes.processes).flat() };
+  await using platform = await StorePlatform.start({ ...threeNodes, processes });
+  const etcd = new Gateway((await platform.create("own", "etcd", "--quota", "1MiB"))("eu-global-1"));
+  using session = await openSession((await platform.create("zoo", "zookeeper"))("us-global-1"));
+  const quota = (line: string) => platform.must("quota", ...line.split(" "));
+  const create = (path: string, bytes: number) =>
+    session.ask("create", path, Buffer.alloc(bytes), [[31, "world", "anyone"]], 0);
+  const refuse = async (key: string): Promise<void> => {
+    const put = { key: base64(key), value: base64(Buffer.alloc(100_000)) };
+    expect((await etcd.call("kv/put", put)).message).toContain("database space exceeded");
+  };
+  const alarms = async (): Promise<readonly string[]> => {
+    const { stdout } = await platform.command("status", "-o", "json");
+    const { stores } = JSON.parse(stdout) as IPlatformStatusResponse;
+    return stores.flatMap((it) => it.alarms.map(({ cause, remedy }) => `${cause}: ${remedy}`));
+  };
+  const probe = async () => (await fetch(`http://${etcd.address}/health`)).status;
+  const above = (name: string) =>
+    expect.stringMatching(`^store ${name} .* quota on /stores .*quota set /stores`);
+
+  await quota("set /stores --bytes 50000");
+  await refuse("a");
+  // A neighbour's growth makes no room.
+  await create("/small", 10);
+  await create("/large", 100_000);
+  expect([await alarms(), await probe()]).toEqual([[above("own"), above("zoo")], 503]);
+  await quota("set /stores --bytes 60000");
+  expect([await alarms(), await probe()]).toEqual([[], 200]);
+
+  await refuse("a");
+  await session.ask("delete", "/small", -1);
+  expect(await alarms()).toEqual([]);
+
+  await refuse("a");
+  expect(await alarms()).toEqual([above("own")]);
+  await quota("rm /stores");
+  expect([await alarms(), await probe()]).toEqual([[], 200]);
+
+  // The rest of the store can grow.
+  await quota("set /stores/own/part --bytes 50000");
+  await refuse("/part/a");
+  expect([await alarms(), await probe()]).toEqual([[], 200]);
+}, 300_000);
 
 /** Checks that each place shows `old` uncompacted, `zoo` full and `well` healthy. */
 async function expectAgreement(platform: StorePlatform, channel: Channel): Promise<void> {

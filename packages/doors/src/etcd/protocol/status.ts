@@ -25,15 +25,21 @@ export class EtcdError extends Error {
   readonly code: number;
   /** The equivalent error code in Meridian's protocol, for metrics and traces. */
   readonly meridianCode: MeridianErrorCode;
+  /** For a lack of space, the node's own message. etcd's text does not name the limit. */
+  readonly meridianMessage: string | undefined;
 
   constructor(
     code: number,
     message: string,
-    options?: ErrorOptions & { readonly meridianCode?: MeridianErrorCode | undefined },
+    options?: ErrorOptions & {
+      readonly meridianCode?: MeridianErrorCode | undefined;
+      readonly meridianMessage?: string | undefined;
+    },
   ) {
     super(message, options);
     this.code = code;
     this.meridianCode = options?.meridianCode ?? byStatus.get(code) ?? "BAD_ARGUMENTS";
+    this.meridianMessage = options?.meridianMessage;
   }
 }
 
@@ -156,10 +162,10 @@ export function refusal(reason: RefusalReason): EtcdError {
 /** A flood gets thousands of these a second, and a new stack trace costs more than a request. */
 const tooManyRequests = errorFor("tooManyRequests");
 
-function errorFor(reason: RefusalReason): EtcdError {
+function errorFor(reason: RefusalReason, meridianMessage?: string): EtcdError {
   const [code, text] = texts[reason];
   const [meridianCode] = reasons.find(([, known]) => known === reason) ?? [];
-  return new EtcdError(code, `etcdserver: ${text}`, { meridianCode });
+  return new EtcdError(code, `etcdserver: ${text}`, { meridianCode, meridianMessage });
 }
 
 /** The error for a request that etcd serves and the door does not. */
@@ -176,6 +182,7 @@ export function beyondHeap(message: string): EtcdError {
 /** Converts a node's refusal to an error, using etcd's equivalent if there is one. */
 export function errorOfRefusal({ code, message }: Pick<Refusal, "code" | "message">): EtcdError {
   const [, reason] = reasons.find(([known]) => known === code) ?? [];
+  if (reason === "noSpace") return errorFor(reason, message);
   if (reason !== undefined) return refusal(reason);
   const status = code === "BAD_PATH" ? INVALID_ARGUMENT : FAILED_PRECONDITION;
   return new EtcdError(status, `meridian: ${message}`, { meridianCode: code });
@@ -193,6 +200,11 @@ export function unreadable(node: ClusterView): EtcdError {
 /** The code that identifies an error in metrics and traces. */
 export function meridianCodeOf(error: unknown): MeridianErrorCode {
   return error instanceof EtcdError ? error.meridianCode : "UNKNOWN";
+}
+
+/** See `EtcdError.meridianMessage`. */
+export function meridianMessageOf(error: unknown): string | undefined {
+  return error instanceof EtcdError ? error.meridianMessage : undefined;
 }
 
 const movedText = "meridian: the store has moved: try again";

@@ -38,10 +38,10 @@ export class Space {
   get alarm(): string | undefined {
     const { root, node, pipeline } = this.#store;
     const { bytes = 0, bytesMax = 0, nodes = 0, nodesMax = 0 } = this.#quota() ?? {};
-    const { isRefusing } = pipeline.storeMeters.of(root);
-    const use = { bytes, quotaBytes: bytesMax, nodes, quotaNodes: nodesMax, isRefusing };
-    const own = isAtQuota(use) ? `the quota of ${root} is used up` : undefined;
-    return node.growthRefusal ?? pipeline.writes.refuseStoreGrowth(root) ?? own;
+    const use = { bytes, quotaBytes: bytesMax, nodes, quotaNodes: nodesMax, isRefusing: false };
+    const path = isAtQuota(use) ? root : pipeline.storeMeters.of(root).refusingQuota;
+    const usedUp = path && `the quota of ${path} is used up`;
+    return node.growthRefusal ?? pipeline.writes.refuseStoreGrowth(root) ?? usedUp;
   }
 
   /** Whether the root's quota has no room left. */
