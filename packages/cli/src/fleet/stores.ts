@@ -53,7 +53,7 @@ export async function tellCreated(store: IStore, options: CreateOptions): Promis
   if (options.output === "json") await printJson(jsonOf(store));
   else {
     note(`store ${name} is at ${store.root}, and its home is ${store.home}`);
-    await print(`${connectionOf(store)}\n`);
+    await printConnection(store);
   }
   warnOfDoorless(store, store.home);
   if (retentionText(settingsOf(options).autoCompaction) === "off" || store.autoCompaction)
@@ -133,7 +133,10 @@ async function tell(store: IStore, options: DataOptions): Promise<ExitCode> {
   ];
   const uses = usesTable(store, terminalWidth());
   if (options.output === "json") await printJson(jsonOf(store));
-  else await print(`${table(["store", name], rows)}\n${uses}${connectionOf(store)}\n`);
+  else {
+    await print(`${table(["store", name], rows)}\n${uses}`);
+    await printConnection(store);
+  }
   for (const text of backupNotes(store)) note(text);
   warnOfDoorless(store, store.home);
   const exitCode = tellFaults([store], healthNotes);
@@ -215,6 +218,11 @@ async function firstResponding(addresses: readonly string[]): Promise<string> {
     if (await asked.then(Boolean, () => false)) return address;
   }
   return addresses[0] ?? "";
+}
+
+async function printConnection(store: IStore): Promise<void> {
+  if (store.endpoints.length > 0) await print(`${connectionOf(store)}\n`);
+  else note(`no node that responds has an open door for store ${store.name}`);
 }
 
 /** The command with which the protocol's own client reaches a store. */
