@@ -22,5 +22,6 @@ export { readSurvivor, soleVoter, type Survivor } from "./recovery/survivor.ts";
 export type { Puller } from "./mirrors/puller.ts";
 export { agesOf, originsOf, type PullingOptions, startPuller } from "./mirrors/pulling.ts";
 export { SessionCopies } from "./mirrors/session-keeper.ts";
+export { absentRegions } from "./member-status.ts";
 export type { MemberTier } from "./member-tier.ts";
 export { type FailoverTimeouts, failoverTimeouts } from "./leadership/failover-timeouts.ts";

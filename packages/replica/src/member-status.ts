@@ -106,11 +106,16 @@ export function memberStatus(
         state,
         active,
       })),
-    away: tree.absences.flatMap(({ region, state }) => (state === "back" ? [] : [region])),
+    away: absentRegions(tree),
     failoverReady: role === "leader" && failoverReady(member),
     heldBy: raft.configuration.heldBy ?? "",
     digest: facts.role === "witness" || !tree.isSettled ? "" : tree.digest(),
   };
+}
+
+/** The regions that the others no longer wait for. */
+export function absentRegions({ absences }: ReportingMember["tree"]): readonly string[] {
+  return absences.flatMap(({ region, state }) => (state === "back" ? [] : [region]));
 }
 
 /** What a member knows about an outage, so that its callers need not guess. */

@@ -2,7 +2,7 @@ import { join } from "node:path";
 
 import { type Configuration, votersOf } from "@meridian/consensus";
 import { ElectionWatch, EventJournal, StateWatch, StoreWatch } from "@meridian/metrics";
-import type { GroupMember } from "@meridian/replica";
+import { absentRegions, type GroupMember } from "@meridian/replica";
 import { inStep, mirrorsOf, systemClock } from "@meridian/serving";
 import type { EventHandlers, Services } from "@meridian/transport";
 import { storesPath } from "@meridian/tree";
@@ -98,7 +98,8 @@ function briefStatus(member: GroupMember): Parameters<StateWatch["look"]>[0]["st
   const members = others.map(([name, { active }]) => ({ node: name, active }));
   const mirrors = mirrorsOf(member, tree);
   const { alarms } = member.health;
-  return { node, region, cluster, state, partitionState, members, mirrors, alarms };
+  const away = absentRegions(tree);
+  return { node, region, cluster, state, partitionState, members, mirrors, alarms, away };
 }
 
 /** Extends a node's services to serve its events and to record operator actions as events. */
