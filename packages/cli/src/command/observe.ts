@@ -41,9 +41,10 @@ function addEvents(program: Command): void {
     .addHelpText(
       "after",
       `
-Queries all nodes, and merges their reports of the same event. Events of a node
-that is down come from the other nodes. Each node keeps its last 500 events
-across restarts.
+Queries all nodes, and merges their reports of the same event. Each node keeps
+its last 500 events across restarts. A leader records the loss of a member, and
+a region that of a cluster which it mirrors. So the loss of an edge, or of a
+platform's only region, leaves no event: see \`meridian status\`.
 
 Examples:
   $ meridian events --since 1h

@@ -79,12 +79,18 @@ test("status, the store commands, the admin API and the metrics agree", async ()
   expect(kindsOf(lost.stores)).toEqual(["old unknown", "well unknown", "zoo unknown"]);
   expect(lost.stores.map((it) => it.data !== undefined)).toEqual([false, true, false]);
   expect(await scrape(platform, "us-1")).not.toContain('store="zoo",kind="full"');
+  await until("us has recorded the loss of eu", 60_000, async () => {
+    const { stdout } = await platform.command("events", "--kind", "partition");
+    return stdout.includes("eu is unreachable") || undefined;
+  });
 }, 600_000);
 
 test("a refusal is blamed on the quota that made it, and the alarm ends with that", async () => {
   const processes = { all: Object.values(threeNodes.processes).flat() };
   await using platform = await StorePlatform.start({ ...threeNodes, processes });
-  const etcd = new Gateway((await platform.create("own", "etcd", "--quota", "1MiB"))("eu-global-1"));
+  const etcd = new Gateway(
+    (await platform.create("own", "etcd", "--quota", "1MiB"))("eu-global-1"),
+  );
   using session = await openSession((await platform.create("zoo", "zookeeper"))("us-global-1"));
   const quota = (line: string) => platform.must("quota", ...line.split(" "));
   const create = (path: string, bytes: number) =>
