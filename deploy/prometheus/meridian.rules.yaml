@@ -257,13 +257,24 @@ groups:
           description: Replace its files in `doors.certificates`; the node reloads them.
           runbook_url: docs/operating/when-things-go-wrong.md#a-stores-certificate-expires
       - alert: MeridianStoreDown
-        expr: max by (store) (meridian_store_door_up) == 0
+        # A dead door or home has no series, so each store of the newest table must show a door, and
+        # its size, which only a home with a leader reports. Their absence proves nothing while all
+        # scraped nodes are well, or while a node's release does not report on stores.
+        expr: >-
+          max by (store) (meridian_store_door_up) == 0
+          or (
+          count by (store) (meridian_store_alarm and on (node)
+          meridian_stores_table_version == scalar(max(meridian_stores_table_version)))
+          unless on (store) (meridian_store_door_up and on (store) meridian_store_size_bytes)
+          and on () (up{job="meridian"} == 0 or meridian_ready == 0)
+          unless on () (up{job="meridian"} == 1 unless on (node) meridian_stores_table_version)
+          )
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "No door of store {{ $labels.store }} serves"
-          description: "`meridian store show` has the cause at each node."
-          runbook_url: docs/operating/when-things-go-wrong.md#a-door-does-not-open
+          summary: "Store {{ $labels.store }} is down"
+          description: No door serves, or its home is down or has no leader. `meridian status` has the cause.
+          runbook_url: docs/operating/when-things-go-wrong.md#a-store-is-down
       - alert: MeridianDoorFailing
         expr: meridian_store_alarm{kind="door-down"} == 1
         for: 1m

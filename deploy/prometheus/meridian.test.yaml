@@ -347,3 +347,70 @@ tests:
           - { labels: '{alertname="MeridianStoreFull",store="shop"}', value: 1 }
           - { labels: '{alertname="MeridianStoreTorn",store="jobs"}', value: 1 }
           - { labels: '{alertname="MeridianStoreDown",store="kafka"}', value: 1 }
+  # eu-1 dies. It had the only door of `lone`, and was the home of `lost`. `moved` has left it.
+  - interval: 1m
+    input_series:
+      - { series: 'up{job="meridian",node="eu-1"}', values: 1 0 0 }
+      - { series: 'up{job="meridian",node="us-1"}', values: 1x2 }
+      - { series: 'meridian_stores_table_version{node="us-1"}', values: 7x2 }
+      - { series: 'meridian_store_alarm{kind="throttled",store="lone",node="us-1"}', values: "0x2" }
+      - { series: 'meridian_store_door_up{store="lone",node="eu-1"}', values: 1 stale }
+      - { series: 'meridian_store_size_bytes{store="lone",node="us-1"}', values: 1x2 }
+      - { series: 'meridian_store_alarm{kind="throttled",store="lost",node="us-1"}', values: "0x2" }
+      - { series: 'meridian_store_door_up{store="lost",node="us-1"}', values: 1x2 }
+      - { series: 'meridian_store_size_bytes{store="lost",node="eu-1"}', values: 1 stale }
+      - {
+          series: 'meridian_store_alarm{kind="throttled",store="moved",node="us-1"}',
+          values: "0x2",
+        }
+      - { series: 'meridian_store_door_up{store="moved",node="us-1"}', values: 1x2 }
+      - { series: 'meridian_store_size_bytes{store="moved",node="eu-1"}', values: 1 stale }
+      - { series: 'meridian_store_size_bytes{store="moved",node="us-1"}', values: _ 0 0 }
+    promql_expr_test:
+      - expr: count by (store) (ALERTS{alertname="MeridianStoreDown",alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{store="lone"}', value: 1 }
+          - { labels: '{store="lost"}', value: 1 }
+  # The home of `shop` has no leader. ap-1 is cut off, and still lists a deleted store.
+  - interval: 1m
+    input_series:
+      - { series: 'meridian_ready{node="eu-1"}', values: "0x2" }
+      - { series: 'meridian_stores_table_version{node="eu-1"}', values: 8x2 }
+      - { series: 'meridian_stores_table_version{node="ap-1"}', values: 7x2 }
+      - { series: 'meridian_store_alarm{kind="throttled",store="shop",node="eu-1"}', values: "0x2" }
+      - { series: 'meridian_store_door_up{store="shop",node="eu-1"}', values: 1x2 }
+      - {
+          series: 'meridian_store_alarm{kind="throttled",store="deleted",node="ap-1"}',
+          values: "0x2",
+        }
+      - { series: 'meridian_store_door_up{store="deleted",node="ap-1"}', values: 1x2 }
+    promql_expr_test:
+      - expr: count by (store) (ALERTS{alertname="MeridianStoreDown",alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{store="shop"}', value: 1 }
+  # All nodes that Prometheus scrapes are well, and the home of `shop` is not among them.
+  - interval: 1m
+    input_series:
+      - { series: 'up{job="meridian",node="us-1"}', values: 1x2 }
+      - { series: 'meridian_ready{node="us-1"}', values: 1x2 }
+      - { series: 'meridian_stores_table_version{node="us-1"}', values: 7x2 }
+      - { series: 'meridian_store_alarm{kind="throttled",store="shop",node="us-1"}', values: "0x2" }
+      - { series: 'meridian_store_door_up{store="shop",node="us-1"}', values: 1x2 }
+    promql_expr_test:
+      - expr: count by (store) (ALERTS{alertname="MeridianStoreDown",alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+  # In an upgrade, ap-1 restarts. eu-1 serves `shop`, but its release does not report on stores.
+  - interval: 1m
+    input_series:
+      - { series: 'up{job="meridian",node="ap-1"}', values: "0x2" }
+      - { series: 'up{job="meridian",node="eu-1"}', values: 1x2 }
+      - { series: 'up{job="meridian",node="us-1"}', values: 1x2 }
+      - { series: 'meridian_stores_table_version{node="us-1"}', values: 7x2 }
+      - { series: 'meridian_store_alarm{kind="throttled",store="shop",node="us-1"}', values: "0x2" }
+    promql_expr_test:
+      - expr: count by (store) (ALERTS{alertname="MeridianStoreDown",alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []

@@ -38,6 +38,8 @@ export interface ProcessFacts {
   readonly stores?: StoreFigures | undefined;
   /** The stores, as this node alone sees them. */
   readonly storeHealths?: readonly MeasuredStore[] | undefined;
+  /** Version of the node's table of stores; undefined for a node without data. */
+  readonly storeTableVersion?: number | undefined;
   /** The clients on all ports of the process. `clientsMax` is Infinity if it is unknown. */
   readonly connections?: Readonly<Record<"clients" | "clientsMax" | "refused", number>> | undefined;
   /** Number of log lines that the process has dropped. */
@@ -77,6 +79,11 @@ export function nodeFamilies(
     ...operationFamilies(meter),
     ...(facts.admission === undefined ? [] : admissionFamilies(facts.admission)),
     ...storeFamilies(facts.stores),
+    gauge(
+      "meridian_stores_table_version",
+      "Version of this node's table of stores, or 0 without one. The highest is the newest.",
+      facts.storeTableVersion ?? 0,
+    ),
     ...storeHealthFamilies(facts.storeHealths ?? []),
     ...healthFamilies(facts.health),
     ...consensusFamilies(status, facts),

@@ -158,6 +158,7 @@ test("each trouble of a store shows everywhere, and its runbook cures it", async
     new Set(troubles.map(({ store, alert }) => ({ alertname: alert, store }))),
   );
   await expectEvents();
+  await expectLossOfHome(prometheus);
   await shell.run("kill -9 $(jobs -p); wait");
 });
 
@@ -292,6 +293,19 @@ async function expectEvents(): Promise<void> {
     ];
     expect(keys.filter((key) => count(key) !== 1)).toEqual([]);
     expect(count("closed/deleted")).toBe(0);
+    return true;
+  });
+}
+
+/** Kills two of the three nodes. Each store but a deleted one is down, although a door is open. */
+async function expectLossOfHome(prometheus: Prometheus): Promise<void> {
+  await run("meridian store rm healthy --delete-data --yes");
+  await run("kill -9 $pid_us $pid_ap");
+  await until("MeridianStoreDown is pending for each store", 60_000, async () => {
+    const down = await prometheus.query('ALERTS{alertname="MeridianStoreDown"}');
+    expect(new Set(down.map(({ labels }) => labels["store"]))).toEqual(
+      new Set(troubles.map(({ store }) => store)),
+    );
     return true;
   });
 }

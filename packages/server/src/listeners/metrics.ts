@@ -92,6 +92,7 @@ export async function familiesOf(
     admission: node.pipeline.admission.counts(),
     stores: { uses: node.uses.all(), busyMs: node.uses.busyMs() },
     storeHealths: node.reporter?.measured(),
+    storeTableVersion: node.reporter?.tableVersion,
   };
   return nodeFamilies(status, node.meter, facts);
 }

@@ -58,11 +58,16 @@ export class StoreReporter {
     });
   }
 
+  /** Orders the nodes' tables of stores by age. It is 0 without a table. */
+  get tableVersion(): number {
+    // The znode of a table that was just created has version 0.
+    return (this.#sources.member.tree.stat(storesPath)?.version ?? -1) + 1;
+  }
+
   /** The reports on the stores that a caller may read. */
   reportsFor(identities: readonly string[]): IStoreReports {
     const { tree } = this.#sources.member;
-    // A table that was just created has version 0, and is newer than none.
-    const tableVersion = (tree.stat(storesPath)?.version ?? -1) + 1;
+    const { tableVersion } = this;
     return shownReports(tree, identities, { tableVersion, stores: this.#reports() });
   }
 
