@@ -10,6 +10,7 @@ import {
 } from "../history/transaction-page.ts";
 import { isDoorRecord } from "../keys/key-path.ts";
 import { dataLengthOf, type ValueStore } from "../nodes/stored-value.ts";
+import { valueChangesOf } from "../values/value-change.ts";
 import { heapOfPage, openPage, sealPage, type VersionPage } from "./version-page.ts";
 
 /** The space that full pages keep, wherever values are stored, and their heap. */
@@ -157,7 +158,9 @@ export class StoreHistory implements HistorySize {
     const writes = new Set<number>();
     for (let place = 0; page !== undefined && place < page.page.count; place += 1) {
       const { index, transaction } = page.at(place);
-      if (transaction.changes.some(({ path }) => isKey(root, path))) writes.add(index);
+      // The removal of an empty directory changes no value, and no client has seen its revision.
+      const changes = valueChangesOf(transaction, root) ?? transaction.changes;
+      if (changes.some(({ path }) => isKey(root, path))) writes.add(index);
     }
     return [...writes];
   }

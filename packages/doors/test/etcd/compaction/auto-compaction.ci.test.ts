@@ -9,7 +9,7 @@ import { nodeOf } from "../support/door-node.ts";
 import { servicesAt } from "../support/services.ts";
 
 const root = "/global/s";
-const key = Buffer.from("/k");
+const key = Buffer.from("/directory/k");
 const retentionMs = 30_000;
 const yearMs = 365 * 86_400_000;
 
@@ -67,6 +67,10 @@ async function started(voters: number, first: AutoCompaction | undefined) {
     write,
     put,
     compacted,
+    remove: () => {
+      const { kv, call } = door();
+      return done(kv.deleteRange({ key, range_end: Buffer.of() }, call));
+    },
     lastIndex: () => group.leader!.tree.appliedIndex,
     /** The age of the write at the compaction; Infinity before the first. */
     keptMs: () => scene.clock.nowMs() - (sentAtMs.get(compacted()) ?? -Infinity),
@@ -114,6 +118,15 @@ test.each([{ retentionMs: 5_000 }, { retentionRevisions: 1 }])(
     expect((await read(revisions.at(-1)!)).kvs).toHaveLength(1);
   },
 );
+
+test("the removal of an empty directory does not end the last revision", async () => {
+  const { scene, group, put, remove, read } = await started(1, { retentionMs: 1_000 });
+  await put();
+  const { revision } = (await remove()).header;
+  await scene.run(70_000);
+  expect(group.leader!.tree.stat(`${root}/directory`)).toBeUndefined();
+  expect((await read(revision)).kvs).toEqual([]);
+});
 
 test("a store gets no entry before the setting, or after it", async () => {
   const { scene, set, put, compacted, lastIndex } = await started(1, undefined);
