@@ -10,6 +10,7 @@ import { type Meridian, MeridianError } from "@meridian/client";
 import { hasCode, InputError, OperatorError } from "@meridian/input";
 import { isWithin, parentOf } from "@meridian/tree";
 import type { Unrestored } from "./restore-table.ts";
+import { homeToName, restoreStoreZone } from "./restore-store-zone.ts";
 import { refuseWiderResidency } from "./restore-zones.ts";
 
 /** What `backup restore` did to one store. */
@@ -123,7 +124,9 @@ export class StoreRestores {
     if (margins === 0 && isNothing(difference)) return { ...told, outcome: "unchanged" };
     const losses = present ? await lossesOf(meridian, present, content) : [];
     const warnings = [...content.warnings, ...alterationsOf(content), ...losses];
-    await options.send(name, { ...content, warnings }, present ? undefined : saved);
+    const create = present ? undefined : { ...saved, home: await homeToName(meridian, saved) };
+    await options.send(name, { ...content, warnings }, create);
+    if (create) await restoreStoreZone(meridian, saved);
     return { ...told, outcome: present ? "restored" : "created" };
   }
 }

@@ -133,7 +133,8 @@ async function awaitHomes(meridian: Meridian): Promise<void> {
   for (const prefix of byRegions.values()) await meridian.zones.put(prefix, {});
 }
 
-function tableOf(text: string): ZoneTable {
+/** Parses a zone table. @throws {MeridianError} UNSUPPORTED */
+export function tableOf(text: string): ZoneTable {
   const table = parseZones(text);
   if (typeof table === "string") throw new MeridianError("UNSUPPORTED", `${zonesPath}: ${table}`);
   return table;

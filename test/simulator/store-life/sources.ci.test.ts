@@ -209,3 +209,24 @@ test("a mirror that gets a store's first write before its record has the empty s
   const { nodes } = await contentOfBackup(location, "new", emptyMs);
   expect(nodes.map(({ path }) => path)).toEqual(["/"]);
 });
+
+test("a store that a restore creates again has the mirrors that it had", async () => {
+  const { client, done, create, remove, moment, end, restoreAll } = await backedUp();
+  await done(client.zones.put("/", { consistency: "strict" }));
+  await create("usual", { home: "" });
+  await create("named", { home: "global" });
+  await done(client.zones.put("/stores/named", { replicate: [c], edge: "none" }));
+  await done(client.zones.put(root, { acks: 1 }));
+  const zones = async () => {
+    const all = (await done(client.zones.list())).filter((it) => it.prefix.startsWith("/stores/"));
+    return all.map(({ prefix, home, replicate, edge, acks }) => {
+      return JSON.stringify({ prefix, home, replicate, edge, acks });
+    });
+  };
+  const [before, { atMs }] = [await zones(), await moment()];
+  await end();
+  for (const name of ["s", "usual", "named"]) await remove(name, true);
+  expect(await zones()).toEqual([]);
+  expect((await restoreAll(atMs)).refused).toEqual([]);
+  expect((await zones()).sort()).toEqual(before.sort());
+});

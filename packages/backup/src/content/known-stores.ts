@@ -9,6 +9,7 @@ import {
   quotasPath,
   type StoreRecord,
   storesPath,
+  type Zone,
   zonesPath,
 } from "@meridian/tree";
 import { MeridianError } from "@meridian/wire";
@@ -17,6 +18,8 @@ import { MeridianError } from "@meridian/wire";
 export interface KnownStore extends StoreRecord {
   readonly home: string;
   readonly strictReads: string;
+  /** The zone of its root. */
+  readonly zone: Zone;
   readonly residency?: readonly string[] | undefined;
   readonly quotaBytes: number;
   /** The text of its platform's identity. */
@@ -45,6 +48,7 @@ export function storesIn(texts: readonly (string | undefined)[]): readonly Known
     return {
       ...record,
       home: cluster ?? "",
+      zone,
       strictReads: zone.strictReads ?? "",
       quotaBytes: limits.find(({ path }) => path === record.root)?.bytesMax ?? 0,
       residency,
