@@ -266,7 +266,9 @@ async function expectBoard(prometheus: Prometheus): Promise<void> {
 
 /** Types the commands of the section at a runbook's link, for a store. */
 async function follow(runbook: string, store: string): Promise<void> {
-  const [page = "", anchor] = runbook.replace(/^docs\//, "").split("#");
+  const page = "operating/when-things-go-wrong.md";
+  const [linked, anchor] = runbook.split("#");
+  expect(linked).toBe(`docs/${page}`);
   const headings = sectionOf(page).match(/(?<=^## ).*/gm) ?? [];
   const heading = headings.find((it) => link(it, "") === `[](#${anchor})`) ?? `#${anchor}`;
   const exchanges = exchangesOf(sectionOf(page, heading));
