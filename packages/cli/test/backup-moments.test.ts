@@ -94,7 +94,7 @@ test("ls shows the past of a deleted store, and verify does not miss it", async 
   const stores = layout.stores.map((it) => ({ ...it, untilMs: 8_000 }));
   writePart("eu", 6_000, 9_000, { layout: { ...layout, stores } });
   expect([await backup("verify", "eu"), await backup("ls", "eu")]).toEqual([0, 0]);
-  expect(written.out).toMatch(/store pay\n +restorable .*07.999Z\n +gap +the store was deleted\n/);
+  expect(written.out).toMatch(/store pay\n +restorable .*07.999Z\n +gap +the store was removed\n/);
 });
 
 test("prune applies its rules to each location, and a sealed one stops no other", async () => {

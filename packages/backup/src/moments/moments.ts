@@ -45,7 +45,7 @@ export const gapCauses: Readonly<Record<string, string>> = {
   resync: "its mirror was resynced",
   switch: "the store was being restored",
   moved: "it moved to another home",
-  deleted: "the store was deleted",
+  deleted: "the store was removed",
   interrupted: "a snapshot was interrupted",
   damaged: "a manifest is lost",
   residency: "its residency excludes the backup's region",

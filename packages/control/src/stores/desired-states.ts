@@ -115,7 +115,9 @@ export class DesiredStates {
       // The protection may have been turned on during the upload.
       if (commit && old.state !== "creating") refuseProtected("be restored", old);
       const restore = { ...old.restore, isCommitted: true };
-      const next = commit ? { ...old, restore } : unrestored(old, "its caller has given up");
+      const next = commit
+        ? { ...old, restore }
+        : unrestored(old, "its caller was refused or interrupted");
       return withRecords(tree, store, next);
     });
   }
