@@ -21,7 +21,7 @@ test("a store that leaks leases is stopped, and its neighbour goes on", async ()
   expect(refusal).toContain("space exceeded");
   await until("the alarm names the store", 10_000, async () => {
     const { stdout, stderr } = await platform.command("status");
-    return /data\s+of\s+store\s+leaking/.test(stdout + stderr) || undefined;
+    return /store leaking refuses growth.*memory/.test(stdout + stderr) || undefined;
   });
   await neighbour.put("/new", "x".repeat(2_000), { lease: await neighbour.grant(60) });
 });
