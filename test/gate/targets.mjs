@@ -27,6 +27,8 @@ export const alone = [
   "test/system/stores/flood.test.ts",
   "test/system/neighbours/neighbours.test.ts",
   "test/system/regions/shared.test.ts",
+  // It bounds the memory at rest. Starved nodes retry and elect, and keep that garbage.
+  "test/system/regions/lifecycle.test.ts",
   // Tests of etcd's suite have deadlines of a second or less, which ignore the load.
   "test/programs/etcd/own-tests.test.ts",
   // On a starved machine, an election is not needless, and a failover outlasts a door's patience.
