@@ -28,6 +28,8 @@ export interface StoreContent {
 /** The target and the dependencies of `sendContent` and `checkContent`. */
 export interface SendingOptions {
   readonly name: string;
+  /** The `id` of the store that is meant. The servers then refuse a later store of its name. */
+  readonly storeId?: string | undefined;
   /** The settings of the store, if it is to be created. */
   readonly create?: Encodable<IStore> | undefined;
   /** Random text of letters, digits and hyphens. */
@@ -117,10 +119,10 @@ async function take(
   options: SendingOptions,
   attempt: number = 1,
 ): Promise<IRestoreStoreResponse> {
-  const { name, id, call, pause, signal } = options;
+  const { name, storeId, id, call, pause, signal } = options;
   signal?.throwIfAborted();
   try {
-    return await call({ name, id, ...step });
+    return await call({ name, storeId, id, ...step });
   } catch (error) {
     if (!isUnreachable(error) || attempt === attemptsMax) throw error;
     await pause(retryMs);

@@ -123,24 +123,27 @@ export class StoreCall {
     return await this.#view(old);
   }
 
-  async #removable({ name, deleteData }: IRemoveStoreRequest): Promise<StoreRecord> {
+  async #removable(remove: IRemoveStoreRequest): Promise<StoreRecord> {
+    const { name, deleteData } = remove;
     const known = (await this.#table()).filter(({ state }) => deleteData || state !== "removed");
-    const old = named(known, name);
+    const old = meant(known, remove);
     if (old.state === "deleting" && !deleteData)
       throw blocked(`store ${name} is being deleted: add --delete-data to wait for that`);
     return old;
   }
 
   async restore(restore: IRestoreStoreRequest): Promise<Encodable<IRestoreStoreResponse>> {
-    const { name, id, begin, part, commit, cancel, check } = restore;
+    const { id, begin, part, commit, cancel, check } = restore;
     if (!/^[a-zA-Z\d-]{1,64}$/.test(id))
       throw refused("the id of a restore has up to 64 letters, digits and hyphens");
     if ([begin, part, commit, cancel, check].every((step) => step === undefined))
       throw refused("a step is required");
     const table = await this.#table();
+    // Every later use of this table finds the same store, and passes on its id.
+    if (restore.storeId) meant(table, restore);
     if (check !== undefined) return { progress: await this.#check(table, restore, check) };
     if (begin?.create !== undefined) return await this.#beginNew(restore);
-    const record = table.find((it) => it.id === storeIdOf(id)) ?? named(table, name);
+    const record = table.find((it) => it.id === storeIdOf(id)) ?? named(table, restore.name);
     if (commit !== undefined) return await this.#commit(record, restore);
     if (part !== undefined) {
       if (record.restore?.id !== id) throw cancelled(record);
@@ -304,6 +307,17 @@ export class StoreCall {
   get #isLate(): boolean {
     return this.#signal.aborted || this.#context.clock.nowMs() >= this.#untilMs;
   }
+}
+
+/** The store of a name, unless the caller means an earlier store of that name. */
+function meant(
+  table: readonly StoreRecord[],
+  { name, storeId }: Pick<IRemoveStoreRequest, "name" | "storeId">,
+): StoreRecord {
+  const record = named(table, name);
+  if (!storeId || record.id === storeId) return record;
+  const message = `store ${name} is another store by now, and is unchanged`;
+  throw new MeridianError("BAD_VERSION", `${message}: see \`meridian store show ${name}\``);
 }
 
 /** The id of the store that a restore creates. It differs from that of its content. */

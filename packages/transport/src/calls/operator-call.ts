@@ -21,6 +21,8 @@ const optionalFields: Readonly<Record<string, readonly string[]>> = {
   MoveZoneRequest: ["to"],
   PartitionRequest: ["from"],
   PlaceHomeRequest: ["home"],
+  RemoveStoreRequest: ["storeId"],
+  RestoreStoreRequest: ["storeId"],
   RevokeCertificateRequest: ["reason"],
   SetLogLevelRequest: ["level"],
   StoresRequest: ["name"],

@@ -7297,6 +7297,11 @@ export interface IRemoveStoreRequest {
   readonly name: string;
   /** Whether its data, zone and quota are deleted too. */
   readonly deleteData: boolean;
+  /**
+   * If set, the call fails with BAD_VERSION unless the store of that name has this `id`. Release
+   * 0.6.0 ignores it.
+   */
+  readonly storeId: string;
 }
 /** Codec of RemoveStoreRequest. */
 export const RemoveStoreRequest: Codec<IRemoveStoreRequest> = codec(
@@ -7312,11 +7317,15 @@ export function writeRemoveStoreRequest(m: Encodable<IRemoveStoreRequest>, w: Wr
   if (m.deleteData !== undefined && m.deleteData !== false) {
     w.bool(16, m.deleteData);
   }
+  if (m.storeId !== undefined && m.storeId !== "") {
+    w.string(26, m.storeId);
+  }
 }
 
 export function readRemoveStoreRequest(r: Reader): IRemoveStoreRequest {
   let nameValue = "";
   let deleteDataValue = false;
+  let storeIdValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -7326,11 +7335,14 @@ export function readRemoveStoreRequest(r: Reader): IRemoveStoreRequest {
       case 16:
         deleteDataValue = r.uint32() !== 0;
         break;
+      case 26:
+        storeIdValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
   }
-  return { name: nameValue, deleteData: deleteDataValue };
+  return { name: nameValue, deleteData: deleteDataValue, storeId: storeIdValue };
 }
 
 /** Changes a store. */
@@ -7398,6 +7410,11 @@ export interface IRestoreStoreRequest {
   readonly cancel: IRestoreCancel | undefined;
   /** Runs the checks of a `begin` or a `part`, and changes nothing. Release 0.6.0 refuses it. */
   readonly check: IRestoreCheck | undefined;
+  /**
+   * If set, the step fails with BAD_VERSION unless the store of that name has this `id`. Leave it
+   * empty if the restore creates the store. Release 0.6.0 ignores it.
+   */
+  readonly storeId: string;
 }
 /** Codec of RestoreStoreRequest. */
 export const RestoreStoreRequest: Codec<IRestoreStoreRequest> = codec(
@@ -7438,6 +7455,9 @@ export function writeRestoreStoreRequest(m: Encodable<IRestoreStoreRequest>, w: 
     writeRestoreCheck(m.check, w);
     w.end(start);
   }
+  if (m.storeId !== undefined && m.storeId !== "") {
+    w.string(66, m.storeId);
+  }
 }
 
 export function readRestoreStoreRequest(r: Reader): IRestoreStoreRequest {
@@ -7445,6 +7465,7 @@ export function readRestoreStoreRequest(r: Reader): IRestoreStoreRequest {
   let step: unknown;
   let nameValue = "";
   let idValue = "";
+  let storeIdValue = "";
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -7474,6 +7495,9 @@ export function readRestoreStoreRequest(r: Reader): IRestoreStoreRequest {
         step = readNested(r, readRestoreCheck);
         stepIs = 7;
         break;
+      case 66:
+        storeIdValue = readString(r);
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -7486,6 +7510,7 @@ export function readRestoreStoreRequest(r: Reader): IRestoreStoreRequest {
     commit: stepIs === 5 ? (step as IRestoreCommit) : undefined,
     cancel: stepIs === 6 ? (step as IRestoreCancel) : undefined,
     check: stepIs === 7 ? (step as IRestoreCheck) : undefined,
+    storeId: storeIdValue,
   };
 }
 

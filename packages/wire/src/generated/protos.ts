@@ -958,6 +958,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               fields: {
                 name: { type: "string", id: 1 },
                 deleteData: { type: "bool", id: 2, protoName: "delete_data" },
+                storeId: { type: "string", id: 3, protoName: "store_id" },
               },
             },
             SetStoreRequest: {
@@ -976,6 +977,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 commit: { type: "RestoreCommit", id: 5 },
                 cancel: { type: "RestoreCancel", id: 6 },
                 check: { type: "RestoreCheck", id: 7 },
+                storeId: { type: "string", id: 8, protoName: "store_id" },
               },
             },
             RestoreBegin: {
