@@ -12,7 +12,7 @@ import { readSource } from "./move.ts";
 import { named, type Omission, omissionsOf } from "./omissions.ts";
 import { refusePartial } from "./partial-source.ts";
 import { restoreGuarded } from "./restore.ts";
-import { refuseOpenCopy, refuseProtectedTarget } from "./target-guards.ts";
+import { lostCertificateCheck, refuseOpenCopy, refuseProtectedTarget } from "./target-guards.ts";
 
 /** Options for `importSource`. */
 export interface CopyOptions extends SourceOptions {
@@ -68,7 +68,10 @@ export async function importSource(
     throw new MigrationError("CONFLICT", `nothing was copied: ${refused.path} ${refused.refusal}`);
   }
   await refuseOpenCopy(meridian, snapshot, { to, acceptOpen: options.acceptOpen });
-  const omissions = omissionsOf(address, snapshot);
+  const omissions = [
+    ...omissionsOf(address, snapshot),
+    ...(await lostCertificateCheck(meridian, { ...options, to })),
+  ];
   options.onOmissions(omissions);
   const start = startOf(source, to);
   const others = async () => (options.delete ? await othersIn(meridian, to, start, nodes) : []);

@@ -18,7 +18,7 @@ import { mergedChanges } from "./merged-changes.ts";
 import { Mirror, TargetMovedError } from "./mirror.ts";
 import { named, type Omission, omissionsOf } from "./omissions.ts";
 import { encodeRecord, readRecord, recordPath, type StoredRecord } from "./record.ts";
-import { refuseOpenCopy, refuseProtectedTarget } from "./target-guards.ts";
+import { lostCertificateCheck, refuseOpenCopy, refuseProtectedTarget } from "./target-guards.ts";
 
 /** A migration's source and target. */
 export interface Move {
@@ -30,6 +30,8 @@ export interface Move {
   readonly overwrite: boolean;
   /** Copies from an etcd with authentication even to a target that admits every client. */
   readonly acceptOpen?: boolean | undefined;
+  /** The file of the certificate that is shown to the source. */
+  readonly cert?: string | undefined;
   /** Limits each wait for either side, and how long failures are retried. By default, nothing. */
   readonly answerMsMax?: number | undefined;
   /** Streams a snapshot of the source, then each change. */
@@ -79,7 +81,8 @@ export async function followSource(
       for await (const event of mergedChanges(sourceEvents(move, signal))) {
         if (!hasBegun && event.kind === "whole") {
           await refuseUnfitTarget(meridian, move, event);
-          listener.onOmissions(omissionsOf(move.address, event));
+          const unchecked = await lostCertificateCheck(meridian, move);
+          listener.onOmissions([...omissionsOf(move.address, event), ...unchecked]);
         }
         hasBegun = true;
         mirror ??= await openMirror(meridian, move, await beginMove(meridian, move), listener);

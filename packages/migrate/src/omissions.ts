@@ -11,6 +11,7 @@ export interface Omission {
     | "ephemeral"
     | "flags"
     | "users"
+    | "certificates"
     | "containers"
     | "hidden"
     | "counters"

@@ -9,6 +9,7 @@ import { type Omission, omissionsOf } from "./omissions.ts";
 import { refusePartial } from "./partial-source.ts";
 import { recordNameRefusal, recordPath } from "./record.ts";
 import { digestOf, TargetCopy } from "./target-copy.ts";
+import { lostCertificateCheck } from "./target-guards.ts";
 
 /** A node that cannot be copied, and why. */
 export interface RejectedNode {
@@ -73,7 +74,10 @@ export async function survey(
     ofSessions: nodes.length - lasting.length,
     withAccessLists: lasting.filter(({ access }) => access !== undefined).length,
     misfits: [...obstacles, ...misfits],
-    omissions: omissionsOf(move.address, snapshot),
+    omissions: [
+      ...omissionsOf(move.address, snapshot),
+      ...(await lostCertificateCheck(meridian, move)),
+    ],
     growth: isBackend ? { nodes: 0, bytes: 0 } : await growthOf(meridian, move, lasting, target),
     pauseMs: Math.round(pauseMs),
   };

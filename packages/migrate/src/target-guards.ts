@@ -12,6 +12,7 @@ import {
 } from "@meridian/tree";
 
 import { MigrationError } from "./migration-error.ts";
+import type { Omission } from "./omissions.ts";
 import { visibleStores } from "./restore-stores.ts";
 
 /**
@@ -21,11 +22,11 @@ import { visibleStores } from "./restore-stores.ts";
 export async function refuseOpenCopy(
   meridian: Meridian,
   { hasAuthentication }: Snapshot,
-  { to, acceptOpen }: { readonly to: string; readonly acceptOpen?: boolean | undefined },
+  { to, acceptOpen }: Copy,
 ): Promise<void> {
   if (hasAuthentication !== true || acceptOpen === true) return;
   const store = await storeAround(meridian, to);
-  if (store !== undefined && isPrivate(store) && store.noClientCerts !== true) return;
+  if (asksForCertificates(store)) return;
   const hasUsers = await hasAuthenticationAt(meridian, store?.root ?? to);
   if (hasUsers === true) return;
   const state = hasUsers === false ? "would be open" : "may be open (you may not read its users)";
@@ -34,6 +35,34 @@ export async function refuseOpenCopy(
     `the source has authentication, but a copy lacks its users, so ${to} ${state}: ` +
       "run `etcdctl auth enable` at its door first, copy to a private store, or add --accept-open",
   );
+}
+
+/** The target of a copy, and how its source is read. */
+interface Copy {
+  readonly to: string;
+  readonly acceptOpen?: boolean | undefined;
+  /** The file of the certificate that is shown to the source. */
+  readonly cert?: string | undefined;
+}
+
+/**
+ * Warns if the source may be closed by client certificates, and the target is not. It is no
+ * refusal, because a source does not say whether it needs the certificate.
+ */
+export async function lostCertificateCheck(
+  meridian: Meridian,
+  { to, acceptOpen, cert }: Copy,
+): Promise<readonly Omission[]> {
+  if (cert === undefined || acceptOpen === true) return [];
+  if (asksForCertificates(await storeAround(meridian, to))) return [];
+  const message =
+    `warning: the source is read with a client certificate, but ${to} may be open to every ` +
+    "client: copy to a private store (`meridian store set NAME --allow`), or add access rules";
+  return [{ kind: "certificates", message }];
+}
+
+function asksForCertificates(store: StoreRecord | undefined): boolean {
+  return store !== undefined && isPrivate(store) && store.noClientCerts !== true;
 }
 
 /** What a step overwrites or deletes: single znodes, and anything in whole subtrees. */
