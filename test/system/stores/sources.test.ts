@@ -104,6 +104,16 @@ test("the users of a member's database keep their passwords and roles", async ()
   expect([await admits(door), await admits(twin)]).toEqual([true, false]);
 }, 180_000);
 
+test("content with authentication comes with a warning of the native port", async () => {
+  const notesOf = async (line: string, snapshot: string) =>
+    (await platform.command("store", ...line.split(" "), "--from-snapshot", file(snapshot))).stderr;
+  const warning = /authentication guards only the doors.*--allow/;
+  expect(await notesOf("create warned --dry-run", "open.db")).not.toMatch(warning);
+  for (const line of ["create warned", "restore warned"])
+    expect(await notesOf(line, "etcd/member/snap/db"), `store ${line}`).toMatch(warning);
+  await platform.must("store", "rm", "warned", "--delete-data");
+}, 180_000);
+
 test("a damaged file gets a clear error, and leaves nothing", async () => {
   const [sound, bad] = [readFileSync(file("open.db")), file("bad.db")];
   const zeroed = Buffer.from(sound.subarray(0, -32)).fill(0, 8_192);

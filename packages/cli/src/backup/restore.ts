@@ -26,13 +26,12 @@ import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { compactionOf } from "../fleet/store-settings.ts";
-import { differenceInWords, readingOptions, send } from "../fleet/store-sending.ts";
-import { tellFaults } from "../fleet/stores.ts";
+import { differenceInWords, readingOptions } from "../fleet/store-sending.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { countRestore, noteLeaderless } from "./backup.ts";
 import { backupsNamed, noteLeft, noteMoment, readLocations } from "./locations.ts";
 import { momentOf, noBackup } from "./source.ts";
+import { confirmedSender, replaceableStores } from "./store-replacement.ts";
 
 /** Options for `backup restore`. */
 export interface RestoreChoice extends DataOptions {
@@ -42,6 +41,7 @@ export interface RestoreChoice extends DataOptions {
   readonly at?: string;
   readonly path?: string;
   readonly partial?: true;
+  readonly yes?: true;
 }
 
 /** `meridian backup restore`: writes a backup to a running platform, and each store as a whole. */
@@ -70,6 +70,10 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
       throw usageError(`${manifest.id} contains no znodes at or below ${path}`);
     for (const it of sources) noteMoment(`restoring ${rootsInWords(it, sources)}`, it, it.atMs);
     const unmerged = noteUnmerged(sources);
+    const send = await confirmedSender(
+      parts.flatMap((it) => it.replaceable),
+      choice,
+    );
     const margins = await countRestore(sources);
     const table = chosen.find((node) => node.path === zonesPath) ?? parts[0]?.table;
     const onProgress = (done: number): void => note(`${done} of ${chosen.length} znodes`);
@@ -82,9 +86,7 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
     plain.kept.forEach(noteKept);
     const whole = [];
     for (const { stores } of parts)
-      whole.push(
-        await stores.run(meridian, { ...readingOptions(choice), margins, send: sender(choice) }),
-      );
+      whole.push(await stores.run(meridian, { ...readingOptions(choice), margins, send }));
     const refused = [plain, ...whole].flatMap((it) => it.refused);
     const unrestored = [plain, ...whole].flatMap((it) => it.unrestored);
     const at = new Date(Math.min(...sources.map(({ atMs }) => atMs))).toISOString();
@@ -160,20 +162,11 @@ async function load(source: Source, path: string, present: readonly KnownStore[]
   noteLeaderless(manifest);
   noteLeft(path, source.leftBy);
   const chosen = found.chosen.filter((node) => has(node.path));
-  return { stores, chosen, lacks, table: nodes.get(zonesPath) };
-}
-
-function sender(choice: RestoreChoice): Parameters<StoreRestores["run"]>[1]["send"] {
-  return async (name, content, create) => {
-    note(
-      `${create ? "creating" : "replacing all of"} store ${name}, ` +
-        `as \`meridian store ${create ? "create --from" : "restore"}\` does`,
-    );
-    for (const it of content.warnings) note(`store ${name}: ${it}`);
-    tellFaults([
-      await send(name, content, create && { ...create, ...compactionOf(create) }, choice),
-    ]);
-  };
+  const replaceable = replaceableStores(
+    saved.filter(({ root }) => stores.claims(root)),
+    present,
+  );
+  return { stores, replaceable, chosen, lacks, table: nodes.get(zonesPath) };
 }
 
 /** A deleted store leaves its bare root behind, and restoring that would pass for a success. */

@@ -19,29 +19,39 @@ export interface RemoveOptions extends DataOptions {
 const progressMs = 2_000;
 /** Default timeout with `--delete-data`. Deleting the data of a large store takes minutes. */
 const deletionMs = 600_000;
+/** After these errors, no deletion goes on. */
+const refusalCodes = ["NO_NODE", "BAD_ARGUMENTS", "BAD_VERSION"];
 
 /** Implements `meridian store rm`. */
 export async function remove(name: string, options: RemoveOptions): Promise<ExitCode> {
   const { deleteData = false } = options;
   if (options.dryRun) return await tellPlan(name, options);
-  if (deleteData && shouldAsk(options)) {
-    const { store } = await plan(name, options);
-    await confirmLoss(name, `this deletes store ${name} and its data: ${holdingsOf(store)}`);
-  }
+  const storeId = deleteData && shouldAsk(options) ? await confirmedId(name, options) : undefined;
   const limit = deleteData ? { timeout: options.timeout ?? deletionMs } : {};
   if (deleteData) note(`closing the doors of ${name}, and deleting its data`);
   const ended = new AbortController();
   const progress = deleteData ? tellDeletion(name, options, ended.signal) : undefined;
-  const removal = callStores("removeStore", { name, deleteData }, { ...options, ...limit });
+  const removal = callStores(
+    "removeStore",
+    { name, deleteData, storeId },
+    { ...options, ...limit },
+  );
   await Promise.allSettled([removal.finally(() => ended.abort()), progress]);
   const store = (await removal.catch((error: unknown) => {
-    if (deleteData && !hasCode(error, "NO_NODE") && !hasCode(error, "BAD_ARGUMENTS"))
+    if (deleteData && !refusalCodes.some((code) => hasCode(error, code)))
       note("the servers finish a deletion that has begun; see `meridian store ls`");
     throw error;
   })) as IStore;
   if (options.output === "json") await printJson(jsonOf(store));
   else await print(`store ${name} is removed, ${fateOfData(store, options)}\n`);
   return tellFaults([store]);
+}
+
+/** Describes the store to the operator, and returns its id once the deletion is confirmed. */
+async function confirmedId(name: string, options: RemoveOptions): Promise<string> {
+  const { store } = await plan(name, options);
+  await confirmLoss(name, `this deletes store ${name} and its data: ${holdingsOf(store)}`);
+  return store.id;
 }
 
 async function tellPlan(name: string, options: RemoveOptions): Promise<ExitCode> {

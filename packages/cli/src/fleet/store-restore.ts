@@ -14,7 +14,7 @@ import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
 import { confirmLoss, shouldAsk } from "../output/confirmation.ts";
 import { note, print, printJson } from "../output/print.ts";
-import { inheritedPrivacy, lostPrivacy } from "./store-privacy.ts";
+import { inheritedPrivacy, lostPrivacy, openNativePort, strictestOf } from "./store-privacy.ts";
 import { compactionOf } from "./store-settings.ts";
 import { check, differenceInWords, readingOptions, send } from "./store-sending.ts";
 import { hasSource, readSource, type Source, type SourceOptions } from "./store-source.ts";
@@ -52,26 +52,28 @@ export async function restore(name: string, options: RestoreOptions): Promise<Ex
       const message = `there is no store ${name}: \`meridian store create\` takes the same source`;
       throw new CommandError(exitCodes.noNode, "NO_NODE", message);
     }
+    const meant = { name, storeId: target.id };
     const read = await readSource(meridian, name, present, options);
     const losses = [
       ...(await lossesOf(meridian, target, read)),
-      ...lostPrivacy(target, read.store),
+      ...lostPrivacy(target, strictestOf(read.store, present)),
+      ...(read.store?.id === target.id ? [] : openNativePort(target, read)),
     ];
     const source = await announce(meridian, read, { root: target.root, losses }, options);
     if (options.dryRun) {
-      const isChecked = await check(name, source, undefined, options);
+      const isChecked = await check(meant, source, options);
       const now = await contentOfStore(meridian, name, readingOptions(options));
       return await tellPlan(source, now, isChecked, options);
     }
     const facts = factsOf(source);
     if (shouldAsk(options)) {
       // A refusal that does not depend on the content comes before the question.
-      await check(name, { ...source, nodes: [], leases: [] }, undefined, options);
+      await check(meant, { ...source, nodes: [], leases: [] }, options);
       const origin = options.fromSnapshot ?? `store ${facts.store ?? options.fromStore ?? name}`;
       const moment = facts.at ? ` as of ${facts.at}` : "";
       await confirmLoss(name, `this replaces all that store ${name} holds with ${origin}${moment}`);
     }
-    const store = await send(name, source, undefined, options);
+    const store = await send(meant, source, options);
     if (options.output === "json") await printJson({ ...jsonOf(store), source: facts });
     else await print(`store ${name} is restored${facts.at ? ` as of ${facts.at}` : ""}\n`);
     return tellFaults([store]);
@@ -98,13 +100,15 @@ export async function create(
       throw new CommandError(exitCodes.conflict, "NODE_EXISTS", message);
     }
     const read = await readSource(meridian, name, present, options);
-    const source = await announce(meridian, read, { root, losses: [] }, options);
-    const privacy = inheritedPrivacy(name, source.store, options);
-    if (privacy) note(privacy.sentence);
-    const compaction = source.store && compactionOf(source.store);
+    const privacy = inheritedPrivacy(name, strictestOf(read.store, present), options);
+    const compaction = read.store && compactionOf(read.store);
     const desired = { ...compaction, ...desiredStore(name, options), ...privacy?.settings };
-    if (!dryRun) return await tellCreated(await send(name, source, desired, options), options);
-    return await tellPlan(source, undefined, await check(name, source, desired, options), options);
+    const losses = openNativePort({ ...desired, name, root }, read);
+    const source = await announce(meridian, read, { root, losses }, options);
+    if (privacy) note(privacy.sentence);
+    const target = { name, create: desired };
+    if (!dryRun) return await tellCreated(await send(target, source, options), options);
+    return await tellPlan(source, undefined, await check(target, source, options), options);
   });
 }
 

@@ -16,20 +16,23 @@ import { callStores, nearestVoter } from "./stores.ts";
 const progressMs = 2_000;
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
+/** The store that gets content: a present one, or with `create` a new one. */
+type Target = Pick<SendingOptions, "name" | "storeId" | "create">;
+
 /** Makes content that of a store, and reports progress. A signal cancels it until the switch. */
 export async function send(
-  name: string,
+  target: Target,
   content: Content,
-  create: SendingOptions["create"],
   options: DataOptions,
 ): Promise<IStore> {
+  const { name, create } = target;
   const interrupted = new AbortController();
   let outcome = create ? `store ${name} is not created` : `store ${name} is unchanged`;
   const interrupt = (): void =>
     interrupted.abort(
       new CommandError(exitCodes.failure, "INTERRUPTED", `interrupted: ${outcome}`),
     );
-  const sending = sendingOptions(name, content, create, options);
+  const sending = sendingOptions(target, content, options);
   const call: SendingOptions["call"] = (request) => {
     if (request.commit)
       outcome = "the servers finish a switch that has begun; see `meridian store ls`";
@@ -45,22 +48,16 @@ export async function send(
 
 /** Has the servers check what `send` would send. Returns false, with a note, if they cannot. */
 export async function check(
-  name: string,
+  target: Target,
   content: Content,
-  create: SendingOptions["create"],
   options: DataOptions,
 ): Promise<boolean> {
-  if (await checkContent(content, sendingOptions(name, content, create, options))) return true;
+  if (await checkContent(content, sendingOptions(target, content, options))) return true;
   note("warning: the servers are too old to check a dry run, so the real run may be refused");
   return false;
 }
 
-function sendingOptions(
-  name: string,
-  content: Content,
-  create: SendingOptions["create"],
-  options: DataOptions,
-): SendingOptions {
+function sendingOptions(target: Target, content: Content, options: DataOptions): SendingOptions {
   let address: string | undefined;
   const call: SendingOptions["call"] = async (request) => {
     const asked = address ?? (await nearestVoter(options));
@@ -73,9 +70,9 @@ function sendingOptions(
   const onProgress: SendingOptions["onProgress"] = (phase, done) => {
     if (performance.now() - toldMs < progressMs) return;
     toldMs = performance.now();
-    note(`store ${name}: ${phase}, ${done} of ${content.nodes.length}`);
+    note(`store ${target.name}: ${phase}, ${done} of ${content.nodes.length}`);
   };
-  return { name, create, id: randomUUID(), call, pause, onProgress };
+  return { ...target, id: randomUUID(), call, pause, onProgress };
 }
 
 /** What the readers of a store's content need of the command. */

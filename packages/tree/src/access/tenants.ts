@@ -23,7 +23,7 @@ export function isTenant(identities: readonly string[]): boolean {
 }
 
 /** Whether a store admits only some of the platform's callers. */
-export function isPrivate({ allow = [], ownTls }: StoreRecord): boolean {
+export function isPrivate({ allow = [], ownTls }: Pick<StoreRecord, "allow" | "ownTls">): boolean {
   return allow.length > 0 || ownTls === true;
 }
 

@@ -15,6 +15,8 @@ import { openSession } from "../zookeeper-client.ts";
 let scratch: Scratch;
 let cluster: Cluster;
 let contexts: string;
+/** Two flags for stores that a test deletes again: `create` never picks a port that was used. */
+let ports: readonly [string, string];
 
 const command = (line: string) =>
   meridian(line.split(" "), { environment: { MERIDIAN_CONTEXTS: contexts } });
@@ -24,6 +26,18 @@ const json = async (line: string) => JSON.parse(await must(`${line} -o json`)) a
 const doorOf = async (line: string) =>
   ((await json(line)) as { endpoints: string[] }).endpoints[0] ?? "";
 
+/** Runs a command at a terminal. `meanwhile` runs between its question and the answer. */
+async function atTerminal(line: string, answer?: string, meanwhile?: () => Promise<unknown>) {
+  const shell = `MERIDIAN_CONTEXTS=${contexts} ${process.execPath} ${program} ${line}`;
+  using terminal = new LineProgram("script", ["-qefc", shell, "/dev/null"]);
+  if (answer !== undefined) {
+    await terminal.printed("Type the name of the store");
+    await meanwhile?.();
+    terminal.tell(answer);
+  }
+  return { code: await terminal.ended, output: terminal.output };
+}
+
 beforeAll(async () => {
   scratch = new Scratch("store-guards");
   contexts = join(scratch.path, "contexts.json");
@@ -32,7 +46,8 @@ beforeAll(async () => {
   await must(`certs issue local-1 --role node --region local --host 127.0.0.1 --dir ${dir}`);
   await must(`certs issue ann --role admin --dir ${dir}`);
   const port = await claimPorts("servers");
-  const settings = { tls: filesIn(dir, "local-1"), doors: { ports: `${port}-${port + 12}` } };
+  const settings = { tls: filesIn(dir, "local-1"), doors: { ports: `${port}-${port + 14}` } };
+  ports = [`--port ${port + 13}`, `--port ${port + 14}`];
   cluster = await Cluster.start(scratch, 1, settings, { tls: tlsIn(dir, "ann") });
   const flags = Object.entries(filesIn(dir, "ann")).map(([flag, path]) => `--${flag} ${path}`);
   const address = cluster.nodes[0]?.address;
@@ -88,15 +103,6 @@ test("the clone of a private store is private, unless its flags say otherwise", 
 
 test("a command that destroys data asks at a terminal, and only there", async (context) => {
   context.skip(!succeeds("script", "--version"), "needs `script` of util-linux");
-  const atTerminal = async (line: string, answer?: string) => {
-    const shell = `MERIDIAN_CONTEXTS=${contexts} ${process.execPath} ${program} ${line}`;
-    using terminal = new LineProgram("script", ["-qefc", shell, "/dev/null"]);
-    if (answer !== undefined) {
-      await terminal.printed("Type the name of the store");
-      terminal.tell(answer);
-    }
-    return { code: await terminal.ended, output: terminal.output };
-  };
   const hasKey = async () => (await command("get /stores/doomed/key")).code === 0;
   await must("store create blank --protocol etcd");
   await must("store create doomed --protocol etcd --deletion-protection");
@@ -117,6 +123,79 @@ test("a command that destroys data asks at a terminal, and only there", async (c
   expect(await atTerminal(`store ${remove} --yes`)).toMatchObject({ code: 0 });
   await must("store rm blank --delete-data");
   expect(await must("store ls --all")).not.toMatch(/doomed|blank/);
+});
+
+test("an answer does not count for a later store of the same name", async (context) => {
+  context.skip(!succeeds("script", "--version"), "needs `script` of util-linux");
+  await must(`store create reused --protocol etcd ${ports[0]}`);
+  const replace = async () => {
+    await must("store rm reused --delete-data");
+    await must(`store create reused --protocol etcd ${ports[0]}`);
+    await must("put /stores/reused/key later");
+  };
+  for (const line of ["restore reused --from-store reused", "rm reused --delete-data"]) {
+    const { code, output } = await atTerminal(`store ${line}`, "reused", replace);
+    expect([code, output]).toEqual([5, expect.stringContaining("is another store by now")]);
+    expect(output).not.toContain("the servers finish");
+    expect(await must("get /stores/reused/key")).toMatch(/^later/);
+  }
+  await must("store rm reused --delete-data");
+});
+
+test("`backup restore` asks at a terminal before its first write", async (context) => {
+  context.skip(!succeeds("script", "--version"), "needs `script` of util-linux");
+  const location = `--to ${join(scratch.path, "backups-asked")}`;
+  const paths = ["/asked/store/key", "/asked/beside"];
+  const put = (value: string) => Promise.all(paths.map((it) => must(`put ${it} ${value}`)));
+  const values = async () => (await Promise.all(paths.map((it) => must(`get ${it}`)))).join("");
+  await must(`store create asked --protocol etcd --root /asked/store ${ports[0]}`);
+  await put("old");
+  await must(`backup create ${location}`);
+  await put("new");
+  const restore = `backup restore ${location} --path /asked`;
+  expect(await atTerminal(restore, "no")).toMatchObject({ code: 1 });
+  expect(await values()).not.toContain("old");
+  expect(await atTerminal(restore, "asked")).toMatchObject({ code: 0 });
+  expect(await values()).not.toContain("new");
+  await put("new");
+  expect(await atTerminal(`${restore} --yes`)).toMatchObject({ code: 0 });
+  expect(await values()).not.toContain("new");
+  await must("store rm asked --delete-data");
+});
+
+test("a clone from a backup is private if its source has become private since", async () => {
+  const place = join(scratch.path, "backups-open");
+  await must(`store create closing --protocol etcd ${ports[0]}`);
+  await must(`backup create --to ${place} --path /stores/closing`);
+  await must("store set closing --allow web");
+  const source = `--from ${place} --from-store closing`;
+  expect(await json(`store create past ${source} ${ports[1]}`)).toMatchObject({ allow: ["web"] });
+  await must("store set past --allow-all");
+  const { stderr } = await command(`store restore past ${source} --dry-run`);
+  expect(stderr).toContain("the source is private, but store past is not");
+  for (const name of ["closing", "past"]) await must(`store rm ${name} --delete-data`);
+});
+
+test("a copy that needs a client certificate warns of an open target", async () => {
+  const door = await doorOf(`store create certified --protocol etcd --allow ann ${ports[0]}`);
+  await must("put /stores/certified/key value");
+  await must(`store create copied --protocol etcd ${ports[1]}`);
+  const { authority, certificate, key } = filesIn(join(scratch.path, "shop"), "ann");
+  const flags = `etcd://${door} --cacert ${authority} --cert ${certificate} --key ${key}`;
+  const copy = async (line: string) => {
+    const { code, stdout, stderr } = await command(`${line} ${flags} --store copied`);
+    expect(code, `meridian ${line}: ${stderr}`).toBe(0);
+    return stdout + stderr;
+  };
+  const warning = "the source is read with a client certificate";
+  expect(await copy("migrate plan")).toContain(warning);
+  expect(await copy("import")).toContain(warning);
+  expect(await copy("import --accept-open")).not.toContain(warning);
+  await must("store set copied --allow web");
+  expect(await copy("import")).not.toContain(warning);
+  await must("store set copied --allow-all");
+  expect(await copy("migrate cutover --yes --quiet 0 --overwrite")).toContain(warning);
+  for (const name of ["certified", "copied"]) await must(`store rm ${name} --delete-data`);
 });
 
 test("a backup is restored neither over a protected store nor into it", async () => {
