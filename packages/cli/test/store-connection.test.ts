@@ -2,14 +2,20 @@ import { type Encodable, type IStore, Store } from "@meridian/wire";
 import { expect, onTestFinished, test, vi } from "vitest";
 
 import { tellCreated } from "../src/fleet/stores.ts";
-import { note, print } from "../src/output/print.ts";
 
-vi.mock("../src/output/print.ts");
-
+/** Spies on the streams: test files share their modules, so a module's mock may come too late. */
 async function told(store: Encodable<IStore>) {
-  onTestFinished(() => void vi.clearAllMocks());
+  const written = { stdout: "", stderr: "" };
+  for (const stream of ["stdout", "stderr"] as const) {
+    const spy = vi.spyOn(process[stream], "write").mockImplementation((text, done: unknown) => {
+      written[stream] += String(text);
+      if (typeof done === "function") (done as () => void)();
+      return true;
+    });
+    onTestFinished(() => spy.mockRestore());
+  }
   await tellCreated(Store.decode(Store.encode({ name: "pay", ...store })), { output: "text" });
-  return { stdout: vi.mocked(print).mock.calls.join(""), notes: vi.mocked(note).mock.calls.flat() };
+  return written;
 }
 
 test("the command to connect names each open door", async () => {
@@ -18,7 +24,7 @@ test("the command to connect names each open door", async () => {
 });
 
 test.each(["etcd", "zookeeper"])("without an open door, %s has no command", async (protocol) => {
-  const { stdout, notes } = await told({ protocol });
+  const { stdout, stderr } = await told({ protocol });
   expect(stdout).toBe("");
-  expect(notes).toContain("no node that responds has an open door for store pay");
+  expect(stderr).toContain(": no node that responds has an open door for store pay\n");
 });
