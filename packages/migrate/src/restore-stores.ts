@@ -124,10 +124,14 @@ export class StoreRestores {
     if (margins === 0 && isNothing(difference)) return { ...told, outcome: "unchanged" };
     const losses = present ? await lossesOf(meridian, present, content) : [];
     const warnings = [...content.warnings, ...alterationsOf(content), ...losses];
-    const create = present ? undefined : { ...saved, home: await homeToName(meridian, saved) };
-    await options.send(name, { ...content, warnings }, create);
-    if (create) await restoreStoreZone(meridian, saved);
-    return { ...told, outcome: present ? "restored" : "created" };
+    if (present) {
+      await options.send(name, { ...content, warnings });
+      return { ...told, outcome: "restored" };
+    }
+    const home = await homeToName(meridian, saved);
+    await options.send(name, { ...content, warnings }, { ...saved, home });
+    await restoreStoreZone(meridian, saved);
+    return { ...told, outcome: "created" };
   }
 }
 
