@@ -49,7 +49,9 @@ async function started(data: string, ...flags: readonly string[]) {
   const platform = new RunningCommand(args, {});
   const ready = await until("the platform is ready", 20_000, () => {
     const events = platform.lines.map((line) => JSON.parse(line) as Ready);
-    return events.find(({ event }) => event === "ready");
+    const found = events.find(({ event }) => event === "ready");
+    if (found === undefined) throw new Error(`so far:\n${platform.stdout}${platform.stderr}`);
+    return found;
   });
   const environment = { MERIDIAN_TOPOLOGY: ready.topology };
   const run = (...words: readonly string[]) => meridianOk(words, { environment });
