@@ -256,14 +256,17 @@ test("a continuous backup begins anew, and the old part can be deleted", async (
   await (await cluster.client()).create(`${own}/renewed`, "kept");
   const flags = ["--follow", "--renew", "1s", "--path", `${own}/renewed`, ...to];
   await using copying = start("backup", "create", ...flags);
-  await until("a second snapshot", 20_000, () => {
-    return copying.stderr.split("is complete").length > 2 || undefined;
+  // While two backups overlap, either may have the latest moment, and then stays. The first has
+  // ended once the third begins.
+  await until("a third snapshot", 40_000, () => {
+    return copying.stderr.split("is complete").length > 3 || undefined;
   });
   copying.signal("SIGINT");
   expect(await copying.ended).toBe(0);
-  expect((await run("backup", "prune", "--keep", "1", "--yes", ...to)).stdout).toMatch(
-    /^deleted \S+: \S+ until \S+\n$/,
-  );
+  const [first = "none"] = /\d{4}-[\d-]+T[\d-]+Z-\w+/.exec(copying.stderr) ?? [];
+  const { stdout } = await run("backup", "prune", "--keep", "1", "--yes", ...to);
+  expect(stdout).toMatch(/^(deleted \S+: \S+ until \S+\n){1,2}$/);
+  expect(stdout).toContain(`deleted ${first}:`);
   expect((await run("backup", "verify", ...to)).stdout).toContain("is valid");
 });
 
