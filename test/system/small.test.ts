@@ -46,7 +46,8 @@ async function started(data: string, ...flags: readonly string[]) {
   const port = await claimPorts("platform");
   const places = ["--data", join(scratch.path, data), "--base-port", `${port}`];
   const args = ["dev", "--profile", "small", "--headless", ...places, ...flags];
-  const platform = new RunningCommand(args, {});
+  // Any other build of the command deletes this one's compiled code from a shared cache.
+  const platform = new RunningCommand(args, { XDG_CACHE_HOME: join(scratch.path, "cache") });
   const ready = await until("the platform is ready", 20_000, () => {
     const events = platform.lines.map((line) => JSON.parse(line) as Ready);
     const found = events.find(({ event }) => event === "ready");
