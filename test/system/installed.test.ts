@@ -74,7 +74,7 @@ test("the packed command renders the rules and the boards of the repository", as
   const out = join(scratch.path, "out/monitoring");
   const rules = "meridian.rules.yaml";
   expect(textOf(out, rules)).toContain(textOf(root, "deploy/prometheus", rules));
-  const boards = readdirSync(join(root, "deploy/grafana")).filter((name) => name !== "README.md");
+  const boards = readdirSync(join(root, "deploy/grafana/")).filter((name) => name !== "README.md");
   expect(readdirSync(join(out, "grafana"))).toEqual(boards);
 });
 
