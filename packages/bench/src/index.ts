@@ -49,6 +49,7 @@ export {
   replaceMarked,
 } from "./report/markdown.ts";
 export { reportOf, type Report } from "./report/report.ts";
+export { sectionsOf } from "./report/sections.ts";
 export type { Row } from "./row.ts";
 export { rows } from "./rows.ts";
 export { runLoad, type LoadProgress, type LoadRunResult } from "./run/load-run.ts";

@@ -20,6 +20,8 @@ export interface Row {
   readonly door?: PeerName;
   /** Whether the row runs on one server with a core to itself, instead of on three voters. */
   readonly isSolo?: boolean;
+  /** The state of the clusters, if the row measures a rate that is reported in both states. */
+  readonly state?: ClusterState;
   /**
    * Name of the row's group. Its rows are measured in the same turns, and share work via `once`.
    */
@@ -41,6 +43,12 @@ export interface Row {
    */
   readonly judge: (outcome: Outcome) => boolean | null;
 }
+
+/**
+ * How much load a cluster has had, which matters to a server with a JIT compiler. A `fresh` cluster
+ * has had only its rehearsal and the earlier rows. A `sustained` one has had a minute of load more.
+ */
+export type ClusterState = "fresh" | "sustained";
 
 /** A figure and its supporting details. */
 export interface Measurement {

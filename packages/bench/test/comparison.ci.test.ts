@@ -8,6 +8,7 @@ import { compare, type ComparisonOptions } from "../src/comparison/comparison.ts
 import { enters, entrantsOf } from "../src/comparison/entrant.ts";
 import { OwnProcess } from "../src/own-process.ts";
 import { rampUpSeconds, type Row } from "../src/row.ts";
+import { rows as allRows } from "../src/rows.ts";
 import { loadRows } from "../src/rows/load-rows.ts";
 import { quietRow } from "../src/rows/quiet-row.ts";
 import { workloadOf } from "../src/rows/rate-rows.ts";
@@ -20,15 +21,18 @@ import {
   serviceNames,
   Unmeasured,
 } from "../src/system.ts";
-import type { LoadResult } from "../src/workload.ts";
+import type { LoadResult, Workload } from "../src/workload.ts";
 import { firstPort } from "./first-port.ts";
 
 let directory: string;
 let story: string[];
+/** Every load so far, with the cluster that got it. */
+let loads: (Workload & { readonly place: Place })[];
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "meridian-comparison-"));
   story = [];
+  loads = [];
 });
 
 afterEach(() => {
@@ -53,8 +57,9 @@ function system(name: SystemName, place: Place, label: string): System {
     servers: [],
     leader: () => Promise.resolve(undefined),
     untilWritable: () => Promise.resolve(),
-    run: ({ kind }, { onMeasuring }) => {
-      story.push(`${label} ${kind}`);
+    run: (workload, { onMeasuring }) => {
+      story.push(`${label} ${workload.kind}`);
+      loads.push({ ...workload, place });
       onMeasuring?.();
       return Promise.resolve(nothing);
     },
@@ -172,6 +177,53 @@ test("all systems share one quiet time, except one that failed before it", async
     meridian: [{ details: { warmProcessorUs: 0 } }],
     etcd: [],
   });
+});
+
+/** Seconds of load that each cluster has had, in the order of their start. */
+function loadedSeconds(): readonly number[] {
+  return [...new Set(loads.map(({ place }) => place))].map((place) =>
+    loads.filter((load) => load.place === place).reduce((sum, { seconds }) => sum + seconds, 0),
+  );
+}
+
+test("a rate is measured fresh, and then on a new cluster after a minute of load", async () => {
+  const both = allRows.filter(({ name }) => /^(sustained-)?write-1x1$/.test(name));
+  const starters = [starter("meridian"), starter("floor")];
+  const { rows } = await compare(options(both, { starters }));
+  expect(rows.map((each) => [each.row.name, each.row.state, each.samples.floor.length])).toEqual([
+    ["write-1x1", "fresh", 2],
+    ["sustained-write-1x1", "sustained", 2],
+  ]);
+  // Each cluster also has two turns of a second.
+  expect(loadedSeconds()).toEqual([2, 2, 62, 62]);
+  const lives = story.filter((line) => / (starts|ends)$/.test(line));
+  const life = ["meridian starts", "floor starts", "meridian ends", "floor ends"];
+  expect(lives).toEqual([...life, ...life]);
+  expect(story).toContain(": meridian-sustained: under load for 60 s");
+  expect(story).not.toContain("floor read");
+});
+
+test("a cluster that replaces a failed one gets the sustained load too", async () => {
+  vi.stubEnv("MERIDIAN_BENCH_SUSTAINED_SECONDS", "20");
+  const failing = row("bad", async (stage) => {
+    await stage.cluster();
+    throw new Error("it fell over");
+  });
+  const sustained = [failing, row("good", counting), row("later", counting)].map((each): Row => ({
+    ...each,
+    state: "sustained",
+  }));
+  const more = { rounds: 1, starters: [starter("etcd")] };
+  const { overrides } = await compare(options(sustained, more));
+  expect(loadedSeconds()).toEqual([20, 20]);
+  expect(overrides).toEqual(["MERIDIAN_BENCH_SUSTAINED_SECONDS=20"]);
+});
+
+test("sustained rates come last, so that no other cluster runs beside theirs", () => {
+  const rates = loadRows.filter((each) => each.unit === "op/s" && each !== quietRow);
+  expect(allRows.slice(-rates.length).map(({ name }) => name)).toEqual(
+    rates.map(({ name }) => `sustained-${name}`),
+  );
 });
 
 test("single servers enter only the first rows, so that no cluster runs beside them", () => {

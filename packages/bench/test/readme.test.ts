@@ -22,7 +22,9 @@ test("the page has a place for the table, and a table in it", () => {
   const lines = table.split("\n").filter((line) => line.startsWith("|"));
   const head = headOf(table.includes("| floor ") ? systemNames : serviceNames);
   expect(cellsOf(lines[0] ?? "")).toEqual(head);
-  const figures = lines.slice(2).map(cellsOf);
+  // Each state of the clusters has a table, which starts with a head and a rule.
+  const tables = table.split("\n\n").filter((paragraph) => paragraph.startsWith("|"));
+  const figures = tables.flatMap((each) => each.split("\n").slice(2)).map(cellsOf);
   expect(figures.length).toBeGreaterThan(0);
   // The set of rows depends on when the table was generated, so only their format is checked.
   for (const cells of figures) {

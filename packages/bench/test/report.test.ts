@@ -125,6 +125,29 @@ test("the short table shows the worst loss to each peer, while there is one", ()
   expect(summarized(losses)).toEqual(["lock", "far", "other"]);
 });
 
+test("both tables say which rates are fresh, and which follow a minute of load", () => {
+  const rates: readonly Row[] = [
+    { ...row, name: "write-1x1", state: "fresh" },
+    { ...row, name: "sustained-write-1x1", state: "sustained" },
+  ];
+  const rows = rates.flatMap((each, index) => {
+    const measured = { meridian: samples(index + 1), zookeeper: [], etcd: [], floor: [] };
+    return comparison({ row: each, samples: measured }).rows;
+  });
+  const report = reportOf({ ...comparison({}), rows });
+  expect(report.rows.map(({ state }) => state)).toEqual(["fresh", "sustained"]);
+  const summary = embed(`${summaryBeginMarker}\n${summaryEndMarker}\n`, report) ?? "";
+  for (const text of [markdownOf(report), summary]) {
+    expect(text.match(/^\w.*:$|writes \(op\/s\) \| \d/gm)).toEqual([
+      "On fresh clusters:",
+      "writes (op/s) | 1",
+      "After a minute of load:",
+      "writes (op/s) | 2",
+    ]);
+  }
+  expect(markdownOf({ ...report, rows: report.rows.slice(1) })).not.toContain("fresh");
+});
+
 test("a peer without a figure leaves its cells empty, and the reason in the report", () => {
   const reasons = { etcd: "it has no such thing" };
   const only = { meridian: samples(1), zookeeper: [], etcd: [], floor: [] };

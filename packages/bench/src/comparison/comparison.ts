@@ -102,8 +102,9 @@ async function measureAll(
   entrants: readonly Entrant[],
   options: ComparisonOptions,
 ): Promise<void> {
-  const { quietSeconds } = sizesOf(process.env);
-  const shared = { ...options, quietSeconds, ports: new PortBlocks(options.basePort) };
+  const { quietSeconds, sustainedSeconds } = sizesOf(process.env);
+  const ports = new PortBlocks(options.basePort);
+  const shared = { ...options, quietSeconds, sustainedSeconds, ports };
   await using clusters = new SharedClusters(shared);
   let left = drafts;
   for (const name of new Set(drafts.map(({ group }) => group))) {

@@ -1,4 +1,4 @@
-import { rehearse } from "../rehearsal.ts";
+import { rehearse, sustainLoad } from "../rehearsal.ts";
 import type { System } from "../system.ts";
 import type { Entrant } from "./entrant.ts";
 import { Site, type SiteOptions } from "./site.ts";
@@ -6,6 +6,8 @@ import { Site, type SiteOptions } from "./site.ts";
 /** Options for `SharedClusters`. */
 export interface SharedClustersOptions extends SiteOptions {
   readonly warmUpSeconds: number;
+  /** Duration of the load that the cluster of a sustained entrant gets after its rehearsal. */
+  readonly sustainedSeconds: number;
   readonly say: (line: string) => void;
 }
 
@@ -28,6 +30,11 @@ export class SharedClusters implements AsyncDisposable {
       const what = entrant.isSolo ? "one server" : "a three-node cluster";
       this.#options.say(`${entrant.name}: ${what} is running`);
       await rehearse(system, this.#options);
+      if (entrant.isSustained) {
+        const { sustainedSeconds, signal, say } = this.#options;
+        say(`${entrant.name}: under load for ${sustainedSeconds} s`);
+        await sustainLoad(system, sustainedSeconds, signal);
+      }
       this.#running.set(entrant, { site, system });
       return system;
     } catch (error) {

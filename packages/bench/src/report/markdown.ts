@@ -2,6 +2,7 @@ import { serviceNames, type SystemName, systemTitles } from "../system.ts";
 import { caveatsOf } from "./caveats.ts";
 import { cellsOf, columnsOf, figure } from "./figure.ts";
 import type { Report, ReportRow } from "./report.ts";
+import { sectionsOf } from "./sections.ts";
 import { summaryOf } from "./summary.ts";
 
 /** Marks the start of the full table in a Markdown file. */
@@ -26,12 +27,12 @@ const legend = [
 const columnsMax = 120;
 const titles: Readonly<Record<string, string>> = { ...systemTitles, node: "Node" };
 
-/** Renders a report as Markdown: the table, its legend, and the machine, versions and date. */
+/** Renders a report as Markdown: the tables, their legend, and the machine, versions and date. */
 export function markdownOf(report: Report): string {
   const columns = columnsOf(report.rows);
-  const rows = report.rows.map((row) => [labelOf(row), ...cellsOf(row, columns)]);
+  const tables = tablesOf(report.rows, headOf(columns), (row) => cellsOf(row, columns));
   const notes = withCaveats(wrapped(legend), report);
-  return `${tableOf([headOf(columns), ...rows])}\n\n${notes}\n\n${originOf(report)}\n`;
+  return `${tables}\n\n${notes}\n\n${originOf(report)}\n`;
 }
 
 /** Returns the column headings. The first column holds the row titles. */
@@ -74,11 +75,21 @@ export function replaceMarked(text: string, { begin, end }: Markers, markdown: s
 /** Renders the summary table, which has only the figures of the three services. */
 function summaryMarkdownOf(report: Report): string {
   const head = ["", ...serviceNames.map((name) => systemTitles[name])];
-  const rows = summaryOf(report.rows).map((row) => [
-    labelOf(row),
-    ...serviceNames.map((name) => figure(row[name] ?? null)),
+  const figuresOf = (row: ReportRow) => serviceNames.map((name) => figure(row[name] ?? null));
+  return `${withCaveats(tablesOf(summaryOf(report.rows), head, figuresOf), report)}\n`;
+}
+
+/** Renders a table for each section, below its caption. */
+function tablesOf(
+  all: readonly ReportRow[],
+  head: readonly string[],
+  figuresOf: (row: ReportRow) => readonly string[],
+): string {
+  const paragraphs = sectionsOf(all).flatMap(({ caption, rows }) => [
+    ...(caption === undefined ? [] : [caption]),
+    tableOf([head, ...rows.map((row) => [labelOf(row), ...figuresOf(row)])]),
   ]);
-  return `${withCaveats(tableOf([head, ...rows]), report)}\n`;
+  return paragraphs.join("\n\n");
 }
 
 /** Follows a text with a list of what the report lacks. */

@@ -1,6 +1,6 @@
 import type { Comparison, MeasuredRow } from "../comparison/comparison.ts";
 import { median } from "../median.ts";
-import type { Figures, Outcome, Row, Sample } from "../row.ts";
+import type { ClusterState, Figures, Outcome, Row, Sample } from "../row.ts";
 import { ratio } from "../rows/goal.ts";
 import type { PeerName, SystemName } from "../system.ts";
 
@@ -14,6 +14,8 @@ export interface ReportRow extends Outcome {
   readonly name: string;
   readonly title: string;
   readonly unit: string;
+  /** For a rate that is reported in both states of the clusters, which one this row has. */
+  readonly state?: ClusterState;
   readonly better: Row["better"];
   readonly goal: string;
   /** Whether the goal is met, or null if a figure that it needs is missing. */
@@ -39,7 +41,7 @@ export function reportOf({ rows, ...rest }: Comparison): Report {
 
 function rowOf(measured: MeasuredRow): ReportRow {
   const { row, samples, reasons } = measured;
-  const { name, title, unit, better, goal } = row;
+  const { name, title, unit, better, goal, state } = row;
   const medians = (of: (sample: Sample) => number | undefined): Figures => {
     const at = (system: SystemName) => median(samples[system].flatMap((each) => of(each) ?? []));
     return {
@@ -57,7 +59,8 @@ function rowOf(measured: MeasuredRow): ReportRow {
   const spreads = { zookeeper: spreadOf(zookeeper), etcd: spreadOf(etcd) };
   const met = row.judge({ ...figures, ratios, samples });
   const comparison = { ratios, spreads, processorUs };
-  return { name, title, unit, ...figures, goal, met, better, ...comparison, reasons, samples };
+  const label = { name, title, unit, ...(state && { state }) };
+  return { ...label, ...figures, goal, met, better, ...comparison, reasons, samples };
 }
 
 /**

@@ -7,6 +7,8 @@ const headlines: ReadonlySet<string> = new Set([
   "write-1000x10",
   "strict-read-1000x10",
   "crash-region",
+  "sustained-write-1x1",
+  "sustained-write-1000x10",
 ]);
 
 /**

@@ -45,6 +45,7 @@ export function rateRow(rate: Rate): Row {
     ...allOf([byMargins(margins), ...goals]),
     systems: rate.hasFloor === true ? systemNames : serviceNames,
     isSolo,
+    state: "fresh",
     group,
     measure: (stage) =>
       stage.once(group, () => measureRate(stage, workloadOf(stage, load, length))),

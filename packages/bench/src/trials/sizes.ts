@@ -14,6 +14,8 @@ export interface TrialSizes {
   readonly sessions: number;
   /** Time for which all systems idle before their first second is measured. */
   readonly quietSeconds: number;
+  /** Time for which a cluster is under load before its sustained rates are measured. */
+  readonly sustainedSeconds: number;
 }
 
 const defaults: TrialSizes = {
@@ -24,6 +26,7 @@ const defaults: TrialSizes = {
   znodes: 1_000_000,
   sessions: 10_000,
   quietSeconds: 60,
+  sustainedSeconds: 60,
 };
 
 const variables: Readonly<Record<keyof TrialSizes, string>> = {
@@ -34,6 +37,7 @@ const variables: Readonly<Record<keyof TrialSizes, string>> = {
   znodes: "MERIDIAN_BENCH_ZNODES",
   sessions: "MERIDIAN_BENCH_SESSIONS",
   quietSeconds: "MERIDIAN_BENCH_QUIET_SECONDS",
+  sustainedSeconds: "MERIDIAN_BENCH_SUSTAINED_SECONDS",
 };
 
 /**
@@ -56,6 +60,7 @@ export function sizesOf(environment: NodeJS.ProcessEnv): TrialSizes {
     znodes: size("znodes"),
     sessions: size("sessions"),
     quietSeconds: size("quietSeconds"),
+    sustainedSeconds: size("sustainedSeconds"),
   };
 }
 

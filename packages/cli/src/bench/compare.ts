@@ -11,6 +11,7 @@ import {
   type Report,
   reportOf,
   rows as allRows,
+  sectionsOf,
   type Starter,
   startersOf,
 } from "@meridian/bench";
@@ -83,9 +84,12 @@ function textOf(report: Report): string {
   const columns = columnsOf(report.rows);
   const systems = columns.map((name) => name.toUpperCase());
   const head = ["ROW", "UNIT", ...systems, "x ZK", "x ETCD"];
-  const lines = report.rows.map((row) => [row.name, row.unit, ...cellsOf(row, columns)]);
+  const tables = sectionsOf(report.rows).map(({ caption, rows }) => {
+    const lines = rows.map((row) => [row.name, row.unit, ...cellsOf(row, columns)]);
+    return (caption === undefined ? "" : `${caption}\n`) + table(head, lines);
+  });
   return (
-    table(head, lines) +
+    tables.join("\n") +
     caveatsOf(report)
       .map((line) => `${visible(line)}\n`)
       .join("")

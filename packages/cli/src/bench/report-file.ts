@@ -14,6 +14,7 @@ const row = z.looseObject({
   name: z.string(),
   title: z.string(),
   unit: z.string(),
+  state: z.enum(["fresh", "sustained"]).optional(),
   meridian: figure,
   zookeeper: figure,
   etcd: figure,

@@ -91,6 +91,9 @@ is better. In parentheses are the servers' processor time per operation, and the
 The floor is a bare Node program that replicates writes over HTTP/2 to a quorum of disks.
 An interrupted run prints the figures so far.
 
+Rates are measured on fresh clusters, and again after a minute of load, in the rows whose names
+start with "sustained-". --quick measures only fresh clusters.
+
 With --regions, one system at a time runs in network namespaces, between which packets are delayed.
 This takes about 17 minutes, and needs Linux, root, Go and the selected systems.
 With --failover, all rows take about four hours, and --systems also accepts etcd-short.
@@ -100,6 +103,7 @@ Examples:
   $ meridian bench compare -o json > result.json
   $ meridian bench compare --from result.json -o markdown
   $ meridian bench compare --only write,latency --peers zookeeper --seconds 10
+  $ meridian bench compare --only write-1x1,sustained-write-1x1 --peers etcd
   $ meridian bench compare --regions --only write,lock --systems etcd-door,etcd
   $ meridian bench compare --failover --only three-silent --trials 3`;
 
