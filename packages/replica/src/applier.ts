@@ -149,7 +149,7 @@ export class Applier {
     const { storage } = this.#options;
     if (storage.values.isBehind) return true;
     // It would also lose the history. New writes do not wait for that.
-    if (index <= this.#replayIndex && storage.pages?.isBehind === true) return true;
+    if (index <= this.#replayIndex && storage.pages?.space.isBehind === true) return true;
     if (command === undefined) return false;
     const { tree } = this;
     const { operation } = command;

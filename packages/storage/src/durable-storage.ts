@@ -9,17 +9,18 @@ import {
 import { acquaintancesFile, acquaintancesMax, encodeBirths } from "./member/acquaintances.ts";
 import { encodeChecked } from "./member/checked-lines.ts";
 import { acquaintancesKey, identityKey, recordKey, snapshotKey, stateKey } from "./keys.ts";
-import type { Medium, Table, TableOperation } from "./medium.ts";
+import type { Medium, OpenFile, Table, TableOperation } from "./medium.ts";
 import { type Member, writeMember } from "./member/member.ts";
 import type { StorageOptions } from "./options.ts";
 import type { PackedRecords } from "./log/packed-records.ts";
 import type { Pages } from "./pages/pages.ts";
+import { ReferringPages } from "./pages/referring-pages.ts";
 import { copyLog } from "./recovery/log-copy.ts";
 import type { Recovered } from "./recovery/recovery.ts";
 import { readBytesMin, verifyPages, verifyRecords, verifyState } from "./recovery/verification.ts";
 import { encodeDescription, type SnapshotDescription } from "./snapshot/snapshot-description.ts";
 import { damagedPlace } from "./member/retirement.ts";
-import { readSnapshotFile, type SnapshotFile } from "./snapshot/snapshot-file.ts";
+import { readOpenSnapshot, readSnapshotFile, type SnapshotFile } from "./snapshot/snapshot-file.ts";
 import { SnapshotShelf, type WrittenSnapshot } from "./snapshot/snapshot-shelf.ts";
 import { type DurableState, encodeState, type LogExtent } from "./state.ts";
 import type {
@@ -27,6 +28,7 @@ import type {
   FreshSnapshot,
   Identity,
   MemberRecord,
+  OpenSnapshot,
   SnapshotRecords,
   Space,
   Storage,
@@ -57,6 +59,7 @@ export class DurableStorage implements Storage {
   readonly identity: Identity;
   readonly values: ValueFiles;
   readonly #snapshots: SnapshotShelf;
+  readonly pages: Pages | undefined;
   readonly #medium: Medium;
   #table: Table;
   readonly #options: StorageOptions;
@@ -95,6 +98,7 @@ export class DurableStorage implements Storage {
     this.#large = large;
     this.#births = new Map(acquaintances.births);
     this.values = values;
+    this.pages = medium.pages && new ReferringPages(medium.pages, values);
     const owner: FileOwner = {
       checkRoom: (bytes) => this.#checkRoom(bytes),
       onFailure: (error) => this.#fail(error),
@@ -158,10 +162,6 @@ export class DurableStorage implements Storage {
 
   get largeBytes(): number {
     return this.#large.bytes;
-  }
-
-  get pages(): Pages | undefined {
-    return this.#medium.pages;
   }
 
   get damage(): string | undefined {
@@ -230,9 +230,18 @@ export class DurableStorage implements Storage {
   }
 
   readSnapshot(): AsyncIterable<PackedRecords> {
-    const file = this.#snapshots.current?.file;
-    if (file === undefined) throw new StorageError("NO_SNAPSHOT", "there is no snapshot yet");
-    return this.#readSnapshot(file);
+    return this.#readSnapshot(this.#snapshots.file());
+  }
+
+  openSnapshot(): OpenSnapshot {
+    const file = this.#snapshots.file();
+    const opening = this.#medium.files.open(file.name);
+    // A reader meets the error, if there is one.
+    const opened = opening.catch(() => undefined);
+    return {
+      read: () => this.#readSnapshot(file, opening),
+      close: () => this.#inBackground(opened.then((it) => it?.close())),
+    };
   }
 
   async *verify(): AsyncGenerator<number, void> {
@@ -380,9 +389,14 @@ export class DurableStorage implements Storage {
     this.#damage ??= reasonOf(error);
   }
 
-  async *#readSnapshot(file: SnapshotFile): AsyncGenerator<PackedRecords> {
+  async *#readSnapshot(
+    file: SnapshotFile,
+    opening?: Promise<OpenFile | undefined>,
+  ): AsyncGenerator<PackedRecords> {
+    const { cipher } = this.#options;
     try {
-      yield* readSnapshotFile(this.#medium.files, file, this.#options.cipher);
+      if (opening) yield* readOpenSnapshot(await opening, file, cipher);
+      else yield* readSnapshotFile(this.#medium.files, file, cipher);
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
       const isLost = isDamage(error) || error.code === "NO_SNAPSHOT";
@@ -413,7 +427,7 @@ export class DurableStorage implements Storage {
       if (file) for await (const { bytes } of this.#readSnapshot(file)) yield bytes.length;
     }
     yield* this.values.verify();
-    if (this.#medium.pages !== undefined) yield* verifyPages(this.#medium.pages);
+    if (this.pages !== undefined) yield* verifyPages(this.pages);
   }
 
   #encodeBirths(): Buffer {
@@ -521,7 +535,7 @@ export class DurableStorage implements Storage {
 
   async #makeRoom(bytes: number): Promise<void> {
     // Drop the pages, so that their space is free by the time the caller retries.
-    this.#medium.pages?.clear();
+    this.pages?.clear();
     await this.#medium.pages?.dropEarlier();
     this.values.makeRoom();
     // Make room by first deleting the data that a rebuild set aside.

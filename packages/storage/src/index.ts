@@ -3,6 +3,7 @@ export type {
   FreshSnapshot,
   Identity,
   MemberRecord,
+  OpenSnapshot,
   SnapshotRecords,
   Space,
   Storage,

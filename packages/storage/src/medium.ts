@@ -1,4 +1,4 @@
-import type { Pages } from "./pages/pages.ts";
+import type { PageSpace } from "./pages/pages.ts";
 import type { Space } from "./storage.ts";
 
 /**
@@ -9,7 +9,7 @@ import type { Space } from "./storage.ts";
 export interface Medium {
   readonly files: Files;
   /** Space for optional pages, which the member can afford to lose; undefined if there is none. */
-  readonly pages: Pages | undefined;
+  readonly pages: PageSpace | undefined;
   /**
    * Locks and opens the table.
    * @throws {StorageError} IN_USE; MISSING if there is no table and it may not be created; CORRUPT,
@@ -85,8 +85,11 @@ export interface Table {
 export interface Files {
   list(): Promise<readonly string[]>;
   read(name: string): Promise<Buffer | undefined>;
-  /** Synchronously reads up to `length` bytes at an offset; fewer at the end of the file. */
-  readPart(name: string, at: number, length: number): Buffer | undefined;
+  /**
+   * Synchronously reads up to `length` bytes at an offset; fewer at the end of the file. If `into`
+   * is given, it has that length, and may become the result.
+   */
+  readPart(name: string, at: number, length: number, into?: Buffer): Buffer | undefined;
   /** Whether `readPart` was slow of late. Each true answer stands for one read that avoids it. */
   shouldReadAside(): boolean;
   /**

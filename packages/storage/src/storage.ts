@@ -149,6 +149,11 @@ export interface Storage {
    */
   readSnapshot(): AsyncIterable<PackedRecords>;
   /**
+   * Keeps the current snapshot's records readable, even once it is replaced.
+   * @throws {StorageError} NO_SNAPSHOT.
+   */
+  openSnapshot(): OpenSnapshot;
+  /**
    * Drops entries up to and including `index`, but not beyond the current snapshot. A witness has
    * no such limit.
    */
@@ -202,4 +207,11 @@ export interface FreshSnapshot {
   readonly mark: SnapshotMark;
   readonly records: SnapshotRecords;
   readonly values?: ValueList | undefined;
+}
+
+/** See `Storage.openSnapshot`. */
+export interface OpenSnapshot {
+  /** Like `Storage.readSnapshot`. Each call begins with the first record. */
+  read(): AsyncIterable<PackedRecords>;
+  close(): void;
 }

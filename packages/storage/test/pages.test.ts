@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import { MemoryPages } from "../src/memory/pages.ts";
 import { PageFiles, type PageFilesOptions } from "../src/pages/page-files.ts";
-import type { Pages } from "../src/pages/pages.ts";
+import type { PageSpace } from "../src/pages/pages.ts";
 import { temporaryDirectory } from "./directory.ts";
 
 const opened: PageFiles[] = [];
@@ -30,14 +30,14 @@ async function pageFiles(options: Partial<PageFilesOptions> = {}): Promise<{
 }
 
 /** Adds the pages `[from, to)`, each with different content. */
-function add(pages: Pages, from: number, to: number): void {
+function add(pages: PageSpace, from: number, to: number): void {
   for (let number = from; number < to; number += 1) {
     const parts = [Buffer.alloc(pageBytes - 1, number % 251), Buffer.of(number % 7)];
     expect(pages.add(parts, `Seite ${number} – ü`)).toBe(number);
   }
 }
 
-function expectPage(pages: Pages, number: number): void {
+function expectPage(pages: PageSpace, number: number): void {
   const page = pages.read(number);
   expect(page?.text).toBe(`Seite ${number} – ü`);
   const wanted = Buffer.concat([Buffer.alloc(pageBytes - 1, number % 251), Buffer.of(number % 7)]);
@@ -157,7 +157,7 @@ test("pages of an earlier process are deleted, and closing leaves none", async (
   add(pages, 0, 3);
   await written(directory, 3 * pageBytes);
   expect(readdirSync(directory)).toEqual(["pages-recent-1"]);
-  pages.clear();
+  pages.dropBefore(3);
   expect(pages.first).toBe(3);
   await vi.waitFor(() => expect(readdirSync(directory)).toEqual([]), 30_000);
   add(pages, 3, 6);

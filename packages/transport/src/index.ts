@@ -127,3 +127,4 @@ export { Delays } from "./liveness/delays.ts";
 export { retries, Retry } from "./liveness/retry.ts";
 export { Watchdog, type WatchdogOptions } from "./liveness/watchdog.ts";
 export { firstAnswer } from "./liveness/first-answer.ts";
+export { resumableMs } from "./snapshots/snapshot-arrival.ts";

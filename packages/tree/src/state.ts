@@ -278,11 +278,12 @@ export class State {
       replaced === undefined
         ? { index: source.index, origin, incarnation, timeMs, changes }
         : { index: source.index, origin, incarnation, timeMs, changes, replaced };
-    this.history.add(historyIndex, transaction);
+    let isLarge = false;
     for (const change of changes) {
       this.reaps.note(change);
-      if (change.data.byteLength >= this.limits.storedBytesMin) this.nodes.storeChanged(change);
+      isLarge ||= change.data.byteLength >= this.limits.storedBytesMin;
     }
+    this.history.add(historyIndex, transaction, isLarge ? this.nodes.store(changes) : undefined);
     if (this.nodes.versioned.count > 0) this.versions.add(historyIndex, transaction);
     if (endsHistory) this.#beginAnew(source);
     return { result, index, transactions: [transaction], endedSessions: noSessions };

@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
-import type { Position, Transaction } from "../src/index.ts";
+import type { PageArchive, Position, Transaction } from "../src/index.ts";
 import { History } from "../src/history/history.ts";
-import { Cluster } from "./support/cluster.ts";
+import { Cluster, set } from "./support/cluster.ts";
 import { someChanges } from "./support/changes.ts";
 import { MemoryArchive } from "./support/memory-archive.ts";
+import { MemoryValues } from "./support/memory-values.ts";
 import { seeded } from "./support/random.ts";
 import { readAfter, readSince } from "./support/reading.ts";
 
@@ -231,3 +232,29 @@ function expectSame(
   expect(read.at(0)?.transaction, `seed ${seed}`).toEqual(wanted.at(0)?.transaction);
   expect(read.at(-1)?.transaction, `seed ${seed}`).toEqual(wanted.at(-1)?.transaction);
 }
+
+test("a page tells its archive where it has copies of stored values", () => {
+  const [archive, values] = [new MemoryArchive(), new MemoryValues()];
+  const add = archive.add.bind(archive);
+  let copiedBytes = 0;
+  (archive as PageArchive).add = (parts, text, copies = []) => {
+    const page = Buffer.concat(parts);
+    for (const [place, { at: from, value }] of copies.entries()) {
+      expect(page.subarray(from, from + value.byteLength).equals(value.read())).toBe(true);
+      expect(from).toBeGreaterThan(copies[place - 1]?.at ?? 0);
+      copiedBytes += value.byteLength;
+    }
+    return add(parts, text);
+  };
+  const tree = new Cluster("global", { limits: { historyTransactionsMax: 8 }, archive, values });
+  const paths = ["/global/a", "/global/b", "/global/c"];
+  for (const path of paths) tree.create(path);
+  for (let round = 0; round < 60; round += 1) {
+    // The last change replaces the first, whose data so is never stored.
+    const sizes = [2_000 + round, 5, round % 20 === 0 ? 400_000 : 3_000, 1_500];
+    const data = (place: number) => String((round + place) % 10).repeat(sizes[place] ?? 0);
+    tree.multi(sizes.map((_, place) => set(paths[place % 3] ?? "", data(place), -1)));
+  }
+  for (let round = 0; round < 20; round += 1) tree.set("/global/b", "");
+  expect([copiedBytes, values.putBytes > 0]).toEqual([values.putBytes, true]);
+});

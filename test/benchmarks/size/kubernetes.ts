@@ -24,6 +24,8 @@ export class Store {
   readonly count: number;
   /** The revision at the start of each second of traffic. */
   readonly marks: number[] = [];
+  /** A member that gets no calls. */
+  spared: number | undefined;
   readonly #clients: readonly EtcdClient[];
   readonly #sheet: Sheet;
   readonly #revisions = new Map<string, number>();
@@ -36,7 +38,8 @@ export class Store {
   }
 
   at(member: number): EtcdClient {
-    return this.#clients[member % this.#clients.length] as EtcdClient;
+    const clients = this.#clients.filter((_, at) => at !== this.spared);
+    return clients[member % clients.length] as EtcdClient;
   }
 
   async reconnect(): Promise<void> {
@@ -78,7 +81,7 @@ export class Store {
       const revision = marks.at(-300) ?? marks[0] ?? 0;
       if (tick === seconds && revision > this.#compacted)
         track(this.at(0).call("KV/Compact", { revision: (this.#compacted = revision) }));
-      if (tick === seconds * 2) track(this.list());
+      if (tick === seconds * 2 && this.spared === undefined) track(this.list());
       const send = (count: number, make: (number: number) => Put): void => {
         for (let at = (first + tick) * count; at < (first + tick + 1) * count; at += 1)
           track(this.#update(this.at(at), make(at)).then(() => (writes += 1)));
@@ -130,7 +133,12 @@ export class Store {
 }
 
 /** Runs some work beside a small put every 100 ms, and notes how long those take. */
-async function probed(sheet: Sheet, small: Store, work: () => Promise<void>): Promise<void> {
+async function probed(
+  sheet: Sheet,
+  small: Store,
+  when: string,
+  work: () => Promise<unknown>,
+): Promise<void> {
   const [timesMs, done] = [[] as number[], new AbortController()];
   const probe = async (): Promise<void> => {
     for (; !done.signal.aborted; await sleep(100)) {
@@ -143,7 +151,7 @@ async function probed(sheet: Sheet, small: Store, work: () => Promise<void>): Pr
   await Promise.all([probe(), work().finally(() => done.abort())]);
   timesMs.sort((a, b) => a - b);
   const figures = [0.5, 0.99, 1].map((it) => timesMs[Math.ceil(it * timesMs.length) - 1] ?? NaN);
-  sheet.note("a small put meanwhile, ms: p50 / p99 / longest", ...figures);
+  sheet.note(`a small put ${when}, ms: p50 / p99 / longest`, ...figures);
 }
 
 export async function measureKubernetes(cluster: Cluster, sheet: Sheet, size: Size): Promise<void> {
@@ -155,7 +163,7 @@ export async function measureKubernetes(cluster: Cluster, sheet: Sheet, size: Si
   for (const at of [0, 1, 2]) await until("it serves", 30_000, () => busy.at(at).ping());
   const { term } = await busy.at(0).status();
   const file = join(cluster.directory, "saved.db");
-  await probed(sheet, small, async () => {
+  await probed(sheet, small, "meanwhile", async () => {
     await sheet.phase("fill", async () => {
       for (const store of all) await store.fill();
     });
@@ -181,7 +189,38 @@ export async function measureKubernetes(cluster: Cluster, sheet: Sheet, size: Si
     }
   };
   await sheet.comebacks(at, () => Promise.all(all.map((it) => it.at(at).ping())), check);
+  await rebuildUnderLoad(cluster, sheet, small, busy);
   if (cluster.command !== undefined && size.stores > 1) await operate(cluster, sheet, all);
+}
+
+/** Replaces a follower while the others have the traffic. An election counts as a fault. */
+async function rebuildUnderLoad(
+  cluster: Cluster,
+  sheet: Sheet,
+  small: Store,
+  busy: Store,
+): Promise<void> {
+  for (const at of [0, 1, 2]) await until("it serves", 60_000, () => busy.at(at).ping());
+  const { term, isLeader } = await busy.at(2).status();
+  const at = isLeader ? 1 : 2;
+  const client = busy.at(at);
+  await cluster.wipe(at);
+  busy.spared = at;
+  await probed(sheet, small, "before a rebuild", () => busy.traffic(5));
+  cluster.members[at]?.start();
+  const sinceMs = performance.now();
+  let tookMs: number | undefined;
+  const serves = until("the new member serves", 300_000, () => client.ping()).finally(() => {
+    tookMs = performance.now() - sinceMs;
+  });
+  const load = async (): Promise<void> => {
+    for (let isDone = false; !isDone; isDone = tookMs !== undefined) await busy.traffic(5);
+  };
+  await probed(sheet, small, "during a rebuild", () => Promise.all([serves, load()]));
+  busy.spared = undefined;
+  sheet.note("new member under load: s", (tookMs ?? NaN) / 1_000);
+  sheet.expect("elections during the rebuild", (await client.status()).term - term, 0);
+  sheet.expect("seconds of revisions at the new member", await busy.depth(at), busy.marks.length);
 }
 
 /** Backs up all stores, and moves each to the home `other`. */

@@ -11,6 +11,8 @@ export const core: Scenario = {
   required: {
     "leader change": 0.95,
     "snapshot install": 0.5,
+    "transfer of values done": 0.2,
+    "transfer of values failed": 0.05,
     "membership change": 0.3,
     "torn tail": 0.2,
     "recovered member": 0.05,

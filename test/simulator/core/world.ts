@@ -145,7 +145,7 @@ export class World {
     for (const name of this.names) this.#settleIn(name);
   }
 
-  /** Counts the entries that a member relays for another. */
+  /** Counts the entries that a member relays for another, and its transfers. */
   #counted(name: string, peers: PeerTransport): PeerTransport {
     const send = (to: string, frame: PeerFrame): void => {
       for (const message of frame.messages) {
@@ -154,7 +154,13 @@ export class World {
       }
       peers.send(to, frame);
     };
-    return standIn(peers, { send });
+    const sendSnapshot: PeerTransport["sendSnapshot"] = async (to, snapshot) => {
+      const installed = await peers.sendSnapshot(to, snapshot);
+      if (this.setup.storesValues)
+        this.count(`transfer of values ${installed ? "done" : "failed"}`);
+      return installed;
+    };
+    return standIn(peers, { send, sendSnapshot });
   }
 
   /** Sets the latencies between a node and the others, as the stage defines them. */

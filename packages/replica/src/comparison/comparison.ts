@@ -5,7 +5,7 @@ import type { LivenessAnswer } from "@meridian/transport";
 import { UnreadableValueError } from "@meridian/tree";
 import type { IDigestRound, IRoundDigest } from "@meridian/wire";
 import type { Replica } from "../replica.ts";
-import { yieldTurn } from "../snapshots/restore-tree.ts";
+import { yieldTurn } from "../snapshots/pacing.ts";
 import { roundMs, Rounds, roundsMax } from "./rounds.ts";
 import { lossMark, type Verdict, verdicts } from "./verdict.ts";
 

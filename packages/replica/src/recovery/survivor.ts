@@ -5,7 +5,8 @@ import type { Tree } from "@meridian/tree";
 import { checkReadable } from "../membership/abilities-note.ts";
 import { noteOf, withNote, withRemovals } from "../membership/member-note.ts";
 import { configurationCodec } from "../raft-options.ts";
-import { yieldTurn, restoreTree } from "../snapshots/restore-tree.ts";
+import { yieldTurn } from "../snapshots/pacing.ts";
+import { restoreTree } from "../snapshots/restore-tree.ts";
 
 /** The complete state recovered from a stopped member. */
 export interface Survivor {

@@ -3,6 +3,7 @@ import type { Clock } from "@meridian/serving";
 import type { Storage } from "@meridian/storage";
 import { Tree, type TreeLimits, type TreeRestorer } from "@meridian/tree";
 import { InlineRestore } from "./inline-restore.ts";
+import { yieldTurn } from "./pacing.ts";
 import { SnapshotDecoder } from "./snapshot-decoder.ts";
 import { isInlineUnder } from "./value-balance.ts";
 
@@ -72,14 +73,14 @@ async function importHistory(
   { pages, values }: Storage,
   mark: SnapshotMark,
 ): Promise<void> {
-  const earlier = await pages?.earlier(labelOf(mark));
+  const earlier = await pages?.space.earlier(labelOf(mark));
   if (earlier === undefined) return;
   const steps = restorer.importHistory(earlier.note);
   for (let step = steps.next(); step.done !== true; await values.drain())
     step = steps.next(await earlier.read(step.value));
 }
 
-/** Returns the label of a snapshot's `Pages.earlier`. */
+/** Returns the label of a snapshot's `PageSpace.earlier`. */
 export function labelOf({ index, term }: Pick<SnapshotMark, "index" | "term">): string {
   return `${index}-${term}`;
 }
@@ -87,9 +88,4 @@ export function labelOf({ index, term }: Pick<SnapshotMark, "index" | "term">): 
 /** Finishes restoring the tree in the background, while the member is already serving. */
 async function catchUp(tree: Tree, clock: Clock): Promise<void> {
   while (tree.catchUp(caughtUpPerSlice)) await yieldTurn(clock);
-}
-
-/** Yields to the event loop, so that other pending work can run. */
-export function yieldTurn(clock: Clock): Promise<void> {
-  return new Promise((resolve) => clock.defer(resolve));
 }

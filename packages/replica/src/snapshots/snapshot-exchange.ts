@@ -4,15 +4,14 @@ import {
   type SnapshotRecords,
   type Storage,
   StorageError,
-  type StoredValue,
 } from "@meridian/storage";
 import type { OutgoingSnapshot, PeerTransport } from "@meridian/transport";
 import type { Clock, Log } from "@meridian/serving";
 import type { LeaderContact } from "../leader-contact/leader-contact.ts";
 import { isWitness } from "../membership/member-note.ts";
+import { SnapshotOffer } from "./snapshot-offer.ts";
 import { noRecords } from "./snapshot-taker.ts";
-import { isInlineUnder } from "./value-balance.ts";
-import { receiveValues, sendValues } from "./value-transfer.ts";
+import { receiveValues } from "./value-transfer.ts";
 
 /** The dependencies of `SnapshotExchange`. */
 export interface SnapshotExchangeOptions {
@@ -43,8 +42,9 @@ export interface SnapshotAnswer {
  */
 export class SnapshotExchange {
   readonly #options: SnapshotExchangeOptions;
-  /** Indexes of the snapshots in flight, by member. */
-  readonly #sending = new Map<NodeId, number>();
+  /** The members to which a snapshot is in flight. */
+  readonly #sending = new Set<NodeId>();
+  readonly #offers = new Map<NodeId, SnapshotOffer>();
   /** Whether a snapshot is being received from the leader. */
   #receiving = false;
   /** Index of the latest snapshot from the leader that the core has accepted. */
@@ -63,39 +63,52 @@ export class SnapshotExchange {
    */
   catchingUp(): ReadonlyMap<NodeId, number> {
     const needed = this.#options.raft.catchingUp();
-    return this.#sending.size === 0 ? needed : new Map([...needed, ...this.#sending]);
+    if (this.#offers.size === 0) return needed;
+    const offered = [...this.#offers].map(([to, { mark }]) => [to, mark.index] as const);
+    return new Map([...needed, ...offered]);
   }
 
   /**
-   * Sends the newest snapshot. `mark` describes the one that the core requested. The core may ask
-   * again while a snapshot is in flight, for example when the member reports the loss of its log.
-   * The member would refuse a second one, so the core gets the result of the first.
+   * Sends the newest snapshot, or the rest of an interrupted one. `mark` describes the one that the
+   * core requested. The core may ask again while a snapshot is in flight, for example when the
+   * member reports the loss of its log. The member would refuse a second one, so the core gets the
+   * result of the first.
    */
   async send(to: NodeId, mark: SnapshotMark, leaderTerm: number): Promise<void> {
     if (this.#sending.has(to)) return;
     const { storage, raft, peers, log, wake } = this.#options;
-    const witness = isWitness(raft.status().configuration, to);
-    // Read the snapshot now rather than when the first record is sent, since a newer snapshot may
-    // replace it by then.
+    // A newer snapshot may have been saved since the core asked, and the mark must match the
+    // records.
     const newest = storage.log.snapshot() ?? mark;
-    const listed = isInlineUnder(newest.configuration) ? [] : storage.values.listed;
-    const records = witness ? noRecords() : this.#guarded(storage.readSnapshot(), listed);
-    const release = storage.values.hold(listed);
-    this.#sending.set(to, newest.index);
+    const offer = isWitness(raft.status().configuration, to) ? undefined : this.#offer(to, newest);
+    const sent = offer?.mark ?? newest;
+    this.#sending.add(to);
     const installed = await peers().sendSnapshot(to, {
-      // A newer snapshot may have been saved since the core asked, and the mark must match the
-      // records.
-      mark: newest,
+      mark: sent,
       leaderTerm,
-      records,
-      isRepeatable: !witness,
+      records: offer ? this.#guarded(offer.records()) : noRecords(),
+      isRepeatable: offer !== undefined,
     });
     this.#sending.delete(to);
-    release();
+    if (installed || this.#stopped || offer?.isResumable !== true) this.#withdraw(to);
+    else offer.pause(() => this.#withdraw(to));
     if (this.#stopped) return;
-    log.info({ to, index: mark.index, installed }, "snapshot sent");
+    log.info({ to, index: sent.index, installed }, "snapshot sent");
     raft.reportSnapshot(to, installed);
     wake();
+  }
+
+  #offer(to: NodeId, newest: SnapshotMark): SnapshotOffer {
+    const { storage, clock } = this.#options;
+    if (this.#offers.get(to)?.isResumable === false) this.#withdraw(to);
+    const offer = this.#offers.get(to) ?? new SnapshotOffer(storage, clock, newest);
+    this.#offers.set(to, offer);
+    return offer;
+  }
+
+  #withdraw(to: NodeId): void {
+    this.#offers.get(to)?.close();
+    this.#offers.delete(to);
   }
 
   /** Receives a snapshot from the leader. Resolves when it is installed or rejected. */
@@ -137,6 +150,7 @@ export class SnapshotExchange {
 
   stop(): void {
     this.#stopped = true;
+    for (const to of this.#offers.keys()) if (!this.#sending.has(to)) this.#withdraw(to);
     this.#stop();
     this.#adopted(false);
   }
@@ -186,13 +200,11 @@ export class SnapshotExchange {
    * member writes a new snapshot from memory, and the core asks again.
    */
   async *#guarded(
-    pieces: AsyncIterable<PackedRecords>,
-    values: readonly StoredValue[],
+    batches: AsyncIterable<readonly Uint8Array[]>,
   ): AsyncGenerator<readonly Uint8Array[]> {
-    const { onFailure, clock } = this.#options;
+    const { onFailure } = this.#options;
     try {
-      for await (const records of pieces) yield [...records];
-      yield* sendValues(values, clock);
+      yield* batches;
     } catch (error) {
       if (!this.#stopped && error instanceof StorageError && error.code === "IO") onFailure(error);
       throw error;

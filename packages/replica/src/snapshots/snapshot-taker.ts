@@ -7,10 +7,11 @@ import {
   type ValueList,
 } from "@meridian/storage";
 import { type Tree, ViewLostError } from "@meridian/tree";
-import { type Clock, type Log, sleep } from "@meridian/serving";
+import type { Clock, Log } from "@meridian/serving";
 import { invariant } from "@meridian/transport";
 import type { Level } from "../health/capacity.ts";
-import { labelOf, yieldTurn } from "./restore-tree.ts";
+import { restAfter } from "./pacing.ts";
+import { labelOf } from "./restore-tree.ts";
 import { LogHold } from "./log-hold.ts";
 import { SnapshotEncoder } from "./snapshot-encoder.ts";
 import { ValueBalance } from "./value-balance.ts";
@@ -40,10 +41,11 @@ const entryBytesMax = 8 * 1024 * 1024;
 const largeBytesMax = 64 * 1024 * 1024;
 /**
  * Total entry size that is enough to retain for slightly lagging members, even if that is only a
- * few entries. For a large tree, the log may grow as large as the snapshot's file. Large values do
- * not count: a member gets them much faster with a snapshot than by applying their entries.
+ * few entries. Beyond it, the log reaches only as far back as a replay is faster than a snapshot.
  */
-const keptBytesMin = 256 * 1024 * 1024;
+const keptBytesMin = 64 * 1024 * 1024;
+/** A member takes large values from files about four times as fast as it applies their entries. */
+const keptForValues = { share: 1 / 4, bytesMax: 256 * 1024 * 1024 };
 /**
  * For a large tree, the entry size that triggers a snapshot is this multiple of the data size,
  * which bounds the amortized snapshot cost per write.
@@ -62,11 +64,6 @@ const paidBytes = 64 * 1024 * 1024;
 const quiet = { ms: 2_000, changesMax: 1_000 };
 /** Before a planned stop, a snapshot is worth taking if the log weighs this share of it. */
 const stopShare = 1 / 4;
-/**
- * Maximum pause after a slice. The pause yields the CPU to other work for twice as long as the
- * slice took.
- */
-const restMsMax = 20;
 
 /**
  * When disk space is low, a snapshot is taken only if it frees at least this much plus a fraction
@@ -478,7 +475,7 @@ export class SnapshotTaker {
     const term = storage.log.term(index);
     invariant(term !== undefined, "a snapshot ends with a durable entry");
     try {
-      if (isInline && storage.pages?.keepEarlier)
+      if (isInline && storage.pages?.space.keepEarlier)
         await this.#keepWayBack(labelOf({ index, term }), erases);
       const encoded = records(snapshot, values, isInline, clock, () => this.#stopIndex > 0);
       await store({ mark: { index, term, configuration }, records: encoded, values });
@@ -498,7 +495,7 @@ export class SnapshotTaker {
     const source = this.#tree().versions.export();
     // The former pages may have data or a key that must leave the disk.
     const former = erases || this.#rewrite ? undefined : log.snapshot();
-    if (source) await pages?.keepEarlier?.(label, former && labelOf(former), source);
+    if (source) await pages?.space.keepEarlier?.(label, former && labelOf(former), source);
   }
 
   /**
@@ -507,7 +504,9 @@ export class SnapshotTaker {
    */
   #dispensable(snapshotIndex: number): number {
     if (this.#isFull) return snapshotIndex;
-    const usualBytes = Math.max(keptBytesMin, this.#writtenBytes());
+    const { storedBytes } = this.#tree().footprint;
+    const forValues = Math.min(storedBytes * keptForValues.share, keptForValues.bytesMax);
+    const usualBytes = Math.max(keptBytesMin, forValues, this.#writtenBytes());
     const bytes = Math.min(usualBytes, this.#reclaimedBytes());
     return Math.max(snapshotIndex - this.#options.keptEntries, this.#hold.followedBy(bytes));
   }
@@ -581,16 +580,11 @@ async function* records(
     if (!snapshot.pour(encoder)) break;
     const tookMs = clock.nowMs() - startedMs;
     yield encoder.take();
-    await rest(clock, isHurried() ? 0 : Math.min(2 * tookMs, restMsMax));
+    await restAfter(clock, isHurried() ? 0 : tookMs);
   }
   // Earlier releases ignore the list, so its last value can have what they cannot read.
   const annex = encoder.annex?.take().bytes;
   if (annex && annex.length + list.size > 0) list.put(annex, { low: 0, high: 0 });
-}
-
-/** Yields to the event loop for at least the given time. */
-function rest(clock: Clock, ms: number): Promise<void> {
-  return ms < 1 ? yieldTurn(clock) : sleep(clock, ms);
 }
 
 /** Yields nothing, since a witness's snapshot has no records. */

@@ -1,5 +1,5 @@
 import { majority, type Raft, type SnapshotMark } from "@meridian/consensus";
-import { silentLog } from "@meridian/serving";
+import { type Clock, silentLog } from "@meridian/serving";
 import { StorageError, type Storage } from "@meridian/storage";
 import type { OutgoingSnapshot, PeerTransport } from "@meridian/transport";
 import { expect, test } from "vitest";
@@ -38,8 +38,11 @@ function setUp(
     witness: false,
     storage: {
       values: { listed: [], hold: () => () => {}, list: () => ({ drain: () => {} }) },
-      log: { snapshot: () => markAt(current) },
-      readSnapshot: () => read(current),
+      log: { snapshot: () => markAt(current), firstIndex: () => 1, lastIndex: () => 9 },
+      openSnapshot() {
+        const records = read(current);
+        return { read: () => records, close: () => {} };
+      },
       stageSnapshot: async () => {
         if (broken) throw new StorageError("IO", "the disk is broken");
       },
@@ -53,6 +56,7 @@ function setUp(
     } as unknown as Raft,
     peers: () => peers as PeerTransport,
     log: silentLog,
+    clock: { nowMs: () => 0, defer: setImmediate } as unknown as Clock,
     turn: () => undefined,
     wake: () => undefined,
     onFailure: (error) => failures.push(error),

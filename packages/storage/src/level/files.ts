@@ -1,9 +1,10 @@
 import type { FileHandle } from "node:fs/promises";
 import { mkdir, open, readdir, readFile, rename, rm, unlink } from "node:fs/promises";
-import { closeSync, existsSync, openSync, readSync, writeSync } from "node:fs";
+import { existsSync, readSync, writeSync } from "node:fs";
 import { join, sep } from "node:path";
 import { Detour } from "./detour.ts";
 import { toReadError, toStorageError } from "./level-error.ts";
+import { ReadHandles } from "./read-handles.ts";
 import type { Files, OpenFile } from "../medium.ts";
 
 /**
@@ -13,6 +14,7 @@ import type { Files, OpenFile } from "../medium.ts";
 export class DirectoryFiles implements Files {
   readonly #directory: string;
   readonly #reads = new Detour();
+  readonly #handles = new ReadHandles();
 
   constructor(directory: string) {
     this.#directory = directory;
@@ -27,11 +29,10 @@ export class DirectoryFiles implements Files {
     return attempt(() => ifThere(readFile(this.#path(name))), `reading ${name}`, toReadError);
   }
 
-  readPart(name: string, at: number, length: number): Buffer | undefined {
-    let file: number | undefined;
+  readPart(name: string, at: number, length: number, into?: Buffer): Buffer | undefined {
     try {
-      file = openSync(this.#path(name), "r");
-      const data = Buffer.allocUnsafe(length);
+      const file = this.#handles.of(this.#path(name));
+      const data = into ?? Buffer.allocUnsafe(length);
       const lateMs = performance.now() + cachedRead.ms + length * cachedRead.msPerByte;
       let done = 0;
       for (let more = -1; more !== 0 && done < length; done += more) {
@@ -42,9 +43,12 @@ export class DirectoryFiles implements Files {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
       throw toReadError(error, `reading ${name}`);
-    } finally {
-      if (file !== undefined) closeSync(file);
     }
+  }
+
+  /** Closes the files that `readPart` has left open. */
+  release(): void {
+    this.#handles.closeAll();
   }
 
   shouldReadAside(): boolean {
@@ -68,10 +72,12 @@ export class DirectoryFiles implements Files {
 
   async remove(name: string): Promise<void> {
     await attempt(() => ifThere(unlink(this.#path(name))), `deleting ${name}`);
+    this.#handles.close(this.#path(name));
   }
 
   async move(name: string, place: string): Promise<void> {
     await moveInto(this.#directory, name, place);
+    this.#handles.close(this.#path(name));
   }
 
   async discard(place: string): Promise<void> {

@@ -6,7 +6,7 @@ import { DirectoryFiles, moveInto, syncDirectory } from "./files.ts";
 import { inspectLevel } from "./inspection.ts";
 import { LevelTable } from "./table.ts";
 import { tableFolder, TableFolders } from "./table-folders.ts";
-import type { Files, Medium, NextTable, Table } from "../medium.ts";
+import type { Medium, NextTable, Table } from "../medium.ts";
 import { openStorage } from "../open-storage.ts";
 import { pageBytesDefault, type StorageNotice, type StorageOptions } from "../options.ts";
 import { OwnerNote } from "../member/owner-note.ts";
@@ -85,7 +85,7 @@ async function onDirectory<T>(
 
 /** A LevelDB database in `log/`, and the files beside it. */
 class LevelMedium implements Medium {
-  readonly files: Files;
+  readonly files: DirectoryFiles;
   readonly #directory: string;
   readonly #owner: OwnerNote;
   readonly #folders: TableFolders;
@@ -161,6 +161,7 @@ class LevelMedium implements Medium {
 
   async release(): Promise<void> {
     this.#claimed = false;
+    this.files.release();
     await this.pages?.close();
     await this.#folders.close();
     await this.#owner.remove();

@@ -134,6 +134,12 @@ export class MemoryDisk {
     return [...records, ...files].map(([name]) => name);
   }
 
+  /** The size of the files whose names have a prefix. */
+  bytesOf(prefix: string): number {
+    const files = [...this.#files].filter(([name, it]) => name.startsWith(prefix) && it.isThere());
+    return files.reduce((sum, [, file]) => sum + file.content().length, 0);
+  }
+
   /** Names of the files stored next to the table. */
   files(): readonly string[] {
     return [...this.#files].filter(([, file]) => file.isThere()).map(([name]) => name);

@@ -1,11 +1,11 @@
-import { pageLength, type Pages, readPage, type ReadPage, writePage } from "../pages/pages.ts";
+import { pageLength, type PageSpace, readPage, type ReadPage, writePage } from "../pages/pages.ts";
 
 /**
  * In-memory pages, for tests and the simulator. Unlike `PageFiles`, it stores each page
  * immediately.
  */
-export class MemoryPages implements Pages {
-  readonly #bytesMax: number;
+export class MemoryPages implements PageSpace {
+  readonly bytesMax: number;
   readonly #fails: (access: "read" | "write") => boolean;
   #pages: Buffer[] = [];
   #bytes = 0;
@@ -13,7 +13,7 @@ export class MemoryPages implements Pages {
 
   /** `fails` returns whether the disk currently refuses reads or writes. */
   constructor(bytesMax: number, fails: (access: "read" | "write") => boolean = () => false) {
-    this.#bytesMax = bytesMax;
+    this.bytesMax = bytesMax;
     this.#fails = fails;
   }
 
@@ -31,8 +31,8 @@ export class MemoryPages implements Pages {
     writePage(page, number, bytes, text);
     this.#pages.push(page);
     this.#bytes += page.length;
-    if (this.#fails("write")) this.#dropTo(number + 1);
-    while (this.#bytes > this.#bytesMax) this.#dropTo(this.#first + 1);
+    if (this.#fails("write")) this.dropBefore(number + 1);
+    while (this.#bytes > this.bytesMax) this.dropBefore(this.#first + 1);
     return number;
   }
 
@@ -40,12 +40,12 @@ export class MemoryPages implements Pages {
     const data = this.#pages[number - this.#first];
     // The reader owns its copy.
     const page = data && !this.#fails("read") ? readPage(Buffer.from(data), number) : undefined;
-    if (page === undefined) this.#dropTo(number + 1);
+    if (page === undefined) this.dropBefore(number + 1);
     return page;
   }
 
-  clear(): void {
-    this.#dropTo(this.#first + this.#pages.length);
+  lose(number: number): void {
+    this.dropBefore(number + 1);
   }
 
   earlier(): Promise<undefined> {
@@ -56,7 +56,7 @@ export class MemoryPages implements Pages {
     // No earlier release has written to this memory.
   }
 
-  #dropTo(number: number): void {
+  dropBefore(number: number): void {
     const dropped = this.#pages.splice(0, Math.max(0, number - this.#first));
     for (const { length } of dropped) this.#bytes -= length;
     this.#first += dropped.length;

@@ -42,7 +42,7 @@ export class EarlierFiles {
     this.#options = options;
   }
 
-  /** See `Pages.earlier`. Old files are deleted at any time, so any page may be absent. */
+  /** See `PageSpace.earlier`. Old files are deleted at any time, so any page may be absent. */
   async read(label: string): Promise<EarlierPages | undefined> {
     const note = await this.#noteOf(label);
     if (note === undefined) return undefined;
@@ -58,7 +58,7 @@ export class EarlierFiles {
     return { note: note.text, read };
   }
 
-  /** See `Pages.keepEarlier`. `check` is called before each write, and may throw. */
+  /** See `PageSpace.keepEarlier`. `check` is called before each write, and may throw. */
   keep(
     label: string,
     former: string | undefined,
@@ -83,7 +83,7 @@ export class EarlierFiles {
     });
   }
 
-  /** See `Pages.dropEarlier`. */
+  /** See `PageSpace.dropEarlier`. */
   drop(keptLabel: string | undefined): Promise<void> {
     return this.#turns.take(async () => {
       const names = await this.#names();

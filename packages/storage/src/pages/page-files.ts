@@ -9,7 +9,7 @@ import {
   type EarlierSource,
   openPage,
   pageLength,
-  type Pages,
+  type PageSpace,
   placeOfPage,
   type ReadPage,
   writePage,
@@ -70,7 +70,7 @@ interface PageFile {
  * File-backed pages. Writes are asynchronous and batched. Reads are synchronous and usually served
  * from the page cache.
  */
-export class PageFiles implements Pages {
+export class PageFiles implements PageSpace {
   readonly #options: PageFilesOptions;
   readonly #free: FreeSpace;
   #first = 0;
@@ -111,6 +111,10 @@ export class PageFiles implements Pages {
     return this.#next;
   }
 
+  get bytesMax(): number {
+    return this.#options.bytesMax;
+  }
+
   get isBehind(): boolean {
     return 4 * this.#waitingBytes > waitingBytesMax;
   }
@@ -122,7 +126,7 @@ export class PageFiles implements Pages {
     const largest = this.#waiting.reduce((most, page) => Math.max(most, page.length), length);
     const counted = this.#waitingBytes + length - largest;
     if (this.#isClosed || counted > waitingBytesMax) {
-      this.#lose(number, new Error("the disk cannot keep up with the writes"));
+      this.lose(number, new Error("the disk cannot keep up with the writes"));
       return number;
     }
     const buffer = this.#bufferOf(length);
@@ -138,14 +142,24 @@ export class PageFiles implements Pages {
     if (number < this.#first || number >= this.#next) return undefined;
     const data = this.#dataOf(number);
     const page = data && openPage(data, number, this.#options.cipher, placeOfPage(number));
-    if (page === undefined) this.#lose(number, new Error("a page differs from what was written"));
+    if (page === undefined) this.lose(number, new Error("a page differs from what was written"));
     return page;
   }
 
-  clear(): void {
-    this.#first = this.#next;
-    this.#left.push(...this.#files.splice(0));
-    this.#goOn();
+  dropBefore(number: number): void {
+    this.#first = Math.max(this.#first, number);
+    // The newest file also takes the pages that wait.
+    const kept = this.#files.findIndex((_, at, all) => {
+      return (all[at + 1]?.first ?? this.#next) > this.#first;
+    });
+    this.#left.push(...this.#files.splice(0, kept === -1 ? Infinity : kept));
+    if (this.#left.length > 0) this.#goOn();
+  }
+
+  lose(number: number, error: unknown): void {
+    if (number < this.#first) return;
+    this.#first = number + 1;
+    this.#tellLoss(error);
   }
 
   earlier(label: string): Promise<EarlierPages | undefined> {
@@ -178,7 +192,7 @@ export class PageFiles implements Pages {
     this.#isClosed = true;
     // A write that is under way may still open a file.
     do {
-      this.clear();
+      this.dropBefore(this.#next);
       while (this.#work !== undefined) await this.#work;
     } while (this.#files.length > 0);
     await this.#earlier.idle();
@@ -197,13 +211,6 @@ export class PageFiles implements Pages {
       if (!isKept) await rm(path, { force: true }).catch(() => undefined);
     }
     this.#isTidy = true;
-  }
-
-  /** Drops a lost page and all earlier pages, which are useless without it. */
-  #lose(number: number, error: unknown): void {
-    if (number < this.#first) return;
-    this.#first = number + 1;
-    this.#tellLoss(error);
   }
 
   #tellLoss(error: unknown): void {
@@ -266,7 +273,7 @@ export class PageFiles implements Pages {
       const pages = this.#nextPages();
       const last = pages.at(-1);
       if (last === undefined) break;
-      await this.#write(pages).catch((error: unknown) => this.#lose(last.number, error));
+      await this.#write(pages).catch((error: unknown) => this.lose(last.number, error));
       this.#release(pages.length);
     }
     await this.#deleteLeft();

@@ -1,11 +1,19 @@
 import { crc32 } from "node:zlib";
 import type { Cipher } from "../sealing/cipher.ts";
+import type { StoredValue } from "../values/values.ts";
 
 /** A page that has been read back. */
 export interface ReadPage {
   /** The page's bytes, owned by the reader. They are 8-byte aligned within their buffer. */
   readonly bytes: Uint8Array;
   readonly text: string;
+}
+
+/** A stored value that a page has a copy of, within one part of its bytes. */
+export interface PageCopy {
+  /** The copy's offset in the page's bytes. */
+  readonly at: number;
+  readonly value: Omit<StoredValue, "prefetch">;
 }
 
 /**
@@ -18,14 +26,29 @@ export interface Pages {
   readonly first: number;
   /** Number that the next page gets. */
   readonly end: number;
-  /** Whether so much waits for the disk that pages will soon be dropped. */
-  readonly isBehind?: boolean;
-  /** Adds a page and returns its number. The parts of `bytes` are concatenated. */
-  add(bytes: readonly Uint8Array[], text: string): number;
+  /** Where the pages are. */
+  readonly space: Pick<PageSpace, "isBehind" | "earlier" | "keepEarlier">;
+  /**
+   * Adds a page and returns its number. The parts of `bytes` are concatenated. `copies` are in
+   * ascending order, and need not be written again.
+   */
+  add(bytes: readonly Uint8Array[], text: string, copies?: readonly PageCopy[]): number;
   /** Returns a page, or undefined if it is lost, in which case `first` advances past its number. */
   read(number: number): ReadPage | undefined;
   /** Drops all pages and frees their space. Page numbers keep increasing. */
   clear(): void;
+}
+
+/** A medium's space for `Pages`. */
+export interface PageSpace extends Pick<Pages, "first" | "end" | "read"> {
+  readonly bytesMax: number;
+  /** Whether so much waits for the disk that pages will soon be dropped. */
+  readonly isBehind?: boolean;
+  add(bytes: readonly Uint8Array[], text: string): number;
+  /** Drops the pages before a number, and frees their space. */
+  dropBefore(number: number): void;
+  /** Drops a page that cannot be read, and all earlier pages, which are useless without it. */
+  lose(number: number, error: unknown): void;
   /** The pages that a release up to format 5 has kept for the snapshot `INDEX-TERM`, if any. */
   earlier(label: string): Promise<EarlierPages | undefined>;
   /**
@@ -42,9 +65,9 @@ export type EarlierSource = (former: {
   readonly text: string;
   readonly first: number;
   readonly next: number;
-}) => Generator<Parameters<Pages["add"]>, string>;
+}) => Generator<Parameters<PageSpace["add"]>, string>;
 
-/** See `Pages.earlier`. */
+/** See `PageSpace.earlier`. */
 export interface EarlierPages {
   readonly note: string;
   /** Returns a page, or undefined if it is lost. Reading is fast in ascending order. */

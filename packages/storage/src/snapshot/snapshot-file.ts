@@ -61,6 +61,19 @@ export async function* readSnapshotFile(
   cipher?: Cipher,
 ): AsyncGenerator<PackedRecords> {
   const file = await files.open(snapshot.name);
+  try {
+    yield* readOpenSnapshot(file, snapshot, cipher);
+  } finally {
+    await file?.close();
+  }
+}
+
+/** Like `readSnapshotFile`, from a file that stays open. */
+export async function* readOpenSnapshot(
+  file: OpenFile | undefined,
+  snapshot: SnapshotFile,
+  cipher?: Cipher,
+): AsyncGenerator<PackedRecords> {
   if (file === undefined) throw new StorageError("NO_SNAPSHOT", `${snapshot.name} is missing`);
   let ahead: Promise<Buffer> | undefined;
   try {
@@ -90,7 +103,6 @@ export async function* readSnapshotFile(
     }
   } finally {
     await ahead?.catch(() => undefined);
-    await file.close();
   }
 }
 

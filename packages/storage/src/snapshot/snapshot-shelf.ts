@@ -6,7 +6,7 @@ import { reasonOf, StorageError } from "../storage-error.ts";
 import type { ValueCensus } from "../values/value-census.ts";
 import type { FileOwner, ValueFiles } from "../values/value-files.ts";
 import type { SnapshotDescription } from "./snapshot-description.ts";
-import { snapshotFilePrefix, writeSnapshotFile } from "./snapshot-file.ts";
+import { type SnapshotFile, snapshotFilePrefix, writeSnapshotFile } from "./snapshot-file.ts";
 import { SnapshotSource } from "./snapshot-source.ts";
 
 /** A snapshot that is on the disk, but not current yet. */
@@ -42,6 +42,13 @@ export class SnapshotShelf {
   /** The index of the current snapshot, or 0. */
   get index(): number {
     return this.current?.mark.index ?? 0;
+  }
+
+  /** The records of the current snapshot. @throws {StorageError} NO_SNAPSHOT. */
+  file(): SnapshotFile {
+    const file = this.current?.file;
+    if (file === undefined) throw new StorageError("NO_SNAPSHOT", "there is no snapshot yet");
+    return file;
   }
 
   /** Makes a snapshot durable. `sequence` is that of the storage's last batch. */

@@ -9,7 +9,8 @@ export interface ValueFile {
   /** The ID of the key that encrypts its values, or "". */
   readonly key: string;
   readonly reader: {
-    read(value: FiledValue): Uint8Array;
+    read(value: FiledValue, into?: Uint8Array): Uint8Array;
+    readChecked(value: FiledValue, into?: Uint8Array): Uint8Array;
     prefetch(value: FiledValue): Promise<void> | undefined;
   };
   /** Its size, with the values that are not written yet. */
@@ -39,8 +40,8 @@ export class FiledValue implements StoredValue {
     this.high = high;
   }
 
-  read(): Uint8Array {
-    return this.unwritten ?? this.file.reader.read(this);
+  read(into?: Uint8Array): Uint8Array {
+    return this.unwritten ?? this.file.reader.read(this, into);
   }
 
   prefetch(): Promise<void> | undefined {

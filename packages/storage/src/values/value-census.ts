@@ -7,6 +7,9 @@ import type { ListOptions, StoredValue, ValueList } from "./values.ts";
 /** Every snapshot ends a file, however small. Small files are merged when there are more. */
 const small = { bytes: fileBytesMax / 32, countMax: 16 };
 
+/** What may arrive while the disk syncs. */
+const waitingBytesMax = 8 * 1024 * 1024;
+
 /** The list of one snapshot. It knows how much of each file is in use, and empties sparse ones. */
 export class ValueCensus implements ValueList {
   readonly values: FiledValue[] = [];
@@ -19,6 +22,7 @@ export class ValueCensus implements ValueList {
   readonly used: Map<ValueFile, number> = new Map();
   /** The files that `writer` has made. */
   made: readonly ValueFile[] = [];
+  #isWriting = false;
 
   constructor(options: ListOptions, writer: ValueWriter, former: readonly ValueFile[]) {
     this.options = options;
@@ -37,7 +41,9 @@ export class ValueCensus implements ValueList {
   }
 
   async drain(): Promise<void> {
-    if (this.writer.waitingBytes >= batchBytes) await this.writer.flush(false);
+    const { writer } = this;
+    if (writer.waitingBytes >= waitingBytesMax) await writer.flush(false);
+    else if (writer.waitingBytes >= batchBytes) void this.#writeAside();
   }
 
   placeOf(stored: StoredValue): number {
@@ -77,6 +83,14 @@ export class ValueCensus implements ValueList {
       await this.drain();
     }
     for (const file of emptied) this.used.delete(file);
+  }
+
+  /** Writes while more values arrive. Those that fail stay queued, so the next flush reports it. */
+  async #writeAside(): Promise<void> {
+    if (this.#isWriting) return;
+    this.#isWriting = true;
+    await this.writer.flush(false).catch(() => undefined);
+    this.#isWriting = false;
   }
 
   #choose(key: string, roomBytes: number): Set<ValueFile> {

@@ -36,6 +36,8 @@ export class ValueFiles implements Values {
   putBytes = 0;
   /** Set by the storage before any value is put. */
   owner!: FileOwner;
+  /** Called for each deleted file. A held one goes too if it is barred, or the disk is full. */
+  onDeleted: ((file: ValueFile) => void) | undefined;
   readonly #medium: Medium;
   readonly #ground: WriterGround;
   readonly #reader: ValueFileReader;
@@ -249,8 +251,10 @@ export class ValueFiles implements Values {
   /** Once the storage is closed, the name may be that of another storage's file. */
   #delete(file: ValueFile): void {
     this.#dead.delete(file);
+    if (file.isDeleted) return;
     file.isDeleted = true;
     if (!this.#isClosed) this.owner.inBackground(this.#medium.files.remove(file.name));
+    this.onDeleted?.(file);
   }
 }
 

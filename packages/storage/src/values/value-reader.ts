@@ -32,7 +32,8 @@ export class ValueFileReader {
   }
 
   /** See `StoredValue.read`. */
-  read(value: FiledValue): Uint8Array {
+  read(value: FiledValue, into?: Uint8Array): Uint8Array {
+    if (into !== undefined) return this.#cached.get(value) ?? this.verify(value, into);
     const isShared = value.byteLength >= sharedBytesMin;
     const known = this.#cached.get(value) ?? (isShared && this.#shared.get(value)?.deref());
     if (known) return known;
@@ -45,10 +46,10 @@ export class ValueFileReader {
   }
 
   /** Like `read`, but always from the file. */
-  verify(value: FiledValue): Uint8Array {
+  verify(value: FiledValue, into?: Uint8Array): Uint8Array {
     if (value.file.isDeleted) throw new StorageError("NO_SNAPSHOT", "the value is no longer kept");
     try {
-      return this.#readChecked(value);
+      return this.readChecked(value, into);
     } catch (error) {
       if (isDamage(error) && this.lost.size < seenMax) this.lost.set(value, error);
       throw error;
@@ -69,9 +70,11 @@ export class ValueFileReader {
     return reading.catch(() => undefined);
   }
 
-  #readChecked(value: FiledValue): Uint8Array {
+  /** Like `verify`, for a value that may be dead: its damage is no loss. */
+  readChecked(value: FiledValue, into?: Uint8Array): Uint8Array {
     const { file, at, byteLength, checksum } = value;
-    const stored = this.#files.readPart(file.name, at, storedBytesOf(value));
+    const place = file.key === "" && into instanceof Buffer ? into : undefined;
+    const stored = this.#files.readPart(file.name, at, storedBytesOf(value), place);
     if (stored === undefined) throw new StorageError("MISSING", `${file.name} is missing`);
     const data = file.key === "" ? stored : this.#cipher?.open(sealedPlaceOf(file, at), stored);
     if (data?.byteLength === byteLength && (crc32(data) | 0) === checksum) return data;

@@ -7,11 +7,12 @@ export interface StoredValue {
   readonly low: number;
   readonly high: number;
   /**
-   * Returns the checked bytes, which the caller must not modify.
+   * Returns the checked bytes, which the caller must not modify. A caller that copies them anyway
+   * passes their place as `into`, which is then usually the result.
    * @throws {StorageError} CORRUPT or MISSING, which becomes `Values.loss`; NO_SNAPSHOT if neither
    * a snapshot nor a hold has kept the value; IO.
    */
-  read(): Uint8Array;
+  read(into?: Uint8Array): Uint8Array;
   /** While the disk is slow, reads the value off the event loop, so that `read` will not wait. */
   prefetch(): Promise<void> | undefined;
 }

@@ -42,11 +42,17 @@ export class Keeper {
   }
 
   /** Takes another member's snapshot. */
-  async install(names: string[]): Promise<void> {
+  async install(names: string[], bytes?: number): Promise<void> {
     const [{ storage }, reset] = [this, mark(this.storage.log.lastIndex() + 5)];
     const values = storage.values.list();
-    for (const name of names) values.put(dataOf(name), hash);
-    await storage.stageSnapshot(reset, records(names), values);
+    async function* arriving() {
+      yield* records(names);
+      for (const name of names) {
+        values.put(dataOf(name, bytes), hash);
+        await values.drain();
+      }
+    }
+    await storage.stageSnapshot(reset, arriving(), values);
     await storage.write({ hardState: undefined, entries: [], reset });
     // The former state serves until it is replaced.
     this.read();

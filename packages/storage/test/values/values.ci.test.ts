@@ -16,7 +16,7 @@ async function live(keeper: Keeper, states: string[][] = [[]]): Promise<void> {
     for (const name of ["a", "b", "c"]) keeper.put(name + round);
     const names = way === "install" ? ["x", "y", "z"] : [...keeper.state.keys()];
     states.push(names);
-    if (way === "install") await keeper.install(names);
+    if (way === "install") await keeper.install(names, 270_000);
     else await keeper.save({ erases: way === "erase", rewrites: way === "rewrite" });
     states.shift();
   }
@@ -112,6 +112,42 @@ test("wherever the disk fills during a snapshot, the next one is whole", async (
   }
 });
 
+test("wherever the disk fills during a transfer, it leaves nothing, and the next works", async () => {
+  let at = 0;
+  for (let isDone = false; !isDone; at += 1) {
+    const disk = new MemoryDisk();
+    const keeper = await Keeper.open(disk);
+    keeper.put("old");
+    await keeper.save();
+    const [before, names] = [disk.files(), ["w", "x", "y", "z"]];
+    let left = at;
+    Object.defineProperty(disk, "full", { get: () => (left -= 1) < 0 });
+    const end = await keeper.install(names, 3_000_000).catch((error: StorageError) => error.code);
+    isDone = end === undefined;
+    left = Infinity;
+    if (!isDone) expect([end, keeper.read(), disk.files()]).toEqual(["FULL", ["old"], before]);
+    if (!isDone) await keeper.install(names, 3_000_000);
+    disk.crash({ keepUnsynced: 0, random: seeded(1) });
+    expect((await Keeper.open(disk)).read()).toEqual(names);
+  }
+  expect(at).toBeGreaterThan(5);
+});
+
+test("an open snapshot can be read again after a newer one has replaced it", async () => {
+  const keeper = await Keeper.open(new MemoryDisk());
+  keeper.put("a");
+  await keeper.save();
+  const open = keeper.storage.openSnapshot();
+  keeper.put("b");
+  await keeper.save();
+  const names: string[] = [];
+  for (const _ of ["once", "again"])
+    for await (const batch of open.read())
+      names.push([...batch].map((it) => Buffer.from(it)).join());
+  open.close();
+  expect(names).toEqual(["a", "a"]);
+});
+
 test("a dead value stays in a file that is mostly alive, until it must be erased", async () => {
   const disk = new MemoryDisk();
   const keeper = await Keeper.open(disk);
@@ -156,6 +192,7 @@ test("a transfer that breaks leaves no values behind", async () => {
     yield* records(["a"]);
     values.put(dataOf("a", 300_000), { low: 0, high: 0 });
     await values.drain();
+    await settled();
     throw new Error(`cut after ${valueFiles(disk).length} file`);
   }
   await expect(storage.stageSnapshot(mark(9), broken(), values)).rejects.toThrow("after 1 file");

@@ -191,6 +191,7 @@ export interface PeerTransport {
 export interface OutgoingSnapshot {
   readonly mark: SnapshotMark;
   readonly leaderTerm: number;
+  /** A sender may reuse a batch's bytes for the next one. */
   readonly records: AsyncIterable<readonly Uint8Array[]>;
   /**
    * Whether another attempt with this mark would send the same records, so that an interrupted

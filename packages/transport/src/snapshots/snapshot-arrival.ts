@@ -10,7 +10,7 @@ import type { TransportClock } from "../clock.ts";
 import { SnapshotDigest } from "./snapshot-digest.ts";
 
 /** How long an interrupted transfer remains resumable. */
-const pauseMsMax = 60_000;
+export const resumableMs = 60_000;
 
 type Records = AsyncIterable<readonly Uint8Array[]>;
 
@@ -100,7 +100,7 @@ export class SnapshotArrival {
       if (error instanceof WireError || !this.#stream.first.resumable) throw error;
       cause = error;
     }
-    const cancel = this.#clock.after(pauseMsMax, () => this.#next.reject(cause));
+    const cancel = this.#clock.after(resumableMs, () => this.#next.reject(cause));
     try {
       this.#stream = await this.#next.promise;
     } finally {

@@ -24,7 +24,8 @@ export async function* snapshotChunks(
     digest.add(batch);
     const missing = batch.slice(Math.max(0, skipped - count));
     count += batch.length;
-    if (missing.length > 0) for (const part of partsOf(missing)) yield { records: part };
+    // An empty chunk stands for a skipped batch, so that a long skip is not taken for a stall.
+    for (const part of partsOf(missing)) yield { records: part };
   }
   yield { digest: digest.value(), last: true };
 }

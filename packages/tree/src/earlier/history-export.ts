@@ -1,7 +1,6 @@
 import { isWithin, joinPath } from "@meridian/zones";
 import type { Change } from "../change.ts";
 import { sizeOf } from "../history/history.ts";
-import type { PageArchive } from "../history/page-archive.ts";
 import { type HistoryEntry, pageBytes, TransactionPage } from "../history/transaction-page.ts";
 import type { NodeStore } from "../nodes/node-store.ts";
 import { storeMark } from "../values/versioned-roots.ts";
@@ -39,7 +38,7 @@ export type SealedHistoryExport = (former: {
   readonly text: string;
   readonly first: number;
   readonly next: number;
-}) => Generator<Parameters<PageArchive["add"]>, string>;
+}) => Generator<ReturnType<TransactionPage["archived"]>, string>;
 
 /** See `SealedNote.place`. */
 export function placeOf({ cluster, incarnation, appliedIndex }: SealedPlace): string {

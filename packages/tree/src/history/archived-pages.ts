@@ -41,7 +41,7 @@ export class ArchivedPages {
    */
   add(page: TransactionPage, first: number): PageSummary {
     const summary = page.summary();
-    const number = this.#archive.add(...page.archived());
+    const number = this.#archive.add(...page.archived(), page.copies());
     this.#pages.push({ summary, number, first, end: first + page.count });
     return summary;
   }

@@ -4,7 +4,7 @@ import type { Change, Position, Transaction } from "../change.ts";
 import { HistoryMarks } from "./history-marks.ts";
 import { KeptTransactions } from "./kept-transactions.ts";
 import type { PageArchive } from "./page-archive.ts";
-import type { HistoryEntry, HistoryPart, PageSummary } from "./transaction-page.ts";
+import type { HistoryEntry, HistoryPart, Originals, PageSummary } from "./transaction-page.ts";
 
 /** A batch of the transactions after a position, or the reason the history cannot return them. */
 export type HistoryRead =
@@ -83,7 +83,7 @@ export class History {
     this.#kept = new KeptTransactions(limits.historyTransactionsMax, archive);
   }
 
-  add(index: number, transaction: Transaction): void {
+  add(index: number, transaction: Transaction, originals?: Originals): void {
     const kept = this.#kept;
     const size = sizeOf(transaction);
     const { origin, incarnation } = transaction;
@@ -91,7 +91,7 @@ export class History {
     for (const change of transaction.changes) {
       if (isMerged(change)) this.#noteMerge(change, transaction, kept.end);
     }
-    kept.add(transaction, index, size);
+    kept.add(transaction, index, size, originals);
     this.#bytes += size;
     // An extension shrinks gradually, because an archive loses pages that come in a burst.
     if (!this.#isExtended) this.#extensionBytes = Math.max(0, this.#extensionBytes - size);

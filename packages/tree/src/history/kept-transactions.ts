@@ -6,6 +6,7 @@ import { PageCache } from "./page-cache.ts";
 import type { PageArchive } from "./page-archive.ts";
 import {
   type HistoryEntry,
+  type Originals,
   pageBytes,
   type PageSummary,
   type TransactionHead,
@@ -22,6 +23,7 @@ const recentBytesMax = 1024 * 1024;
 /** A transaction that is still kept as its original object. */
 interface Recent extends HistoryEntry {
   readonly bytes: number;
+  readonly originals: Originals | undefined;
 }
 
 /** A run of consecutive transactions. */
@@ -103,10 +105,10 @@ export class KeptTransactions {
   }
 
   /** Adds a transaction whose accounted size is `bytes`. */
-  add(transaction: Transaction, index: number, bytes: number): void {
+  add(transaction: Transaction, index: number, bytes: number, originals?: Originals): void {
     this.#opened.shed();
     if (this.#end - this.#recentFirst === this.#recent.length) this.#writeDown();
-    this.#recent[this.#end % this.#recent.length] = { transaction, index, bytes };
+    this.#recent[this.#end % this.#recent.length] = { transaction, index, bytes, originals };
     this.#end += 1;
     this.#recentBytes += bytes;
     while (this.#recentBytes > recentBytesMax) this.#writeDown();
@@ -242,13 +244,14 @@ export class KeptTransactions {
     const slot = this.#recentFirst % this.#recent.length;
     const oldest = this.#recent[slot];
     if (oldest === undefined) return;
-    const { transaction, index, bytes } = oldest;
+    const { transaction, index, bytes, originals } = oldest;
     this.encodedIndex = index;
     if (this.#pages.at(-1)?.page.add(transaction, index, bytes) !== true) {
       const page = this.#emptyPage(TransactionPage.roomOf(transaction));
       page.add(transaction, index, bytes);
       this.#pages.push({ page, first: this.#recentFirst });
     }
+    if (originals !== undefined) this.#pages.at(-1)?.page.noteCopies(originals);
     this.#recent[slot] = undefined;
     this.#recentFirst += 1;
     this.#recentBytes -= bytes;

@@ -1,7 +1,7 @@
 import { nullData } from "@meridian/merge";
 import { type ArchivedValue, archivedValue, restoredValue } from "./archived-value.ts";
 import type { Change, Position, Stamp, Transaction } from "../change.ts";
-import type { ArchivedPage, PageArchive } from "./page-archive.ts";
+import type { ArchivedPage, PageCopy } from "./page-archive.ts";
 import { PathFilter } from "../nodes/path-filter.ts";
 import type { AccessList } from "../nodes/access-list.ts";
 import type { CreateMode, FormerZxids, Revisions, Stat } from "../nodes/stat.ts";
@@ -14,6 +14,9 @@ export interface HistoryPart {
   /** The local index after which the next part starts. */
   readonly through: number;
 }
+
+/** For each change of a transaction, the stored value that has the same data, if one has. */
+export type Originals = readonly (StoredValue | undefined)[];
 
 /** Size of a page. A larger transaction gets a page of its own. */
 export const pageBytes: number = 256 * 1024;
@@ -119,6 +122,8 @@ export class TransactionPage {
   readonly #texts: string[] = [];
   readonly #traits: MergeTraits[] = [];
   readonly #starts: number[] = [];
+  /** The offsets count from the end. */
+  #copies: PageCopy[] = [];
   #numbersEnd = 0;
   #bytesStart: number;
   /** The sum of the transactions' sizes in the history. */
@@ -176,7 +181,7 @@ export class TransactionPage {
   }
 
   /** The page as an archive takes it. The bytes are valid until the page changes. */
-  archived(): Parameters<PageArchive["add"]> {
+  archived(): [bytes: readonly Uint8Array[], text: string] {
     const traits = this.#traits.map((trait): TraitsText => {
       const { stamp, origin, vector, merged, acl, fencingToken, revisions, former } = trait;
       const seen = vector === undefined ? null : [...vector];
@@ -195,6 +200,19 @@ export class TransactionPage {
     const offsets = this.#traits.map(({ sequenceOffset }) => sequenceOffset);
     const lists = [this.#texts, traits, ...(offsets.some(Boolean) ? [offsets] : [])];
     return [[numbers, data], JSON.stringify(lists)];
+  }
+
+  /** The copies of stored values within the bytes of `archived`. */
+  copies(): readonly PageCopy[] {
+    const end = this.#numbersEnd * 8 + this.#bytes.byteLength - this.#bytesStart;
+    return this.#copies.map(({ at, value }) => ({ at: end - at, value })).reverse();
+  }
+
+  /** Notes which data of the transaction that was added last is a copy. */
+  noteCopies(originals: Originals): void {
+    const first = (this.#starts.at(-startLength) ?? 0) + headLength;
+    for (const [each, value] of originals.entries())
+      if (value) this.#copies.push({ at: this.#number(first + each * changeLength + 13), value });
   }
 
   /** Whether the page takes more of the heap than a usual one, once it is decoded. */
@@ -372,6 +390,7 @@ export class TransactionPage {
   /** Empties the page for reuse. */
   clear(): void {
     this.values = [];
+    this.#copies = [];
     this.#texts.length = 0;
     this.#traits.length = 0;
     this.#starts.length = 0;

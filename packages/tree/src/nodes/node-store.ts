@@ -253,13 +253,16 @@ export class NodeStore {
     if (node.dataLength < this.storedBytesMin || !this.#putAway(node)) this.#slabs.settle(node);
   }
 
-  /** Stores the large data of a change that is final, if its node still has it. */
-  storeChanged({ path, data }: Change): void {
-    const node = this.get(path);
-    if (node?.holds(data) === true) this.#putAway(node);
+  /** Stores the large data of final changes, if their nodes still have it. Returns where. */
+  store(changes: readonly Change[]): readonly (StoredValue | undefined)[] {
+    return changes.map((change) => {
+      const node = change.data.byteLength < this.storedBytesMin ? undefined : this.get(change.path);
+      if (node?.holds(change.data) === true) this.#putAway(node);
+      return this.storedOf(change);
+    });
   }
 
-  /** Where `storeChanged` has just stored the data of a change, if it has. */
+  /** Where `store` has just stored the data of a change, if it has. */
   storedOf({ path, data }: Change): StoredValue | undefined {
     const stored = data.byteLength < this.storedBytesMin ? undefined : this.get(path)?.stored;
     return stored !== undefined && readStored(stored) === data ? stored : undefined;

@@ -4,8 +4,11 @@ import { type Hash, hashBytes, hashText, newHash } from "./hash.ts";
 /** Data outside of the tree's memory, with the hash that it was stored with. */
 export interface StoredValue extends Readonly<Hash> {
   readonly byteLength: number;
-  /** Returns exactly the bytes that were stored, or throws. Use `readStored`. */
-  read(): Uint8Array;
+  /**
+   * Returns exactly the bytes that were stored, or throws. Use `readStored`. It may put them into
+   * `into`, which has their length, and return that.
+   */
+  read(into?: Uint8Array): Uint8Array;
 }
 
 /** A change or a value. */

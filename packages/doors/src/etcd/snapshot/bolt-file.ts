@@ -1,11 +1,12 @@
 import { batchesOf } from "@meridian/tree";
 import type { Steps } from "../server/turns.ts";
 
-/** A key of a bucket. The parts of its value are made only when its page is. */
+/** A key of a bucket. Its value is made only when its page is. */
 export interface BoltEntry {
   readonly key: Uint8Array;
   readonly valueBytes: number;
-  readonly value: () => readonly Uint8Array[];
+  /** Fills a buffer of that size. */
+  readonly write: (value: Buffer) => void;
 }
 
 /** A file's size, and its content in order, in runs of whole pages. */
@@ -68,7 +69,7 @@ export function* boltFile(
 
 /** An entry whose value exists already. */
 export function boltEntry(key: string | Uint8Array, value: Uint8Array): BoltEntry {
-  return { key: Buffer.from(key), valueBytes: value.byteLength, value: () => [value] };
+  return { key: Buffer.from(key), valueBytes: value.byteLength, write: (into) => into.set(value) };
 }
 
 /** Gives the nodes of trees their page numbers. */
@@ -101,17 +102,15 @@ class Layout {
   #leaf(entries: readonly BoltEntry[], holdsBuckets: boolean): Node {
     const bytes = entries.reduce((sum, entry) => sum + sizeOf(entry), 0);
     return this.#add(entries[0]?.key, bytes, pageKind.leaf, entries.length, (page, element, at) => {
-      const { key, valueBytes, value } = entries[
+      const { key, valueBytes, write } = entries[
         (element - headerBytes) / elementBytes
       ] as BoltEntry;
       const fields = [Number(holdsBuckets), at - element, key.byteLength, valueBytes];
       for (const [place, field] of fields.entries()) page.writeUInt32LE(field, element + 4 * place);
-      let end = at;
-      for (const part of [key, ...value()]) {
-        page.set(part, end);
-        end += part.byteLength;
-      }
-      return end - at;
+      const end = at + key.byteLength;
+      page.set(key, at);
+      write(page.subarray(end, end + valueBytes));
+      return key.byteLength + valueBytes;
     });
   }
 

@@ -101,8 +101,16 @@ function versionOf(saved: SavedKey, place: number): BoltEntry {
   return {
     key: revisionKey(saved.mod_revision, place),
     valueBytes: headOf(saved).byteLength + saved.value.byteLength,
-    value: () => [headOf(saved), "read" in saved.value ? saved.value.read() : saved.value],
+    write: (into) => writeVersion(saved, into),
   };
+}
+
+function writeVersion(saved: SavedKey, into: Buffer): void {
+  const { value } = saved;
+  const place = into.subarray(into.length - value.byteLength);
+  const data = "read" in value ? value.read(place) : value;
+  into.set(headOf(saved));
+  if (data !== place) place.set(data);
 }
 
 /** A version's message, up to the bytes of its value. */
