@@ -33,4 +33,4 @@ export {
   refoundMemoryStorage,
   retireMemoryStorage,
 } from "./memory/memory-storage.ts";
-export type { StoredValue, ValueList, Values } from "./values/values.ts";
+export type { StoredValue, ValueList, ValueRun, Values } from "./values/values.ts";

@@ -117,8 +117,8 @@ export interface Files {
 /** An open file, read and written at byte offsets. */
 export interface OpenFile {
   size(): Promise<number>;
-  /** Reads up to `length` bytes; fewer at the end of the file. */
-  read(at: number, length: number): Promise<Buffer>;
+  /** Reads up to `length` bytes; fewer at the end of the file. They may be put into `into`. */
+  read(at: number, length: number, into?: Buffer): Promise<Buffer>;
   /**
    * Writes bytes. They are immediately visible to all readers, including later processes, but are
    * not durable until `sync`.

@@ -51,6 +51,7 @@ export const abilities = [
   "stores",
   "transactions",
   "value-files",
+  "value-runs",
   "values",
   "version-start",
   "versions",

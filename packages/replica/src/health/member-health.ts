@@ -27,7 +27,15 @@ import type { SitePace } from "./site-pace.ts";
  */
 const measuredBytes = 256 * 1024;
 /** Alarms that make a member a poor choice as the leader. */
-const poorLeader: readonly string[] = [...fullDisk, "disk-slow", "site-slow", "data-differs"];
+const poorLeader: readonly string[] = [
+  ...fullDisk,
+  "disk-slow",
+  "site-slow",
+  "data-differs",
+  "value-lost",
+];
+/** What a successor should have, by the cause of a handover. */
+const better = { disk: "a faster disk", site: "a faster site", value: "all its values" };
 /** Bounds of the pause between a member's handovers for slowness. */
 const rests = { minMs: 60_000, maxMs: 3_600_000, growth: 2 };
 /** The space of deleted files shows within this time. */
@@ -50,7 +58,7 @@ export interface HealthOptions {
  * Monitors a member's disk and memory. Alarms are sent to the leader in the member's reports, and
  * the responses carry the leader's verdict. A leader that is, or soon will be, unable to write to
  * disk transfers leadership if the other voters can continue without it. So does a leader whose
- * disk or site stays slow.
+ * disk or site stays slow, or that has lost a value.
  */
 export class MemberHealth {
   /** The member's own alarms. */
@@ -134,6 +142,8 @@ export class MemberHealth {
     if (replica.isLeader) this.#decide();
     else if (hadAlarms || kinds.length > 0) replica.report();
     if (replica.diskPace.state === "lasting" && replica.isLeader) this.#leaveSlowDisk();
+    // Such a leader cannot rebuild a member, and is not rebuilt itself while that one is missing.
+    if (kinds.includes("value-lost") && replica.isLeader) void this.#leave("value");
   }
 
   /** Dropped revisions never return, so the disk must have lacked room for a while. */
@@ -179,22 +189,22 @@ export class MemberHealth {
   }
 
   /** The pause between handovers doubles, as the load of leading may slow each leader in turn. */
-  async #leave(slow: "disk" | "site"): Promise<void> {
+  async #leave(cause: keyof typeof better): Promise<void> {
     const { clock, log, handOver } = this.#options;
     const nowMs = clock.nowMs();
     if (this.#isHandingOver || nowMs < this.#restUntilMs) return;
     this.#isHandingOver = true;
-    const neighbours = slow === "site" ? this.site.neighbours : [];
+    const neighbours = cause === "site" ? this.site.neighbours : [];
     const hasTried = await handOver([...this.poorLeaders, ...neighbours]);
     this.#isHandingOver = false;
     if (!hasTried) return;
     // The links may be too poor for a transfer. The other sites then elect among themselves.
-    if (slow === "site" && this.site.finding !== undefined) this.#replica.stepDown();
+    if (cause === "site" && this.site.finding !== undefined) this.#replica.stepDown();
     if (nowMs - this.#restUntilMs >= rests.maxMs) this.#rests.reset();
     const forMs = this.#rests.nextMs();
     this.#restUntilMs = nowMs + forMs;
     const { leader } = this.#replica.soft;
-    log.info({ leader, pauseMs: forMs }, `offered leadership to a voter with a faster ${slow}`);
+    log.info({ leader, pauseMs: forMs }, `offered leadership to a voter with ${better[cause]}`);
   }
 
   #raise(kinds: readonly AlarmKind[]): void {

@@ -99,9 +99,10 @@ export class SnapshotExchange {
   }
 
   #offer(to: NodeId, newest: SnapshotMark): SnapshotOffer {
-    const { storage, clock } = this.#options;
+    const { storage, clock, raft } = this.#options;
+    const { configuration } = raft.status();
     if (this.#offers.get(to)?.isResumable === false) this.#withdraw(to);
-    const offer = this.#offers.get(to) ?? new SnapshotOffer(storage, clock, newest);
+    const offer = this.#offers.get(to) ?? new SnapshotOffer(storage, clock, newest, configuration);
     this.#offers.set(to, offer);
     return offer;
   }

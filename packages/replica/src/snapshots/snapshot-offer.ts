@@ -1,10 +1,11 @@
-import type { SnapshotMark } from "@meridian/consensus";
+import type { Configuration, SnapshotMark } from "@meridian/consensus";
 import type { Clock } from "@meridian/serving";
-import type { OpenSnapshot, Storage, StoredValue } from "@meridian/storage";
+import type { OpenSnapshot, Storage } from "@meridian/storage";
 import { resumableMs } from "@meridian/transport";
+import { lackingIn } from "../membership/abilities-note.ts";
 import { restAfter } from "./pacing.ts";
 import { isInlineUnder } from "./value-balance.ts";
-import { sendValues } from "./value-transfer.ts";
+import { sendInOrder, sendRuns } from "./value-transfer.ts";
 
 /** A leader counts as busy for this long after a write. */
 const busyMs = 250;
@@ -18,20 +19,22 @@ export class SnapshotOffer {
   readonly #storage: Storage;
   readonly #clock: Clock;
   readonly #file: OpenSnapshot;
-  readonly #values: readonly StoredValue[];
+  readonly #sendValues: () => AsyncIterable<readonly Uint8Array[]>;
   readonly #release: () => void;
   /** Whether an attempt has read all of it, or has failed to. */
   #isSpent = false;
   #cancelEnd: (() => void) | undefined;
 
-  /** Offers the storage's current snapshot, which has this mark. */
-  constructor(storage: Storage, clock: Clock, mark: SnapshotMark) {
+  /** Offers the storage's current snapshot, which has this mark, to a member of `group`. */
+  constructor(storage: Storage, clock: Clock, mark: SnapshotMark, group: Configuration) {
     this.mark = mark;
     this.#storage = storage;
     this.#clock = clock;
     this.#file = storage.openSnapshot();
-    this.#values = isInlineUnder(mark.configuration) ? [] : storage.values.listed;
-    this.#release = storage.values.hold(this.#values);
+    const values = isInlineUnder(mark.configuration) ? [] : storage.values.listed;
+    const runs = lackingIn(group).has("value-runs") ? undefined : storage.values.runsOf(values);
+    this.#sendValues = () => (runs ? sendRuns(runs) : sendInOrder(values));
+    this.#release = storage.values.hold(values);
   }
 
   /** Whether a rest is left to send, and the log still has the entries that follow it. */
@@ -72,7 +75,7 @@ export class SnapshotOffer {
   async *#batches(): AsyncGenerator<readonly Uint8Array[]> {
     try {
       for await (const records of this.#file.read()) yield [...records];
-      yield* sendValues(this.#values);
+      yield* this.#sendValues();
       this.#isSpent = true;
     } catch (error) {
       this.#isSpent = true;

@@ -1,93 +1,102 @@
-import type { SnapshotRecords, StoredValue, ValueList } from "@meridian/storage";
+import type { SnapshotRecords, StoredValue, ValueList, ValueRun } from "@meridian/storage";
 import { SnapshotRecord } from "@meridian/wire";
 
-/** The tags of `SnapshotRecord.listed`, and of its fields. */
-const tags = { listed: 0x52, data: 0x0a, low: 0x10, high: 0x18, more: 0x20 };
-/** The most that a record has besides its data. */
-const headBytesMax = 24;
+/** The first bytes of the records with `SnapshotRecord.listed` and `SnapshotRecord.run`. */
+const tags = { listed: 0x52, run: 0x5a };
 /** The size of a batch, and of the largest part of a value. */
 const batchBytes = 512 * 1024;
+/** The numbers of a value in `SnapshotRun.heads`. */
+const headLength = 5;
 
-/** Records in one buffer. A value is read from its file straight into its record. */
-class Batch {
-  readonly #records: Uint8Array[] = [];
-  readonly #bytes = Buffer.allocUnsafe(batchBytes + headBytesMax);
-  #end = 0;
+type Batches = AsyncGenerator<readonly Uint8Array[]>;
 
-  fits(dataBytes: number): boolean {
-    return this.#end + dataBytes <= batchBytes;
-  }
-
-  /** Returns the records since the last call. The next ones reuse their buffer. */
-  take(): readonly Uint8Array[] {
-    this.#end = 0;
-    return this.#records.splice(0);
-  }
-
-  /** Adds a record, and returns the place of its data for the caller to fill. */
-  add({ low, high }: StoredValue, dataBytes: number, hasMore: boolean): Uint8Array {
-    const fields = [tags.low, low >>> 0, tags.high, high >>> 0, tags.more, Number(hasMore)];
-    fields.push(tags.data, dataBytes);
-    const bytes = fields.reduce((sum, it) => sum + varintBytes(it), dataBytes);
-    const start = this.#end;
-    for (let rest of [tags.listed, bytes, ...fields]) {
-      for (; rest > 127; rest >>>= 7) this.#bytes[this.#end++] = rest | 128;
-      this.#bytes[this.#end++] = rest;
-    }
-    this.#end += dataBytes;
-    this.#records.push(this.#bytes.subarray(start, this.#end));
-    return this.#bytes.subarray(this.#end - dataBytes, this.#end);
+/** Yields runs of values as records. A batch is valid until the next is requested. */
+export async function* sendRuns(runs: AsyncIterable<ValueRun>): Batches {
+  for await (const { heads, data } of runs) {
+    const numbers = heads.flatMap(({ place, byteLength, checksum, low, high }) => {
+      return [place, byteLength, checksum >>> 0, low >>> 0, high >>> 0];
+    });
+    const batch: Uint8Array[] = [SnapshotRecord.encode({ run: { heads: numbers } })];
+    for (let at = 0; at === 0 || at < data.byteLength; at += batchBytes)
+      batch.push(data.subarray(at, at + batchBytes));
+    yield batch;
   }
 }
 
-function varintBytes(number: number): number {
-  return Math.ceil((32 - Math.clz32(number | 1)) / 7);
-}
-
-/**
- * Yields the values of a snapshot as records, for a member that has other files. Each is checked
- * against the checksum that it was stored with. A batch is valid until the next is requested.
- */
-export async function* sendValues(
-  values: readonly StoredValue[],
-): AsyncGenerator<readonly Uint8Array[]> {
-  if (values.length === 0) return;
-  const batch = new Batch();
+/** Yields values as releases up to format 6 take them: one by one, in the order of their list. */
+export async function* sendInOrder(values: readonly StoredValue[]): Batches {
+  const batch: Uint8Array[] = [];
+  let bytes = 0;
   for (const value of values) {
-    const { byteLength } = value;
-    const reading = value.prefetch();
-    if (reading !== undefined) await reading;
-    const large = byteLength > batchBytes ? value.read() : undefined;
-    for (let at = 0; at === 0 || at < byteLength; at += batchBytes) {
-      const bytes = Math.min(byteLength - at, batchBytes);
-      if (!batch.fits(bytes)) yield batch.take();
-      const data = batch.add(value, bytes, at + bytes < byteLength);
-      const source = large?.subarray(at, at + bytes) ?? value.read(data);
-      if (source !== data) data.set(source);
+    await value.prefetch();
+    const whole = value.read();
+    const [low, high] = [value.low >>> 0, value.high >>> 0];
+    for (let at = 0; at < whole.byteLength; at += batchBytes) {
+      const data = whole.subarray(at, at + batchBytes);
+      const more = at + batchBytes < whole.length;
+      batch.push(SnapshotRecord.encode({ listed: { data, low, high, more } }));
+      if ((bytes += data.byteLength) < batchBytes) continue;
+      yield batch.splice(0);
+      bytes = 0;
     }
   }
-  yield batch.take();
+  if (batch.length > 0) yield batch;
 }
 
-/** Puts the records of `sendValues` into a list, and yields all others. */
-export async function* receiveValues(
-  batches: SnapshotRecords,
-  list: ValueList,
-): AsyncGenerator<readonly Uint8Array[]> {
-  const parts: Uint8Array[] = [];
+/** Puts the values among a snapshot's records into a list, and yields all other records. */
+export async function* receiveValues(batches: SnapshotRecords, list: ValueList): Batches {
+  const arrival = new ValueArrival(list);
   for await (const batch of batches) {
-    const others: Uint8Array[] = [];
-    for (const record of batch) {
-      const listed = record[0] === tags.listed ? SnapshotRecord.decode(record).listed : undefined;
-      if (listed === undefined) others.push(record);
-      else if (listed.more) parts.push(listed.data);
-      else {
-        const { data, low, high } = listed;
-        const whole = parts.length === 0 ? data : Buffer.concat([...parts.splice(0), data]);
-        list.put(whole, { low: low | 0, high: high | 0 });
-      }
-    }
+    const others = [...batch].filter((record) => !arrival.take(record));
     await list.drain();
     if (others.length > 0) yield others;
   }
+}
+
+/** Joins the records of values. */
+class ValueArrival {
+  readonly #list: ValueList;
+  readonly #parts: Uint8Array[] = [];
+  /** The run whose bytes come next. */
+  #run: { readonly heads: ValueRun["heads"]; missingBytes: number } | undefined;
+
+  constructor(list: ValueList) {
+    this.#list = list;
+  }
+
+  /** Returns false for a record that belongs to no value. */
+  take(record: Uint8Array): boolean {
+    const run = this.#run;
+    if (run !== undefined) {
+      this.#parts.push(record);
+      if ((run.missingBytes -= record.byteLength) > 0) return true;
+      this.#list.putRun({ heads: run.heads, data: this.#joined() });
+      this.#run = undefined;
+      return true;
+    }
+    if (record[0] !== tags.listed && record[0] !== tags.run) return false;
+    const { listed, run: begun } = SnapshotRecord.decode(record);
+    if (listed !== undefined) {
+      this.#parts.push(listed.data);
+      if (!listed.more)
+        this.#list.put(this.#joined(), { low: listed.low | 0, high: listed.high | 0 });
+    } else {
+      const heads = headsOf(begun?.heads ?? []);
+      this.#run = { heads, missingBytes: heads.reduce((sum, it) => sum + it.byteLength, 0) };
+    }
+    return true;
+  }
+
+  #joined(): Uint8Array {
+    const parts = this.#parts.splice(0);
+    return parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts);
+  }
+}
+
+function headsOf(numbers: readonly number[]): ValueRun["heads"] {
+  return Array.from({ length: numbers.length / headLength }, (_, at) => {
+    const head = numbers.slice(at * headLength, (at + 1) * headLength);
+    const [place = 0, byteLength = 0, checksum = 0, low = 0, high = 0] = head;
+    return { place, byteLength, checksum, low: low | 0, high: high | 0 };
+  });
 }

@@ -145,10 +145,10 @@ class DirectoryFile implements OpenFile {
     return attempt(async () => (await this.#file.stat()).size, `reading ${this.#name}`);
   }
 
-  async read(at: number, length: number): Promise<Buffer> {
+  async read(at: number, length: number, into?: Buffer): Promise<Buffer> {
     return attempt(
       async () => {
-        const data = Buffer.allocUnsafe(length);
+        const data = into ?? Buffer.allocUnsafe(length);
         const { bytesRead } = await this.#file.read(data, 0, length, at);
         return data.subarray(0, bytesRead);
       },

@@ -2,7 +2,7 @@ import { isDamage, reasonOf, StorageError } from "../storage-error.ts";
 import type { FiledValue, ValueFile } from "./filed-value.ts";
 import { storedBytesOf } from "./value-reader.ts";
 import { batchBytes, fileBytesMax, type ValueWriter } from "./value-writer.ts";
-import type { ListOptions, StoredValue, ValueList } from "./values.ts";
+import type { ListOptions, StoredValue, ValueList, ValueRun } from "./values.ts";
 
 /** Every snapshot ends a file, however small. Small files are merged when there are more. */
 const small = { bytes: fileBytesMax / 32, countMax: 16 };
@@ -23,6 +23,8 @@ export class ValueCensus implements ValueList {
   /** The files that `writer` has made. */
   made: readonly ValueFile[] = [];
   #isWriting = false;
+  /** The places of the values that came in runs, in the order of their arrival. */
+  readonly #places: number[] = [];
 
   constructor(options: ListOptions, writer: ValueWriter, former: readonly ValueFile[]) {
     this.options = options;
@@ -38,6 +40,35 @@ export class ValueCensus implements ValueList {
     const value = this.writer.put(data, hash);
     this.placeOf(value);
     return value;
+  }
+
+  putRun({ heads, data }: ValueRun): void {
+    let end = 0;
+    for (const head of heads) {
+      const value = this.writer.put(
+        data.subarray(end, (end += head.byteLength)),
+        head,
+        head.checksum,
+      );
+      this.placeOf(value);
+      this.#places.push(head.place);
+    }
+  }
+
+  /**
+   * Moves the values of runs to their places.
+   * @throws {StorageError} a retryable error if a place has no value.
+   */
+  arrange(): void {
+    if (this.#places.length === 0) return;
+    const arrived = this.values.slice();
+    for (const [at, place] of this.#places.splice(0).entries()) {
+      const value = arrived[at] as FiledValue;
+      value.place = place;
+      if (place < arrived.length) this.values[place] = value;
+    }
+    if (arrived.every((value) => this.has(value))) return;
+    throw new StorageError("CORRUPT", "a snapshot lacks some of its values", { retryable: true });
   }
 
   async drain(): Promise<void> {

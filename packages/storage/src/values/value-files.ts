@@ -10,6 +10,7 @@ import { isDamage, StorageError } from "../storage-error.ts";
 import { type FiledValue, type ValueFile, valueFilePrefix } from "./filed-value.ts";
 import { ValueCensus } from "./value-census.ts";
 import { ValueFileReader } from "./value-reader.ts";
+import { ValueRuns } from "./value-runs.ts";
 import { decodeTable, encodeTable, type ValueTable } from "./value-table.ts";
 import { batchBytes, ValueWriter, type WriterGround } from "./value-writer.ts";
 import type { ListOptions, StoredValue, Values } from "./values.ts";
@@ -133,6 +134,10 @@ export class ValueFiles implements Values {
     return new ValueCensus(options, new ValueWriter(this.#ground), [...this.#files]);
   }
 
+  runsOf(values: readonly StoredValue[]): ValueRuns {
+    return new ValueRuns(values as readonly FiledValue[], this.#reader);
+  }
+
   hold(values: readonly StoredValue[]): () => void {
     const hold = { values };
     this.#holds.add(hold);
@@ -154,6 +159,7 @@ export class ValueFiles implements Values {
 
   /** Makes a complete list's values durable, and returns their table if there are any. */
   async settle(census: ValueCensus, isOwn: boolean): Promise<SnapshotFile | undefined> {
+    census.arrange();
     const { values, writer } = census;
     // The list may have values that are newer than itself, and a table needs complete files.
     if (isOwn) for (const file of this.#writer.cut()) this.#files.add(file);

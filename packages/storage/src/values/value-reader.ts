@@ -59,10 +59,19 @@ export class ValueFileReader {
   /** Brings a value into the kernel's cache. The read that follows meets and reports any error. */
   prefetch(value: FiledValue): Promise<void> | undefined {
     if (this.#cached.has(value) || !this.#files.shouldReadAside()) return undefined;
+    return this.prefetchAll([value], Buffer.allocUnsafe(storedBytesOf(value)));
+  }
+
+  /** Like `prefetch`, for values in the order of their file. They pass through `scratch`. */
+  prefetchAll(values: readonly FiledValue[], scratch: Buffer): Promise<void> {
     const reading = this.#turns.take(async () => {
-      const file = await this.#files.open(value.file.name);
+      const { file: first } = values[0] as FiledValue;
+      const file = await this.#files.open(first.name);
+      const last = values.findLast((it) => it.file === first) ?? (values[0] as FiledValue);
+      const end = last.at + storedBytesOf(last);
       try {
-        await file?.read(value.at, storedBytesOf(value));
+        for (let at = values[0]?.at ?? end; at < end; at += scratch.length)
+          await file?.read(at, Math.min(scratch.length, end - at), scratch);
       } finally {
         await file?.close();
       }

@@ -52,8 +52,12 @@ export class ValueWriter {
   }
 
   /** Queues a new value. */
-  put(data: Uint8Array, { low, high }: Pick<StoredValue, "low" | "high">): FiledValue {
-    const value = new FiledValue(this.#file(), data.byteLength, crc32(data) | 0, low, high);
+  put(
+    data: Uint8Array,
+    { low, high }: Pick<StoredValue, "low" | "high">,
+    checksum: number = crc32(data),
+  ): FiledValue {
+    const value = new FiledValue(this.#file(), data.byteLength, checksum | 0, low, high);
     value.unwritten = data;
     this.copy(value, data);
     return value;

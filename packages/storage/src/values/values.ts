@@ -20,6 +20,20 @@ export interface StoredValue {
 /** A `StoredValue` as the tree knows it. */
 type KnownValue = Omit<StoredValue, "prefetch">;
 
+/** What a member needs to store another's value without reading it. */
+interface ValueHead extends Pick<StoredValue, "byteLength" | "low" | "high"> {
+  /** The value's place in its snapshot's list. */
+  readonly place: number;
+  readonly checksum: number;
+}
+
+/** Some values of a list, on their way to another member. */
+export interface ValueRun {
+  readonly heads: readonly ValueHead[];
+  /** Their bytes, one after the other. */
+  readonly data: Uint8Array;
+}
+
 /** Takes new values. They are readable at once, and durable once a snapshot lists them. */
 interface ValueSink {
   /** The caller must not modify `data` afterwards. */
@@ -33,6 +47,8 @@ export interface ValueList extends ValueSink {
   readonly size: number;
   /** Adds a value, unless the list has it, and returns its place. `put` adds its value too. */
   placeOf(value: KnownValue): number;
+  /** Puts values at their places. If a place stays empty, the snapshot fails. */
+  putRun(run: ValueRun): void;
 }
 
 /** How a snapshot treats its values. */
@@ -56,6 +72,11 @@ export interface Values extends ValueSink {
   readonly loss: StorageError | undefined;
   /** Begins the list of a snapshot. Call this at the moment that the snapshot shows. */
   list(options?: ListOptions): ValueList;
+  /**
+   * Reads and checks held values in the order of their files. Every iteration yields the same runs,
+   * each of which is valid until the next is requested. It throws what `StoredValue.read` does.
+   */
+  runsOf(values: readonly StoredValue[]): AsyncIterable<ValueRun>;
   /** Keeps the values of an array, which may grow, readable until the result is called. */
   hold(values: readonly KnownValue[]): () => void;
   /** Frees the values from before an adopted snapshot, once their state has been replaced. */

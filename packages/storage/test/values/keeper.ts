@@ -1,3 +1,4 @@
+import { crc32 } from "node:zlib";
 import type { Storage, StorageOptions, StoredValue } from "../../src/index.ts";
 import { type MemoryDisk, openMemoryStorage } from "../../src/index.ts";
 import { append, codec, identity, mark, records, recordTexts } from "../samples.ts";
@@ -47,8 +48,10 @@ export class Keeper {
     const values = storage.values.list();
     async function* arriving() {
       yield* records(names);
-      for (const name of names) {
-        values.put(dataOf(name, bytes), hash);
+      for (const [place, name] of [...names.entries()].reverse()) {
+        const data = dataOf(name, bytes);
+        const head = { ...hash, place, byteLength: data.length, checksum: crc32(data) };
+        values.putRun({ heads: [head], data });
         await values.drain();
       }
     }

@@ -133,6 +133,39 @@ test("wherever the disk fills during a transfer, it leaves nothing, and the next
   expect(at).toBeGreaterThan(5);
 });
 
+test("runs follow the files, and stay the same when their values move", async () => {
+  const keeper = await Keeper.open(new MemoryDisk());
+  for (const name of "abcde") keeper.put(name, 200_000);
+  keeper.state = new Map([..."eca"].map((name) => [name, keeper.state.get(name)!]));
+  await keeper.save();
+  const { values } = keeper.storage;
+  const runs = values.runsOf(values.listed);
+  const read = async (): Promise<string[]> => {
+    const found: string[] = [];
+    for await (const { heads, data } of runs) {
+      const names = heads.map(({ place }) => "eca"[place] ?? "");
+      expect(Buffer.concat(names.map((it) => dataOf(it, 200_000))).equals(data)).toBe(true);
+      found.push(names.join(""));
+    }
+    return found;
+  };
+  expect(await read()).toEqual(["ac", "e"]);
+  await keeper.save({ erases: true });
+  expect(await read()).toEqual(["ac", "e"]);
+});
+
+test("a snapshot whose runs leave a gap is refused", async () => {
+  const disk = new MemoryDisk();
+  const { storage } = await Keeper.open(disk);
+  const values = storage.values.list();
+  const head = { place: 1, byteLength: 1, checksum: 0, low: 0, high: 0 };
+  values.putRun({ heads: [head, head], data: Buffer.alloc(2) });
+  await expect(storage.stageSnapshot(mark(9), records(["a"]), values)).rejects.toThrow(
+    "lacks some",
+  );
+  expect(valueFiles(disk)).toEqual([]);
+});
+
 test("an open snapshot can be read again after a newer one has replaced it", async () => {
   const keeper = await Keeper.open(new MemoryDisk());
   keeper.put("a");

@@ -11,6 +11,7 @@ export class ClientWriter {
   readonly #call: ClientWritableStream<Buffer>;
   readonly #writer: ByteWriter;
   #direct: MessageStream | undefined;
+  #taken: (() => void) | undefined;
 
   constructor(call: ClientWritableStream<Buffer>) {
     this.#call = call;
@@ -21,11 +22,15 @@ export class ClientWriter {
     return (this.#direct ?? this.#writer).bufferedBytes;
   }
 
-  /** Writes the parts of a message that has its prefix; see `framed`. */
-  write(parts: readonly Buffer[]): void {
+  /**
+   * Writes the parts of a message that has its prefix; see `framed`. `taken` runs once the parts may
+   * be reused. It never runs if the call ends before that, or another message follows too early.
+   */
+  write(parts: readonly Buffer[], taken?: () => void): void {
     const straight = this.#direct ?? this.#straight();
-    if (straight === undefined) this.#writer.write(Buffer.concat(parts).subarray(prefixBytes));
-    else straight.writeFramed(parts);
+    this.#taken = taken;
+    if (straight !== undefined) straight.writeFramed(parts);
+    else this.#writer.write(Buffer.concat(parts).subarray(prefixBytes), taken);
   }
 
   #straight(): MessageStream | undefined {
@@ -38,6 +43,7 @@ export class ClientWriter {
     const stream = clientInternals(this.#call)?.http2Stream;
     if (stream === undefined) return undefined;
     const none = (): void => undefined;
-    return new MessageStream(stream, 0, { received: none, refused: none, drained: none });
+    const drained = (): void => this.#taken?.();
+    return new MessageStream(stream, 0, { received: none, refused: none, drained });
   }
 }

@@ -24,7 +24,6 @@ import type { Neighbours } from "../peers/neighbours.ts";
 import type { PeerLimits } from "../peers/peer-link.ts";
 import { newClient, type RenewedTls, type Tls } from "./credentials/certificates.ts";
 import { clientOptions, type Keepalive, WINDOW_BYTES } from "./client-options.ts";
-import { ByteWriter } from "./byte-writer.ts";
 import { GrpcConnector } from "./channel.ts";
 import { ClientLife } from "./client-life.ts";
 import { ClientWriter } from "./client-writer.ts";
@@ -133,14 +132,14 @@ export class GrpcPeerConnector implements PeerConnector {
     if (client === undefined) return noSnapshotConnection();
     const { call, answer } = callOf(client);
     new ClientLife(this.#limits, WINDOW_BYTES).begun(call);
-    const writer = new ByteWriter(call);
+    const writer = new ClientWriter(call);
     return {
       answer,
       send: (chunk) =>
         new Promise((resolve) => {
-          const bytes = SnapshotChunk.encode(chunk);
-          this.#onSent(hello.to, bytes.byteLength);
-          writer.write(bytes, resolve);
+          const { parts, byteLength } = framed(SnapshotChunk, chunk);
+          this.#onSent(hello.to, byteLength);
+          writer.write(parts, resolve);
         }),
       end: () => call.end(),
       close: () => {

@@ -643,6 +643,8 @@ export {
   type ISnapshotRecord,
   SnapshotValue,
   type ISnapshotValue,
+  SnapshotRun,
+  type ISnapshotRun,
   SnapshotVersions,
   type ISnapshotVersions,
   SnapshotRequest,

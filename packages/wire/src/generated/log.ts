@@ -3853,6 +3853,11 @@ export interface ISnapshotRecord {
   readonly identity: ISnapshotIdentity | undefined;
   /** The next value of the snapshot's list. Only a snapshot in transit has such records. */
   readonly listed: ISnapshotValue | undefined;
+  /**
+   * Some values of the snapshot's list, in place of `listed`. The next records are no messages,
+   * but the bytes of these values, one after the other.
+   */
+  readonly run: ISnapshotRun | undefined;
   /** The place of a node's data in the snapshot's list of values, from 1 on; 0 if the node has it. */
   readonly value: number;
 }
@@ -3944,6 +3949,11 @@ export function writeSnapshotRecord(m: Encodable<ISnapshotRecord>, w: Writer): v
     writeSnapshotValue(m.listed, w);
     w.end(start);
   }
+  if (m.run !== undefined) {
+    const start = w.begin(90);
+    writeSnapshotRun(m.run, w);
+    w.end(start);
+  }
   if (m.value !== undefined && m.value !== 0) {
     w.uint32(72, m.value);
   }
@@ -4020,6 +4030,10 @@ export function readSnapshotRecord(r: Reader): ISnapshotRecord {
         record = readNested(r, readSnapshotValue);
         recordIs = 10;
         break;
+      case 90:
+        record = readNested(r, readSnapshotRun);
+        recordIs = 11;
+        break;
       case 72:
         valueValue = r.uint32();
         break;
@@ -4038,6 +4052,7 @@ export function readSnapshotRecord(r: Reader): ISnapshotRecord {
       quota: recordIs === 7 ? (record as ISnapshotQuota) : undefined,
       loss: recordIs === 8 ? (record as ILoss) : undefined,
       listed: recordIs === 10 ? (record as ISnapshotValue) : undefined,
+      run: recordIs === 11 ? (record as ISnapshotRun) : undefined,
       value: valueValue,
     } as Partial<ISnapshotRecord> as ISnapshotRecord;
   return {
@@ -4057,6 +4072,7 @@ export function readSnapshotRecord(r: Reader): ISnapshotRecord {
     versions: recordIs === 54 ? (record as ISnapshotVersions) : undefined,
     identity: recordIs === 55 ? (record as ISnapshotIdentity) : undefined,
     listed: recordIs === 10 ? (record as ISnapshotValue) : undefined,
+    run: recordIs === 11 ? (record as ISnapshotRun) : undefined,
     value: valueValue,
   };
 }
@@ -4119,6 +4135,45 @@ export function readSnapshotValue(r: Reader): ISnapshotValue {
     }
   }
   return { data: dataValue, low: lowValue, high: highValue, more: moreValue };
+}
+
+/** Large values on their way to another member, in the order of the sender's files. */
+export interface ISnapshotRun {
+  /**
+   * Five numbers for each value: its place in the snapshot's list from 0 on, its length, its
+   * CRC-32, and the low and the high half of the hash of its node's path and data.
+   */
+  readonly heads: readonly number[];
+}
+/** Codec of SnapshotRun. */
+export const SnapshotRun: Codec<ISnapshotRun> = codec(
+  "SnapshotRun",
+  writeSnapshotRun,
+  readSnapshotRun,
+);
+
+export function writeSnapshotRun(m: Encodable<ISnapshotRun>, w: Writer): void {
+  if (m.heads !== undefined && m.heads.length > 0) {
+    w.packed(10, m.heads);
+  }
+}
+
+export function readSnapshotRun(r: Reader): ISnapshotRun {
+  const headsValue: number[] = [];
+  while (r.pos < r.len) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        headsValue.push(readUint64(r));
+        break;
+      case 10:
+        readPackedUint64(r, headsValue);
+        break;
+      default:
+        r.skipType(tag & 7, 0, tag >>> 3);
+    }
+  }
+  return { heads: headsValue };
 }
 
 /** The beginning of a store's history or, with `values`, its next page. */

@@ -3106,6 +3106,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                     "versions",
                     "identity",
                     "listed",
+                    "run",
                   ],
                 },
               },
@@ -3126,6 +3127,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 versions: { type: "SnapshotVersions", id: 54 },
                 identity: { type: "SnapshotIdentity", id: 55 },
                 listed: { type: "SnapshotValue", id: 10 },
+                run: { type: "SnapshotRun", id: 11 },
                 value: { type: "uint32", id: 9 },
               },
             },
@@ -3137,6 +3139,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 more: { type: "bool", id: 4 },
               },
             },
+            SnapshotRun: { fields: { heads: { rule: "repeated", type: "uint64", id: 1 } } },
             SnapshotVersions: {
               fields: {
                 root: { type: "string", id: 1 },

@@ -56,6 +56,12 @@ export function lengthOf(parts: readonly Buffer[]): number {
   return parts.reduce((sum, { byteLength }) => sum + byteLength, 0);
 }
 
+/**
+ * A large message may have a function under this key, which is called once its bytes can be reused.
+ * A stream that cannot tell never calls it.
+ */
+export const onSent: unique symbol = Symbol("onSent");
+
 /** A call with a stream of responses, and possibly a stream of requests. */
 export interface StreamCall<Request, Response> {
   readonly caller: Caller;

@@ -26,6 +26,7 @@ import {
   type Handlers,
   keepOnly,
   lengthOf,
+  onSent,
   type StreamCall,
   type StreamListener,
   type UnaryHandler,
@@ -344,7 +345,8 @@ class GrpcStream implements StreamCall<object, object> {
     for (const part of all.slice(0, -1)) this.#stream.write(part);
     // `ForwardedStream` counts the large messages that it passes on.
     const ownBytes = isEncoded ? Math.min(bytes, largeMessageBytes) : bytes - largeBytesOf(message);
-    return this.#write(all.at(-1) as Buffer, ownBytes);
+    const { [onSent]: sent } = message as { readonly [onSent]?: () => void };
+    return this.#write(all.at(-1) as Buffer, ownBytes, sent);
   }
 
   end(error?: Error): void {
@@ -362,16 +364,17 @@ class GrpcStream implements StreamCall<object, object> {
   }
 
   /** Writes the last part of a message, which counts until the socket has taken it. */
-  #write(part: Buffer, ownBytes: number): boolean {
+  #write(part: Buffer, ownBytes: number, sent?: () => void): boolean {
     const bytes = unsentBytesOf(ownBytes);
     this.#unsent.force(bytes);
-    const hasRoom = this.#stream.write(part, () => this.#onWritten(bytes));
+    const hasRoom = this.#stream.write(part, () => this.#onWritten(bytes, sent));
     // Node.js counts only bytes, and a small message takes several times its size.
     this.#isCrowded ||= hasRoom && this.#unsent.bytes > largeAnswerBytes;
     return hasRoom && !this.#isCrowded;
   }
 
-  #onWritten(bytes: number): void {
+  #onWritten(bytes: number, sent: (() => void) | undefined): void {
+    sent?.();
     this.#unsent.remove(bytes);
     if (!this.#isCrowded || this.#unsent.bytes > 0 || this.#isOver) return;
     this.#isCrowded = false;

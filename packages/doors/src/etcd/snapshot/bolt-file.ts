@@ -12,7 +12,8 @@ export interface BoltEntry {
 /** A file's size, and its content in order, in runs of whole pages. */
 export interface BoltFile {
   readonly bytes: number;
-  readonly pages: Iterable<Buffer>;
+  /** `spare` has buffers of `runBytes` that the caller is done with. */
+  readonly pages: (spare: Buffer[]) => Iterator<Buffer>;
 }
 
 /** A page of a B+ tree, with the pages that it overflows into. */
@@ -53,18 +54,20 @@ export function* boltFile(
     roots.push(boltEntry(name, header));
   }
   const root = yield* layout.tree(roots, true);
-  function* pages(): Generator<Buffer> {
+  function* pages(spare: Buffer[]): Generator<Buffer> {
     const freelist = beginPage(Buffer.alloc(pageBytes), freelistPage, pageKind.freelist, 0);
     yield Buffer.concat([...[0, 1].map((id) => metaPage(id, root, layout.end)), freelist]);
     const bounds = { countMax: Infinity, bytesMax: runBytes, bytesOf: (it: Node) => it.bytes };
     for (const nodes of batchesOf(layout.nodes, bounds)) {
-      const run = Buffer.alloc(nodes.reduce((sum, { bytes }) => sum + bytes, 0));
+      const size = nodes.reduce((sum, { bytes }) => sum + bytes, 0);
+      const free = size > runBytes ? undefined : spare.pop()?.fill(0);
+      const run = (free ?? Buffer.alloc(Math.max(size, runBytes))).subarray(0, size);
       let at = 0;
       for (const { bytes, write } of nodes) write(run.subarray(at, (at += bytes)));
       yield run;
     }
   }
-  return { bytes: layout.end * pageBytes, pages: pages() };
+  return { bytes: layout.end * pageBytes, pages };
 }
 
 /** An entry whose value exists already. */

@@ -6,7 +6,7 @@ import type { AccountBook } from "../auth/accounts.ts";
 import { chunksOf, type ReadPage, sendAll } from "../kv/range-stream.ts";
 import { onValue } from "../kv/range.ts";
 import { refusal } from "../protocol/status.ts";
-import { admitted, type Caller, keepOnly, type StreamCall } from "../server/call.ts";
+import { admitted, type Caller, keepOnly, onSent, type StreamCall } from "../server/call.ts";
 import { inTurns } from "../server/turns.ts";
 import type { Store } from "../store/store.ts";
 import { boltFile, runBytes } from "./bolt-file.ts";
@@ -16,6 +16,7 @@ import { etcdBuckets, type SavedKey, type StoreState } from "./etcd-buckets.ts";
 interface Blob {
   readonly remaining_bytes: number;
   readonly blob: Uint8Array;
+  readonly [onSent]?: () => void;
 }
 
 /** The memory of a key's entry, apart from its bytes. A snapshot holds one for every key. */
@@ -51,13 +52,16 @@ export class Snapshots {
       const buckets = await admitted(caller, 0, () => inTurns(caller, etcdBuckets(state)));
       const { bytes, pages } = await admitted(caller, 0, () => inTurns(caller, boltFile(buckets)));
       const hash = createHash("sha256");
-      const unsent = pages[Symbol.iterator]();
+      const spare: Buffer[] = [];
+      const unsent = pages(spare);
       for (let left = bytes; left > 0;) {
         // oxlint-disable-next-line no-await-in-loop -- other clients are served between two blobs
         const some = await admitted(caller, runBytes, () => unsent.next().value as Buffer);
         hash.update(some);
         left -= some.byteLength;
-        yield { remaining_bytes: left, blob: some };
+        const { buffer } = some;
+        const reuse = () => buffer.byteLength === runBytes && spare.push(Buffer.from(buffer));
+        yield { remaining_bytes: left, blob: some, [onSent]: reuse };
       }
       yield { remaining_bytes: 0, blob: hash.digest() };
     } finally {
