@@ -38,7 +38,7 @@ const exceptions: Readonly<Record<Mechanism, Readonly<Record<string, string>>>> 
     "client/src/routing/held-writes": "its longest delay changes with each refusal",
     "replica/src/peers/relays": "spaces a leader's returns to a relay, in ticks",
     "replica/src/recovery/admission": "slows down by laps over the voters, and not by attempts",
-    "replica/src/snapshots/snapshot-taker": "rests twice as long as it has worked",
+    "replica/src/snapshots/pacing": "rests twice as long as it has worked",
   },
 };
 

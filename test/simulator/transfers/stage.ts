@@ -2,7 +2,6 @@
 import { type Group, Scene, SessionClient, standIn } from "@meridian/replica/harness";
 import type { PeerTransport } from "@meridian/transport";
 import { storeMark, valueChangesOf } from "@meridian/tree";
-import { expect } from "vitest";
 
 const root = "/regions/us-west";
 const plan = { cluster: "us-west", voters: 3 };
@@ -97,9 +96,10 @@ export class Stage {
     throw new Error("the members never became level");
   }
 
-  /** Expects the same digest everywhere, and every revision of every key at the receiver. */
-  expectWhole(): void {
-    expect(new Set(this.group.members.map(({ tree }) => tree.digest())).size).toBe(1);
+  /** What differs from the same digest everywhere, and every revision at the receiver. */
+  faults(): readonly string[] {
+    const digests = new Set(this.group.members.map(({ tree }) => tree.digest()));
+    if (digests.size > 1) return ["the digests differ"];
     const { tree } = this.group.member(this.receiver);
     const found: Uint8Array[] = [];
     for (let at = this.#firstIndex; at < tree.appliedIndex;) {
@@ -110,8 +110,8 @@ export class Stage {
           if (after) found.push(after.data);
       at = part.through;
     }
-    const wrong = this.#values.flatMap((it, at) => (it.equals(found[at] ?? Buffer.of()) ? [] : at));
-    expect({ count: found.length, wrong }).toEqual({ count: this.#values.length, wrong: [] });
+    if (found.length !== this.#values.length) return [`there are ${found.length} revisions`];
+    return found.flatMap((it, at) => (this.#values[at]?.equals(it) ? [] : `write ${at} is wrong`));
   }
 
   #observed(peers: PeerTransport): PeerTransport {

@@ -34,12 +34,12 @@ test.each(Object.entries(faults))("wherever %s, the member ends up whole", async
     group.trouble(receiver, { full: false, broken: false });
     await stage.recover();
     expect(stage.attempts.length, `step ${steps}`).toBeGreaterThan(0);
-    stage.expectWhole();
+    expect(stage.faults()).toEqual([]);
   }
   expect(steps).toBeGreaterThan(10);
 });
 
-test("an interrupted transfer resumes, although the leader has taken a newer snapshot", async () => {
+test("an interrupted transfer resumes, even after a newer snapshot", async () => {
   const stage = await Stage.start(40, 300_000);
   const { group, scene, receiver } = stage;
   scene.link([receiver], group.names, { bytesPerSecond: 4 * mebibyte });
@@ -50,12 +50,12 @@ test("an interrupted transfer resumes, although the leader has taken a newer sna
   await scene.run(20_000);
   scene.heal();
   await stage.recover();
-  stage.expectWhole();
+  expect(stage.faults()).toEqual([]);
   expect([stage.attempts.length > 1, new Set(stage.attempts).size]).toEqual([true, 1]);
   expect(stage.arrivals).toBe(1);
 });
 
-test("a rebuild applies no large value, and has few in memory however slow its disk is", async () => {
+test("a rebuild applies no large value, and a slow disk leaves few in memory", async () => {
   const stage = await Stage.start(50, 800_000);
   const { group, receiver } = stage;
   await group.boot(receiver);
@@ -67,7 +67,7 @@ test("a rebuild applies no large value, and has few in memory however slow its d
     mostBytes = Math.max(mostBytes, stage.readBytes - writtenBytes);
   };
   await stage.recover();
-  stage.expectWhole();
+  expect(stage.faults()).toEqual([]);
   expect(stage.readBytes).toBeGreaterThan(36 * mebibyte);
   expect(mostBytes).toBeLessThan(16 * mebibyte);
   // Each value that a member decodes from an entry or a record is put here.

@@ -60,7 +60,8 @@ export class SnapshotOffer {
   }
 
   async *#paced(): AsyncGenerator<readonly Uint8Array[]> {
-    const [clock, { log }] = [this.#clock, this.#storage];
+    const clock = this.#clock;
+    const { log } = this.#storage;
     let written = { index: log.lastIndex(), atMs: -Infinity };
     let begunMs = clock.nowMs();
     for await (const batch of this.#batches()) {

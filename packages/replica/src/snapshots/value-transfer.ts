@@ -30,7 +30,8 @@ export async function* sendInOrder(values: readonly StoredValue[]): Batches {
   for (const value of values) {
     await value.prefetch();
     const whole = value.read();
-    const [low, high] = [value.low >>> 0, value.high >>> 0];
+    const low = value.low >>> 0;
+    const high = value.high >>> 0;
     for (let at = 0; at < whole.byteLength; at += batchBytes) {
       const data = whole.subarray(at, at + batchBytes);
       const more = at + batchBytes < whole.length;

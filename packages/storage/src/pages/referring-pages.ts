@@ -98,7 +98,8 @@ export class ReferringPages implements Pages {
     const end = bytes.length - 4 * referenceLength * known.references;
     const fields = new Int32Array(new Uint8Array(bytes.subarray(end)).buffer);
     const whole = Buffer.allocUnsafeSlow(known.bytes - pageLength([], text));
-    let [from, filled] = [0, 0];
+    let from = 0;
+    let filled = 0;
     try {
       for (let at = 0; at < fields.length; at += referenceLength) {
         const [place = 0, file = 0, offset = 0, length = 0, checksum = 0] = fields.subarray(at);
@@ -133,7 +134,8 @@ export class ReferringPages implements Pages {
 /** The parts of a page's bytes that lie between its copies. */
 function without(bytes: readonly Uint8Array[], copies: readonly PageCopy[]): Uint8Array[] {
   const parts: Uint8Array[] = [];
-  let [start, next] = [0, 0];
+  let start = 0;
+  let next = 0;
   for (const part of bytes) {
     let from = 0;
     for (let copy = copies[next]; copy && copy.at < start + part.length; copy = copies[++next]) {

@@ -34,7 +34,8 @@ export class ValueRuns implements AsyncIterable<ValueRun> {
   /** The disk fetches the next run while the caller sends this one. */
   async *[Symbol.asyncIterator](): AsyncGenerator<ValueRun> {
     if (this.#values.length === 0) return;
-    const [usual, scratch] = [Buffer.allocUnsafe(runBytes), Buffer.allocUnsafe(runBytes)];
+    const usual = Buffer.allocUnsafe(runBytes);
+    const scratch = Buffer.allocUnsafe(runBytes);
     let last: readonly number[] | undefined;
     for (const places of this.#runs()) {
       const fetching = this.#reader.prefetchAll(places.map(this.#at), scratch);

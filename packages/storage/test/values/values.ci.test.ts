@@ -112,9 +112,9 @@ test("wherever the disk fills during a snapshot, the next one is whole", async (
   }
 });
 
-test("wherever the disk fills during a transfer, it leaves nothing, and the next works", async () => {
+test("a transfer that fills the disk at any step leaves nothing behind", async () => {
   let at = 0;
-  for (let isDone = false; !isDone; at += 1) {
+  for (; ; at += 1) {
     const disk = new MemoryDisk();
     const keeper = await Keeper.open(disk);
     keeper.put("old");
@@ -123,10 +123,10 @@ test("wherever the disk fills during a transfer, it leaves nothing, and the next
     let left = at;
     Object.defineProperty(disk, "full", { get: () => (left -= 1) < 0 });
     const end = await keeper.install(names, 3_000_000).catch((error: StorageError) => error.code);
-    isDone = end === undefined;
+    if (end === undefined) break;
     left = Infinity;
-    if (!isDone) expect([end, keeper.read(), disk.files()]).toEqual(["FULL", ["old"], before]);
-    if (!isDone) await keeper.install(names, 3_000_000);
+    expect([end, keeper.read(), disk.files()]).toEqual(["FULL", ["old"], before]);
+    await keeper.install(names, 3_000_000);
     disk.crash({ keepUnsynced: 0, random: seeded(1) });
     expect((await Keeper.open(disk)).read()).toEqual(names);
   }
@@ -136,7 +136,7 @@ test("wherever the disk fills during a transfer, it leaves nothing, and the next
 test("runs follow the files, and stay the same when their values move", async () => {
   const keeper = await Keeper.open(new MemoryDisk());
   for (const name of "abcde") keeper.put(name, 200_000);
-  keeper.state = new Map([..."eca"].map((name) => [name, keeper.state.get(name)!]));
+  keeper.state = new Map(["e", "c", "a"].map((name) => [name, keeper.state.get(name)!]));
   await keeper.save();
   const { values } = keeper.storage;
   const runs = values.runsOf(values.listed);

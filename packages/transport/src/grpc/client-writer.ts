@@ -23,8 +23,8 @@ export class ClientWriter {
   }
 
   /**
-   * Writes the parts of a message that has its prefix; see `framed`. `taken` runs once the parts may
-   * be reused. It never runs if the call ends before that, or another message follows too early.
+   * Writes the parts of a message that has its prefix; see `framed`. `taken` runs once the parts
+   * may be reused. It never runs if the call ends before that, or another message comes first.
    */
   write(parts: readonly Buffer[], taken?: () => void): void {
     const straight = this.#direct ?? this.#straight();
