@@ -408,6 +408,7 @@ export class DurableStorage implements Storage {
 
   /** LevelDB's files come first, since reading a damaged one through LevelDB is not safe. */
   async *#verify(table: Table): AsyncGenerator<number> {
+    this.#medium.files.release?.();
     yield* table.verify();
     await this.#turns.take(async () => {
       this.#checkUsable(false);

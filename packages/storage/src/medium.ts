@@ -90,6 +90,8 @@ export interface Files {
    * is given, it has that length, and may become the result.
    */
   readPart(name: string, at: number, length: number, into?: Buffer): Buffer | undefined;
+  /** Closes the files that `readPart` has left open, so that it notices a deleted one at once. */
+  release?(): void;
   /** Whether `readPart` was slow of late. Each true answer stands for one read that avoids it. */
   shouldReadAside(): boolean;
   /**

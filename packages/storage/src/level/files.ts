@@ -46,7 +46,6 @@ export class DirectoryFiles implements Files {
     }
   }
 
-  /** Closes the files that `readPart` has left open. */
   release(): void {
     this.#handles.closeAll();
   }

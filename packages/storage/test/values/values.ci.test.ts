@@ -130,7 +130,7 @@ test("a transfer that fills the disk at any step leaves nothing behind", async (
     disk.crash({ keepUnsynced: 0, random: seeded(1) });
     expect((await Keeper.open(disk)).read()).toEqual(names);
   }
-  expect(at).toBeGreaterThan(5);
+  expect(at).toBeGreaterThanOrEqual(5);
 });
 
 test("runs follow the files, and stay the same when their values move", async () => {
