@@ -214,7 +214,7 @@ export class Recording {
       const since = { sinceMs: this.#latestMs, coveredMs: this.#writer.coveredMs };
       await this.#writer.lack(isWhole ? later.map((lack) => ({ ...lack, ...since })) : withheld);
       if (losses.length === 0) continue;
-      const encoded = losses.map((loss) => Buffer.from(Loss.encode(loss)).toString("base64"));
+      const encoded = losses.map((loss) => base64Of(Loss.encode(loss)));
       await this.#writer.add({ timeMs: this.#lastMs, position: "", nodes: [], losses: encoded });
     }
   }
@@ -285,16 +285,21 @@ export class Recording {
 /** A change as a backup keeps it. */
 export function recordOf(change: NodeChange): NodeRecord {
   const { kind, path, data, stat, isContainer, ttlMs, access } = change;
-  const exact = Buffer.from(change.encodeRest()).toString("base64");
+  const exact = base64Of(change.encodeRest());
   if (kind === "deleted" || data === undefined) return { path, exact };
   return {
     path,
     exact,
-    data: Buffer.from(data).toString("base64"),
+    data: base64Of(data),
     ...(isContainer ? { container: true } : {}),
     ...(ttlMs > 0 ? { ttlMs } : {}),
     ...(data === nullData ? { null: true as const } : {}),
     ...(access === undefined ? {} : { access }),
     ...((stat?.ephemeralOwner ?? 0) > 0 ? { ephemeral: true } : {}),
   };
+}
+
+/** Encodes bytes without copying them first. */
+function base64Of({ buffer, byteOffset, byteLength }: Uint8Array): string {
+  return Buffer.from(buffer, byteOffset, byteLength).toString("base64");
 }

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { gunzipSync, gzipSync } from "node:zlib";
+import { gunzipSync } from "node:zlib";
 
 import type { AccessEntry, Inventory } from "@meridian/client";
 import type { KnownStore } from "../content/known-stores.ts";
@@ -152,12 +152,6 @@ export interface Manifest {
   readonly isDeleted?: true;
   /** Set if the stored manifest was lost and this one was rebuilt from the segments. */
   readonly lost?: "missing" | "damaged";
-}
-
-/** Encodes transactions as gzipped JSON lines. Results can be concatenated. */
-export function packed(transactions: readonly Transaction[]): Buffer {
-  const text = transactions.map((each) => `${JSON.stringify(each)}\n`).join("");
-  return gzipSync(text, { level: 6 });
 }
 
 /** Decodes a segment, or returns undefined if its digest does not match. */

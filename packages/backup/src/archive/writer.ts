@@ -6,11 +6,11 @@ import {
   earliestOf,
   type Lack,
   type Manifest,
-  packed,
   type Segment,
   type Transaction,
 } from "./format.ts";
 import { LastChanges } from "./last-changes.ts";
+import { Packer } from "./packer.ts";
 
 /** Approximate uncompressed size at which pending transactions are flushed. */
 const segmentBytesMax = 8 * 1024 * 1024;
@@ -51,6 +51,7 @@ export class BackupWriter {
   /** When the manifest is next written if nothing changes, on the platform's clock. */
   #dueMs = Infinity;
   readonly #survey = new Survey();
+  readonly #packer = new Packer();
   /** Set once the snapshot of a subtree is complete. */
   #lastChanges: LastChanges | undefined;
   #manifest: Manifest;
@@ -162,6 +163,7 @@ export class BackupWriter {
    */
   async endSnapshot(stores?: Manifest["stores"]): Promise<void> {
     await this.flush();
+    this.#packer.release();
     await this.#describe({ isWhole: true, ...(stores && { stores }) });
     if (this.#manifest.path !== "/") this.#lastChanges = new LastChanges(this.#manifest);
   }
@@ -180,7 +182,10 @@ export class BackupWriter {
     const { segments, isWhole, id } = this.#manifest;
     const before = this.#open;
     const number = segments.length + (before === undefined ? 1 : 0);
-    const content = Buffer.concat([before?.content ?? Buffer.alloc(0), packed(transactions)]);
+    const packed = this.#packer.pack(transactions);
+    // After the snapshot, a backup runs for days and mostly writes little.
+    if (isWhole) this.#packer.release();
+    const content = before === undefined ? packed : Buffer.concat([before.content, packed]);
     const segment: Segment = {
       name: `${String(number).padStart(6, "0")}.jsonl.gz`,
       sha256: digestOf(content),
