@@ -1,10 +1,11 @@
 import type { Entry, Raft } from "@meridian/consensus";
-import { type Command, type Operation, type Tree, zonesPath } from "@meridian/tree";
+import { type Command, type Tree, writesZones } from "@meridian/tree";
 import { decodeCommand, sleep } from "@meridian/serving";
 import { invariant } from "@meridian/transport";
 import type { ExpiryProposer } from "./session-expiry/expiry-proposer.ts";
 import type { LeaderContact } from "./leader-contact/leader-contact.ts";
 import { checkReadable } from "./membership/abilities-note.ts";
+import { MoveChores } from "./move-chores.ts";
 import { configurationCodec } from "./raft-options.ts";
 import type { ReplicaListeners } from "./replica-listeners.ts";
 import type { ReplicaOptions } from "./replica-options.ts";
@@ -51,6 +52,7 @@ export class Applier {
   readonly #options: ReplicaOptions;
   readonly #parts: ApplierParts;
   readonly #applied: AppliedLog;
+  readonly #chores: MoveChores;
   readonly snapshots: SnapshotTaker;
   readonly tickets: TicketBook;
   tree: Tree;
@@ -79,6 +81,7 @@ export class Applier {
     this.#replayIndex = options.storage.log.lastIndex();
     this.tickets = new TicketBook(options, this.tree.appliedIndex);
     this.snapshots = new SnapshotTaker(options, () => this.tree, onFailure);
+    this.#chores = new MoveChores(options.clock, () => this.tree);
     this.#applied = {
       configurationAt: (index) => raft.configurationAt(index),
       termAt: (index) => raft.termAt(index),
@@ -109,6 +112,7 @@ export class Applier {
     let index = this.tree.appliedIndex;
     let bytes = 0;
     let changes = 0;
+    const { holding } = this.tree;
     listeners.isUnusual ||= this.tree.cluster === "";
     for (const entry of entries) {
       invariant(entry.index === index + 1, "entries are applied in order, without gaps");
@@ -127,17 +131,21 @@ export class Applier {
         if (entry.kind !== "command") this.#parts.configure(index);
         continue;
       }
+      // No transaction reports the nodes of a moved store that a reap drops.
+      const before = command.operation.kind === "reap" ? this.tree.nodeCount : 0;
       const applied =
         traced?.apply(entry, replica.isLeader, this.tree, command) ??
         this.tree.apply(index, entry.term, command);
       for (const session of applied.endedSessions) contact.liveness.forget(session);
       for (const transaction of applied.transactions) changes += transaction.changes.length;
+      if (before > 0 && applied.transactions.length === 0) changes += before - this.tree.nodeCount;
       listeners.applied(index, applied);
       this.tickets.applied(command, applied, entry.data.byteLength);
       queue.applied(command, applied);
     }
     invariant(index <= raft.commitIndex, "only committed entries are applied");
     raft.applied(index);
+    if (this.tree.holding !== holding) this.#chores.begin();
     this.appliedBytes += bytes;
     this.tickets.reached(this.appliedTerm, index);
     expiry.applied(index);
@@ -160,8 +168,8 @@ export class Applier {
   }
 
   /**
-   * The table that ends a move compares the zone's digest. Only the members that were asked for it
-   * have counted the zone, and the others would fall silent while the leader goes on.
+   * The table that ends a move compares the zone's digest. A member whose chores have not counted
+   * the zone yet would fall silent while the leader goes on.
    */
   #countMoving(index: number): boolean {
     const { holding, ranges } = this.tree;
@@ -258,18 +266,7 @@ export class Applier {
 
   stop(): void {
     this.#stopped = true;
+    this.#chores.stop();
     this.snapshots.stop();
   }
-}
-
-/** Whether a command may bring a zone table, which can renumber or drop all nodes of a zone. */
-function writesZones(operation: Operation): boolean {
-  if (operation.kind === "set") return operation.path === zonesPath;
-  if (operation.kind === "multi") return operation.operations.some(isZoneTable);
-  if (operation.kind !== "apply-remote") return false;
-  return operation.transactions.some(({ changes }) => changes.some(isZoneTable));
-}
-
-function isZoneTable({ path }: { readonly path: string }): boolean {
-  return path === zonesPath;
 }

@@ -46,6 +46,7 @@ export const abilities = [
   "sequence-start",
   "site-commits",
   "sizes",
+  "stepped-drops",
   "store-settings",
   "store-states",
   "stores",

@@ -61,6 +61,11 @@ export interface Command {
    * ancestors that the write creates stay absent until it settles. Defaults to false.
    */
   readonly hasMirroredParents?: boolean;
+  /**
+   * For a command that brings a zone table: whether it may leave a moved store's nodes for `reap`
+   * commands to drop. The codec sets it if every member has `stepped-drops`. Defaults to false.
+   */
+  readonly dropsInSteps?: boolean;
   /** Set if a backend has already committed the command's changes. */
   readonly decided?: Decided | undefined;
   /**

@@ -227,3 +227,4 @@ export {
   type ZoneBackup,
 } from "./backups/backup-coverage.ts";
 export type { BackupReport, SavedZone } from "./backups/backup-records.ts";
+export { writesZones } from "./zones/table-writes.ts";

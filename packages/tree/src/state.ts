@@ -148,6 +148,9 @@ export class State {
   fixed: ReadonlySet<string> = new Set();
   /** Paths of ephemeral nodes that must be deleted because their zone is moving to another home. */
   strays: Set<string> = new Set();
+  /** See `DroppingState`. */
+  leftovers: readonly string[] = [];
+  dropsInSteps = false;
 
   constructor(
     limits: Partial<TreeLimits>,

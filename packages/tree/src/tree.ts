@@ -239,13 +239,13 @@ export class Tree extends PlacementView {
   }
 
   /**
-   * Whether batched work is pending: deleting the nodes of ended sessions and moving zones, or
-   * counting nodes that predate their quota. Each `reap` command continues this work, even if it
-   * has no paths.
+   * Whether batched work is pending: deleting the nodes of ended sessions, moving zones and moved
+   * stores, or counting nodes that predate their quota. Each `reap` command continues this work,
+   * even if it has no paths.
    */
   get isBehind(): boolean {
-    const { nodes, sessions, strays } = this.#state;
-    return sessions.endingCount > 0 || strays.size > 0 || nodes.quotas.isCounting;
+    const { nodes, sessions, strays, leftovers } = this.#state;
+    return sessions.endingCount + strays.size + leftovers.length > 0 || nodes.quotas.isCounting;
   }
 
   /**

@@ -179,6 +179,7 @@ function encodeHeader(
     lacks: record.lacks,
     lastWrites: record.lastWrites,
     backups: record.backups,
+    leftovers: record.leftovers,
   };
 }
 
@@ -199,6 +200,7 @@ function decodeHeader(header: ISnapshotHeader): SnapshotRecord {
     ...(header.lastWrites.length > 0 && { lastWrites: header.lastWrites }),
     ...(header.lacks.length > 0 && { lacks: header.lacks }),
     ...(backups.length > 0 && { backups }),
+    ...(header.leftovers.length > 0 && { leftovers: header.leftovers }),
     kind: "header",
     index,
     incarnation,

@@ -53,6 +53,13 @@ test("sessions, zones and cursors survive a snapshot unchanged", () => {
   for (const record of records) expect(decodeRecord(encodeRecord(record))).toEqual(record);
 });
 
+test("a header keeps the stores that are yet to be dropped", () => {
+  const clock = { ms: 0, counter: 0 };
+  const header = { kind: "header", index: 7, incarnation: 1, founding: undefined, clock } as const;
+  const leftovers = ["/b", "/a"];
+  expect(decodeRecord(encodeRecord({ ...header, leftovers }))).toMatchObject({ leftovers });
+});
+
 test("an answer to a failed multi comes back part by part", () => {
   const parts = (["undone", "failed", "untried"] as const).map((outcome) => {
     return { path, stat: undefined, code: outcome === "failed" ? "NO_NODE" : "", outcome } as const;

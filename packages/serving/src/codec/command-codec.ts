@@ -8,6 +8,7 @@ import {
   readableBy,
   type Settlement,
   type TreeErrorCode,
+  writesZones,
 } from "@meridian/tree";
 import {
   BytePool,
@@ -49,9 +50,10 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const large = command.hasFirstBounds !== true && exceedsFirstBounds(operation);
   const call = callOf(command);
   const tracksParents = operation.kind === "provisional" && command.hasMirroredParents !== true;
-  if (large || tracksParents || (decided ?? call ?? identity) !== undefined) {
+  const dropsInSteps = writesZones(operation) && lacking?.has("stepped-drops") === false;
+  if (large || tracksParents || dropsInSteps || (decided ?? call ?? identity) !== undefined) {
     const issued = { session, sequence, acknowledged, timeMs, attachment, identities, large };
-    const rare = { tracksConflicts, tracksParents, decided, call, identity };
+    const rare = { tracksConflicts, tracksParents, dropsInSteps, decided, call, identity };
     return CommandMessage.encodeIn(pool, { ...issued, ...rare, ...encodeOperation(operation) });
   }
   // Special-case the most common command, because an object spread would dominate its cost.
@@ -99,7 +101,8 @@ export function decodeCommand(bytes: Uint8Array): Command {
   const { identity } = message;
   const identified = identity === undefined ? called : { ...called, identity };
   const hasMirroredParents = operation.kind === "provisional" && !message.tracksParents;
-  const command = hasMirroredParents ? { ...identified, hasMirroredParents } : identified;
+  const parented = hasMirroredParents ? { ...identified, hasMirroredParents } : identified;
+  const command = message.dropsInSteps ? { ...parented, dropsInSteps: true } : parented;
   const hasFirstBounds = !message.large && exceedsFirstBounds(operation);
   return hasFirstBounds ? { ...command, hasFirstBounds } : command;
 }

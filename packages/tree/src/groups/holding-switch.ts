@@ -2,9 +2,10 @@ import type { ZoneTable } from "@meridian/zones";
 import type { Handovers } from "../history/handovers.ts";
 import { removeBelow, type ResidentState } from "../zones/eviction.ts";
 import { Holding } from "./holding.ts";
+import { beginDrop, type DroppingState } from "./leftovers.ts";
 
 /** A cluster, or a copy of one, whose zone table has just changed. */
-export interface HoldingState extends ResidentState {
+export interface HoldingState extends ResidentState, DroppingState {
   readonly edgeRegion: string | undefined;
   readonly handovers: Pick<Handovers, "noteDrop" | "noteReturn">;
   copyAnew(cluster: string): void;
@@ -22,10 +23,13 @@ export function switchHolding(state: HoldingState, zones: ZoneTable, copiesWhole
   if (!now.isSelective && !before.isSelective) return;
   const fixed = new Set(now.zones.roots(regions));
   const isAway = (path: string): boolean => !now.has(path);
+  const drop = (root: string): void => {
+    if (!beginDrop(state, root)) removeBelow({ nodes, fixed }, root, isAway);
+  };
   for (const root of new Set([...fixed, ...zones.roots(regions)])) {
     if (isAway(root)) {
       if (before.has(root)) noteDrop(state, zones, root);
-      if (before.has(root) || !fixed.has(root)) removeBelow({ nodes, fixed }, root, isAway);
+      if (before.has(root) || !fixed.has(root)) drop(root);
     } else if (!before.has(root)) {
       state.handovers.noteReturn(root, zones);
       if (!copiesWhole) continue;

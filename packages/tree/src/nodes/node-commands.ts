@@ -7,6 +7,7 @@ import {
 } from "../bounds.ts";
 import type { AccessOperation, Command, NodeOperation, Operation } from "../command.ts";
 import { type Failure, failed, type Refused } from "../failure.ts";
+import { dropLeftovers } from "../groups/leftovers.ts";
 import type { Draft } from "./draft.ts";
 import { addToNode, refuseSizeOfData, type Written, writeNode } from "./node-writer.ts";
 import { countOn } from "../quotas/quota-switch.ts";
@@ -174,6 +175,7 @@ export function reap(
   }
   if (state.strays.size > 0) endStrays(state, draft);
   goOnEnding(state, draft);
+  dropLeftovers(state);
   state.requests.forget(timeMs);
   if (draft.changes.length === 0) countOn(state);
   return state.finishOwn(draft);

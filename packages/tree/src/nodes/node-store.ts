@@ -1,5 +1,6 @@
 import { nullData } from "@meridian/merge";
 import { type AccessList, heapBytesOf, restricts } from "./access-list.ts";
+import type { Jumps } from "../authority/jumps.ts";
 import type { Change } from "../change.ts";
 import { DataSlabs } from "./data-slabs.ts";
 import { FreshData } from "./fresh-data.ts";
@@ -13,6 +14,7 @@ import type { NodeTally } from "./node-tally.ts";
 import { ZnodeView } from "./node-view.ts";
 import type { PlainNode } from "./plain-node.ts";
 import { QuotaMeter } from "../quotas/quota-meter.ts";
+import { Renumberings } from "./renumberings.ts";
 import { SortedNodes } from "./siblings.ts";
 import { SlabFiller } from "./slab-filler.ts";
 import {
@@ -33,6 +35,9 @@ import { nothing, type Znode } from "./znode.ts";
  * about 200 MB.
  */
 const viewKeptMax = 500_000;
+
+/** Nodes that `renumber` visits itself, so that a small store leaves no work. */
+const renumberedAtOnce = 1_000;
 
 const slashCode = 0x2f;
 
@@ -56,6 +61,8 @@ export class NodeStore {
   isGuarded = false;
   /** Whether a mirror takes the owner's sequence numbers as they are. See `Znode.take`. */
   isExact = false;
+  /** Whether `goOnRenumbering` has work. */
+  isRenumbering = false;
   /** Takes the large values. Without it, they stay in memory. */
   valueStore: ValueStore | undefined;
   storedBytesMin: number = storedBytesDefault;
@@ -74,8 +81,9 @@ export class NodeStore {
   /** The nodes whose access control list restricts some caller. */
   readonly #guarded = new SortedNodes<Znode>();
   readonly #views: ViewTable;
+  readonly #renumberings: Renumberings;
   /**
-   * Number of views opened so far. A view reads a node directly if the node was last modified
+   * Number of views and renumberings so far. A view reads a node directly if it was last modified
    * before the view was opened.
    */
   #moment = 0;
@@ -93,6 +101,7 @@ export class NodeStore {
 
   constructor(keptMax: number = viewKeptMax) {
     this.#views = new ViewTable(keptMax);
+    this.#renumberings = new Renumberings(this.#views);
   }
 
   get size(): number {
@@ -221,18 +230,29 @@ export class NodeStore {
 
   /** Preserves a node's state for open views. Must be called before any field of a node changes. */
   touch(node: Znode): void {
+    if (this.isRenumbering) this.#renumberings.reach(node);
     if (node.touched < this.#moment) this.#views.keep(node, this.#nodes.size);
     node.touched = this.#moment;
     this.#digest.change(node);
     if (this.queues.bytes) this.queues.note(node);
   }
 
-  /** Gives a node the numbers of its store's former home. No hash covers them. */
-  renumber(node: Znode, former: Znode["former"]): void {
-    if (node.touched < this.#moment) this.#views.keep(node, this.#nodes.size);
-    node.touched = this.#moment;
-    node.revisions = undefined;
-    node.former = former;
+  /** Makes the nodes at and below a root keep the revisions that `jumps` give them now. */
+  renumber(root: string, jumps: Jumps): void {
+    const top = this.get(root);
+    if (top === undefined) return;
+    this.#moment += 1;
+    this.#renumberings.add(top, jumps, this.#moment);
+    this.goOnRenumbering(renumberedAtOnce);
+  }
+
+  /** Continues the work that `renumber` has deferred. Must not be called during a walk. */
+  goOnRenumbering(nodesMax: number): void {
+    const renumberings = this.#renumberings;
+    renumberings.step(this, nodesMax);
+    this.isRenumbering = !renumberings.isEmpty;
+    const root = this.#nodes.get("/");
+    if (root !== undefined) root.onRead = this.isRenumbering ? renumberings.reach : undefined;
   }
 
   /** Replaces the data of a node. The caller must call `touch` first. */

@@ -134,6 +134,8 @@ export class ZnodeView {
     const slice = new Slice(bounds, passes, sink);
     const atEnd =
       this.#nodes.walk(this.#after, (node) => {
+        // This may keep a copy of the node, which the next line reads.
+        node.update();
         if (!this.#takeKept(slice, node.path) || slice.isFull) return false;
         slice.look(node.path, node.touched < this.moment ? node : undefined);
         return true;

@@ -32,6 +32,18 @@ export class ViewTable {
     if (this.#keptSinceCount > this.#keptMax) this.#relieve(this.#keptMax + nodeCount);
   }
 
+  /**
+   * Like `keep`, for a change that dates back to `moment`. It invalidates no view, because it may
+   * run while one is read.
+   */
+  keepBefore(node: Znode, moment: number): void {
+    for (const view of this.#views) {
+      if (view.ended || view.moment <= node.touched || view.moment >= moment) continue;
+      view.keep(node);
+      this.#keptSinceCount += 1;
+    }
+  }
+
   /** Invalidates the least recently read views until the rest hold at most `max` copies. */
   #relieve(max: number): void {
     let kept = 0;

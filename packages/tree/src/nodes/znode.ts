@@ -52,6 +52,8 @@ interface Offspring {
   children: SortedNodes<Znode> | undefined;
   cversion: number;
   nextSequence: number;
+  /** See `Znode.onRead`. */
+  onRead: ((node: Znode) => void) | undefined;
 }
 
 /** Bits of `#place` that hold the length of data in a slab. */
@@ -203,7 +205,20 @@ export class Znode {
     this.#changedMs = timeMs - this.#changedDay * dayMs;
   }
 
-  /** Whether the node meets the conditions of `PlainNode`, ignoring the conditions on its path. */
+  /** Set on "/" while a renumbering is open; see `Renumberings`. `update` calls it. */
+  set onRead(onRead: Offspring["onRead"]) {
+    Znode.#offspringOf(this).onRead = onRead;
+  }
+
+  /** Brings `former` and `revisions` up to date. Their getters and `stat` do so themselves. */
+  update(): void {
+    let top = this.parent;
+    if (top === undefined) return;
+    while (top.parent !== undefined) top = top.parent;
+    top.#offspring?.onRead?.(this);
+  }
+
+  /** Whether the node meets the conditions of `PlainNode`, but for its path. It needs `update`. */
   get isPlain(): boolean {
     const { mode, ttlMs, owner, stamp, vector, acl, revisions, former } = this.#traits;
     const isOwned = owner !== undefined || stamp !== undefined || vector !== undefined;
@@ -211,8 +226,8 @@ export class Znode {
     return !isOwned && isUsual && mode === "persistent" && ttlMs === 0;
   }
 
-  /** The node's rarely used fields. */
-  get traits(): Traits {
+  /** The node's rarely used fields, without those that need `update`. */
+  get traits(): Omit<Traits, "former" | "revisions"> {
     return this.#traits;
   }
 
@@ -274,6 +289,7 @@ export class Znode {
 
   /** See `Stat`. */
   get revisions(): Revisions | undefined {
+    this.update();
     return this.#traits.revisions;
   }
 
@@ -283,6 +299,7 @@ export class Znode {
 
   /** See `Stat`. */
   get former(): FormerZxids | undefined {
+    this.update();
     return this.#traits.former;
   }
 
@@ -399,6 +416,7 @@ export class Znode {
 
   // Reads the fields directly, because this runs on every read and write.
   stat(mzxid: number = this.mzxid): Stat {
+    this.update();
     const { stamp, aversion, owner, fencingToken, revisions, former } = this.#traits;
     if (stamp !== undefined) return eventualStatOf(this, mzxid, stamp);
     const place = this.#place;
@@ -483,7 +501,7 @@ export class Znode {
   // A private instance method would cost eight bytes per node, so this one is static and the others
   // are functions below.
   static #offspringOf(node: Znode): Offspring {
-    node.#offspring ??= { children: undefined, cversion: 0, nextSequence: 0 };
+    node.#offspring ??= { children: undefined, cversion: 0, nextSequence: 0, onRead: undefined };
     return node.#offspring;
   }
 }

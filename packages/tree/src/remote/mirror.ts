@@ -15,7 +15,7 @@ import { skipsStay } from "../earlier/unseen-stays.ts";
 import { flaggingSkips } from "./skipped-writes.ts";
 import type { State } from "../state.ts";
 import { arrivedAt } from "../values/revisions.ts";
-import { type Traits, Znode } from "../nodes/znode.ts";
+import { Znode } from "../nodes/znode.ts";
 
 type SeedRemote = Extract<Operation, { kind: "seed-remote" }>;
 
@@ -303,25 +303,25 @@ function isAlready(node: Znode, change: Change): boolean {
     node.cversion === stat.cversion &&
     node.ctimeMs === stat.ctimeMs &&
     node.mtimeMs === stat.mtimeMs &&
-    hasAlready(node.traits, change) &&
+    hasAlready(node, change) &&
     node.dataLength === data.byteLength &&
     node.data.every((byte, place) => byte === data[place])
   );
 }
 
-function isSameFormer(one: Traits["former"], other: Traits["former"]): boolean {
+function isSameFormer(one: Znode["former"], other: Znode["former"]): boolean {
   return one?.czxid === other?.czxid && one?.mzxid === other?.mzxid && one?.pzxid === other?.pzxid;
 }
 
 /** Whether a node already has the rarely used fields that a change carries. */
-function hasAlready(traits: Traits, { stat, mode, ttlMs, acl }: Change): boolean {
+function hasAlready({ traits, former }: Znode, { stat, mode, ttlMs, acl }: Change): boolean {
   return (
     (traits.owner ?? 0) === stat.ephemeralOwner &&
     traits.mode === mode &&
     traits.ttlMs === ttlMs &&
     traits.aversion === stat.aversion &&
     traits.fencingToken === stat.fencingToken &&
-    (traits.former === stat.former || isSameFormer(traits.former, stat.former)) &&
+    isSameFormer(former, stat.former) &&
     isSameAccess(traits.acl, acl) &&
     traits.stamp === undefined
   );

@@ -47,8 +47,8 @@ export function seedRanges(
   bytesMax: number,
 ): Generator<SeedRange, undefined> {
   // Capture these values now, because a generator runs nothing before its first `next`.
-  const { zones, cluster, holding } = state;
-  const passes = passing(
+  const { zones, cluster, holding, leftovers } = state;
+  const isWanted = passing(
     (path) => {
       const owner = zones.ownership(path).cluster;
       return owner === undefined ? !holding.isGroup : owner === cluster;
@@ -56,6 +56,11 @@ export function seedRanges(
     permittedBy(state, filter),
     filter,
   );
+  // No later change would delete the leftovers at the consumer.
+  const passes: Passes =
+    leftovers.length === 0
+      ? isWanted
+      : (path) => isWanted(path) && !leftovers.some((root) => path.startsWith(`${root}/`));
   const table = state.nodes.get(zonesPath);
   const head = table !== undefined && passes(zonesPath) ? [table.change("created")] : [];
   const tombstones = [...state.eventual.tombstones()];

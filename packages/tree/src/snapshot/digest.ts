@@ -36,6 +36,7 @@ function withoutNodes(state: State): (ofNodes: Hash) => string {
   const { nodes, sessions, eventual, cursors, cluster, appliedIndex, incarnation } = state;
   const hash = newHash();
   hashText(hash, cluster);
+  for (const root of state.leftovers) hashText(hash, root);
   for (const part of [appliedIndex, incarnation, eventual.clock.ms, eventual.clock.counter]) {
     hashNumber(hash, part);
   }

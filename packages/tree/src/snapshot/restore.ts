@@ -101,6 +101,7 @@ function restoreHeader(state: State, header: HeaderRecord): void {
   state.lastWrites = header.lastWrites ?? [];
   state.lacks.set(header.lacks ?? []);
   state.backups.all = header.backups ?? [];
+  state.leftovers = header.leftovers ?? [];
 }
 
 function restoreNode(state: State, { change, nextSequence }: NodeRecord): void {

@@ -49,6 +49,8 @@ export interface HeaderRecord {
   readonly lastWrites?: readonly LastWrite[];
   /** See `BackupRecords`. Empty if absent. */
   readonly backups?: readonly BackupRecord[];
+  /** See `DroppingState`. Empty if absent. */
+  readonly leftovers?: readonly string[];
 }
 
 /**
@@ -168,6 +170,7 @@ function headOf(state: State): Generator<SnapshotRecord, undefined> {
       ...(state.lastWrites.length > 0 && { lastWrites: state.lastWrites }),
       ...(state.lacks.all.length > 0 && { lacks: state.lacks.all }),
       ...(state.backups.all.length > 0 && { backups: state.backups.all }),
+      ...(state.leftovers.length > 0 && { leftovers: state.leftovers }),
     },
     quotas: nodes.quotas.records(),
     sessions: sessions.records(),

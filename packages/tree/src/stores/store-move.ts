@@ -6,8 +6,6 @@ import { type Jumps, jumpsPast, shownAt } from "../authority/jumps.ts";
 import type { Failure } from "../failure.ts";
 import type { Draft } from "../nodes/draft.ts";
 import { addHash, finishHash, hashNumber, hexOf, newHash } from "../nodes/hash.ts";
-import { visitBelow } from "../nodes/subtree-walk.ts";
-import type { Znode } from "../nodes/znode.ts";
 import { isGuest } from "../sessions/guests.ts";
 import type { Session, SessionTable } from "../sessions/session-table.ts";
 
@@ -109,7 +107,7 @@ export function switchStores(state: MoveState, before: ZoneTable, draft: Draft):
     const old = before.ownership(prefix);
     if (moved?.revision === undefined || old.zone.moved?.id === moved.id) continue;
     // A cluster that has skipped a move copies the zone, with its numbers.
-    if (old.cluster === moved.from) keepNumbers(state, prefix, jumpsOf(state, moved.from));
+    if (old.cluster === moved.from) state.nodes.renumber(prefix, jumpsOf(state, moved.from));
     if (home !== cluster) continue;
     authorities.jumps = jumpsPastStores(authorities.jumps, draft.index, [{ moved }]);
   }
@@ -149,20 +147,6 @@ export function adopt(
       sessions.bind(owner, root);
     }
   }
-}
-
-function keepNumbers({ nodes }: MoveState, root: string, jumps: Jumps): void {
-  const keep = (node: Znode): boolean => {
-    const { czxid = 0, mzxid = 0, pzxid = 0 } = node.former ?? {};
-    nodes.renumber(node, {
-      czxid: czxid || shownAt(jumps, node.czxid),
-      mzxid: mzxid || shownAt(jumps, node.mzxid),
-      pzxid: pzxid || shownAt(jumps, node.pzxid),
-    });
-    return true;
-  };
-  const top = nodes.get(root);
-  if (top !== undefined && keep(top)) visitBelow(top, keep);
 }
 
 function jumpsOf({ authorities, cursors, cluster }: MoveState, home: string): Jumps {

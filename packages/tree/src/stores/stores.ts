@@ -228,6 +228,16 @@ export class Stores {
     return digestStore(this.#state, root);
   }
 
+  /** Whether `renumber` has work. */
+  get isRenumbering(): boolean {
+    return this.#state.nodes.isRenumbering;
+  }
+
+  /** Visits the next nodes of the stores that have moved; see `Renumberings`. */
+  renumber(nodesMax: number): void {
+    this.#state.nodes.goOnRenumbering(nodesMax);
+  }
+
   /** Where a store stands in its moves, as this cluster sees it. */
   passageOf(root: string): Passage {
     const { isMoving, hasMoved } = this.#state.zones;

@@ -176,13 +176,16 @@ export function removeBelow(
   for (const node of found.reverse()) {
     isWritten ||= node.mzxid !== 0 || node.dataLength > 0;
     if (node.numChildren === 0 && !fixed.has(node.path)) nodes.remove(node);
-    else {
-      nodes.touch(node);
-      nodes.take(node, Znode.blank(node.path).change("changed"));
-      node.nextSequence = 0;
-    }
+    else makeBlank(nodes, node);
   }
   return isWritten;
+}
+
+/** Erases a node that must stay. No transaction reports that. */
+export function makeBlank(nodes: NodeStore, node: Znode): void {
+  nodes.touch(node);
+  nodes.take(node, Znode.blank(node.path).change("changed"));
+  node.nextSequence = 0;
 }
 
 /** Whether the retained history contains a change at or below a path. */

@@ -15,6 +15,7 @@ import type { ZoneChanges } from "./zone-changes.ts";
 import { type DigestedState, digestZone } from "./zone-digest.ts";
 import { nothing, Znode } from "../nodes/znode.ts";
 import { type HoldingState, switchHolding } from "../groups/holding-switch.ts";
+import { reviewLeftovers } from "../groups/leftovers.ts";
 
 /** The part of a cluster's state that depends on the zone table, and the table itself. */
 export interface ZonedState
@@ -41,6 +42,7 @@ export function switchZones(state: ZonedState, draft: Draft): boolean {
   state.zoneChanges.note(state.appliedIndex, before, state.zones);
   state.admissions.note(state.appliedIndex, before, state.zones);
   if (state.founding === undefined) return drop(state, before);
+  reviewLeftovers(state, before);
   const arrivals = arrivalsIn(state, before);
   const goesOn = (zone: Zone): boolean => arrivals.get(zone) === true && followsOn(state, zone);
   oustHolders(state, before);

@@ -327,6 +327,8 @@ export interface ICommand {
   readonly identity: IWriteIdentity | undefined;
   /** For a provisional write: pending writes count as children, and their new ancestors as znodes. */
   readonly tracksParents: boolean;
+  /** For a zone table: the nodes of a moved store may be left for `Reap` commands to drop. */
+  readonly dropsInSteps: boolean;
   /** Creates a node. */
   readonly create: ICreate | undefined;
   /** Replaces the data of a node. */
@@ -433,6 +435,9 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
   }
   if (m.tracksParents !== undefined && m.tracksParents !== false) {
     w.bool(544, m.tracksParents);
+  }
+  if (m.dropsInSteps !== undefined && m.dropsInSteps !== false) {
+    w.bool(568, m.dropsInSteps);
   }
   if (m.create !== undefined) {
     const start = w.begin(82);
@@ -592,6 +597,7 @@ export function readCommand(r: Reader): ICommand {
   let callValue: IPlainCall | undefined;
   let identityValue: IWriteIdentity | undefined;
   let tracksParentsValue = false;
+  let dropsInStepsValue = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -633,6 +639,9 @@ export function readCommand(r: Reader): ICommand {
         break;
       case 544:
         tracksParentsValue = r.uint32() !== 0;
+        break;
+      case 568:
+        dropsInStepsValue = r.uint32() !== 0;
         break;
       case 82:
         operation = readNested(r, readCreate);
@@ -765,6 +774,7 @@ export function readCommand(r: Reader): ICommand {
       call: callValue,
       identity: identityValue,
       tracksParents: tracksParentsValue,
+      dropsInSteps: dropsInStepsValue,
       set: operation as ISetData,
     } as Partial<ICommand> as ICommand;
   if (operationIs < 40)
@@ -782,6 +792,7 @@ export function readCommand(r: Reader): ICommand {
       call: callValue,
       identity: identityValue,
       tracksParents: tracksParentsValue,
+      dropsInSteps: dropsInStepsValue,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
       delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -812,6 +823,7 @@ export function readCommand(r: Reader): ICommand {
     call: callValue,
     identity: identityValue,
     tracksParents: tracksParentsValue,
+    dropsInSteps: dropsInStepsValue,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,
     delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -4614,6 +4626,8 @@ export interface ISnapshotHeader {
   readonly numberings: readonly INumbering[];
   /** The last reports of the cluster's continuous backups. */
   readonly backups: readonly IBackupRecord[];
+  /** The roots of moved stores below which nodes are yet to be dropped. */
+  readonly leftovers: readonly string[];
 }
 /** Codec of SnapshotHeader. */
 export const SnapshotHeader: Codec<ISnapshotHeader> = codec(
@@ -4697,6 +4711,10 @@ export function writeSnapshotHeader(m: Encodable<ISnapshotHeader>, w: Writer): v
       writeBackupRecord(item, w);
       w.end(start);
     }
+  if (m.leftovers !== undefined)
+    for (const item of m.leftovers) {
+      w.string(178, item);
+    }
 }
 
 export function readSnapshotHeader(r: Reader): ISnapshotHeader {
@@ -4715,6 +4733,7 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
   const lastWritesValue: ILastWrite[] = [];
   const numberingsValue: INumbering[] = [];
   const backupsValue: IBackupRecord[] = [];
+  const leftoversValue: string[] = [];
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -4763,6 +4782,9 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
       case 170:
         backupsValue.push(readNested(r, readBackupRecord));
         break;
+      case 178:
+        leftoversValue.push(readString(r));
+        break;
       default:
         r.skipType(tag & 7, 0, tag >>> 3);
     }
@@ -4783,6 +4805,7 @@ export function readSnapshotHeader(r: Reader): ISnapshotHeader {
     lastWrites: lastWritesValue,
     numberings: numberingsValue,
     backups: backupsValue,
+    leftovers: leftoversValue,
   };
 }
 

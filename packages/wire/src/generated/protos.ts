@@ -2700,6 +2700,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 call: { type: "PlainCall", id: 63 },
                 identity: { type: "WriteIdentity", id: 66 },
                 tracksParents: { type: "bool", id: 68, protoName: "tracks_parents" },
+                dropsInSteps: { type: "bool", id: 71, protoName: "drops_in_steps" },
                 create: { type: "Create", id: 10 },
                 set: { type: "SetData", id: 11 },
                 delete: { type: "Delete", id: 12 },
@@ -3220,6 +3221,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 },
                 numberings: { rule: "repeated", type: "Numbering", id: 13 },
                 backups: { rule: "repeated", type: "BackupRecord", id: 21 },
+                leftovers: { rule: "repeated", type: "string", id: 22 },
               },
             },
             SnapshotNode: {
