@@ -112,13 +112,15 @@ export class Applier {
     let index = this.tree.appliedIndex;
     let bytes = 0;
     let changes = 0;
-    const { holding } = this.tree;
+    const { holding, nodeCount } = this.tree;
     listeners.isUnusual ||= this.tree.cluster === "";
     for (const entry of entries) {
       invariant(entry.index === index + 1, "entries are applied in order, without gaps");
       const isRead = entry.kind === "command" && !this.#options.witness;
       const command = isRead ? decodeCommand(entry.data) : undefined;
-      if (this.#mustPause(entry.index, command, changes)) {
+      // No transaction reports the dropped nodes of a moved store.
+      const work = Math.max(changes, nodeCount - this.tree.nodeCount);
+      if (this.#mustPause(entry.index, command, work)) {
         this.#pauseBefore(entries.slice(entries.indexOf(entry)));
         break;
       }
@@ -131,14 +133,11 @@ export class Applier {
         if (entry.kind !== "command") this.#parts.configure(index);
         continue;
       }
-      // No transaction reports the nodes of a moved store that a reap drops.
-      const before = command.operation.kind === "reap" ? this.tree.nodeCount : 0;
       const applied =
         traced?.apply(entry, replica.isLeader, this.tree, command) ??
         this.tree.apply(index, entry.term, command);
       for (const session of applied.endedSessions) contact.liveness.forget(session);
       for (const transaction of applied.transactions) changes += transaction.changes.length;
-      if (before > 0 && applied.transactions.length === 0) changes += before - this.tree.nodeCount;
       listeners.applied(index, applied);
       this.tickets.applied(command, applied, entry.data.byteLength);
       queue.applied(command, applied);

@@ -19,6 +19,7 @@ export function applyCommand(state: State, index: number, term: number, command:
     invariant(false, `entry ${index} comes after ${state.appliedIndex}`);
   }
   state.appliedIndex = index;
+  state.dropsInSteps = command.dropsInSteps === true;
   try {
     if (command.decided === undefined) return applyAttached(state, index, term, command);
     return applyDecided(state, index, term, command, command.decided);

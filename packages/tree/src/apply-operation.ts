@@ -37,7 +37,6 @@ export function applyOperation(
 ): Applied {
   const { operation, timeMs } = command;
   state.eventual.hasEarlierMerges = command.hasEarlierMerges === true;
-  state.dropsInSteps = command.dropsInSteps === true;
   if (operation.kind === "bootstrap") return found(state, index, timeMs, operation);
   if (state.founding === undefined) {
     const message = "the cluster has not been bootstrapped yet";

@@ -10,7 +10,7 @@ import {
   type Transaction,
 } from "./format.ts";
 import { LastChanges } from "./last-changes.ts";
-import { Packer } from "./packer.ts";
+import { SegmentPacker } from "./segment-packer.ts";
 
 /** Approximate uncompressed size at which pending transactions are flushed. */
 const segmentBytesMax = 8 * 1024 * 1024;
@@ -51,7 +51,7 @@ export class BackupWriter {
   /** When the manifest is next written if nothing changes, on the platform's clock. */
   #dueMs = Infinity;
   readonly #survey = new Survey();
-  readonly #packer = new Packer();
+  readonly #packer = new SegmentPacker();
   /** Set once the snapshot of a subtree is complete. */
   #lastChanges: LastChanges | undefined;
   #manifest: Manifest;

@@ -36,7 +36,7 @@ async function filled() {
   return { trees: group.members.map(({ tree }) => tree), replica, setZone };
 }
 
-test("every member counts a sealed zone and renumbers a moved store without a command", async () => {
+test("every member counts a sealed zone and renumbers a moved store by itself", async () => {
   const { trees, setZone } = await filled();
   const away = { home: "g", copiedBy: ["global"], moved };
   await setZone(away);

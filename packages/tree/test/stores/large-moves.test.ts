@@ -71,7 +71,9 @@ describe("the renumbering of a moved store", () => {
     });
     expect([wrong, home.stat("/global/other").former]).toEqual([[], undefined]);
   });
+});
 
+describe("a renumbering that is under way", () => {
   test("leaves the same state at any pace, amid writes, restarts and further moves", () => {
     const [quick, idle, restarted] = [filled(), filled(), filled()];
     const remove = (at: number) => ({ kind: "delete", path: pathOf(at), version: -1 }) as const;

@@ -13,7 +13,7 @@ const sampleBytes = 48 * 1024;
 const worthShare = 0.95;
 
 /** Encodes transactions as gzipped JSON lines, in a buffer that it reuses. */
-export class Packer {
+export class SegmentPacker {
   #text = Buffer.alloc(0);
 
   /** Returns one gzip member, which the caller owns. Results can be concatenated. */
