@@ -56,6 +56,9 @@ interface Offspring {
   onRead: ((node: Znode) => void) | undefined;
 }
 
+/** The trees of this process that have an `onRead`. Without one, no read looks for its root. */
+let lazyTrees = 0;
+
 /** Bits of `#place` that hold the length of data in a slab. */
 const lengthBits = 13;
 const lengthMask = 2 ** lengthBits - 1;
@@ -207,7 +210,9 @@ export class Znode {
 
   /** Set on "/" while a renumbering is open; see `Renumberings`. `update` calls it. */
   set onRead(onRead: Offspring["onRead"]) {
-    Znode.#offspringOf(this).onRead = onRead;
+    const offspring = Znode.#offspringOf(this);
+    lazyTrees += Number(onRead !== undefined) - Number(offspring.onRead !== undefined);
+    offspring.onRead = onRead;
   }
 
   /** Brings `former` and `revisions` up to date. Their getters and `stat` do so themselves. */
@@ -289,7 +294,7 @@ export class Znode {
 
   /** See `Stat`. */
   get revisions(): Revisions | undefined {
-    this.update();
+    if (lazyTrees > 0) this.update();
     return this.#traits.revisions;
   }
 
@@ -299,7 +304,7 @@ export class Znode {
 
   /** See `Stat`. */
   get former(): FormerZxids | undefined {
-    this.update();
+    if (lazyTrees > 0) this.update();
     return this.#traits.former;
   }
 
@@ -416,7 +421,7 @@ export class Znode {
 
   // Reads the fields directly, because this runs on every read and write.
   stat(mzxid: number = this.mzxid): Stat {
-    this.update();
+    if (lazyTrees > 0) this.update();
     const { stamp, aversion, owner, fencingToken, revisions, former } = this.#traits;
     if (stamp !== undefined) return eventualStatOf(this, mzxid, stamp);
     const place = this.#place;
