@@ -5,6 +5,7 @@ import type { MemoryBudget } from "@meridian/replica";
 
 import type { NodeConfig } from "../config/node-config.ts";
 import { cgroupLimitBytes } from "./cgroup-limit.ts";
+import { oldSpaceBytesOf } from "./old-space.ts";
 
 const mebibyte = 1024 * 1024;
 /** Memory that a node uses in addition to its tree: code, history and buffers. */
@@ -27,8 +28,7 @@ const commandShare = 0.6;
 
 /** The memory available to this process: the limit of its cgroups, or else the machine's total. */
 export function memoryLimitBytes(): number {
-  // Without a limit, Node.js reports either 0 or more than the physical memory.
-  return Math.min(process.constrainedMemory() || Infinity, cgroupLimitBytes(), totalmem());
+  return Math.min(reportedBytes(), cgroupLimitBytes());
 }
 
 /** Returns the tree sizes at which this node rejects writes that add data. */
@@ -56,13 +56,14 @@ export function clientBudgets(): Record<
   };
 }
 
-/**
- * The size of V8's old generation. The heap limit that V8 reports also includes the young
- * generation, which cannot hold a tree permanently.
- */
 function oldSpaceBytes(): number {
-  const { heap_size_limit: limit } = getHeapStatistics();
   const flags = [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv].join(" ");
-  const given = [...flags.matchAll(/--max[-_]old[-_]space[-_]size[= ](\d+)/gu)].at(-1)?.[1];
-  return given === undefined ? 0.9 * limit : Math.min(limit, Number(given) * mebibyte);
+  const { heap_size_limit: heapBytes } = getHeapStatistics();
+  return oldSpaceBytesOf(flags, { heapBytes, memoryBytes: reportedBytes() });
+}
+
+/** The memory that Node.js knows of, which is not bounded by the cgroups above its own. */
+function reportedBytes(): number {
+  // Without a limit, Node.js reports either 0 or more than the physical memory.
+  return Math.min(process.constrainedMemory() || Infinity, totalmem());
 }
