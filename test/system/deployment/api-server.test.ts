@@ -91,9 +91,13 @@ test("a restricted namespace accepts the manifests, and the same pods from the c
     const plain = readFileSync(join(out, "kubernetes/eu-west.yaml"), "utf8");
     expect(plain).toContain("image: example.net/meridian:7");
     const chart = [join(root, "deploy/helm/meridian"), "--values", join(out, "helm/eu-west.yaml")];
-    const charted = execFileSync(helm, ["template", "meridian", ...chart], { encoding: "utf8" });
+    const chartOf = (release: string): string =>
+      execFileSync(helm, ["template", release, ...chart], { encoding: "utf8" });
+    const charted = chartOf("meridian");
     await apply(client, `${name}-manifests`, manifestsIn(plain));
     await apply(client, `${name}-chart`, manifestsIn(charted));
+    // Kubernetes reads YAML 1.1, in which a bare `no` is false.
+    await apply(client, `${name}-no`, manifestsIn(chartOf("no")));
     expect(podsOf(manifestsIn(charted))).toEqual(podsOf(manifestsIn(plain)));
     expect(dataIn(charted)).toEqual(dataIn(plain));
     expect(manifestsIn(plain).at(-1)?.kind).toBe("Deployment");

@@ -66,7 +66,7 @@ spec:
   selector:
     matchLabels: &labels
       app.kubernetes.io/name: meridian
-      app.kubernetes.io/instance: {{ .Release.Name }}
+      app.kubernetes.io/instance: {{ quote .Release.Name }}
       app.kubernetes.io/component: {{ quote $backup.name }}
   template:
     metadata:

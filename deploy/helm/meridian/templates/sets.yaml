@@ -19,7 +19,7 @@ metadata:
   name: {{ quote $set.name }}
   labels: &labels
     app.kubernetes.io/name: meridian
-    app.kubernetes.io/instance: {{ $.Release.Name }}
+    app.kubernetes.io/instance: {{ quote $.Release.Name }}
     app.kubernetes.io/component: {{ quote $set.name }}
 spec:
   clusterIP: None
@@ -37,7 +37,7 @@ spec:
   selector:
     matchLabels: &labels
       app.kubernetes.io/name: meridian
-      app.kubernetes.io/instance: {{ $.Release.Name }}
+      app.kubernetes.io/instance: {{ quote $.Release.Name }}
       app.kubernetes.io/component: {{ quote $set.name }}
 ---
 apiVersion: apps/v1
@@ -59,7 +59,7 @@ spec:
   selector:
     matchLabels: &labels
       app.kubernetes.io/name: meridian
-      app.kubernetes.io/instance: {{ $.Release.Name }}
+      app.kubernetes.io/instance: {{ quote $.Release.Name }}
       app.kubernetes.io/component: {{ quote $set.name }}
   template:
     metadata:
