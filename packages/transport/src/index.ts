@@ -99,6 +99,7 @@ export {
   requestCost,
   type Reservation,
 } from "./flow.ts";
+export { decompress } from "./grpc/input/compressed-input.ts";
 export { admitBody, holdInput, isInputHeld } from "./grpc/input/held-input.ts";
 export { checkInvariant, crash, invariant } from "./invariant.ts";
 export { framedParts, frameOf, prefixBytes } from "./grpc/message-stream.ts";

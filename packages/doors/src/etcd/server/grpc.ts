@@ -246,7 +246,10 @@ function receive(call: Call, handler: UnaryHandler): void {
       if (message === undefined) return;
       isReceived = true;
       call.charge.beginWork(message.byteLength);
-      connection.flow.run(requestCost + message.byteLength, () => answer(call, handler, message));
+      const work = reader.compressed?.has(message)
+        ? () => answerCompressed(call, handler, () => reader.decompress(message))
+        : () => answer(call, handler, message);
+      connection.flow.run(requestCost + message.byteLength, work);
     } catch (error) {
       isReceived = true;
       fail(stream, error);
@@ -256,6 +259,20 @@ function receive(call: Call, handler: UnaryHandler): void {
     const end = reader.unreadBytes > 0 ? "unexpected EOF" : "EOF";
     if (!isReceived) refuse(stream, StatusCode.UNKNOWN, end);
   });
+}
+
+/** Charges a request at its full size, for which it takes another turn. */
+function answerCompressed(call: Call, handler: UnaryHandler, decompress: () => Buffer): void {
+  const { stream, charge, connection } = call;
+  try {
+    if (stream.destroyed || stream.aborted) return charge.release();
+    const message = decompress();
+    charge.keep(message.byteLength);
+    connection.flow.run(message.byteLength, () => answer(call, handler, message));
+  } catch (error) {
+    fail(stream, error);
+    charge.release();
+  }
 }
 
 function answer(call: Call, handler: UnaryHandler, message: Buffer): void {
@@ -391,9 +408,10 @@ class GrpcStream implements StreamCall<object, object> {
     }
   }
 
-  #deliver(message: Buffer): void {
+  #deliver(sent: Buffer): void {
     if (this.#isOver) return;
     try {
+      const message = this.#reader.compressed?.has(sent) ? this.#reader.decompress(sent) : sent;
       if (!this.#method.isRequestStream) this.#charge.keep(message.byteLength);
       this.#listener?.onMessage(requestOf(this.#method, message));
     } catch (error) {
