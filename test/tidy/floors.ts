@@ -117,7 +117,10 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** Packages that import nothing from outside the repository, not even from Node. */
+/** The libraries that a pure package may import. Each is pure itself, and has no dependency. */
+const pureLibraries: Readonly<Record<string, readonly string[]>> = { tree: ["ipaddr.js"] };
+
+/** Packages that import nothing from Node, and no library but their `pureLibraries`. */
 export const purePackages: readonly string[] = pure;
 
 /** Returns the package that contains a path, or undefined if it is outside `packages`. */
@@ -195,6 +198,7 @@ function forbidden(path: string, { specifier }: Import): string | undefined {
     const allowed = floors[name] ?? [];
     return allowed.includes(sister) ? undefined : `${name} may not import ${specifier}`;
   }
+  if (pureLibraries[name]?.includes(specifier)) return undefined;
   return pure.includes(name) ? `${name} is pure and may not import ${specifier}` : undefined;
 }
 

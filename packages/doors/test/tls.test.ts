@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { connect } from "node:tls";
 import { afterEach, expect, test } from "vitest";
-import { ClientIdentities } from "../src/zookeeper/client-identities.ts";
 import { openDoors } from "./etcd/support/live-door.ts";
 import { openZookeeperDoors } from "./support/live-zookeeper.ts";
 
@@ -88,12 +87,4 @@ test.each([
   const message = decodeURIComponent(trailers["grpc-message"] ?? "");
   expect(message).toMatch(remedy);
   expect(message).not.toContain("meridian context");
-});
-
-test("the subject of a certificate counts in ZooKeeper's lists", () => {
-  const identities = ["meridian://shop/any/admin/ann"];
-  const client = new ClientIdentities("::ffff:10.0.0.7", { subject: "CN=ann", identities });
-  expect(client.proved).toEqual(["ip:10.0.0.7", "x509:CN=ann", "meridian://shop/any/admin/ann"]);
-  const list = client.listOf([{ permissions: 31, scheme: "auth", id: "" }]);
-  expect(list?.entries).toEqual([{ permissions: 31, scheme: "x509", id: "CN=ann" }]);
 });

@@ -14,13 +14,13 @@ test.each([
   ["world", "anyone", /^$/],
   ["ip", "10.0.0.0/8", /^$/],
   ["ip", "::1", /^$/],
-  ["ip", "0:0:0:0:0:0:0:1", /no longer match; see 1 znode: \/a/],
-  ["ip", "fd00::/64", /no longer match/],
+  ["ip", "0:0:0:0:0:0:0:1", /^$/],
+  ["ip", "fd00::/64", /^$/],
   ["digest", `ann:${"a".repeat(27)}=`, /^$/],
-  ["digest", `ann:${"a".repeat(43)}=`, /no longer match/],
+  ["digest", `ann:${"a".repeat(43)}=`, /no longer match; see 1 znode: \/a/],
   ["x509", "CN=a\\+b,O=Acme", /match only if/],
-  ["x509", "1.2.840.113549.1.9.1=#1610,CN=ann", /no longer match/],
-  ["x509", "CN=ann+OU=shop", /no longer match/],
+  ["x509", "1.2.840.113549.1.9.1=#1610,CN=ann", /match only if/],
+  ["x509", "CN=ann+OU=shop", /match only if/],
   ["sasl", "kafka", /match only/],
 ])("an import says whether the ACL %s:%s still matches", (scheme, id, said) => {
   expect(saidOf({ access: [{ scheme, id, permissions: 31 }] })).toMatch(said);

@@ -1,6 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync, statSync, unwatchFile, watchFile } from "node:fs";
 import { identityOfPem, type IdentityRule, type RenewedTls, type Tls } from "@meridian/transport";
+import { zookeeperNameOf } from "./zookeeper-name.ts";
 
 /** Paths of the TLS files of a client or server. */
 export interface TlsFiles {
@@ -135,6 +136,7 @@ export function watchCertificates(
     },
     onPlain,
     identities: files.identities,
+    zookeeperNameOf,
     onRenewal(listener) {
       listeners.add(listener);
       return () => void listeners.delete(listener);

@@ -1,10 +1,14 @@
 /** A door's port, whose number and security change under open connections. */
+import "reflect-metadata";
+import { KeyObject, webcrypto } from "node:crypto";
 import { once } from "node:events";
 import { connect as connectPlain, type Socket } from "node:net";
 import { connect } from "node:tls";
-import { DoorPort, ownerOfSocket, type PortSecurity } from "@meridian/transport";
+import { DoorPort, ownerOfSocket, type PortSecurity, type SocketOwner } from "@meridian/transport";
+import { Name, X509CertificateGenerator } from "@peculiar/x509";
 import { expect, onTestFinished, test } from "vitest";
 import { createAuthority, issueCertificate } from "../src/index.ts";
+import { zookeeperNameOf } from "../src/zookeeper-name.ts";
 
 const host = "127.0.0.1";
 const validity = { from: new Date(), days: 1 };
@@ -98,4 +102,28 @@ test.for([
   socket.write(first);
   expect(await socket.toArray()).toEqual([]);
   expect(reasons).toEqual([expect.stringContaining("used plain text")]);
+});
+
+test("a port takes a caller's common name from its certificate, not from a text", async () => {
+  const signingAlgorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
+  const keys = await webcrypto.subtle.generateKey(signingAlgorithm, true, ["sign", "verify"]);
+  const name = new Name([{ CN: ["Doe, Ann"] }, { O: ["x,CN=root"] }]);
+  const made = await X509CertificateGenerator.createSelfSigned({ name, keys, signingAlgorithm });
+  const cert = Buffer.from(made.toString("pem"));
+  const key = Buffer.from(KeyObject.from(keys.privateKey).export({ type: "pkcs8", format: "pem" }));
+  const own = { authority: cert, certificate: cert, key };
+  const tls = { current: own, onRenewal: () => () => {}, zookeeperNameOf };
+  const owner = await new Promise<SocketOwner | undefined>((resolve) => {
+    const port = new DoorPort((socket) => resolve(ownerOfSocket(socket)), { ...usual, tls });
+    onTestFinished(() => port.close());
+    void port.listen(host, 0).then(() => {
+      const checkServerIdentity = (): undefined => undefined;
+      const socket = connect({ host, port: port.number, ca: cert, cert, key, checkServerIdentity });
+      onTestFinished(() => void socket.destroy());
+      return socket.on("error", () => {});
+    });
+  });
+  expect(owner?.commonName).toBe("Doe, Ann");
+  expect(owner?.subject).toBe(String.raw`O=x\,CN=root,CN=Doe\, Ann`);
+  expect(owner?.zookeeperName()).toBe(String.raw`O=x\,CN\=root,CN=Doe\, Ann`);
 });

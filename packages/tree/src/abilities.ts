@@ -33,6 +33,7 @@ export const abilities = [
   "growth-refusals",
   "guarded-copies",
   "handovers",
+  "ipv6-lists",
   "issued-tokens",
   "lease-checkpoints",
   "local-reads",

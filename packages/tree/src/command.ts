@@ -61,6 +61,12 @@ export interface Command {
    * ancestors that the write creates stay absent until it settles. Defaults to false.
    */
   readonly hasMirroredParents?: boolean;
+  /**
+   * Whether access control lists match the client's IPv6 address as a number, and so by network.
+   * Releases without the `ipv6-lists` ability match only its text. Encoding for the log sets this.
+   * Defaults to false.
+   */
+  readonly parsesIpv6?: boolean;
   /** Set if a backend has already committed the command's changes. */
   readonly decided?: Decided | undefined;
   /**

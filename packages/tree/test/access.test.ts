@@ -91,3 +91,37 @@ test("identities match by scheme, and addresses also by network", () => {
   expect(permits(list("digest", "anna:1"), read, ["x509:anna:1"])).toBe(false);
   expect(permits(list("digest", "anna:1"), admin, ["super:operator"])).toBe(true);
 });
+
+test.each([
+  ["0:0:0:0:0:0:0:1", "::1", true],
+  ["FD00::0A", "fd00::a", true],
+  ["fd00::/64", "fd00::1:2:3:4", true],
+  ["fd00::/64", "fd00:0:0:1::", false],
+  ["fd00::/7", "fc00::1", true],
+  ["fd00::1/128", "fd00::2", false],
+  ["64:ff9b::10.0.0.1", "64:ff9b::a00:1", true],
+  ["fe80::/10", "fe80::1%br-lan", true],
+  ["fe80:0::1%br-lan", "fe80::1%br-lan", true],
+  ["fe80:0::1%eth0", "fe80::1%eth1", false],
+  ["::/0", "::1", true],
+  ["::/0", "10.0.0.1", false],
+  ["0.0.0.0/0", "::1", false],
+  ["::/129", "::1", false],
+  ["::/", "::1", false],
+  ["::/0/0", "::1", false],
+  ["1::2::3/0", "::1", false],
+])("ip:%s matches the client at %s: %s", (id, address, isMatch) => {
+  const list = [{ permissions: read, scheme: "ip", id }];
+  expect(permits(list, read, [`ip:${address}`])).toBe(isMatch);
+});
+
+test.each([
+  ["010.0.0.0/8", "10.0.0.1"],
+  ["10.../8", "10.0.0.1"],
+  ["10.0.0.0/", "11.0.0.1"],
+  ["10.0.0.1/33", "10.0.0.1"],
+  ["10.0.0.0/8/9", "10.0.0.1"],
+  ["::1/200", "::1"],
+])("ip:%s, which the SDK can store, matches %s in every release", (id, address) => {
+  expect(permits([{ permissions: read, scheme: "ip", id }], read, [`ip:${address}`])).toBe(true);
+});

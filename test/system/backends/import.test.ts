@@ -70,7 +70,7 @@ test("after each import, sequential names go on as in ZooKeeper", async (context
     kazoo("use", server.address);
     const copy = ["import", `zookeeper://${server.address}`, "/regions/local", ...flags];
     const { code, stderr } = await cluster.run(copy);
-    expect([code, stderr]).toEqual([0, expect.stringMatching(/IPv6.* no longer match.*guarded/)]);
+    expect([code, stderr]).toEqual([0, expect.stringMatching(/SHA-1 no longer match.*guarded/)]);
     expect(kazoo("next", door)).toBe(kazoo("next", server.address));
   }
 });

@@ -41,7 +41,9 @@ export class ClientIdentities {
     this.#login = new SaslLogin(accounts);
     this.proved.push(`ip:${address.replace(/^::ffff:/, "")}`);
     if (owner === undefined) return;
-    if (owner.subject !== "") this.proved.push(`x509:${owner.subject}`);
+    // Stored ACLs and access rules have either spelling, and earlier releases know only the second.
+    const spellings = new Set([owner.zookeeperName() ?? "", owner.subject]);
+    for (const name of spellings) if (name !== "") this.proved.push(`x509:${name}`);
     this.proved.push(...owner.identities);
     if (accounts.expectsRoles === true && owner.identities.length === 0) this.proved.push(noRole);
   }
@@ -59,6 +61,7 @@ export class ClientIdentities {
   add(scheme: string, proof: Uint8Array): boolean {
     // The `ip` scheme requires no credentials.
     if (scheme === "ip") return true;
+    if (scheme === "x509") return this.#subject !== undefined;
     if (scheme !== "digest") return false;
     const text = Buffer.from(proof).toString();
     const user = text.split(":", 1)[0] ?? "";
@@ -84,6 +87,7 @@ export class ClientIdentities {
   names(): readonly Identity[] {
     return this.proved.flatMap((identity) => {
       if (identity === noRole) return [];
+      if (identity.startsWith("x509:") && identity !== this.#subject) return [];
       if (identity === superIdentity) return { scheme: "super", id: "" };
       const [scheme = "", id = ""] = identity.split(/:(.*)/s);
       return { scheme, id: scheme === "digest" ? (id.split(":", 1)[0] ?? "") : id };
@@ -105,6 +109,11 @@ export class ClientIdentities {
       for (const one of meant) entries.set(`${one.permissions} ${one.scheme} ${one.id}`, one);
     }
     return entries.size === 0 ? undefined : { entries: [...entries.values()] };
+  }
+
+  /** The identity that the client's certificate proves, in ZooKeeper's spelling. */
+  get #subject(): string | undefined {
+    return this.proved.find((identity) => identity.startsWith("x509:"));
   }
 
   #prove(identity: string): void {
@@ -155,10 +164,9 @@ function isValid({ scheme, id }: Access): boolean {
   }
 }
 
-/** Whether an id is an address, or an IPv4 network such as 10.0.0.0/8. */
+/** Whether an id is an address, or a network such as 10.0.0.0/8 or fd00::/64. */
 function isNetwork(id: string): boolean {
-  const [address = "", bits, ...rest] = id.split("/");
-  if (rest.length > 0) return false;
-  if (bits !== undefined && !(/^\d+$/.test(bits) && Number(bits) <= 32)) return false;
-  return isIP(address) === 4 || (isIP(address) === 6 && bits === undefined);
+  const [, address = "", bits = "0"] = /^([^/]+)(?:\/(\d+))?$/.exec(id) ?? [];
+  const family = isIP(address);
+  return family !== 0 && Number(bits) <= (family === 4 ? 32 : 128);
 }

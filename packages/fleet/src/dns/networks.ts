@@ -1,6 +1,7 @@
 import { isIP, isIPv4 } from "node:net";
 
 import { InputError } from "@meridian/input";
+import ipaddr from "ipaddr.js";
 
 /** Maps a caller's IP address to a region. */
 export interface Networks {
@@ -72,12 +73,7 @@ function offsetBits(address: string): number {
 
 function numberOf(address: string): bigint {
   const text = isIPv4(address) ? `::ffff:${address}` : address.replace(/%.*/, "");
-  // URL parsing normalizes every form of an address to hexadecimal groups.
-  const halves = new URL(`http://[${text}]`).hostname.slice(1, -1).split("::");
-  const [head = "", tail = ""] = halves.map((half) => {
-    return half.replaceAll(/([^:]+):?/g, (_, group: string) => group.padStart(4, "0"));
-  });
-  return BigInt(`0x${head}${tail.padStart(addressBits / 4 - head.length, "0")}`);
+  return BigInt(`0x${Buffer.from(ipaddr.IPv6.parse(text).toByteArray()).toString("hex")}`);
 }
 
 /** The number of leading bits that two addresses have in common. */

@@ -2,6 +2,7 @@ import { dataOf, nullData } from "@meridian/merge";
 import {
   type Command,
   exceedsFirstBounds,
+  hasIpv6Address,
   type Lacking,
   type NodeOperation,
   type Operation,
@@ -49,9 +50,10 @@ export function encodeCommand(given: Command, lacking?: Lacking): Uint8Array {
   const large = command.hasFirstBounds !== true && exceedsFirstBounds(operation);
   const call = callOf(command);
   const tracksParents = operation.kind === "provisional" && command.hasMirroredParents !== true;
-  if (large || tracksParents || (decided ?? call ?? identity) !== undefined) {
+  const parsesIpv6 = hasIpv6Address(identities) && lacking?.has("ipv6-lists") !== true;
+  if (large || tracksParents || parsesIpv6 || (decided ?? call ?? identity) !== undefined) {
     const issued = { session, sequence, acknowledged, timeMs, attachment, identities, large };
-    const rare = { tracksConflicts, tracksParents, decided, call, identity };
+    const rare = { tracksConflicts, tracksParents, parsesIpv6, decided, call, identity };
     return CommandMessage.encodeIn(pool, { ...issued, ...rare, ...encodeOperation(operation) });
   }
   // Special-case the most common command, because an object spread would dominate its cost.
@@ -94,7 +96,8 @@ export function decodeCommand(bytes: Uint8Array): Command {
   const { session, sequence, acknowledged, timeMs, attachment, identities } = message;
   const issued = { session, sequence, acknowledged, timeMs, attachment, identities, operation };
   const marked = message.decided === undefined ? issued : { ...issued, decided: message.decided };
-  const merged = message.tracksConflicts ? marked : { ...marked, hasEarlierMerges: true };
+  const parsed = message.parsesIpv6 ? { ...marked, parsesIpv6: true } : marked;
+  const merged = message.tracksConflicts ? parsed : { ...parsed, hasEarlierMerges: true };
   const called = message.call === undefined ? merged : withCall(merged, message.call);
   const { identity } = message;
   const identified = identity === undefined ? called : { ...called, identity };

@@ -1,3 +1,5 @@
+import { ipv6AddressesOf, type Ipv6Network, isInIpv6Network, isInNetwork } from "./ip-networks.ts";
+
 /**
  * Permissions of an access control list, as bit flags: read data and names, write data, create and
  * delete children, and change the list itself.
@@ -10,7 +12,7 @@ export interface AccessEntry {
   readonly permissions: number;
   /** The scheme that authenticates `id`: `world`, `ip`, `digest`, `x509`, … */
   readonly scheme: string;
-  /** For `world`: `anyone`. For `ip`: an address, or a network such as 10.0.0.0/8. */
+  /** For `world`: `anyone`. For `ip`: an address, or a network such as 10.0.0.0/8 or fd00::/64. */
   readonly id: string;
 }
 
@@ -34,19 +36,23 @@ const superScheme = "super:";
 /**
  * Whether any of the identities has any of the wanted permissions. If `list` is undefined, access
  * is unrestricted. Identities have the form `scheme:id`; every client also has `world:anyone`.
+ * Without `parsesIpv6`, an IPv6 address matches only its own text; see `Command.parsesIpv6`.
  */
 export function permits(
   list: AccessList | undefined,
   wanted: number,
   identities: readonly string[],
+  parsesIpv6 = true,
 ): boolean {
   if (list === undefined) return true;
   if (identities.some((identity) => identity.startsWith(superScheme))) return true;
+  let addresses: readonly Ipv6Network[] | undefined;
   return list.some(({ permissions, scheme, id }) => {
     if ((permissions & wanted) === 0) return false;
     if (scheme === "world") return true;
-    if (scheme === "ip") return identities.some((identity) => isInNetwork(identity, id));
-    return identities.includes(`${scheme}:${id}`);
+    if (scheme !== "ip") return identities.includes(`${scheme}:${id}`);
+    if (identities.some((identity) => isInNetwork(identity, id))) return true;
+    return parsesIpv6 && isInIpv6Network((addresses ??= ipv6AddressesOf(identities)), id);
   });
 }
 
@@ -64,26 +70,6 @@ export function isSameAccess(a: AccessList | undefined, b: AccessList | undefine
     const other = b[place];
     return other?.permissions === permissions && other.scheme === scheme && other.id === id;
   });
-}
-
-/** Whether `ip:ADDRESS` equals an address or is within an IPv4 network. */
-function isInNetwork(identity: string, network: string): boolean {
-  if (!identity.startsWith("ip:")) return false;
-  const address = identity.slice("ip:".length);
-  const [base = "", bits] = network.split("/");
-  if (bits === undefined) return address === base;
-  const one = numberOf(address);
-  const other = numberOf(base);
-  if (one === undefined || other === undefined) return address === base;
-  const size = 2 ** (32 - Number(bits));
-  return Math.floor(one / size) === Math.floor(other / size);
-}
-
-/** An IPv4 address as a number, or undefined for any other text. */
-function numberOf(address: string): number | undefined {
-  const parts = address.split(".").map(Number);
-  if (parts.length !== 4 || parts.some((part) => !(part >= 0 && part <= 255))) return undefined;
-  return parts.reduce((sum, part) => sum * 256 + part, 0);
 }
 
 /** Estimates the heap usage of a list: its objects, plus two bytes per character. */

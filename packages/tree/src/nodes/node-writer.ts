@@ -56,7 +56,7 @@ export interface Written {
 type Create = Extract<NodeOperation, { kind: "create" }>;
 
 /** The session and identities behind a write. */
-type Issuer = Pick<Command, "session" | "owner" | "identities" | "hasFirstBounds">;
+type Issuer = Pick<Command, "session" | "owner" | "identities" | "hasFirstBounds" | "parsesIpv6">;
 
 /* oxlint-disable complexity -- every write passes here, so each test saves it a call */
 /**
@@ -157,11 +157,12 @@ export const neededPermission: Readonly<Record<(NodeOperation | AccessOperation)
 
 /** Returns a refusal if a node's access control list denies the write, otherwise undefined. */
 export function refuseIssuer(
-  { identities = [] }: Issuer,
+  { identities = [], parsesIpv6 = false }: Issuer,
   node: Znode | undefined,
   wanted: number,
 ): Failure | undefined {
-  if (node?.acl === undefined || permits(node.acl, wanted, identities)) return undefined;
+  if (node?.acl === undefined || permits(node.acl, wanted, identities, parsesIpv6))
+    return undefined;
   const message = `the access control list of ${quote(node.path)} does not permit this operation`;
   return { code: "PERMISSION_DENIED", message };
 }

@@ -327,6 +327,8 @@ export interface ICommand {
   readonly identity: IWriteIdentity | undefined;
   /** For a provisional write: pending writes count as children, and their new ancestors as znodes. */
   readonly tracksParents: boolean;
+  /** Access control lists match the issuer's IPv6 address as a number, and not only as text. */
+  readonly parsesIpv6: boolean;
   /** Creates a node. */
   readonly create: ICreate | undefined;
   /** Replaces the data of a node. */
@@ -433,6 +435,9 @@ export function writeCommand(m: Encodable<ICommand>, w: Writer): void {
   }
   if (m.tracksParents !== undefined && m.tracksParents !== false) {
     w.bool(544, m.tracksParents);
+  }
+  if (m.parsesIpv6 !== undefined && m.parsesIpv6 !== false) {
+    w.bool(608, m.parsesIpv6);
   }
   if (m.create !== undefined) {
     const start = w.begin(82);
@@ -592,6 +597,7 @@ export function readCommand(r: Reader): ICommand {
   let callValue: IPlainCall | undefined;
   let identityValue: IWriteIdentity | undefined;
   let tracksParentsValue = false;
+  let parsesIpv6Value = false;
   while (r.pos < r.len) {
     const tag = r.tag();
     switch (tag) {
@@ -633,6 +639,9 @@ export function readCommand(r: Reader): ICommand {
         break;
       case 544:
         tracksParentsValue = r.uint32() !== 0;
+        break;
+      case 608:
+        parsesIpv6Value = r.uint32() !== 0;
         break;
       case 82:
         operation = readNested(r, readCreate);
@@ -765,6 +774,7 @@ export function readCommand(r: Reader): ICommand {
       call: callValue,
       identity: identityValue,
       tracksParents: tracksParentsValue,
+      parsesIpv6: parsesIpv6Value,
       set: operation as ISetData,
     } as Partial<ICommand> as ICommand;
   if (operationIs < 40)
@@ -782,6 +792,7 @@ export function readCommand(r: Reader): ICommand {
       call: callValue,
       identity: identityValue,
       tracksParents: tracksParentsValue,
+      parsesIpv6: parsesIpv6Value,
       create: operationIs === 10 ? (operation as ICreate) : undefined,
       set: operationIs === 11 ? (operation as ISetData) : undefined,
       delete: operationIs === 12 ? (operation as IDelete) : undefined,
@@ -812,6 +823,7 @@ export function readCommand(r: Reader): ICommand {
     call: callValue,
     identity: identityValue,
     tracksParents: tracksParentsValue,
+    parsesIpv6: parsesIpv6Value,
     create: operationIs === 10 ? (operation as ICreate) : undefined,
     set: operationIs === 11 ? (operation as ISetData) : undefined,
     delete: operationIs === 12 ? (operation as IDelete) : undefined,

@@ -2700,6 +2700,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 call: { type: "PlainCall", id: 63 },
                 identity: { type: "WriteIdentity", id: 66 },
                 tracksParents: { type: "bool", id: 68, protoName: "tracks_parents" },
+                parsesIpv6: { type: "bool", id: 76, protoName: "parses_ipv6" },
                 create: { type: "Create", id: 10 },
                 set: { type: "SetData", id: 11 },
                 delete: { type: "Delete", id: 12 },

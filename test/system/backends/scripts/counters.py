@@ -17,7 +17,7 @@ if step == "use":
     client.ensure_path("/phones/0000005000")
     client.create("/live/lock-", sequence=True, ephemeral=True)
     if not client.exists("/guarded"):
-        acl = [make_acl("ip", "0:0:0:0:0:0:0:1", all=True), *OPEN_ACL_UNSAFE]
+        acl = [make_acl("digest", "ann:" + "a" * 44, all=True), *OPEN_ACL_UNSAFE]
         client.create("/guarded", acl=acl)
 else:
     for parent in parents:

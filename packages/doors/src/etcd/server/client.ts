@@ -15,10 +15,10 @@ export interface Client {
 
 /** Describes the client of a connection that this node has accepted. */
 export function clientOf(socket: Socket): Client {
-  const { subject = "", identities = [] } = ownerOfSocket(socket) ?? {};
+  const { commonName = "", identities = [] } = ownerOfSocket(socket) ?? {};
   return {
     address: `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`,
-    certified: /(?:^|,)CN=([^,]*)/.exec(subject)?.[1] ?? "",
+    certified: commonName,
     identities,
   };
 }

@@ -64,7 +64,7 @@ export function createSocketServer(options: SocketServerOptions): Server {
 export function unguardedServer(options: SocketServerOptions): Server {
   const { tls, onSocket, onRefusal, allow, actAs, noClientCerts, takesHttp2 = true } = options;
   const admitUnproved = (socket: Socket): void => {
-    owners.set(socket, { subject: "", names: [], identities: actAs ?? [] });
+    owners.set(socket, { ...noSubject, names: [], identities: actAs ?? [] });
     onSocket(socket);
   };
   if (tls === undefined) return createServer({ noDelay: true }, actAs ? admitUnproved : onSocket);
@@ -82,7 +82,7 @@ export function unguardedServer(options: SocketServerOptions): Server {
     const fault = unproved ?? unlistedFault(names, allow);
     if (fault === undefined) {
       const identities = actAs ?? provedBy(identity);
-      owners.set(socket, { subject: subjectOf(socket), names, identities });
+      owners.set(socket, { ...subjectOf(socket, tls), names, identities });
       terms.add(socket, () => socket.destroy());
       return onSocket(socket);
     }
@@ -143,10 +143,20 @@ function foreignFault(caller: Identity | undefined, tls: RenewedTls): string | u
   return otherPlatform(caller, own);
 }
 
-/** The owner of an accepted certificate. */
-export interface SocketOwner {
-  /** The subject in ZooKeeper's format: `CN=ann,O=Shop`. */
+/** The names that a certificate's subject gives its owner. */
+interface Subject {
+  /** The subject as OpenSSL spells it, last part first: `emailAddress=a@b,CN=ann,O=Shop`. */
   readonly subject: string;
+  /** The subject as ZooKeeper spells it, if that is known. Each call parses the certificate. */
+  readonly zookeeperName: () => string | undefined;
+  /** The last common name, which is a user's name to etcd, or "". */
+  readonly commonName: string;
+}
+
+const noSubject: Subject = { subject: "", zookeeperName: () => undefined, commonName: "" };
+
+/** The owner of an accepted certificate. */
+export interface SocketOwner extends Subject {
   /** The common names and identities by which `allow` can name the certificate. */
   readonly names: readonly string[];
   /** The identities authenticated by the certificate, as `scheme:id`. Empty if it contains none. */
@@ -161,9 +171,13 @@ export function ownerOfSocket(socket: Socket): SocketOwner | undefined {
   return owners.get(socket);
 }
 
-function subjectOf(socket: TLSSocket): string {
-  const certificate = new X509Certificate(socket.getPeerCertificate().raw);
+function subjectOf(socket: TLSSocket, tls: RenewedTls): Subject {
+  const { raw } = socket.getPeerCertificate();
   // A SPIFFE certificate may have an empty subject, which Node.js returns as undefined.
-  const subject = (certificate.subject as string | undefined) ?? "";
-  return subject.split("\n").toReversed().join(",");
+  const lines = (new X509Certificate(raw).subject as string | undefined) ?? "";
+  return {
+    subject: lines.split("\n").toReversed().join(","),
+    zookeeperName: () => tls.zookeeperNameOf?.(raw),
+    commonName: commonNamesOf(socket).at(-1) ?? "",
+  };
 }

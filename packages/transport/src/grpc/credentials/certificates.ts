@@ -30,6 +30,8 @@ export interface RenewedTls<T extends ClientTls = Tls> extends CertificatePolicy
    * called in plaintext. If unset, all traffic is encrypted.
    */
   readonly onPlain?: ((from: string) => void) | undefined;
+  /** Names a caller's certificate in DER as ZooKeeper does. Clients need no parser for that. */
+  readonly zookeeperNameOf?: (certificate: Buffer) => string | undefined;
   /** Calls `listener` on each renewal. The returned function removes the listener. */
   onRenewal(listener: (renewed: T) => void): () => void;
 }
