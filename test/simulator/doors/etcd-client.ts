@@ -46,6 +46,8 @@ export interface Bounds {
 export class EtcdClient {
   /** The common name of the client's certificate, or "" if it has none. */
   certified = "";
+  /** The identities in that certificate. */
+  identities: readonly string[] = [];
   readonly #handlers: Handlers;
   readonly #requiresLeader: boolean;
   readonly #flow: Flow | undefined;
@@ -106,6 +108,7 @@ export class EtcdClient {
       flow: this.#flow ?? caller.flow,
       requiresLeader: this.#requiresLeader,
       certified: this.certified,
+      identities: this.identities,
       deadlineAtMs,
     };
   }

@@ -40,12 +40,12 @@ export class ClientIdentities {
     this.#accounts = accounts;
     this.#login = new SaslLogin(accounts);
     this.proved.push(`ip:${address.replace(/^::ffff:/, "")}`);
-    if (owner === undefined) return;
+    const { subject = "", identities = [] } = owner ?? {};
     // Stored ACLs and access rules have either spelling, and earlier releases know only the second.
-    const spellings = new Set([owner.zookeeperName() ?? "", owner.subject]);
+    const spellings = new Set([owner?.zookeeperName() ?? "", subject]);
     for (const name of spellings) if (name !== "") this.proved.push(`x509:${name}`);
-    this.proved.push(...owner.identities);
-    if (accounts.expectsRoles === true && owner.identities.length === 0) this.proved.push(noRole);
+    this.proved.push(...identities);
+    if (accounts.isConfigured === true && identities.length === 0) this.proved.push(noRole);
   }
 
   /** Whether the client has an identity that the accounts have ceased to grant. */

@@ -101,7 +101,8 @@ test("observing an election needs the verb read", () => {
   expect(observe("/other")).toThrow("permission denied");
 });
 
-test("an ACL makes only the ranges of its own subtree visit their keys", () => {
+/** A tree with keys below `/etcd`, which are created with the rights of a server. */
+function etcdTree() {
   const tree = new Tree();
   const issued = { session: 0, sequence: 0, acknowledged: 0, timeMs: 0, identities: ["super:a"] };
   const apply = (operation: Operation) =>
@@ -116,19 +117,41 @@ test("an ACL makes only the ranges of its own subtree visit their keys", () => {
     ttlMs: 0,
     parents: true,
   } as const;
+  const guard = new RuleGuard({ root: "/etcd", tree, pathOf: (key) => pathOf("/etcd", key) });
+  return { tree, apply, acl, plain, guard };
+}
+
+test("an ACL denies only the ranges that have its key", () => {
+  const { apply, acl, plain, guard } = etcdTree();
   for (const path of ["/etcd/a/1", "/etcd/b/1"]) apply({ ...plain, path });
   for (const path of ["/etcd-2/a", "/etcd0", "/etc/a"]) apply({ ...plain, path, acl });
-  const guard = new RuleGuard({ root: "/etcd", tree, pathOf: (key) => pathOf("/etcd", key) });
-  using visits = vi.spyOn(Object.getPrototypeOf(tree.values) as Tree["values"], "visitKeys");
   const mayAll = () => [may(guard, "read", "/", "0"), may(guard, "erase", "/", "0")];
   expect(mayAll()).toEqual([true, true]);
   apply({ kind: "set-acl", path: "/etcd/b/1", acl, version: -1 });
   expect(may(guard, "read", "/a/", "/a0")).toBe(true);
-  expect(visits).not.toHaveBeenCalled();
+  expect(may(guard, "read", "/b/2", "/b/3")).toBe(true);
   expect([...mayAll(), may(guard, "read", "/b/1")]).toEqual([false, false, false]);
   const removal = { kind: "delete", path: "/etcd/b/1", version: -1 } as const;
   apply({ kind: "multi", operations: [removal, removal] });
   expect(mayAll()).toEqual([false, false]);
   apply(removal);
   expect(guard.isEnforcing).toBe(false);
+});
+
+test("the check of a range visits a bounded number of keys, whatever their ACLs", () => {
+  const { tree, apply, acl, plain, guard } = etcdTree();
+  const createMany = (prefix: string, more: object = {}): void => {
+    for (let at = 0; at < 10_001; at += 1) apply({ ...plain, path: prefix + at, ...more });
+  };
+  createMany("/etcd/pods/a", { acl: [{ scheme: "world", id: "anyone", permissions: 1 }] });
+  apply({ ...plain, path: "/etcd/pods/z", acl });
+  using visits = vi.spyOn(Object.getPrototypeOf(tree.values) as Tree["values"], "visitKeys");
+  expect(may(guard, "read", "/pods/", "/pods/b")).toBe(true);
+  expect(may(guard, "watch", "/pods/", "/pods0")).toBe(false);
+  expect(visits).not.toHaveBeenCalled();
+  createMany("/etcd/pods/y", { acl });
+  expect(may(guard, "read", "/pods/a1", "/pods/a2")).toBe(true);
+  expect(may(guard, "read", "/pods/z", "/pods0")).toBe(false);
+  // Neither walk can finish, so the range is refused.
+  expect(may(guard, "read", "/pods/", "/pods/b")).toBe(false);
 });

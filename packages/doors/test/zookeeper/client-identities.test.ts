@@ -1,3 +1,4 @@
+import { StoreGuard, type StoreRecord } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { ClientIdentities } from "../../src/zookeeper/client-identities.ts";
 
@@ -38,4 +39,20 @@ test("a list takes the addresses and networks of IPv4 and IPv6", () => {
   const valid = ["10.0.0.1", "10.0.0.0/32", "0:0:0:0:0:0:0:1", "::/0", "fd00::/64", "::1/128"];
   expect(valid.filter(isTaken)).toEqual(valid);
   expect(["10.0.0.0/33", "10.1", "::/129", "::/", "::/1/1", "host"].filter(isTaken)).toEqual([]);
+});
+
+test("at a configured door, a private store admits only the certificates that it allows", () => {
+  const root = "/stores/b";
+  const store = { id: "b", name: "b", protocol: "zookeeper", root, port: 1, state: "serving" };
+  const guard = new StoreGuard([{ ...store, allow: ["team-b"] } as StoreRecord], undefined);
+  const mayRead = (subject: string, isConfigured: boolean): boolean => {
+    const names = { subject, zookeeperName: () => subject, commonName: "", names: [] };
+    const owner = subject === "" ? undefined : { ...names, identities: [] };
+    const { proved } = new ClientIdentities("10.0.0.1", owner, { isConfigured });
+    return guard.refuse(proved, "read", root) === undefined;
+  };
+  const subjects = ["CN=team-b", "CN=team-a", ""];
+  expect(subjects.map((it) => mayRead(it, true))).toEqual([true, false, false]);
+  // The port of a store's own door has checked the client.
+  expect(mayRead("CN=team-a", false)).toBe(true);
 });

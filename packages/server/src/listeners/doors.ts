@@ -1,7 +1,7 @@
 import type { StoreUses } from "@meridian/control";
 import type { ZookeeperDoorOptions } from "@meridian/doors";
 import { parseAddress } from "@meridian/input";
-import { identityOfPem, type Services } from "@meridian/transport";
+import type { Services } from "@meridian/transport";
 import type { Encodable, IDoorClient, IDoorsResponse } from "@meridian/wire";
 
 import type { DoorConfig, NodeConfig } from "../config/node-config.ts";
@@ -30,9 +30,7 @@ export class Doors {
   async open(node: DoorNode): Promise<void> {
     const { doors, region } = this.#config;
     if (doors.zookeeper !== undefined) {
-      const { tls } = node.security;
-      const expectsRoles = tls && identityOfPem(tls.current.certificate, tls) !== undefined;
-      const accounts = { ...(await this.#accounts(node)), expectsRoles };
+      const accounts = { ...(await this.#accounts(node)), isConfigured: true };
       const place = placeOf(doors.zookeeper, region);
       this.#configured.push(await openDoor(node, { system: "zookeeper", ...place, accounts }));
     }

@@ -58,6 +58,11 @@ export class StoreGuard {
     this.hides = this.#private.size + this.#secrets.size + this.#deleted.size > 0;
   }
 
+  /** Whether a private store has been deleted, so that `hidesPast` may be true. */
+  get hasDeleted(): boolean {
+    return this.#deleted.size > 0;
+  }
+
   /** Whether a change at a path may be hidden from a tenant. */
   covers(path: string): boolean {
     return this.#secrets.has(path) || Boolean(this.#private.find(path) ?? this.#deleted.find(path));

@@ -1,5 +1,5 @@
 import { nullData } from "@meridian/merge";
-import { type AccessList, heapBytesOf, restricts } from "./access-list.ts";
+import { type AccessList, heapBytesOf, permission, permits, restricts } from "./access-list.ts";
 import type { Change } from "../change.ts";
 import { DataSlabs } from "./data-slabs.ts";
 import { FreshData } from "./fresh-data.ts";
@@ -73,6 +73,8 @@ export class NodeStore {
   readonly #owned = new Map<number, SortedNodes<Znode>>();
   /** The nodes whose access control list restricts some caller. */
   readonly #guarded = new SortedNodes<Znode>();
+  /** Those of them that not every caller may read. */
+  readonly #hidden = new SortedNodes<Znode>();
   readonly #views: ViewTable;
   /**
    * Number of views opened so far. A view reads a node directly if the node was last modified
@@ -166,7 +168,7 @@ export class NodeStore {
     const { acl } = node;
     if (acl === undefined) return;
     this.#countAccess(node, heapBytesOf(acl));
-    this.#setGuarded(node, restricts(acl));
+    this.#setGuarded(node, acl);
   }
 
   /**
@@ -206,7 +208,7 @@ export class NodeStore {
     this.pathLength -= node.path.length;
     if (node.acl !== undefined) {
       this.#countAccess(node, -heapBytesOf(node.acl));
-      this.#setGuarded(node, false);
+      this.#setGuarded(node, undefined);
     }
     if (this.stored.count > 0) this.#countStored(node, -1);
     this.#slabs.leave(node);
@@ -286,7 +288,7 @@ export class NodeStore {
   setAccess(node: Znode, acl: AccessList | undefined): void {
     this.#countAccess(node, heapBytesOf(acl) - heapBytesOf(node.acl));
     node.acl = acl;
-    this.#setGuarded(node, restricts(acl));
+    this.#setGuarded(node, acl);
   }
 
   /** Whether a node at or below a path has a restrictive access control list now. */
@@ -297,11 +299,29 @@ export class NodeStore {
     return isBelow || this.#guarded.get(path) !== undefined;
   }
 
-  #setGuarded(node: Znode, isGuarded: boolean): void {
+  /**
+   * Visits the nodes at or below a path that not every caller may read. If `visit` returns false,
+   * the walk stops and returns false.
+   */
+  visitHidden(path: string, visit: (node: Znode) => boolean): boolean {
+    const own = path === "/" ? undefined : this.#hidden.get(path);
+    const below = path === "/" ? path : `${path}/`;
+    let isWhole = own === undefined || visit(own);
+    this.#hidden.visit(
+      below,
+      (it) => isWhole && it.path.startsWith(below) && (isWhole = visit(it)),
+    );
+    return isWhole;
+  }
+
+  #setGuarded(node: Znode, acl: AccessList | undefined): void {
     const known = this.#guarded.get(node.path);
     if (known !== undefined) this.#guarded.remove(known);
-    if (isGuarded) this.#guarded.add(node);
-    this.isGuarded ||= isGuarded;
+    if (known !== undefined && this.#hidden.get(node.path)) this.#hidden.remove(known);
+    if (!restricts(acl)) return;
+    this.#guarded.add(node);
+    if (!permits(acl, permission.read, [])) this.#hidden.add(node);
+    this.isGuarded = true;
   }
 
   /**

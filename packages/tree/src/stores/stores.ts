@@ -28,7 +28,10 @@ import { parseStores, storesPath } from "./store-table.ts";
 
 /** The parts of a tree's state that `Stores` reads. */
 type State = MoveState &
-  Parameters<typeof footprintOf>[0] & { readonly rules: AccessRules | undefined };
+  Parameters<typeof footprintOf>[0] & {
+    readonly rules: AccessRules | undefined;
+    readonly strays: ReadonlySet<string>;
+  };
 
 const compactionEnds = compactionRecords.map((name) => `/${name}`);
 
@@ -81,6 +84,13 @@ export class Stores {
     return this.records.find(({ root }) => {
       return switching.has(root) && (isWithin(path, root) || (isDeep && isWithin(root, path)));
     });
+  }
+
+  /** Whether a takeover may have left keys in a store whose leases this cluster cannot name. */
+  isEndingLeases(root: string): boolean {
+    const { strays, zones } = this.#state;
+    if (strays.size === 0 || this.at(root) === undefined || !this.#state.owns(root)) return false;
+    return zones.ownership(root).zone.moved?.isLost === true;
   }
 
   /** Why a caller's write to a path must wait. Doors may enter the member list meanwhile. */

@@ -11,7 +11,7 @@ import type { HistoryPart } from "../history/transaction-page.ts";
 import type { Census, Span } from "./operation.ts";
 import { lastChange, takeCensus } from "./span.ts";
 import { hasValue, type Value, valueOf, withSecret } from "./value.ts";
-import { refuseStep, type ValueTarget } from "./value-access.ts";
+import { mayHideKeys, refuseStep, type ValueTarget } from "./value-access.ts";
 
 /** A child of a node. */
 export interface Listed {
@@ -152,6 +152,11 @@ export class ValueReader {
   /** Whether a node at or below a path has a restrictive access control list. */
   isGuardedAt(path: string): boolean {
     return this.#state.nodes.isGuardedAt(path);
+  }
+
+  /** See `mayHideKeys`. */
+  mayHideKeys(root: string, range: KeyRange): boolean {
+    return mayHideKeys(this.#state, root, range);
   }
 
   #valueOf(node: Znode): Value {

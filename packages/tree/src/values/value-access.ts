@@ -3,9 +3,10 @@ import { refuseByRules } from "../access/access-check.ts";
 import { systemPath, type Verb, verbFor } from "../access/access-table.ts";
 import { refuseRevoker } from "../access/revocations.ts";
 import type { Failure } from "../failure.ts";
-import { directoryOf } from "../keys/key-range.ts";
+import { keyAt } from "../keys/key-path.ts";
+import { directoryOf, hasKey, type KeyRange } from "../keys/key-range.ts";
 import { visitKeys } from "../keys/key-walk.ts";
-import { permission } from "../nodes/access-list.ts";
+import { permission, permits } from "../nodes/access-list.ts";
 import { refuseIssuer } from "../nodes/node-writer.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { State } from "../state.ts";
@@ -16,6 +17,9 @@ import { hasValue } from "./value.ts";
 export type ValueTarget =
   | { readonly kind: "put"; readonly path: string; readonly owner?: number | undefined }
   | Exclude<ValueOperation, { kind: "put" }>;
+
+/** The most nodes that each of the two walks of `mayHideKeys` visits. */
+const examinedMax = 10_000;
 
 /** Returns a refusal if the access rules or an access control list deny a caller a step. */
 export function refuseStep(
@@ -51,6 +55,27 @@ export function refuseStep(
     return refusal === undefined;
   });
   return refusal;
+}
+
+/**
+ * Whether a range has a key that not every caller may read. It also counts as having one if both
+ * its keys and the hidden nodes of its directory are too many to examine in one step.
+ */
+export function mayHideKeys({ nodes }: State, root: string, range: KeyRange): boolean {
+  let left = examinedMax;
+  const isOutside = (node: Znode): boolean => {
+    const key = node.path === root || !hasValue(node) ? undefined : keyAt(root, node.path);
+    return key === undefined || !hasKey(range, key);
+  };
+  if (nodes.visitHidden(directoryOf(root, range), (it) => (left -= 1) >= 0 && isOutside(it)))
+    return false;
+  if (left >= 0) return true;
+  let isShown = true;
+  left = examinedMax;
+  visitKeys(nodes, root, range, (_key, { acl }) => {
+    return (isShown = (left -= 1) >= 0 && permits(acl, permission.read, []));
+  });
+  return !isShown;
 }
 
 function isPersistentValue(node: Znode | undefined): boolean {

@@ -98,6 +98,7 @@ export class Guard {
    */
   check(name: string, request: unknown, login: Login): void {
     const { identities, fault } = login;
+    if (this.#rules.stores !== undefined) this.#checkRoot(name, identities);
     if (open.has(name) || (name === "Auth/AuthStatus" && fault !== "invalidToken")) return;
     if (fault !== undefined) throw refusal(fault);
     const test = tests[name];
@@ -142,6 +143,14 @@ export class Guard {
   mayManage(caller: Caller): boolean {
     const login = this.authenticate(caller);
     return hasRoot(login) && this.#rules.mayManage(login.identities);
+  }
+
+  /** A watch stream checks each of its watches. */
+  #checkRoot(name: string, identities: readonly string[]): void {
+    if (open.has(name) && name !== "Auth/Authenticate") return;
+    const isOfLease = name === "Lease/LeaseGrant" || name === "Lease/LeaseRevoke";
+    if (!this.#rules.permitsRoot(identities, isOfLease ? "write" : "read"))
+      throw refusal("permissionDenied");
   }
 
   #checkAdmin(name: string, request: unknown, login: Login): void {

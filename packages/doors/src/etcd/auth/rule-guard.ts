@@ -13,10 +13,11 @@ import {
   permission,
   permits,
   type StoreGuard,
-  type Tree,
+  type Verb,
 } from "@meridian/tree";
 import { bigintOf, type Int64 } from "../protocol/integers.ts";
 import { keyOf } from "../protocol/key-bytes.ts";
+import type { KeyPlace } from "../store/present-keys.ts";
 
 /** The key or key range of a request. */
 export interface Keys {
@@ -30,9 +31,7 @@ export interface Keys {
 export type KeyUse = "read" | "write" | "erase" | "watch";
 
 /** The subset of a door's store that access checks use. */
-export interface RuledStore {
-  readonly root: string;
-  readonly tree: Tree;
+export interface RuledStore extends KeyPlace {
   pathOf(key: Key): string;
 }
 
@@ -49,6 +48,8 @@ export class RuleGuard {
   readonly #store: RuledStore;
   #known: StoreGuard | undefined;
   #stores: StoreGuard | undefined;
+  /** Whether the door is in a node's file, and its root is at or below that of a private store. */
+  #isInside = false;
 
   constructor(store: RuledStore) {
     this.#store = store;
@@ -61,12 +62,13 @@ export class RuleGuard {
 
   /** The guard of the stores, unless the door is a store's own, or reaches nothing guarded. */
   get stores(): StoreGuard | undefined {
-    const { root, tree } = this.#store;
+    const { id, root, tree } = this.#store;
     const { guard } = tree.stores;
     if (guard === this.#known) return this.#stores;
     const isNear = guard?.paths.some((it) => isWithin(it, root) || isWithin(root, it)) === true;
     this.#known = guard;
-    this.#stores = isNear && tree.stores.at(root)?.protocol !== "etcd" ? guard : undefined;
+    this.#stores = isNear && !id ? guard : undefined;
+    this.#isInside = this.#stores?.roots.some((it) => isWithin(root, it)) === true;
     return this.#stores;
   }
 
@@ -111,8 +113,19 @@ export class RuleGuard {
     });
   }
 
+  /**
+   * Whether a private store around the door's root permits a verb on all of it. Calls that name no
+   * key would otherwise reach that store's leases, users and history.
+   */
+  permitsRoot(identities: readonly string[], verb: Verb): boolean {
+    const { stores } = this;
+    if (stores === undefined || !this.#isInside) return true;
+    return !stores.refuse([...identities, noRole], verb, this.#store.root);
+  }
+
   /** Whether a caller may perform store-wide admin operations. */
   mayManage(identities: readonly string[]): boolean {
+    if (!this.permitsRoot(identities, "admin")) return false;
     return this.rules?.permits(identities, "admin", this.#store.root) ?? true;
   }
 
@@ -122,11 +135,7 @@ export class RuleGuard {
     if (tree.rules && !rulesShow(tree.rules, identities, aspects[use], directoryOf(root, range))) {
       return false;
     }
-    let isShown = true;
-    if (tree.isGuarded && tree.values.isGuardedAt(directoryOf(root, range))) {
-      tree.values.visitKeys(root, range, (_key, value) => (isShown = !isHidden(value().acl)));
-    }
-    return isShown;
+    return !tree.isGuarded || !tree.values.mayHideKeys(root, range);
   }
 }
 

@@ -17,7 +17,8 @@ interface Keyed {
 /**
  * Holds a stream's requests, in order, while its member leads and lacks a write that a follower may
  * have acknowledged. Suppose a client puts a key at a follower, and at once watches it at the
- * leader. Without this wait, the watch would report that put as new.
+ * leader. Without this wait, the watch would report that put as new. They also wait until a
+ * takeover has deleted the keys of the leases that it ends.
  */
 export function caughtUpStream(
   store: Store,
@@ -27,13 +28,14 @@ export function caughtUpStream(
   let backlog: Backlog | undefined;
   const refuse = (): void => call.end(refusal("tooManyRequests"));
   const inOrder = (request: Keyed, deliver: () => void): void => {
-    const isOvertaken = store.node.isOvertaken === true;
-    if (!isOvertaken && last === undefined) return deliver();
+    const { isOvertaken = false, tree } = store.node;
+    const isBehind = isOvertaken || tree.stores.isEndingLeases(store.root);
+    if (!isBehind && last === undefined) return deliver();
     const bytes = heldBytes + keyBytesOf(request.create_request ?? request);
     backlog ??= new Backlog(call.caller.flow, "requests", refuse);
     if (!backlog.add(bytes)) return refuse();
     // On `no leader`, etcd's Go client would abandon its watches.
-    const proof = isOvertaken && store.catchUp().catch(() => call.end(refusal("leaderChanged")));
+    const proof = isBehind && store.catchUp().catch(() => call.end(refusal("leaderChanged")));
     const own = Promise.all([last, proof])
       .then(() => admitted(call.caller, bytes, deliver))
       .catch((error: unknown) => call.end(error as Error))

@@ -1,6 +1,6 @@
 import { every, refuseOutside } from "@meridian/serving";
 import type { FrameHandler, FrameStream } from "@meridian/transport";
-import { isWithin, storesMax, validatePath } from "@meridian/tree";
+import { isWithin, storesMax, type Tree, validatePath } from "@meridian/tree";
 import {
   type Encodable,
   type IRelayFrame,
@@ -111,7 +111,9 @@ export class RelayHost {
     return { onFrame: (frame) => stream.receive(frame), onClose: (error) => stream.lose(error) };
   }
 
-  #serviceFor({ root, storeId, progressMs }: IRelayOpening): EtcdService | MeridianError {
+  #serviceFor(opening: IRelayOpening): EtcdService | MeridianError {
+    const { root, progressMs } = opening;
+    const storeId = storeIdOf(this.#options.node.tree, opening);
     const name = `${progressMs} ${storeId} ${root}`;
     const known = this.#services.get(name);
     if (known?.hasLeft === false) return known;
@@ -156,4 +158,10 @@ export class RelayHost {
     const error = new MeridianError("NOT_LEADER", "this member no longer serves the door");
     for (const frames of this.#refused) if (earlier.has(frames)) frames.close(error);
   }
+}
+
+/** The doors of 0.4.0 name no store. Only its port tells a store's own from one in a node's file. */
+function storeIdOf({ stores }: Tree, { root, storeId, url }: IRelayOpening): string {
+  const record = storeId || stores.hasStates ? undefined : stores.at(root);
+  return record?.protocol === "etcd" && url.endsWith(`:${record.port}`) ? record.id : storeId;
 }

@@ -1,10 +1,14 @@
 import {
+  isWithin,
   type Key,
   keyAt,
+  noRole,
+  switchMark,
   type Transaction,
   type ValueChange,
   valueChangesOf,
 } from "@meridian/tree";
+import type { KeyPlace } from "./present-keys.ts";
 
 /** The effect of one change on its key. */
 export interface KeyChange extends ValueChange {
@@ -31,6 +35,25 @@ export function keyChangesOf(
     if (key !== undefined) found.push({ key, path, before, after, change });
   }
   return found;
+}
+
+/**
+ * Like `keyChangesOf`, for a transaction of the history. Also undefined if a door in a node's file
+ * would show the past of a deleted private store. A later store at that root begins compacted.
+ */
+export function pastChangesOf(
+  { id, root, tree }: KeyPlace,
+  transaction: Transaction,
+  within: string,
+): readonly KeyChange[] | undefined {
+  const { guard } = tree.stores;
+  if (id || guard?.hasDeleted !== true) return keyChangesOf(root, transaction, within);
+  const { changes, timeMs } = transaction;
+  // The steps of the deletion have every last value, and their home's clock may be ahead.
+  const isStep = changes.some(({ path }) => path.endsWith(`/${switchMark}`));
+  const reached = changes.filter(({ path }) => isWithin(path, within));
+  if (guard.hidesPast([noRole], reached, isStep ? 0 : timeMs)) return undefined;
+  return keyChangesOf(root, transaction, within);
 }
 
 /**

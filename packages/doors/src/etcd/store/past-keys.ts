@@ -14,7 +14,7 @@ import {
 } from "@meridian/tree";
 import { refusal } from "../protocol/status.ts";
 import type { Need, Steps } from "../server/turns.ts";
-import { isWrite, type KeyChange, keyChangesOf } from "./key-changes.ts";
+import { isWrite, type KeyChange, pastChangesOf } from "./key-changes.ts";
 import { type Entry, type KeyPlace, readNow, refuseTorn } from "./present-keys.ts";
 
 /** A key that has changed since the revision being read. */
@@ -193,7 +193,7 @@ export class PastKeys {
       const part = this.#tree.values.since(this.#through, this.#directory);
       if (part === undefined) throw refusal("compacted");
       for (const { index, transaction } of part.entries) {
-        const changes = keyChangesOf(this.#place.root, transaction, this.#directory);
+        const changes = pastChangesOf(this.#place, transaction, this.#directory);
         if (changes === undefined) throw refusal("compacted");
         for (const change of changes) {
           const { key, before, after } = change;

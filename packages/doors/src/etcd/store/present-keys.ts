@@ -11,6 +11,8 @@ import { EtcdError, refusal, StatusCode } from "../protocol/status.ts";
 
 /** A door's root path and the local tree. */
 export interface KeyPlace {
+  /** See `StoreOptions.storeId`. */
+  readonly id?: string | undefined;
   readonly root: string;
   readonly tree: Tree;
 }
@@ -39,8 +41,10 @@ export function tornBy(
  * @throws {EtcdError}
  */
 export function refuseTorn(place: KeyPlace, range: KeyRange, revision?: number): void {
-  if (place.tree.stores.switchingAt(place.root) !== undefined) {
-    const message = "meridian: the store is being restored; retry later";
+  const { stores } = place.tree;
+  const isSwitching = stores.switchingAt(place.root) !== undefined;
+  if (isSwitching || stores.isEndingLeases(place.root)) {
+    const message = `meridian: the store is being ${isSwitching ? "restored" : "taken over"}; retry later`;
     throw new EtcdError(StatusCode.UNAVAILABLE, message, { meridianCode: "STALE" });
   }
   const origin = tornBy(place, range);

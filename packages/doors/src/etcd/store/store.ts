@@ -230,10 +230,11 @@ export class Store {
     return this.tree.stores.hasLeft(this.root) || this.isGone;
   }
 
-  /** Whether the store is moving, has left or gets new content, so that calls must wait. */
+  /** Whether the store is moving, has left or has its content changed, so that calls must wait. */
   get isSealed(): boolean {
     const { stores } = this.tree;
     if (stores.hasClosed && stores.refuseWrite(this.root) !== undefined) return true;
+    if (stores.isEndingLeases(this.root)) return true;
     return stores.passageOf(this.root) !== "settled" || this.isGone;
   }
 
@@ -398,6 +399,8 @@ export class Store {
     call: WriteCall | undefined,
     identities: readonly string[],
   ): Promise<Applied> {
+    if (this.node.tree.stores.isEndingLeases(this.root))
+      return this.settled().then(() => this.#write(operations, call, identities));
     // The tree of an earlier release cannot judge a caller, and relies on the guard's check.
     const isForCaller = !this.node.lacking.has("transactions");
     return routedWrite(this, {

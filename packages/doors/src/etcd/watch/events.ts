@@ -15,7 +15,7 @@ import {
 import { isHidden } from "../auth/rule-guard.ts";
 import { bytesOf } from "../protocol/key-bytes.ts";
 import type { KeyValue, WatchEvent } from "../protocol/messages.ts";
-import { isWrite, type KeyChange, keyChangesOf } from "../store/key-changes.ts";
+import { isWrite, type KeyChange, pastChangesOf } from "../store/key-changes.ts";
 import type { Store } from "../store/store.ts";
 
 /** A change to one key, shared by any number of watches. */
@@ -44,7 +44,7 @@ export function eventsOf(
   within: string,
 ): readonly KeyEvent[] | undefined {
   const { index: revision, transaction } = entry;
-  const changes = clientsChanges(store.root, transaction, within);
+  const changes = clientsChanges(store, transaction, within);
   const shown = changes?.length === 0 ? 0 : store.revisionOf(entry);
   if (changes === undefined || shown === undefined) return undefined;
   if (transaction.origin !== store.node.place.cluster) {
@@ -136,6 +136,6 @@ function writtenAt(value: Value, revision: number, isNew: boolean): Value {
 }
 
 /** Undefined for the steps of a restore. */
-const clientsChanges: typeof keyChangesOf = (root, transaction, within) => {
-  return isSwitch(transaction, root) ? undefined : keyChangesOf(root, transaction, within);
+const clientsChanges: typeof pastChangesOf = (place, transaction, within) => {
+  return isSwitch(transaction, place.root) ? undefined : pastChangesOf(place, transaction, within);
 };

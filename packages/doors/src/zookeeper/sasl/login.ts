@@ -11,8 +11,8 @@ export interface ZookeeperAccounts {
   readonly superUser?: string | undefined;
   /** The digest superuser, as `USER:HASH`. By default, there is none. */
   readonly superDigest?: string | undefined;
-  /** Whether private stores deny a certificate without a role. False at a store's own door. */
-  readonly expectsRoles?: boolean | undefined;
+  /** Whether the door is in a node's file, so that a client without a role counts as a tenant. */
+  readonly isConfigured?: boolean | undefined;
 }
 
 /** The response to a client's SASL token. */
