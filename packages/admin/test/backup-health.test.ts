@@ -1,3 +1,4 @@
+import { backupRemedy } from "@meridian/control/health";
 import { expect, test } from "vitest";
 import { fleetHealth } from "../src/index.ts";
 import { type Faults, polledFleet, type Said } from "./polled-fleet.ts";
@@ -63,4 +64,9 @@ test("a silent agent whose zones another one covers is only advice", () => {
 
 test("the leader speaks for its cluster, and not a member with an older report", () => {
   expect(healthOf({ a2: backedUp("a", { state: "old" }) }).texts).toEqual([]);
+});
+
+test("a zone that a sound agent lacks needs an agent at its home", () => {
+  const remedy = backupRemedy({ cluster: "c", location: "/b/a", state: "uncovered" });
+  expect(remedy).toMatch(/^run a backup agent that reads c, .*\/b\/a/);
 });

@@ -69,7 +69,7 @@ function problemOf(zones: readonly [IZoneBackup, ...IZoneBackup[]]): Finding {
   const age = oldestMs === 0 ? "too" : durationText(oldestMs);
   const what =
     state === "old" ? `the backup of ${subject} is ${age} old` : `no backup covers ${subject}`;
-  const remedy = backupRemedy({ cluster, location });
+  const remedy = backupRemedy({ cluster, location, state });
   return fault("backup", cluster, `${what}: ${cause && `${cause}; `}${remedy}`);
 }
 

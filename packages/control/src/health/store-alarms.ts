@@ -111,14 +111,16 @@ export function limitRemedy({ resource, isCapped }: Omit<IStoreLimit, "caller">)
   );
 }
 
-/** What to do about a zone whose backup is old or missing. */
+/** What to do about a zone whose backup is old or missing. A sound agent may lack a mirror of it. */
 export function backupRemedy({
   cluster,
   location,
-}: Pick<IZoneBackup, "cluster" | "location">): string {
-  return location === ""
-    ? `run a backup agent that reads ${cluster}`
-    : `check the agent that writes to ${location}`;
+  state,
+}: Pick<IZoneBackup, "cluster" | "location" | "state">): string {
+  const another = `run a backup agent that reads ${cluster}`;
+  if (location === "") return another;
+  if (state === "old") return `check the agent that writes to ${location}`;
+  return `${another}, unless the one that writes to ${location} should have it`;
 }
 
 function full({ name, data }: Evidence): Finding {
