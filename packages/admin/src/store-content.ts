@@ -32,6 +32,8 @@ export interface SendingOptions {
   readonly storeId?: string | undefined;
   /** The settings of the store, if it is to be created. */
   readonly create?: Encodable<IStore> | undefined;
+  /** Runs once the servers have begun. Unless it succeeds, a new store is not created. */
+  readonly prepare?: (() => Promise<void>) | undefined;
   /** Random text of letters, digits and hyphens. */
   readonly id: string;
   /** Calls `Admin.RestoreStore` once. After a failure it should choose another node. */
@@ -65,6 +67,7 @@ export async function sendContent(content: StoreContent, options: SendingOptions
   let sent = 0;
   try {
     await take({ begin: { protocol, revision, sequenceGaps, create } }, options);
+    await options.prepare?.();
     for (const part of partsOf(content)) {
       parts += 1;
       // oxlint-disable-next-line no-await-in-loop -- parts arrive in order

@@ -24,7 +24,7 @@ export { BackupMoment, contentOfBackup } from "./content/backup-moment.ts";
 export { type Content, type ContentOptions, withTokenKey } from "./content/content.ts";
 export { alterationsOf, lossesOf } from "./content/alterations.ts";
 export { type Difference, differenceOf } from "./content/difference.ts";
-export { type KnownStore, presentStores } from "./content/known-stores.ts";
+export { type KnownStore, presentStores, presentTable } from "./content/known-stores.ts";
 export { contentOfStore } from "./content/live-store.ts";
 export { createBackup, type CreateOptions } from "./create.ts";
 export { contentOfSnapshot } from "./etcd/snapshot-content.ts";

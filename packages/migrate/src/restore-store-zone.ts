@@ -15,26 +15,30 @@ export async function homeToName(meridian: Meridian, saved: KnownStore): Promise
 }
 
 /**
- * Gives a store that a restore has created the mirrors, acknowledgements and edge policy that its
+ * Gives a store that a restore is creating the mirrors, acknowledgements and edge policy that its
  * zone had. Without its mirrors, it would drop out of a region's backup.
- * @throws {MeridianError} with the code of the refusal, such as for a region that is gone.
+ * Returns the refusal, such as for a region that is gone.
  */
-export async function restoreStoreZone(meridian: Meridian, saved: KnownStore): Promise<void> {
+export async function restoreStoreZone(
+  meridian: Meridian,
+  saved: KnownStore,
+): Promise<MeridianError | undefined> {
   const { name, root } = saved;
   const present = new Map(Object.entries(policyOf(await zoneAt(meridian, root))));
   const changes = Object.entries(policyOf(saved.zone)).filter(([key, value]) => {
     return !isDeepStrictEqual(value, present.get(key));
   });
-  if (changes.length === 0) return;
+  if (changes.length === 0) return undefined;
   const policy: ZoneChange = Object.fromEntries(changes);
   try {
     await meridian.zones.put(root, policy);
+    return undefined;
   } catch (cause) {
     if (!(cause instanceof MeridianError)) throw cause;
     const message =
       `store ${name} has its data, but not the settings of its zone (${cause.message}): give ` +
       `${root} ${JSON.stringify(policy)} with \`meridian zone put\``;
-    throw new MeridianError(cause.code, message, { cause });
+    return new MeridianError(cause.code, message, { cause });
   }
 }
 

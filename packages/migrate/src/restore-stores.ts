@@ -8,7 +8,8 @@ import type {
 } from "@meridian/backup";
 import { type Meridian, MeridianError } from "@meridian/client";
 import { hasCode, InputError, OperatorError } from "@meridian/input";
-import { isWithin, parentOf } from "@meridian/tree";
+import { isWithin, parentOf, type StoreRecord, storesPath } from "@meridian/tree";
+import { unknownClients, wasClosedSince } from "./restore-privacy.ts";
 import type { Unrestored } from "./restore-table.ts";
 import { homeToName, restoreStoreZone } from "./restore-store-zone.ts";
 import { refuseWiderResidency } from "./restore-zones.ts";
@@ -26,8 +27,16 @@ export interface RestoredStore {
 interface RunOptions extends ContentOptions {
   /** Number of restores since the backup, including this one. */
   readonly margins: number;
-  /** Makes content that of a store. With `create`, the store is new. */
-  readonly send: (name: string, content: Content, create?: KnownStore) => Promise<unknown>;
+  /** Makes content that of a store. With `creation`, the store is new. */
+  readonly send: (name: string, content: Content, creation?: Creation) => Promise<unknown>;
+  /** Keeps the servers from choosing the port of a store that they never had. */
+  readonly retire: (store: StoreRecord) => Promise<unknown>;
+}
+
+/** The options of `sendContent` for a new store. */
+interface Creation {
+  readonly create: KnownStore;
+  readonly prepare: () => Promise<void>;
 }
 
 interface RestoredStores extends Unrestored, Pick<RestoreResult, "refused"> {
@@ -41,6 +50,8 @@ export class StoreRestores {
   readonly #backup: BackupMoment;
   /** If the backup does not name its stores, its data counts as that of the present ones. */
   readonly #saved: readonly KnownStore[];
+  /** The saved records that have a port, which the programs of their stores may still dial. */
+  readonly #dialed: readonly StoreRecord[];
   readonly #byRoot: ReadonlyMap<string, KnownStore>;
   /** The stores below whose roots the backup has nodes. */
   readonly #met = new Set<KnownStore>();
@@ -52,10 +63,11 @@ export class StoreRestores {
     path: string,
     isOwn: (root: string) => boolean = () => true,
   ) {
-    const isChosen = ({ root }: KnownStore): boolean =>
+    const isChosen = ({ root }: StoreRecord): boolean =>
       isWithin(root, path) && isWithin(root, backup.manifest.path) && isOwn(root);
     this.#backup = backup;
     this.#saved = backup.stores?.filter(isChosen) ?? [];
+    this.#dialed = backup.table.filter((it) => it.port !== 0 && isChosen(it));
     this.#byRoot = new Map(
       [...present.filter(isChosen), ...this.#saved].map((it) => [it.root, it]),
     );
@@ -97,7 +109,19 @@ export class StoreRestores {
         refused.push({ path, reason: error.message + advice });
       }
     }
+    await this.#retirePorts(meridian, options).catch((error: unknown) => {
+      if (!(error instanceof MeridianError)) throw error;
+      const risk = "a new store may get the port of a former one, unless it names its --port";
+      refused.push({ path: storesPath, reason: `${risk}: ${error.message}` });
+    });
     return { stores, refused, unrestored };
+  }
+
+  async #retirePorts(meridian: Meridian, { retire }: RunOptions): Promise<void> {
+    if (this.#dialed.length === 0) return;
+    const { presentTable } = await import("@meridian/backup");
+    const known = new Set((await presentTable(meridian)).map(({ port }) => port));
+    for (const store of this.#dialed) if (!known.has(store.port)) await retire(store);
   }
 
   async #restore(
@@ -117,9 +141,13 @@ export class StoreRestores {
       content,
       present && (await contentOfStore(meridian, name, options)),
     );
-    if (present && !mayReplace(saved, present, difference)) throw anotherStore(name);
-    await refuseWiderResidency(meridian, saved, present?.root ?? root);
     const told = { name, difference, skipped: content.skipped, warnings: content.warnings };
+    if (present && !mayReplace(saved, present, difference)) {
+      // An earlier run of this restore may have created it.
+      if (isNothing(difference)) return { ...told, outcome: "unchanged" };
+      throw anotherStore(name);
+    }
+    await refuseWiderResidency(meridian, saved, present?.root ?? root);
     // A switch would end the store's sessions and watches for nothing.
     if (margins === 0 && isNothing(difference)) return { ...told, outcome: "unchanged" };
     const losses = present ? await lossesOf(meridian, present, content) : [];
@@ -128,11 +156,29 @@ export class StoreRestores {
       await options.send(name, { ...content, warnings });
       return { ...told, outcome: "restored" };
     }
-    const home = await homeToName(meridian, saved);
-    await options.send(name, { ...content, warnings }, { ...saved, home });
-    await restoreStoreZone(meridian, saved);
+    await createSaved(meridian, { ...content, warnings }, options);
     return { ...told, outcome: "created" };
   }
+}
+
+/**
+ * The zone gets its policy before the commit, so that no interruption leaves a store without it. A
+ * policy that is refused does not keep the data from coming back.
+ */
+async function createSaved(
+  meridian: Meridian,
+  content: Awaited<ReturnType<BackupMoment["contentOf"]>>,
+  { send }: RunOptions,
+): Promise<void> {
+  const { store: saved, atMs } = content;
+  if (await wasClosedSince(meridian, saved, atMs)) throw unknownClients(saved);
+  const create = { ...saved, home: await homeToName(meridian, saved) };
+  let refusal: MeridianError | undefined;
+  const prepare = async (): Promise<void> => {
+    refusal = await restoreStoreZone(meridian, saved);
+  };
+  await send(saved.name, content, { create, prepare });
+  if (refusal !== undefined) throw refusal;
 }
 
 /** The stores that the caller's region knows. A caller that may not list them can restore none. */
@@ -167,14 +213,17 @@ function refuseRemoved(store: KnownStore | undefined): void {
   throw new InputError(`store ${name} is removed: run \`${command}\` first`);
 }
 
-/** A new platform creates the stores of its fleet file empty, before any restore. */
-function mayReplace(
+/**
+ * Whether a store may get a saved namesake's content. A new platform creates the stores of its
+ * fleet file empty, before any restore. Without `difference`, the store is taken to be empty.
+ */
+export function mayReplace(
   saved: KnownStore,
   present: KnownStore,
-  { changed, deleted }: Difference,
+  difference?: Difference,
 ): boolean {
   if (saved.platform === present.platform) return saved.id === present.id;
-  return changed.length + deleted.length === 0;
+  return difference === undefined || difference.changed.length + difference.deleted.length === 0;
 }
 
 function isNothing({ created, changed, deleted, ...others }: Difference): boolean {

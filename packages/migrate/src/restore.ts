@@ -11,12 +11,14 @@ import { restoreZones } from "./restore-zones.ts";
 export {
   anotherStore,
   isSameStore,
+  mayReplace,
   type RestoredStore,
   StoreRestores,
   visibleStores,
 } from "./restore-stores.ts";
+export { unknownClients, wasClosedSince } from "./restore-privacy.ts";
 export { refuseWiderResidency } from "./restore-zones.ts";
-export { refuseProtectedTarget } from "./target-guards.ts";
+export { isAuthenticating, refuseProtectedTarget } from "./target-guards.ts";
 
 /** The client methods needed to set access control lists. */
 type GuardingClient = Pick<Meridian, "exists" | "session">;

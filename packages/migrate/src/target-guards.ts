@@ -1,4 +1,4 @@
-import type { Meridian } from "@meridian/client";
+import { type Meridian, MeridianError } from "@meridian/client";
 import type { Snapshot } from "@meridian/connectors";
 import { hasCode } from "@meridian/input";
 import {
@@ -9,11 +9,14 @@ import {
   parseJson,
   protectionAgainst,
   type StoreRecord,
+  storesPath,
+  zonesPath,
 } from "@meridian/tree";
 
 import { MigrationError } from "./migration-error.ts";
 import type { Omission } from "./omissions.ts";
 import { visibleStores } from "./restore-stores.ts";
+import { tableOf } from "./restore-zones.ts";
 
 /**
  * Guards the data of an etcd with authentication, whose users no copy can read.
@@ -73,21 +76,38 @@ interface Reach {
 
 /**
  * Guards a step that overwrites or deletes what a target has. The servers cannot tell its writes
- * from those of any other client. A caller that may not read the table of stores is not guarded.
+ * from those of any other client.
  * @throws {MigrationError} CONFLICT if the step reaches a protected store.
+ * @throws {MeridianError} PERMISSION_DENIED if it may, and the caller cannot know.
  */
 export async function refuseProtectedTarget(
   meridian: Meridian,
   { znodes = [], subtrees = [] }: Reach,
 ): Promise<void> {
   if (znodes.length + subtrees.length === 0) return;
-  for (const store of (await visibleStores(meridian)) ?? []) {
+  const isReached = (root: string): boolean =>
+    znodes.some((it) => isWithin(it, root)) ||
+    subtrees.some((it) => isWithin(it, root) || isWithin(root, it));
+  const stores = await visibleStores(meridian);
+  for (const store of stores ?? []) {
     const cause = protectionAgainst("be overwritten", store);
-    if (cause === undefined) continue;
-    const isInside = (path: string): boolean => isWithin(path, store.root);
-    if (znodes.some(isInside) || subtrees.some((it) => isInside(it) || isWithin(store.root, it)))
-      throw new MigrationError("CONFLICT", cause);
+    if (cause !== undefined && isReached(store.root)) throw new MigrationError("CONFLICT", cause);
   }
+  const root = stores === undefined ? (await possibleRoots(meridian)).find(isReached) : undefined;
+  if (root === undefined) return;
+  const message =
+    `${root} may be a protected store, and you may not read ${storesPath} to find out: ` +
+    "ask an admin to allow that with `meridian access grant`";
+  throw new MeridianError("PERMISSION_DENIED", message);
+}
+
+/** Every caller may read the zone table, and each store has a zone of its own with one home. */
+async function possibleRoots(meridian: Meridian): Promise<readonly string[]> {
+  const { text } = await meridian.get(zonesPath, { consistency: "eventual" });
+  return tableOf(text).zones.flatMap(({ prefix, consistency }) => {
+    const isOther = consistency === "eventual" || prefix.includes("{");
+    return isOther || isWithin(storesPath, prefix) ? [] : prefix;
+  });
 }
 
 async function storeAround(meridian: Meridian, path: string): Promise<StoreRecord | undefined> {
@@ -98,10 +118,15 @@ async function storeAround(meridian: Meridian, path: string): Promise<StoreRecor
 async function hasAuthenticationAt(meridian: Meridian, root: string): Promise<boolean | undefined> {
   try {
     const { text } = await meridian.get(joinPath(root, accountsName), { consistency: "strict" });
-    return (parseJson(text) as { readonly enabled?: unknown } | undefined)?.enabled === true;
+    return isAuthenticating(text);
   } catch (error) {
     if (hasCode(error, "NO_NODE")) return false;
     if (hasCode(error, "PERMISSION_DENIED")) return undefined;
     throw error;
   }
+}
+
+/** Whether the text of an etcd store's accounts has authentication turned on. */
+export function isAuthenticating(accounts: string): boolean {
+  return (parseJson(accounts) as { readonly enabled?: unknown } | undefined)?.enabled === true;
 }

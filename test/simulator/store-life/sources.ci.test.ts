@@ -45,9 +45,8 @@ async function backedUp(protocol: "etcd" | "zookeeper" = "etcd", path = "/") {
   const restoreAll = async (atMs: number) => {
     const saved = await BackupMoment.read(location, await backup, atMs);
     const stores = new StoreRestores(saved, await done(presentStores(client)), "/");
-    return await done(
-      stores.run(client, { margins: 1, send: (name, it, create) => restore(name, it, { create }) }),
-    );
+    const retire = () => Promise.reject(new Error("this platform knows every port"));
+    return await done(stores.run(client, { margins: 1, send: restore, retire }));
   };
   const saved = (at?: number | string) => contentOfBackup(location, "s", at);
   return { ...made, empty, location, end, moment, nowMs, saved, restoreAll };

@@ -6,6 +6,7 @@ import {
   parseStores,
   parseZones,
   shownAt,
+  type StoreRecord,
   storesPath,
   zonesPath,
 } from "@meridian/tree";
@@ -23,7 +24,7 @@ import { momentsOf } from "../moments/moments.ts";
 import { coveredUntil } from "../moments/spans.ts";
 import type { BackupStore } from "../store/store.ts";
 import { type Content, type ContentOptions, revisionMargin } from "./content.ts";
-import { hasContent, type KnownStore, storesIn, tablePaths } from "./known-stores.ts";
+import { hasContent, type KnownStore, storesIn, tableIn, tablePaths } from "./known-stores.ts";
 import { StoreReplay } from "./store-replay.ts";
 
 /** A store's content in a backup. */
@@ -144,6 +145,11 @@ export class BackupMoment {
   /** The stores at the moment. Undefined for the backup of a subtree that does not name them. */
   get stores(): readonly KnownStore[] | undefined {
     return this.manifest.path === "/" ? storesOf(this.#tables) : this.manifest.stores;
+  }
+
+  /** The table of stores at the moment, with what remains of deleted ones. */
+  get table(): readonly StoreRecord[] {
+    return tableIn(textOf(this.#tables.get(storesPath)));
   }
 
   /** @throws {OperatorError} if no store had the name. */

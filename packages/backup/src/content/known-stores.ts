@@ -35,8 +35,8 @@ export const tablePaths: readonly string[] = [storesPath, zonesPath, quotasPath,
 
 /** The stores that have a root, given the text of each of `tablePaths`. */
 export function storesIn(texts: readonly (string | undefined)[]): readonly KnownStore[] {
-  const [stores = "[]", zones = "[]", quotas = "[]", platform = ""] = texts;
-  const records = parsed(parseStores(stores)).filter(({ state }) => state !== "deleted");
+  const [stores, zones = "[]", quotas = "[]", platform = ""] = texts;
+  const records = tableIn(stores).filter(({ state }) => state !== "deleted");
   if (records.length === 0) return [];
   const table = parsed(parseZones(zones));
   const limits = parsed(parseQuotas(quotas));
@@ -64,18 +64,36 @@ export async function presentStores(
   meridian: Pick<Meridian, "get">,
   consistency: "strict" | "eventual" = "strict",
 ): Promise<readonly KnownStore[]> {
-  const read = async (path: string): Promise<string | undefined> => {
-    try {
-      return (await meridian.get(path, { consistency })).text;
-    } catch (error) {
-      if (!hasCode(error, "NO_NODE")) throw error;
-      return undefined;
-    }
-  };
+  const read = (path: string) => textAt(meridian, path, consistency);
   // A store's zone is written with its record, so the later reads have it.
   const stores = await read(storesPath);
   if (stores === undefined) return [];
   return storesIn([stores, ...(await Promise.all(tablePaths.slice(1).map(read)))]);
+}
+
+/** The table of stores of a running platform, with what remains of deleted ones. */
+export async function presentTable(
+  meridian: Pick<Meridian, "get">,
+): Promise<readonly StoreRecord[]> {
+  return tableIn(await textAt(meridian, storesPath, "strict"));
+}
+
+/** All records in the text of a table of stores. */
+export function tableIn(text: string = "[]"): readonly StoreRecord[] {
+  return parsed(parseStores(text));
+}
+
+async function textAt(
+  meridian: Pick<Meridian, "get">,
+  path: string,
+  consistency: "strict" | "eventual",
+): Promise<string | undefined> {
+  try {
+    return (await meridian.get(path, { consistency })).text;
+  } catch (error) {
+    if (!hasCode(error, "NO_NODE")) throw error;
+    return undefined;
+  }
 }
 
 /** Whether a store's root has all of its content. */

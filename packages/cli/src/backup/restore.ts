@@ -20,13 +20,20 @@ import {
   visibleStores,
 } from "@meridian/migrate/restore";
 import { counted } from "@meridian/input";
-import { isWithin, joinPath, storesPath, switchMark, zonesPath } from "@meridian/tree";
+import {
+  isWithin,
+  joinPath,
+  type StoreRecord,
+  storesPath,
+  switchMark,
+  zonesPath,
+} from "@meridian/tree";
 
 import type { DataOptions } from "../data/options.ts";
 import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
 import { exitCodes, type ExitCode } from "../failure/exit-code.ts";
-import { differenceInWords, readingOptions } from "../fleet/store-sending.ts";
+import { differenceInWords, readingOptions, retire } from "../fleet/store-sending.ts";
 import { note, print, printJson } from "../output/print.ts";
 import { countRestore, noteLeaderless } from "./backup.ts";
 import { backupsNamed, noteLeft, noteMoment, readLocations } from "./locations.ts";
@@ -85,8 +92,9 @@ export async function restore(id: string | undefined, choice: RestoreChoice): Pr
     );
     plain.kept.forEach(noteKept);
     const whole = [];
+    const ways = { send, retire: (store: StoreRecord) => retire(store, choice) };
     for (const { stores } of parts)
-      whole.push(await stores.run(meridian, { ...readingOptions(choice), margins, send }));
+      whole.push(await stores.run(meridian, { ...readingOptions(choice), margins, ...ways }));
     const refused = [plain, ...whole].flatMap((it) => it.refused);
     const unrestored = [plain, ...whole].flatMap((it) => it.unrestored);
     const at = new Date(Math.min(...sources.map(({ atMs }) => atMs))).toISOString();

@@ -1,6 +1,6 @@
 import type { KnownStore } from "@meridian/backup";
 import { InputError } from "@meridian/input";
-import type { StoreRestores } from "@meridian/migrate/restore";
+import { mayReplace, type StoreRestores } from "@meridian/migrate/restore";
 
 import type { DataOptions } from "../data/options.ts";
 import { check, send } from "../fleet/store-sending.ts";
@@ -23,9 +23,9 @@ export async function confirmedSender(
   for (const name of confirmed.keys())
     // oxlint-disable-next-line no-await-in-loop -- a terminal takes one answer at a time
     await confirmLoss(name, `this replaces all that store ${name} holds with the backup's state`);
-  return async (name, content, saved) => {
-    const create = saved && { ...saved, ...compactionOf(saved) };
-    const target = { name, create, storeId: create ? undefined : confirmed.get(name) };
+  return async (name, content, creation) => {
+    const create = creation && { ...creation.create, ...compactionOf(creation.create) };
+    const target = { ...creation, name, create, storeId: create ? undefined : confirmed.get(name) };
     if (isAsking && !create && !confirmed.has(name)) {
       // The servers name the usual cause, which is the store's protection.
       await check(target, { ...content, nodes: [], leases: [] }, options);
@@ -45,8 +45,8 @@ export function replaceableStores(
   saved: readonly KnownStore[],
   present: readonly KnownStore[],
 ): readonly KnownStore[] {
-  return present.filter(({ name, id, platform, state, deletionProtection }) => {
-    if (state === "removed" || deletionProtection === true) return false;
-    return saved.some((it) => it.name === name && (it.id === id || it.platform !== platform));
+  return present.filter((store) => {
+    if (store.state === "removed" || store.deletionProtection === true) return false;
+    return saved.some((it) => it.name === store.name && mayReplace(it, store));
   });
 }

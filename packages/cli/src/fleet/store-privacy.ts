@@ -1,5 +1,6 @@
 import type { StoreContent } from "@meridian/admin";
-import { accountsName, isPrivate, parseJson, type StoreRecord } from "@meridian/tree";
+import { isAuthenticating } from "@meridian/migrate/restore";
+import { accountsName, isPrivate, type StoreRecord } from "@meridian/tree";
 import type { Encodable, IStore } from "@meridian/wire";
 
 import type { SettingFlags } from "./store-settings.ts";
@@ -47,11 +48,8 @@ export function inheritedPrivacy(
 }
 
 /** Says so if a store that is not private gets the content of another that is. */
-export function lostPrivacy(
-  target: StoreRecord,
-  source: StoreRecord | undefined,
-): readonly string[] {
-  if (source === undefined || !isPrivate(source) || isPrivate(target)) return [];
+export function lostPrivacy(target: StoreRecord, isSourcePrivate: boolean): readonly string[] {
+  if (!isSourcePrivate || isPrivate(target)) return [];
   const remedy = `see \`meridian store set ${target.name} --allow\``;
   return [`the source is private, but store ${target.name} is not, and stays so: ${remedy}`];
 }
@@ -63,8 +61,7 @@ export function openNativePort(
 ): readonly string[] {
   const data = nodes.find(({ path }) => path === `/${accountsName}`)?.data;
   if (data === undefined || isPrivate(target)) return [];
-  const accounts = parseJson(Buffer.from(data).toString()) as { enabled?: unknown } | undefined;
-  if (accounts?.enabled !== true) return [];
+  if (!isAuthenticating(Buffer.from(data).toString())) return [];
   return [
     `warning: etcd's authentication guards only the doors, so other clients can use ` +
       `${target.root} at Meridian's own port, unless access rules cover it: ` +

@@ -2,12 +2,14 @@ import {
   alterationsOf,
   contentOfStore,
   differenceOf,
+  type KnownStore,
   lossesOf,
   presentStores,
 } from "@meridian/backup";
 import type { Meridian } from "@meridian/client";
 import { counted, escapeJson } from "@meridian/input";
-import { refuseWiderResidency } from "@meridian/migrate/restore";
+import { refuseWiderResidency, unknownClients, wasClosedSince } from "@meridian/migrate/restore";
+import { isPrivate } from "@meridian/tree";
 
 import { withMeridian } from "../data/session.ts";
 import { CommandError, usageError } from "../failure/command-error.ts";
@@ -56,7 +58,7 @@ export async function restore(name: string, options: RestoreOptions): Promise<Ex
     const read = await readSource(meridian, name, present, options);
     const losses = [
       ...(await lossesOf(meridian, target, read)),
-      ...lostPrivacy(target, strictestOf(read.store, present)),
+      ...lostPrivacy(target, await isClosed(meridian, read, present)),
       ...(read.store?.id === target.id ? [] : openNativePort(target, read)),
     ];
     const source = await announce(meridian, read, { root: target.root, losses }, options);
@@ -101,6 +103,9 @@ export async function create(
     }
     const read = await readSource(meridian, name, present, options);
     const privacy = inheritedPrivacy(name, strictestOf(read.store, present), options);
+    const isChosen = privacy ?? options.allow ?? options.allowAll ?? options.ownTls;
+    if (read.store && !isChosen && (await isClosed(meridian, read, present)))
+      throw unknownClients(read.store);
     const compaction = read.store && compactionOf(read.store);
     const desired = { ...compaction, ...desiredStore(name, options), ...privacy?.settings };
     const losses = openNativePort({ ...desired, name, root }, read);
@@ -110,6 +115,17 @@ export async function create(
     if (!dryRun) return await tellCreated(await send(target, source, options), options);
     return await tellPlan(source, undefined, await check(target, source, options), options);
   });
+}
+
+/** Whether a source was private when it was read, is so now, or was so at its deletion. */
+async function isClosed(
+  meridian: Meridian,
+  { store, atMs }: Source,
+  present: readonly KnownStore[],
+): Promise<boolean> {
+  const source = strictestOf(store, present);
+  if (source === undefined) return false;
+  return isPrivate(source) || (await wasClosedSince(meridian, source, atMs ?? Infinity));
 }
 
 /**

@@ -4,6 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { checkContent, sendContent, type SendingOptions } from "@meridian/admin";
 import type { Content, ContentOptions, Difference } from "@meridian/backup";
 import { counted } from "@meridian/input";
+import type { StoreRecord } from "@meridian/tree";
 import type { IRestoreStoreResponse, IStore } from "@meridian/wire";
 
 import type { DataOptions } from "../data/options.ts";
@@ -17,7 +18,7 @@ const progressMs = 2_000;
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** The store that gets content: a present one, or with `create` a new one. */
-type Target = Pick<SendingOptions, "name" | "storeId" | "create">;
+type Target = Pick<SendingOptions, "name" | "storeId" | "create" | "prepare">;
 
 /** Makes content that of a store, and reports progress. A signal cancels it until the switch. */
 export async function send(
@@ -55,6 +56,13 @@ export async function check(
   if (await checkContent(content, sendingOptions(target, content, options))) return true;
   note("warning: the servers are too old to check a dry run, so the real run may be refused");
   return false;
+}
+
+/** Keeps the servers from choosing the port of a store that they never had. */
+export function retire(store: StoreRecord, options: DataOptions): Promise<unknown> {
+  const { name, protocol, root, port } = store;
+  const request = { name, id: randomUUID(), retire: { protocol, root, port } };
+  return callStores("restoreStore", request, options);
 }
 
 function sendingOptions(target: Target, content: Content, options: DataOptions): SendingOptions {

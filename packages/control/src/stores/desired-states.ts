@@ -23,7 +23,7 @@ import type { PlatformContext } from "../platform/platform-context.ts";
 import { type TableEdit, theNode } from "../platform/tables.ts";
 import { allows, DoorsAsked, type NodeDoors } from "./node-doors.ts";
 import { creation, type Surroundings } from "./store-creation.ts";
-import { named, undone, unrestored, withRecords } from "./store-edits.ts";
+import { named, undone, unrestored, withRecords, withRetiredPort } from "./store-edits.ts";
 import { askHome } from "./store-messages.ts";
 import { formerPort, withSettings } from "./store-settings.ts";
 
@@ -55,7 +55,10 @@ export class DesiredStates {
     if (lacking !== undefined) throw new MeridianError(lacking.code, lacking.message);
     if (create !== undefined) await this.#create({ ...create, id });
     else if (remove !== undefined) await this.#remove(id, remove);
-    else if (restore !== undefined) await this.#restore(id, restore);
+    else if (restore?.retire !== undefined) {
+      const store = { ...restore.retire, name: restore.name };
+      await this.#edit((tree) => withRetiredPort(tree, store));
+    } else if (restore !== undefined) await this.#restore(id, restore);
     else if (set?.store !== undefined) {
       const { store, fields } = set;
       const nodes = fields.includes("port") ? await new DoorsAsked(this.#context).all() : [];

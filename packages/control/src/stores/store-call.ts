@@ -63,8 +63,10 @@ export class StoreCall {
   async create(create: IStore): Promise<View> {
     const id = Math.floor(this.#context.others.random() * 2 ** 52).toString(16);
     await this.#table();
-    if (!(await this.#isRecorded({ id, create }, EarlierFormat.holds(create))))
-      return await this.#view(await this.#earlier.create({ ...create, id }));
+    if (!(await this.#isRecorded({ id, create }, EarlierFormat.holds(create)))) {
+      const earlier = new EarlierFormat(this.#context, this.#doors);
+      return await this.#view(await earlier.create({ ...create, id }));
+    }
     const record = await this.#follow(id, ({ creation }) => creation === undefined);
     return await this.#ready(created(create.name, record));
   }
@@ -93,8 +95,7 @@ export class StoreCall {
     const { name, deleteData } = remove;
     const old = await this.#removable(remove);
     const view = await this.#view(old);
-    if (!(await this.#isRecorded({ id: old.id, remove }, true)))
-      await this.#earlier.remove(old, deleteData);
+    await this.#request({ id: old.id, remove });
     const left = await this.#follow(old.id, ({ state }) => state !== "deleting");
     if (deleteData && left === undefined) await this.#refuseRevived(old);
     const isOwn = ({ store }: { readonly store: string }): boolean => store === name;
@@ -116,10 +117,7 @@ export class StoreCall {
   /** Runs the checks of `remove`, and changes nothing. */
   async planRemoval(remove: IRemoveStoreRequest): Promise<View> {
     const old = await this.#removable(remove);
-    const checkWish = { id: old.id, remove };
-    // The earlier format has no further checks.
-    if (this.#context.member.lacking?.has("store-states") !== true)
-      await sendWork(this.#context, storesPath, { checkWish });
+    await sendWork(this.#context, storesPath, { checkWish: { id: old.id, remove } });
     return await this.#view(old);
   }
 
@@ -133,11 +131,9 @@ export class StoreCall {
   }
 
   async restore(restore: IRestoreStoreRequest): Promise<Encodable<IRestoreStoreResponse>> {
-    const { id, begin, part, commit, cancel, check } = restore;
-    if (!/^[a-zA-Z\d-]{1,64}$/.test(id))
-      throw refused("the id of a restore has up to 64 letters, digits and hyphens");
-    if ([begin, part, commit, cancel, check].every((step) => step === undefined))
-      throw refused("a step is required");
+    const { id, begin, part, commit, cancel, check, retire } = restore;
+    refuseMalformed(restore);
+    if (retire !== undefined) return await this.#request({ id, restore }).then(() => ({}));
     const table = await this.#table();
     // Every later use of this table finds the same store, and passes on its id.
     if (restore.storeId) meant(table, restore);
@@ -269,10 +265,6 @@ export class StoreCall {
     });
   }
 
-  get #earlier(): EarlierFormat {
-    return new EarlierFormat(this.#context, this.#doors);
-  }
-
   /** Waits until a record passes a test. Returns undefined if the record is gone. */
   async #follow(
     id: string,
@@ -307,6 +299,14 @@ export class StoreCall {
   get #isLate(): boolean {
     return this.#signal.aborted || this.#context.clock.nowMs() >= this.#untilMs;
   }
+}
+
+function refuseMalformed(restore: IRestoreStoreRequest): void {
+  const { id, begin, part, commit, cancel, check, retire } = restore;
+  if (!/^[a-zA-Z\d-]{1,64}$/.test(id))
+    throw refused("the id of a restore has up to 64 letters, digits and hyphens");
+  if ([begin, part, commit, cancel, check, retire].every((step) => step === undefined))
+    throw refused("a step is required");
 }
 
 /** The store of a name, unless the caller means an earlier store of that name. */

@@ -12,7 +12,7 @@ import { noSuchRegion, prefixesBelow, type ZoneChange } from "@meridian/zones";
 import { refused } from "../platform/move-refusal.ts";
 import type { TableEdit } from "../platform/tables.ts";
 import type { NodeDoors } from "./node-doors.ts";
-import { withRecords, withZone } from "./store-edits.ts";
+import { recordsMax, withRecords, withZone } from "./store-edits.ts";
 import { choosePort } from "./store-ports.ts";
 import { firstCompaction, settingsOver } from "./store-settings.ts";
 
@@ -24,9 +24,6 @@ export interface Surroundings {
   /** The default for an etcd store, if the platform can record one. */
   readonly compaction?: AutoCompaction | undefined;
 }
-
-/** Keeps the table well below the size of a node, so that no later step fails for lack of room. */
-const recordsMax = 3_000;
 
 /**
  * Records a new store together with its zone. With `restore`, it waits for content.

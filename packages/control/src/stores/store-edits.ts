@@ -1,7 +1,14 @@
 import { utf8Text } from "@meridian/merge";
 import { storedEntries } from "@meridian/serving";
-import { isPrivate, parseQuotas, type StoreRecord, storesPath, type Tree } from "@meridian/tree";
-import { MeridianError } from "@meridian/wire";
+import {
+  faultOfStore,
+  isPrivate,
+  parseQuotas,
+  type StoreRecord,
+  storesPath,
+  type Tree,
+} from "@meridian/tree";
+import { blocked, type IStore, MeridianError } from "@meridian/wire";
 import {
   keepingFence,
   quotasPath,
@@ -16,6 +23,9 @@ import {
 import { refused } from "../platform/move-refusal.ts";
 import type { TableEdit } from "../platform/tables.ts";
 
+/** Keeps the table well below the size of a node, so that no later step fails for lack of room. */
+export const recordsMax = 3_000;
+
 /** The store of a name, unless it is deleted. @throws {MeridianError} NO_NODE */
 export function named(records: readonly StoreRecord[], name: string): StoreRecord {
   const record = records.find((it) => it.name === name && it.state !== "deleted");
@@ -25,16 +35,31 @@ export function named(records: readonly StoreRecord[], name: string): StoreRecor
 
 /** Replaces the record with an id. A store that serves takes its port over from a deleted one. */
 export function withRecords(tree: Tree, id: string, ...records: readonly StoreRecord[]): TableEdit {
+  const isFull = tree.stores.table.length >= recordsMax;
   const isSpent = (old: StoreRecord): boolean =>
     old.state === "deleted" &&
-    records.some(({ state, port, root }) => {
+    records.some(({ state, port, root, privateUntilMs }) => {
       if (state !== "serving" && state !== "deleted") return false;
       // The record hides the history of a private store, also from the next one.
-      if (state === "serving" && old.privateUntilMs !== undefined) return false;
+      const isReplaced = isFull || (root === old.root && privateUntilMs !== undefined);
+      if (old.privateUntilMs !== undefined && (state === "serving" || !isReplaced)) return false;
       return old.port === 0 ? old.root === root : old.port === port;
     });
   const others = tree.stores.table.filter((it) => it.id !== id && !isSpent(it));
   return { [storesPath]: [...others, ...records] };
+}
+
+/** Records the port of a store that this platform never had. @throws {MeridianError} */
+export function withRetiredPort(tree: Tree, store: IStore): TableEdit | undefined {
+  const { table } = tree.stores;
+  const { name, root, port } = store;
+  const given = { name, protocol: store.protocol as StoreRecord["protocol"], root, port };
+  const fault = faultOfStore(given, []);
+  if (fault !== undefined) throw refused(fault);
+  if (table.some((it) => it.port === port)) return undefined;
+  if (table.length >= recordsMax) throw blocked(`stores have used ${recordsMax} ports`);
+  const id = `port ${port}`;
+  return withRecords(tree, id, { ...given, id, state: "deleted" });
 }
 
 /** What remains of a store that is deleted. */

@@ -7411,6 +7411,11 @@ export interface IRestoreStoreRequest {
   /** Runs the checks of a `begin` or a `part`, and changes nothing. Release 0.6.0 refuses it. */
   readonly check: IRestoreCheck | undefined;
   /**
+   * Keeps the servers from choosing the `port` of a store that a backup does not bring back. It
+   * also needs that store's `protocol` and `root`, and no other step.
+   */
+  readonly retire: IStore | undefined;
+  /**
    * If set, the step fails with BAD_VERSION unless the store of that name has this `id`. Leave it
    * empty if the restore creates the store. Release 0.6.0 ignores it.
    */
@@ -7455,6 +7460,11 @@ export function writeRestoreStoreRequest(m: Encodable<IRestoreStoreRequest>, w: 
     writeRestoreCheck(m.check, w);
     w.end(start);
   }
+  if (m.retire !== undefined) {
+    const start = w.begin(74);
+    writeStore(m.retire, w);
+    w.end(start);
+  }
   if (m.storeId !== undefined && m.storeId !== "") {
     w.string(66, m.storeId);
   }
@@ -7495,6 +7505,10 @@ export function readRestoreStoreRequest(r: Reader): IRestoreStoreRequest {
         step = readNested(r, readRestoreCheck);
         stepIs = 7;
         break;
+      case 74:
+        step = readNested(r, readStore);
+        stepIs = 9;
+        break;
       case 66:
         storeIdValue = readString(r);
         break;
@@ -7510,6 +7524,7 @@ export function readRestoreStoreRequest(r: Reader): IRestoreStoreRequest {
     commit: stepIs === 5 ? (step as IRestoreCommit) : undefined,
     cancel: stepIs === 6 ? (step as IRestoreCancel) : undefined,
     check: stepIs === 7 ? (step as IRestoreCheck) : undefined,
+    retire: stepIs === 9 ? (step as IStore) : undefined,
     storeId: storeIdValue,
   };
 }

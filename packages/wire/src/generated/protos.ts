@@ -968,7 +968,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
               },
             },
             RestoreStoreRequest: {
-              oneofs: { step: { oneof: ["begin", "part", "commit", "cancel", "check"] } },
+              oneofs: { step: { oneof: ["begin", "part", "commit", "cancel", "check", "retire"] } },
               fields: {
                 name: { type: "string", id: 1 },
                 id: { type: "string", id: 2 },
@@ -977,6 +977,7 @@ export const PROTOS: Readonly<Record<string, unknown>> = {
                 commit: { type: "RestoreCommit", id: 5 },
                 cancel: { type: "RestoreCancel", id: 6 },
                 check: { type: "RestoreCheck", id: 7 },
+                retire: { type: "Store", id: 9 },
                 storeId: { type: "string", id: 8, protoName: "store_id" },
               },
             },
