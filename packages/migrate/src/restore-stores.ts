@@ -8,8 +8,7 @@ import type {
 } from "@meridian/backup";
 import { type Meridian, MeridianError } from "@meridian/client";
 import { hasCode, InputError, OperatorError } from "@meridian/input";
-import { isWithin, parentOf, type StoreRecord, storesPath } from "@meridian/tree";
-import { unknownClients, wasClosedSince } from "./restore-privacy.ts";
+import { isPrivate, isWithin, parentOf, type StoreRecord, storesPath } from "@meridian/tree";
 import type { Unrestored } from "./restore-table.ts";
 import { homeToName, restoreStoreZone } from "./restore-store-zone.ts";
 import { refuseWiderResidency } from "./restore-zones.ts";
@@ -203,6 +202,32 @@ export function anotherStore(name: string): InputError {
     `the backup's data is not that of the present store ${name}, but of an earlier one: ` +
       "to replace all that the store has, run " +
       `\`meridian store restore ${name} --from LOCATION --from-store ${name}\``,
+  );
+}
+
+/**
+ * Whether a store was open at the moment that is restored, and private when it was deleted. The
+ * platform no longer knows whom it allowed.
+ */
+export async function wasClosedSince(
+  meridian: Pick<Meridian, "get">,
+  saved: StoreRecord,
+  atMs: number,
+): Promise<boolean> {
+  if (isPrivate(saved)) return false;
+  const { presentTable } = await import("@meridian/backup");
+  return (await presentTable(meridian)).some(({ id, root, privateUntilMs }) => {
+    if (privateUntilMs === undefined) return false;
+    // A store gets another id if it is removed and brought back.
+    return id === saved.id || (root === saved.root && privateUntilMs >= atMs);
+  });
+}
+
+/** The refusal to create an open store from one that `wasClosedSince`. */
+export function unknownClients({ name }: StoreRecord): InputError {
+  return new InputError(
+    `store ${name} was open at that moment, but private when it was deleted: give ` +
+      "`meridian store create --from` its clients with --allow or --own-tls, or add --allow-all",
   );
 }
 

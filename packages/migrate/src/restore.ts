@@ -14,9 +14,10 @@ export {
   mayReplace,
   type RestoredStore,
   StoreRestores,
+  unknownClients,
   visibleStores,
+  wasClosedSince,
 } from "./restore-stores.ts";
-export { unknownClients, wasClosedSince } from "./restore-privacy.ts";
 export { refuseWiderResidency } from "./restore-zones.ts";
 export { isAuthenticating, refuseProtectedTarget } from "./target-guards.ts";
 

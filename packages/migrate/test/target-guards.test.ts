@@ -18,7 +18,7 @@ const tenant = {
       : Promise.reject(new MeridianError("PERMISSION_DENIED", path)),
 } as unknown as Meridian;
 
-test("a caller that may not read the table of stores overwrites nothing that may be in one", async () => {
+test("a caller that may not list the stores overwrites nothing that may be in one", async () => {
   for (const reach of [{ znodes: ["/stores/s/key"] }, { subtrees: ["/stores"] }])
     await expect(refuseProtectedTarget(tenant, reach)).rejects.toMatchObject({
       code: "PERMISSION_DENIED",

@@ -111,7 +111,7 @@ export function limitRemedy({ resource, isCapped }: Omit<IStoreLimit, "caller">)
   );
 }
 
-/** What to do about a zone whose backup is old or missing. A sound agent may lack a mirror of it. */
+/** What to do about a zone whose backup is old or missing. A sound agent may lack its mirror. */
 export function backupRemedy({
   cluster,
   location,

@@ -160,7 +160,7 @@ export class RelayHost {
   }
 }
 
-/** The doors of 0.4.0 name no store. Only its port tells a store's own from one in a node's file. */
+/** The doors of 0.4.0 name no store. Only the port tells a store's own from a configured one. */
 function storeIdOf({ stores }: Tree, { root, storeId, url }: IRelayOpening): string {
   const record = storeId || stores.hasStates ? undefined : stores.at(root);
   return record?.protocol === "etcd" && url.endsWith(`:${record.port}`) ? record.id : storeId;

@@ -44,7 +44,8 @@ export function refuseTorn(place: KeyPlace, range: KeyRange, revision?: number):
   const { stores } = place.tree;
   const isSwitching = stores.switchingAt(place.root) !== undefined;
   if (isSwitching || stores.isEndingLeases(place.root)) {
-    const message = `meridian: the store is being ${isSwitching ? "restored" : "taken over"}; retry later`;
+    const change = isSwitching ? "restored" : "taken over";
+    const message = `meridian: the store is being ${change}; retry later`;
     throw new EtcdError(StatusCode.UNAVAILABLE, message, { meridianCode: "STALE" });
   }
   const origin = tornBy(place, range);
