@@ -174,6 +174,10 @@ test("a clone from a backup is private if its source has become private since", 
   const { stderr } = await command(`store restore past ${source} --dry-run`);
   expect(stderr).toContain("the source is private, but store past is not");
   for (const name of ["closing", "past"]) await must(`store rm ${name} --delete-data`);
+  // The platform no longer knows whom the source allowed.
+  const clone = `store create past ${source} ${ports[1]}`;
+  expect((await command(clone)).stderr).toContain("private when it was deleted");
+  await must(`${clone} --allow-all --dry-run`);
 });
 
 test("a copy that needs a client certificate warns of an open target", async () => {
