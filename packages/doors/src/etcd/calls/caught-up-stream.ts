@@ -28,8 +28,8 @@ export function caughtUpStream(
   let backlog: Backlog | undefined;
   const refuse = (): void => call.end(refusal("tooManyRequests"));
   const inOrder = (request: Keyed, deliver: () => void): void => {
-    const { isOvertaken = false, tree } = store.node;
-    const isBehind = isOvertaken || tree.stores.isEndingLeases(store.root);
+    const isOvertaken = store.node.isOvertaken === true;
+    const isBehind = isOvertaken || store.node.tree.stores.isEndingLeases(store.root);
     if (!isBehind && last === undefined) return deliver();
     const bytes = heldBytes + keyBytesOf(request.create_request ?? request);
     backlog ??= new Backlog(call.caller.flow, "requests", refuse);

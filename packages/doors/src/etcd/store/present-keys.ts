@@ -41,9 +41,8 @@ export function tornBy(
  * @throws {EtcdError}
  */
 export function refuseTorn(place: KeyPlace, range: KeyRange, revision?: number): void {
-  const { stores } = place.tree;
-  const isSwitching = stores.switchingAt(place.root) !== undefined;
-  if (isSwitching || stores.isEndingLeases(place.root)) {
+  const isSwitching = place.tree.stores.switchingAt(place.root) !== undefined;
+  if (isSwitching || place.tree.stores.isEndingLeases(place.root)) {
     const change = isSwitching ? "restored" : "taken over";
     const message = `meridian: the store is being ${change}; retry later`;
     throw new EtcdError(StatusCode.UNAVAILABLE, message, { meridianCode: "STALE" });
