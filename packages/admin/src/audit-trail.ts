@@ -18,7 +18,7 @@ export interface AuditRecord {
   readonly who: readonly string[];
   /** The caller's address, as host:port. */
   readonly from: string;
-  /** What the caller did, or "gap" where a crash may have lost records. */
+  /** What the caller did; "gap" where a crash may have lost records, or "skip" for `skipped`. */
   readonly action: string;
   /** Path that the action targets, or "" if it has none. */
   readonly path: string;

@@ -1,4 +1,4 @@
-import { appendFile, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { appendFile, mkdir, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AuditReader, verifyRecords } from "@meridian/admin";
@@ -82,14 +82,37 @@ test("a crash leaves a gap in the chain, and an orderly stop none", async () => 
   expect(check).toMatchObject({ count: 5, brokenAt: undefined, gaps: [3] });
 });
 
-test("a check of the chain counts the records that a burst has displaced", async () => {
+test("a burst of writes fills the backlog, and each has its record", async () => {
   const trail = openTrail();
   for (let at = 0; at < 5_000; at += 1) trail.record(act("/a".repeat(500), { isRefused: false }));
+  expect(trail.record.backlog?.isFull).toBe(true);
   await trail.settled();
+  expect(trail.record.backlog?.isFull).toBe(false);
   trail.record(act("/last"));
-  const { count, skipped = 0, brokenAt } = await readerOf(() => trail).verify();
-  expect(skipped).toBeGreaterThan(0);
-  expect([count + skipped, brokenAt]).toEqual([5_001, undefined]);
+  const { count, skipped, brokenAt } = await readerOf(() => trail).verify();
+  expect([count, skipped, brokenAt]).toEqual([5_001, undefined, undefined]);
+});
+
+test("a check of the chain counts the skipped refusals that no record follows", async () => {
+  const trail = openTrail();
+  for (let at = 0; at < 60; at += 1) trail.record(act("/a"));
+  const check = await readerOf(() => trail).verify();
+  expect(check).toMatchObject({ count: 51, skipped: 10, brokenAt: undefined });
+});
+
+test("the chain is broken while the file takes no records", async () => {
+  const failures: Error[] = [];
+  const onFailure = (error: Error): void => void failures.push(error);
+  const trail = new AuditTrail({ node: "a", file, wallMs: () => nowMs, onFailure });
+  trail.record(act("/a"));
+  await trail.settled();
+  await rename(file, `${file}.kept`);
+  await mkdir(file);
+  for (const path of ["/b", "/c"]) trail.record(act(path));
+  await trail.settled();
+  await rm(file, { recursive: true });
+  await rename(`${file}.kept`, file);
+  expect([(await readerOf(() => trail).verify()).brokenAt, failures.length]).toEqual([3, 1]);
 });
 
 test("a reader that follows an edge gets its records after a restart", async () => {

@@ -47,7 +47,7 @@ test("fleet diff and the log name edited zones and stores", async () => {
   expect(second.stderr).toMatch(/"level":40.*remove --restore/);
   const audit = await meridian(["audit", "--verify", "--endpoints", address]);
   expect(audit).toMatchObject({
-    code: 0,
+    code: 8,
     stderr: expect.stringContaining("may have lost records"),
   });
 

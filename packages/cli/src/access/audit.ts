@@ -80,7 +80,7 @@ async function choose(writes: string, options: AuditOptions): Promise<ExitCode> 
   return exitCodes.ok;
 }
 
-/** Verifies each node's audit records. Exits with code 1 if any record was altered. */
+/** Verifies each node's records. Exits with code 1 if one was altered, and 8 if some are missing. */
 async function check(logs: AuditLogs, output: DataOptions["output"]): Promise<ExitCode> {
   const { answers, unreachable } = await logs.askAll((reader) => reader.verify());
   const checks = [...answers].map(([node, found]) => ({ node, ...found }));
@@ -99,7 +99,8 @@ async function check(logs: AuditLogs, output: DataOptions["output"]): Promise<Ex
     if (skipped) note(`${node} left ${skipped} of its actions unrecorded, as they came too fast`);
   }
   if (checks.some(({ brokenAt }) => brokenAt !== undefined)) return exitCodes.failure;
-  return unreachable.length === 0 ? exitCodes.ok : exitCodes.partial;
+  const isComplete = checks.every(({ gaps, skipped }) => (gaps ?? skipped) === undefined);
+  return isComplete && unreachable.length === 0 ? exitCodes.ok : exitCodes.partial;
 }
 
 async function goOn(

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync, truncateSync } from "node:fs";
 import { appendFile, mkdir, readFile, rename, rm } from "node:fs/promises";
 import { basename, dirname } from "node:path";
-import type { AuditedAct } from "@meridian/serving";
+import type { AuditedAct, RecordAct } from "@meridian/serving";
 import {
   type Encodable,
   type IAuditRequest,
@@ -32,8 +32,13 @@ const refusalsPerSecond = 50;
 /** Maximum records per response. `pageLengthMax` roughly limits their total length. */
 const pageMax = 5_000;
 const pageLengthMax = 1024 * 1024;
-/** Maximum characters waiting to be written. Further records are dropped and counted. */
-const waitingLengthMax = 4 * 1024 * 1024;
+/** The waiting characters from which recorded writes are refused, and refusals only counted. */
+const backlogLengthMax = 4 * 1024 * 1024;
+/**
+ * The waiting characters from which all actions are only counted. Only admins' calls, which are
+ * never refused, can add so many while the disk hangs.
+ */
+const waitingLengthMax = 64 * 1024 * 1024;
 
 /** The `before` hash of a node's first record. */
 const nothingBefore = "";
@@ -52,7 +57,12 @@ export class AuditTrail {
   /** Lines not yet written to the file. */
   #waiting: string[] = [];
   #waitingLength = 0;
+  readonly #backlog = { isFull: false };
   #writing: Promise<void> | undefined;
+  /** The newest line, if the file has not taken it. With it, a reader sees the broken chain. */
+  #unwritten: string | undefined;
+  /** The cluster that the latest action has named. */
+  #cluster = "";
   /** The latest read or rotation of the files. */
   #turn: Promise<unknown> = Promise.resolve();
   #hasFailed = false;
@@ -77,14 +87,13 @@ export class AuditTrail {
     this.#hasBegun = true;
     if (existsSync(openMarkOf(file))) {
       const reason = "records may be missing here: the node crashed, or could not write them all";
-      const act = { who: [], from: "", action: "gap", path: "", isRefused: false };
-      this.record({ ...act, reason, cluster, index: 0 });
+      this.#note("gap", reason, cluster);
     } else await flush(openMarkOf(file)).catch(this.#fail);
   }
 
   /** Makes all records durable. If none is missing, the next run records no gap. */
   async close(): Promise<void> {
-    await this.settled();
+    await this.#complete();
     const { file } = this.#options;
     if (file === undefined || !this.#hasBegun || this.#hasFailed || this.#skipped > 0) return;
     await Promise.all([olderOf(file), file].filter((it) => existsSync(it)).map(flush))
@@ -98,9 +107,15 @@ export class AuditTrail {
   };
 
   /** Adds a record. */
-  readonly record = (act: AuditedAct): void => {
+  readonly record: RecordAct = Object.assign((act: AuditedAct) => this.#add(act), {
+    backlog: this.#backlog,
+  });
+
+  #add(act: AuditedAct): void {
     const ms = Math.floor(this.#options.wallMs());
-    if (this.#waitingLength > waitingLengthMax || (act.isRefused && this.#isFlood(act, ms))) {
+    const isFlood = act.isRefused && (this.#backlog.isFull || this.#isFlood(act, ms));
+    if (isFlood || this.#waitingLength > waitingLengthMax) {
+      this.#cluster = act.cluster;
       this.#skipped += 1;
       return;
     }
@@ -122,11 +137,24 @@ export class AuditTrail {
     this.#skipped = 0;
     this.#hash = hashOf(line);
     this.#keep(line);
-  };
+  }
+
+  /** Adds a record about the log itself. */
+  #note(action: "gap" | "skip", reason: string, cluster: string): void {
+    this.#add({ who: [], from: "", action, path: "", isRefused: false, reason, cluster, index: 0 });
+  }
+
+  /** Writes all records, and the count of the skipped actions that no record has yet. */
+  async #complete(): Promise<void> {
+    await this.settled();
+    if (this.#skipped === 0) return;
+    this.#note("skip", `${this.#skipped} actions were only counted`, this.#cluster);
+    await this.settled();
+  }
 
   /** Returns a page of records for the admin API. */
   async list({ after, limit, newest }: IAuditRequest): Promise<Encodable<IAuditResponse>> {
-    await this.settled();
+    await this.#complete();
     const { node, file } = this.#options;
     const lines = file === undefined ? this.#held : await this.#linesIn(file);
     // The first page starts at the first line, even if it is corrupt.
@@ -174,20 +202,23 @@ export class AuditTrail {
     }
     this.#waiting.push(line);
     this.#waitingLength += line.length;
+    this.#backlog.isFull = this.#waitingLength > backlogLengthMax;
     this.#writing ??= this.#write(this.#options.file);
   }
 
   async #write(file: string): Promise<void> {
-    try {
-      while (this.#waiting.length > 0) {
-        const text = `${this.#waiting.join("\n")}\n`;
-        this.#waiting = [];
-        this.#waitingLength = 0;
+    while (this.#waiting.length > 0) {
+      const lines = this.#waiting.splice(0);
+      this.#waitingLength = 0;
+      this.#backlog.isFull = false;
+      try {
         // oxlint-disable-next-line no-await-in-loop -- lines must be written in order
-        await this.#append(file, text);
+        await this.#append(file, `${lines.join("\n")}\n`);
+        this.#unwritten = undefined;
+      } catch (error) {
+        this.#unwritten = lines.at(-1);
+        this.#fail(error);
       }
-    } catch (error) {
-      this.#fail(error);
     }
     this.#writing = undefined;
   }
@@ -210,10 +241,7 @@ export class AuditTrail {
         throw new MeridianError("CORRUPT", message, { cause });
       });
     const texts = await this.#inTurn(() => Promise.all([olderOf(file), file].map(read)));
-    return texts
-      .join("")
-      .split("\n")
-      .filter((line) => line !== "");
+    return [...texts.join("").split("\n"), this.#unwritten ?? ""].filter((line) => line !== "");
   }
 
   /** Serializes reads and rotations: one between the two files' reads would hide a whole file. */

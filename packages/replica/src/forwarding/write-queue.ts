@@ -328,7 +328,9 @@ export class WriteQueue {
     if (isVoid && (command.attachment ?? 0) < issued.attachment) return;
     const nowMs = this.#nowMs();
     this.#rate.left(nowMs, nowMs - write.takenAtMs);
-    this.#settle(write, { kind: "applied", applied });
+    // The entry may be that of an attempt on an earlier stream.
+    const isRepeat = (command.attachment ?? 0) < write.attachment;
+    this.#settle(write, { kind: "applied", applied: isRepeat ? { ...applied, isRepeat } : applied });
   }
 
   /**

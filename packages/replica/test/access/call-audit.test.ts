@@ -2,7 +2,7 @@ import { GroupMember } from "@meridian/replica";
 import type { AuditedAct } from "@meridian/serving";
 import { type Encodable, type IRequest, Request, WatchKind } from "@meridian/wire";
 import { expect, test } from "vitest";
-import { Scene, SessionClient } from "../harness/index.ts";
+import { codeOf, Scene, SessionClient } from "../harness/index.ts";
 
 const plan = { cluster: "global", voters: 1 };
 const ann = ["user:ann"];
@@ -11,7 +11,8 @@ const root = ["super:root"];
 /** Starts a node with access rules, and collects its audit records. */
 async function recording(seed: number, table: object) {
   const acts: AuditedAct[] = [];
-  const record = (act: AuditedAct): void => void acts.push(act);
+  const backlog = { isFull: false };
+  const record = Object.assign((act: AuditedAct): void => void acts.push(act), { backlog });
   const scene = new Scene(seed, [plan]);
   const group = await scene.group(plan, {
     make: (options) => {
@@ -37,7 +38,7 @@ async function recording(seed: number, table: object) {
     });
     return told;
   };
-  return { scene, leader, execute, acts, taken };
+  return { scene, leader, execute, acts, taken, backlog };
 }
 
 test("refusals are recorded, and writes where the rules say so", async () => {
@@ -94,6 +95,42 @@ test("a write is recorded although its client leaves before the answer", async (
   await scene.run(1_000);
   expect(write.response).toBeUndefined();
   expect(taken()).toEqual([" set /global/a"]);
+});
+
+const open = {
+  roles: { all: [{ prefix: "/", verbs: ["write"] }] },
+  bindings: [{ role: "all", to: ["anyone"] }],
+  audit: ["/global/a"],
+};
+
+test("recorded writes are refused while the audit log is behind, and no others", async () => {
+  const { scene, leader, execute, taken, backlog } = await recording(5, open);
+  const client = new SessionClient(scene, "client", 7);
+  await client.open(leader.place.node);
+  taken();
+  backlog.isFull = true;
+  const write = client.set("/global/a", "1");
+  await scene.answered(write);
+  await execute(ann, { set: { path: "/global/a", version: -1 } });
+  expect([codeOf(write), leader.tree.stat("/global/a")?.version]).toEqual(["OVERLOADED", 0]);
+  await execute(root, { create: { path: "/global/b" } });
+  expect(leader.tree.stat("/global/b")).toBeDefined();
+  await execute(root, { delete: { path: "/meridian/access", version: -1 } });
+  expect(taken()).toEqual(["super:root delete /meridian/access"]);
+});
+
+test("a session's retry of an applied write is recorded as a recall", async () => {
+  const { scene, leader, taken } = await recording(6, open);
+  const client = new SessionClient(scene, "client", 7);
+  await client.open(leader.place.node);
+  taken();
+  const write = client.set("/global/a", "1");
+  await scene.answered(write);
+  // The client has missed the answer, so it sends the write again on its next stream.
+  write.response = undefined;
+  await client.open(leader.place.node);
+  await scene.answered(write);
+  expect(taken()).toEqual([" set /global/a", " recall-set /global/a"]);
 });
 
 test("a session's refused writes, reads and watches are recorded", async () => {

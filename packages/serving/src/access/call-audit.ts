@@ -1,4 +1,5 @@
-import { systemPath, type Tree, zonesPath } from "@meridian/tree";
+import { type Operation, systemPath, type Tree, writtenPaths, zonesPath } from "@meridian/tree";
+import type { Refusal } from "../refusal.ts";
 import { isHeldAt } from "../residency.ts";
 import type { Place } from "../serving-node.ts";
 
@@ -19,8 +20,14 @@ export interface AuditedAct {
   readonly index: number;
 }
 
-/** Stores an audited action. */
-export type RecordAct = (act: AuditedAct) => void;
+/** The records that wait for the disk. */
+export interface AuditBacklog {
+  /** Whether so many wait that further recorded writes must be refused. */
+  readonly isFull: boolean;
+}
+
+/** Stores an audited action. Without a `backlog`, it never falls behind. */
+export type RecordAct = ((act: AuditedAct) => void) & { readonly backlog?: AuditBacklog };
 
 /** A caller as it appears in audit records. */
 export interface AuditedCaller {
@@ -30,6 +37,12 @@ export interface AuditedCaller {
 
 /** Maximum length of a recorded path, since a refused request may contain a path of any length. */
 const pathLengthMax = 4_096;
+/** The keys that share a record, if one write changes too many for a record each. */
+const runKeys = 1_000;
+/** The most that one write's records may take. More would rotate its first ones out of the log. */
+const writeLengthMax = 4 * 1024 * 1024;
+/** The approximate length of a record without its path. */
+const recordLength = 256;
 const systemPrefix = `${systemPath}/`;
 /** The dashboard's checks write here every second, which would push other records out. */
 const checksPattern = /^\/meridian(?:\/groups\/[^/]+)?\/checks\//;
@@ -38,12 +51,37 @@ const checksPattern = /^\/meridian(?:\/groups\/[^/]+)?\/checks\//;
  * Records refusals, changes to the platform's own tables, and writes that the rules mark for audit.
  */
 export class CallAudit {
+  readonly backlog: AuditBacklog;
   readonly #member: { readonly tree: Tree; readonly place: Place };
   readonly #record: RecordAct;
+  #recalls: CallAudit | undefined;
 
   constructor(member: { readonly tree: Tree; readonly place: Place }, record: RecordAct) {
     this.#member = member;
     this.#record = record;
+    this.backlog = record.backlog ?? { isFull: false };
+  }
+
+  /**
+   * The audit for a call that only fetches the result of an earlier attempt. The node that took
+   * that attempt has the write's record, unless it crashed. So the caller is recorded here too, but
+   * with an action of its own, such as `recall-set`.
+   */
+  get recalls(): CallAudit {
+    return (this.#recalls ??= new CallAudit(this.#member, (act) => {
+      this.#record(act.isRefused ? act : { ...act, action: `recall-${act.action}` });
+    }));
+  }
+
+  /**
+   * Refuses a write that would add to a full `backlog`. Writes to the platform's tables pass, so
+   * that an admin can still stop the recording.
+   */
+  refuseWrite(operation: Operation): Refusal | undefined {
+    const isRecorded = (path: string) => !path.startsWith(systemPrefix) && this.records(path);
+    if (!writtenPaths(operation).some(isRecorded)) return undefined;
+    const message = `the audit log of ${this.#member.place.node} is waiting for its disk: try again`;
+    return { code: "OVERLOADED", message, retryAfterMs: 100 };
   }
 
   /** Whether writes to a path are recorded. Writes to access rules, quotas and zones always are. */
@@ -64,6 +102,22 @@ export class CallAudit {
     this.#keep(caller, { ...act, reason: "outcome unknown" }, this.#member.tree.appliedIndex);
   }
 
+  /** Records the paths on which one write had the same action, in runs if they are too many. */
+  wroteAll(caller: AuditedCaller, action: string, paths: readonly string[], index: number): void {
+    const length = paths.reduce((sum, path) => sum + recordLength + path.length, 0);
+    if (paths.length <= runKeys || (length <= writeLengthMax && !this.backlog.isFull)) {
+      for (const path of paths) this.wrote(caller, action, path, index);
+      return;
+    }
+    const sorted = paths.toSorted();
+    for (let at = 0; at < sorted.length; at += runKeys) {
+      const run = sorted.slice(at, at + runKeys);
+      const [path = "", last = ""] = [run[0], run.at(-1)];
+      const reason = `${run.length} keys, from ${this.#shown(path)} to ${this.#shown(last)}`;
+      this.#keep(caller, { action, path, isRefused: false, reason }, index);
+    }
+  }
+
   /** Records a refusal. `reason` tells what was refused, if the action and path do not. */
   refuse(caller: AuditedCaller, action: string, path: string, reason?: string): void {
     const act = { action, path, isRefused: true };
@@ -76,12 +130,14 @@ export class CallAudit {
     act: Pick<AuditedAct, "action" | "path" | "isRefused" | "reason">,
     index: number,
   ): void {
+    const { cluster } = this.#member.place;
+    this.#record({ who, from, ...act, path: this.#shown(act.path), cluster, index });
+  }
+
+  /** Records are long-lived, so they never name a znode that residency excludes from this region. */
+  #shown(path: string): string {
     const { tree, place } = this.#member;
-    const ownership = tree.ownership(act.path);
-    // Records are long-lived, so they never name a znode that residency excludes from this region.
-    const path = isHeldAt(place, ownership)
-      ? act.path.slice(0, pathLengthMax)
-      : ownership.zone.prefix;
-    this.#record({ who, from, ...act, path, cluster: place.cluster, index });
+    const ownership = tree.ownership(path);
+    return isHeldAt(place, ownership) ? path.slice(0, pathLengthMax) : ownership.zone.prefix;
   }
 }

@@ -253,8 +253,8 @@ export class UnaryCalls {
     return { response: {}, servedBy: identityOf(this.#member), isAudited: false };
   }
 
-  #audit({ request, principal }: UnaryOperation, response: Encodable<IResponse>): void {
-    const { audit } = this.#pipeline;
+  #audit({ request, principal, ticket }: UnaryOperation, response: Encodable<IResponse>): void {
+    const audit = ticket?.isApplied === true ? this.#pipeline.audit?.recalls : this.#pipeline.audit;
     if (audit !== undefined) meridianProtocol.report(audit, principal, request, response);
   }
 

@@ -74,6 +74,8 @@ export class Call<Request, Response> {
   refusal: Refusal | undefined;
   /** What the port has charged for the request; undefined if it is free. */
   batch: RequestBatch | undefined;
+  /** Whether the call only fetches the result of an earlier attempt; see `CallAudit.recalls`. */
+  isRecall = false;
   readonly #recorders: CallRecorders;
   readonly #protocol: Protocol<Request, Response>;
   readonly #timed: (() => void) | undefined;
@@ -118,7 +120,8 @@ export class Call<Request, Response> {
     this.#span?.end(code === undefined ? undefined : errorCodeName(code));
     this.#span = undefined;
     this.caller.account?.received(protocol.bytesOf(response));
-    if (audit !== undefined) protocol.report(audit, this.caller, this.request, response);
+    if (audit === undefined) return;
+    protocol.report(this.isRecall ? audit.recalls : audit, this.caller, this.request, response);
   }
 
   /** Ends the span of a call whose client has disconnected. */

@@ -74,12 +74,13 @@ export class Pipeline implements CallRecorders {
     const limits = admissionLimits(admission);
     this.admission = new AdmissionController(clock, limits, this.storeAt);
     this.reads = new Reads(member, clock);
-    this.writes = new Writes(member, clock, random, this.admission.ledger, limits.commandBytes);
+    this.audit = record && new CallAudit(member, record);
+    const { ledger } = this.admission;
+    this.writes = new Writes(member, clock, random, ledger, limits.commandBytes, this.audit);
     this.settlement = new Settlement(member, clock);
     this.meter = meter;
     this.storeMeters = new StoreMeters(member, clock);
     this.traces = traces;
-    this.audit = record && new CallAudit(member, record);
     this.accounts = callers && new CallerAccounts(callers, () => clock.nowMs());
   }
 

@@ -158,7 +158,7 @@ export class SessionWrites {
     if (full !== undefined && (isNew || this.#node.member.lacking?.has("growth-refusals"))) {
       return this.#refuseGrowth(call, full, isNew);
     }
-    const crowded = this.#refuseCrowding(request);
+    const crowded = this.#refuseCrowding(request, operation);
     if (crowded !== undefined) return this.#settle(call, { error: encodeRefusal(crowded) });
     const { session, attachment } = this.#stream;
     // List the fields explicitly, because an object spread costs as much as all the write's checks.
@@ -177,13 +177,15 @@ export class SessionWrites {
     else this.#submit(call, command, ordinal);
   }
 
-  /** Refuses a write behind unacknowledged ones, if their remembered results fill the tree. */
-  #refuseCrowding(request: IRequest): Refusal | undefined {
-    if (request.sequence <= this.#acknowledged + 1) return undefined;
-    const refusal = this.#node.writes.refuseRemembering(
-      this.#stream.client.store ?? "",
-      "sessions",
-    );
+  /**
+   * Refuses a recorded write while the audit log is behind, and a write behind unacknowledged ones
+   * if their remembered results fill the tree.
+   */
+  #refuseCrowding(request: IRequest, operation: Operation): Refusal | undefined {
+    const { writes } = this.#node;
+    let refusal = writes.audit?.backlog.isFull ? writes.audit.refuseWrite(operation) : undefined;
+    if (request.sequence > this.#acknowledged + 1)
+      refusal ??= writes.refuseRemembering(this.#stream.client.store ?? "", "sessions");
     if (refusal !== undefined) this.noteRefused(request);
     return refusal;
   }
@@ -353,6 +355,7 @@ export class SessionWrites {
     // it.
     const isDone = outcome.kind === "applied" || outcome.kind === "short";
     if (!isDone) this.noteRefused(request);
+    else if (outcome.applied.isRepeat) call.isRecall = true;
     const logged = this.#node.writes.responseOf(outcome, request.id);
     const response = missing === undefined ? logged : withoutDenial(logged, missing);
     if (response.error?.code !== ErrorCode.MOVED) return this.#end(call, ordinal, response);

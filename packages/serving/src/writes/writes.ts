@@ -9,6 +9,7 @@ import {
   writtenPaths,
 } from "@meridian/tree";
 import { Consistency, type Encodable, type IResponse, type IWriteTicket } from "@meridian/wire";
+import type { CallAudit } from "../access/call-audit.ts";
 import { isOfNode, payerOf } from "../admission/payer.ts";
 import { flowOf, weightOf, WriteWindow } from "../admission/write-window.ts";
 import type { Clock } from "../clock.ts";
@@ -66,6 +67,8 @@ export type UnnumberedOutcome =
 
 /** Submits writes to the log of a node's cluster, and turns their outcomes into responses. */
 export class Writes {
+  /** While its backlog is full, clients' recorded writes are refused. */
+  readonly audit: CallAudit | undefined;
   readonly #member: ServingNode;
   readonly #clock: Clock;
   readonly #random: () => number;
@@ -83,7 +86,9 @@ export class Writes {
     random: () => number,
     ledger: Ledger,
     commandBytes: number,
+    audit: CallAudit | undefined,
   ) {
+    this.audit = audit;
     this.#commandBytes = commandBytes;
     ledger.provide("writes", () => this.#capacity);
     this.#ledger = ledger;
@@ -352,9 +357,10 @@ export class Writes {
     deadlineAtMs: number,
     done: (outcome: UnnumberedOutcome) => void,
   ): void {
-    const { operation } = write;
+    const { operation, client } = write;
     const unfit =
       this.check(operation, write) ??
+      (client && this.audit?.backlog.isFull ? this.audit.refuseWrite(operation) : undefined) ??
       this.refuseGrowth(operation) ??
       this.#refuseLargeCommand(write) ??
       (write.request && this.refuseRemembering("", "requests"));

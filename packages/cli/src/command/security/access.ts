@@ -100,7 +100,7 @@ export function addAuditCommand(program: Command): void {
   ])
     .option("-f, --follow", "keep printing new records")
     .option("--limit <n>", "show only the newest n records", wholeNumber(1, 5_000), 100)
-    .option("--verify", "check that no record was altered or removed (exit code 1 otherwise)")
+    .option("--verify", "exit with 1 if a record was altered or removed, 8 if some were lost")
     .option("--writes <path,...>", "also audit writes in these subtrees; `none` turns this off")
     .addHelpText(
       "after",

@@ -65,6 +65,7 @@ export class EtcdCalls {
     const request = { name, message, caller };
     const principal = this.identify(caller, login);
     const call = this.#pipeline.begin(this.#protocol, principal, request, caller.traceparent);
+    call.isRecall = caller.ticket?.isApplied === true;
     const { settlement } = this.#pipeline;
     let result: T;
     try {

@@ -38,7 +38,6 @@ import {
   EtcdError,
   beyondHeap,
   errorOfRefusal,
-  meridianCodeOf,
   moved,
   refusal,
   StatusCode,
@@ -48,6 +47,7 @@ import { MovedKeys } from "../moved/moved-keys.ts";
 import { hasLeft, ownIdentities, type Write, type WriteCall } from "./write.ts";
 import { routedWrite } from "../moved/routed-write.ts";
 import type { Caller } from "../server/call.ts";
+import { audited } from "./audited-write.ts";
 import { Conditions } from "./conditions.ts";
 import type { KeyVersions } from "./key-changes.ts";
 import { KeyWaits } from "./key-waits.ts";
@@ -386,7 +386,7 @@ export class Store {
     call?: WriteCall,
     identities: readonly string[] = call?.caller.identities ?? ownIdentities,
   ): Promise<Applied> {
-    return this.#audited(this.#write(operations, call, identities), operations, call);
+    return audited(this, this.#write(operations, call, identities), operations, call);
   }
 
   /** Like `write`, for a record of the door's own. Its call is audited, and not its paths. */
@@ -418,37 +418,10 @@ export class Store {
   /** Opens or closes the session of a lease. The result may be a refusal. */
   async submit(operation: Operation, call?: EtcdCall): Promise<Applied> {
     const identities = call?.caller.identities ?? ownIdentities;
-    const applied = await this.#audited(this.propose({ operation, identities, call }), [], call);
+    const applied = await audited(this, this.propose({ operation, identities, call }), [], call);
     if (applied.result.kind !== "failed" || !this.isSealed) return applied;
     await this.settled();
     return await this.submit(operation, call);
-  }
-
-  /** Reports to the audit log which keys a write has changed, or may have changed. */
-  #audited(
-    written: Promise<Applied>,
-    operations: readonly ValueOperation[],
-    call: WriteCall | undefined,
-  ): Promise<Applied> {
-    const { audit } = this.pipeline;
-    if (audit === undefined || call === undefined) return written;
-    const report = (action: string, path: string, index?: number): void => {
-      if (audit.records(path)) audit.wrote(call.caller, action, path, index);
-    };
-    const onApplied = (applied: Applied): Applied => {
-      for (const { changes } of applied.transactions) {
-        for (const { kind, path } of changes) report(actions[kind], path, applied.index);
-      }
-      return applied;
-    };
-    return written.then(onApplied, (error: unknown) => {
-      for (const step of meridianCodeOf(error) === "UNKNOWN" ? operations : []) {
-        if (step.kind === "put") report("set", step.path);
-        else if (step.kind === "clear") report("delete", step.path);
-        else if (step.kind === "clear-keys") report("delete", this.pathOf(step.range.from));
-      }
-      throw error;
-    });
   }
 
   /** Submits a write to this cluster's log, once. */
@@ -503,8 +476,6 @@ export class Store {
 }
 
 const nothing = new Uint8Array(0);
-
-const actions = { created: "create", changed: "set", deleted: "delete" } as const;
 
 /**
  * The tree's actual or predicted result for a write at this index, or the reason why it is unknown.
