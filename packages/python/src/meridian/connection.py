@@ -15,7 +15,7 @@ import grpc
 from . import errors
 from .causality import Seen
 from .failure import Failure
-from .greenlets import adapt_to_gevent
+from .greenlets import adapt_to_gevent, close_uncounted, uncounted
 from .shield import shielded
 from .v1.coordination_pb2_grpc import CoordinationStub
 from .v1.recipes_pb2_grpc import RecipesStub
@@ -86,10 +86,10 @@ class _Lines:
     def __init__(self, endpoints: Sequence[str], tls: Tls | None) -> None:
         adapt_to_gevent()
         if tls is None:
-            self.channels = [grpc.insecure_channel(it, _CHANNEL) for it in endpoints]
+            self.channels = [uncounted(grpc.insecure_channel(it, _CHANNEL)) for it in endpoints]
         else:
             keys = grpc.ssl_channel_credentials(tls.authority, tls.key, tls.certificate)
-            self.channels = [grpc.secure_channel(it, keys, _CHANNEL) for it in endpoints]
+            self.channels = [uncounted(grpc.secure_channel(it, keys, _CHANNEL)) for it in endpoints]
         self.nodes = [vars(CoordinationStub(it)) | vars(RecipesStub(it)) for it in self.channels]
 
 
@@ -113,7 +113,7 @@ class Connection:
         self.closed.set()
         if lines := self._lines.get(os.getpid()):
             for channel in lines.channels:
-                channel.close()
+                close_uncounted(channel)
 
     @property
     def _nodes(self) -> list[dict[str, Any]]:
