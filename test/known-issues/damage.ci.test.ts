@@ -1,4 +1,4 @@
-/** Members whose memory or disk has changed a value. */
+/** Members in which a value has changed. */
 import type { GroupMember } from "@meridian/replica";
 import { codeOf, plainCall, Scene, SessionClient } from "@meridian/replica/harness";
 import { storeMark, valueChangesOf } from "@meridian/tree";
@@ -27,10 +27,10 @@ async function started(voters: number) {
     await write(...paths.map((it) => ({ create: { path: it } })));
     await scene.run(11_000);
   };
-  return { scene, group, client, write, moveOn };
+  return { scene, group, write, moveOn };
 }
 
-test("a member does not serve a value that has changed in its memory", async () => {
+test("a member does not serve a value that a bug has changed", async () => {
   const { scene, group, write, moveOn } = await started(3);
   await write({ create: { path, data: Buffer.from("right") } });
   await moveOn(1_100);
@@ -40,6 +40,9 @@ test("a member does not serve a value that has changed in its memory", async () 
   };
   const odd = group.followers[0]!;
   odd.tree.get(path)!.data.set(Buffer.from("m"));
+  // After a bug, unlike after a flipped bit, the member's own hashes match the wrong value.
+  for (let pass = 0; pass < 3; pass += 1) odd.tree.beginDigest(Infinity);
+  odd.tree.digest();
   expect(await isWrongAt(group.leader!)).toBe(false);
   expectKnownIssue("A diverged member serves until it is found", await isWrongAt(odd), {
     right: false,
@@ -67,21 +70,5 @@ test("a member whose old revision differs from the others' is found", async () =
   expectKnownIssue("Old revisions and mirrors are never compared", isFound, {
     right: true,
     wrong: false,
-  });
-});
-
-test("a single node outlives a write that needs a damaged value", async () => {
-  const { scene, group, client, write, moveOn } = await started(1);
-  await write({ create: { path, data: Buffer.alloc(5_000, "-") } });
-  await moveOn(12);
-  const { node } = (await group.led()).place;
-  expect(group.disk(node)?.flipBit(() => 0.5, ["values"])).toContain("values-");
-  const entries = [{ scheme: "world", id: "anyone", permissions: 31 }];
-  client.writeAll([{ setAccess: { path, access: { entries }, version: -1 } }]);
-  await scene.run(30_000);
-  const causes = [...group.fatal.values()].map(({ message }) => message);
-  expectKnownIssue("A single node exits at a write that needs a damaged value", causes, {
-    right: [],
-    wrong: [expect.stringContaining("damaged")],
   });
 });

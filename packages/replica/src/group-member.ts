@@ -103,6 +103,8 @@ export class GroupMember implements ServingNode {
   readonly barrier: ServingNode["barrier"];
   /** See `ServingNode`. */
   readonly tableWriter: TableWriter;
+  /** See `ServingNode`. Every write looks at it, so a sweep keeps it current. */
+  hasSoleValues = false;
 
   constructor(given: GroupMemberOptions) {
     const clock = new SteadyClock(given.clock, (notice) => {
@@ -208,7 +210,13 @@ export class GroupMember implements ServingNode {
     this.#options.fatal(error);
   }
 
+  #noteSoleValues(): void {
+    const { tree, configuration } = this.replica;
+    this.hasSoleValues = tree.hasStoredValues && votersOf(configuration).length === 1;
+  }
+
   #listen(): void {
+    this.#noteSoleValues();
     this.replica.platform = () => this.platform;
     this.replica.isFounded = () => this.#founder.isFounded;
     this.replica.listen({
@@ -217,7 +225,10 @@ export class GroupMember implements ServingNode {
         this.sessions.scheduler.expectFlush();
         this.sessions.onApplied(applied);
       },
-      onSweep: () => this.#files.sweep(),
+      onSweep: () => {
+        this.#noteSoleValues();
+        this.#files.sweep();
+      },
       onStale: (leader) => this.#admission.onStale(leader),
       onRestored: () => {
         this.sessions.onRestored();

@@ -58,6 +58,8 @@ export interface ServingNode {
   readonly takesPart: boolean;
   /** Whether the node serves nothing, because its data differs from that of other members. */
   readonly isWithheld?: boolean;
+  /** Whether the node has values on its disk, and no other voter from which it could be rebuilt. */
+  readonly hasSoleValues?: boolean;
   /**
    * False until the tree first catches up with its cluster; until then, the node cannot serve local
    * reads. It stays true if the node is partitioned later. Defaults to true.

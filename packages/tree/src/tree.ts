@@ -12,6 +12,7 @@ import type { TreeOptions } from "./tree-options.ts";
 import { isTight } from "./quotas/quota-meter.ts";
 import { importSealedHistory, type SealedHistoryImport } from "./earlier/sealed-history.ts";
 import type { StoredValue } from "./nodes/stored-value.ts";
+import { refuseUnreadable } from "./nodes/needed-values.ts";
 import type { PlainNode } from "./nodes/plain-node.ts";
 import { beginDigest, type CheckedDigest, digestOf } from "./snapshot/digest.ts";
 import { finishRestore, restorePlain, restoreRecord } from "./snapshot/restore.ts";
@@ -81,7 +82,7 @@ export class Tree extends PlacementView {
     super(state);
     this.#state = state;
     this.versions = this.#state.versions;
-    this.values = new ValueReader(this.#state);
+    this.values = new ValueReader(this.#state, true);
     this.copies = this.#state.copies;
     this.stores = this.#state.stores;
     this.queues = this.#state.nodes.queues;
@@ -159,6 +160,16 @@ export class Tree extends PlacementView {
   /** Returns a refusal if a client's write exceeds the size limits, otherwise undefined. */
   refuseSize(operation: Operation): Failure | undefined {
     return refuseSize(this.#state, operation);
+  }
+
+  /** Whether the data of any node is outside of memory. */
+  get hasStoredValues(): boolean {
+    return this.#state.nodes.stored.count > 0;
+  }
+
+  /** See `refuseUnreadable`. */
+  refuseUnreadable(operation: Operation): ReturnType<typeof refuseUnreadable> {
+    return refuseUnreadable(this.#state.nodes, operation);
   }
 
   /** Returns the refusal of a write that would damage a record below `/meridian`. */

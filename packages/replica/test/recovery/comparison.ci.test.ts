@@ -1,8 +1,9 @@
 /** Members compare their digests as they run. */
 import { DivergedError, type GroupMember, NoBetterCopyError } from "@meridian/replica";
+import type { Encodable, IRequest } from "@meridian/wire";
 import { expect, test } from "vitest";
 import { verdictOn } from "../../src/comparison/verdict.ts";
-import { codeOf, type GroupPlan, Scene, SessionClient } from "../harness/index.ts";
+import { codeOf, type GroupPlan, plainCall, Scene, SessionClient } from "../harness/index.ts";
 import { configurationOf, globalPlan, membersOf } from "../harness/plan.ts";
 
 const region = { cluster: "us-west", voters: 3, observers: 1 };
@@ -73,6 +74,29 @@ test.each(["leader", "follower", "observer"] as const)(
     expect(group.life(node).storage.member.divergedIndex).toBeUndefined();
   },
 );
+
+test("a read refuses a value that has changed in memory, and the next round finds it", async () => {
+  const { scene, group, flip } = await started(region);
+  const odd = group.followers[0] as GroupMember;
+  const path = "/regions/us-west/1";
+  const codeAt = async (at: GroupMember, request: Encodable<IRequest>) =>
+    (await plainCall(scene, request, { at })).code;
+  // This pass has just checked the znode, and the next would reach it only after 50 s.
+  for (let pass = 0; pass < 2; pass += 1) odd.tree.beginDigest(Infinity);
+  odd.tree.beginDigest(10);
+  odd.tree.digest();
+  flip(odd);
+  expect(await codeAt(group.leader!, { get: { path } })).toBe("");
+  expect(await codeAt(odd, { get: { path: "/regions/us-west/2" } })).toBe("");
+  const children = { path: "/regions/us-west", withData: true };
+  for (const request of [{ get: { path } }, { children }])
+    expect(await codeAt(odd, request)).toBe("CORRUPT");
+  await scene.until("it ends", () => {
+    expect(() => odd.tree.values.get(path)?.data).toThrow("changed in the node's memory");
+    return group.fatal.size > 0;
+  }, 16_000);
+  expect([...group.fatal]).toEqual([[odd.place.node, expect.any(DivergedError)]]);
+});
 
 test("members compare their states although writes never pause, also behind a relay", async () => {
   const { scene, group, send, flip } = await started(globalPlan);

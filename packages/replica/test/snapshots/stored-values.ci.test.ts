@@ -1,6 +1,6 @@
 /** Large values and old revisions, on the disks of a group. */
 import { DivergedError, type GroupMember } from "@meridian/replica";
-import { storeMark, valueChangesOf } from "@meridian/tree";
+import { type Operation, storeMark, valueChangesOf, type ValueOperation } from "@meridian/tree";
 import { expect, test } from "vitest";
 import { codeOf, Scene, SessionClient } from "../harness/index.ts";
 
@@ -30,7 +30,7 @@ async function started(voters: number) {
     for (const { place } of members)
       expect(group.disk(place.node)?.flipBit(() => 0.5, ["values"])).toContain("values-");
   };
-  return { scene, group, write, set, damage };
+  return { scene, group, client, write, set, damage };
 }
 
 function failToRead({ tree }: GroupMember): void {
@@ -100,6 +100,38 @@ test("a member without peers refuses only the damaged value, until it is replace
   await set("abcdefghijkl");
   await scene.run(3_000);
   expect([member.health.alarms, group.fatal.size]).toEqual([[], 0]);
+});
+
+test("a member without peers refuses the writes that need a damaged value", async () => {
+  const { scene, group, client, set, damage } = await started(1);
+  const member = await group.led();
+  await damage(member);
+  const entries = [{ scheme: "world", id: "anyone", permissions: 31 }];
+  const writes = client.writeAll([{ setAccess: { path, access: { entries }, version: -1 } }]);
+  await scene.answered(...writes);
+  const codes = writes.map(codeOf);
+  const test = { target: "data", orders: 2, operand: Buffer.of() } as const;
+  const steps: readonly ValueOperation[] = [
+    { kind: "put", path, data: undefined, owner: 0 },
+    { kind: "compare", path, test },
+    { kind: "compare-keys", root, range: { from: "", to: undefined }, test },
+  ];
+  const data = Buffer.from("1");
+  const operations: readonly Operation[] = [
+    ...steps.map((step) => ({ kind: "values", operations: [step] }) as const),
+    { kind: "set", path, data, version: -1, base: data },
+    { kind: "create", path, data, mode: "persistent", ttlMs: 0, parents: true, isAddition: true },
+  ];
+  for (const operation of operations) {
+    member.sessions.pipeline.writes.propose({ operation, region: "us-west" }, Infinity, (it) => {
+      codes.push(it.kind === "refused" ? it.refusal.code : it.kind);
+    });
+  }
+  await scene.run(25_000);
+  expect(codes).toEqual(Array.from({ length: 6 }, () => "CORRUPT"));
+  expect(member.health.alarms).toMatchObject([{ kind: "value-lost" }]);
+  await set("a");
+  expect(group.fatal.size).toBe(0);
 });
 
 test("two damaged members of three are rebuilt one after the other", async () => {

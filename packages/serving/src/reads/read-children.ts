@@ -194,7 +194,7 @@ function readChild(
   if (child === undefined) return unreadChild(name, cause);
   const stat = encodeStat(child);
   if (cause !== undefined) return { path: name, stat, withheld: ErrorCode.PERMISSION_DENIED };
-  const shown = withData ? { path: name, stat, data: tree.get(path)?.data } : { path: name, stat };
+  const shown = withData ? { path: name, stat, data: tree.read(path)?.data } : { path: name, stat };
   // Released SDKs skip a child without a Stat, so the placeholder stays.
   return needsOwnRead(tree, above, path) ? { ...shown, withheld: ErrorCode.MOVED } : shown;
 }

@@ -86,7 +86,7 @@ function readAny(
 
 /** Reads a znode with its data and its concurrent values. */
 function readNode(tree: Tree, path: string): Encodable<IResponse> {
-  const found = tree.get(path);
+  const found = tree.read(path);
   if (found === undefined) return noNode(path);
   const { data, stat } = found;
   const isMarked = data.byteLength === 0 && stat.version === 0 && hasNullMark(tree, path);

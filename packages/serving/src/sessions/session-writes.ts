@@ -274,7 +274,18 @@ export class SessionWrites {
     if (request.identity !== undefined && !isWellFormed(request.identity)) return malformedIdentity;
     const refusal = this.#node.writes.check(operation, caller);
     if (refusal?.code === "MOVED") this.#noteMoved(operation, request.sequence);
-    return refusal ?? this.#moved?.refuse(operation, request.sequence, this.#acknowledged);
+    return (
+      refusal ??
+      this.#moved?.refuse(operation, request.sequence, this.#acknowledged) ??
+      (this.#node.member.hasSoleValues ? this.#refuseUnreadable(request, operation) : undefined)
+    );
+  }
+
+  /** A retry of an applied write needs no value, and must get its result. */
+  #refuseUnreadable({ sequence }: IRequest, operation: Operation): Refusal | undefined {
+    const { tree } = this.#node.member;
+    const isAnswered = tree.hasAnswered({ session: this.#stream.session, sequence });
+    return isAnswered ? undefined : tree.refuseUnreadable(operation);
   }
 
   /**

@@ -363,6 +363,7 @@ export class Writes {
       (client && this.audit?.backlog.isFull ? this.audit.refuseWrite(operation) : undefined) ??
       this.refuseGrowth(operation) ??
       this.#refuseLargeCommand(write) ??
+      (this.#member.hasSoleValues ? this.#member.tree.refuseUnreadable(operation) : undefined) ??
       (write.request && this.refuseRemembering("", "requests"));
     if (unfit !== undefined) return done({ kind: "refused", refusal: unfit });
     // Writes without a session are unordered, so each gets its own gate.

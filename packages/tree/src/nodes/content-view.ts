@@ -13,6 +13,8 @@ import type { State } from "../state.ts";
 import type { AccessList } from "./access-list.ts";
 import { countBelow, countBound } from "./subtree-walk.ts";
 import type { Stat } from "./stat.ts";
+import { damagedData } from "./data-checksum.ts";
+import { readStored } from "./stored-value.ts";
 
 /** The reads of what a tree contains: its nodes, their rules and quotas, and its sessions. */
 export class ContentView {
@@ -85,7 +87,7 @@ export class ContentView {
   }
 
   /** Whether a session's numbered write has been applied, so that a retry changes nothing. */
-  hasAnswered({ session, sequence }: Command): boolean {
+  hasAnswered({ session, sequence }: Pick<Command, "session" | "sequence">): boolean {
     const { sessions } = this.#state;
     return sessions.get(session) !== undefined && sessions.recall(session, sequence) !== undefined;
   }
@@ -98,6 +100,18 @@ export class ContentView {
   get(path: string): { readonly data: Uint8Array; readonly stat: Stat } | undefined {
     const node = this.#state.nodes.get(path);
     return node === undefined ? undefined : { data: node.data, stat: node.stat() };
+  }
+
+  /**
+   * Like `get`, for a client: data that has changed in memory is not returned.
+   * @throws {UnreadableValueError}
+   */
+  read(path: string): ReturnType<ContentView["get"]> {
+    const { nodes } = this.#state;
+    const node = nodes.get(path);
+    if (node === undefined) return undefined;
+    const data = nodes.digest.isIntact(node) ? node.data : readStored(damagedData(node));
+    return { data, stat: node.stat() };
   }
 
   /** Number of nodes below a path, counted one by one; undefined if it does not exist. */

@@ -1,4 +1,5 @@
 import type { ReplicatedValue } from "@meridian/merge";
+import { checksumOf } from "./data-checksum.ts";
 import {
   addHash,
   finishHash,
@@ -49,32 +50,45 @@ export class NodeDigest {
   readonly #sum: Hash = { low: 0, high: 0 };
   readonly #tallies = new Map<string, NodeTally>();
   #frozen: Frozen | undefined;
+  /** A node that has failed a read's check. One is enough to have the member rebuilt. */
+  #suspect: Znode | undefined;
+
+  /**
+   * Whether a node's data is what it was when the node was last hashed. If not, the next `freeze`
+   * checks the node, and so reports the damage.
+   */
+  isIntact(node: Znode): boolean {
+    const { checksum } = node;
+    if (checksum === undefined || checksum === checksumOf(node) || node.stored) return true;
+    this.#suspect = node;
+    return false;
+  }
 
   /** Marks a node's hash as outdated. Must be called before a node changes. */
   change(node: Znode): void {
     if (this.#frozen?.lacking.has(node) === true) this.catchUp(node);
-    if (node.unhashed) return;
+    if (node.checksum === undefined) return;
     if (this.#tallies.size > 0) for (const tally of this.#tallies.values()) tally.subtract(node);
     this.add(node);
   }
 
   /** Must be called after a node is added. */
   add(node: Znode): void {
-    if (node.unhashed) return;
+    if (node.checksum === undefined) return;
     this.#sum.low = (this.#sum.low - node.hashLow) | 0;
     this.#sum.high = (this.#sum.high - node.hashHigh) | 0;
-    node.unhashed = true;
+    node.checksum = undefined;
     this.#unhashed.add(node);
   }
 
   /** Adds a node during a bulk load. The sum excludes it until `catchUp` is called with it. */
   defer(node: Znode): void {
-    node.unhashed = true;
+    node.checksum = undefined;
   }
 
   /** Hashes a deferred or outdated node, unless that has already happened. */
   catchUp(node: Znode): void {
-    if (!node.unhashed) return;
+    if (node.checksum !== undefined) return;
     this.#unhashed.delete(node);
     this.#hash(node);
   }
@@ -83,7 +97,8 @@ export class NodeDigest {
   remove(node: Znode): void {
     this.change(node);
     this.#unhashed.delete(node);
-    node.unhashed = false;
+    if (node === this.#suspect) this.#suspect = undefined;
+    node.checksum = 0;
     node.hashLow = 0;
     node.hashHigh = 0;
   }
@@ -114,11 +129,14 @@ export class NodeDigest {
    */
   freeze(checked: readonly Znode[]): () => FrozenSum | undefined {
     for (const node of this.#frozen?.lacking ?? []) this.catchUp(node);
-    const renewed = new Set(checked.filter((node) => !node.unhashed));
+    const suspects = this.#suspect === undefined ? [] : [this.#suspect];
+    this.#suspect = undefined;
+    const renewed = new Set([...suspects, ...checked].filter((it) => it.checksum !== undefined));
     for (const node of renewed) this.change(node);
     const lacking = new Set(this.#unhashed);
     const frozen = { sum: { ...this.#sum }, lacking, renewed, isDamaged: false };
     this.#frozen = frozen.lacking.size > 0 ? frozen : undefined;
+    for (const node of suspects) this.catchUp(node);
     return () => {
       let left = broughtUp;
       for (const node of frozen.lacking) {
@@ -158,20 +176,24 @@ export class NodeDigest {
     }
   }
 
-  #complete(frozen: Frozen, node: Znode, hash: Hash): void {
-    if (!frozen.lacking.delete(node)) return;
+  /** Adds a hash to a frozen sum that lacks it. Returns whether it shows damage. */
+  #complete(frozen: Frozen, node: Znode, hash: Hash): boolean {
+    if (!frozen.lacking.delete(node)) return false;
     const isSame = hash.low === node.hashLow && hash.high === node.hashHigh;
-    frozen.isDamaged ||= !isSame && frozen.renewed.has(node);
+    const isDamaged = !isSame && frozen.renewed.has(node);
+    frozen.isDamaged ||= isDamaged;
     addHash(frozen.sum, hash);
     if (frozen.lacking.size === 0) this.#frozen = undefined;
+    return isDamaged;
   }
 
   #hash(node: Znode): void {
     const hash = hashOf(node);
-    if (this.#frozen !== undefined) this.#complete(this.#frozen, node, hash);
+    const isDamaged = this.#frozen !== undefined && this.#complete(this.#frozen, node, hash);
     node.hashLow = hash.low;
     node.hashHigh = hash.high;
-    node.unhashed = false;
+    // The hash must show the damage to the other members, and reads must go on failing.
+    node.checksum = isDamaged ? ~checksumOf(node) : checksumOf(node);
     addHash(this.#sum, hash);
     if (this.#tallies.size === 0) return;
     for (const [name, tally] of this.#tallies) {

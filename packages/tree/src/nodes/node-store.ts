@@ -63,6 +63,7 @@ export class NodeStore {
   readonly stored: { count: number; bytes: number } = { count: 0, bytes: 0 };
   readonly #nodes = new NodeMap();
   readonly #digest = new NodeDigest();
+  readonly digest: Pick<NodeDigest, "isIntact"> = this.#digest;
   readonly #slabs = new DataSlabs();
   readonly #fresh = new FreshData(this);
   /** Allocates slab space for the data of a snapshot's nodes while a tree is being restored. */

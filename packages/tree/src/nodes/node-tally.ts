@@ -39,7 +39,7 @@ export class NodeTally {
     const end = this.visited + nodesMax;
     if (walk === undefined) return true;
     const visit = (node: Znode): boolean => {
-      if (!node.unhashed) this.add(node);
+      if (node.checksum !== undefined) this.add(node);
       walk.path = node.path;
       return (this.visited += 1) < end;
     };

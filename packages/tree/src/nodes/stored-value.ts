@@ -39,7 +39,7 @@ export class UnreadableValueError extends Error {
   isForCommand = false;
 
   constructor(cause: unknown) {
-    super(`the node cannot read a value from its disk: ${(cause as Error).message}`, { cause });
+    super(`the node cannot read a value: ${(cause as Error).message}`, { cause });
   }
 }
 

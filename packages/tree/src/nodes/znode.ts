@@ -79,10 +79,11 @@ export class Znode {
   parent: Znode | undefined = undefined;
   /** The store's logical time when the node last changed; see `NodeStore`. */
   touched = 0;
-  /** The node's contribution to the digest. Valid unless `unhashed` is set. */
+  /** The node's contribution to the digest. Valid unless `checksum` is undefined. */
   hashLow = 0;
   hashHigh = 0;
-  unhashed = false;
+  /** See `checksumOf`. Undefined while the node's hash is outdated. */
+  checksum: number | undefined = 0;
   /**
    * The data, or the slab that holds it. For a slab, `#place` combines the offset and the length.
    */

@@ -4,7 +4,8 @@ import type { Failure } from "../failure.ts";
 import type { Key } from "../keys/key-path.ts";
 import type { KeyRange } from "../keys/key-range.ts";
 import { visitKeys } from "../keys/key-walk.ts";
-import type { StoredValue } from "../nodes/stored-value.ts";
+import { damagedData } from "../nodes/data-checksum.ts";
+import { type StoredValue, withStored } from "../nodes/stored-value.ts";
 import type { Znode } from "../nodes/znode.ts";
 import type { State } from "../state.ts";
 import type { HistoryPart } from "../history/transaction-page.ts";
@@ -23,9 +24,12 @@ export interface Listed {
 /** A key-value view of a tree. `ValueOperation` defines which nodes have a value. */
 export class ValueReader {
   readonly #state: State;
+  readonly #isChecked: boolean;
 
-  constructor(state: State) {
+  /** With `isChecked`, data that has changed in memory is unreadable. Commands do not check. */
+  constructor(state: State, isChecked: boolean = false) {
     this.#state = state;
+    this.#isChecked = isChecked;
   }
 
   /** The value of a path, or undefined if there is none. */
@@ -161,7 +165,9 @@ export class ValueReader {
 
   #valueOf(node: Znode): Value {
     const session = node.owner === undefined ? undefined : this.#state.sessions.get(node.owner);
-    return session === undefined ? valueOf(node) : withSecret(valueOf(node), session.secret);
+    const isDamaged = this.#isChecked && !this.#state.nodes.digest.isIntact(node);
+    const value = isDamaged ? withStored(valueOf(node), damagedData(node)) : valueOf(node);
+    return session === undefined ? value : withSecret(value, session.secret);
   }
 }
 
