@@ -17,6 +17,7 @@ import type { Pages } from "./pages/pages.ts";
 import { copyLog } from "./recovery/log-copy.ts";
 import type { Recovered } from "./recovery/recovery.ts";
 import { readBytesMin, verifyPages, verifyRecords, verifyState } from "./recovery/verification.ts";
+import { parkValues } from "./snapshot/parked-values.ts";
 import { encodeDescription, type SnapshotDescription } from "./snapshot/snapshot-description.ts";
 import { damagedPlace } from "./member/retirement.ts";
 import { readSnapshotFile, type SnapshotFile } from "./snapshot/snapshot-file.ts";
@@ -46,6 +47,8 @@ interface Change {
   readonly hardState?: HardState | undefined;
   readonly entries?: readonly Entry[];
   readonly snapshot?: WrittenSnapshot | undefined;
+  /** Another description of the current snapshot. */
+  readonly description?: SnapshotDescription;
   readonly reset?: SnapshotMark | undefined;
   readonly compactTo?: number;
   /** Additional table operations, besides those that the other fields produce. */
@@ -76,6 +79,7 @@ export class DurableStorage implements Storage {
   /** The first failure. After it, the disk's contents are unknown, so nothing more is written. */
   #failure: unknown;
   #damage: string | undefined;
+  #mayPark: ((mark: SnapshotMark) => boolean) | undefined;
   #closed: Promise<void> | undefined;
 
   private constructor(
@@ -336,6 +340,10 @@ export class DurableStorage implements Storage {
     });
   }
 
+  parkValuesAtClose(hasAllData: (mark: SnapshotMark) => boolean): void {
+    this.#mayPark = hasAllData;
+  }
+
   close(): Promise<void> {
     this.#closed ??= this.#turns.take(() => this.#close());
     return this.#closed;
@@ -557,8 +565,8 @@ export class DurableStorage implements Storage {
 
   /** Writes one batch and then makes its effect visible to readers. */
   async #commit(change: Change): Promise<void> {
-    const { entries = [], snapshot, more = [] } = change;
-    const described = snapshot && encodeDescription(snapshot, this.#options.codec);
+    const { entries = [], snapshot, description = snapshot, more = [] } = change;
+    const described = description && encodeDescription(description, this.#options.codec);
     const stateWith = (extent: LogExtent): DurableState => {
       return this.#nextState(extent, change.hardState?.commitIndex, described?.checksum);
     };
@@ -624,6 +632,7 @@ export class DurableStorage implements Storage {
       const isSettled = this.#durableCommitIndex === this.#state.commitIndex;
       if (this.#failure === undefined && !isSettled) await this.#commit({});
       await Promise.all(this.#deletions);
+      if (this.#failure === undefined && this.#mayPark) await this.#park();
       await this.#watermark.close();
       await this.#large.close();
     } finally {
@@ -631,6 +640,17 @@ export class DurableStorage implements Storage {
       await this.#table.close();
       await this.#medium.release();
     }
+  }
+
+  async #park(): Promise<void> {
+    const { current } = this.#snapshots;
+    if (current !== undefined && this.#mayPark?.(current.mark) !== true) return;
+    if (current?.values !== undefined) {
+      const { values: parkedValues, ...rest } = current;
+      await this.#commit({ description: { ...rest, parkedValues } });
+    }
+    await this.values.close();
+    await parkValues(this.#medium.files);
   }
 }
 

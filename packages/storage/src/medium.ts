@@ -101,6 +101,8 @@ export interface Files {
    * with `moveTable`, an existing file in that folder is replaced.
    */
   move(name: string, place: string): Promise<void>;
+  /** Gives a file, if it exists, another name, and resolves once that is durable. */
+  rename(name: string, to: string): Promise<void>;
   /** Deletes everything that was moved to `place`. */
   discard(place: string): Promise<void>;
   /**

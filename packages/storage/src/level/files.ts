@@ -74,6 +74,13 @@ export class DirectoryFiles implements Files {
     await moveInto(this.#directory, name, place);
   }
 
+  async rename(name: string, to: string): Promise<void> {
+    await attempt(async () => {
+      await ifThere(rename(this.#path(name), this.#path(to)));
+      await syncDirectory(this.#directory);
+    }, `renaming ${name}`);
+  }
+
   async discard(place: string): Promise<void> {
     const what = `deleting ${place}`;
     await attempt(() => rm(this.#path(place), { recursive: true, force: true }), what);

@@ -126,6 +126,14 @@ export class MemoryFiles implements Files {
     return this.#use.run(operation, () => this.#files.delete(name));
   }
 
+  async rename(name: string, to: string): Promise<void> {
+    if (!this.#use.alive()) return never();
+    const file = this.#there(name);
+    if (file === undefined) return undefined;
+    const operation: DiskOperation = { kind: "move", name, bytes: 0 };
+    return this.#use.run(operation, () => this.#files.set(to, file).delete(name));
+  }
+
   async discard(): Promise<void> {
     // The memory disk discards data that is moved aside.
   }

@@ -20,7 +20,8 @@ import { StorageError } from "../storage-error.ts";
 import { StoredLog } from "../log/stored-log.ts";
 import { LargeData } from "../log/large-data.ts";
 import type { Mark } from "../log/watermark.ts";
-import { ValueFiles } from "../values/value-files.ts";
+import { openValues } from "../snapshot/parked-values.ts";
+import type { ValueFiles } from "../values/value-files.ts";
 
 /** Consistent data recovered from the disk. */
 export interface Recovered {
@@ -82,10 +83,10 @@ export async function recover(
   const { largeBytesMin = largeBytesDefault, cipher } = options;
   const large = await LargeData.open(medium.files, largeBytesMin, cipher);
   const log = await readLog(table, large, state, options);
-  const snapshot = await readSnapshot(medium, table, state, options);
-  if (options.witness !== true) checkCovered(state, snapshot);
-  log.setSnapshot(snapshot?.mark);
-  const values = await ValueFiles.open(medium, snapshot?.values, cipher);
+  const found = await readSnapshot(medium, table, state, options);
+  if (options.witness !== true) checkCovered(state, found);
+  log.setSnapshot(found?.mark);
+  const { values, snapshot } = await openValues(medium, found, cipher);
   await deleteLeftovers(medium, table, state, snapshot, options);
   await large.keepOnly(log.largeFiles);
   if (!member.recovering) await medium.files.discard(damagedPlace);

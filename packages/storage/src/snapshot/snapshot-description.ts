@@ -9,6 +9,8 @@ export interface SnapshotDescription {
   readonly file: SnapshotFile | undefined;
   /** The table of the values that its records refer to, if there are any. */
   readonly values?: SnapshotFile | undefined;
+  /** Stands for `values` after `Storage.parkValuesAtClose`. These files may be gone. */
+  readonly parkedValues?: SnapshotFile | undefined;
 }
 
 /** The description as the table stores it, and its checksum for the state record. */
@@ -19,7 +21,7 @@ export interface EncodedDescription {
 
 /** Encodes a description. Its checksum goes into the state record of the same batch. */
 export function encodeDescription(
-  { mark, file, values }: SnapshotDescription,
+  { mark, file, values, parkedValues }: SnapshotDescription,
   codec: ConfigurationCodec,
 ): EncodedDescription {
   const configuration = Buffer.from(codec.encode(mark.configuration)).toString("base64");
@@ -29,6 +31,7 @@ export function encodeDescription(
     configuration,
     file,
     values,
+    parkedValues,
   };
   const value = Buffer.from(JSON.stringify(stored));
   return { value, checksum: crc32(value) };
@@ -49,8 +52,8 @@ export function decodeDescription(
   }
   const stored = JSON.parse(value.toString()) as StoredDescription;
   const configuration = codec.decode(Buffer.from(stored.configuration, "base64"));
-  const { index, term, file, values } = stored;
-  return { mark: { index, term, configuration }, file, values };
+  const { index, term, file, values, parkedValues } = stored;
+  return { mark: { index, term, configuration }, file, values, parkedValues };
 }
 
 interface StoredDescription extends Omit<SnapshotDescription, "mark"> {

@@ -22,6 +22,28 @@ async function live(keeper: Keeper, states: string[][] = [[]]): Promise<void> {
   }
 }
 
+test.each(["kept", "deleted", "partly deleted"])(
+  "a storage opens if parked values are %s",
+  async (fate) => {
+    const disk = new MemoryDisk();
+    const first = await Keeper.open(disk);
+    first.put("a");
+    await first.save();
+    first.storage.parkValuesAtClose(() => true);
+    await first.storage.close();
+    const parked = disk.files().filter((it) => it.includes("values-"));
+    expect(parked.toSorted()).toEqual([1, "2-table"].map((it) => `snapshot-parked-values-${it}`));
+    const gone = { kept: 0, deleted: 2 }[fate] ?? 1;
+    for (const name of parked.toSorted().slice(0, gone)) disk.lose(name);
+    for (let start = 0; start < 2; start += 1) {
+      const { storage } = await Keeper.open(disk);
+      expect(storage.values.listed.map((it) => it.read())).toEqual(gone ? [] : [dataOf("a")]);
+      expect(holders(disk, "a")).toBe(gone ? 0 : 1);
+      await storage.close();
+    }
+  },
+);
+
 describe.each([
   ["plain", {}],
   ["encrypted", { cipher }],
