@@ -84,3 +84,14 @@ test("each node is read in the slice that covers its path, changed or not", () =
     expect(found).toEqual([...store.values()].map(({ path }) => path).toSorted(comparePaths));
   }
 });
+
+test("a view does not hand out data that has changed in memory", () => {
+  const store = storeOf(3, 50);
+  const node = store.get("/1001")!;
+  store.touch(node);
+  store.setData(node, Buffer.from("right"));
+  store.hash();
+  expect(read(store.view(), 9)).toContain("/1001");
+  node.data.set(Buffer.from("m"));
+  expect(() => read(store.view(), 9)).toThrow(ViewLostError);
+});

@@ -1,10 +1,12 @@
 import { comparePaths } from "@meridian/zones";
 import type { Change } from "../change.ts";
+import { damagedData } from "./data-checksum.ts";
 import type { HeldNode } from "./plain-node.ts";
 import { Znode } from "./znode.ts";
 import { heapBytesOf } from "./access-list.ts";
 import {
   dataLengthOf,
+  readStored,
   type StoredValue,
   UnreadableValueError,
   type ValueStore,
@@ -25,11 +27,14 @@ export interface NodeSink {
    * delivered as a record instead.
    */
   addPlain(node: HeldNode): boolean;
+  /** Sees each live node before it is delivered. */
+  check?(node: Znode): void;
 }
 
 /** Nodes that can be visited in tree order. */
 export interface NodeWalk {
   readonly valueStore?: ValueStore | undefined;
+  readonly digest: { isIntact(node: Znode): boolean };
   /** Visits the nodes after a path. If `visit` returns false, the walk stops and returns false. */
   walk(after: string | undefined, visit: (node: Znode) => boolean): boolean;
 }
@@ -116,8 +121,12 @@ export class ZnodeView {
     const add = (record: NodeRecord): void => {
       records.push(record.change.stored ? { ...record, change: { ...record.change } } : record);
     };
+    // A mirror or a backup would keep the damage for good.
+    const check = (node: Znode): void => {
+      if (!this.#nodes.digest.isIntact(node)) readStored(damagedData(node));
+    };
     try {
-      this.pour(bounds, passes, { add, addPlain: () => false });
+      this.pour(bounds, passes, { add, addPlain: () => false, check });
     } catch (cause) {
       if (!(cause instanceof UnreadableValueError)) throw cause;
       this.lose();
@@ -213,6 +222,7 @@ class Slice {
       this.#sink.add(found);
       return;
     }
+    this.#sink.check?.(found);
     this.#bytes += found.dataLength + heapBytesOf(found.acl);
     if (!found.isPlain || !this.#sink.addPlain(found)) this.#sink.add(recordOf(found));
   }
