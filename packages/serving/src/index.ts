@@ -1,4 +1,4 @@
-export type { AuditedAct, AuditedCaller } from "./access/call-audit.ts";
+export type { AuditedAct, AuditedCaller, RecordAct } from "./access/call-audit.ts";
 export { partOf, type PartReads, Popularity } from "./changes/popularity.ts";
 export {
   type KnownRules,

@@ -252,7 +252,7 @@ test.for([
   ["a client goes on after Ctrl-C within its calls", "interrupts", "None"],
   ["idle holders keep their locks under gevent", "greenlets", "kept"],
   ["a forked child leaves its parent's lock and watch alone", "forks", "kept"],
-  ["a child that is forked under gevent exits", "gevent_forks", "kept"],
+  ["a child that is forked under gevent exits", "gevent-forks", "kept"],
   ["hundreds of waiters leave the interpreter time for renewals", "waiters", "200"],
 ])("python: %s", async ([, name, printed]) => {
   const library = join(root, "packages/python");

@@ -80,7 +80,7 @@ async function choose(writes: string, options: AuditOptions): Promise<ExitCode> 
   return exitCodes.ok;
 }
 
-/** Verifies each node's records. Exits with code 1 if one was altered, and 8 if some are missing. */
+/** Verifies each node's records. Exits with 1 if one was altered, and 8 if some are missing. */
 async function check(logs: AuditLogs, output: DataOptions["output"]): Promise<ExitCode> {
   const { answers, unreachable } = await logs.askAll((reader) => reader.verify());
   const checks = [...answers].map(([node, found]) => ({ node, ...found }));

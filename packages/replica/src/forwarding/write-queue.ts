@@ -330,7 +330,10 @@ export class WriteQueue {
     this.#rate.left(nowMs, nowMs - write.takenAtMs);
     // The entry may be that of an attempt on an earlier stream.
     const isRepeat = (command.attachment ?? 0) < write.attachment;
-    this.#settle(write, { kind: "applied", applied: isRepeat ? { ...applied, isRepeat } : applied });
+    this.#settle(write, {
+      kind: "applied",
+      applied: isRepeat ? { ...applied, isRepeat } : applied,
+    });
   }
 
   /**

@@ -91,10 +91,14 @@ test("a read refuses a value that has changed in memory, and the next round find
   const children = { path: "/regions/us-west", withData: true };
   for (const request of [{ get: { path } }, { children }])
     expect(await codeAt(odd, request)).toBe("CORRUPT");
-  await scene.until("it ends", () => {
-    expect(() => odd.tree.values.get(path)?.data).toThrow("changed in the node's memory");
-    return group.fatal.size > 0;
-  }, 16_000);
+  await scene.until(
+    "it ends",
+    () => {
+      expect(() => odd.tree.values.get(path)?.data).toThrow("changed in the node's memory");
+      return group.fatal.size > 0;
+    },
+    16_000,
+  );
   expect([...group.fatal]).toEqual([[odd.place.node, expect.any(DivergedError)]]);
 });
 

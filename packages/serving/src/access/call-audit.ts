@@ -80,7 +80,7 @@ export class CallAudit {
   refuseWrite(operation: Operation): Refusal | undefined {
     const isRecorded = (path: string) => !path.startsWith(systemPrefix) && this.records(path);
     if (!writtenPaths(operation).some(isRecorded)) return undefined;
-    const message = `the audit log of ${this.#member.place.node} is waiting for its disk: try again`;
+    const message = `the audit log of ${this.#member.place.node} waits for its disk: try again`;
     return { code: "OVERLOADED", message, retryAfterMs: 100 };
   }
 
@@ -112,7 +112,8 @@ export class CallAudit {
     const sorted = paths.toSorted();
     for (let at = 0; at < sorted.length; at += runKeys) {
       const run = sorted.slice(at, at + runKeys);
-      const [path = "", last = ""] = [run[0], run.at(-1)];
+      const path = run[0] ?? "";
+      const last = run.at(-1) ?? "";
       const reason = `${run.length} keys, from ${this.#shown(path)} to ${this.#shown(last)}`;
       this.#keep(caller, { action, path, isRefused: false, reason }, index);
     }
@@ -134,7 +135,7 @@ export class CallAudit {
     this.#record({ who, from, ...act, path: this.#shown(act.path), cluster, index });
   }
 
-  /** Records are long-lived, so they never name a znode that residency excludes from this region. */
+  /** Records last long, so they never name a znode that residency excludes from this region. */
   #shown(path: string): string {
     const { tree, place } = this.#member;
     const ownership = tree.ownership(path);
