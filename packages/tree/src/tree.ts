@@ -12,7 +12,7 @@ import type { TreeOptions } from "./tree-options.ts";
 import { isTight } from "./quotas/quota-meter.ts";
 import { importSealedHistory, type SealedHistoryImport } from "./earlier/sealed-history.ts";
 import type { StoredValue } from "./nodes/stored-value.ts";
-import { refuseUnreadable } from "./nodes/needed-values.ts";
+import { refuseUnreadable } from "./values/needed-values.ts";
 import type { PlainNode } from "./nodes/plain-node.ts";
 import { beginDigest, type CheckedDigest, digestOf } from "./snapshot/digest.ts";
 import { finishRestore, restorePlain, restoreRecord } from "./snapshot/restore.ts";

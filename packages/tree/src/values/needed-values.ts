@@ -1,9 +1,9 @@
 import type { NodeOperation, Operation } from "../command.ts";
 import { visitKeys } from "../keys/key-walk.ts";
-import type { ValueOperation } from "../values/operation.ts";
-import type { NodeStore } from "./node-store.ts";
-import { readStored, UnreadableValueError } from "./stored-value.ts";
-import type { Znode } from "./znode.ts";
+import type { ValueOperation } from "./operation.ts";
+import type { NodeStore } from "../nodes/node-store.ts";
+import { readStored, UnreadableValueError } from "../nodes/stored-value.ts";
+import type { Znode } from "../nodes/znode.ts";
 
 /**
  * Reads the stored values that applying a client's write may need, on any of its branches. Returns
