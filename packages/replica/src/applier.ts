@@ -135,7 +135,7 @@ export class Applier {
       for (const transaction of applied.transactions) changes += transaction.changes.length;
       listeners.applied(index, applied);
       this.tickets.applied(command, applied, entry.data.byteLength);
-      queue.applied(command, applied);
+      queue.applied(command, applied, index);
     }
     invariant(index <= raft.commitIndex, "only committed entries are applied");
     raft.applied(index);

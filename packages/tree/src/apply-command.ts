@@ -73,7 +73,7 @@ function applyOnce(state: State, index: number, term: number, command: Command):
   const withheld = zones.isRestricted ? withheldRoot(holding, command.operation) : undefined;
   if (withheld !== undefined) state.residueIndex = index;
   if (known === "forgotten") return forgotten(sequence, index);
-  if (known !== undefined) return { ...unchanged(known.index, known.result), isRepeat: true };
+  if (known !== undefined) return unchanged(known.index, known.result);
   const { request, identity } = command;
   const answered = request && answerRequest(state, index, command, request);
   if (answered !== undefined) return answered;

@@ -99,7 +99,10 @@ export interface Applied {
   readonly endedSessions: readonly number[];
   /** Set if this entry opened the session, as opposed to finding it already open. */
   readonly isOpened?: true;
-  /** Set if the result is that of an earlier write with the same request id or number. */
+  /**
+   * Set if the result is that of an earlier write with the same request id. A member's queue also
+   * sets it for the retry of a session's write.
+   */
   readonly isRepeat?: true;
   /** The stream to which this entry attached a session, if any. */
   readonly attached?: Attached;

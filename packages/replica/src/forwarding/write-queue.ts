@@ -318,7 +318,7 @@ export class WriteQueue {
   }
 
   /** Responds to the client of an applied command, if that client is waiting on this node. */
-  applied(command: Command, applied: Applied): void {
+  applied(command: Command, applied: Applied, index: number = applied.index): void {
     const issued = this.#sessions.get(command.session);
     const write = issued?.writes.get(command.sequence);
     if (issued === undefined || write === undefined) return;
@@ -328,8 +328,9 @@ export class WriteQueue {
     if (isVoid && (command.attachment ?? 0) < issued.attachment) return;
     const nowMs = this.#nowMs();
     this.#rate.left(nowMs, nowMs - write.takenAtMs);
-    // The entry may be that of an attempt on an earlier stream.
-    const isRepeat = (command.attachment ?? 0) < write.attachment;
+    // The result may be that of an earlier entry, or the entry that of an earlier stream.
+    const isEarlier = applied.index < index || (command.attachment ?? 0) < write.attachment;
+    const isRepeat = isEarlier && command.session !== 0;
     this.#settle(write, {
       kind: "applied",
       applied: isRepeat ? { ...applied, isRepeat } : applied,
