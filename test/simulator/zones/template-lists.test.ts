@@ -38,12 +38,47 @@ test.each([...pairs, [homeIn(a), strict], [inGroup, strict]])(
   },
 );
 
-test("a list has a child whose template is further up", async () => {
-  const { at, done } = await withTemplate(strict, homeIn(b), "/z/{region}/x");
-  await done(at(b).create("/z/blue/y", "", { parents: true }));
-  expect((await done(at(a).children("/z/blue"))).names).toEqual(["y"]);
-  await done(at(b).create("/z/blue/x", "", { parents: true }));
-  expect((await done(at(a).children("/z/blue"))).names).toEqual(["x", "y"]);
+test.each([homeIn(b), { consistency: "eventual" }])(
+  "a template in %j takes no znode whose parent has another home",
+  async (template) => {
+    const { at, done } = await withTemplate(strict, template, "/z/{region}/x");
+    const refusal = /UNSUPPORTED.*run `meridian zone put \/z\/blue\/x` first/;
+    const parents = { parents: true };
+    await expect(done(at(b).create("/z/blue/x", "", parents))).rejects.toThrow(refusal);
+    await done(at(b).create("/z/blue/y", "", parents));
+    await expect(done(at(b).create("/z/blue/x/deep", "", parents))).rejects.toThrow(refusal);
+    const multi = at(b).multi([{ kind: "create", path: "/z/blue/x" }]);
+    await expect(done(multi)).rejects.toThrow(refusal);
+    expect((await done(at(a).children("/z/blue"))).names).toEqual(["y"]);
+    await done(at(b).create(`/z/${c}/x/deep`));
+  },
+);
+
+test("a template with its parent's home takes any name, and keeps that home", async () => {
+  const { client, done } = await withTemplate(homeIn(b), homeIn(b), "/z/{region}/x");
+  await done(client.create("/z/blue/x", "1", { parents: true }));
+  for (const prefix of ["/z/{region}/x", "/z"])
+    await expect(done(client.zones.move(prefix, c))).rejects.toThrow(
+      /another home than its parent/,
+    );
+});
+
+test("a zone of its own ties such a znode to its parent, for as long as the template", async () => {
+  const { at, client, done, run } = await withTemplate(strict, homeIn(b), "/z/{region}/x");
+  await done(client.zones.put("/z/blue/x", {}));
+  await run(2_000);
+  await done(at(b).create("/z/blue/x/deep"));
+  const { names, stat } = await done(at(a).children("/z/blue"));
+  expect([names, stat.numChildren]).toEqual([["x"], 1]);
+  await expect(done(client.delete("/z/blue"))).rejects.toThrow(/belongs to the zone table/);
+  await expect(done(client.zones.remove("/z/blue/x"))).rejects.toThrow(/could lose its parent/);
+});
+
+test("the Stat of a list counts the children that have another home", async () => {
+  const { at, done } = await withTemplate(strict, homeIn(b));
+  await done(at(b).create("/z/blue"));
+  const { names, stat } = await done(at(a).children("/z", strict));
+  expect([names.length, stat.numChildren]).toEqual([4, 4]);
 });
 
 test("a list is whole although the other home answers in pages", async () => {

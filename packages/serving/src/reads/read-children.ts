@@ -146,8 +146,19 @@ function readPage(
     }
     more = page.more || after !== (page.names.at(-1) ?? after);
   }
-  const shown = rules === undefined ? stat : { ...stat, numChildren: children.length };
+  const isRecounted = rules !== undefined || isWholeUnion(tree, source, request, more);
+  const shown = isRecounted ? { ...stat, numChildren: children.length } : stat;
   return { children: { children, stat: encodeStat(shown), more } };
+}
+
+/** Whether a page has all children, also those that only other clusters have and count. */
+function isWholeUnion(
+  tree: Tree,
+  source: NameSource,
+  { after }: IChildren,
+  more: boolean,
+): boolean {
+  return source !== tree && after === "" && !more;
 }
 
 /** Tells which children a page has, unless it has all. No rules hide a part of a queue. */
