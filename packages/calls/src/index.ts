@@ -1,5 +1,4 @@
 export { withRecipes } from "./recipes/recipes.ts";
 export { withDetours } from "./router/detours.ts";
-export { refusalToken } from "./router/refusal-token.ts";
 export { withRouting } from "./router/routing.ts";
 export { forwardedAccess } from "./forwarded-access.ts";

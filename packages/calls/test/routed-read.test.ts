@@ -1,4 +1,4 @@
-import { PositionMap } from "@meridian/client/rules";
+import { Marks, PositionMap } from "@meridian/client/rules";
 import { Directory } from "@meridian/routing";
 import { systemClock, type UnaryOperation } from "@meridian/serving";
 import { Consistency, ErrorCode } from "@meridian/wire";
@@ -29,7 +29,10 @@ test.each([
   };
   const operation = { request: { consistency: Consistency.EVENTUAL, after: [] } };
   const pass = { operation, path: "/a", policy: directory.zones.policyOf("/a"), seen, view };
-  await readOnce({ ...pass, forwarder: { ask }, clock: systemClock } as never, false);
+  await readOnce(
+    { ...pass, marks: new Marks(), forwarder: { ask }, clock: systemClock } as never,
+    false,
+  );
   expect(asked).toEqual([first]);
 });
 
@@ -54,7 +57,7 @@ async function askedFor(consistency: number, owners: Record<string, string>) {
   const operation = { request, deadlineAtMs: 5_000, isGone: () => false };
   const pass = { operation, path: "/a", policy: directory.zones.policyOf("/a"), view, sinceMs: 0 };
   const links = { seen: new PositionMap(), forwarder: { ask }, clock: { nowMs: () => 0 } };
-  await readOnce({ ...pass, ...links } as never, false);
+  await readOnce({ ...pass, ...links, marks: new Marks() } as never, false);
   return asked.join(" ");
 }
 

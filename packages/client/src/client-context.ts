@@ -1,5 +1,6 @@
 import type { ReadConsistency } from "@meridian/routing";
 import type { Suspensions } from "@meridian/transport";
+import type { Marks } from "./causality/marks.ts";
 import type { PositionMap } from "./causality/position.ts";
 import type { ChannelPool } from "./connection/channel.ts";
 import type { Pipelines } from "./connection/pipelines.ts";
@@ -22,6 +23,8 @@ export interface ClientContext {
   readonly router: Router;
   /** The latest position that the client has seen in each cluster. */
   readonly token: PositionMap;
+  /** The marks of the causal tokens that the client has been given. */
+  readonly marks: Marks;
   readonly listeners: Set<(event: SessionEvent) => void>;
   /** Traces operations. Undefined if tracing is disabled. */
   readonly tracer: Tracer | undefined;

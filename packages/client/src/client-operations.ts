@@ -2,7 +2,8 @@ import { invalidArgument, type IResponse, MeridianError } from "@meridian/wire";
 import { globalCluster } from "@meridian/zones";
 import type { NearCache, NearCacheOptions } from "./cache/near-cache.ts";
 import { NearCaches } from "./cache/near-caches.ts";
-import { decodeToken, encodeToken } from "./causality/token.ts";
+import { Marks } from "./causality/marks.ts";
+import { decodeToken } from "./causality/token.ts";
 import type { Changes, ChangesOptions } from "./changes/changes.ts";
 import type { ClientContext } from "./client-context.ts";
 import { closed } from "./connection/request-error.ts";
@@ -100,12 +101,18 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
    * the token reads state that is at least as recent. The token is "" before the first response.
    */
   get token(): string {
-    return encodeToken(this.#context.token.list());
+    const { token, marks: given, router, topology } = this.#context;
+    const marks = new Marks();
+    marks.addAll(given);
+    marks.addAll(router.marked.own);
+    marks.noteZones(topology.newestZonesVersion);
+    return marks.encodeWith(token.list());
   }
 
   /** Ensures that this client's reads reflect at least the state that the causal token covers. */
   observe(token: string): void {
     this.#context.token.addAll(decodeToken(token));
+    this.#context.marks.observe(token);
   }
 
   /**
@@ -113,7 +120,8 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
    * this lets reads continue with the remaining data.
    */
   forget(cluster?: string): void {
-    this.#context.token.clear(cluster);
+    const { token, marks, router } = this.#context;
+    for (const seen of [token, marks, router.marked.own]) seen.clear(cluster);
   }
 
   /** Creates a znode. */
@@ -346,7 +354,9 @@ export class ClientOperations implements RecipeClient, AsyncDisposable {
     this.assertOpen();
     options.signal?.throwIfAborted();
     if (options.after !== undefined) this.observe(options.after);
-    return this.#caches.find(path, options);
+    const cache = this.#caches.find(path, options);
+    const { router } = this.#context;
+    return cache && router.marked.concerns(router.policyOf(path)) ? undefined : cache;
   }
 
   /** Reads the root of a zone for a list. An eventual zone has no strict reads. */

@@ -1,7 +1,8 @@
 import { checkConsistency, type Directory } from "@meridian/routing";
 import { type ClientTls, openChannel, renewedCertificates, Suspensions } from "@meridian/transport";
 import { invalidArgument, MeridianError } from "@meridian/wire";
-import { type Position, PositionMap } from "./causality/position.ts";
+import { PositionMap } from "./causality/position.ts";
+import { Marks } from "./causality/marks.ts";
 import { decodeToken } from "./causality/token.ts";
 import type { ClientContext } from "./client-context.ts";
 import { ClientOperations } from "./client-operations.ts";
@@ -59,7 +60,7 @@ export async function connect(options: ConnectOptions): Promise<Meridian> {
   });
   const region = options.region ?? given?.regions?.[0];
   const topology: TopologySource = new TopologySource({ runtime, pool, endpoints, region });
-  const positions = decodeToken(options.token ?? "");
+  const seen = seenIn(options.token ?? "");
   try {
     const starting = topology.start(given, options.connectDeadlineMs ?? connectDeadlineMs);
     await endingWith(options.signal, starting);
@@ -73,7 +74,17 @@ export async function connect(options: ConnectOptions): Promise<Meridian> {
   const sharedChannels = new SharedChannels({ pool, topology });
   const suspensions = new Suspensions(runtime);
   const parts = { runtime, suspensions, pool, topology, health, sharedChannels };
-  return assemble(options, parts, positions);
+  return assemble(options, parts, seen);
+}
+
+/** What a client has seen. */
+type Seen = Pick<ClientContext, "token" | "marks">;
+
+function seenIn(text: string): Seen {
+  const seen = { token: new PositionMap(), marks: new Marks() };
+  seen.token.addAll(decodeToken(text));
+  seen.marks.observe(text);
+  return seen;
 }
 
 interface Parts {
@@ -123,33 +134,29 @@ function checked(certificates: ClientCertificates, hasToken: boolean): ClientTls
   return { authority: pem("authority"), ...own };
 }
 
-function assemble(
-  options: ConnectOptions,
-  shared: Parts,
-  positions: readonly Position[],
-): Meridian {
-  const token = new PositionMap();
-  token.addAll(positions);
-  const parts = { ...shared, token };
+function assemble(options: ConnectOptions, shared: Parts, seen: Seen): Meridian {
+  const parts = { ...shared, ...seen };
   const listeners = new Set<(event: SessionEvent) => void>();
   if (options.onSession !== undefined) listeners.add(options.onSession);
   const renewing = new RenewingClient(limitsOf(options).sessionTimeoutMs, (sessionTimeoutMs) => {
     const limits = { ...options.limits, sessionTimeoutMs };
     const own = contextOf({ ...options, limits }, parts, new Set());
-    const client = new ClientOperations(own);
+    const operations = new ClientOperations(own);
     const assertOpen = (): void => own.scope.assertOpen();
-    const context = { ...own, client: writingAtHome(client), assertOpen };
-    return { context, close: () => client.close() };
+    const context = { ...own, client: writingAtHome(operations), assertOpen };
+    return { context, close: () => operations.close() };
   });
   const sibling = ({ token: own, ...rest }: SiblingOptions): Meridian => {
     checkConsistency(rest.consistency);
     checkOptions(rest.limits, optionNames.limits);
-    const seen = own === undefined ? token.list() : decodeToken(own);
-    return assemble({ ...options, onSession: undefined, ...rest }, shared, seen);
+    const inherited = seenIn(own ?? client.token);
+    return assemble({ ...options, onSession: undefined, ...rest }, shared, inherited);
   };
   const { sharedChannels } = shared;
   sharedChannels.enter();
-  return new Meridian(contextOf(options, parts, listeners), { sharedChannels, renewing, sibling });
+  const context = contextOf(options, parts, listeners);
+  const client: Meridian = new Meridian(context, { sharedChannels, renewing, sibling });
+  return client;
 }
 
 function limitsOf(options: ConnectOptions): ConnectionLimits {
@@ -165,10 +172,10 @@ function limitsOf(options: ConnectOptions): ConnectionLimits {
 
 function contextOf(
   options: ConnectOptions,
-  parts: Parts & { readonly token: PositionMap },
+  parts: Parts & Seen,
   listeners: Set<(event: SessionEvent) => void>,
 ): ClientContext {
-  const { runtime, suspensions, pool, topology, health, token } = parts;
+  const { runtime, suspensions, pool, topology, health, token, marks } = parts;
   const { deadlineMs = defaultMs, strictDeadlineMs = options.deadlineMs ?? strictDefaultMs } =
     options;
   const refreshTopology = (): Promise<void> => topology.refresh();
@@ -206,7 +213,7 @@ function contextOf(
   const pipelines = new Pipelines(pipelineContext, directory, listen);
   const isDeadlineChosen = (options.deadlineMs ?? options.strictDeadlineMs) !== undefined;
   const times = { deadlineMs, strictDeadlineMs, isDeadlineChosen, hedgeMs: options.hedgeMs };
-  const known = { health, token, directory, refreshTopology, listen };
+  const known = { health, token, marks, directory, refreshTopology, listen };
   const scope = new Scope(runtime);
   const scoped = { scope, runtime: scope.runtime };
   const router = new Router({ runtime: scope.runtime, pipelines, limits, ...times, ...known });

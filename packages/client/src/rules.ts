@@ -3,12 +3,21 @@ import type { PolicyResidency } from "@meridian/routing";
 import { isInGroup as namesGroup, mayHold, type ZonePolicy } from "@meridian/zones";
 
 export { type Position, PositionMap } from "./causality/position.ts";
-export { decodeToken, encodeToken, encodeWatchToken } from "./causality/token.ts";
+export { Marks } from "./causality/marks.ts";
+export { coverPending, type PendingInquiry } from "./causality/pending-writes.ts";
+export {
+  decodeToken,
+  encodePartialToken,
+  encodeToken,
+  encodeWatchToken,
+  mergeTokens,
+} from "./causality/token.ts";
 export { unreadable } from "./operations/child-list.ts";
 export { textOf } from "./operations/text.ts";
 export { isPlaceholder, rootDeadlineMs, withZoneRoots } from "./operations/zone-roots.ts";
 export { CounterState } from "./recipes/counters/counter-state.ts";
 export { type EntityCopy, entityCopyAt, isHomeEntry } from "./recipes/homes/home-entry.ts";
+export { outdatedTable } from "./routing/missed-move.ts";
 export { readQuorum } from "./routing/quorum-query.ts";
 export type { Outcome } from "./routing/quorum-read.ts";
 export {

@@ -94,11 +94,6 @@ export class Caller {
     return ended;
   }
 
-  /** Whether the zone has begun to move, and this application or its region may lag behind. */
-  get mayMissMove(): boolean {
-    return this.#faults.hasMoved(this.trial);
-  }
-
   /** Whether the only fault that has hit this application since `fromMs` is a cut-off edge. */
   hasLostOnlyEdge(fromMs: number): boolean {
     const { process, trial } = this;

@@ -66,11 +66,6 @@ export class Faults {
     return isKnown ? "cut off" : "unclear";
   }
 
-  /** Whether a zone has begun to move. */
-  hasMoved(trial: Trial): boolean {
-    return this.#disturbedAtMs.has(trial);
-  }
-
   /** Whether the edge of a process's region was cut off at or before a time. */
   hasLostEdge({ region }: ClientProcess, atMs: number): boolean {
     return this.#lostEdge?.region === region && this.#lostEdge.atMs <= atMs;

@@ -207,8 +207,7 @@ class TokenReads extends Tallies {
     await this.write(caller);
     const writer = oneOf(caller.chance, this.trial.world.processes);
     const path = `${this.trial.root}/${writer.region}`;
-    // A known issue: a region that has missed a move ignores the token's position in the new home.
-    const final = caller.mayMissMove ? 0 : this.tallyOf(path).final;
+    const { final } = this.tallyOf(path);
     // A sibling keeps the token from holding up the application's other reads.
     await using reader = caller.client.sibling({ token: writer.client.token });
     const consistency = oneOf(caller.chance, ["regional", "eventual"] as const);

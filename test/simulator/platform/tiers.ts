@@ -14,7 +14,7 @@ import {
 } from "@meridian/replica/harness";
 import { silentLog, type TopologyNode } from "@meridian/serving";
 import { StorageError } from "@meridian/storage";
-import type { MemoryServing, PeerFrame } from "@meridian/transport";
+import type { MemoryServing, PeerFrame, Services } from "@meridian/transport";
 import { between, globalGroups, regions, type Shape, wayBetween } from "./shape.ts";
 import { repairableParts } from "../repairable-parts.ts";
 
@@ -42,6 +42,8 @@ export class Tiers {
   readonly shape: Shape;
   /** The groups by cluster name: "global" and the regions. */
   readonly groups: ReadonlyMap<string, Group>;
+  /** Adds to the services of each member that starts from now on. */
+  extend: (services: Services, member: Part["member"]) => Services = (services) => services;
   /** Called with a member's `Part` each time the member starts. */
   readonly #onLife: (options: GroupMemberOptions, part: Part) => void;
   /** Called with each frame that a member sends to a peer. */
@@ -334,7 +336,7 @@ export class Tiers {
     const tier = isGlobal ? globalPart(options, restart) : this.#regionalPart(options, node);
     const part = {
       member: tier.member,
-      services: () => tier.services(),
+      services: () => this.extend(tier.services(), tier.member),
       stop: () => tier.stop(),
     };
     this.#onLife(options, part);

@@ -1,4 +1,4 @@
-import type { PositionMap } from "@meridian/client/rules";
+import type { Marks, PositionMap } from "@meridian/client/rules";
 import {
   type Allowance,
   type Attempt,
@@ -18,6 +18,8 @@ export interface Pass {
   readonly policy: ZonePolicy;
   /** The positions of the caller's token. A quorum read adds those of all its votes. */
   readonly seen: PositionMap;
+  /** The marks of the caller's token. */
+  readonly marks: Marks;
   readonly view: NodeView;
   readonly forwarder: Forwarder;
   readonly clock: Clock;

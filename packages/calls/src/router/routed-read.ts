@@ -1,5 +1,6 @@
 import {
   type Outcome,
+  outdatedTable,
   passedOn,
   type Position,
   PositionMap,
@@ -10,6 +11,7 @@ import {
   originsOf,
   ownerOf,
   quorumOf,
+  type ReadConsistency,
   readSteps,
   settlingMsMax,
   type Step,
@@ -18,7 +20,8 @@ import {
 } from "@meridian/routing";
 import type { ZonePolicy } from "@meridian/tree";
 import { Consistency, ExecuteResponse, type IRequest, MeridianError } from "@meridian/wire";
-import { codeOf, cover, type Reply } from "./forwarder.ts";
+import { codeOf, cover, isUnavailable, type Reply } from "./forwarder.ts";
+import { awaitPending } from "./marked-read.ts";
 import type { Hop } from "./node-view.ts";
 import { levelNumbers, levelOf } from "./operation.ts";
 import { type Pass, stepAfterMove } from "./pass.ts";
@@ -38,7 +41,30 @@ export async function readOnce(pass: Pass, isSync: boolean): Promise<Reply> {
     const consistency = policy.consistency === "eventual" ? "regional" : "strict";
     return await readAlong([{ cluster: ownerOf(policy, view.directory), consistency }], pass);
   }
-  if (level === "quorum") return await readMajority(pass);
+  const only = policy.isProvisional ? await awaitPending(pass, level) : undefined;
+  const { marks } = pass;
+  const isOutdated = !marks.isEmpty && marks.outdates(policy, view.node.tree.zones().version);
+  if (only !== undefined) {
+    if (isOutdated) throw outdatedTable(path);
+    return await readAlong([{ cluster: only, consistency: "regional" }], pass);
+  }
+  if (isOutdated && level !== "strict") return await readAtOwner(pass);
+  return await (level === "quorum" ? readMajority(pass) : readNearest(pass, level));
+}
+
+/** Asks the owner under an outdated zone table. It names its successor if it has one. */
+async function readAtOwner(pass: Pass): Promise<Reply> {
+  const { policy, view, path, forwarder } = pass;
+  const cluster = ownerOf(policy, view.directory);
+  const reply = await readAlong([{ cluster, consistency: "strict" }], pass);
+  const { error } = reply.response;
+  const code = codeOf(reply);
+  if (error === undefined || !(isUnavailable(code) || code === "DEADLINE")) return reply;
+  return forwarder.refused(outdatedTable(path, MeridianError.fromWire(error)));
+}
+
+function readNearest(pass: Pass, level: Exclude<ReadConsistency, "quorum">): Promise<Reply> {
+  const { operation, policy, view, path } = pass;
   const isBounded = operation.request.maxStalenessMs > 0;
   const steps = readSteps(policy, level, view.directory, isBounded);
   const here = view.serves(path, level) ? [{ cluster: undefined, consistency: level }] : [];
@@ -46,7 +72,7 @@ export async function readOnce(pass: Pass, isSync: boolean): Promise<Reply> {
   const isEdgeSecond = steps[1]?.destination.kind === "edges" && view.node.place.tier === "edge";
   if (isEdgeSecond && here.length > 0) hops.unshift(...hops.splice(1, 1));
   const isLocal = policy.isReadLocally === true && level === "strict" && !pass.needsOwner;
-  return await readAlong(isLocal ? [...localHops(pass), ...hops] : hops, pass);
+  return readAlong(isLocal ? [...localHops(pass), ...hops] : hops, pass);
 }
 
 /** The strict read in this node's region, if that may serve it. */
@@ -144,14 +170,29 @@ async function readMajority(pass: Pass): Promise<Reply> {
   return { response, servedBy: stream.welcome ?? {}, isAudited: false };
 }
 
-function ask(
+/** Discards the answer of a mirror whose zone table is older than the caller's token. */
+async function ask(
   cluster: string | undefined,
   request: IRequest,
   after: readonly Position[],
-  { operation, forwarder, signal }: Pass,
+  { operation, forwarder, signal, marks, policy, path, view }: Pass,
   deadlineAtMs: number,
 ): Promise<Reply> {
   const asked = after.length === 0 ? request : { ...request, after: [...request.after, ...after] };
   const sending = { isRead: true, isRepeatable: true, signal };
-  return forwarder.ask(cluster, { ...operation, request: asked, deadlineAtMs }, sending);
+  const reply = await forwarder.ask(
+    cluster,
+    { ...operation, request: asked, deadlineAtMs },
+    sending,
+  );
+  if (marks.isEmpty) return reply;
+  const { cluster: source, zonesVersion } = reply.servedBy;
+  // An earlier release reports no version, and neither does a refusal that shows no data.
+  if (!marks.outdates(policy, zonesVersion || undefined)) return reply;
+  const isOfOwner =
+    request.consistency === Consistency.STRICT ||
+    (source === ownerOf(policy, view.directory) && cluster !== undefined);
+  return isOfOwner || ![undefined, "NO_NODE"].includes(codeOf(reply))
+    ? reply
+    : forwarder.refused(outdatedTable(path));
 }

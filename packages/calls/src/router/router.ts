@@ -1,7 +1,7 @@
 import {
   decodeToken,
-  encodeToken,
   isPlaceholder,
+  Marks,
   PositionMap,
   rootDeadlineMs,
   withZoneRoots,
@@ -42,6 +42,9 @@ import { hasRequestId, writeOnce } from "./routed-write.ts";
 /** What follows a pass. An outage ends a call's trail through a move. */
 type PassStep = NextStep | { readonly kind: "wait"; readonly untilMs: number; trail?: undefined };
 
+/** What a caller's token says. */
+type Seen = Pick<Pass, "seen" | "marks">;
+
 /** Time kept back from the caller's deadline, so that a refusal still reaches it. */
 const marginMsMax = 250;
 
@@ -66,30 +69,42 @@ export class CallRouter {
   readonly route: Route = async (operation, caller) => {
     const given = operation.options?.token ?? "";
     const seen = new PositionMap();
+    const marks = new Marks();
     try {
       seen.addAll(decodeToken(given));
-      const reply = await this.#reply(operation, caller, seen);
+      if (given !== "") marks.observe(given);
+      const reply = await this.#reply(operation, caller, { seen, marks });
       const { response, servedBy, isAudited } = reply;
       cover(seen, reply);
-      const token = encodeToken(seen.list());
+      this.#mark(marks, operation, reply);
+      const token = marks.encodeWith(seen.list());
       if (response.error !== undefined)
         return { response, servedBy, isAudited, token: refusalToken(given, token) };
       if (!response.children?.children?.some(isPlaceholder))
         return { response, servedBy, isAudited, token };
-      const children = await this.#withRoots(response.children, operation, caller, seen);
+      const children = await this.#withRoots(response.children, operation, caller, { seen, marks });
       return {
         response: { ...response, children },
         servedBy,
         isAudited,
-        token: encodeToken(seen.list()),
+        token: marks.encodeWith(seen.list()),
       };
     } catch (error) {
       if (!(error instanceof MeridianError)) throw error;
       // A quorum read throws the NO_NODE of its votes. A malformed token leaves `seen` empty.
-      const token = seen.size === 0 ? "" : refusalToken(given, encodeToken(seen.list()));
+      const token = seen.size === 0 ? "" : refusalToken(given, marks.encodeWith(seen.list()));
       return { ...this.#forwarder.refused(error), token };
     }
   };
+
+  /** Marks the zone table under which an operation was served, and a provisional write. */
+  #mark(marks: Marks, { request }: UnaryOperation, { response, servedBy }: Reply): void {
+    marks.noteZones(servedBy.zonesVersion);
+    if (!response.receiptId) return;
+    const { directory } = this.#view;
+    const home = ownerOf(directory.zones.policyOf(subjectOf(request)?.paths[0] ?? "/"), directory);
+    marks.notePending({ region: servedBy.cluster ?? "", home, index: response.index ?? 0 });
+  }
 
   /**
    * Reads the children that begin other zones. `seen` keeps its position in the list's own cluster,
@@ -99,7 +114,7 @@ export class CallRouter {
     page: Encodable<IChildrenResult>,
     list: UnaryOperation,
     caller: Caller,
-    seen: PositionMap,
+    { seen, marks }: Seen,
   ): Promise<IChildrenResult> {
     const { children: { path = "/", withData = false } = {}, consistency: asked } = list.request;
     const { directory } = this.#view;
@@ -114,7 +129,10 @@ export class CallRouter {
       const deadlineAtMs = nowMs + rootDeadlineMs(list.deadlineAtMs - nowMs);
       const reached = new PositionMap();
       reached.addAll(seen.list());
-      const reply = await this.#reply({ ...list, request, deadlineAtMs }, caller, reached);
+      const reply = await this.#reply({ ...list, request, deadlineAtMs }, caller, {
+        seen: reached,
+        marks,
+      });
       cover(reached, reply);
       seen.addAll(reached.list().filter(({ cluster }) => !own.includes(cluster)));
       if (reply.response.error !== undefined) throw MeridianError.fromWire(reply.response.error);
@@ -122,7 +140,7 @@ export class CallRouter {
     });
   }
 
-  #reply(given: UnaryOperation, caller: Caller, seen: PositionMap): Promise<Reply> {
+  #reply(given: UnaryOperation, caller: Caller, { seen, marks }: Seen): Promise<Reply> {
     const view = this.#view;
     const forwarder = this.#forwarder;
     const clock = this.#clock;
@@ -143,7 +161,18 @@ export class CallRouter {
     }
     const [path = "/"] = subject.paths;
     const { needsOwner } = caller;
-    const pass = { operation, path, seen, view, forwarder, clock, sinceMs, signal, needsOwner };
+    const pass = {
+      operation,
+      path,
+      seen,
+      marks,
+      view,
+      forwarder,
+      clock,
+      sinceMs,
+      signal,
+      needsOwner,
+    };
     return this.#persist(subject, pass);
   }
 

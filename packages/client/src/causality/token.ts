@@ -8,6 +8,11 @@ const STREAM = 2;
 /** Maximum number of clusters in a token. No valid client produces a larger token. */
 const clustersMax = 1_024;
 
+/** Begins the name of an entry that is a mark, and no cluster's position. It sorts after those. */
+export const markSign = "~";
+/** The mark of a shortened token. Its index is the number of positions that were kept. */
+const partialMark = `${markSign}partial`;
+
 /**
  * Encodes positions as a causal token: base64url of a version byte, followed by the name,
  * incarnation and index of each cluster as varints. An empty list encodes as "".
@@ -22,6 +27,34 @@ export function encodeToken(positions: readonly Position[]): string {
  */
 export function encodeStreamToken(positions: readonly Position[]): string {
   return encode(STREAM, positions);
+}
+
+/**
+ * Encodes some of the positions of a causal token that is too long. The result is refused until it
+ * has been merged into a token with further clusters.
+ */
+export function encodePartialToken(positions: readonly Position[]): string {
+  const mark = { cluster: partialMark, incarnation: 1, index: positions.length };
+  return encodeToken([...positions, mark]);
+}
+
+/**
+ * Returns the causal token that covers two others, of which the second may be partial.
+ * @throws {MeridianError} BAD_ARGUMENTS for text that is not a token.
+ */
+export function mergeTokens(one: string, other: string): string {
+  const both = new PositionMap();
+  both.addAll([...decodeEntries(one).positions, ...decodeEntries(other).positions]);
+  both.clear(partialMark);
+  return encodeToken(both.list());
+}
+
+/**
+ * Decodes the marks of a token; see `Marks`.
+ * @throws {MeridianError} BAD_ARGUMENTS for text that is not a token.
+ */
+export function decodeMarks(token: string): readonly Position[] {
+  return decodeEntries(token).positions.filter((it) => isMark(it) && it.cluster !== partialMark);
 }
 
 /**
@@ -91,9 +124,26 @@ export interface StreamPlace {
 
 /**
  * Decodes a stream token or a causal token.
- * @throws {MeridianError} BAD_ARGUMENTS for text that is not a token.
+ * @throws {MeridianError} BAD_ARGUMENTS for text that is not a token, or is a partial one.
  */
 export function decodeStreamToken(token: string): StreamPlace {
+  const place = decodeEntries(token);
+  if (!place.positions.some(isMark)) return place;
+  const positions = place.positions.filter((it) => !isMark(it));
+  const kept = place.positions.find(({ cluster }) => cluster === partialMark)?.index ?? -1;
+  if (positions.length > kept) return { positions, cluster: place.cluster };
+  const message =
+    "the causal token comes from an error, which had no room for all of it: " +
+    "pass your earlier causal token to Sync for the same path, and use that of the response";
+  throw new MeridianError("BAD_ARGUMENTS", message);
+}
+
+function isMark({ cluster }: Position): boolean {
+  return cluster.startsWith(markSign);
+}
+
+/** Decodes positions and marks alike. */
+function decodeEntries(token: string): StreamPlace {
   if (token === "") return { positions: [], cluster: undefined };
   if (typeof token !== "string" || !/^[A-Za-z0-9_-]+$/.test(token)) {
     throw invalidArgument(

@@ -32,3 +32,11 @@ export function refuseMissedMove(
   const message = `the mirror of ${prefix} has an outdated zone table`;
   return new MeridianError("STALE", message, { hint: home });
 }
+
+/** The refusal of a read whose causal token comes from a newer zone table than its reader has. */
+export function outdatedTable(path: string, cause?: MeridianError): MeridianError {
+  const message =
+    `the causal token comes from a newer zone table, in which ${path} may have another home` +
+    (cause === undefined ? "" : `, and the known one does not answer: ${cause.description}`);
+  return new MeridianError("STALE", message, { cause });
+}

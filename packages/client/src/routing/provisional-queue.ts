@@ -26,6 +26,7 @@ const settlingMs = 2_000;
  */
 export class ProvisionalQueue {
   readonly #context: RouterContext;
+  readonly #onSettled: () => void;
   readonly #open = new Set<EitherWrite>();
   readonly #calls = new Set<HomeCall>();
   /** The writes and calls that have not been sent home. */
@@ -40,7 +41,9 @@ export class ProvisionalQueue {
   #cancelPoll: (() => void) | undefined;
   #isClosed = false;
 
-  constructor(context: RouterContext) {
+  /** `onSettled` is called when all writes that the region has taken have settled. */
+  constructor(context: RouterContext, onSettled: () => void = () => undefined) {
+    this.#onSettled = onSettled;
     this.#context = context;
   }
 
@@ -149,6 +152,7 @@ export class ProvisionalQueue {
     if (!isPending) {
       this.#unsettled = "";
       this.isStandingIn = false;
+      this.#onSettled();
       return;
     }
     const lateMs = pipelines.isCutOff() ? Infinity : this.#askedAtMs - settlingMs;

@@ -1,5 +1,6 @@
 import type { Directory, ReadConsistency } from "@meridian/routing";
 import type { OperationOptions } from "@meridian/wire";
+import type { Marks } from "../causality/marks.ts";
 import type { PositionMap } from "../causality/position.ts";
 import type { ConnectionLimits } from "../connection/pipeline-context.ts";
 import type { Pipelines } from "../connection/pipelines.ts";
@@ -43,6 +44,8 @@ export interface RouterContext {
   readonly health: LostRegions;
   /** Positions that the client has seen. */
   readonly token: PositionMap;
+  /** The marks of the causal tokens that the client has been given. */
+  readonly marks: Marks;
   readonly limits: ConnectionLimits;
   readonly deadlineMs: number;
   readonly strictDeadlineMs: number;

@@ -13,6 +13,7 @@ import { stalenessBound } from "../operations/receipt.ts";
 import type { DraftRequest } from "../operations/request.ts";
 import type { Answer } from "../operations/result.ts";
 import { Failover } from "./failover.ts";
+import { MarkedReads } from "./marked-reads.ts";
 import { ReadRunner } from "./read-runner.ts";
 import { isUnavailable, reasonOf } from "./route-errors.ts";
 import type { OperationOptions, Pinned, Reading, RouterContext } from "./router-context.ts";
@@ -28,6 +29,7 @@ export type { OperationOptions, Pinned, Reading } from "./router-context.ts";
  */
 export class Router {
   readonly unsettled: UncoveredWrites = new UncoveredWrites();
+  readonly marked: MarkedReads;
   readonly #context: RouterContext;
   readonly #failover: Failover;
   readonly #reads: ReadRunner;
@@ -39,7 +41,8 @@ export class Router {
     this.#failover = new Failover(context);
     this.#reads = new ReadRunner(context, this, this.#failover);
     this.#open = new OpenWrites(context);
-    this.#writes = new WriteRouter(context, this, this.#failover, this.unsettled);
+    this.marked = new MarkedReads(context, this.#reads);
+    this.#writes = new WriteRouter(context, this, this.#failover, this);
   }
 
   /** Whether this client avoids a lost region. */
@@ -174,30 +177,43 @@ export class Router {
         return resolve(this.#context.refreshTopology().then(() => this.read(reading, true)));
       }
       if (reading.pinned !== undefined) return resolve(this.readOwner(reading));
-      const { consistency } = reading;
       const deadlineAtMs = this.deadlineAtMs(policy, reading);
-      if (consistency === "quorum") {
-        resolve(this.#reads.readQuorum(policy, reading, deadlineAtMs));
-        return;
-      }
-      const isBounded = stalenessBound(reading.maxStalenessMs) > 0;
-      const plan = (now: ZonePolicy): readonly Step[] => {
-        this.#ownerUnder(now, reading.path);
-        const asked = consistency ?? defaultConsistency(now);
-        const directory = this.#context.directory();
-        const usual = readSteps(now, asked, directory, isBounded);
-        if (now.isReadLocally === true && asked === "strict" && !this.#open.has(now))
-          return [...localSteps(now, directory), ...usual];
-        if (now.isProvisional && asked !== "strict") return this.#withOwnWrites(usual, reading);
-        if (now.consistency !== "eventual") return usual;
-        const cluster = this.#failover.clusterOf(now);
-        if (cluster === ownerOf(now, directory)) return usual;
-        return [{ destination: { kind: "cluster", cluster }, consistency: asked }, ...usual];
-      };
-      const turn = this.#turnOf(policy, reading, deadlineAtMs);
-      if (turn === undefined) this.#reads.start(plan, policy, reading, deadlineAtMs, resolve);
-      else resolve(turn.then(() => this.#reads.readUntil(plan, reading, deadlineAtMs)));
+      if (!this.marked.concerns(policy, reading.consistency))
+        return this.#read(policy, reading, deadlineAtMs, resolve);
+      const usual = () =>
+        new Promise<Answer>((it) => this.#read(policy, reading, deadlineAtMs, it));
+      resolve(this.marked.read(policy, reading, deadlineAtMs, usual));
     });
+  }
+
+  #read(
+    policy: ZonePolicy,
+    reading: Reading,
+    deadlineAtMs: number,
+    resolve: (answer: Answer | Promise<Answer>) => void,
+  ): void {
+    const { consistency } = reading;
+    if (consistency === "quorum") {
+      resolve(this.#reads.readQuorum(policy, reading, deadlineAtMs));
+      return;
+    }
+    const isBounded = stalenessBound(reading.maxStalenessMs) > 0;
+    const plan = (now: ZonePolicy): readonly Step[] => {
+      this.#ownerUnder(now, reading.path);
+      const asked = consistency ?? defaultConsistency(now);
+      const directory = this.#context.directory();
+      const usual = readSteps(now, asked, directory, isBounded);
+      if (now.isReadLocally === true && asked === "strict" && !this.#open.has(now))
+        return [...localSteps(now, directory), ...usual];
+      if (now.isProvisional && asked !== "strict") return this.#withOwnWrites(usual, reading);
+      if (now.consistency !== "eventual") return usual;
+      const cluster = this.#failover.clusterOf(now);
+      if (cluster === ownerOf(now, directory)) return usual;
+      return [{ destination: { kind: "cluster", cluster }, consistency: asked }, ...usual];
+    };
+    const turn = this.#turnOf(policy, reading, deadlineAtMs);
+    if (turn === undefined) this.#reads.start(plan, policy, reading, deadlineAtMs, resolve);
+    else resolve(turn.then(() => this.#reads.readUntil(plan, reading, deadlineAtMs)));
   }
 
   /**

@@ -33,6 +33,7 @@ export class TopologySource {
   #directory: Directory | undefined;
   #snapshot: TopologySnapshot = {};
   #region: string | undefined;
+  #announcedVersion = 0;
   #refreshedAtMs = -Infinity;
   #refreshing: Promise<void> | undefined;
   #reaching: Promise<void> | undefined;
@@ -105,11 +106,17 @@ export class TopologySource {
     return this.#snapshot.zonesVersion ?? 0;
   }
 
+  /** The newest zone table version that any node has announced. The directory may lack it yet. */
+  get newestZonesVersion(): number {
+    return Math.max(this.zonesVersion, this.#announcedVersion);
+  }
+
   /**
    * Fetches a new zone table version from the node at `address`, which is known to have it. Other
    * nodes may not have received it yet.
    */
   async reach(zonesVersion: number, address?: string): Promise<void> {
+    this.#announcedVersion = Math.max(this.#announcedVersion, zonesVersion);
     // All streams of a client and its siblings announce a new version at about the same time.
     while (this.#reaching !== undefined) await this.#reaching;
     if (this.zonesVersion >= zonesVersion || this.#isClosed) return;

@@ -1,6 +1,7 @@
 import { mayResend, type Trail } from "@meridian/routing";
 import { MeridianError } from "@meridian/wire";
 import { mayHold, type ZonePolicy } from "@meridian/zones";
+import type { Marks } from "../causality/marks.ts";
 import type { Settle } from "../connection/pending-request.ts";
 import { type DraftRequest, requestBytes } from "../operations/request.ts";
 import { type Answer, multiError } from "../operations/result.ts";
@@ -39,11 +40,17 @@ export interface Owners {
 /** Maximum extension of a write's default deadline while large requests are being transferred. */
 const extensionMsMax = 60_000;
 
+/** The records of a client's provisional writes: by path for its caches, by home for its token. */
+interface ProvisionalRecords {
+  readonly unsettled: UncoveredWrites;
+  readonly marked: { readonly own: Marks; coverOwn(home: string, path: string): Promise<void> };
+}
+
 /** Sends each write to the cluster that takes it. The writes to one zone stay in order. */
 export class WriteRouter {
   readonly #context: RouterContext;
   readonly #router: Owners;
-  readonly #unsettled: UncoveredWrites;
+  readonly #records: ProvisionalRecords;
   readonly #failover: Failover;
   readonly #queues: ZoneQueues<Write>;
   /** By home. */
@@ -55,9 +62,9 @@ export class WriteRouter {
     context: RouterContext,
     router: Owners,
     failover: Failover,
-    unsettled: UncoveredWrites,
+    records: ProvisionalRecords,
   ) {
-    this.#unsettled = unsettled;
+    this.#records = records;
     this.#context = context;
     this.#router = router;
     this.#failover = failover;
@@ -143,11 +150,16 @@ export class WriteRouter {
       });
     };
     const resolve = (answer: Answer): void => {
-      const { receiptId } = answer.response;
-      if (receiptId !== "") this.#noteProvisional(asked, receiptId);
+      const { receiptId, index } = answer.response;
+      if (receiptId !== "") {
+        this.#noteProvisional(asked, receiptId);
+        this.#records.marked.own.notePending({ region: answer.owner, home: owner, index });
+      }
       asked.resolve(answer);
     };
-    const queue = this.#provisional.get(owner) ?? new ProvisionalQueue(this.#context);
+    const { path } = asked;
+    const onSettled = (): void => void this.#records.marked.coverOwn(owner, path);
+    const queue = this.#provisional.get(owner) ?? new ProvisionalQueue(this.#context, onSettled);
     this.#provisional.set(owner, queue);
     queue.add({ ...asked, origins: asked.options.origins ?? [owner], resolve, sendHome });
   }
@@ -155,7 +167,8 @@ export class WriteRouter {
   #noteProvisional({ request }: AskedWrite, id: string): void {
     for (const part of request.multi?.operations ?? [request]) {
       const { path } = part.create ?? part.set ?? part.delete ?? {};
-      if (path !== undefined) this.#unsettled.note({ zone: this.#zoneOf(path).prefix, path, id });
+      if (path !== undefined)
+        this.#records.unsettled.note({ zone: this.#zoneOf(path).prefix, path, id });
     }
   }
 

@@ -213,7 +213,12 @@ export class UnaryCalls {
     const isAudited = operation !== undefined;
     if (isAudited) this.#audit(given, response);
     if (settlement.isInUse) await waitForResponse(settlement, request, response);
-    return { response, servedBy: identityOf(this.#member), isAudited };
+    return { response, servedBy: this.#source, isAudited };
+  }
+
+  /** This node, and the zone table under which it answers. */
+  get #source(): Routed["servedBy"] {
+    return { ...identityOf(this.#member), zonesVersion: this.#member.tree.zones().version };
   }
 
   /** This node's own refusal of an operation. */
@@ -229,7 +234,7 @@ export class UnaryCalls {
     if (operation !== undefined) answer = await this.#plain.execute({ ...use, operation });
     else if (recall !== undefined) answer = { response: await this.#plain.recall(recall, use) };
     else if (sessionCall) answer = { response: await this.#sessions.answer(sessionCall, use) };
-    const { response = {}, servedBy = identityOf(this.#member), isRepeat = false } = answer;
+    const { response = {}, servedBy = this.#source, isRepeat = false } = answer;
     if (!isRepeat) this.#audit(given, response);
     const { settlement } = this.#pipeline;
     if (settlement.isPending) await waitForResponse(settlement, given.request, response);
